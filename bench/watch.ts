@@ -4,7 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { seededRandom } from "../src/base/index.ts";
 import { WatchHub } from "../src/core/mvcc/watch/index.ts";
-import { MemoryHistory } from "../src/core/mvcc/watch/memory-history.ts";
+import { MemoryHistory } from "../src/core/mvcc/watch/memory-history.fixture.ts";
 import {
   encodeWatchRequest,
   makeResponseHeader,

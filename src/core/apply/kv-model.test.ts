@@ -42,8 +42,8 @@ import {
   type ModelRecord,
   stored,
   textOf,
-} from "./kv-model.ts";
-import { leases, RandomRequests } from "./random-requests.ts";
+} from "./kv-model.fixture.ts";
+import { leases, RandomRequests } from "./random-requests.fixture.ts";
 
 const header = new HeaderTemplate(id64(0xcdf81818, 0xe32a0f2a), id64(0x8e9e05c5, 0x2164694d), 7);
 const leaseTable = { leaseExists: (lease: bigint): boolean => leases.includes(lease) };

@@ -40,7 +40,7 @@ import {
   type Outcome,
   readRange,
 } from "./index.ts";
-import { leases, RandomRequests } from "./random-requests.ts";
+import { leases, RandomRequests } from "./random-requests.fixture.ts";
 
 const seed = seedOf();
 const silent = (): void => {};

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { bytesFromLatin1, seededRandom, zeroId } from "../../base/index.ts";
 import { MemoryBackend, Store } from "./index.ts";
 import { WatchHub } from "./watch/index.ts";
-import { RecordingSink, type SeenEvent, specOf } from "./watch/test-fixture.ts";
+import { RecordingSink, type SeenEvent, specOf } from "./watch/hub.fixture.ts";
 
 const everything = { rangeEnd: "\x00", previousKv: true };
 

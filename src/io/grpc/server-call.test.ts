@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultConnectionOptions, Http2Connection } from "../http2/index.ts";
-import { frame, goodRequest, settingsAck, TestClient, uint32 } from "../http2/testing.ts";
+import { frame, goodRequest, settingsAck, TestClient, uint32 } from "../http2/http2.fixture.ts";
 import type { Clock } from "../host/index.ts";
 import type { CallHost } from "./call-host.ts";
 import { DeadlineWheel } from "./deadline-wheel.ts";

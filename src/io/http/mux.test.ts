@@ -17,7 +17,7 @@ import { gunzip } from "./gunzip.ts";
 import { Mux, type MuxOptions, type RemotePeer } from "./mux.ts";
 import { protocolOf } from "./sniff.ts";
 import { clientCommonName } from "./tls/common-name.ts";
-import { clientIdentity, serverIdentity, serverTls } from "./testing.ts";
+import { clientIdentity, serverIdentity, serverTls } from "./http.fixture.ts";
 
 const head = new FieldList([[":status", "200"]]);
 

@@ -14,7 +14,7 @@ import { Mux } from "./mux.ts";
 import { PeerClient } from "./peer-client.ts";
 import type { PeerCallRequest, PeerRequest } from "./peer-exchange.ts";
 import { peerListener } from "./peer-server.ts";
-import { clientIdentity, serverIdentity, serverTls } from "./testing.ts";
+import { clientIdentity, serverIdentity, serverTls } from "./http.fixture.ts";
 
 interface Outcome {
   status: number;

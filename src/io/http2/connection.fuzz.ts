@@ -10,7 +10,7 @@ import {
   settingsFrame,
   TestClient,
   TestConnection,
-} from "./testing.ts";
+} from "./http2.fixture.ts";
 
 const head = new FieldList([[":status", "200"]]);
 const trailers = new FieldList([["grpc-status", "0"]]);

@@ -14,7 +14,7 @@ import {
   TestClient,
   TestConnection,
   uint32,
-} from "./testing.ts";
+} from "./http2.fixture.ts";
 
 const head = new FieldList([
   [":status", "200"],

@@ -4,7 +4,7 @@ import { assert, seededRandom } from "../../base/index.ts";
 import { ConnectionError } from "./error-code.ts";
 import { clientPreface, framePayloadBytesMax } from "./frame.ts";
 import { FrameReader } from "./frame-reader.ts";
-import { frame } from "./testing.ts";
+import { frame } from "./http2.fixture.ts";
 
 /** Frames in their order, and how reading ended; payloads by length and last byte. */
 function told(bytes: Uint8Array, pieceBytes: () => number): string {

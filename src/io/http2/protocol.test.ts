@@ -17,7 +17,7 @@ import {
   TestClient,
   TestConnection,
   uint32,
-} from "./testing.ts";
+} from "./http2.fixture.ts";
 
 function opened(options = {}): { peer: TestConnection; client: TestClient } {
   const peer = new TestConnection(options);

@@ -4,7 +4,7 @@ import { seededRandom } from "../../base/index.ts";
 import { frameType } from "./frame.ts";
 import { type BudgetLimits, defaultBudgetLimits, ReceiveBudget } from "./receive-budget.ts";
 import type { ReceiveWindows } from "./receive-windows.ts";
-import { RecordingStream, settingsAck, TestClient, TestConnection } from "./testing.ts";
+import { RecordingStream, settingsAck, TestClient, TestConnection } from "./http2.fixture.ts";
 
 const KiB = 1024;
 const limits: BudgetLimits = {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { seededRandom } from "../../base/index.ts";
 import { frameType, setting } from "./frame.ts";
 import { defaultReceiveLimits } from "./receive-windows.ts";
-import { type RecordingStream, settingsAck, TestClient, TestConnection } from "./testing.ts";
+import { type RecordingStream, settingsAck, TestClient, TestConnection } from "./http2.fixture.ts";
 
 const KiB = 1024;
 const limits = {

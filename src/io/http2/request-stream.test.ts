@@ -6,7 +6,7 @@ import { defaultConnectionOptions, Http2Connection } from "./connection.ts";
 import { errorCode } from "./error-code.ts";
 import { frameType } from "./frame.ts";
 import { openBodiesMax, requestStreams } from "./request-stream.ts";
-import { type Frame, readFrames, settingsAck, TestClient, uint32, frame } from "./testing.ts";
+import { type Frame, readFrames, settingsAck, TestClient, uint32, frame } from "./http2.fixture.ts";
 
 interface Exchange {
   readonly request: IncomingMessage;

@@ -11,7 +11,7 @@ import {
   localId,
   peerHeaders,
   peerId,
-} from "./testing.ts";
+} from "./rafthttp.fixture.ts";
 import { peerUrls } from "./go-url.ts";
 import { UrlPicker } from "./url-picker.ts";
 import { TransportCounters } from "./counters.ts";

@@ -12,7 +12,7 @@ import {
   handTransport,
   localId,
   peerId,
-} from "./testing.ts";
+} from "./rafthttp.fixture.ts";
 
 const urls = ["http://10.0.0.2:2380", "http://10.0.0.3:2380"];
 const messagePath = "/raft/stream/message/aa";

@@ -24,7 +24,7 @@ import {
   type RequestSink,
   type ServerCall,
 } from "../../io/grpc/index.ts";
-import { HandClock } from "../member/testing.ts";
+import { HandClock } from "../member/member.fixture.ts";
 import type { BodyEvents, Exchange } from "./exchange.ts";
 import { fromJson } from "./from-json.ts";
 import { Gateway } from "./gateway.ts";

@@ -4,7 +4,7 @@ import { seedOf } from "../../../test/seed.ts";
 import { seededRandom } from "../../base/index.ts";
 import { decodePutRequest, decodeTxnRequest } from "../../core/proto/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
-import { HandClock } from "../member/testing.ts";
+import { HandClock } from "../member/member.fixture.ts";
 import { Body } from "./body.ts";
 import type { BodyEvents, Exchange } from "./exchange.ts";
 import { Gateway } from "./gateway.ts";

@@ -6,7 +6,7 @@ import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import { peerHashes } from "../member/upkeep/peer-hashes.ts";
 import type { PeerHash } from "../member/upkeep/corruption.ts";
-import { leadingServer, type TestServer } from "../member/testing.ts";
+import { leadingServer, type TestServer } from "../member/member.fixture.ts";
 import { peerHttp } from "./index.ts";
 
 interface Answer {

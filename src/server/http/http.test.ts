@@ -2,7 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { AlarmType } from "../../core/proto/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
-import { leadingServer, type TestServer, testMemberId, testServer } from "../member/testing.ts";
+import {
+  leadingServer,
+  type TestServer,
+  testMemberId,
+  testServer,
+} from "../member/member.fixture.ts";
 import { clientHttp, HealthCounts, type HttpOptions, metricsHttp, peerHttp } from "./index.ts";
 
 type Port = typeof clientHttp;

@@ -14,7 +14,12 @@ import {
   makeLeaseTimeToLiveRequest,
 } from "../../core/proto/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
-import { leadingServer, type TestServer, testMemberId, testServer } from "../member/testing.ts";
+import {
+  leadingServer,
+  type TestServer,
+  testMemberId,
+  testServer,
+} from "../member/member.fixture.ts";
 import { peerHttp } from "./index.ts";
 
 interface Answer {

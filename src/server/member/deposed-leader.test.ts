@@ -7,7 +7,7 @@ import {
   makeLeaseGrantRequest,
 } from "../../core/proto/index.ts";
 import { type Message, MessageType, newMessage } from "../../core/raft/index.ts";
-import { testMemberId, type TestServer, testServer } from "./testing.ts";
+import { testMemberId, type TestServer, testServer } from "./member.fixture.ts";
 
 const other = 2n;
 

@@ -12,7 +12,7 @@ import {
   makeRequestHeader,
 } from "../../core/proto/index.ts";
 import { type Entry, EntryType, MemoryStorage, newEntry } from "../../core/raft/index.ts";
-import { HandClock, HandWal, testClusterId, testMemberId, testServer } from "./testing.ts";
+import { HandClock, HandWal, testClusterId, testMemberId, testServer } from "./member.fixture.ts";
 
 /** The log of a member that was killed: its puts are durable, that they were committed is not. */
 function logOfKilledMember(puts: number): MemoryStorage {

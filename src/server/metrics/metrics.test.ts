@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponentialBounds, Histogram } from "../../base/index.ts";
-import { leadingServer } from "../member/testing.ts";
+import { leadingServer } from "../member/member.fixture.ts";
 import { etcdFamilies } from "./etcd-families.ts";
 import { counter, gauge, histogram } from "./family.ts";
 import { addGrpcMetrics, methodCounts } from "./grpc-metrics.ts";

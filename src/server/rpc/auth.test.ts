@@ -48,7 +48,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { PasswordDone } from "../member/index.ts";
-import { leadingServer, type TestServer } from "../member/testing.ts";
+import { leadingServer, type TestServer } from "../member/member.fixture.ts";
 import { type Services, services } from "./index.ts";
 
 const noBytes = new Uint8Array(0);

@@ -10,7 +10,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import { type BackendDone, type DurableBackend, memoryBackendHost } from "../member/index.ts";
-import { testServer } from "../member/testing.ts";
+import { testServer } from "../member/member.fixture.ts";
 import { services } from "./index.ts";
 
 /** A call that keeps what it is sent. */

@@ -27,7 +27,12 @@ import {
   makeRangeRequest,
 } from "../../core/proto/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import { leadingServer, type TestServer, testMemberId, testServer } from "../member/testing.ts";
+import {
+  leadingServer,
+  type TestServer,
+  testMemberId,
+  testServer,
+} from "../member/member.fixture.ts";
 import { monitorLeader, services } from "./index.ts";
 
 const noBytes = new Uint8Array(0);

@@ -7,7 +7,7 @@ import {
   makeLeaseKeepAliveRequest,
 } from "../../core/proto/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import { leadingServer } from "../member/testing.ts";
+import { leadingServer } from "../member/member.fixture.ts";
 import { KeepAliveStream } from "./keep-alive.ts";
 
 type Renewed = (outcome: number | ReturnType<typeof errors.noLeader>) => void;

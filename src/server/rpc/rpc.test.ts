@@ -20,7 +20,12 @@ import {
   ServingStatus,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
-import { leadingServer, type TestServer, testMemberId, testServer } from "../member/testing.ts";
+import {
+  leadingServer,
+  type TestServer,
+  testMemberId,
+  testServer,
+} from "../member/member.fixture.ts";
 import { type Services, services } from "./index.ts";
 
 class OneCall {

@@ -32,7 +32,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { ByteWriter } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import { leadingServer, type TestServer } from "../member/testing.ts";
+import { leadingServer, type TestServer } from "../member/member.fixture.ts";
 import { type Services, services } from "./index.ts";
 
 const MiB = 1024 * 1024;

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seedOf } from "../../../test/seed.ts";
 import { seededRandom } from "../../base/index.ts";
-import { World } from "../../core/mvcc/watch/test-fixture.ts";
-import { type Client, eventTexts, serve } from "./watch-fixture.ts";
+import { World } from "../../core/mvcc/watch/hub.fixture.ts";
+import { type Client, eventTexts, serve } from "./watch.fixture.ts";
 import type { WatchService, WatchServiceOptions } from "./watch.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -1,6 +1,6 @@
 // Frames that break RFC 9113, and floods of those that do not.
 import { frameFlag, frameType, setting } from "../../../src/io/http2/frame.ts";
-import { frame, settingsFrame, uint32 } from "../../../src/io/http2/testing.ts";
+import { frame, settingsFrame, uint32 } from "../../../src/io/http2/http2.fixture.ts";
 import { envelope, RawClient, requestTo } from "../../integration/http2/raw-client.ts";
 import type { Attack } from "./arena.ts";
 

@@ -2,7 +2,7 @@
 import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { frameType, setting } from "../../../src/io/http2/frame.ts";
-import { frame, uint32 } from "../../../src/io/http2/testing.ts";
+import { frame, uint32 } from "../../../src/io/http2/http2.fixture.ts";
 import { envelope, RawClient, requestTo } from "../../integration/http2/raw-client.ts";
 import type { Arena, Attack } from "./arena.ts";
 

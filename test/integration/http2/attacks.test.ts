@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { Client, credentials } from "@grpc/grpc-js";
 import { errorCode } from "../../../src/io/http2/index.ts";
 import { frameFlag, frameType, setting } from "../../../src/io/http2/frame.ts";
-import { frame, settingsFrame, uint32 } from "../../../src/io/http2/testing.ts";
+import { frame, settingsFrame, uint32 } from "../../../src/io/http2/http2.fixture.ts";
 import { waitingAnswerBytesMax } from "../../../src/io/grpc/index.ts";
 import { type GrpcProcess, maxReceiveBytes, startGrpcProcess } from "./grpc-process.ts";
 import { envelope, RawClient, requestTo } from "./raw-client.ts";

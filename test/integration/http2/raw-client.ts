@@ -7,7 +7,7 @@ import {
   settingsAck,
   settingsFrame,
   TestClient,
-} from "../../../src/io/http2/testing.ts";
+} from "../../../src/io/http2/http2.fixture.ts";
 import { clientPreface } from "../../../src/io/http2/frame.ts";
 
 export class RawClient {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { specOf, World } from "./test-fixture.ts";
+import { specOf, World } from "./hub.fixture.ts";
 
 test("a progress request is answered when all watchers are synced, and dropped otherwise", () => {
   const world = new World();

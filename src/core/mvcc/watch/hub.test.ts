@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { specOf, World } from "./test-fixture.ts";
+import { specOf, World } from "./hub.fixture.ts";
 
 test("ids begin at 0, explicit ones are kept, a taken one is refused and numbers do not come back", () => {
   const { stream } = new World().open();

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { bytesFromLatin1, seededRandom } from "../../../base/index.ts";
 import { IntervalTree } from "./interval-tree.ts";
 import { keyText, openEnd, singleKey } from "./key-text.ts";
-import { World } from "./test-fixture.ts";
+import { World } from "./hub.fixture.ts";
 import { Watcher, type WatcherGroup } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";
 

@@ -6,7 +6,7 @@ import { test, type TestContext } from "node:test";
 import { connect as connectTls } from "node:tls";
 import type { ListenerLimits } from "../limits.ts";
 import { Mux } from "../mux.ts";
-import { serverIdentity, serverTls } from "../testing.ts";
+import { serverIdentity, serverTls } from "../http.fixture.ts";
 
 async function listen(context: TestContext, limits: Partial<ListenerLimits>) {
   const handshakes = { completed: 0, failed: 0, crowdedOut: 0 };

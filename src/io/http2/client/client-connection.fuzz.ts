@@ -1,7 +1,7 @@
 // Any bytes at all from a server: the connection goes on, or is left; it never throws, and every stream
 // hears of its end once.
 import { assert, seededRandom } from "../../../base/index.ts";
-import { frame, settingsFrame, TestClient } from "../testing.ts";
+import { frame, settingsFrame, TestClient } from "../http2.fixture.ts";
 import { ClientConnection, ClientStream, RequestFields } from "./index.ts";
 
 class CountingStream extends ClientStream {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { errorCode } from "../error-code.ts";
 import { frameFlag, frameType } from "../frame.ts";
 import type { HeaderField } from "../hpack/header-field.ts";
-import { frame, readFrames, settingsFrame, TestClient, uint32 } from "../testing.ts";
+import { frame, readFrames, settingsFrame, TestClient, uint32 } from "../http2.fixture.ts";
 import { fuzzClientConnection } from "./client-connection.fuzz.ts";
 import { ClientConnection, ClientStream, RequestFields } from "./index.ts";
 

@@ -8,7 +8,7 @@ import {
   seededRandom,
 } from "../../../base/index.ts";
 import { encodeMessage, MalformedError } from "../../../core/proto/index.ts";
-import { capturedMessages, capturedMsgApp } from "./captured-streams.ts";
+import { capturedMessages, capturedMsgApp } from "./captured-streams.fixture.ts";
 import { MessageDecoder } from "./message-codec.ts";
 import { MsgAppDecoder } from "./msgapp-codec.ts";
 import { type StreamDecoder, StreamError } from "./stream-codec.ts";

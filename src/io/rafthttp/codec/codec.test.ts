@@ -14,7 +14,7 @@ import {
   capturedLeader,
   capturedMessages,
   capturedMsgApp,
-} from "./captured-streams.ts";
+} from "./captured-streams.fixture.ts";
 import { fuzzStreamDecoders, mutatedStream } from "./codec.fuzz.ts";
 import { FrameBuffer } from "./frame-buffer.ts";
 import { MessageDecoder, MessageEncoder } from "./message-codec.ts";

@@ -12,7 +12,7 @@ import {
   handTransport,
   localId,
   peerId,
-} from "../testing.ts";
+} from "../rafthttp.fixture.ts";
 import type { SnapshotSource } from "./snapshot-sender.ts";
 
 const size = 1_000_000;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { RawNode } from "../../../core/raft/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
 import { HungDisk } from "./hung-disk.ts";
-import { HandClock } from "../testing.ts";
+import { HandClock } from "../member.fixture.ts";
 
 /** A leader, member 1, whose log and whose followers' logs are written as far as the test says. */
 function leader(): { clock: HandClock; written: [number, number, number]; moved: bigint[] } {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { RawNode } from "../../../core/raft/index.ts";
 import { repeatableRandom, silentLog } from "../../../io/host/index.ts";
 import { LostLeader } from "./lost-leader.ts";
-import { HandClock } from "../testing.ts";
+import { HandClock } from "../member.fixture.ts";
 
 const leader = 7n;
 

@@ -11,7 +11,7 @@ import type { RawNode } from "../../../core/raft/index.ts";
 import { LeaseClock, lessorFor } from "./lease-clock.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 import type { ReadDone } from "../turn/read-index.ts";
-import { HandClock, keptLog, type Line } from "../testing.ts";
+import { HandClock, keptLog, type Line } from "../member.fixture.ts";
 
 const authOff = { rootInfo: () => undefined } as unknown as AuthStore;
 

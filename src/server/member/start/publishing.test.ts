@@ -4,7 +4,7 @@ import { errors } from "../../../core/errors/index.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
 import type { Settled } from "../turn/raft-loop.ts";
 import { publish, type PublishingParts } from "./publishing.ts";
-import { keptLog, type Line, testServer } from "../testing.ts";
+import { keptLog, type Line, testServer } from "../member.fixture.ts";
 
 function publishing() {
   const { clock } = testServer();

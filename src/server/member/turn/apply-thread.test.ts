@@ -13,7 +13,7 @@ import {
   makeRangeRequest,
 } from "../../../core/proto/index.ts";
 import type { Settled } from "./raft-loop.ts";
-import { leadingServer, type TestServer } from "../testing.ts";
+import { leadingServer, type TestServer } from "../member.fixture.ts";
 
 const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 const put = (key: string): Uint8Array => encodePutRequest(makePutRequest({ key: encodeUtf8(key) }));

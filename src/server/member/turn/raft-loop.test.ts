@@ -18,7 +18,7 @@ import {
 } from "../../../core/raft/index.ts";
 import { encodeUtf8, InvariantError } from "../../../base/index.ts";
 import type { Settled } from "./raft-loop.ts";
-import { leadingServer, testMemberId, testServer } from "../testing.ts";
+import { leadingServer, testMemberId, testServer } from "../member.fixture.ts";
 
 const put = (key: string, valueBytes = 1): Uint8Array =>
   encodePutRequest(makePutRequest({ key: encodeUtf8(key), value: new Uint8Array(valueBytes) }));

@@ -5,7 +5,7 @@ import { finishedCompaction, Store } from "../../../core/mvcc/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
 import { type AutoCompactionOptions, CompactionRunner, startAutoCompaction } from "./compaction.ts";
 import { memoryBackendHost } from "../backend-host.ts";
-import { HandClock, keptLog, leadingServer, type Line } from "../testing.ts";
+import { HandClock, keptLog, leadingServer, type Line } from "../member.fixture.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;

@@ -4,7 +4,7 @@ import type { Id64 } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { KeyValueHash } from "../../../core/mvcc/index.ts";
 import { checkEvery, CorruptionChecker, type HashAnswer, type PeerHash } from "./corruption.ts";
-import { HandClock, keptLog, type Line } from "../testing.ts";
+import { HandClock, keptLog, type Line } from "../member.fixture.ts";
 
 const me = 1n as Id64;
 const sound: HashAnswer = { revision: 10, compactRevision: 5, hash: 77 };

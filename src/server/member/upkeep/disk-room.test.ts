@@ -4,7 +4,7 @@ import type { Cluster } from "../../../core/membership/index.ts";
 import type { AlarmType } from "../../../core/proto/index.ts";
 import { DiskRoom } from "./disk-room.ts";
 import type { ServerParts } from "../server-parts.ts";
-import { HandClock, testServer } from "../testing.ts";
+import { HandClock, testServer } from "../member.fixture.ts";
 
 /** Members by their ids; the disks of `full` have no room, for their logs or for their databases. */
 class Hosts {

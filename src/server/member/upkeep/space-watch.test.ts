@@ -9,7 +9,7 @@ import {
 } from "../../../core/proto/index.ts";
 import { memoryBackendHost } from "../backend-host.ts";
 import { watchSpace } from "./space-watch.ts";
-import { leadingServer, type TestServer } from "../testing.ts";
+import { leadingServer, type TestServer } from "../member.fixture.ts";
 
 function put({ server, clock }: TestServer): unknown {
   const request: PutRequest = makePutRequest({ key: Buffer.of(1), value: Buffer.of(2) });

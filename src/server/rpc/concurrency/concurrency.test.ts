@@ -30,7 +30,7 @@ import {
   makeRangeRequest,
 } from "../../../core/proto/index.ts";
 import type { CancelReason, Metadata, ServerCall } from "../../../io/grpc/index.ts";
-import { leadingServer, type TestServer } from "../../member/testing.ts";
+import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import { type Services, services } from "../index.ts";
 
 const noMetadata = { get: () => undefined, getAll: () => [], getBinary: () => undefined };

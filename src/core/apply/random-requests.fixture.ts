@@ -13,7 +13,7 @@ import {
   type RequestOp,
   type TxnRequest,
 } from "../proto/index.ts";
-import { bytesOf } from "./kv-model.ts";
+import { bytesOf } from "./kv-model.fixture.ts";
 
 const keys = ["a", "a\x00", "aa", "ab", "b", "b\xff", "c", "ca", "k/1", "k/2", "k/30", "\xff"];
 export const leases: readonly bigint[] = [5n, id64(0x8000_0000, 9)];
