@@ -32,6 +32,7 @@ export const fastStages = (): Stage[] => [
   { name: "types of the core", command: script("tsc", "-p", "tsconfig.core.json") },
   { name: "types", command: script("tsc", "-p", "tsconfig.json") },
   { name: "types on Node 20", command: script("tsc", "-p", "tsconfig.package.json") },
+  { name: "types of the pages", command: script("tsc", "-p", "tsconfig.pages.json") },
   { name: "lint", command: script("oxlint", "--quiet") },
   { name: "dead code", command: script("knip", "--no-progress") },
   { name: "layers", command: [process.execPath, "tools/layers.ts"] },

@@ -16,6 +16,7 @@ import { bundle, madeApart } from "./bundle.mjs";
 import { writeDeclarations } from "./declarations.mjs";
 import { logCallers } from "./log-callers.mjs";
 import { licenceTexts } from "./licences.mjs";
+import { writePages } from "./pages.mjs";
 
 /** What changes from here on is newer than what is made of it. */
 const begun = new Date();
@@ -51,20 +52,20 @@ const scripts = [
 const made = join(root, `.dist-${process.pid}`);
 mkdirSync(made);
 try {
-  write(made, scripts);
+  write(made, scripts, await writePages(made));
   rmSync(join(root, "dist"), { recursive: true, force: true });
   renameSync(made, join(root, "dist"));
 } finally {
   rmSync(made, { recursive: true, force: true });
 }
 
-function write(directory, chunks) {
+function write(directory, chunks, pageChunks) {
   const put = (name, text) => writeFileSync(join(directory, name), text);
   for (const { fileName, code } of chunks) {
     put(fileName, code.replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n"));
   }
   put("log-callers.json", JSON.stringify(logCallers(chunks)));
-  put("third-party-licences.txt", licenceTexts(root, chunks));
+  put("third-party-licences.txt", licenceTexts(root, [...chunks, ...pageChunks]));
   if (process.argv.includes("--types")) {
     writeDeclarations(
       root,

@@ -1,0 +1,76 @@
+// A real browser for the tests of pages.
+import assert from "node:assert/strict";
+import { existsSync, readFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import { patienceMs } from "./patience.ts";
+
+function chromiumPath(): string {
+  const folders = (process.env["PATH"] ?? "").split(delimiter);
+  const candidates = ["chromium", "chromium-browser", "google-chrome"].flatMap((name) =>
+    folders.map((folder) => join(folder, name)),
+  );
+  const path = process.env["CHROMIUM"] ?? candidates.find((each) => existsSync(each));
+  if (path !== undefined) return path;
+  throw new Error(
+    "Chromium is not on PATH. Install it (apt-get install chromium) or set CHROMIUM.",
+  );
+}
+
+/** Starts a headless Chromium that makes no connections of its own. */
+export const launchBrowser = (): Promise<Browser> =>
+  chromium.launch({
+    executablePath: chromiumPath(),
+    timeout: patienceMs,
+    args: [
+      "--disable-gpu",
+      "--disable-quic",
+      "--no-first-run",
+      "--disable-background-networking",
+      "--disable-component-update",
+      "--disable-sync",
+    ],
+  });
+
+/** Opens a tab. `problems` collects uncaught errors and breaches of the Content-Security-Policy. */
+export async function openPage(
+  browser: Browser,
+  url: string,
+  options: BrowserContextOptions = {},
+): Promise<{ page: Page; problems: string[] }> {
+  const viewport = { width: 1200, height: 760 };
+  const page = await browser.newPage({
+    viewport,
+    locale: "en-GB",
+    reducedMotion: "reduce",
+    ...options,
+  });
+  const problems: string[] = [];
+  page.setDefaultTimeout(Number(process.env["BROWSER_PATIENCE_MS"] ?? patienceMs));
+  page.on("pageerror", (error) => problems.push(error.stack ?? error.message));
+  page.on("console", (message) => {
+    if (/Content.Security.Policy/.test(message.text())) problems.push(message.text());
+  });
+  await page.goto(url);
+  return { page, problems };
+}
+
+/** Fails with what axe finds on the page as it is now. */
+export async function assertAccessible(page: Page): Promise<void> {
+  if (await page.evaluate("typeof axe === 'undefined'")) {
+    await page.evaluate(readFileSync(new URL(import.meta.resolve("axe-core/axe.min.js")), "utf8"));
+  }
+  const { violations } = await page.evaluate<{
+    violations: { id: string; nodes: { html: string; failureSummary: string }[] }[];
+  }>("axe.run({ resultTypes: ['violations'] }).then(({ violations }) => ({ violations }))");
+  const found = violations.flatMap(({ id, nodes }) =>
+    nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`),
+  );
+  assert.deepEqual(found, []);
+}
+
+/** Writes docs/images/NAME.png when SCREENSHOTS is set. */
+export async function screenshot(page: Page, name: string): Promise<void> {
+  if (process.env["SCREENSHOTS"] === undefined) return;
+  await page.screenshot({ path: join(import.meta.dirname, `../docs/images/${name}.png`) });
+}

@@ -1,0 +1,60 @@
+// The pages for browsers, as static files with relative links.
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { rolldown } from "rolldown";
+import { root } from "../runtime.mjs";
+
+const theme = "src/console/page/styles/theme.css";
+
+/**
+ * Each page gets a `folder` of dist/. Its `script` becomes main.js, its `styles` are joined into style.css,
+ * and its `files` are copied. `options` go to the bundler.
+ */
+const pages = [
+  {
+    folder: "console",
+    script: "src/console/page/main.tsx",
+    styles: [theme],
+    files: ["src/console/page/index.html", "src/console/page/icon.svg"],
+  },
+];
+
+/** Writes the pages below `directory`, or only the one named, and returns their scripts. */
+export async function writePages(directory, only) {
+  const wanted = pages.filter(({ folder }) => only === undefined || folder === only);
+  return (await Promise.all(wanted.map((page) => writePage(directory, page)))).flat();
+}
+
+async function writePage(directory, { folder, script, styles, files, options }) {
+  const chunks = await bundle(script, options);
+  const read = (path) => readFileSync(join(root, path));
+  const put = (name, contents) => writeFileSync(join(directory, folder, name), contents);
+  mkdirSync(join(directory, folder), { recursive: true });
+  for (const { fileName, code } of chunks) put(fileName, code);
+  for (const path of files) put(basename(path), read(path));
+  put("style.css", styles.map(read).join("\n"));
+  return chunks;
+}
+
+async function bundle(script, options = {}) {
+  const made = await rolldown({
+    cwd: root,
+    input: { main: script },
+    platform: "browser",
+    ...options,
+    transform: {
+      target: "es2023",
+      ...options.transform,
+    },
+  });
+  const { output } = await made.generate({
+    format: "esm",
+    chunkFileNames: "part-[name].js",
+    minify: true,
+  });
+  await made.close();
+  return output.filter(({ type }) => type === "chunk");
+}
+
+// node tools/package/pages.mjs [FOLDER] rebuilds pages without the programs.
+if (process.argv[1] === import.meta.filename) await writePages(join(root, "dist"), process.argv[2]);
