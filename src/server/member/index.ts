@@ -20,7 +20,7 @@ export {
   parseInitialCluster,
   type Sha1,
 } from "./start/initial-cluster.ts";
-export type { LeaseTime } from "./leases/leases.ts";
+export type { LeaseTime } from "./leases/lease-service.ts";
 export {
   isAlreadyBootstrapped,
   joinCluster,

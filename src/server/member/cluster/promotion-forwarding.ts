@@ -2,7 +2,7 @@
 import { decodeUtf8, type Id64 } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import { type Member, parseMembers } from "../../../core/membership/index.ts";
-import type { LeaderForwarding } from "../leases/leader-forwarding.ts";
+import type { LeaderForwarding } from "./leader-forwarding.ts";
 
 export class PromotionForwarding {
   readonly #forwarding: LeaderForwarding;

@@ -7,7 +7,7 @@ import {
   makeLeaseKeepAliveResponse,
 } from "../../../core/proto/index.ts";
 import { ForwardedRenewals } from "./forwarded-renewals.ts";
-import type { LeaderForwarding } from "./leader-forwarding.ts";
+import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
 
 /** A leader that answers when the test says so. */
 function leader(): { renewals: ForwardedRenewals; asked: bigint[]; answer: () => void } {

@@ -8,7 +8,7 @@ import {
   encodeLeaseKeepAliveRequest,
   makeLeaseKeepAliveRequest,
 } from "../../../core/proto/index.ts";
-import { type LeaderForwarding, orNothing } from "./leader-forwarding.ts";
+import { type LeaderForwarding, orNothing } from "../cluster/leader-forwarding.ts";
 
 /** Leases asked for at once. Others wait, in order. */
 const askedMax = 128;

@@ -11,7 +11,7 @@ import {
 } from "../../../core/proto/index.ts";
 import { behind, type Clock, type Failpoint } from "../../../io/host/index.ts";
 import { ForwardedRenewals } from "./forwarded-renewals.ts";
-import { type LeaderForwarding, orNothing } from "./leader-forwarding.ts";
+import { type LeaderForwarding, orNothing } from "../cluster/leader-forwarding.ts";
 import type { LeaseRenewals } from "./lease-renewals.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
