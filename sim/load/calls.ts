@@ -296,7 +296,7 @@ function renew(
     const response = makeLeaseKeepAliveResponse({ ID, TTL: outcome });
     done({ bytes: encodeLeaseKeepAliveResponse(response) });
   };
-  server.renewals.renew(ID, renewed, () => false);
+  server.leases.renewals.renew(ID, renewed, () => false);
 }
 
 function read(

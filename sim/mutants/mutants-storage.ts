@@ -96,9 +96,9 @@ const databaseMutants = mutantsOf("seeds", [
   [
     "unwritten-database-is-not-sent",
     "a leader whose database had no commit since its start sends it to nobody (the simulator found it)",
-    "server/member/etcd-member.ts",
-    "        this.#committed ?? this.#stateAt(this.#records.consistentIndex(), this.#records.term()),",
-    "        this.#committed,",
+    "server/member/snapshot/snapshot-service.ts",
+    "this.#committed ?? this.#stateAtOpening(),",
+    "this.#committed,",
   ],
 ]);
 

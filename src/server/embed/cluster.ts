@@ -14,13 +14,14 @@ import {
   bootstrap,
   checkAdvertised,
   isAlreadyBootstrapped,
-  joinCluster,
   isLessMinor,
+  joinCluster,
+  type JoinedCluster,
   memberIdOf,
   minorOf,
   minorText,
-  type JoinedCluster,
   namedMembers,
+  requestTimeoutMs,
 } from "../member/index.ts";
 import { type Config, discovers } from "../config/index.ts";
 import { localAddressOf } from "./local-address.ts";
@@ -156,7 +157,7 @@ async function joinIfExisting(
     token: config.initialClusterToken,
     serverVersion: etcdVersion,
     maxLearners: config.maxLearners,
-    requestTimeoutMs: 5000 + 2 * config.electionMs,
+    requestTimeoutMs: requestTimeoutMs(config.electionMs),
   };
   if (config.initialClusterState === "existing") return joinCluster(options);
   const { local } = namedMembers(options, sha1);

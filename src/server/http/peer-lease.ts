@@ -54,7 +54,7 @@ function replyFailure(response: ServerResponse, error: EtcdError): void {
 }
 
 const renew =
-  ({ duties }: EtcdMember): Answering =>
+  ({ leases }: EtcdMember): Answering =>
   (response, body) => {
     const { ID } = decodeLeaseKeepAliveRequest(body);
     const renewed = (outcome: number | EtcdError): void => {
@@ -63,17 +63,17 @@ const renew =
       const answer = makeLeaseKeepAliveResponse({ ID, TTL: outcome });
       replyProto(response, encodeLeaseKeepAliveResponse(answer));
     };
-    duties.leases.renewHere(ID, renewed, () => response.destroyed);
+    leases.renewHere(ID, renewed, () => response.destroyed);
   };
 
 const timeToLive =
-  ({ duties }: EtcdMember): Answering =>
+  ({ leases }: EtcdMember): Answering =>
   (response, body) => {
     const request = decodeLeaseInternalRequest(body).leaseTimeToLiveRequest;
     // Go's member answers this with a panic.
     if (request === undefined) return replyError(response, 400, "error unmarshalling request");
     const { ID, keys: wantsKeys } = request;
-    duties.leases.timeHere(ID, { wantsKeys }, (time) => {
+    leases.timeHere(ID, { wantsKeys }, (time) => {
       if (time === errors.notPrimaryLessor()) return replyError(response, 500, time.message);
       if (time instanceof EtcdError) return replyFailure(response, time);
       if (time === undefined) return replyError(response, 404, notFoundText);

@@ -5,38 +5,16 @@ import { CorruptionDuty } from "./upkeep/corruption-duty.ts";
 import { ElectionAdvance } from "./cluster/election-advance.ts";
 import { HungDisk } from "./cluster/hung-disk.ts";
 import type { Sha1 } from "./start/initial-cluster.ts";
-import { LeaderForwarding } from "./cluster/leader-forwarding.ts";
+import { forwardingOf } from "./cluster/leader-forwarding.ts";
 import { Leadership } from "./cluster/leadership.ts";
-import type { LeaseRenewals } from "./leases/lease-renewals.ts";
-import { Leases } from "./leases/lease-service.ts";
 import { LostLeader } from "./cluster/lost-leader.ts";
 import { MembershipChanges } from "./cluster/membership-changes.ts";
 import { PromotionForwarding } from "./cluster/promotion-forwarding.ts";
-import type { EtcdMember } from "./etcd-member.ts";
+import type { MemberState } from "./member-state.ts";
 import type { ServerParts } from "./server-parts.ts";
 import { VersionMonitor } from "./cluster/version-monitor.ts";
 
-type Place = Pick<
-  EtcdMember,
-  | "store"
-  | "backend"
-  | "member"
-  | "memberId"
-  | "cluster"
-  | "clusterId"
-  | "lessor"
-  | "peers"
-  | "raft"
-  | "clock"
-  | "log"
-  | "options"
-> & {
-  readonly renewals: LeaseRenewals;
-  downgradeInfo(): { enabled: boolean; targetVersion: string };
-};
-
 export class ClusterDuties {
-  readonly leases: Leases;
   readonly leadership: Leadership;
   readonly membership: MembershipChanges;
   readonly versions: VersionMonitor;
@@ -45,17 +23,14 @@ export class ClusterDuties {
   readonly #checkpoints: Checkpoints;
   readonly #advance: ElectionAdvance;
   readonly #hungDisk: HungDisk;
-  readonly #place: Place;
+  readonly #place: MemberState;
 
-  constructor(place: Place, parts: Pick<ServerParts, "ask" | "sha1" | "random" | "failpoint">) {
-    const { ask, sha1 = noSha1, failpoint } = parts;
+  constructor(place: MemberState, parts: Pick<ServerParts, "ask" | "sha1" | "random">) {
+    const { ask, sha1 = noSha1 } = parts;
     this.#place = place;
-    const { member, memberId, cluster, lessor, peers, raft, clock, log, options } = place;
+    const { member, memberId, cluster, peers, raft, clock, log, options } = place;
     const { electionMs, heartbeatMs, serverVersion, strictReconfigCheck = true } = options;
-    const forwarding =
-      ask === undefined ? undefined : new LeaderForwarding({ member, cluster, clock, ask });
-    const renewals = (): LeaseRenewals => place.renewals;
-    this.leases = new Leases({ lessor, member, clock, forwarding, renewals, failpoint });
+    const forwarding = forwardingOf(place, ask);
     this.lostLeader = new LostLeader({
       member,
       clock,

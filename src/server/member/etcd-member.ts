@@ -1,6 +1,6 @@
 // One member with its state: log, store, watches, leases, cluster. It starts them in order, keeps the
 // cluster informed of itself, and is what every service talks to (etcdserver.EtcdServer).
-import { assert, type Id64 } from "../../base/index.ts";
+import { type Id64, seededRandom } from "../../base/index.ts";
 import {
   Alarms,
   Applier,
@@ -9,30 +9,19 @@ import {
   type Machine,
 } from "../../core/apply/index.ts";
 import { AuthStore } from "../../core/auth/index.ts";
-import { EtcdError, errors } from "../../core/errors/index.ts";
+import { errors } from "../../core/errors/index.ts";
 import type { Lessor } from "../../core/lease/index.ts";
 import { Cluster } from "../../core/membership/index.ts";
 import { Store } from "../../core/mvcc/index.ts";
 import { WatchHub } from "../../core/mvcc/watch/index.ts";
-import {
-  AlarmType,
-  encodeCompactionRequest,
-  makeCompactionRequest,
-} from "../../core/proto/index.ts";
-import { type Message, RawNode, type Snapshot, snapshotIndex } from "../../core/raft/index.ts";
-import { seededRandom } from "../../base/index.ts";
+import { AlarmType } from "../../core/proto/index.ts";
+import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../core/raft/index.ts";
 import type { Cancel, Clock, Log } from "../../io/host/index.ts";
-import type { StoredMembership } from "../../io/snap/index.ts";
 import { alarmTexts, logAlarm } from "./upkeep/alarm-text.ts";
 import { Authenticator } from "./authenticator.ts";
 import type { BackendHost } from "./backend-host.ts";
-import {
-  checkDatabaseReaches,
-  checkLogReaches,
-  type CommittedState,
-  committedState,
-} from "./snapshot/committed-state.ts";
-import { CompactionRunner, startAutoCompaction } from "./upkeep/compaction.ts";
+import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";
+import { CompactionRunner } from "./upkeep/compaction.ts";
 import { ClusterDuties } from "./cluster-duties.ts";
 import {
   clusterVersionChanged,
@@ -44,30 +33,29 @@ import { CurrentStore } from "./current-store.ts";
 import { type Credentials, noCredentials } from "./credentials.ts";
 import { DiskRoom } from "./upkeep/disk-room.ts";
 import { GuardedWrites } from "./guarded-writes.ts";
-import { LeaseClock, lessorFor } from "./leases/lease-clock.ts";
-import type { LeaseRenewals } from "./leases/lease-renewals.ts";
+import { lessorFor } from "./leases/lease-clock.ts";
 import { stopBackend } from "./last-commit.ts";
 import { RaftLoop } from "./turn/raft-loop.ts";
 import { endRemoved, logMemberChange, membersConfState } from "./cluster/membership-log.ts";
 import { Peers } from "./cluster/peers.ts";
 import { publish, type Publishing } from "./start/publishing.ts";
-import { raftLog } from "./cluster/raft-log.ts";
-import { ReceivedDatabase } from "./snapshot/received-database.ts";
-import { replicationLimits } from "./cluster/replication-limits.ts";
-import { SnapshotSending } from "./snapshot/snapshot-sending.ts";
+import type { Prepared } from "./snapshot/received-database.ts";
 import type { ServerOptions, ServerParts } from "./server-parts.ts";
-import { Snapshots } from "./snapshot/snapshots.ts";
+import type { MemberState } from "./member-state.ts";
+import { loopSettings, startRaft } from "./raft-setup.ts";
+import { compactByRetention } from "./upkeep/retention.ts";
+import { SnapshotService } from "./snapshot/snapshot-service.ts";
+import { LeaseService } from "./leases/lease-service.ts";
 
 /** About microseconds of watch history read in one turn. */
 const catchUpBudget = 1000;
 
-export class EtcdMember {
+export class EtcdMember implements MemberState {
   readonly options: ServerOptions;
   readonly log: Log;
   readonly clock: Clock;
   readonly memberId: Id64;
   readonly clusterId: Id64;
-  /** Store, backend and the records in it are replaced when a snapshot is installed. */
   store: Store;
   backend: BackendHost;
   readonly lessor: Lessor;
@@ -80,25 +68,20 @@ export class EtcdMember {
   readonly header: HeaderTemplate;
   readonly hub: WatchHub;
   readonly member: RaftLoop;
-  /** The member's alone to step; others look at it (its status) or ask for a transfer. */
   readonly raft: RawNode;
+  readonly leases: LeaseService;
   readonly compactions: CompactionRunner;
   /** What this member does for its cluster, and has the leader do for it. */
   readonly duties: ClusterDuties;
-  /** The other members; undefined where there is no transport. */
   readonly peers: Peers | undefined;
   readonly #parts: ServerParts;
   #records: ClusterRecords;
   readonly #machine: Machine;
   readonly #applier: Applier;
-  readonly #snapshots: Snapshots | undefined;
-  readonly #received: ReceivedDatabase;
-  readonly #sending: SnapshotSending;
+  readonly #snapshots: SnapshotService;
   /** Writes that may need room. */
   readonly writes = new GuardedWrites(this);
   readonly #room: DiskRoom;
-  #committed: CommittedState | undefined;
-  readonly #leaseClock: LeaseClock;
   #stopAutoCompaction: Cancel = () => {};
   #publishing: Publishing | undefined;
   #isRemoved = false;
@@ -146,26 +129,14 @@ export class EtcdMember {
       batchLimit: options.compactionBatchLimit,
     });
     checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
-    this.raft = this.#startRaft();
-    this.#snapshots = this.#makeSnapshots();
-    this.#received = new ReceivedDatabase({ ...parts, newLessor: () => lessorFor(options) });
+    this.raft = startRaft(parts);
+    this.#snapshots = new SnapshotService(this, parts);
     this.#machine = this.#makeMachine();
     this.#applier = new Applier(this.#machine);
     this.peers = this.#makePeers();
     this.#room = new DiskRoom(this, parts);
-    this.#sending = new SnapshotSending({
-      member: () => this.member,
-      clock,
-      log,
-      durable: () => this.backend.durable,
-      // Before its first commit a database is what it was when it was opened.
-      committed: () =>
-        this.#committed ?? this.#stateAt(this.#records.consistentIndex(), this.#records.term()),
-      send: (snapshot) => this.peers?.transport.sendSnapshot(snapshot),
-    });
     this.member = this.#makeMember();
-    const patience = parts.hold?.free ?? clock;
-    this.#leaseClock = new LeaseClock(this.lessor, this.member, clock, log, this.auth, patience);
+    this.leases = new LeaseService(this, parts);
     this.authenticator = new Authenticator(this, parts.random);
     this.duties = new ClusterDuties(this, parts);
   }
@@ -192,7 +163,7 @@ export class EtcdMember {
       heartbeatMs: options.heartbeatMs,
       electionMs: options.electionMs,
       member: () => this.member,
-      sendSnapshot: (message: Message) => this.#sending.send(message),
+      sendSnapshot: (message: Message) => this.#snapshots.send(message),
       removed: () => this.#removed(),
       connectionLost: (id: Id64, isReset: boolean) =>
         this.duties.lostLeader.connectionLost(id, isReset),
@@ -207,67 +178,11 @@ export class EtcdMember {
     this.store.visitLeases((key, lease) => this.lessor.setLease(key, lease));
   }
 
-  #makeSnapshots(): Snapshots | undefined {
-    const { booted, backend, snapshotter, options } = this.#parts;
-    if (backend.durable === undefined || snapshotter === undefined) return undefined;
-    const parts = {
-      ...options,
-      ...this.#parts,
-      memberId: booted.id,
-      wal: booted.wal,
-      storage: booted.storage,
-      snapshotter,
-      failpoint: this.#parts.failpoint,
-      durable: () => this.backend.durable,
-      confState: () => this.member.confState,
-      membership: () => this.#storedMembership(),
-    };
-    return new Snapshots(parts, booted.snapshotIndex);
-  }
-
-  #storedMembership(): StoredMembership {
-    return {
-      members: this.cluster.members(),
-      removed: this.cluster.removedIds(),
-      clusterVersion: this.cluster.version,
-    };
-  }
-
-  #startRaft(): RawNode {
-    const { options, booted, random, log } = this.#parts;
-    const raft: RawNode = new RawNode({
-      id: booted.id,
-      electionTicks: Math.trunc(options.electionMs / options.heartbeatMs),
-      heartbeatTicks: 1,
-      storage: booted.storage,
-      random: seededRandom(random.bits32()),
-      asyncStorageWrites: true,
-      ...replicationLimits,
-      checkQuorum: true,
-      preVote: options.preVote,
-      rankedElections: options.preVote,
-      observer: raftLog(log, booted.id, () => raft.term),
-    });
-    if (booted.peers.length > 0) raft.bootstrap(booted.peers);
-    return raft;
-  }
-
   #makeMember(): RaftLoop {
-    const { options, booted } = this.#parts;
+    const { booted } = this.#parts;
     return new RaftLoop({
       ...this.#parts,
-      settings: {
-        id: booted.id,
-        clusterId: booted.clusterId,
-        heartbeatMs: options.heartbeatMs,
-        requestTimeoutMs: 5000 + 2 * options.electionMs,
-        maxRequestBytes: options.maxRequestBytes,
-        snapshotCatchUpEntries: options.snapshotCatchUpEntries,
-        snapshotCount: options.snapshotCount,
-        warningApplyMs: options.warningApplyMs,
-        applyPauseMs: options.applyPauseMs,
-        prioritizesRevokes: options.prioritizesRevokes,
-      },
+      settings: loopSettings(this.#parts),
       raft: this.raft,
       storage: booted.storage,
       wal: booted.wal,
@@ -282,12 +197,9 @@ export class EtcdMember {
       },
       termBegan: () => this.#termBegan(),
       timeoutError: (sinceMs) => this.peers?.timeoutError(sinceMs) ?? errors.timeout(),
-      saveSnapshot: (snapshot, done) =>
-        this.#received.prepare(snapshotIndex(snapshot), () =>
-          this.#snapshots?.saveReceived(snapshot, done),
-        ),
+      saveSnapshot: (snapshot, done) => this.#snapshots.receive(snapshot, done),
       installSnapshot: (snapshot) => this.#installSnapshot(snapshot),
-      mayCompact: () => this.#sending.isIdle,
+      mayCompact: () => !this.#snapshots.needsLog,
     });
   }
 
@@ -322,22 +234,13 @@ export class EtcdMember {
     };
   }
 
-  /** Renewals of leases, as long as this member leads. */
-  get renewals(): LeaseRenewals {
-    return this.#leaseClock.renewals;
-  }
-
-  /** To be called by the backend in each commit: the index goes with the data it describes. */
+  /** The backend calls this in each commit, so the index is stored with the data it describes. */
   beforeCommit(): void {
     const index = this.#consistentIndex;
     const term = this.#consistentTerm;
     if (index === 0) return;
     this.#records.saveConsistentIndex(index, term);
-    this.#committed = this.#stateAt(index, term);
-  }
-
-  #stateAt(index: number, term: number): CommittedState | undefined {
-    return committedState(index, term, this.member.confState, this.#storedMembership());
+    this.#snapshots.committing(index, term);
   }
 
   /** Starts to tick; `ready` is called when the member has published itself through the log. */
@@ -350,29 +253,18 @@ export class EtcdMember {
     const { options, cluster, clusterId, member } = this;
     this.#publishing = publish({ ...options, cluster, clusterId, member, clock, log }, ready);
     this.duties.start(booted.members ?? known);
-    this.#stopAutoCompaction = startAutoCompaction(this.clock, this.log, {
-      ...this.options.autoCompaction,
-      currentRevision: () => this.store.currentRevision,
-      isLeader: () => this.member.isLeader,
-      compact: (revision, done) => {
-        const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
-        this.member.propose("compaction", request, (outcome) => {
-          done(outcome instanceof EtcdError ? outcome.message : undefined);
-        });
-      },
-    });
+    this.#stopAutoCompaction = compactByRetention(this);
     if (this.store.pendingCompactions > 0) this.compactions.run();
-    this.#snapshots?.start();
-    this.#leaseClock.start();
+    this.#snapshots.start();
+    this.leases.start();
   }
 
   /** Takes no more requests; `done` when the log is written and closed. */
   stop(done: (error: Error | undefined) => void): void {
     this.#stopAutoCompaction();
     this.compactions.stop();
-    this.#received.stop();
-    this.#snapshots?.stop();
-    this.#leaseClock.stop();
+    this.#snapshots.stop();
+    this.leases.stop();
     this.duties.stop();
     this.member.stop();
     this.peers?.transport.stop();
@@ -411,20 +303,20 @@ export class EtcdMember {
       "incoming-leader-snapshot-index": index,
     };
     log.info("applying snapshot", fields);
-    const { installDatabase, failpoint } = this.#parts;
-    if (installDatabase === undefined) throw new Error("this member takes no snapshots");
-    failpoint?.("applyBeforeOpenSnapshot");
-    this.backend = installDatabase(index);
-    failpoint?.("applyAfterOpenSnapshot");
-    log.info("applySnapshot: opened snapshot backend");
-    this.#records = new ClusterRecords(this.backend.backend);
+    this.#snapshots.install(index, (backend, prepared) => this.#restoreFrom(backend, prepared));
+    this.#publishing?.snapshotInstalled();
+    log.info("applied snapshot", fields);
+  }
+
+  /** Replaces all replicated state by that of another database. */
+  #restoreFrom(backend: BackendHost, prepared?: Prepared): void {
+    const { log } = this;
+    this.backend = backend;
+    this.#records = new ClusterRecords(backend.backend);
     const held = this.#records.consistentIndex();
-    assert(held === index, "a snapshot's database stands at its index");
     this.#consistentIndex = held;
     this.#consistentTerm = this.#records.term();
-    this.#committed = undefined;
     log.info("restoring mvcc store");
-    const prepared = this.#received.take(index);
     this.store = new Store(this.backend.backend, prepared?.restore);
     log.info("restored mvcc store", { "consistent-index": held });
     log.info("restoring lease store");
@@ -446,18 +338,14 @@ export class EtcdMember {
     log.info("restored cluster configuration");
     this.peers?.replace();
     this.hub.storeReplaced();
-    this.#snapshots?.installed(index);
-    this.#publishing?.snapshotInstalled();
-    log.info("applied snapshot", fields);
   }
 
   #versionChanged(version: string, previous: string | undefined): void {
     const { options, log, clusterId, memberId } = this;
     const place = { options, log, clusterId, memberId, records: this.#records };
-    if (clusterVersionChanged(place, version, previous)) this.#snapshots?.force();
+    if (clusterVersionChanged(place, version, previous)) this.#snapshots.force();
   }
 
-  /** Whether a downgrade is under way, and to which version. */
   downgradeInfo(): { enabled: boolean; targetVersion: string } {
     const record = this.#records.downgrade();
     return record?.enabled === true ? record : { enabled: false, targetVersion: "" };
@@ -476,7 +364,7 @@ export class EtcdMember {
     this.hub.tick(nowMs);
     this.#room.look();
     this.#parts.endTurn();
-    this.#snapshots?.applied(this.member.appliedIndex);
+    this.#snapshots.applied(this.member.appliedIndex);
     if (this.backend.durable?.maybeCommit(nowMs)) this.member.wake();
   }
 

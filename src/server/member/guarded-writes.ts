@@ -13,10 +13,10 @@ import {
   type TxnRequest,
 } from "../../core/proto/index.ts";
 import type { Settled } from "./turn/raft-loop.ts";
-import type { EtcdMember } from "./etcd-member.ts";
+import type { MemberState } from "./member-state.ts";
 
 type Guarded = Pick<
-  EtcdMember,
+  MemberState,
   "member" | "backend" | "log" | "options" | "memberId" | "isOverQuota"
 >;
 

@@ -5,12 +5,12 @@ import type { AskPeer, RaftPort } from "../../io/rafthttp/index.ts";
 import type { Snapshotter } from "../../io/snap/index.ts";
 import type { BackendHost } from "./backend-host.ts";
 import type { Booted } from "./start/bootstrap.ts";
-import type { CorruptionOptions } from "./upkeep/corruption-duty.ts";
 import type { LeaseOptions } from "./leases/lease-clock.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Sha1 } from "./start/initial-cluster.ts";
 import type { PeerTransport } from "./cluster/peers.ts";
 import type { ReceivedReader } from "./snapshot/received-database.ts";
+import type { CorruptionOptions } from "./upkeep/corruption.ts";
 
 export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   readonly name: string;

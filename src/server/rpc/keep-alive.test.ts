@@ -22,7 +22,7 @@ function stream(): {
 } {
   const { server } = leadingServer();
   const renewals = new Map<bigint, Renewed>();
-  server.duties.leases.renew = (id, done) => void renewals.set(id, done);
+  server.leases.renew = (id, done) => void renewals.set(id, done);
   const seen: string[] = [];
   let isPaused = false;
   const call = {

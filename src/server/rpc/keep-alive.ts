@@ -64,7 +64,7 @@ export class KeepAliveStream implements RequestSink {
     // Made before the renewal: a client must not see that a lease lived at a later revision.
     const header = headerOf(this.#context);
     this.#check(ID);
-    this.#context.server.duties.leases.renew(
+    this.#context.server.leases.renew(
       ID,
       (outcome) => {
         if (outcome instanceof EtcdError) return this.#failIn(turn, outcome);

@@ -93,7 +93,7 @@ const timeToLive = (context: RpcContext): MethodHandler =>
         time === undefined ? { TTL: -1 } : { TTL: time.ttl, grantedTTL: time.grantedTtl };
       replyInSteps(context, call, timeFields({ ID, ...fields }, time?.keys ?? []));
     };
-    server.duties.leases.timeToLive(ID, { wantsKeys }, told, () => call.ended);
+    server.leases.timeToLive(ID, { wantsKeys }, told, () => call.ended);
   });
 
 /** Keys written in one step. */

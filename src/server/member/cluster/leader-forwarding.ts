@@ -2,7 +2,6 @@
 // (the loops of EtcdServer.LeaseRenew, LeaseTimeToLive and PromoteMember).
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
-import { MalformedError } from "../../../core/proto/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import type { AskPeer, PeerAnswer, PeerQuestion } from "../../../io/rafthttp/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
@@ -85,12 +84,9 @@ export class LeaderForwarding {
 
 const attemptMs = 2000;
 
-/** What another member answered may be no message: then it does not count. */
-export function orNothing<Outcome>(read: () => Outcome): Outcome | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof MalformedError) return undefined;
-    throw error;
-  }
-}
+/** Returns undefined for a member that cannot reach others. */
+export const forwardingOf = (
+  { member, cluster, clock }: Omit<LeaderForwardingParts, "ask">,
+  ask: AskPeer | undefined,
+): LeaderForwarding | undefined =>
+  ask === undefined ? undefined : new LeaderForwarding({ member, cluster, clock, ask });

@@ -8,7 +8,8 @@ import {
   encodeLeaseKeepAliveRequest,
   makeLeaseKeepAliveRequest,
 } from "../../../core/proto/index.ts";
-import { type LeaderForwarding, orNothing } from "../cluster/leader-forwarding.ts";
+import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
+import { askAboutLease } from "./lease-question.ts";
 
 /** Leases asked for at once. Others wait, in order. */
 const askedMax = 128;
@@ -47,19 +48,11 @@ export class ForwardedRenewals {
   #ask(id: Id64, waiting: readonly Waiting[]): void {
     this.#asked++;
     const body = encodeLeaseKeepAliveRequest(makeLeaseKeepAliveRequest({ ID: id }));
-    const headers = { "Content-Type": "application/protobuf" };
-    this.#forwarding.ask<number>(
-      { method: "POST", path: "/leases", headers, body },
-      ({ status, body: said }) => {
-        if (status === 404) return 0;
-        if (status !== 200) return undefined;
-        return orNothing(() => decodeLeaseKeepAliveResponse(said).TTL);
-      },
-      (outcome) => {
-        this.#asked--;
-        for (const one of waiting) if (!one.isOver()) one.done(outcome);
-        this.#askMore();
-      },
-    );
+    const decode = (answer: Uint8Array): number => decodeLeaseKeepAliveResponse(answer).TTL;
+    askAboutLease(this.#forwarding, { path: "/leases", body, decode, notFound: 0 }, (outcome) => {
+      this.#asked--;
+      for (const one of waiting) if (!one.isOver()) one.done(outcome);
+      this.#askMore();
+    });
   }
 }

@@ -17,7 +17,7 @@ export type Renewed = (outcome: number | EtcdError) => void;
 /** A member that missed so many heartbeats may have lost the lead without knowing. */
 const missedHeartbeatsMax = 3;
 /** A lease may be granted already and not applied here: it is waited for so long (applyTimeout). */
-const applyTimeoutMs = 1000;
+export const applyTimeoutMs = 1000;
 
 interface Waiting {
   readonly id: Id64;

@@ -1,26 +1,24 @@
-// Renewing leases and asking for the time they have left: the leader knows, other members ask it
-// (EtcdServer.LeaseRenew, LeaseTimeToLive; lease/leasehttp).
+// A member's leases: their expiry, their renewal and their remaining time. Only the leader knows the
+// times, so other members forward to it (EtcdServer.LeaseRenew, LeaseTimeToLive).
 import type { Id64 } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
-import type { Lessor } from "../../../core/lease/index.ts";
 import {
   decodeLeaseInternalResponse,
   encodeLeaseInternalRequest,
   makeLeaseInternalRequest,
   makeLeaseTimeToLiveRequest,
 } from "../../../core/proto/index.ts";
-import { behind, type Clock, type Failpoint } from "../../../io/host/index.ts";
+import { behind, type Failpoint } from "../../../io/host/index.ts";
+import type { MemberState } from "../member-state.ts";
+import type { ServerParts } from "../server-parts.ts";
 import { ForwardedRenewals } from "./forwarded-renewals.ts";
-import { type LeaderForwarding, orNothing } from "../cluster/leader-forwarding.ts";
-import type { LeaseRenewals } from "./lease-renewals.ts";
-import type { RaftLoop } from "../turn/raft-loop.ts";
+import { forwardingOf, type LeaderForwarding } from "../cluster/leader-forwarding.ts";
+import { applyTimeoutMs, type LeaseRenewals, type Renewed } from "./lease-renewals.ts";
+import { askAboutLease } from "./lease-question.ts";
+import { LeaseClock } from "./lease-clock.ts";
 
-export interface LeasesParts {
-  readonly lessor: Lessor;
-  readonly member: RaftLoop;
-  readonly clock: Clock;
+interface LeaseParts extends Pick<MemberState, "lessor" | "member" | "clock"> {
   readonly forwarding: LeaderForwarding | undefined;
-  readonly renewals: () => LeaseRenewals;
   readonly failpoint: Failpoint | undefined;
 }
 
@@ -32,36 +30,45 @@ export interface LeaseTime {
   readonly keys: Iterable<Uint8Array>;
 }
 
-/** Seconds granted; 0: there is no such lease, or it is past its time. */
-export type Renewed = (outcome: number | EtcdError) => void;
 /** Undefined: there is no such lease. */
 export type Timed = (outcome: LeaseTime | undefined | EtcdError) => void;
 
-const headers = { "Content-Type": "application/protobuf" };
-/** A lease is waited for so long: it may be granted already and not applied here (applyTimeout). */
-const applyTimeoutMs = 1000;
 const pollMs = 20;
 
-export class Leases {
-  readonly #parts: LeasesParts;
+export class LeaseService {
+  /** Renews leases while this member leads. */
+  readonly renewals: LeaseRenewals;
+  readonly #parts: LeaseParts;
+  readonly #expiry: LeaseClock;
   readonly #forwarded: ForwardedRenewals | undefined;
 
-  constructor(parts: LeasesParts) {
-    this.#parts = parts;
-    const { forwarding } = parts;
+  constructor(owner: MemberState, { ask, failpoint, hold }: ServerParts) {
+    const { lessor, member, clock, log, auth } = owner;
+    const forwarding = forwardingOf(owner, ask);
+    this.#parts = { lessor, member, clock, forwarding, failpoint };
+    this.#expiry = new LeaseClock(lessor, member, clock, log, auth, hold?.free);
+    this.renewals = this.#expiry.renewals;
     if (forwarding !== undefined) this.#forwarded = new ForwardedRenewals(forwarding);
+  }
+
+  start(): void {
+    this.#expiry.start();
+  }
+
+  stop(): void {
+    this.#expiry.stop();
   }
 
   /** `isOver` tells that nobody waits any more. */
   renew(id: Id64, done: Renewed, isOver: () => boolean): void {
-    const { lessor, renewals, forwarding } = this.#parts;
+    const { lessor, forwarding } = this.#parts;
     if (!lessor.isPrimary) return this.#renewThere(id, done, isOver);
     const renewed: Renewed = (outcome) => {
       const isLost = outcome === errors.notPrimaryLessor() && !lessor.isPrimary;
       if (isLost && forwarding !== undefined) this.#renewThere(id, done, isOver);
       else done(outcome);
     };
-    renewals().renew(id, renewed, isOver);
+    this.renewals.renew(id, renewed, isOver);
   }
 
   #renewThere(id: Id64, done: Renewed, isOver: () => boolean): void {
@@ -71,12 +78,12 @@ export class Leases {
 
   /** For another member that asks: as the primary lessor, or not at all. */
   renewHere(id: Id64, done: Renewed, isOver: () => boolean): void {
-    const { lessor, renewals } = this.#parts;
+    const { lessor } = this.#parts;
     this.#whenKnown(id, (error) => {
       if (error !== undefined) return done(error);
       this.#behind("beforeServeHTTPLeaseRenew", () => {
         if (!lessor.isPrimary) return done(errors.notPrimaryLessor());
-        renewals().renew(id, done, isOver);
+        this.renewals.renew(id, done, isOver);
       });
     });
   }
@@ -116,17 +123,9 @@ export class Leases {
     const body = encodeLeaseInternalRequest(
       makeLeaseInternalRequest({ leaseTimeToLiveRequest: request }),
     );
-    forwarding.ask<LeaseTime | "none">(
-      { method: "POST", path: "/leases/internal", headers, body },
-      ({ status, body: said }) => {
-        if (status === 404) return "none";
-        if (status !== 200) return undefined;
-        return orNothing(() => {
-          const answer = decodeLeaseInternalResponse(said).leaseTimeToLiveResponse;
-          if (answer === undefined) return undefined;
-          return { ttl: answer.TTL, grantedTtl: answer.grantedTTL, keys: answer.keys };
-        });
-      },
+    askAboutLease<LeaseTime | "none">(
+      forwarding,
+      { path: "/leases/internal", body, decode: decodeTime, notFound: "none" },
       (outcome) => done(outcome === "none" ? undefined : outcome),
       isOver,
     );
@@ -152,4 +151,10 @@ export class Leases {
     const keys = wantsKeys ? lessor.eachKeyOf(id) : [];
     return { ttl: view.remainingSeconds, grantedTtl: view.grantedTtl, keys };
   }
+}
+
+function decodeTime(bytes: Uint8Array): LeaseTime | undefined {
+  const answer = decodeLeaseInternalResponse(bytes).leaseTimeToLiveResponse;
+  if (answer === undefined) return undefined;
+  return { ttl: answer.TTL, grantedTtl: answer.grantedTTL, keys: answer.keys };
 }

@@ -3,7 +3,7 @@
 import { CheckpointJob } from "../../../core/mvcc/index.ts";
 import type { Cancel } from "../../../io/host/index.ts";
 import type { CheckpointWriter } from "../backend-host.ts";
-import type { EtcdMember } from "../etcd-member.ts";
+import type { MemberState } from "../member-state.ts";
 
 /** A smaller index is read from its records at once. */
 const keysMin = 20_000;
@@ -17,7 +17,7 @@ const keysPerStep = 500;
 /** Between two writes when nothing else is to be done. */
 const keysPerStepAtStop = 10_000;
 
-type Place = Pick<EtcdMember, "store" | "backend" | "clock" | "log">;
+type Place = Pick<MemberState, "store" | "backend" | "clock" | "log">;
 
 interface Running {
   readonly job: CheckpointJob;

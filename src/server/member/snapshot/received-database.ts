@@ -23,8 +23,8 @@ export interface ReceivedParts {
   readonly newLessor: () => Lessor;
 }
 
-/** Of the database received for the snapshot at `index`. */
-interface Prepared {
+/** The key index and leases of the database received for the snapshot at `index`. */
+export interface Prepared {
   readonly index: number;
   readonly restore: IndexRestore;
   readonly lessor: Lessor;

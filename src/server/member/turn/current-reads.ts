@@ -2,17 +2,19 @@
 // question for it, so a member that follows first looks at what has reached it: at the end of its next turn.
 
 import type { MemberParts } from "./member-parts.ts";
-import type { RaftLoop } from "./raft-loop.ts";
+
+interface Loop {
+  readonly isLeader: boolean;
+  readonly isStopped: boolean;
+  wake(): void;
+}
 
 export class CurrentReads {
-  readonly #member: Pick<RaftLoop, "isLeader" | "isStopped" | "wake">;
+  readonly #member: Loop;
   readonly #hold: MemberParts["hold"];
   #waiting: (() => void)[] = [];
 
-  constructor(
-    member: Pick<RaftLoop, "isLeader" | "isStopped" | "wake">,
-    hold: MemberParts["hold"],
-  ) {
+  constructor(member: Loop, hold: MemberParts["hold"]) {
     this.#member = member;
     this.#hold = hold;
   }

@@ -11,22 +11,15 @@ import {
 } from "../../../core/proto/index.ts";
 import type { Cancel } from "../../../io/host/index.ts";
 import type { AskPeer } from "../../../io/rafthttp/index.ts";
-import { checkEvery, CorruptionChecker } from "./corruption.ts";
+import { checkEvery, CorruptionChecker, type CorruptionOptions } from "./corruption.ts";
 import { peerHashes } from "./peer-hashes.ts";
-import type { EtcdMember } from "../etcd-member.ts";
-
-export interface CorruptionOptions {
-  /** etcd's `--corrupt-check-time`; 0 is never. */
-  readonly corruptCheckMs?: number;
-  /** `--compact-hash-check-time` with the feature gate CompactHashCheck, else 0. */
-  readonly compactHashCheckMs?: number;
-}
+import type { MemberState } from "../member-state.ts";
 
 /** About microseconds of hashing between two rounds of the event loop. */
 const sliceBudget = 2000;
 
 type Place = Pick<
-  EtcdMember,
+  MemberState,
   "store" | "cluster" | "clusterId" | "memberId" | "member" | "clock" | "log"
 >;
 
@@ -103,7 +96,7 @@ export class CorruptionDuty {
 
 /** HashKV at a revision, 0 being the newest, in slices. */
 export function hashAt(
-  { store, clock }: Pick<EtcdMember, "store" | "clock">,
+  { store, clock }: Pick<MemberState, "store" | "clock">,
   revision: number,
   done: (hash: KeyValueHash | EtcdError) => void,
 ): void {

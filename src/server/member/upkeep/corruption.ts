@@ -5,6 +5,13 @@ import { EtcdError, errors } from "../../../core/errors/index.ts";
 import type { KeyValueHash } from "../../../core/mvcc/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
 
+export interface CorruptionOptions {
+  /** etcd's `--corrupt-check-time`; 0 is never. */
+  readonly corruptCheckMs?: number;
+  /** `--compact-hash-check-time` with the feature gate CompactHashCheck, else 0. */
+  readonly compactHashCheckMs?: number;
+}
+
 /** A peer's answer to a question for its hash (GET /members/hashkv). */
 export interface HashAnswer {
   /** The peer's newest revision. */

@@ -4,15 +4,15 @@
 // keeps writes away from all members while reads are answered.
 import type { Id64 } from "../../../base/index.ts";
 import { AlarmType } from "../../../core/proto/index.ts";
-import type { EtcdMember } from "../etcd-member.ts";
+import type { MemberState } from "../member-state.ts";
 import type { ServerParts } from "../server-parts.ts";
 
 type Place = Pick<
-  EtcdMember,
+  MemberState,
   "memberId" | "cluster" | "alarms" | "backend" | "clock" | "member"
 > & {
-  readonly raft: Pick<EtcdMember["raft"], "basicStatus">;
-  readonly peers: Pick<NonNullable<EtcdMember["peers"]>, "isConnectedSince"> | undefined;
+  readonly raft: Pick<MemberState["raft"], "basicStatus">;
+  readonly peers: Pick<NonNullable<MemberState["peers"]>, "isConnectedSince"> | undefined;
 };
 
 /** Room may come: a log is rotated, somebody tidies up. */

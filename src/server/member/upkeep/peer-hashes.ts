@@ -4,11 +4,11 @@ import { errors } from "../../../core/errors/index.ts";
 import type { Member as ClusterMember } from "../../../core/membership/index.ts";
 import type { AskPeer, PeerAnswer } from "../../../io/rafthttp/index.ts";
 import { type AskPeers, clusterIdMismatch, type HashAnswer, type PeerHash } from "./corruption.ts";
-import type { EtcdMember } from "../etcd-member.ts";
+import type { MemberState } from "../member-state.ts";
 
 const hashKvPath = "/members/hashkv";
 
-type Place = Pick<EtcdMember, "cluster" | "clusterId" | "memberId" | "log" | "member">;
+type Place = Pick<MemberState, "cluster" | "clusterId" | "memberId" | "log" | "member">;
 
 /** All at once; of each member its URLs one after the other, until one answers. */
 export function peerHashes(place: Place, ask: AskPeer | undefined): AskPeers {

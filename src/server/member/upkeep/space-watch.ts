@@ -8,7 +8,7 @@ import {
   makeAlarmRequest,
 } from "../../../core/proto/index.ts";
 import type { Cancel } from "../../../io/host/index.ts";
-import type { EtcdMember } from "../etcd-member.ts";
+import type { MemberState } from "../member-state.ts";
 
 const intervalMs = 1000;
 /** Looks in a row that must find room: a disk that fills and empties must not raise and clear in turns. */
@@ -17,7 +17,7 @@ const looksNeeded = 3;
 const quotaPartFree = 0.05;
 
 type Watched = Pick<
-  EtcdMember,
+  MemberState,
   "alarms" | "clock" | "isOverQuota" | "log" | "member" | "memberId" | "options"
 >;
 

@@ -1,0 +1,37 @@
+// What a member's services may read of it. They depend on this interface, not on the class that owns them.
+import type { Id64 } from "../../base/index.ts";
+import type { Alarms } from "../../core/apply/index.ts";
+import type { AuthStore } from "../../core/auth/index.ts";
+import type { Lessor } from "../../core/lease/index.ts";
+import type { Cluster } from "../../core/membership/index.ts";
+import type { Store } from "../../core/mvcc/index.ts";
+import type { RawNode } from "../../core/raft/index.ts";
+import type { Clock, Log } from "../../io/host/index.ts";
+import type { BackendHost } from "./backend-host.ts";
+import type { RaftLoop } from "./turn/raft-loop.ts";
+import type { Peers } from "./cluster/peers.ts";
+import type { ServerOptions } from "./server-parts.ts";
+
+export interface MemberState {
+  readonly options: ServerOptions;
+  readonly log: Log;
+  readonly clock: Clock;
+  readonly memberId: Id64;
+  readonly clusterId: Id64;
+  /** Installing a snapshot replaces the store and the backend, so read them at each use. */
+  readonly store: Store;
+  readonly backend: BackendHost;
+  readonly lessor: Lessor;
+  readonly cluster: Cluster;
+  readonly alarms: Alarms;
+  readonly auth: AuthStore;
+  readonly member: RaftLoop;
+  /** Only the raft loop steps it. Others read its status or ask for a leadership transfer. */
+  readonly raft: RawNode;
+  /** The other members; undefined without a transport. */
+  readonly peers: Peers | undefined;
+  /** Whether the quota or the disk has no room for this many more bytes. */
+  isOverQuota(bytes: number): boolean;
+  /** Whether a downgrade is under way, and to which version. */
+  downgradeInfo(): { enabled: boolean; targetVersion: string };
+}

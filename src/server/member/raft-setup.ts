@@ -1,0 +1,41 @@
+// Turns a member's options into its raft node and the settings of its raft loop.
+import { RawNode } from "../../core/raft/index.ts";
+import { seededRandom } from "../../base/index.ts";
+import { raftLog } from "./cluster/raft-log.ts";
+import { replicationLimits } from "./cluster/replication-limits.ts";
+import type { ServerParts } from "./server-parts.ts";
+import type { MemberSettings } from "./turn/member-parts.ts";
+
+/** How long a request may take: 5 s for the disk and time for two elections (etcd's ReqTimeout). */
+export const requestTimeoutMs = (electionMs: number): number => 5000 + 2 * electionMs;
+
+export function startRaft({ options, booted, random, log }: ServerParts): RawNode {
+  const raft: RawNode = new RawNode({
+    id: booted.id,
+    electionTicks: Math.trunc(options.electionMs / options.heartbeatMs),
+    heartbeatTicks: 1,
+    storage: booted.storage,
+    random: seededRandom(random.bits32()),
+    asyncStorageWrites: true,
+    ...replicationLimits,
+    checkQuorum: true,
+    preVote: options.preVote,
+    rankedElections: options.preVote,
+    observer: raftLog(log, booted.id, () => raft.term),
+  });
+  if (booted.peers.length > 0) raft.bootstrap(booted.peers);
+  return raft;
+}
+
+export const loopSettings = ({ options, booted }: ServerParts): MemberSettings => ({
+  id: booted.id,
+  clusterId: booted.clusterId,
+  heartbeatMs: options.heartbeatMs,
+  requestTimeoutMs: requestTimeoutMs(options.electionMs),
+  maxRequestBytes: options.maxRequestBytes,
+  snapshotCatchUpEntries: options.snapshotCatchUpEntries,
+  snapshotCount: options.snapshotCount,
+  warningApplyMs: options.warningApplyMs,
+  applyPauseMs: options.applyPauseMs,
+  prioritizesRevokes: options.prioritizesRevokes,
+});

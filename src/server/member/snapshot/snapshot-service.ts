@@ -1,0 +1,132 @@
+// A member's snapshots: it makes its own, sends them to members that lag, and receives the leader's.
+import { assert } from "../../../base/index.ts";
+import { ClusterRecords } from "../../../core/apply/index.ts";
+import { type Message, type Snapshot, snapshotIndex } from "../../../core/raft/index.ts";
+import type { StoredMembership } from "../../../io/snap/index.ts";
+import type { BackendHost } from "../backend-host.ts";
+import { lessorFor } from "../leases/lease-clock.ts";
+import type { ServerParts } from "../server-parts.ts";
+import type { MemberState } from "../member-state.ts";
+import { type CommittedState, committedState } from "./committed-state.ts";
+import { type Prepared, ReceivedDatabase } from "./received-database.ts";
+import { SnapshotSending } from "./snapshot-sending.ts";
+import { Snapshots } from "./snapshots.ts";
+
+type Owner = Pick<MemberState, "backend" | "cluster" | "member" | "peers">;
+
+export class SnapshotService {
+  readonly #owner: Owner;
+  readonly #parts: ServerParts;
+  /** Undefined for a member whose backend lives in memory. */
+  readonly #files: Snapshots | undefined;
+  readonly #received: ReceivedDatabase;
+  readonly #sending: SnapshotSending;
+  #committed: CommittedState | undefined;
+
+  constructor(owner: Owner, parts: ServerParts) {
+    this.#owner = owner;
+    this.#parts = parts;
+    this.#files = this.#makeFiles();
+    this.#received = new ReceivedDatabase({ ...parts, newLessor: () => lessorFor(parts.options) });
+    this.#sending = new SnapshotSending({
+      member: () => owner.member,
+      clock: parts.clock,
+      log: parts.log,
+      durable: () => owner.backend.durable,
+      committed: () => this.#committed ?? this.#stateAtOpening(),
+      send: (snapshot) => owner.peers?.transport.sendSnapshot(snapshot),
+    });
+  }
+
+  start(): void {
+    this.#files?.start();
+  }
+
+  stop(): void {
+    this.#received.stop();
+    this.#files?.stop();
+  }
+
+  /** Makes a snapshot if enough entries were applied since the last one. */
+  applied(index: number): void {
+    this.#files?.applied(index);
+  }
+
+  /** Makes a snapshot at the end of the next turn. */
+  force(): void {
+    this.#files?.force();
+  }
+
+  /** Notes the entry that the backend is committing. A copy of the database is sent with this index. */
+  committing(index: number, term: number): void {
+    this.#committed = this.#stateAt(index, term);
+  }
+
+  /** Sends the database with raft's snapshot message. */
+  send(message: Message): void {
+    this.#sending.send(message);
+  }
+
+  /** Whether a receiver of a snapshot may still need the entries after it. */
+  get needsLog(): boolean {
+    return !this.#sending.isIdle;
+  }
+
+  /** Reads a received database in steps, then makes its snapshot durable. */
+  receive(snapshot: Snapshot, done: (error: Error | undefined) => void): void {
+    this.#received.prepare(snapshotIndex(snapshot), () =>
+      this.#files?.saveReceived(snapshot, done),
+    );
+  }
+
+  /** Puts a received database in place. `restore` rebuilds the member's state from it. */
+  install(index: number, restore: (backend: BackendHost, prepared?: Prepared) => void): void {
+    const { installDatabase, failpoint, log } = this.#parts;
+    if (installDatabase === undefined) throw new Error("this member takes no snapshots");
+    failpoint?.("applyBeforeOpenSnapshot");
+    const backend = installDatabase(index);
+    failpoint?.("applyAfterOpenSnapshot");
+    log.info("applySnapshot: opened snapshot backend");
+    const held = new ClusterRecords(backend.backend).consistentIndex();
+    assert(held === index, "a snapshot's database stands at its index");
+    this.#committed = undefined;
+    restore(backend, this.#received.take(index));
+    this.#files?.installed(index);
+  }
+
+  #makeFiles(): Snapshots | undefined {
+    const { booted, backend, snapshotter, options } = this.#parts;
+    if (backend.durable === undefined || snapshotter === undefined) return undefined;
+    const parts = {
+      ...options,
+      ...this.#parts,
+      memberId: booted.id,
+      wal: booted.wal,
+      storage: booted.storage,
+      snapshotter,
+      durable: () => this.#owner.backend.durable,
+      confState: () => this.#owner.member.confState,
+      membership: () => this.#membership(),
+    };
+    return new Snapshots(parts, booted.snapshotIndex);
+  }
+
+  /** Before its first commit, a database holds what it held when it was opened. */
+  #stateAtOpening(): CommittedState | undefined {
+    const records = new ClusterRecords(this.#owner.backend.backend);
+    return this.#stateAt(records.consistentIndex(), records.term());
+  }
+
+  #stateAt(index: number, term: number): CommittedState | undefined {
+    return committedState(index, term, this.#owner.member.confState, this.#membership());
+  }
+
+  #membership(): StoredMembership {
+    const { cluster } = this.#owner;
+    return {
+      members: cluster.members(),
+      removed: cluster.removedIds(),
+      clusterVersion: cluster.version,
+    };
+  }
+}
