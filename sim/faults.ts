@@ -7,7 +7,7 @@ import { type ConfChange, ConfChangeType, makeConfChange } from "../src/core/pro
 import type { SimMember } from "./member/member.ts";
 import { type Fault, seedFor } from "./plan.ts";
 import { Violation } from "./judge/violation.ts";
-import type { World } from "./world.ts";
+import type { Stage } from "./stage.ts";
 
 const pollUs = 200_000;
 const firstLearnerId = 0x1ea0_0000_0000_0000n;
@@ -18,13 +18,13 @@ const learnerName = (id: Id64): string => `l${id - firstLearnerId + 1n}`;
 type FaultOf<Kind extends Fault["kind"]> = Extract<Fault, { kind: Kind }>;
 
 export class Faults {
-  readonly #world: World;
+  readonly #world: Stage;
   readonly #random: RandomSource;
   readonly counts: Record<string, number> = {};
   #learner: SimMember | undefined;
   #learners = 0;
 
-  constructor(world: World) {
+  constructor(world: Stage) {
     this.#world = world;
     this.#random = seededRandom(seedFor(world.plan.seed, "fault details"));
   }

@@ -1,6 +1,25 @@
 // Everything a run depends on, as plain data: the same plan is the same run. A seed becomes a plan; a
 // plan can be kept, shortened and run again.
-import type { BytesPlan } from "./network/rafthttp/plan.ts";
+
+/** Chances are out of a million. */
+export interface BytesPlan {
+  /** For each run of bytes that is sent: it is cut at any byte, and the rest comes later. */
+  readonly splitPpm: number;
+  /** Sent and not read. */
+  readonly windowBytes: number;
+  /** What waits in the sender before it is told to wait. */
+  readonly sendBufferBytes: number;
+  /** Of each direction between two members; absent: as many as you like. */
+  readonly bytesPerSecond?: number;
+  /** For each dial. */
+  readonly refusePpm: number;
+  /** For each end that a reset should reach: it hears nothing of it. */
+  readonly halfOpenPpm: number;
+  readonly readTimeoutMs: number;
+  readonly writeTimeoutMs: number;
+  readonly postTimeoutMs: number;
+  readonly snapshotStallMs: number;
+}
 
 export interface ClusterPlan {
   readonly heartbeatMs: number;

@@ -19,19 +19,21 @@ import { Oracle } from "./judge/oracle.ts";
 import { type Plan, seedFor } from "./plan.ts";
 import { RaftChecks } from "./judge/raft-checks.ts";
 import { ByteNetwork } from "./network/rafthttp/network.ts";
-import { ByteChecks, connectByBytes } from "./network/rafthttp/world.ts";
+import { connectByBytes } from "./network/rafthttp/world.ts";
 import { Trace } from "./judge/trace.ts";
-import type { DatabaseCarrier } from "./network/transport.ts";
+import type { DatabaseCarrier, LinkedMember } from "./network/transport.ts";
 import { hold, PowerLoss, Violation } from "./judge/violation.ts";
 import { lookAtPromptness } from "./judge/watch-promptness.ts";
 import { WatchClient } from "./load/watch-client.ts";
+import { ByteChecks } from "./network/rafthttp/checks.ts";
+import type { Stage } from "./stage.ts";
 
 const hashCheckUs = 5_000_000;
 /** Ten times what the busiest run needs. */
 const eventsMax = 4_000_000;
 const watchStepUs = 50_000;
 
-export class World {
+export class World implements Stage {
   readonly plan: Plan;
   readonly loop = new Loop();
   readonly trace = new Trace();
@@ -276,7 +278,7 @@ export class World {
     },
   };
 
-  #send(from: SimMember, messages: readonly Message[]): void {
+  #send(from: LinkedMember, messages: readonly Message[]): void {
     for (const message of messages) {
       this.checks.sends(from.witness, message);
       const to = this.members.find(({ id }) => id === message.to);

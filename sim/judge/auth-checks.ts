@@ -28,6 +28,7 @@ import {
   type ResponseHeader,
   type TxnRequest,
 } from "../../src/core/proto/index.ts";
+import type { Request } from "../load/request.ts";
 import {
   adminRefusal,
   type Asking,
@@ -35,11 +36,11 @@ import {
   type AuthState,
   refusal,
 } from "./auth-model.ts";
-import type { Reply, Request } from "../load/calls.ts";
+import type { Reply } from "../load/calls.ts";
 import { hashedPassword } from "../member/credentials.ts";
 import type { Model } from "./model.ts";
-import type { Call } from "./oracle.ts";
 import { hold } from "./violation.ts";
+import type { Call } from "./call.ts";
 
 export const authTexts: Readonly<Record<AuthError, string>> = {
   userEmpty: errors.userEmpty().message,

@@ -10,8 +10,9 @@ import {
   decodeTxnResponse,
   type RangeResponse,
 } from "../../src/core/proto/index.ts";
-import type { Reply, Request } from "../load/calls.ts";
-import type { Call } from "./oracle.ts";
+import type { Reply } from "../load/calls.ts";
+import type { Request } from "../load/request.ts";
+import type { Call } from "./call.ts";
 
 export interface HistoryOperation {
   readonly kind: "put" | "get" | "delete" | "swap";

@@ -7,14 +7,14 @@ import {
 } from "../../src/core/proto/index.ts";
 import { Clients } from "../load/clients.ts";
 import type { PlannedAction, PlannedOp } from "../plan.ts";
-import type { World } from "../world.ts";
+import type { Stage } from "../stage.ts";
 import { hold } from "./violation.ts";
 
 const stepUs = 200_000;
 
 /** Lets the world run until `endUs` at most, and shorter once all is well. */
 export function checkLiveness(
-  world: World,
+  world: Stage,
   endUs: number,
   runUntil: (untilUs: number) => void,
 ): void {
@@ -38,7 +38,7 @@ export function checkLiveness(
   hold(wrong === undefined, "liveness", () => String(wrong));
 }
 
-function leaderless({ members }: World): string | undefined {
+function leaderless({ members }: Stage): string | undefined {
   const leaders = members.filter(({ server }) => server?.raft.role === "leader");
   if (leaders.length !== 1) return `${leaders.length} members lead`;
   const unready = members.find(({ isReady }) => !isReady);
@@ -49,7 +49,7 @@ function leaderless({ members }: World): string | undefined {
 }
 
 /** Disks are well again: an operator takes back the alarms they raised. */
-function disarm({ members, loop }: World): string | undefined {
+function disarm({ members, loop }: Stage): string | undefined {
   const leader = members.find(({ server }) => server?.raft.role === "leader")!;
   const raised = leader.server!.alarms.list(AlarmType.NOSPACE);
   if (raised.length === 0) return undefined;
@@ -62,19 +62,19 @@ function disarm({ members, loop }: World): string | undefined {
   return `${raised.length} alarms are raised`;
 }
 
-function lagging({ members, oracle }: World): string | undefined {
+function lagging({ members, oracle }: Stage): string | undefined {
   const late = members.find(({ server }) => server?.member.appliedIndex !== oracle.lastIndex);
   if (late === undefined) return undefined;
   return `${late.name} applied ${late.server?.member.appliedIndex} of ${oracle.lastIndex}`;
 }
 
-function unwatched({ watchers }: World): string | undefined {
+function unwatched({ watchers }: Stage): string | undefined {
   for (const watcher of watchers) if (watcher.behind !== undefined) return watcher.behind;
   return undefined;
 }
 
 /** Asks on every stream; what it returns says which was not answered (W13). */
-function askProgress(world: World): () => string | undefined {
+function askProgress(world: Stage): () => string | undefined {
   const asked = world.watchers.filter((watcher) => watcher.expectsProgress);
   const before = asked.map((watcher) => watcher.progressReceived);
   for (const watcher of asked) world.askProgress(watcher);
@@ -86,11 +86,11 @@ function askProgress(world: World): () => string | undefined {
 
 /** A write and a read at every member, once there is a leader; again if an election was in between. */
 class Final {
-  readonly #world: World;
+  readonly #world: Stage;
   #clients: Clients | undefined;
   #wanted = 0;
 
-  constructor(world: World) {
+  constructor(world: Stage) {
     this.#world = world;
   }
 

@@ -25,12 +25,14 @@ import {
   type ResponseHeader,
 } from "../../src/core/proto/index.ts";
 import { type Entry, EntryType } from "../../src/core/raft/index.ts";
-import { isLogged, isSerializable, type Reply, type Request } from "../load/calls.ts";
+import { isLogged, isSerializable, type Reply } from "../load/calls.ts";
+import type { Request } from "../load/request.ts";
 import { AuthChecks, authTexts } from "./auth-checks.ts";
 import type { Asking } from "./auth-model.ts";
 import { mayPut, Model, type ModelError } from "./model.ts";
 import { decoded, encoded, type ModelResponse, printed } from "./model-response.ts";
 import { hold } from "./violation.ts";
+import type { Call } from "./call.ts";
 
 type Expected = ModelResponse | ModelError;
 
@@ -42,22 +44,6 @@ interface HistoryEntry {
   /** The store after it. */
   readonly revision: number;
   readonly compacted: number;
-}
-
-/** A call under way, or over. */
-export interface Call {
-  readonly client: number;
-  readonly request: Request;
-  readonly invokedUs: number;
-  /** Everything applied anywhere when it began: a linearizable answer is no older. */
-  readonly floorIndex: number;
-  /** What the member had applied when it took the call. */
-  readonly calledIndex: number;
-  /** Who the client says it is, and what it shows for that. */
-  readonly user: string | undefined;
-  readonly token: string | undefined;
-  /** Of a request that goes through the log. */
-  requestId: Id64;
 }
 
 /** Who answers. */

@@ -24,8 +24,8 @@ import {
   requireRange,
   requireUser,
 } from "../../src/server/rpc/identity.ts";
-import type { Request } from "./calls.ts";
 import type { PlannedAuth } from "../plan.ts";
+import type { Request } from "./request.ts";
 
 /** A caller of a member. */
 export class Caller {

@@ -23,7 +23,6 @@ import {
   type Compare,
   CompareTarget,
   type CompareTargetUnion,
-  type CompactionRequest,
   type DeleteRangeRequest,
   encodeCompactionRequest,
   encodeDeleteRangeRequest,
@@ -31,9 +30,7 @@ import {
   encodeLeaseRevokeRequest,
   encodePutRequest,
   encodeTxnRequest,
-  type LeaseGrantRequest,
   type LeaseKeepAliveRequest,
-  type LeaseRevokeRequest,
   makeCompactionRequest,
   makeCompare,
   makeDeleteRangeRequest,
@@ -54,19 +51,8 @@ import {
 } from "../../src/core/proto/index.ts";
 import type { EtcdMember, Settled } from "../../src/server/member/index.ts";
 import { Caller, proposeAuth } from "./auth-calls.ts";
-import type { Ago, AuthMethod, PlannedAction, PlannedAuth, PlannedCompare } from "../plan.ts";
-
-export type Request =
-  | { readonly kind: "put"; readonly value: PutRequest }
-  | { readonly kind: "range"; readonly value: RangeRequest }
-  | { readonly kind: "delete"; readonly value: DeleteRangeRequest }
-  | { readonly kind: "txn"; readonly value: TxnRequest }
-  | { readonly kind: "compact"; readonly value: CompactionRequest }
-  | { readonly kind: "grant"; readonly value: LeaseGrantRequest }
-  | { readonly kind: "revoke"; readonly value: LeaseRevokeRequest }
-  | { readonly kind: "renew"; readonly value: LeaseKeepAliveRequest }
-  | { readonly kind: "auth"; readonly method: AuthMethod; readonly value: PlannedAuth }
-  | { readonly kind: "login"; readonly value: AuthenticateRequest };
+import type { Ago, PlannedAction, PlannedCompare } from "../plan.ts";
+import type { Request } from "./request.ts";
 
 export type Reply =
   | { readonly bytes: Uint8Array; readonly error?: undefined }

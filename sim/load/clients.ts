@@ -2,13 +2,15 @@
 // was answered.
 import { zeroId } from "../../src/base/index.ts";
 import { decodeAuthenticateResponse } from "../../src/core/proto/index.ts";
-import { type Call, type Oracle } from "../judge/oracle.ts";
-import { callMember, type Reply, type Request, requestOf } from "./calls.ts";
+import type { Oracle } from "../judge/oracle.ts";
+import type { Call } from "../judge/call.ts";
+import { callMember, type Reply, requestOf } from "./calls.ts";
 import type { History, HistoryOperation } from "../judge/history.ts";
 import { Logins } from "./logins.ts";
 import type { Loop } from "../loop.ts";
 import type { SimMember } from "../member/member.ts";
 import type { PlannedOp } from "../plan.ts";
+import type { Request } from "./request.ts";
 
 interface Client {
   readonly ops: PlannedOp[];

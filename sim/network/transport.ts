@@ -5,33 +5,45 @@ import { type Message, snapshotIndex } from "../../src/core/raft/index.ts";
 import type { OutgoingSnapshot, RaftPort } from "../../src/io/rafthttp/index.ts";
 import type { Snapshotter } from "../../src/io/snap/index.ts";
 import type { PeerTransport } from "../../src/server/member/index.ts";
+import type { Clock } from "../../src/io/host/index.ts";
 import type { Process } from "../loop.ts";
-import type { SimMember } from "../member/member.ts";
+import type { RaftWitness } from "../judge/raft-checks.ts";
 
 const pieceBytes = 16 * 1024;
 /** For the answer to one piece. */
 const patienceMs = 10_000;
 
+/** A member, as its transport sees it. */
+export interface LinkedMember {
+  readonly name: string;
+  readonly index: number;
+  readonly lives: number;
+  readonly process: Process | undefined;
+  readonly clock: Clock | undefined;
+  readonly witness: RaftWitness;
+  receiveSnapshot(message: Message): Reception;
+}
+
 /** What carries databases from one member to another. */
 export interface DatabaseCarrier {
   /** Something goes over the link; exactly one of the two is called, unless the sender dies first. */
   carry(
-    link: { readonly from: SimMember; readonly to: SimMember },
-    arrived: (receiver: SimMember) => void,
+    link: { readonly from: LinkedMember; readonly to: LinkedMember },
+    arrived: (receiver: LinkedMember) => void,
     lost: () => void,
   ): void;
-  memberOf(id: bigint): SimMember | undefined;
-  isConnected(from: SimMember, id: bigint): boolean;
-  sends(from: SimMember, messages: readonly Message[]): void;
+  memberOf(id: bigint): LinkedMember | undefined;
+  isConnected(from: LinkedMember, id: bigint): boolean;
+  sends(from: LinkedMember, messages: readonly Message[]): void;
 }
 
 export class SimTransport implements PeerTransport {
-  readonly #member: SimMember;
+  readonly #member: LinkedMember;
   readonly #carrier: DatabaseCarrier;
   readonly #port: RaftPort;
   #isStopped = false;
 
-  constructor(member: SimMember, carrier: DatabaseCarrier, port: RaftPort) {
+  constructor(member: LinkedMember, carrier: DatabaseCarrier, port: RaftPort) {
     this.#member = member;
     this.#carrier = carrier;
     this.#port = port;
@@ -75,8 +87,8 @@ export class SimTransport implements PeerTransport {
 
 /** One database on its way to another member, a piece at a time. */
 class Sending {
-  readonly #from: SimMember;
-  readonly #to: SimMember | undefined;
+  readonly #from: LinkedMember;
+  readonly #to: LinkedMember | undefined;
   readonly #carrier: DatabaseCarrier;
   readonly #snapshot: OutgoingSnapshot;
   readonly #over: (error: Error | undefined) => void;
@@ -90,7 +102,7 @@ class Sending {
   #lives = 0;
 
   constructor(
-    from: SimMember,
+    from: LinkedMember,
     carrier: DatabaseCarrier,
     snapshot: OutgoingSnapshot,
     over: (error: Error | undefined) => void,
@@ -117,12 +129,12 @@ class Sending {
     source.readInto(piece, 0, piece.length, this.#position);
     this.#position += piece.length;
     const isLast = this.#position === source.size;
-    const arrived = (member: SimMember): void => this.#arrived(member, piece, isLast);
+    const arrived = (member: LinkedMember): void => this.#arrived(member, piece, isLast);
     this.#carrier.carry({ from: this.#from, to }, arrived, () => this.#broken());
   }
 
   /** At the receiver; its answer goes back over the same network. */
-  #arrived(member: SimMember, piece: Uint8Array, isLast: boolean): void {
+  #arrived(member: LinkedMember, piece: Uint8Array, isLast: boolean): void {
     if (this.#reception === undefined) {
       this.#reception = member.receiveSnapshot(this.#snapshot.message);
       this.#lives = member.lives;

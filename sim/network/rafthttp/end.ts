@@ -1,7 +1,24 @@
 // One end of a simulated TCP connection. Bytes arrive in order or not at all; what is cut off, and
 // whether the other end hears of it, is the network's doing.
-import type { Process } from "../../loop.ts";
-import type { ByteNetwork } from "./network.ts";
+import type { RandomSource } from "../../../src/base/index.ts";
+import type { Loop, Process } from "../../loop.ts";
+import type { BytesPlan } from "../../plan.ts";
+
+export interface Way {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** What an end needs of the network between it and the other end. */
+interface Medium {
+  readonly loop: Loop;
+  readonly random: RandomSource;
+  readonly bytes: BytesPlan;
+  happens(ppm: number): boolean;
+  isOpen(from: number, to: number): boolean;
+  arrivalUs(way: Way, bytes: number): number;
+  tidy(end: ByteEnd): void;
+}
 
 /** Called in the end's own process. Nothing follows `onClosed`, or `destroy`. */
 export interface EndEvents {
@@ -31,7 +48,7 @@ const sizeOf = (segment: Segment): number => segment.bytes?.length ?? 0;
 export class ByteEnd {
   /** Where it stands in the network. */
   readonly place: number;
-  readonly #network: ByteNetwork;
+  readonly #network: Medium;
   readonly #process: Process;
   #events: EndEvents | undefined;
   #peer: ByteEnd | undefined;
@@ -60,7 +77,7 @@ export class ByteEnd {
   #isReading = false;
   #unacknowledged = 0;
 
-  constructor(network: ByteNetwork, place: number, process: Process) {
+  constructor(network: Medium, place: number, process: Process) {
     this.#network = network;
     this.place = place;
     this.#process = process;

@@ -3,9 +3,8 @@
 import { assert, type RandomSource } from "../../../src/base/index.ts";
 import type { Loop, Process } from "../../loop.ts";
 import { type Endpoint, Network } from "../network.ts";
-import type { NetworkPlan } from "../../plan.ts";
-import { ByteEnd, type EndEvents, errorOf } from "./end.ts";
-import type { BytesPlan } from "./plan.ts";
+import type { BytesPlan, NetworkPlan } from "../../plan.ts";
+import { ByteEnd, type EndEvents, errorOf, type Way } from "./end.ts";
 
 interface Host {
   readonly place: number;
@@ -20,11 +19,6 @@ interface ByteLink {
   extraDelayUs: number;
   /** Until then it carries what was sent before. */
   busyUntilUs: number;
-}
-
-export interface Way {
-  readonly from: number;
-  readonly to: number;
 }
 
 export interface Dial {

@@ -1,27 +1,7 @@
 // What a plan says about byte streams between members, and how it is drawn: the real transport runs
 // over them where a plan has this part (docs/adr/0019-bytes-between-simulated-members.md).
 import { type RandomSource, seededRandom } from "../../../src/base/index.ts";
-import { type Fault, type Plan, seedFor } from "../../plan.ts";
-
-/** Chances are out of a million. */
-export interface BytesPlan {
-  /** For each run of bytes that is sent: it is cut at any byte, and the rest comes later. */
-  readonly splitPpm: number;
-  /** Sent and not read. */
-  readonly windowBytes: number;
-  /** What waits in the sender before it is told to wait. */
-  readonly sendBufferBytes: number;
-  /** Of each direction between two members; absent: as many as you like. */
-  readonly bytesPerSecond?: number;
-  /** For each dial. */
-  readonly refusePpm: number;
-  /** For each end that a reset should reach: it hears nothing of it. */
-  readonly halfOpenPpm: number;
-  readonly readTimeoutMs: number;
-  readonly writeTimeoutMs: number;
-  readonly postTimeoutMs: number;
-  readonly snapshotStallMs: number;
-}
+import { type BytesPlan, type Fault, type Plan, seedFor } from "../../plan.ts";
 
 /** After faults end: twice the longest timeout, and elections. */
 const healedMs = 16_000;

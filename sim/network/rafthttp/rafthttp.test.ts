@@ -10,8 +10,7 @@ import { Loop, Process, runEvent } from "../../loop.ts";
 import type { ByteEnd, EndEvents } from "./end.ts";
 import { ByteNetwork } from "./network.ts";
 import { chunkEnd, chunkHead, headBytes, HttpParser, lastChunk } from "./parser.ts";
-import { faultlessNetwork } from "../../plan.ts";
-import type { BytesPlan } from "./plan.ts";
+import { type BytesPlan, faultlessNetwork } from "../../plan.ts";
 
 const bytes: BytesPlan = {
   splitPpm: 500_000,

@@ -11,14 +11,14 @@ import type { Message } from "../../../src/core/raft/index.ts";
 import type { Booted, PeerTransport } from "../../../src/server/member/index.ts";
 import type { SimClock } from "../../member/clock.ts";
 import type { Process } from "../../loop.ts";
-import type { SimMember } from "../../member/member.ts";
+import type { LinkedMember } from "../transport.ts";
 import { Reports } from "./checks.ts";
 import { SimPeerDialer } from "./dialer.ts";
 import { ServerConnection } from "./listener.ts";
 import type { ByteNetwork } from "./network.ts";
 
 export interface TransportPlace {
-  readonly member: SimMember;
+  readonly member: LinkedMember;
   readonly process: Process;
   readonly clock: SimClock;
   readonly booted: Booted;
@@ -31,8 +31,8 @@ export interface ByteWorld {
   readonly network: ByteNetwork;
   readonly electionMs: number;
   /** Told of every message before the transport has it, and of every one it brings. */
-  readonly sends: (from: SimMember, message: Message) => void;
-  readonly brings: (to: SimMember, message: Message) => void;
+  readonly sends: (from: LinkedMember, message: Message) => void;
+  readonly brings: (to: LinkedMember, message: Message) => void;
 }
 
 /** Listens on the member's host and calls others from there, for one life of it. */

@@ -4,11 +4,9 @@ import type { PeerTransport } from "../../../src/server/member/index.ts";
 import { ByteNetwork } from "./network.ts";
 import { byteTransport, type TransportPlace } from "./transport.ts";
 import { messageText } from "../../judge/trace.ts";
-import type { World } from "../../world.ts";
+import type { Stage } from "../../stage.ts";
 
-export { ByteChecks } from "./checks.ts";
-
-export function connectByBytes(world: World, place: TransportPlace): PeerTransport {
+export function connectByBytes(world: Stage, place: TransportPlace): PeerTransport {
   const { network, byteChecks, checks, plan, trace, loop } = world;
   if (!(network instanceof ByteNetwork)) throw new Error("the plan has bytes");
   return byteTransport(

@@ -1,7 +1,10 @@
 // What an applied request answers.
 import { PiecedWriter } from "../mvcc/index.ts";
 import type { ResponseHeader } from "../proto/index.ts";
+import type { EtcdError } from "../errors/index.ts";
 import type { KvResponse, PiecedResponse } from "./response.ts";
+
+export type Outcome = Response | EtcdError;
 
 /** An answer of a rare request, made when it is sent. */
 export interface Answer {

@@ -32,7 +32,7 @@ import { applyAlarm } from "./alarm.ts";
 import type { AuthInfo } from "../auth/index.ts";
 import { applyAuth, type AuthRequestCase } from "./auth.ts";
 import { checkDeleteRangeAuth, checkLeaseWrite, checkPutAuth, checkTxnAuth } from "./auth-check.ts";
-import { type Answer, answer, type Response } from "./answer.ts";
+import { type Answer, answer, type Outcome, type Response } from "./answer.ts";
 import type { KvOutcome, LeaseLookup } from "./kv-outcome.ts";
 import {
   applyClusterVersion,
@@ -54,8 +54,6 @@ import {
 import { carryOut, type Machine } from "./machine.ts";
 import { applyPut } from "./put.ts";
 import { applyTxn, largeTxn } from "./txn.ts";
-
-export type Outcome = Response | EtcdError;
 
 export interface EntryOutcome {
   /** Of the request in the entry; 0 when it has none. */

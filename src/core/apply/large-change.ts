@@ -1,17 +1,11 @@
 // Requests that change very many keys are applied in steps: at once a million deletions would keep a
 // member from its heartbeats for seconds. Nobody sees the revision before it is whole.
 import type { Store, WriteTx } from "../mvcc/index.ts";
-import type { Outcome } from "./applier.ts";
-import type { Machine } from "./machine.ts";
+import type { KeyRange, Machine } from "./machine.ts";
+import type { Outcome } from "./answer.ts";
 
 /** Keys changed in one step: a few milliseconds. A request that changes no more is applied at once. */
 export const stepKeysDefault = 2048;
-
-/** The keys from `key` to `end`; undefined is the end of all. */
-export interface KeyRange {
-  readonly key: Uint8Array;
-  readonly end: Uint8Array | undefined;
-}
 
 export interface LargeWork {
   /** Holds all that changes. */

@@ -7,7 +7,12 @@ import type { Changes, Store, StoreEvent } from "../mvcc/index.ts";
 import type { AlarmMember } from "../proto/index.ts";
 import type { Alarms } from "./alarms.ts";
 import type { ClusterRecords } from "./cluster-records.ts";
-import type { KeyRange } from "./large-change.ts";
+
+/** The keys from `key` to `end`; undefined is the end of all. */
+export interface KeyRange {
+  readonly key: Uint8Array;
+  readonly end: Uint8Array | undefined;
+}
 
 /** Told as entries are applied; none of it may change the replicated state. */
 export interface Effects {

@@ -7,7 +7,7 @@
 export { type AnyConfChange, asV2, decodeChange } from "./conf-change/change.ts";
 export type { Peer } from "./bootstrap.ts";
 export type { Config, ReadOnlyOption } from "./host/config.ts";
-export type { RaftEvent, RaftObserver } from "./host/events.ts";
+export type { RaftEvent, RaftObserver, Role } from "./host/events.ts";
 export type { Ready, SoftState } from "./host/ready.ts";
 export type { DropReason, Refusal } from "./host/refusal.ts";
 export type { BasicStatus, ProgressStatus, Status } from "./host/status.ts";
@@ -36,6 +36,5 @@ export {
 } from "./messages.ts";
 export { RawNode } from "./raw-node.ts";
 export type { ReadState } from "./read-only-queue.ts";
-export type { Role } from "./state.ts";
 export type { Configuration } from "./tracker/configuration.ts";
 export type { ProgressState } from "./tracker/progress.ts";

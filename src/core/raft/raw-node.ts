@@ -22,9 +22,10 @@ import {
 } from "./messages.ts";
 import { isSound } from "./soundness.ts";
 import { startRaft } from "./start.ts";
-import type { RaftState, Role } from "./state.ts";
+import type { RaftState } from "./state.ts";
 import { step } from "./step.ts";
 import { tick } from "./tick.ts";
+import type { Role } from "./host/events.ts";
 
 /** The state behind a node, for the checks of this room's tests; not part of the door. */
 export let stateOf: (node: RawNode) => RaftState;

@@ -3,7 +3,8 @@ import { assert, emptyBytes, type Id64, zeroId } from "../../base/index.ts";
 import { EntryType, newEntry } from "./messages.ts";
 import { appendEntries } from "./proposal.ts";
 import { ReadOnlyQueue } from "./read-only-queue.ts";
-import type { RaftState, Role } from "./state.ts";
+import type { RaftState } from "./state.ts";
+import type { Role } from "./host/events.ts";
 
 /** Follows `lead`, or nobody known, in `term`. */
 export function becomeFollower(raft: RaftState, term: number, lead: Id64): void {

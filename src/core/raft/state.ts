@@ -5,9 +5,7 @@ import { RaftLog } from "./log/log.ts";
 import type { Message } from "./messages.ts";
 import { ReadOnlyQueue, type ReadState } from "./read-only-queue.ts";
 import { ProgressTracker } from "./tracker/tracker.ts";
-
-/** Before its term begins, a node that has to ask first is a pre-candidate. */
-export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
+import type { Role } from "./host/events.ts";
 
 export class RaftState {
   readonly settings: Settings;

@@ -1,8 +1,6 @@
 // How many arguments a command takes, and which: each rule answers with the error, as cobra words it.
 import { quoteText } from "../../base/index.ts";
-import type { Command } from "./command.ts";
-
-export type ArgumentRule = (command: Command, given: readonly string[]) => string | undefined;
+import type { ArgumentRule } from "./command.ts";
 
 export const exactly =
   (count: number): ArgumentRule =>

@@ -1,7 +1,8 @@
 // The tree of commands: as a program declares it, and as one run walks it.
-import type { ArgumentRule } from "./argument-rules.ts";
 import { Flag, type FlagSpec } from "./flag.ts";
 import { FlagSet } from "./flag-set.ts";
+
+export type ArgumentRule = (command: Command, given: readonly string[]) => string | undefined;
 
 export interface CommandSpec {
   /** The first word is the name: "get [options] <key> [range_end]". */

@@ -2,8 +2,15 @@
 // which etcd's own tools are made with. A program is data: a tree of commands with their flags.
 // It promises the same reading of command lines, the same help, usage and error texts, statuses and
 // suggestions, and scripts with which four shells complete them. It never ends the process.
-export { type ArgumentRule, atLeast, exactly } from "./argument-rules.ts";
-export type { Call, Command, CommandGroup, CommandSpec, Surroundings } from "./command.ts";
+export { atLeast, exactly } from "./argument-rules.ts";
+export type {
+  ArgumentRule,
+  Call,
+  Command,
+  CommandGroup,
+  CommandSpec,
+  Surroundings,
+} from "./command.ts";
 export { completionCommand } from "./completion-command.ts";
 export { setFlagsFromEnvironment, type VariableFindings, variableOf } from "./environment.ts";
 export { ExitError, UsageError } from "./exit-error.ts";

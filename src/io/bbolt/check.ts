@@ -7,8 +7,8 @@ import { bucketElement, type Page } from "./format/page.ts";
 import type { Freelist } from "./pages/freelist.ts";
 import type { Pager } from "./pages/pager.ts";
 import { RunReader } from "./pages/run-reader.ts";
-import type { Work } from "./tree/tree.ts";
 import { bucketAt, heightMax } from "./tree/walk.ts";
+import type { Work } from "./tree/work.ts";
 
 export interface CheckOptions {
   /** Problems after which it stops looking; 100 unless told. */

@@ -7,9 +7,10 @@ import type { Freelist } from "./pages/freelist.ts";
 import type { PageSums } from "./pages/page-sums.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Operations } from "./tree/operations.ts";
-import { type NewRoot, TreeUpdate, type Work } from "./tree/tree.ts";
+import { type NewRoot, TreeUpdate } from "./tree/tree.ts";
 import { walkBuckets } from "./tree/walk.ts";
 import { runToEnd, type View } from "./view.ts";
+import type { Work } from "./tree/work.ts";
 
 export interface CommitOptions {
   /** How full the pages of a bucket are made, by its name; half without it, as bbolt does. */

@@ -12,8 +12,8 @@ import { PageSums } from "./pages/page-sums.ts";
 import { Pager } from "./pages/pager.ts";
 import { ReadTransaction, WriteTransaction } from "./transaction.ts";
 import { type MoveOptions, type MovePlan, planMoves } from "./tree/move-plan.ts";
-import type { Work } from "./tree/tree.ts";
 import { runToEnd, View } from "./view.ts";
+import type { Work } from "./tree/work.ts";
 
 export interface DatabaseOptions {
   readonly disk: Disk;

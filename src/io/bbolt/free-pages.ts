@@ -3,8 +3,8 @@ import { decodeFreelist } from "./format/freelist-page.ts";
 import { type Meta, noFreelist } from "./format/meta.ts";
 import { Freelist } from "./pages/freelist.ts";
 import type { Pager } from "./pages/pager.ts";
-import type { Work } from "./tree/tree.ts";
 import { walkBuckets } from "./tree/walk.ts";
+import type { Work } from "./tree/work.ts";
 
 /** From the page that holds it. Throws CorruptFileError. */
 export function freelistFromFile(pager: Pager, meta: Meta): Freelist {

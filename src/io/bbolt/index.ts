@@ -19,5 +19,5 @@ export type { ReadTransaction, WriteTransaction } from "./transaction.ts";
 export type { Cursor } from "./tree/cursor.ts";
 export type { MoveOptions, MovePlan, MovePosition } from "./tree/move-plan.ts";
 export { deleted, Operations } from "./tree/operations.ts";
-export type { Work } from "./tree/tree.ts";
 export { type ElementVisitor, type ScanOptions, View } from "./view.ts";
+export type { Work } from "./tree/work.ts";

@@ -1,12 +1,17 @@
 import { assert } from "../../base/index.ts";
 import { Batch } from "./batch.ts";
 import type { CommitOptions } from "./commit.ts";
-import type { Database } from "./database.ts";
 import type { Meta } from "./format/meta.ts";
 import { FileImage } from "./image.ts";
 import type { Pager } from "./pages/pager.ts";
 import { deleted } from "./tree/operations.ts";
 import { View } from "./view.ts";
+
+/** What a write transaction needs of its database. */
+interface Committer {
+  readonly view: View;
+  commitNow(batch: Batch, options?: CommitOptions): void;
+}
 
 /**
  * A view that stays as it is while commits go on: the pages it can see are not written over until
@@ -45,10 +50,10 @@ export class ReadTransaction extends View {
 
 /** Changes made and committed by one caller at once, for tools: it sees what it has written. */
 export class WriteTransaction {
-  readonly #database: Database;
+  readonly #database: Committer;
   readonly #batch = new Batch();
 
-  constructor(database: Database) {
+  constructor(database: Committer) {
     this.#database = database;
   }
 

@@ -3,9 +3,9 @@ import type { Bucket } from "./format/bucket.ts";
 import type { Meta } from "./format/meta.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Cursor, leafFor, positionOf } from "./tree/cursor.ts";
-import type { Work } from "./tree/tree.ts";
 import { bucketAt, walkTree } from "./tree/walk.ts";
 import { leafLowerBound } from "./format/inode.ts";
+import type { Work } from "./tree/work.ts";
 
 /**
  * Called with each element of a bucket that is not itself a bucket, in key order; the value follows

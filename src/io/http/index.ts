@@ -7,7 +7,7 @@ export { isAskedAgain } from "./ask-again.ts";
 export { gunzip } from "./gunzip.ts";
 export { compressed, wantsGzip } from "./gzip.ts";
 export { type ListenerLimits } from "./limits.ts";
-export { type ListenAddress, Mux, type MuxOptions, type RemotePeer } from "./mux.ts";
+export { Mux, type MuxOptions, type RemotePeer } from "./mux.ts";
 export { PeerClient, type PeerClientOptions } from "./peer-client.ts";
 export type {
   HeaderFields,
@@ -37,3 +37,4 @@ export { type SelfSignedOptions, selfSignedTls } from "./tls/self-signed.ts";
 export { ServerTls, type ServerTlsOptions } from "./tls/server-tls.ts";
 export type { HandshakeCounts, Rejection } from "./tls/tls-acceptor.ts";
 export { isEmptyTls, noTls, type TlsInfo, tlsInfoText, type TlsVersion } from "./tls/tls-info.ts";
+export type { ListenAddress } from "./listen-error.ts";

@@ -1,7 +1,11 @@
 import { existsSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { dirname } from "node:path";
-import type { ListenAddress } from "./mux.ts";
+
+/** Where to listen. Port 0 takes a free one. A unix socket left by a dead process is replaced. */
+export type ListenAddress =
+  | { readonly host: string; readonly port: number; readonly reusePort?: boolean }
+  | { readonly path: string };
 
 const words: Readonly<Record<string, string>> = {
   EACCES: "permission denied",

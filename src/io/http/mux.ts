@@ -6,18 +6,13 @@ import type { Duplex } from "node:stream";
 import { defaultListenerLimits, type ListenerLimits } from "./limits.ts";
 import { remoteAddressOf } from "./remote-address.ts";
 import { behindDoor, enter } from "./request-door.ts";
-import { listenError } from "./listen-error.ts";
+import { type ListenAddress, listenError } from "./listen-error.ts";
 import { type Protocol, sniff, sniffTls } from "./sniff.ts";
 import { createServer as createHttp1Server } from "./node-http.ts";
 import { upgradeChoice } from "./upgrade-choice.ts";
 import { commonNameOf } from "./tls/common-name.ts";
 import type { ServerTls } from "./tls/server-tls.ts";
 import { type HandshakeCounts, type Rejection, TlsAcceptor } from "./tls/tls-acceptor.ts";
-
-/** Where to listen. Port 0 takes a free one. A unix socket left by a dead process is replaced. */
-export type ListenAddress =
-  | { readonly host: string; readonly port: number; readonly reusePort?: boolean }
-  | { readonly path: string };
 
 /** Who is at the other end. */
 export interface RemotePeer {

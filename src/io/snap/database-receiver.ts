@@ -1,7 +1,6 @@
 // Takes in the database of another member: `tmp…` while it comes, `<index>.snap.db` once it is
 // durable under that name (etcdserver/api/snap/db.go SaveDBFrom).
 import { assert } from "../../base/index.ts";
-import type { SnapMeter } from "./snapshotter.ts";
 import {
   type Clock,
   type Disk,
@@ -12,6 +11,7 @@ import {
   type Synced,
   unlinkIfThere,
 } from "../host/index.ts";
+import type { SnapMeter } from "./snap-meter.ts";
 
 export interface DatabaseReceiverOptions {
   readonly disk: Disk;

@@ -21,6 +21,7 @@ import {
   readSnapFile,
   snapFileName,
 } from "./snap-file.ts";
+import type { SnapMeter } from "./snap-meter.ts";
 
 export interface SnapshotterOptions {
   readonly disk: Disk;
@@ -32,16 +33,6 @@ export interface SnapshotterOptions {
   /** gofail's snapDBRenameBeforeDirSync and snapDBDirSyncError. */
   readonly failpoint?: Failpoint | undefined;
   readonly meter?: SnapMeter | undefined;
-}
-
-/** Told how long things took, in seconds. */
-export interface SnapMeter {
-  encodedSnap(seconds: number): void;
-  syncedSnap(seconds: number): void;
-  savedSnap(seconds: number): void;
-  /** A database of another member: its sync, and all of it from the first byte. */
-  syncedDatabase(seconds: number): void;
-  savedDatabase(seconds: number): void;
 }
 
 export class Snapshotter {

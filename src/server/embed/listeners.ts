@@ -20,20 +20,13 @@ import { asksForWebSocket } from "./client-http.ts";
 import { Http2Requests } from "./http2-requests.ts";
 import type { Config, ListenUrl } from "../config/index.ts";
 import { connectionsMax } from "./file-limit.ts";
-import { logRejected, prepareSecurity, type Security, tlsOf } from "./security.ts";
+import { logRejected, prepareSecurity, tlsOf } from "./security.ts";
 import type { Serving } from "./serving.ts";
+import type { ListenContext } from "./listen-context.ts";
 
 export interface Listeners {
   stopAccepting(): void;
   close(): Promise<void>;
-}
-
-/** What every listener is made with. */
-export interface ListenContext {
-  readonly config: Config;
-  readonly security: Security;
-  readonly log: Log;
-  readonly handshakes: Readonly<Record<"client" | "peer" | "metrics", HandshakeCounts>>;
 }
 
 export async function listenContext(config: Config, log: Log): Promise<ListenContext> {

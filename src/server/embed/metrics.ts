@@ -19,7 +19,7 @@ import {
   NetworkMeters,
 } from "../metrics/index.ts";
 import { type Config, type FeatureGates, type GateName, gateStage } from "../config/index.ts";
-import type { ListenContext } from "./listeners.ts";
+import type { ListenContext } from "./listen-context.ts";
 
 /** Clients choose the label: what comes after so many versions counts as unknown. */
 const clientVersionsMax = 32;

@@ -22,8 +22,9 @@ import {
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import type { Settled } from "../member/index.ts";
-import { fail, replying, type RpcContext, unary } from "./context.ts";
+import { fail, type RpcContext, unary } from "./context.ts";
 import { identify } from "./identity.ts";
+import { replying } from "./large-answer.ts";
 
 type Row = [
   method: string,

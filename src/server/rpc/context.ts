@@ -1,6 +1,5 @@
 // What every service of a member needs, and how a unary handler answers.
 import { errorText } from "../../base/index.ts";
-import { encodeResponse, isPieced } from "../../core/apply/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import {
   MalformedError,
@@ -9,8 +8,7 @@ import {
   serviceDescriptors,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
-import type { EtcdMember, Settled } from "../member/index.ts";
-import { replyBytes, replyLarge } from "./large-answer.ts";
+import type { EtcdMember } from "../member/index.ts";
 import { ReadPace } from "./read-pace.ts";
 
 export interface ServerContext {
@@ -90,16 +88,3 @@ export const serverStream = (
     halfClose: () => {},
   }),
 });
-
-/** Answers a call with what its log entry came to. */
-export const replying =
-  (context: RpcContext, call: ServerCall) =>
-  (outcome: Settled): void => {
-    if (call.ended) return;
-    if (outcome instanceof EtcdError) return call.end(outcome);
-    if ("encode" in outcome) {
-      return replyBytes(context, call, outcome.encode(headerOf(context, outcome.revision)));
-    }
-    if (!isPieced(outcome)) return call.reply(encodeResponse(outcome, context.server.header));
-    replyLarge(context, call, { ...outcome, close: () => {} });
-  };

@@ -15,10 +15,11 @@ import { LeaderStreams, requiresLeader } from "./leader-streams.ts";
 import { leaseMethods } from "./lease.ts";
 import { LearnerGate } from "./learner-gate.ts";
 import { maintenanceMethods } from "./maintenance.ts";
-import { WatchService, type WatchPlace } from "./watch.ts";
+import { WatchService } from "./watch.ts";
+import type { WatchPlace } from "./watch-options.ts";
 
-export type { WatchPlace } from "./watch.ts";
 export { monitorLeader } from "./leader-monitor.ts";
+export type { WatchPlace } from "./watch-options.ts";
 
 export interface Services {
   readonly methods: ReadonlyMap<string, MethodHandler>;

@@ -32,9 +32,9 @@ import {
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import { isDecodedByGo } from "./deep-txn.ts";
 import type { LargeAnswer as AnswerSize, Settled } from "../member/index.ts";
-import { fail, replying, type RpcContext, serverStream, unary } from "./context.ts";
+import { fail, type RpcContext, serverStream, unary } from "./context.ts";
 import { identify, requireAdmin, requireRange, requireReadTxn } from "./identity.ts";
-import { replyLarge, wholeBytesMax } from "./large-answer.ts";
+import { replying, replyLarge, wholeBytesMax } from "./large-answer.ts";
 
 export interface KvOptions {
   readonly maxTxnOps: number;

@@ -3,14 +3,17 @@
 import { emptyBytes } from "../../base/index.ts";
 import {
   encodePiece,
+  encodeResponse,
   encodeWhole,
+  isPieced,
   type PiecedResponse,
   sizePieces,
 } from "../../core/apply/index.ts";
-import { Code } from "../../core/errors/index.ts";
+import { Code, EtcdError } from "../../core/errors/index.ts";
 import { PiecedWriter } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import type { RpcContext } from "./context.ts";
+import type { Settled } from "../member/index.ts";
+import { headerOf, type RpcContext } from "./context.ts";
 
 /** An answer that is whole, but for what is written when the client takes it. */
 export interface LargeAnswer extends PiecedResponse {
@@ -146,3 +149,16 @@ class AnswerInParts {
     this.#answer.body.release();
   }
 }
+
+/** Answers a call with what its log entry came to. */
+export const replying =
+  (context: RpcContext, call: ServerCall) =>
+  (outcome: Settled): void => {
+    if (call.ended) return;
+    if (outcome instanceof EtcdError) return call.end(outcome);
+    if ("encode" in outcome) {
+      return replyBytes(context, call, outcome.encode(headerOf(context, outcome.revision)));
+    }
+    if (!isPieced(outcome)) return call.reply(encodeResponse(outcome, context.server.header));
+    replyLarge(context, call, { ...outcome, close: () => {} });
+  };

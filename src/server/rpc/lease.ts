@@ -19,11 +19,12 @@ import {
 } from "../../core/proto/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { LeaseTime, EtcdMember } from "../member/index.ts";
-import { fail, replying, type RpcContext, unary } from "./context.ts";
+import { fail, type RpcContext, unary } from "./context.ts";
 import { requireUser } from "./identity.ts";
 import { KeepAliveStream } from "./keep-alive.ts";
 import { replyInSteps } from "./list-answer.ts";
 import type { LeaderStreams } from "./leader-streams.ts";
+import { replying } from "./large-answer.ts";
 
 export const leaseMethods = (
   context: RpcContext,

@@ -19,9 +19,10 @@ import {
   makeStatusResponse,
 } from "../../core/proto/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
-import { fail, headerOf, replying, type RpcContext, unary } from "./context.ts";
+import { fail, headerOf, type RpcContext, unary } from "./context.ts";
 import { downgrade } from "./downgrade.ts";
 import { requireAdmin, requireUser } from "./identity.ts";
+import { replying } from "./large-answer.ts";
 
 /** About microseconds of hashing between two rounds of the event loop. */
 const hashSliceBudget = 2000;

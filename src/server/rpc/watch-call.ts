@@ -13,7 +13,15 @@ import {
 import type { ServerCall, Status } from "../../io/grpc/index.ts";
 import type { WatchCarrier, Watchers, WatchEvents } from "./watch-port.ts";
 import { type ResponsePiece, RunResponses } from "./watch-response.ts";
-import type { WatchPlace, WatchService } from "./watch.ts";
+import type { WatchPlace, WatchServiceOptions } from "./watch-options.ts";
+
+/** The service that a call belongs to. It keeps the account of unsent bytes for all calls. */
+interface WatchOwner {
+  readonly options: WatchServiceOptions;
+  readonly allowance: number;
+  heldBytes: number;
+  release(call: WatchCall, heldBytes: number): void;
+}
 
 const filterNoPut = 0;
 const filterNoDelete = 1;
@@ -26,7 +34,7 @@ const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadli
 /** One client stream of Watch: requests in, responses out. */
 export class WatchCall implements WatchCarrier {
   readonly call: ServerCall;
-  readonly #service: WatchService;
+  readonly #service: WatchOwner;
   readonly #watchers: Watchers;
   /** The carrier said it holds enough, and `onDrain` will follow. */
   #full = false;
@@ -40,7 +48,7 @@ export class WatchCall implements WatchCarrier {
   /** How much of the service's allowance this stream was last seen to use. */
   #heldBytes = 0;
 
-  constructor(service: WatchService, call: ServerCall) {
+  constructor(service: WatchOwner, call: ServerCall) {
     this.#service = service;
     this.call = call;
     this.#watchers = service.options.hub.openStream(this);

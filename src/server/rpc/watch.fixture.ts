@@ -16,7 +16,8 @@ import {
 import type { ServerCall } from "../../io/grpc/index.ts";
 import { ReadPace } from "./read-pace.ts";
 import type { WatchHub } from "./watch-port.ts";
-import { WatchService, type WatchServiceOptions } from "./watch.ts";
+import { WatchService } from "./watch.ts";
+import type { WatchServiceOptions } from "./watch-options.ts";
 
 /** A client stream. While it does not read, what it is sent counts as buffered. */
 class FakeCall {

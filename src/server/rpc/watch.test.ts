@@ -4,7 +4,8 @@ import { seedOf } from "../../../test/seed.ts";
 import { seededRandom } from "../../base/index.ts";
 import { World } from "../../core/mvcc/watch/hub.fixture.ts";
 import { type Client, eventTexts, serve } from "./watch.fixture.ts";
-import type { WatchService, WatchServiceOptions } from "./watch.ts";
+import type { WatchService } from "./watch.ts";
+import type { WatchServiceOptions } from "./watch-options.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 

@@ -1,43 +1,8 @@
 // etcdserverpb.Watch: the one bidirectional stream, on the watch hub.
 import { errors } from "../../core/errors/index.ts";
-import type { ResponseHeader } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
-import type { ReadPace } from "./read-pace.ts";
 import { WatchCall } from "./watch-call.ts";
-import type { WatchHub } from "./watch-port.ts";
-
-/** Where fault suites hold streams up: reached before each response with events. */
-export interface WatchPlace {
-  /** `sleep` is called when the stream is to wait for so long. */
-  reach(name: "beforeSendWatchResponse", sleep: (ms: number) => void): void;
-  after(ms: number, fn: () => void): void;
-}
-
-export interface WatchServiceOptions {
-  readonly hub: WatchHub;
-  /** The newest revision of the store: what acknowledgements and cancellations bear. */
-  readonly currentRevision: () => number;
-  /** The header of a response at a revision, 0 included. */
-  readonly header: (revision: number) => ResponseHeader;
-  /**
-   * Why the caller may not read [key, rangeEnd), one of `watchCancelReasons`; undefined when he may.
-   * Asked once, at creation; a permission lost later ends no watch.
-   */
-  readonly checkPermission: (
-    call: ServerCall,
-    key: Uint8Array,
-    rangeEnd: Uint8Array,
-  ) => string | undefined;
-  /** Whether the caller asked, with `hasleader: true`, to be cut off when there is no leader. */
-  readonly requiresLeader: (call: ServerCall) => boolean;
-  /** From this size on a response to a watcher that allows it is split: the receive limit. */
-  readonly fragmentBytesMax: number;
-  readonly place?: WatchPlace | undefined;
-  /** Long responses take turns here. */
-  readonly pace: ReadPace;
-  /** A request of no kind this version knows; it is otherwise ignored. */
-  readonly onUnknownRequest?: (call: ServerCall) => void;
-}
+import type { WatchServiceOptions } from "./watch-options.ts";
 
 /** What a stream may hold unread beyond io/grpc's own mark before its watchers are parked. */
 const streamBytesMax = 1024 * 1024;

@@ -3,8 +3,10 @@
 import type { Id64 } from "../../../base/index.ts";
 import type { MessageType } from "../messages.ts";
 import type { Configuration } from "../tracker/configuration.ts";
-import type { Role } from "../state.ts";
 import type { DropReason } from "./refusal.ts";
+
+/** Before its term begins, a node that has to ask first is a pre-candidate. */
+export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 
 export type RaftEvent =
   /** It has a new role, or the same one in a new term. */

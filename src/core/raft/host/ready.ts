@@ -2,7 +2,7 @@
 import type { Id64 } from "../../../base/index.ts";
 import type { Entry, HardState, Message, Snapshot } from "../messages.ts";
 import type { ReadState } from "../read-only-queue.ts";
-import type { Role } from "../state.ts";
+import type { Role } from "./events.ts";
 
 /** What need not survive a crash. */
 export interface SoftState {

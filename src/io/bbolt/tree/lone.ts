@@ -1,7 +1,7 @@
 // Writing a leaf that is one long element, in pieces.
 import { headerBytes, pageFlag, writePageHeader } from "../format/page.ts";
 import type { Pager } from "../pages/pager.ts";
-import type { Work } from "./tree.ts";
+import type { Work } from "./work.ts";
 
 /** Pages written between two looks at the work that is left. */
 const piecePages = 16;

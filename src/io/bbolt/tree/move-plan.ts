@@ -6,8 +6,8 @@ import type { Pager } from "../pages/pager.ts";
 import type { View } from "../view.ts";
 import { Operations } from "./operations.ts";
 import { keysPerPageMin } from "./split.ts";
-import type { Work } from "./tree.ts";
 import { walkTree } from "./walk.ts";
+import type { Work } from "./work.ts";
 
 /** Neighbouring leaves that are judged together: whether they would fit into fewer. */
 const windowLeaves = 32;

@@ -10,6 +10,7 @@ import { writeLone } from "./lone.ts";
 import { deleted, Operations } from "./operations.ts";
 import { cut } from "./split.ts";
 import { heightMax } from "./walk.ts";
+import type { Work } from "./work.ts";
 
 /** What a tree needs of the transaction that rewrites it. */
 export interface PageSource {
@@ -17,11 +18,6 @@ export interface PageSource {
   allocate(pages: number): number;
   /** The page belongs to the old tree only. */
   free(page: Page): void;
-}
-
-/** How much may be done before the caller wants to be asked again: pages touched. */
-export interface Work {
-  left: number;
 }
 
 /** The tree as it became: a page id, or the only leaf of a bucket small enough to be inline. */

@@ -4,7 +4,7 @@ import { childFor } from "../format/inode.ts";
 import { bucketElement, type Page } from "../format/page.ts";
 import type { Pager } from "../pages/pager.ts";
 import { RunReader } from "../pages/run-reader.ts";
-import type { Work } from "./tree.ts";
+import type { Work } from "./work.ts";
 
 /** No sound tree is higher: each height multiplies the pages by two at least. */
 export const heightMax = 48;

@@ -1,0 +1,11 @@
+// Durations of snapshot work, for the metrics.
+
+/** Told how long things took, in seconds. */
+export interface SnapMeter {
+  encodedSnap(seconds: number): void;
+  syncedSnap(seconds: number): void;
+  savedSnap(seconds: number): void;
+  /** A database of another member: its sync, and all of it from the first byte. */
+  syncedDatabase(seconds: number): void;
+  savedDatabase(seconds: number): void;
+}

@@ -1,0 +1,25 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { circlesIn, importsOf } from "./imports.ts";
+
+const edges = (...pairs: string[]): { file: string; target: string }[] =>
+  pairs.map((pair) => ({ file: pair.charAt(0), target: pair.charAt(1) }));
+
+test("imports and re-exports are found, also over several lines", () => {
+  const source =
+    'import type { A } from "./a.ts";\nexport {\n  type B,\n} from "../b.ts";\nimport "c";';
+  const found = importsOf("x/y/z.ts", source).map(({ target, isTypeOnly }) => [target, isTypeOnly]);
+  assert.deepEqual(found, [
+    ["x/y/a.ts", true],
+    ["x/b.ts", false],
+    ["c", false],
+  ]);
+});
+
+test("two ways to one file are no circle", () => {
+  assert.deepEqual(circlesIn(edges("ab", "ac", "bd", "cd")), []);
+});
+
+test("a circle is reported without the files that only lead to it", () => {
+  assert.deepEqual(circlesIn(edges("ab", "bc", "cd", "db")), [["b", "c", "d", "b"]]);
+});
