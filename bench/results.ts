@@ -1,15 +1,23 @@
 // Where a bench leaves what it measured, and on what machine that was.
 import { mkdirSync, writeFileSync } from "node:fs";
-import { cpus } from "node:os";
+import { cpus, totalmem } from "node:os";
 import { join } from "node:path";
 import { projectRoot } from "../test/peers/peers.ts";
+
+/** Where servers keep their data: on the project's disk, since the temporary directory may be in memory. */
+export function workFolder(): string {
+  const folder = join(projectRoot, "bench/work");
+  mkdirSync(folder, { recursive: true });
+  return folder;
+}
 
 /** The minute a bench began, as in the names of its files: 2026-11-23T0321. */
 export const minuteNow = (): string => new Date().toISOString().slice(0, 16).replace(":", "");
 
 /** The processor, its cores, Node and the etcd that ours is compared with. */
 export const machineText = (): string =>
-  `${cpus()[0]?.model ?? "unknown"}, ${cpus().length} cores; Node ${process.version}; etcd 3.7.4.`;
+  `${cpus()[0]?.model ?? "unknown"}, ${cpus().length} cores, ` +
+  `${Math.round(totalmem() / 2 ** 30)} GiB; Node ${process.version}; etcd 3.7.4.`;
 
 /** Writes bench/results/<name>.md and, where figures are given, <name>.json beside it. */
 export function writeResults(name: string, text: string, figures?: unknown): void {

@@ -40,11 +40,11 @@ const kinds: readonly Kind[] = ["etcd", "quorate"];
 
 type Samples = Record<Kind, Figures[]>;
 
-const shown = (value: number): string =>
+export const shown = (value: number): string =>
   Math.abs(value) >= 1000 ? Math.round(value).toLocaleString("en") : value.toPrecision(3);
 
 /** Its bound, and whether it is met. */
-function verdict(goal: Goal, ours: number, ratio: number): string {
+export function verdict(goal: Goal, ours: number, ratio: number): string {
   const { atLeast = -Infinity, atMost = Infinity, own } = goal;
   const figure = own ? ours : ratio;
   const bound = goal.atLeast === undefined ? `≤ ${atMost}` : `≥ ${atLeast}`;
@@ -113,6 +113,7 @@ export async function sideBySide({ name, rows, pairs, about, isKept }: Bench): P
   const results: unknown[] = [];
   for (const row of rows) {
     const { samples, failed } = await taken(row, Math.max(pairs, row.pairsMin ?? 1));
+    if (failed.length > 0) process.exitCode = 1;
     results.push({ row: row.name, ...samples });
     for (const line of [...lines(row, samples), ...failed]) say(line);
   }

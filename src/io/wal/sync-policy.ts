@@ -12,7 +12,7 @@ const penaltyMax = 4096;
 
 /**
  * Decides whether the next sync may hold up the calling thread. Waking a pool thread and being woken
- * costs 17 to 20 µs where a sync itself takes 55 (bench/wal.ts); a disk that once took long may take
+ * costs 17 to 20 µs where a sync itself takes 55 (bench/parts/wal.ts); a disk that once took long may take
  * long again, and a member must keep sending heartbeats.
  */
 export class SyncPolicy {

@@ -120,7 +120,7 @@ export class Slab {
   }
 }
 
-/** Below this many bytes a loop is quicker than making a view for `set` (bench/mvcc.ts). */
+/** Below this many bytes a loop is quicker than making a view for `set` (bench/parts/mvcc.ts). */
 const loopBytesMax = 24;
 
 function copy(from: Uint8Array, start: number, end: number, target: Uint8Array, at: number): void {

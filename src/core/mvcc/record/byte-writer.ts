@@ -10,7 +10,7 @@ export const headroomBytes = 64;
 const poolBytes = 1 << 16;
 /** Larger buffers are not taken from the pool. */
 const pooledBytesMax = poolBytes / 16;
-/** Below this many bytes a loop is quicker than a view and `set` (bench/mvcc.ts). */
+/** Below this many bytes a loop is quicker than a view and `set` (bench/parts/mvcc.ts). */
 const loopBytesMax = 24;
 let pool: Uint8Array = new Uint8Array(0);
 let poolUsed = 0;

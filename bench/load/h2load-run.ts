@@ -1,0 +1,148 @@
+// Runs a row of h2load. Both servers start once for the row, warm up, and are then loaded in turn.
+import { readFileSync, writeFileSync } from "node:fs";
+import {
+  encodePutRequest,
+  encodeRangeRequest,
+  makePutRequest,
+  makeRangeRequest,
+} from "../../src/core/proto/index.ts";
+import { type Kind, ServerProcess } from "../../test/e2e/server-process.ts";
+import { TestCluster } from "../../test/e2e/test-cluster.ts";
+import { quantile } from "../report.ts";
+import { workFolder } from "../results.ts";
+import { fillForGet } from "./benchmark-rows.ts";
+import type { H2loadRow } from "./h2load-rows.ts";
+import { grpcArgs, grpcFrame, h2load, succeededCalls } from "./h2load.ts";
+import { enableAuth, withTls } from "./operator-rows.ts";
+import { alternated, costOf, type Plan, type Sample, type Samples } from "./sample.ts";
+
+const runSeconds = 1.3;
+const key = Buffer.from("bench/0000000500");
+const value = Buffer.alloc(256, "v");
+const flags = [`--quota-backend-bytes=${8 * 2 ** 30}`, "--bcrypt-cost=4"];
+
+interface Servers {
+  readonly members: readonly ServerProcess[];
+  /** The member that takes the load, and its URL. */
+  readonly loaded: ServerProcess;
+  readonly url: string;
+}
+
+type Target = Servers & { readonly row: H2loadRow; readonly args: readonly string[] };
+type Latencies = Pick<Sample, "p50Milliseconds" | "p99Milliseconds" | "p999Milliseconds">;
+type Run = Omit<Sample, keyof Latencies>;
+
+async function start(row: H2loadRow, kind: Kind, owner: AsyncDisposableStack): Promise<Servers> {
+  const parent = workFolder();
+  if (row.at === undefined) {
+    const tls = row.by === "TLS" ? owner.adopt(await withTls(), (one) => one.end()) : undefined;
+    const loaded = owner.use(
+      await ServerProcess.start({ kind, parent, flags, flagsAt: tls?.flags }),
+    );
+    return { members: [loaded], loaded, url: tls?.endpoint ?? `http://${loaded.endpoint}` };
+  }
+  const parents = [parent, parent, parent];
+  const cluster = owner.use(await TestCluster.start([kind, kind, kind], { parents, flags }));
+  const leader = await cluster.leader();
+  const loaded = row.at === "leader" ? leader : cluster.members.find((one) => one !== leader)!;
+  return { members: cluster.members, loaded, url: `http://${loaded.endpoint}` };
+}
+
+function requestOf({ request, by }: H2loadRow): [path: string, body: Uint8Array | string] {
+  if (by === "JSON") return ["/v3/kv/range", JSON.stringify({ key: key.toString("base64") })];
+  if (request === "put") {
+    return ["/etcdserverpb.KV/Put", grpcFrame(encodePutRequest(makePutRequest({ key, value })))];
+  }
+  const range = makeRangeRequest({ key, serializable: request === "serializable get" });
+  return ["/etcdserverpb.KV/Range", grpcFrame(encodeRangeRequest(range))];
+}
+
+async function logIn({ url }: Servers): Promise<string> {
+  const body = JSON.stringify({ name: "load", password: "word" });
+  const answer = await fetch(`${url}/v3/auth/authenticate`, { method: "POST", body });
+  return ((await answer.json()) as { token: string }).token;
+}
+
+async function prepare(row: H2loadRow, servers: Servers): Promise<Target> {
+  await (row.by === "token" ? enableAuth : fillForGet)(servers.loaded);
+  const [path, body] = requestOf(row);
+  const file = `${servers.loaded.dataDirectory}.request`;
+  writeFileSync(file, body);
+  const args = [`-c${row.clients[0]}`, `-m${row.clients[1]}`, `--data=${file}`, servers.url + path];
+  args.push(...(row.by === "JSON" ? ["--h1"] : grpcArgs));
+  if (row.by === "token") args.push("-H", `token: ${await logIn(servers)}`);
+  return { ...servers, row, args };
+}
+
+const callsOf = async ({ endpoint }: ServerProcess): Promise<number> =>
+  succeededCalls(await (await fetch(`http://${endpoint}/metrics`)).text());
+
+/** One run. Throws unless the server counted a success for each request and each get found its value. */
+async function measure(
+  { row, args, members, loaded }: Target,
+  requests: number,
+  ...more: string[]
+): Promise<Run> {
+  const earlier = await callsOf(loaded);
+  const before = members.map((member) => member.usage());
+  const { answers, bodyBytes, requestsPerSecond } = await h2load([
+    `-n${requests}`,
+    ...more,
+    ...args,
+  ]);
+  const after = members.map((member) => member.usage());
+  const succeeded = (await callsOf(loaded)) - earlier;
+  if (succeeded !== requests)
+    throw new Error(`${loaded.kind}: ${succeeded} of ${requests} requests succeeded`);
+  if (row.request !== "put" && bodyBytes < answers * value.length) {
+    throw new Error(`${loaded.kind}: the answers are too short to hold the value`);
+  }
+  return {
+    requestsPerSecond,
+    seconds: requests / requestsPerSecond,
+    ...costOf(before, after, succeeded),
+  };
+}
+
+async function latencies(target: Target, requests: number): Promise<Latencies> {
+  const file = `${target.loaded.dataDirectory}.latencies`;
+  await measure(target, requests, `--log-file=${file}`);
+  const lines = readFileSync(file, "latin1").trimEnd().split("\n");
+  const times = lines.map((line) => Number(line.slice(line.lastIndexOf("\t"))) / 1000);
+  return {
+    p50Milliseconds: quantile(times, 0.5),
+    p99Milliseconds: quantile(times, 0.99),
+    p999Milliseconds: quantile(times, 0.999),
+  };
+}
+
+/** Warms the server up with ever longer runs. Returns how many requests take about `seconds`. */
+async function warmUp(target: Target, seconds: number): Promise<number> {
+  const [connections, streams] = target.row.clients;
+  const fewest = Math.max(200, 2 * connections * streams);
+  for (let requests = fewest; ;) {
+    const run = await measure(target, requests);
+    const fitting = Math.max(fewest, Math.ceil(run.requestsPerSecond * seconds));
+    if (requests > fewest && run.seconds > seconds / 3) return fitting;
+    requests = Math.max(requests + 1, Math.ceil(fitting / 2));
+  }
+}
+
+export async function compareByH2load(row: H2loadRow, plan: Plan): Promise<Samples> {
+  await using owner = new AsyncDisposableStack();
+  const warmed = async (kind: Kind): Promise<[Target, requests: number]> => {
+    const target = await prepare(row, await start(row, kind, owner));
+    return [target, await warmUp(target, runSeconds * plan.scale)];
+  };
+  const [theirs, ours] = [await warmed("etcd"), await warmed(plan.subject)];
+  const runs = await alternated(
+    plan.pairs,
+    () => measure(...theirs),
+    () => measure(...ours),
+  );
+  const [theirTimes, ourTimes] = [await latencies(...theirs), await latencies(...ours)];
+  return {
+    etcd: runs.etcd.map((run) => ({ ...run, ...theirTimes })),
+    quorate: runs.quorate.map((run) => ({ ...run, ...ourTimes })),
+  };
+}

@@ -1,0 +1,21 @@
+// Benches that print a table of their own. `npm run bench -- NAME FLAGS` runs one.
+
+/** By name: the file below bench/ with any fixed flags, and what it measures. */
+export const scripts: Readonly<Record<string, readonly [command: string, about: string]>> = {
+  bbolt: ["parts/bbolt.ts", "the database file alone"],
+  beside: ["stalls/beside.ts", "small reads beside large answers"],
+  client: ["client.ts", "clients for Node"],
+  cluster: ["cluster/main.ts", "three members: puts, a slow member, a snapshot, failover"],
+  coordination: ["coordination/main.ts", "watches, leases and a Kubernetes mix"],
+  "follower-reads": ["cluster/main.ts --only follower-reads", "how soon followers know a write"],
+  growth: ["growth/main.ts", "memory and start time when the data grows tenfold"],
+  mvcc: ["parts/mvcc.ts", "the key-value store alone"],
+  proto: ["parts/proto.ts", "the protobuf codec alone"],
+  raft: ["parts/raft.ts", "raft alone"],
+  restart: ["storage/restart.ts", "start time, empty and with a million keys"],
+  stalls: ["stalls/main.ts", "the longest stop of the event loop in heavy scenarios"],
+  storage: ["storage/main.ts", "snapshots, defragmentation and bytes written"],
+  tails: ["coordination/main.ts --only latency,kubernetes", "p99 of watches and a Kubernetes mix"],
+  wal: ["parts/wal.ts", "durable appends alone"],
+  watch: ["parts/watch.ts", "the watch hub alone"],
+};
