@@ -72,11 +72,18 @@ function ask(
   });
 }
 
+/**
+ * etcd's gateway calls whichever client listener Go's map yields first (pickGRPCGatewayServeContext).
+ * Only the TLS listener adds these fields, so with two listeners they come by chance.
+ */
+const byChance = /^grpc-metadata-(access-control-|trailer$)/;
+
 /** Ids are each member's own, blanks in its JSON each build's; a version may not be decided yet. */
 function comparable({ fields, body }: Answer): unknown {
   const { date: _date, "content-length": length, ...rest } = fields;
   const plain = body.replaceAll(/_id":"\d+"/g, "").replaceAll(/,\s+/g, ",");
-  return [rest, length === undefined, /etcdcluster/.test(body) ? "versions" : plain];
+  const steady = Object.fromEntries(Object.entries(rest).filter(([name]) => !byChance.test(name)));
+  return [steady, length === undefined, /etcdcluster/.test(body) ? "versions" : plain];
 }
 
 type Row = readonly [
