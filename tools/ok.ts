@@ -1,4 +1,5 @@
 // npm run ok: the fast inner loop.
-import { fastStages, runStages } from "./stages.ts";
+import { conclude, fastStages, runStages } from "./stages.ts";
 
-process.exitCode = runStages(fastStages()) === 0 ? 0 : 1;
+const stages = fastStages();
+conclude(stages.length, await runStages(stages));

@@ -1,5 +1,5 @@
-// Runs named commands one after another, says how long each took, and counts what failed.
-import { spawnSync } from "node:child_process";
+// Runs named commands, and says how long each took and which failed.
+import { execFile } from "node:child_process";
 import { globSync } from "node:fs";
 import { join } from "node:path";
 
@@ -46,20 +46,36 @@ export const fastStages = (): Stage[] => [
   ),
 ];
 
-/** Runs all stages, even after one failed; returns how many failed. */
-export function runStages(stages: readonly Stage[]): number {
+const outputBytesMax = 256 * 1024 * 1024;
+
+/** Prints one line for the stage, and its output when it fails. Answers whether it passed. */
+function runStage({ name, command: [program = "", ...args] }: Stage): Promise<boolean> {
+  const startedMs = performance.now();
+  return new Promise((resolve) => {
+    const options = { cwd: root, maxBuffer: outputBytesMax };
+    execFile(program, args, options, (error, stdout, stderr) => {
+      const seconds = (performance.now() - startedMs) / 1000;
+      console.log(`${error === null ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
+      if (error !== null) console.log(stdout + stderr || error.message);
+      resolve(error === null);
+    }).stdin?.end();
+  });
+}
+
+/** Runs all stages in their order, `lanes` at a time. Answers with the names of those that failed. */
+export async function runStages(stages: readonly Stage[], lanes = 1): Promise<string[]> {
   const failed: string[] = [];
-  for (const { name, command } of stages) {
-    const [program = "", ...args] = command;
-    const started = process.hrtime.bigint();
-    const done = spawnSync(program, args, { cwd: root, encoding: "utf8", maxBuffer: 1 << 28 });
-    const seconds = Number(process.hrtime.bigint() - started) / 1e9;
-    const good = done.status === 0;
-    console.log(`${good ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
-    if (good) continue;
-    failed.push(name);
-    console.log(`${done.stdout}\n${done.stderr}${done.error?.message ?? ""}`);
-  }
-  console.log(failed.length === 0 ? "all stages passed" : `failed: ${failed.join(", ")}`);
-  return failed.length;
+  const waiting = stages.values();
+  const lane = async (): Promise<void> => {
+    for (const stage of waiting) if (!(await runStage(stage))) failed.push(stage.name);
+  };
+  await Promise.all(Array.from({ length: lanes }, lane));
+  return failed;
+}
+
+/** Prints the closing lines and sets the exit code. */
+export function conclude(total: number, failed: readonly string[]): void {
+  if (failed.length > 0) console.log(`failed: ${failed.join(", ")}`);
+  console.log(`${total - failed.length} passed, ${failed.length} failed`);
+  process.exitCode = failed.length === 0 ? 0 : 1;
 }

@@ -1,44 +1,51 @@
-// npm test: everything CI runs. The Go peers are built meanwhile; comparisons with them come last.
-import { spawn } from "node:child_process";
-import { join } from "node:path";
-import { fastStages, nodeTest, runStages, type Stage, testFiles } from "./stages.ts";
+// npm test: everything CI runs. `npm test -- WORD…` runs the files of test/ whose path has one of the words.
+import { conclude, fastStages, nodeTest, runStages, type Stage, testFiles } from "./stages.ts";
 
-const setup = spawn(process.execPath, [join(import.meta.dirname, "setup.mjs"), "--peers"], {
-  stdio: ["ignore", 2, 2],
-});
-const peersBuilt = new Promise<boolean>((resolve) => {
-  setup.on("exit", (code) => resolve(code === 0));
-  setup.on("error", () => resolve(false));
-});
-
-/** Folders of slow tests, each its own stage; their files run one at a time on two cores. */
-const slowFolders = [
-  "package",
-  "contracts",
-  "fuzz",
-  "peers",
-  "integration",
-  "raft",
-  "bbolt",
-  "conformance",
-  "e2e",
-  "client",
-  "sim",
-  "life",
-  "docs",
+/** Most files wait for servers and timers much of their time, so several run side by side. */
+const lanes = Number(process.env["QUORATE_LANES"] ?? 3);
+/** These only compute, in simulated time. They take the processor time that the others leave. */
+const computing = /^test\/sim\//;
+/** These run one at a time, after the others. */
+const solitary = [
+  // They rebuild dist/, from which the servers of other tests start.
+  /^test\/package\//,
+  // They judge how long an attack makes other clients wait.
+  /\/attacks\.test\.ts$/,
+  // etcd's suites have time limits of their own.
+  /\/suites\.test\.ts$/,
 ];
-const slowStages = slowFolders
-  .map((folder): Stage => {
-    const files = testFiles(`test/${folder}/**/*.test.ts`);
-    return nodeTest(folder, files, "--test-concurrency=1", "--test-timeout=2700000");
-  })
-  .filter((stage) => stage.command.some((word) => word.endsWith(".test.ts")));
 
-const fast = fastStages();
-let failed = runStages(fast);
-const built = await peersBuilt;
-if (!built) console.log("FAIL building the Go peers");
-failed += (built ? 0 : 1) + runStages(slowStages);
-const total = fast.length + slowStages.length + 1;
-console.log(`${total - failed} passed, ${failed} failed`);
-process.exitCode = failed === 0 ? 0 : 1;
+const stageOf = (file: string): Stage => nodeTest(file, [file], "--test-timeout=2700000");
+const yielding = ({ name, command }: Stage): Stage => ({
+  name,
+  command: ["nice", "-n", "19", ...command],
+});
+
+const words = process.argv.slice(2);
+const files = testFiles("test/**/*.test.ts").filter(
+  (file) => words.length === 0 || words.some((word) => file.includes(word)),
+);
+if (files.length === 0)
+  throw new Error(`no file of test/ has "${words.join('" or "')}" in its path`);
+const {
+  background = [],
+  alone = [],
+  together = [],
+} = Object.groupBy(files.map(stageOf), ({ name }) => {
+  if (computing.test(name)) return "background";
+  return solitary.some((pattern) => pattern.test(name)) ? "alone" : "together";
+});
+
+const fast = words.length === 0 ? fastStages() : [];
+const peers = { name: "Go peers", command: [process.execPath, "tools/setup.mjs", "--peers"] };
+console.log(
+  "Building real etcd and the other Go peers meanwhile; the first time takes some minutes.",
+);
+const failed = (await Promise.all([runStages(fast), runStages([peers])])).flat();
+const computed = runStages(background.map(yielding));
+failed.push(
+  ...(await runStages(together, lanes)),
+  ...(await runStages(alone)),
+  ...(await computed),
+);
+conclude(fast.length + 1 + files.length, failed);
