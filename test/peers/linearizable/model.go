@@ -192,12 +192,11 @@ func (h *history) plant(kind string) {
 		in, out := h.done[i].Input.(input), h.done[i].Output.(output)
 		switch {
 		case kind == "stale" && in.kind == get && out.modRevision > 0:
-			for j := range h.done[:i-100] {
-				old := h.done[j].Output.(output)
-				if h.done[j].Input.(input).kind == get && h.done[j].Input.(input).key == in.key && old.modRevision > 0 {
-					out.value, out.modRevision = old.value, old.modRevision
-				}
+			old, found := h.outdatedBefore(in, h.done[i].Call)
+			if !found {
+				continue
 			}
+			out.value, out.modRevision = old.value, old.modRevision
 		case kind == "value" && in.kind == get && out.modRevision > 0:
 			out.value += "x"
 		case kind == "revision" && in.kind == put:
@@ -208,4 +207,16 @@ func (h *history) plant(kind string) {
 		h.done[i].Output = out
 		return
 	}
+}
+
+// outdatedBefore finds a version of the key that a read had seen replaced before the moment.
+func (h *history) outdatedBefore(of input, moment int64) (output, bool) {
+	var older, newest output
+	for _, one := range h.done {
+		in, out := one.Input.(input), one.Output.(output)
+		if in.kind == get && in.key == of.key && one.Return < moment && out.modRevision > newest.modRevision {
+			older, newest = newest, out
+		}
+	}
+	return older, older.modRevision > 0
 }
