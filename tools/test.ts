@@ -11,6 +11,8 @@ const solitary = [
   /^test\/package\//,
   // They judge how long an attack makes other clients wait.
   /\/attacks\.test\.ts$/,
+  // Three members must delete a million keys within one request's time limit.
+  /\/large-deletion\.test\.ts$/,
   // etcd's suites have time limits of their own.
   /\/suites\.test\.ts$/,
 ];
