@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseMoment } from "./moment.ts";
+
+const nowMs = Date.UTC(2026, 2, 1, 14, 30);
+
+test("a number is a revision", () => {
+  assert.deepEqual(parseMoment(" 42\r\n", nowMs), { revision: 42 });
+});
+
+test("times are read as people and date(1) write them", () => {
+  const expected = {
+    now: nowMs,
+    "10m ago": nowMs - 600_000,
+    "1h30m ago": nowMs - 5_400_000,
+    "1 Day 2 hours AGO": nowMs - 93_600_000,
+    "500ms ago": nowMs - 500,
+    "2026-03-01T14:30:00Z": nowMs,
+    "2026-03-01 14:30 UTC": nowMs,
+    "2026-03-01 15:30:00 +0100": nowMs,
+    "2026-03-01T09:30:00,250000000-05:00": nowMs + 250,
+    "2026-03-01 14:30": new Date(2026, 2, 1, 14, 30).getTime(),
+    "2026-03-01": new Date(2026, 2, 1).getTime(),
+  };
+  for (const [text, timeMs] of Object.entries(expected)) {
+    assert.deepEqual(parseMoment(text, nowMs), { timeMs }, text);
+  }
+});
+
+test("what is no moment is refused, not guessed", () => {
+  const numbers = ["", "0", "-3", "1.5", "99999999999999999999"];
+  const durations = ["ago", "10 ago", "10m", "-5m ago", "1 month ago", "9999999999999d ago"];
+  for (const text of [...numbers, ...durations, "2026-02-30", "2026-03-01 25:00", "03/01/2026"]) {
+    assert.equal(parseMoment(text, nowMs), undefined, text);
+  }
+});
