@@ -3,6 +3,7 @@ import { Auth } from "./admin/auth.ts";
 import { Cluster } from "./admin/cluster.ts";
 import { Leases } from "./admin/leases.ts";
 import { Maintenance } from "./admin/maintenance.ts";
+import { Times } from "./admin/times.ts";
 import { Scope } from "./keys.ts";
 import { Namespace } from "./namespace.ts";
 import { type Limits, Session } from "./session.ts";
@@ -41,6 +42,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly maintenance: Maintenance;
   readonly leases: Leases;
+  readonly times: Times;
 
   constructor(session: Session) {
     const scope = new Scope(new Uint8Array(0));
@@ -49,6 +51,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
     this.cluster = new Cluster(session);
     this.maintenance = new Maintenance(session);
     this.leases = new Leases(session, scope);
+    this.times = new Times(session);
   }
 
   get endpoints(): readonly string[] {

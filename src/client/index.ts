@@ -18,6 +18,7 @@ export type {
   MemberStatus,
   RaisedAlarm,
 } from "./admin/maintenance.ts";
+export type { RevisionSpan, Times } from "./admin/times.ts";
 export { type Condition, type Operator, when } from "./conditions.ts";
 export { isCompacted, isLeaseNotFound, isPermissionDenied } from "./error.ts";
 export { connect, type ConnectOptions, type Etcd } from "./etcd.ts";

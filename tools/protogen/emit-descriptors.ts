@@ -62,23 +62,35 @@ export function emitDescriptors({ messages, enums, services }: Schema): string {
     ]),
     "};",
     "",
-    "/** Every service by its full name: its methods in the order of the .proto file. */",
-    "export const serviceDescriptors: Readonly<Record<string, readonly MethodDescriptor[]>> = {",
-    ...services.flatMap((service) => [
-      `  ${quote(service.fullName)}: [`,
-      ...service.methods.flatMap((method) => [
-        "    {",
-        `      name: ${quote(method.name)},`,
-        `      path: ${quote(`/${service.fullName}/${method.name}`)},`,
-        `      request: ${quote(method.request)},`,
-        `      response: ${quote(method.response)},`,
-        `      requestStream: ${String(method.requestStream)},`,
-        `      responseStream: ${String(method.responseStream)},`,
-        "    },",
-      ]),
-      "  ],",
-    ]),
-    "};",
-    "",
+    "/** Every service of etcd by its full name: its methods in the order of the .proto file. */",
+    ...serviceLines(
+      "serviceDescriptors",
+      services.filter((service) => !isOwn(service)),
+    ),
+    "/** The services that only Quorate has. */",
+    ...serviceLines("ownServiceDescriptors", services.filter(isOwn)),
   ].join("\n");
 }
+
+const isOwn = ({ fullName }: Schema["services"][number]): boolean =>
+  fullName.startsWith("quoratepb.");
+
+const serviceLines = (table: string, services: Schema["services"]): string[] => [
+  `export const ${table}: Readonly<Record<string, readonly MethodDescriptor[]>> = {`,
+  ...services.flatMap((service) => [
+    `  ${quote(service.fullName)}: [`,
+    ...service.methods.flatMap((method) => [
+      "    {",
+      `      name: ${quote(method.name)},`,
+      `      path: ${quote(`/${service.fullName}/${method.name}`)},`,
+      `      request: ${quote(method.request)},`,
+      `      response: ${quote(method.response)},`,
+      `      requestStream: ${String(method.requestStream)},`,
+      `      responseStream: ${String(method.responseStream)},`,
+      "    },",
+    ]),
+    "  ],",
+  ]),
+  "};",
+  "",
+];

@@ -357,6 +357,22 @@ export const methods = {
     proto.decodeHealthCheckResponse,
   ),
 
+  // quoratepb.History
+  revisionTimes: unary(
+    "/quoratepb.History/RevisionTimes",
+    proto.makeRevisionTimesRequest,
+    proto.encodeRevisionTimesRequest,
+    proto.decodeRevisionTimesResponse,
+    repeatable,
+  ),
+  revisionAt: unary(
+    "/quoratepb.History/RevisionAt",
+    proto.makeRevisionAtRequest,
+    proto.encodeRevisionAtRequest,
+    proto.decodeRevisionAtResponse,
+    repeatable,
+  ),
+
   // v3electionpb.Election
   campaign: unary(
     "/v3electionpb.Election/Campaign",

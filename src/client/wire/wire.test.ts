@@ -70,7 +70,7 @@ function failing(...faults: { code: number; message: string }[]): Handle {
 
 test("the table has every method of every service, as the .proto files say it", () => {
   const known = new Map(Object.values(methods).map((method) => [method.path, method.kind]));
-  const all = Object.values(proto.serviceDescriptors).flat();
+  const all = Object.values({ ...proto.serviceDescriptors, ...proto.ownServiceDescriptors }).flat();
   for (const { path, requestStream, responseStream } of all) {
     const kind = requestStream ? "manyToMany" : responseStream ? "oneToMany" : "unary";
     assert.equal(known.get(path), kind, path);

@@ -391,6 +391,21 @@ import {
   makeEvent,
   decodeEvent,
   encodeEvent,
+  makeRevisionSpan,
+  decodeRevisionSpan,
+  encodeRevisionSpan,
+  makeRevisionTimesRequest,
+  decodeRevisionTimesRequest,
+  encodeRevisionTimesRequest,
+  makeRevisionTimesResponse,
+  decodeRevisionTimesResponse,
+  encodeRevisionTimesResponse,
+  makeRevisionAtRequest,
+  decodeRevisionAtRequest,
+  encodeRevisionAtRequest,
+  makeRevisionAtResponse,
+  decodeRevisionAtResponse,
+  encodeRevisionAtResponse,
   makeEntry,
   decodeEntry,
   encodeEntry,
@@ -1864,6 +1879,65 @@ export const messageDescriptors: Readonly<Record<string, MessageDescriptor>> = {
     decode: decodeEvent,
     encode: encodeEvent,
   },
+  "quoratepb.RevisionSpan": {
+    fullName: "quoratepb.RevisionSpan",
+    fields: [
+      /* @__PURE__ */ field("first_revision", "firstRevision", 1, "int64", "int64"),
+      /* @__PURE__ */ field("last_revision", "lastRevision", 2, "int64", "int64"),
+      /* @__PURE__ */ field("earliest_ms", "earliestMs", 3, "int64", "int64"),
+      /* @__PURE__ */ field("latest_ms", "latestMs", 4, "int64", "int64"),
+      /* @__PURE__ */ field("exact", "exact", 5, "bool", "bool"),
+    ],
+    since: "3.0",
+    make: makeRevisionSpan,
+    decode: decodeRevisionSpan,
+    encode: encodeRevisionSpan,
+  },
+  "quoratepb.RevisionTimesRequest": {
+    fullName: "quoratepb.RevisionTimesRequest",
+    fields: [
+      /* @__PURE__ */ field("first_revision", "firstRevision", 1, "int64", "int64"),
+      /* @__PURE__ */ field("last_revision", "lastRevision", 2, "int64", "int64"),
+    ],
+    since: "3.0",
+    make: makeRevisionTimesRequest,
+    decode: decodeRevisionTimesRequest,
+    encode: encodeRevisionTimesRequest,
+  },
+  "quoratepb.RevisionTimesResponse": {
+    fullName: "quoratepb.RevisionTimesResponse",
+    fields: [
+      /* @__PURE__ */ field("header", "header", 1, "message", "etcdserverpb.ResponseHeader"),
+      /* @__PURE__ */ field("spans", "spans", 2, "message", "quoratepb.RevisionSpan", { repeated: true }),
+      /* @__PURE__ */ field("more", "more", 3, "bool", "bool"),
+    ],
+    since: "3.0",
+    make: makeRevisionTimesResponse,
+    decode: decodeRevisionTimesResponse,
+    encode: encodeRevisionTimesResponse,
+  },
+  "quoratepb.RevisionAtRequest": {
+    fullName: "quoratepb.RevisionAtRequest",
+    fields: [
+      /* @__PURE__ */ field("time_ms", "timeMs", 1, "int64", "int64"),
+    ],
+    since: "3.0",
+    make: makeRevisionAtRequest,
+    decode: decodeRevisionAtRequest,
+    encode: encodeRevisionAtRequest,
+  },
+  "quoratepb.RevisionAtResponse": {
+    fullName: "quoratepb.RevisionAtResponse",
+    fields: [
+      /* @__PURE__ */ field("header", "header", 1, "message", "etcdserverpb.ResponseHeader"),
+      /* @__PURE__ */ field("revision", "revision", 2, "int64", "int64"),
+      /* @__PURE__ */ field("revision_max", "revisionMax", 3, "int64", "int64"),
+    ],
+    since: "3.0",
+    make: makeRevisionAtResponse,
+    decode: decodeRevisionAtResponse,
+    encode: encodeRevisionAtResponse,
+  },
   "raftpb.Entry": {
     fullName: "raftpb.Entry",
     fields: [
@@ -2256,7 +2330,7 @@ export const enumDescriptors: Readonly<Record<string, EnumDescriptor>> = {
   },
 };
 
-/** Every service by its full name: its methods in the order of the .proto file. */
+/** Every service of etcd by its full name: its methods in the order of the .proto file. */
 export const serviceDescriptors: Readonly<Record<string, readonly MethodDescriptor[]>> = {
   "etcdserverpb.KV": [
     {
@@ -2688,6 +2762,28 @@ export const serviceDescriptors: Readonly<Record<string, readonly MethodDescript
       path: "/v3lockpb.Lock/Unlock",
       request: "v3lockpb.UnlockRequest",
       response: "v3lockpb.UnlockResponse",
+      requestStream: false,
+      responseStream: false,
+    },
+  ],
+};
+
+/** The services that only Quorate has. */
+export const ownServiceDescriptors: Readonly<Record<string, readonly MethodDescriptor[]>> = {
+  "quoratepb.History": [
+    {
+      name: "RevisionTimes",
+      path: "/quoratepb.History/RevisionTimes",
+      request: "quoratepb.RevisionTimesRequest",
+      response: "quoratepb.RevisionTimesResponse",
+      requestStream: false,
+      responseStream: false,
+    },
+    {
+      name: "RevisionAt",
+      path: "/quoratepb.History/RevisionAt",
+      request: "quoratepb.RevisionAtRequest",
+      response: "quoratepb.RevisionAtResponse",
       requestStream: false,
       responseStream: false,
     },

@@ -9371,6 +9371,395 @@ export function encodeEvent(m: Event): Uint8Array {
   return bytes;
 }
 
+/** message quoratepb.RevisionSpan */
+export interface RevisionSpan {
+  firstRevision: number;
+  lastRevision: number;
+  earliestMs: number;
+  latestMs: number;
+  exact: boolean;
+}
+export function makeRevisionSpan(init: Partial<RevisionSpan> = {}): RevisionSpan {
+  return {
+    firstRevision: init.firstRevision ?? 0,
+    lastRevision: init.lastRevision ?? 0,
+    earliestMs: init.earliestMs ?? 0,
+    latestMs: init.latestMs ?? 0,
+    exact: init.exact ?? false,
+  };
+}
+
+export function decodeRevisionSpan(bytes: Uint8Array, start = 0, end = bytes.length): RevisionSpan {
+  let at = start;
+  let firstRevision_: number = 0;
+  let lastRevision_: number = 0;
+  let earliestMs_: number = 0;
+  let latestMs_: number = 0;
+  let exact_: boolean = false;
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = cursor;
+    }
+    switch (tag) {
+      case 8: // first_revision
+        firstRevision_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 16: // last_revision
+        lastRevision_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 24: // earliest_ms
+        earliestMs_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 32: // latest_ms
+        latestMs_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 40: // exact
+        exact_ = readBool(bytes, at, end);
+        at = cursor;
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    firstRevision: firstRevision_,
+    lastRevision: lastRevision_,
+    earliestMs: earliestMs_,
+    latestMs: latestMs_,
+    exact: exact_,
+  };
+}
+
+export function sizeRevisionSpan(m: RevisionSpan): number {
+  let size = 0;
+  if (m.firstRevision !== 0) size += 1 + sizeInt64(m.firstRevision);
+  if (m.lastRevision !== 0) size += 1 + sizeInt64(m.lastRevision);
+  if (m.earliestMs !== 0) size += 1 + sizeInt64(m.earliestMs);
+  if (m.latestMs !== 0) size += 1 + sizeInt64(m.latestMs);
+  if (m.exact) size += 2;
+  return size;
+}
+export function writeRevisionSpan(m: RevisionSpan, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.firstRevision !== 0) {
+    target[at++] = 8;
+    at = writeInt64(m.firstRevision, target, at);
+  }
+  if (m.lastRevision !== 0) {
+    target[at++] = 16;
+    at = writeInt64(m.lastRevision, target, at);
+  }
+  if (m.earliestMs !== 0) {
+    target[at++] = 24;
+    at = writeInt64(m.earliestMs, target, at);
+  }
+  if (m.latestMs !== 0) {
+    target[at++] = 32;
+    at = writeInt64(m.latestMs, target, at);
+  }
+  if (m.exact) {
+    target[at++] = 40;
+    target[at++] = m.exact ? 1 : 0;
+  }
+  return at;
+}
+export function encodeRevisionSpan(m: RevisionSpan): Uint8Array {
+  const bytes = allocate(sizeRevisionSpan(m));
+  writeRevisionSpan(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.RevisionTimesRequest */
+export interface RevisionTimesRequest {
+  firstRevision: number;
+  lastRevision: number;
+}
+export function makeRevisionTimesRequest(init: Partial<RevisionTimesRequest> = {}): RevisionTimesRequest {
+  return {
+    firstRevision: init.firstRevision ?? 0,
+    lastRevision: init.lastRevision ?? 0,
+  };
+}
+
+export function decodeRevisionTimesRequest(bytes: Uint8Array, start = 0, end = bytes.length): RevisionTimesRequest {
+  let at = start;
+  let firstRevision_: number = 0;
+  let lastRevision_: number = 0;
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = cursor;
+    }
+    switch (tag) {
+      case 8: // first_revision
+        firstRevision_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 16: // last_revision
+        lastRevision_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    firstRevision: firstRevision_,
+    lastRevision: lastRevision_,
+  };
+}
+
+export function sizeRevisionTimesRequest(m: RevisionTimesRequest): number {
+  let size = 0;
+  if (m.firstRevision !== 0) size += 1 + sizeInt64(m.firstRevision);
+  if (m.lastRevision !== 0) size += 1 + sizeInt64(m.lastRevision);
+  return size;
+}
+export function writeRevisionTimesRequest(m: RevisionTimesRequest, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.firstRevision !== 0) {
+    target[at++] = 8;
+    at = writeInt64(m.firstRevision, target, at);
+  }
+  if (m.lastRevision !== 0) {
+    target[at++] = 16;
+    at = writeInt64(m.lastRevision, target, at);
+  }
+  return at;
+}
+export function encodeRevisionTimesRequest(m: RevisionTimesRequest): Uint8Array {
+  const bytes = allocate(sizeRevisionTimesRequest(m));
+  writeRevisionTimesRequest(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.RevisionTimesResponse */
+export interface RevisionTimesResponse {
+  header: ResponseHeader | undefined;
+  spans: RevisionSpan[];
+  more: boolean;
+}
+export function makeRevisionTimesResponse(init: Partial<RevisionTimesResponse> = {}): RevisionTimesResponse {
+  return {
+    header: init.header,
+    spans: init.spans ?? [],
+    more: init.more ?? false,
+  };
+}
+
+export function decodeRevisionTimesResponse(bytes: Uint8Array, start = 0, end = bytes.length): RevisionTimesResponse {
+  let at = start;
+  let header_: ResponseHeader | undefined;
+  const spans_: RevisionSpan[] = [];
+  let more_: boolean = false;
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = cursor;
+    }
+    switch (tag) {
+      case 10: { // header
+        const to = readLength(bytes, at, end);
+        header_ = readResponseHeader(bytes, cursor, to, header_);
+        at = to;
+        break;
+      }
+      case 18: { // spans
+        const to = readLength(bytes, at, end);
+        spans_.push(decodeRevisionSpan(bytes, cursor, to));
+        at = to;
+        break;
+      }
+      case 24: // more
+        more_ = readBool(bytes, at, end);
+        at = cursor;
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    header: header_,
+    spans: spans_,
+    more: more_,
+  };
+}
+
+export function sizeRevisionTimesResponse(m: RevisionTimesResponse): number {
+  let size = 0;
+  if (m.header !== undefined) size += 1 + 1 + sizeResponseHeader(m.header);
+  for (const value of m.spans) size += 1 + 1 + sizeRevisionSpan(value);
+  if (m.more) size += 2;
+  return size;
+}
+export function writeRevisionTimesResponse(m: RevisionTimesResponse, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.header !== undefined) {
+    target[at++] = 10;
+    const lengthAt = at++;
+    at = writeResponseHeader(m.header, target, at);
+    target[lengthAt] = at - lengthAt - 1;
+  }
+  for (const value of m.spans) {
+    target[at++] = 18;
+    const lengthAt = at++;
+    at = writeRevisionSpan(value, target, at);
+    target[lengthAt] = at - lengthAt - 1;
+  }
+  if (m.more) {
+    target[at++] = 24;
+    target[at++] = m.more ? 1 : 0;
+  }
+  return at;
+}
+export function encodeRevisionTimesResponse(m: RevisionTimesResponse): Uint8Array {
+  const bytes = allocate(sizeRevisionTimesResponse(m));
+  writeRevisionTimesResponse(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.RevisionAtRequest */
+export interface RevisionAtRequest {
+  timeMs: number;
+}
+export function makeRevisionAtRequest(init: Partial<RevisionAtRequest> = {}): RevisionAtRequest {
+  return {
+    timeMs: init.timeMs ?? 0,
+  };
+}
+
+export function decodeRevisionAtRequest(bytes: Uint8Array, start = 0, end = bytes.length): RevisionAtRequest {
+  let at = start;
+  let timeMs_: number = 0;
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = cursor;
+    }
+    switch (tag) {
+      case 8: // time_ms
+        timeMs_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    timeMs: timeMs_,
+  };
+}
+
+export function sizeRevisionAtRequest(m: RevisionAtRequest): number {
+  let size = 0;
+  if (m.timeMs !== 0) size += 1 + sizeInt64(m.timeMs);
+  return size;
+}
+export function writeRevisionAtRequest(m: RevisionAtRequest, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.timeMs !== 0) {
+    target[at++] = 8;
+    at = writeInt64(m.timeMs, target, at);
+  }
+  return at;
+}
+export function encodeRevisionAtRequest(m: RevisionAtRequest): Uint8Array {
+  const bytes = allocate(sizeRevisionAtRequest(m));
+  writeRevisionAtRequest(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.RevisionAtResponse */
+export interface RevisionAtResponse {
+  header: ResponseHeader | undefined;
+  revision: number;
+  revisionMax: number;
+}
+export function makeRevisionAtResponse(init: Partial<RevisionAtResponse> = {}): RevisionAtResponse {
+  return {
+    header: init.header,
+    revision: init.revision ?? 0,
+    revisionMax: init.revisionMax ?? 0,
+  };
+}
+
+export function decodeRevisionAtResponse(bytes: Uint8Array, start = 0, end = bytes.length): RevisionAtResponse {
+  let at = start;
+  let header_: ResponseHeader | undefined;
+  let revision_: number = 0;
+  let revisionMax_: number = 0;
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = cursor;
+    }
+    switch (tag) {
+      case 10: { // header
+        const to = readLength(bytes, at, end);
+        header_ = readResponseHeader(bytes, cursor, to, header_);
+        at = to;
+        break;
+      }
+      case 16: // revision
+        revision_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 24: // revision_max
+        revisionMax_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    header: header_,
+    revision: revision_,
+    revisionMax: revisionMax_,
+  };
+}
+
+export function sizeRevisionAtResponse(m: RevisionAtResponse): number {
+  let size = 0;
+  if (m.header !== undefined) size += 1 + 1 + sizeResponseHeader(m.header);
+  if (m.revision !== 0) size += 1 + sizeInt64(m.revision);
+  if (m.revisionMax !== 0) size += 1 + sizeInt64(m.revisionMax);
+  return size;
+}
+export function writeRevisionAtResponse(m: RevisionAtResponse, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.header !== undefined) {
+    target[at++] = 10;
+    const lengthAt = at++;
+    at = writeResponseHeader(m.header, target, at);
+    target[lengthAt] = at - lengthAt - 1;
+  }
+  if (m.revision !== 0) {
+    target[at++] = 16;
+    at = writeInt64(m.revision, target, at);
+  }
+  if (m.revisionMax !== 0) {
+    target[at++] = 24;
+    at = writeInt64(m.revisionMax, target, at);
+  }
+  return at;
+}
+export function encodeRevisionAtResponse(m: RevisionAtResponse): Uint8Array {
+  const bytes = allocate(sizeRevisionAtResponse(m));
+  writeRevisionAtResponse(m, bytes, 0);
+  return bytes;
+}
+
 /** message raftpb.Entry */
 export interface Entry {
   term: number;

@@ -7,6 +7,7 @@ import { type Host, type Log, StallMonitor } from "../../io/host/index.ts";
 import { nodeClock, nodeHost, threadCpuMs } from "../../io/host/node/index.ts";
 import { Snapshotter } from "../../io/snap/index.ts";
 import { type Digest, EtcdMember, type ServerParts, watchSpace } from "../member/index.ts";
+import type { RevisionTimes } from "../revision-times/index.ts";
 import { monitorLeader, type Services, services } from "../rpc/index.ts";
 import { openCredentials } from "./auth-token.ts";
 import { makeDirectories } from "./data-directory.ts";
@@ -24,6 +25,7 @@ import {
 } from "./listeners.ts";
 import { ServerMetrics } from "./metrics.ts";
 import { type OpenedBackend, openBackend } from "./open-backend.ts";
+import { openRevisionTimes } from "./revision-times.ts";
 import { logClientTls, peerClientTls } from "./security.ts";
 import { type Serving, servingOf } from "./serving.ts";
 import { closingFields, logServing, logStarting } from "./start-log.ts";
@@ -71,23 +73,17 @@ export async function startServer(
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
   const clients = await listenForClients(listening, ready);
   let flush = (): void => {};
-  const directory = join(config.dataDirectory, "member");
+  const snapDirectory = join(config.dataDirectory, "member", "snap");
   makeDirectories(config.dataDirectory, disk, log);
   const { failpoint, hold, watchPlace } = await loadFailpoints(process.env, clock);
   const metrics = new ServerMetrics(config, log, listening);
   const backend = await openBackend(
-    join(directory, "snap", "db"),
+    join(snapDirectory, "db"),
     { config, host, log },
-    {
-      meter: metrics.disk,
-      wake: () => server?.member.wake(),
-      onFailure: fail,
-      failpoint,
-    },
+    { meter: metrics.disk, wake: () => server?.member.wake(), onFailure: fail, failpoint },
   );
   const login = openCredentials(config, clock, log);
   const link = peerLink(config, peerClientTls(listening.security, log), { clock, log, dialer });
-  const snapDirectory = join(directory, "snap");
   const snapMeters = { failpoint, meter: metrics.disk };
   const snapshotter = new Snapshotter({ ...host, log, directory: snapDirectory, ...snapMeters });
   snapshotter.removeTemporary();
@@ -95,10 +91,11 @@ export async function startServer(
   const booted = await bootMember(boot, link.ask);
   const place = { config, host, log, booted, backend, snapshotter, link, peers, metrics };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
-  server = makeServer(place, hooks);
+  const times = openRevisionTimes(place);
+  server = makeServer({ ...place, times }, hooks);
   backend.setBeforeCommit(() => server!.beforeCommit());
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
-  const served = services(server, { ...config, sha256, watchPlace });
+  const served = services(server, { ...config, sha256, watchPlace, timeline: times.timeline });
   const { methods, endTraces } = await traced(served.methods, config.tracing, { host, log });
   const serving = servingOf({ config, log, server, methods, metrics, intercept });
   flush = () => serving.grpc.flush();
@@ -122,7 +119,7 @@ export async function startServer(
       await new Promise<void>((done) => server!.duties.leadership.handOver(done));
     }
     await new Promise<void>((done) => server!.stop(() => done()));
-    await Promise.all([clients, peers, probes, login].map((each) => each.close()));
+    await Promise.all([clients, peers, probes, login, times].map((each) => each.close()));
     await endTraces();
     clearInterval(background.alive);
     log.info("closed etcd server", fields);
@@ -164,6 +161,7 @@ function startBackground(
 interface Place extends TransportPlace {
   readonly backend: OpenedBackend;
   readonly peers: PeerListeners;
+  readonly times: RevisionTimes;
 }
 
 type Hooks = Pick<ServerParts, "credentials" | "endTurn" | "fail" | "failpoint" | "removed"> & {
@@ -171,9 +169,9 @@ type Hooks = Pick<ServerParts, "credentials" | "endTurn" | "fail" | "failpoint" 
 };
 
 function makeServer(place: Place, hooks: Hooks): EtcdMember {
-  const { config, host, log, booted, backend, snapshotter, link, peers } = place;
+  const { config, host, log, booted, backend, snapshotter, link, peers, times } = place;
   const connect = transportOf(place);
-  return new EtcdMember({
+  const server: EtcdMember = new EtcdMember({
     options: {
       ...config,
       clientUrls: config.advertiseClientUrls.map((url) => url.text),
@@ -200,5 +198,11 @@ function makeServer(place: Place, hooks: Hooks): EtcdMember {
     openReceived: (index) => backend.openReceived(snapshotter.databasePath(index)),
     send: () => {},
     ...hooks,
+    heard: (message) => times.heard(message),
+    endTurn: () => {
+      times.turned(server.store.currentRevision, server.member);
+      hooks.endTurn();
+    },
   });
+  return server;
 }

@@ -19,7 +19,7 @@ import { errorFields, GatewayCall } from "./gateway-call.ts";
 import { httpStatusOf, statusJson } from "./http-status.ts";
 import { JsonError } from "./json-error.ts";
 import { JsonValues } from "./json-values.ts";
-import { type Route, routes } from "./routes.ts";
+import { type Route, servedRoutes } from "./routes.ts";
 
 export interface GatewayOptions {
   /** The methods gRPC serves, by path; what is not here is Unimplemented. */
@@ -55,12 +55,12 @@ export class Gateway {
 
   /** Whether a method has this path. */
   hasPath(path: string): boolean {
-    return routes.has(path);
+    return servedRoutes.has(path);
   }
 
   /** Answers a request for a path below /v3/. */
   serve(method: string, path: string, exchange: Exchange): void {
-    const route = routes.get(path);
+    const route = servedRoutes.get(path);
     if (route === undefined) return refuse(exchange, Code.NotFound, "Not Found");
     if (method !== "POST") return refuse(exchange, Code.Unimplemented, "Method Not Allowed");
     const timeout = this.#timeoutMs(exchange);

@@ -1,6 +1,6 @@
 // Every path of etcd's gateway and the method behind it, as the annotations of etcd's .proto files say.
 // RangeStream and the health service have none.
-import { serviceDescriptors } from "../../core/proto/index.ts";
+import { ownServiceDescriptors, serviceDescriptors } from "../../core/proto/index.ts";
 
 const servicePaths: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   "etcdserverpb.KV": {
@@ -62,6 +62,10 @@ const servicePaths: Readonly<Record<string, Readonly<Record<string, readonly str
     Observe: ["election/observe"],
     Resign: ["election/resign"],
   },
+  "quoratepb.History": {
+    RevisionTimes: ["quorate/revision/times"],
+    RevisionAt: ["quorate/revision/at"],
+  },
 };
 
 export interface Route {
@@ -75,16 +79,22 @@ export interface Route {
   readonly responseStream: boolean;
 }
 
-/** Every route by its path. */
-export const routes: ReadonlyMap<string, Route> = new Map(
-  Object.entries(servicePaths).flatMap(([service, methods]) =>
-    (serviceDescriptors[service] ?? []).flatMap((method) =>
-      (methods[method.name] ?? []).map((path): [string, Route] => {
-        const { request, response, requestStream, responseStream } = method;
-        const full = `/v3/${path}`;
-        const shape = { request, response, requestStream, responseStream };
-        return [full, { path: full, method: method.path, ...shape }];
-      }),
+const routesOf = (services: typeof serviceDescriptors): ReadonlyMap<string, Route> =>
+  new Map(
+    Object.entries(servicePaths).flatMap(([service, methods]) =>
+      (services[service] ?? []).flatMap((method) =>
+        (methods[method.name] ?? []).map((path): [string, Route] => {
+          const { request, response, requestStream, responseStream } = method;
+          const full = `/v3/${path}`;
+          const shape = { request, response, requestStream, responseStream };
+          return [full, { path: full, method: method.path, ...shape }];
+        }),
+      ),
     ),
-  ),
-);
+  );
+
+/** Every route of etcd by its path. */
+export const routes = routesOf(serviceDescriptors);
+
+/** etcd's routes and Quorate's own. */
+export const servedRoutes = routesOf({ ...serviceDescriptors, ...ownServiceDescriptors });

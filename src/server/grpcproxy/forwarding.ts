@@ -1,6 +1,6 @@
 // Calls handed on as bytes: whatever the client says goes up, whatever the member answers comes down.
 import { Code } from "../../core/errors/index.ts";
-import { serviceDescriptors } from "../../core/proto/index.ts";
+import { ownServiceDescriptors, serviceDescriptors } from "../../core/proto/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import type { CallRequest, ClientCall, GrpcChannel } from "../../io/grpc-client/index.ts";
 
@@ -14,10 +14,13 @@ export interface ForwardingOptions {
   readonly sendBytesMax: number;
 }
 
-/** Every method of etcd's services, by path; health is each server's own. */
+/** Every method of etcd's services and ours, by path; health is each server's own. */
 export function forwardingMethods(options: ForwardingOptions): Map<string, MethodHandler> {
   const methods = new Map<string, MethodHandler>();
-  for (const [service, all] of Object.entries(serviceDescriptors)) {
+  for (const [service, all] of Object.entries({
+    ...serviceDescriptors,
+    ...ownServiceDescriptors,
+  })) {
     if (service.startsWith("grpc.health.")) continue;
     for (const { path, requestStream, responseStream } of all) {
       const isUnary = !requestStream && !responseStream;

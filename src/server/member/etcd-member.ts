@@ -161,6 +161,7 @@ export class EtcdMember implements MemberState {
       clock,
       log,
       heartbeatMs: options.heartbeatMs,
+      heard: this.#parts.heard,
       electionMs: options.electionMs,
       member: () => this.member,
       sendSnapshot: (message: Message) => this.#snapshots.send(message),

@@ -59,6 +59,8 @@ export interface ServerParts {
   readonly log: Log;
   /** Makes the transport to the other members, which brings what they say to the port. */
   readonly connect?: ((port: RaftPort) => PeerTransport) | undefined;
+  /** Sees each message of another member before raft does. */
+  readonly heard?: ((message: Message) => void) | undefined;
   readonly sha1?: Sha1 | undefined;
   /** Asks other members by plain HTTP. */
   readonly ask?: AskPeer | undefined;

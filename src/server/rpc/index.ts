@@ -2,12 +2,14 @@
 // the member, and puts the answer into words; it keeps no state of the cluster.
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { Digest, EtcdMember } from "../member/index.ts";
+import type { Timeline } from "../revision-times/index.ts";
 import { authMethods } from "./auth.ts";
 import { backendMethods } from "./backend-methods.ts";
 import { clusterMethods } from "./cluster.ts";
 import { electionMethods, lockMethods } from "./concurrency/index.ts";
 import { contextOf, headerOf } from "./context.ts";
 import { HealthService } from "./health.ts";
+import { historyMethods } from "./history.ts";
 import { watchRefusal } from "./identity.ts";
 import { kvMethods, type KvOptions } from "./kv.ts";
 import { LateTokens } from "./late-tokens.ts";
@@ -38,6 +40,8 @@ export interface ServiceOptions extends KvOptions {
   readonly stopsOnDefrag?: boolean;
   readonly sha256: () => Digest;
   readonly watchPlace?: WatchPlace | undefined;
+  /** The times of revisions, where the member records them. */
+  readonly timeline?: Timeline;
 }
 
 /** gRPC's own room above max-request-bytes (embed.grpcOverheadBytes). */
@@ -66,6 +70,7 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     ...clusterMethods(context),
     ...authMethods(context),
     ...maintenanceMethods(context),
+    ...(options.timeline === undefined ? [] : historyMethods(context, options.timeline)),
     ...backendMethods(context, options.sha256, options.stopsOnDefrag ? health : undefined),
   ].map(([path, handler]): [string, MethodHandler] => [path, late.before(handler)]);
   const methods = new Map<string, MethodHandler>([...guarded, ...health.methods()]);

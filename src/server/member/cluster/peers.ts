@@ -20,6 +20,7 @@ export interface PeersParts {
   readonly sendSnapshot: (message: Message) => void;
   /** Another member says that this one is no longer in the cluster. */
   readonly removed: () => void;
+  readonly heard?: ((message: Message) => void) | undefined;
   /** As RaftPort's. */
   readonly connectionLost: (id: Id64, isReset: boolean) => void;
 }
@@ -70,6 +71,7 @@ export class Peers implements RaftPort {
     }
     const member = this.#parts.member();
     if (member.isStopped) return settled(new Error("raft: stopped"));
+    this.#parts.heard?.(message);
     member.receive(message, settled);
   }
 

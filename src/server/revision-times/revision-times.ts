@@ -1,0 +1,135 @@
+// Follows a member from turn to turn and records the times of its new revisions.
+import { type Id64, id64Low } from "../../base/index.ts";
+import { type Message, MessageType } from "../../core/raft/index.ts";
+import type { Cancel, Clock, Disk, Log } from "../../io/host/index.ts";
+import { CommitSightings } from "./commit-sightings.ts";
+import { type Span, Timeline } from "./timeline.ts";
+import { TimesFile } from "./times-file.ts";
+
+interface Parts {
+  readonly path: string;
+  readonly clusterId: Id64;
+  readonly electionMs: number;
+  /** The term of a log entry. */
+  readonly termAt: (index: number) => number | undefined;
+  readonly clock: Clock;
+  readonly disk: Disk;
+  readonly log: Log;
+}
+
+interface Progress {
+  readonly term: number;
+  readonly isLeader: boolean;
+  readonly committedIndex: number;
+  readonly appliedIndex: number;
+}
+
+const saveAfterMs = 1000;
+/** Keeps each write short when the whole file is written again. */
+const spansPerWrite = 4096;
+
+export class RevisionTimes {
+  readonly timeline: Timeline;
+  readonly #parts: Parts;
+  readonly #file: TimesFile;
+  readonly #sightings = new CommitSightings();
+  // The member at the end of its previous turn.
+  #revision = 0;
+  #appliedIndex = 0;
+  #appliedTerm = 0;
+  // The leader's last message.
+  #heardTerm = 0;
+  #heardMs = 0;
+  #staleUntilMs = 0;
+  #unsavedFrom = Infinity;
+  #cancelSave: Cancel | undefined;
+  #saving = Promise.resolve();
+  #hasWarned = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#file = new TimesFile(parts.disk, parts.path, id64Low(parts.clusterId));
+    this.timeline = new Timeline(this.#load());
+  }
+
+  /** Takes a peer's message. Only an append has the leader's own commit index; a heartbeat's may be lower. */
+  heard({ type, term, commit }: Pick<Message, "type" | "term" | "commit">): void {
+    if (type !== MessageType.MsgApp && type !== MessageType.MsgHeartbeat) return;
+    const { clock, electionMs } = this.#parts;
+    const wallMs = clock.wallMs();
+    // What arrives after a silence may have waited in the network, or for this process to wake up.
+    if (term === this.#heardTerm && wallMs - this.#heardMs > electionMs) {
+      this.#staleUntilMs = clock.nowMs() + electionMs;
+    }
+    this.#heardTerm = term;
+    this.#heardMs = wallMs;
+    if (type === MessageType.MsgApp && clock.nowMs() >= this.#staleUntilMs) {
+      this.#sightings.saw(term, commit, wallMs);
+    }
+  }
+
+  /** To be called at the end of each turn. */
+  turned(revision: number, { term, isLeader, committedIndex, appliedIndex }: Progress): void {
+    const wallMs = this.#parts.clock.wallMs();
+    const sightedMs = this.#sightings.lastTimeAt(term, this.#appliedIndex);
+    if (revision !== this.#revision) {
+      // Entries of earlier terms may have been committed long before this leader knew of it.
+      const earliestMs = this.#appliedTerm === term ? sightedMs : 0;
+      if (earliestMs > 0) this.timeline.forgetAfter(this.#revision);
+      this.timeline.add(revision, Math.floor(earliestMs), Math.floor(wallMs));
+      this.#revision = revision;
+      this.#saveSoon();
+    }
+    this.#appliedIndex = appliedIndex;
+    if (this.#appliedTerm !== term) this.#appliedTerm = this.#parts.termAt(appliedIndex) ?? 0;
+    if (isLeader) this.#sightings.saw(term, committedIndex, wallMs);
+  }
+
+  /** To be called after the member's last turn. */
+  async close(): Promise<void> {
+    await this.#saving;
+    this.#cancelSave?.();
+    await this.#save();
+    this.#file.close();
+  }
+
+  #load(): Span[] {
+    try {
+      return this.#file.read();
+    } catch (error) {
+      this.#warn(error);
+      return [];
+    }
+  }
+
+  #saveSoon(): void {
+    this.#cancelSave ??= this.#parts.clock.after(saveAfterMs, () => {
+      const revision = this.#revision;
+      this.#saving = this.#save().finally(() => {
+        this.#cancelSave = undefined;
+        if (revision !== this.#revision) this.#saveSoon();
+      });
+    });
+  }
+
+  async #save(): Promise<void> {
+    for (;;) {
+      const from = Math.min(this.#unsavedFrom, this.timeline.takeChangedFrom());
+      if (from === Infinity) return;
+      this.#unsavedFrom = from;
+      const spans = this.timeline.spans.slice(from, from + spansPerWrite);
+      const error = await new Promise((done) => this.#file.write(from, spans, done));
+      if (error !== undefined) return this.#warn(error);
+      if (spans.length < spansPerWrite) break;
+      this.#unsavedFrom = from + spans.length;
+    }
+    this.#unsavedFrom = Infinity;
+  }
+
+  #warn(error: unknown): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    const { log, path } = this.#parts;
+    log.warn("cannot use the file of revision times; a restart may lose them", { path, error });
+  }
+}

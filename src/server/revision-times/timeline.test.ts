@@ -1,0 +1,64 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import fc from "fast-check";
+import { isExact, spansMax, Timeline } from "./timeline.ts";
+
+const startMs = Date.UTC(2026, 0, 1);
+
+test("changes of one second share a span, and a whole second names one revision", () => {
+  const timeline = new Timeline();
+  for (const [at, ms] of [10, 999, 1000, 5500].entries()) {
+    timeline.add(2 + at, startMs + ms - 3, startMs + ms);
+  }
+  assert.equal(timeline.spans.length, 3);
+  for (const [second, revision] of [1, 3, 4, 4, 4, 4, 5].entries()) {
+    const found = timeline.revisionAt(startMs + second * 1000);
+    assert.deepEqual(found, { revision, revisionMax: revision });
+  }
+});
+
+test("the true revision of any second lies within the answer", () => {
+  const change = fc.record({ afterMs: fc.nat(3000), isSeenLive: fc.boolean() });
+  const holds = fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
+    const timeline = new Timeline();
+    const madeMs: number[] = [];
+    let nowMs = startMs;
+    for (const { afterMs, isSeenLive } of changes) {
+      madeMs.push((nowMs += afterMs));
+      if (isSeenLive) timeline.add(madeMs.length + 1, nowMs - 2, nowMs);
+      else timeline.add(madeMs.length + 1, 0, (nowMs += 5000));
+    }
+    for (let timeMs = startMs; timeMs < nowMs + 2000; timeMs += 1000) {
+      const truth = 1 + madeMs.filter((ms) => ms < timeMs).length;
+      const { revision, revisionMax } = timeline.revisionAt(timeMs);
+      assert.ok(revision <= truth && truth <= revisionMax);
+    }
+  });
+  fc.assert(holds);
+});
+
+test("a full timeline keeps recent seconds and widens old ones", () => {
+  const timeline = new Timeline();
+  const timeOf = (revision: number): number => startMs + revision * 1000 + 500;
+  const last = 2 * spansMax;
+  for (let at = 2; at <= last; at++) timeline.add(at, timeOf(at) - 1, timeOf(at));
+  assert.ok(timeline.spans.length <= spansMax);
+  assert.ok(timeline.between(last - spansMax / 2, last, Infinity).every(isExact));
+  assert.deepEqual(timeline.revisionAt(startMs + 60_000), { revision: 59, revisionMax: 59 });
+  assert.deepEqual(timeline.revisionAt(startMs + 90_000), { revision: 59, revisionMax: 119 });
+});
+
+test("a clock that is set back leaves no time in the future", () => {
+  const timeline = new Timeline();
+  for (const [at, ms] of [0, 86_400_000, 60_000].entries()) {
+    timeline.add(2 + at, startMs + ms, startMs + ms);
+  }
+  assert.deepEqual(
+    timeline.spans.map((span) => [span.latestMs - startMs, isExact(span)]),
+    [
+      [0, true],
+      [60_000, false],
+      [60_000, true],
+    ],
+  );
+});

@@ -1,0 +1,141 @@
+// Revisions and their times, as a bounded list of spans without gaps.
+
+/** These revisions were all made between these wall-clock times. */
+export interface Span {
+  readonly firstRevision: number;
+  readonly lastRevision: number;
+  /** 0 if there is no lower bound. */
+  readonly earliestMs: number;
+  readonly latestMs: number;
+}
+
+/** Revision 1 is the empty store: no change made it. */
+const emptyRevision = 1;
+const secondMs = 1000;
+/** One second of changes, and the time that the first of them took to commit. */
+const exactWidthMs = 2000;
+export const spansMax = 65_536;
+
+export const isExact = ({ earliestMs, latestMs }: Span): boolean =>
+  latestMs - earliestMs <= exactWidthMs;
+
+const joined = (older: Span, newer: Span): Span => ({
+  firstRevision: older.firstRevision,
+  lastRevision: newer.lastRevision,
+  earliestMs: older.earliestMs,
+  latestMs: newer.latestMs,
+});
+
+const sharePeriod = (a: Span, b: Span, periodMs: number): boolean =>
+  Math.floor(a.latestMs / periodMs) === Math.floor(b.latestMs / periodMs);
+
+/** Revisions and both bounds never decrease from one span to the next. */
+export class Timeline {
+  #spans: Span[];
+  #changedFrom = Infinity;
+
+  constructor(spans: Span[] = []) {
+    this.#spans = spans;
+  }
+
+  get spans(): readonly Span[] {
+    return this.#spans;
+  }
+
+  get lastRevision(): number {
+    return this.#spans.at(-1)?.lastRevision ?? emptyRevision;
+  }
+
+  /** The position of the first span that changed since the last call; Infinity if none did. */
+  takeChangedFrom(): number {
+    const position = this.#changedFrom;
+    this.#changedFrom = Infinity;
+    return position;
+  }
+
+  /** Records that the new revisions up to `lastRevision` were made between the two times. */
+  add(lastRevision: number, earliestMs: number, nowMs: number): void {
+    if (lastRevision <= this.lastRevision) return;
+    this.#followClockBack(nowMs);
+    const last = this.#spans.at(-1);
+    const latestMs = Math.max(nowMs, last?.latestMs ?? 0);
+    const span = {
+      firstRevision: this.lastRevision + 1,
+      lastRevision,
+      earliestMs: Math.max(earliestMs > latestMs ? 0 : earliestMs, last?.earliestMs ?? 0),
+      latestMs,
+    };
+    const joins =
+      last !== undefined &&
+      sharePeriod(last, span, secondMs) &&
+      (isExact(joined(last, span)) || !(isExact(last) || isExact(span)));
+    if (joins) this.#replaceFrom(this.#spans.length - 1, joined(last, span));
+    else this.#replaceFrom(this.#spans.length, span);
+    if (this.#spans.length > spansMax) this.#thin();
+  }
+
+  /** Forgets the revisions after this one: the store has lost them and uses their numbers again. */
+  forgetAfter(revision: number): void {
+    if (revision >= this.lastRevision) return;
+    const at = this.#firstWhere((span) => span.lastRevision > revision);
+    const span = this.#spans[at]!;
+    const kept = span.firstRevision <= revision ? { ...span, lastRevision: revision } : undefined;
+    this.#replaceFrom(at, kept);
+  }
+
+  /** Up to `limit` spans that hold revisions from `first` to `last`. */
+  between(first: number, last: number, limit: number): Span[] {
+    const start = this.#firstWhere((span) => span.lastRevision >= first);
+    const end = this.#firstWhere((span) => span.firstRevision > last);
+    return this.#spans.slice(start, Math.min(end, start + limit));
+  }
+
+  /** The revisions the store may have been at. An exact span counts once it has ended. */
+  revisionAt(timeMs: number): { readonly revision: number; readonly revisionMax: number } {
+    const ended = this.#firstWhere((span) => span.latestMs >= timeMs);
+    const begun = this.#firstWhere((span) => span.earliestMs >= timeMs);
+    const revision = this.#spans[ended - 1]?.lastRevision ?? emptyRevision;
+    const doubtful = this.#spans.slice(ended, begun).findLast((span) => !isExact(span));
+    return { revision, revisionMax: doubtful?.lastRevision ?? revision };
+  }
+
+  /** After the clock was set back, times that now lie in the future become "before now". */
+  #followClockBack(nowMs: number): void {
+    const last = this.#spans.at(-1);
+    if (last === undefined || last.latestMs <= nowMs + secondMs) return;
+    const at = this.#firstWhere((span) => span.latestMs > nowMs);
+    const earliestMs = this.#spans[at - 1]?.earliestMs ?? 0;
+    this.#replaceFrom(at, { ...joined(this.#spans[at]!, last), earliestMs, latestMs: nowMs });
+  }
+
+  /** Joins the older half by the minute, or by longer periods, until it has shrunk by half. */
+  #thin(): void {
+    const newer = this.#spans.splice(spansMax / 2);
+    for (let periodMs = 60 * secondMs; this.#spans.length > spansMax / 4; periodMs *= 5) {
+      const thinned: Span[] = [];
+      for (const span of this.#spans) {
+        const joins = thinned.length > 0 && sharePeriod(thinned.at(-1)!, span, periodMs);
+        thinned.push(joins ? joined(thinned.pop()!, span) : span);
+      }
+      this.#spans = thinned;
+    }
+    this.#spans = this.#spans.concat(newer);
+    this.#changedFrom = 0;
+  }
+
+  #replaceFrom(position: number, span: Span | undefined): void {
+    if (span !== undefined) this.#spans[position] = span;
+    this.#spans.length = span === undefined ? position : position + 1;
+    this.#changedFrom = Math.min(this.#changedFrom, position);
+  }
+
+  #firstWhere(holds: (span: Span) => boolean): number {
+    let [low, high] = [0, this.#spans.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (holds(this.#spans[middle]!)) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  }
+}
