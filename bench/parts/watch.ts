@@ -60,7 +60,7 @@ class Bench {
     header: (revision) =>
       makeResponseHeader({ clusterId: 1n << 60n, memberId: 1n << 59n, revision, raftTerm: 2 }),
     checkPermission: () => undefined,
-    requiresLeader: () => false,
+    leaderStreams: { add: () => {}, remove: () => {} },
     fragmentBytesMax: 2 * 1024 * 1024,
     pace: new ReadPace({ nowMs: () => performance.now(), later: setImmediate }),
   });

@@ -48,7 +48,24 @@ const advance = (bytes: number): number[] =>
   together(get(at), constant(bytes), [op.add], set(at), [op.br, 0, op.end, op.end]);
 const whileTrue = [op.block, op.empty, op.loop, op.empty];
 
-/** Sixteen bytes a step, then one: the function's result is the sum, not inverted. */
+/**
+ * Sums sixteen bytes a step, then single bytes. The result is not inverted. In the text format,
+ * with LOOKUP and WORD for the code of `lookup` and `wordLookups`:
+ *
+ *     (func (param $crc i32) (param $at i32) (param $end i32) (param $word i32) (result i32)
+ *       (block (loop
+ *         (br_if 1 (i32.gt_u (i32.add (local.get $at) (i32.const 16)) (local.get $end)))
+ *         WORD(0) WORD(4) WORD(8) WORD(12) (local.set $crc)
+ *         (local.set $at (i32.add (local.get $at) (i32.const 16)))
+ *         (br 0)))
+ *       (block (loop
+ *         (br_if 1 (i32.ge_u (local.get $at) (local.get $end)))
+ *         (local.set $word (i32.xor (local.get $crc) (i32.load8_u (local.get $at))))
+ *         (local.set $crc (i32.xor LOOKUP(0, 0) (i32.shr_u (local.get $crc) (i32.const 8))))
+ *         (local.set $at (i32.add (local.get $at) (i32.const 1)))
+ *         (br 0)))
+ *       (local.get $crc))
+ */
 const code = together(
   whileTrue,
   together(get(at), constant(tableCount), [op.add], get(end), [op.gtU, op.brIf, 1]),

@@ -1,4 +1,4 @@
-// base: pure helpers that know nothing of etcd. Deterministic, without a clock, chance or I/O.
+// base: small helpers for bytes, numbers and text. They use no clock, randomness or I/O.
 export { assert, InvariantError, unreachable } from "./assert.ts";
 export { BoundedQueue } from "./bounded-queue.ts";
 export {
@@ -29,7 +29,20 @@ export { quoteBytes, quoteCharacter, quoteText } from "./go-quote.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
 export { MinHeap } from "./min-heap.ts";
 export { type RandomSource, seededRandom } from "./random.ts";
-export { decodeUtf8, encodeUtf8 } from "./utf8.ts";
+export { decodeUtf8, encodeUtf8, sizeUtf8, writeUtf8 } from "./utf8.ts";
 export { humanSize } from "./human-size.ts";
 export { op, type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.ts";
 export { errorText } from "./error-text.ts";
+export { peerUrls, printedUrl, urlProblem, splitHostPort } from "./go-url.ts";
+export {
+  encodeVarint,
+  readCount,
+  readEnd,
+  readId,
+  sizeCount,
+  sizeId,
+  writeCount,
+  writeId,
+  writeUint32,
+} from "./varint.ts";
+export { isOpenEnd, openEnd, prefixEnd } from "./key-range.ts";

@@ -1,5 +1,6 @@
 // The little of WebAssembly that is written by hand here: one memory, one function (WebAssembly core
 // specification 2.0, §5.5). A loop over bytes takes there a third of its time in JavaScript.
+import { encodeVarint } from "./varint.ts";
 
 /** What the standard library's types for other hosts than browsers leave out. */
 declare const WebAssembly: {
@@ -33,12 +34,7 @@ export const op = {
 } as const;
 
 /** LEB128, unsigned: of lengths, indexes and offsets. */
-export function unsigned(value: number): number[] {
-  const bytes: number[] = [];
-  let rest = value;
-  for (; rest > 127; rest >>>= 7) bytes.push((rest & 127) | 128);
-  return [...bytes, rest];
-}
+export const unsigned = (value: number): number[] => [...encodeVarint(value)];
 
 /** i32.const of a number that is not negative: LEB128 with a sign bit. */
 export function constant(value: number): number[] {
@@ -68,7 +64,13 @@ export interface WasmExports {
 
 export const wasmPageBytes = 1 << 16;
 
-/** A module of a memory of so many pages and one function, of i32 to i32 or to nothing. */
+/**
+ * Builds and instantiates this module, in WebAssembly's text format:
+ *
+ *     (module
+ *       (memory (export "memory") PAGES)
+ *       (func (export "run") (param i32 ...) (result i32)? CODE))
+ */
 export function wasmModule(about: {
   readonly pages: number;
   readonly parameters: number;

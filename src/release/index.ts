@@ -4,3 +4,5 @@
 export const etcdVersion = "3.7.4";
 /** What etcd calls the version of its API. */
 export const apiVersion = "3.7";
+/** The oldest cluster version that a member works in. */
+export const minClusterVersion = "3.0.0";

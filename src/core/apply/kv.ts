@@ -24,4 +24,5 @@ export {
   sizePieces,
 } from "./response.ts";
 export { SlicedTxn } from "./sliced-txn.ts";
-export { applyTxn, isReadOnlyTxn, isSerializableTxn, readShortTxn } from "./txn.ts";
+export { applyTxn, readShortTxn } from "./txn.ts";
+export { isReadOnlyTxn, isSerializableTxn } from "./txn-kind.ts";

@@ -1,13 +1,7 @@
 // Answers as bytes. What a member puts into every header is encoded once; a body keeps room in
 // front of itself, so that an answer gets its header without being copied.
-import { assert, concatBytes, type Id64 } from "../../base/index.ts";
-import {
-  type ByteWriter,
-  headroomBytes,
-  type PiecedWriter,
-  sizeCount,
-  writeCount,
-} from "../mvcc/index.ts";
+import { assert, concatBytes, type Id64, sizeCount, writeCount } from "../../base/index.ts";
+import { type ByteWriter, headroomBytes, type PiecedWriter } from "../mvcc/index.ts";
 import { encodeResponseHeader, makeResponseHeader } from "../proto/index.ts";
 
 /** An answer without its header: the revision for the header, and all fields behind it. */

@@ -6,13 +6,8 @@ import {
   type Store,
 } from "../mvcc/index.ts";
 import type { RangeRequest, TxnRequest } from "../proto/index.ts";
-import {
-  chosenRanges,
-  isReadOnlyTxn,
-  rangeHeadBytes,
-  writeRangeHead,
-  writeSucceeded,
-} from "./txn.ts";
+import { chosenRanges, rangeHeadBytes, writeRangeHead, writeSucceeded } from "./txn.ts";
+import { isReadOnlyTxn } from "./txn-kind.ts";
 
 /** One step reads about so much: a millisecond or two. */
 const stepBytesMax = 1024 * 1024;

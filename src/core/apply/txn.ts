@@ -1,13 +1,12 @@
 // Txn: which arm runs is decided and every operation on the way checked before the first change
 // (etcdserver/txn/txn.go).
-import { emptyBytes } from "../../base/index.ts";
+import { emptyBytes, sizeCount } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import {
   ByteWriter,
   choosePath,
   PiecedWriter,
   rangeEndOf,
-  sizeCount,
   SlicedRange,
   type Store,
   type WriteTx,
@@ -24,10 +23,12 @@ import { deleteInSteps, runDeleteRange, stepBytes } from "./delete-range.ts";
 import { putBytes } from "./gates.ts";
 import { type LargeWork, stepKeysDefault } from "./large-change.ts";
 import type { Machine } from "./machine.ts";
-import { checkPut, runPut } from "./put.ts";
+import { runPut } from "./put.ts";
 import { mayBeLarge, weightOf } from "./txn-weight.ts";
 import { PathReader } from "./txn-path.ts";
 import { type KvResponse, writeInnerHeader } from "./response.ts";
+import { checkTxn } from "./txn-check.ts";
+import { isReadOnlyTxn } from "./txn-kind.ts";
 
 const succeededTag = 0x10;
 const responsesTag = 0x1a;
@@ -37,18 +38,6 @@ const rangeTag = 0x0a;
 const putTag = 0x12;
 const deleteRangeTag = 0x1a;
 const txnTag = 0x22;
-
-/** Whether every operation of both arms is a range; a nested transaction is none. */
-export const isReadOnlyTxn = (request: TxnRequest): boolean =>
-  request.success.every(isRange) && request.failure.every(isRange);
-
-/** Whether it is read-only and all its ranges are content with this member's state. */
-export const isSerializableTxn = (request: TxnRequest): boolean =>
-  request.success.every(isSerializable) && request.failure.every(isSerializable);
-
-const isRange = ({ request }: RequestOp): boolean => request?.case === "requestRange";
-const isSerializable = ({ request }: RequestOp): boolean =>
-  request?.case === "requestRange" && request.value.serializable;
 
 /**
  * Runs a transaction as one revision. With an error nothing has changed. Without `answered` nobody
@@ -239,33 +228,6 @@ export function writeRangeHead(body: ByteWriter, revision: number, length: numbe
   body.countField(responsesTag, 1 + sizeCount(rangeLength) + rangeLength);
   body.countField(rangeTag, rangeLength);
   body.bytes(header.buffer, header.start, header.at);
-}
-
-/** @throws what a transaction's operations are refused for, each on the arms chosen */
-function checkTxn(store: Store, request: TxnRequest, leases: LeaseLookup, steps: PathReader): void {
-  for (const { request: operation } of steps.next() ? request.success : request.failure) {
-    switch (operation?.case) {
-      case "requestRange":
-        checkRangeRevision(store, operation.value);
-        break;
-      case "requestPut":
-        checkPut(store, operation.value, leases);
-        break;
-      case "requestTxn":
-        checkTxn(store, operation.value, leases, steps);
-        break;
-      case "requestDeleteRange":
-      case undefined:
-        break;
-    }
-  }
-}
-
-/** Stricter than a range on its own: here a negative revision counts as a revision. */
-function checkRangeRevision(store: Store, request: RangeRequest): void {
-  if (request.revision === 0) return;
-  if (request.revision > store.currentRevision) throw errors.futureRev();
-  if (request.revision < store.compactedRevision) throw errors.compacted();
 }
 
 /** Runs the arm and writes every field of the response behind its header. */

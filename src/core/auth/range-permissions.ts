@@ -1,13 +1,10 @@
 // What one user may read and write: the grants of all their roles together (auth/range_perm_cache.go).
-import { compareBytes } from "../../base/index.ts";
+import { compareBytes, isOpenEnd } from "../../base/index.ts";
 import { type Permission, PermissionType, type Role } from "../proto/index.ts";
 import { IntervalTree } from "./interval-tree.ts";
 import { Intervals } from "./intervals.ts";
 
 type Grant = readonly [begin: Uint8Array, end: Uint8Array | undefined];
-
-/** One zero byte as the end of a range stands for no end. */
-const isOpenEnd = (rangeEnd: Uint8Array): boolean => rangeEnd.length === 1 && rangeEnd[0] === 0;
 
 /** Whether a permission may be given on this range: a key, a range that is not empty, or open. */
 export const isValidPermissionRange = (key: Uint8Array, rangeEnd: Uint8Array): boolean =>

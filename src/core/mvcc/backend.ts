@@ -2,19 +2,7 @@
 // write buffer and reads pages through a cache; one in memory keeps everything.
 
 import { emptyBytes } from "../../base/index.ts";
-
-/** The buckets of etcd's schema (server/storage/schema/bucket.go). */
-export type BucketName =
-  | "alarm"
-  | "auth"
-  | "authRoles"
-  | "authUsers"
-  | "cluster"
-  | "key"
-  | "lease"
-  | "members"
-  | "members_removed"
-  | "meta";
+import type { BucketName } from "./buckets.ts";
 
 /** Reads small buckets as a whole or by key. Bucket `key` is better read through `records`. */
 export interface BackendReader {

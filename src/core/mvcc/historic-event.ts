@@ -1,9 +1,8 @@
-import { concatBytes } from "../../base/index.ts";
+import { concatBytes, sizeCount, writeCount } from "../../base/index.ts";
 import type { RecordCursor } from "./backend.ts";
 import { KeyValueView } from "./record/key-value.ts";
 import type { Store } from "./store.ts";
 import type { StoreEvent } from "./store-event.ts";
-import { sizeCount, writeCount } from "./record/varint.ts";
 
 const modTag = 0x18;
 const view = new KeyValueView();

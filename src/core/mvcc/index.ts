@@ -7,7 +7,6 @@
 export {
   type Backend,
   type BackendReader,
-  type BucketName,
   type RecordBucket,
   type RecordCursor,
   RecordRun,
@@ -50,9 +49,9 @@ export {
   tombstoneKeyLength,
   writeRevisionKey,
 } from "./record/revision-key.ts";
-export { sizeCount, writeCount } from "./record/varint.ts";
 export { Store } from "./store.ts";
 export type { Changes, LeaseChange, StoreEvent } from "./store-event.ts";
 export { imageBlockBytes, TreeIndex } from "./tree/index.ts";
 export { choosePath } from "./txn-compare.ts";
 export type { WriteTx } from "./write-tx.ts";
+export { type BucketName, bucketNames } from "./buckets.ts";

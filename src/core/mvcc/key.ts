@@ -1,5 +1,5 @@
 // What a key is in memory: bytes, never text (docs/adr/0004-bytes-and-keys.md).
-import { emptyBytes } from "../../base/index.ts";
+import { emptyBytes, isOpenEnd } from "../../base/index.ts";
 
 /** Where a range of keys ends: see `rangeEndOf`. */
 export type RangeEnd = Uint8Array | "single" | undefined;
@@ -10,7 +10,7 @@ export type RangeEnd = Uint8Array | "single" | undefined;
  */
 export function rangeEndOf(bytes: Uint8Array): RangeEnd {
   if (bytes.length === 0) return "single";
-  return bytes.length === 1 && bytes[0] === 0 ? undefined : bytes;
+  return isOpenEnd(bytes) ? undefined : bytes;
 }
 
 /** The least key: below every key a client can write. */

@@ -1,6 +1,6 @@
 import type { Id64 } from "../../base/index.ts";
 
-/** One change of one key, as the watch hub takes it; all of a revision come in sub order. */
+/** One change of one key. A revision's events come in sub-revision order. The watch hub only borrows them. */
 export interface StoreEvent {
   readonly tombstone: boolean;
   /** Not overwritten by anybody; a part of `kv`. */

@@ -1,4 +1,11 @@
-import { assert, compareBytes, type Id64, zeroId } from "../../base/index.ts";
+import {
+  assert,
+  compareBytes,
+  type Id64,
+  sizeCount,
+  writeCount,
+  zeroId,
+} from "../../base/index.ts";
 import type { RangeEnd } from "./key.ts";
 import { KeyValueView, sizeKeyValue, writeKeyValue } from "./record/key-value.ts";
 import type { Store } from "./store.ts";
@@ -11,7 +18,6 @@ import {
   type StoreEvent,
 } from "./store-event.ts";
 import { KeyState } from "./tree/index.ts";
-import { sizeCount, writeCount } from "./record/varint.ts";
 
 const keyTag = 0x0a;
 const modTag = 0x18;

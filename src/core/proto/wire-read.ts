@@ -1,8 +1,8 @@
 // Reading the protobuf wire format: varints, lengths, and fields nobody knows.
 // A reader takes (bytes, at, end), returns the value and leaves the next position in `cursor`, so
 // that reading a message allocates nothing but the message (docs/adr/0006).
+import { decodeUtf8 } from "../../base/index.ts";
 import { invalidText, malformed, tooDeep } from "./malformed.ts";
-import { textOf } from "./utf8.ts";
 
 /** Where the last reader stopped. Read it at once: the next reader overwrites it. */
 export let cursor = 0;
@@ -165,7 +165,7 @@ export function readText(bytes: Uint8Array, at: number, end: number): string {
   const to = readLength(bytes, at, end);
   const from = cursor;
   cursor = to;
-  const text = textOf(bytes, from, to);
+  const text = decodeUtf8(bytes, from, to);
   if (text === undefined) throw invalidText();
   return text;
 }

@@ -1,6 +1,6 @@
 // Writing the protobuf wire format. A `size…` gives the exact number of bytes its `write…` takes;
 // a `write…` returns the position behind what it wrote.
-import { textLength, writeTextAt } from "./utf8.ts";
+import { sizeUtf8, writeUint32, writeUtf8 } from "../../base/index.ts";
 
 const two32 = 4_294_967_296;
 const scratch32 = new Uint32Array(2);
@@ -41,16 +41,7 @@ function writeHalves(lower: number, higher: number, target: Uint8Array, start: n
 /** For lengths, tags and uint32 values. */
 export const sizeUint32 = sizeLow;
 
-export function writeUint32(value: number, target: Uint8Array, start: number): number {
-  let rest = value;
-  let at = start;
-  while (rest > 127) {
-    target[at++] = (rest & 127) | 128;
-    rest >>>= 7;
-  }
-  target[at++] = rest;
-  return at;
-}
+export { writeUint32 };
 
 /** Enums and int32: a negative one takes ten bytes. */
 export const sizeInt32 = (value: number): number => (value < 0 ? 10 : sizeLow(value));
@@ -107,8 +98,8 @@ export function writeBytes(value: Uint8Array, target: Uint8Array, start: number)
   return at + length;
 }
 
-export const sizeText = (text: string): number => sizeDelimited(textLength(text));
+export const sizeText = (text: string): number => sizeDelimited(sizeUtf8(text));
 
 export function writeText(text: string, target: Uint8Array, at: number): number {
-  return writeTextAt(text, target, writeUint32(textLength(text), target, at));
+  return writeUtf8(text, target, writeUint32(sizeUtf8(text), target, at));
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { bytesFromHex, hexOf } from "../../base/index.ts";
+import { bytesFromHex, decodeUtf8, hexOf, sizeUtf8, writeUtf8 } from "../../base/index.ts";
 import {
   decodeCompactionRequest,
   decodeLeaseStatus,
@@ -24,7 +24,6 @@ import {
   sizePutRequest,
   writePutRequest,
 } from "./index.ts";
-import { textLength, textOf, writeTextAt } from "./utf8.ts";
 
 test("counters of int64 that no number counts stand at infinity and go back to the limits", () => {
   const limits: [number, string][] = [
@@ -104,7 +103,7 @@ test("text is read and written as TextDecoder and TextEncoder do", () => {
   fc.assert(
     fc.property(bytes, (list) => {
       const some = Uint8Array.from(list);
-      assert.equal(textOf(some, 0, some.length), expected(some));
+      assert.equal(decodeUtf8(some, 0, some.length), expected(some));
     }),
     { numRuns: 3000 },
   );
@@ -112,8 +111,8 @@ test("text is read and written as TextDecoder and TextEncoder do", () => {
   fc.assert(
     fc.property(units, (list) => {
       const text = String.fromCharCode(...list);
-      const target = new Uint8Array(textLength(text));
-      assert.equal(writeTextAt(text, target, 0), target.length);
+      const target = new Uint8Array(sizeUtf8(text));
+      assert.equal(writeUtf8(text, target, 0), target.length);
       assert.deepEqual(target, new TextEncoder().encode(text));
     }),
   );

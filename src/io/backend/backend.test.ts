@@ -2,11 +2,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom } from "../../base/index.ts";
-import { type Backend, type BucketName, MemoryBackend, RecordRun } from "../../core/mvcc/index.ts";
+import {
+  type Backend,
+  type BucketName,
+  bucketNames,
+  MemoryBackend,
+  RecordRun,
+} from "../../core/mvcc/index.ts";
 import { Database } from "../bbolt/index.ts";
 import { DiskError } from "../host/index.ts";
 import { FileBackend } from "./backend.ts";
-import { bucketNames } from "./schema.ts";
 
 const path = "db";
 const noBytes = new Uint8Array(0);

@@ -1,11 +1,11 @@
-import type { Backend, BucketName } from "../../core/mvcc/index.ts";
+import { type Backend, type BucketName, bucketNames } from "../../core/mvcc/index.ts";
 import { assert } from "../../base/index.ts";
 import { Batch, CorruptFileError, Database, deleted } from "../bbolt/index.ts";
 import { type Disk, type Failpoint, hasNoRoom } from "../host/index.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
-import { bucketNames, fillOf, packedFillOf } from "./schema.ts";
+import { fillOf, packedFillOf } from "./schema.ts";
 import { BackendSnapshot } from "./snapshot.ts";
 
 export interface BackendOptions {

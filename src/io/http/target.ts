@@ -2,6 +2,7 @@
 // ports that nobody could call, but that stand in memberships all the same, where they must do no harm.
 import type { RequestOptions } from "node:http";
 import { domainToASCII } from "node:url";
+import { splitHostPort } from "../../base/index.ts";
 
 export interface Target {
   readonly isTls: boolean;
@@ -18,9 +19,8 @@ export function targetOf(url: string): Target {
   if (/^unix/i.test(scheme)) {
     return { isTls, options: { socketPath: authority || nowhere, path: below, host: "localhost" } };
   }
-  const place = authority.slice(authority.lastIndexOf("@") + 1);
-  const [, bracketed, plain = "", port = ""] = /^(?:\[(.*)\]|([^:]*))(?::(.*))?$/.exec(place) ?? [];
-  const host = unescaped(bracketed ?? plain);
+  const { host: name, port } = splitHostPort(authority);
+  const host = unescaped(name);
   return { isTls, options: { host, port: port || (isTls ? 443 : 80), path: below } };
 }
 

@@ -1,7 +1,7 @@
 // Header blocks from HEADERS and CONTINUATION (RFC 9113 §6.2, §6.10, §4.3), with the limits that
 // keep a block from growing without end.
 import { ConnectionError, errorCode } from "./error-code.ts";
-import { frameFlag, framePayloadBytesMax, readUint31 } from "./frame.ts";
+import { frameFlag, framePayloadBytesMax, frameType, readUint31 } from "./frame.ts";
 import { HeadCache } from "./head-cache.ts";
 import { HpackDecoder } from "./hpack/decoder.ts";
 import type { HeaderField } from "./hpack/header-field.ts";
@@ -48,6 +48,14 @@ export class HeaderReader {
   /** The stream whose CONTINUATION must come next; 0 for none. */
   get continues(): number {
     return this.#first?.streamId ?? 0;
+  }
+
+  /** Throws if this frame interrupts a header block (RFC 9113 §6.10). */
+  checkNextFrame(type: number, streamId: number): void {
+    const { continues } = this;
+    if (continues !== 0 && (type !== frameType.continuation || streamId !== continues)) {
+      throw new ConnectionError(errorCode.protocolError, "a header block interrupted");
+    }
   }
 
   /** HEADERS payload[start, end): the section when it is whole. */

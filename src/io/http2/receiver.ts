@@ -55,10 +55,7 @@ export class Receiver implements FrameSink {
     start: number,
     end: number,
   ): void {
-    const continues = this.headers.continues;
-    if (continues !== 0 && (type !== frameType.continuation || streamId !== continues)) {
-      throw failure(protocolError, "a header block interrupted");
-    }
+    this.headers.checkNextFrame(type, streamId);
     if (!this.isOpen && (type !== frameType.settings || flags & frameFlag.ack)) {
       throw failure(protocolError, "the first frame is not SETTINGS");
     }
@@ -71,7 +68,8 @@ export class Receiver implements FrameSink {
           this.headers.onHeaders(flags, streamId, bytes, start, end, this.#connection.nowMs),
         );
       case frameType.continuation:
-        if (continues === 0) throw failure(protocolError, "CONTINUATION without HEADERS");
+        if (this.headers.continues === 0)
+          throw failure(protocolError, "CONTINUATION without HEADERS");
         return this.#onSection(this.headers.onContinuation(flags, bytes, start, end));
       case frameType.rstStream:
         return this.#onReset(streamId, bytes, start, end);

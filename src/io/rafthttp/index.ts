@@ -15,4 +15,3 @@ export {
 } from "./ports.ts";
 export type { OutgoingSnapshot, SnapshotSource } from "./snapshot/snapshot-sender.ts";
 export { Transport } from "./transport.ts";
-export { peerUrls, printedUrl, urlProblem } from "./go-url.ts";

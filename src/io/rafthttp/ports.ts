@@ -57,8 +57,6 @@ export interface TransportOptions {
   readonly snapshots: SnapshotStore;
   /** As `3.7.3`, told to others and compared with theirs. */
   readonly serverVersion: string;
-  /** The oldest version that may join, as `3.0.0`. */
-  readonly minClusterVersion?: string;
   readonly limits?: Partial<TransportLimits>;
   readonly observer?: TransportObserver;
 }
@@ -115,7 +113,6 @@ export interface TransportContext {
   readonly options: TransportOptions;
   readonly limits: TransportLimits;
   readonly counters: TransportCounters;
-  readonly minClusterVersion: string;
   /** Id and cluster id as they stand in headers. */
   readonly localHex: string;
   readonly clusterHex: string;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decodeUtf8 } from "../../base/index.ts";
+import { decodeUtf8, peerUrls } from "../../base/index.ts";
 import { decodeMessage, encodeMessage } from "../../core/proto/index.ts";
 import { type Message, MessageType, newMessage } from "../../core/raft/index.ts";
 import {
@@ -12,7 +12,6 @@ import {
   peerHeaders,
   peerId,
 } from "./rafthttp.fixture.ts";
-import { peerUrls } from "./go-url.ts";
 import { UrlPicker } from "./url-picker.ts";
 import { TransportCounters } from "./counters.ts";
 

@@ -1,5 +1,6 @@
 // The requests this member makes of others, and what their answers mean (rafthttp util.go).
 import { latin1FromBytes } from "../../base/index.ts";
+import { minClusterVersion } from "../../release/index.ts";
 import type { HeaderFields, PeerAnswerHead, PeerCall, PeerCallRequest } from "../http/index.ts";
 import type { TransportContext } from "./ports.ts";
 
@@ -14,7 +15,7 @@ export const clusterMismatchText = "cluster ID mismatch";
 
 /** Says who asks. */
 export function identityHeaders(context: TransportContext): Record<string, string> {
-  const { options, localHex, clusterHex, minClusterVersion } = context;
+  const { options, localHex, clusterHex } = context;
   return {
     "X-Server-From": localHex,
     "X-Server-Version": options.serverVersion,

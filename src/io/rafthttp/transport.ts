@@ -1,5 +1,5 @@
 // Everything between this member and the others (rafthttp transport.go).
-import { assert, type Id64, id64Hex, zeroId } from "../../base/index.ts";
+import { assert, type Id64, id64Hex, peerUrls, zeroId } from "../../base/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import type { PeerRequest, PeerResponse } from "../http/index.ts";
 import { TransportCounters } from "./counters.ts";
@@ -7,7 +7,6 @@ import { Peer } from "./peer.ts";
 import { defaultTransportLimits, type TransportContext, type TransportOptions } from "./ports.ts";
 import { Probe } from "./probe.ts";
 import { Remote } from "./remote.ts";
-import { peerUrls } from "./go-url.ts";
 import { Handlers } from "./server/handlers.ts";
 import type { PeerTable } from "./server/stream-handler.ts";
 import type { OutgoingSnapshot } from "./snapshot/snapshot-sender.ts";
@@ -26,14 +25,11 @@ export class Transport {
   #isStopped = false;
 
   constructor(options: TransportOptions) {
-    const { minClusterVersion = "3.0.0" } = options;
     assert(parseVersion(options.serverVersion) !== undefined, "our own version is a version");
-    assert(parseVersion(minClusterVersion) !== undefined, "our own version is a version");
     this.#context = {
       options,
       limits: { ...defaultTransportLimits, ...options.limits },
       counters: new TransportCounters(),
-      minClusterVersion,
       localHex: id64Hex(options.id),
       clusterHex: id64Hex(options.clusterId),
     };

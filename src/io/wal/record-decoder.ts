@@ -4,7 +4,7 @@ import type { DiskFile } from "../host/index.ts";
 import { frameHeaderBytes, RecordType, sectorBytes } from "./record.ts";
 import { SegmentReader } from "./segment-reader.ts";
 import { isBefore, type SyncedPlace } from "./synced-mark.ts";
-import { WireCursor } from "./varint.ts";
+import { WireCursor } from "./wire-cursor.ts";
 import { WalError, walErrors } from "./wal-error.ts";
 
 /** A record that ends in as many zero bytes, where nothing follows, was not written whole. */

@@ -1,9 +1,8 @@
 // Builds the bytes of one write. Entry data is copied once, from where it lies into this buffer; that of a
 // large entry is written from where it lies.
-import { assert, crc32c } from "../../base/index.ts";
+import { assert, crc32c, writeCount } from "../../base/index.ts";
 import { type Entry, type HardState, writeHardState } from "../../core/proto/index.ts";
 import { frameHeaderBytes, paddingOf, recordBytesMax, RecordType, sectorBytes } from "./record.ts";
-import { writeVarint } from "./varint.ts";
 
 const startBytes = 64 * 1024;
 /** A buffer that grew beyond this is given back after its write. */
@@ -119,15 +118,15 @@ export class RecordEncoder {
     let at = start;
     if (entry.type !== 0) {
       bytes[at] = 0x08;
-      at = writeVarint(bytes, at + 1, entry.type);
+      at = writeCount(entry.type, bytes, at + 1);
     }
     bytes[at] = 0x10;
-    at = writeVarint(bytes, at + 1, entry.term);
+    at = writeCount(entry.term, bytes, at + 1);
     bytes[at] = 0x18;
-    at = writeVarint(bytes, at + 1, entry.index);
+    at = writeCount(entry.index, bytes, at + 1);
     if (length > 0) {
       bytes[at] = 0x22;
-      at = writeVarint(bytes, at + 1, length);
+      at = writeCount(length, bytes, at + 1);
     }
     this.#crc = crc32c(this.#crc, bytes, start, at);
     if (length > 0) this.#crc = crc32c(this.#crc, data);
@@ -160,12 +159,12 @@ export class RecordEncoder {
     bytes[at] = 0x08;
     bytes[at + 1] = type;
     bytes[at + 2] = 0x10;
-    return writeVarint(bytes, at + 3, this.#crc);
+    return writeCount(this.#crc, bytes, at + 3);
   }
 
   #writeLength(at: number, payloadLength: number): number {
     this.#bytes[at] = 0x1a;
-    return writeVarint(this.#bytes, at + 1, payloadLength);
+    return writeCount(payloadLength, this.#bytes, at + 1);
   }
 
   /**

@@ -6,8 +6,8 @@ import {
   type InitialMembers,
   initialMembers,
   type ResolveHost,
-  urlProblem,
 } from "../../server/member/start/index.ts";
+import { urlProblem } from "../../base/index.ts";
 
 export interface FounderOptions {
   /** Of the member whose directory is made; it stands in `initialCluster`. */

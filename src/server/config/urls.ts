@@ -1,6 +1,6 @@
 // URL lists as etcd's client/pkg/types and pkg/flags read them.
 import { isIP } from "node:net";
-import { printedUrl, urlProblem } from "../member/index.ts";
+import { printedUrl, splitHostPort, urlProblem } from "../../base/index.ts";
 
 export interface ListenUrl {
   /** Trimmed and as Go's url.String() prints it. */
@@ -29,9 +29,8 @@ export function parseUrl(given: string): ListenUrl {
   const [, named = "", rest = ""] = /^([^:]*):(?:\/\/)?(.*)$/.exec(text) ?? [];
   const scheme = named as ListenUrl["scheme"];
   if (scheme === "unix" || scheme === "unixs") return { text, scheme, host: rest, port: 0 };
-  const authority = rest.replace(/[?#].*$/, "").replace(/^.*@/, "");
-  const [, bracketed, plain = "", port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d*)$/.exec(authority) ?? [];
-  return { text, scheme, host: bracketed ?? plain, port: Number(port) };
+  const { host, port } = splitHostPort(rest.replace(/[?#].*$/, ""));
+  return { text, scheme, host, port: Number(port) };
 }
 
 /** Refuses names where an address to bind is needed (embed.checkBindURLs). */

@@ -27,7 +27,7 @@ import { type Config, discovers } from "../config/index.ts";
 import { localAddressOf } from "./local-address.ts";
 import type { OpenedBackend } from "./open-backend.ts";
 import { hostResolver } from "./resolve-host.ts";
-import { etcdVersion, minimumClusterVersion } from "./version.ts";
+import { etcdVersion } from "./version.ts";
 
 export const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
 
@@ -234,7 +234,6 @@ export const transportOf =
       log,
       snapshots: snapshotter,
       serverVersion: etcdVersion,
-      minClusterVersion: minimumClusterVersion,
       limits: {
         readTimeoutMs: config.raftReadTimeoutMs,
         writeTimeoutMs: config.raftWriteTimeoutMs,

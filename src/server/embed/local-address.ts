@@ -14,7 +14,7 @@ type AddressConfig = Pick<Config, "setsLocalAddress" | "advertisePeerUrls">;
 export function inferredAddress(config: AddressConfig): string | undefined {
   if (!config.setsLocalAddress) return undefined;
   return config.advertisePeerUrls
-    .map(({ host }) => host.replace(/^\[|\]$/g, ""))
+    .map(({ host }) => host)
     .find((each) => isIP(each) !== 0 && !isLoopback(each) && !isUnspecified(each));
 }
 

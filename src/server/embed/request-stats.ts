@@ -1,4 +1,4 @@
-import { formatDuration } from "../../base/index.ts";
+import { formatDuration, readCount } from "../../base/index.ts";
 import { decodeTxnRequest, sizeRequestOp } from "../../core/proto/index.ts";
 import type { CallStats, SlowCalls } from "../../io/grpc/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
@@ -88,7 +88,7 @@ function secondField({ response }: CallStats): number {
   if (response === undefined) return 0;
   const { head } = response;
   const at = 2 + head[1]!;
-  return head[at] === 0x10 ? varintAt(head, at + 1) : 0;
+  return head[at] === 0x10 ? readCount(head, at + 1) : 0;
 }
 
 /** A range's `count`, the last field of its answer; an answer of none is its header alone. */
@@ -98,15 +98,5 @@ function rangeCount({ response, responseBytes }: CallStats): number {
   if (2 + head[1]! === responseBytes) return 0;
   let at = tail.length - 1;
   while (at > 0 && tail[at - 1]! >= continued) at--;
-  return tail[at - 1] === 0x20 ? varintAt(tail, at) : unknown;
-}
-
-function varintAt(bytes: Uint8Array, from: number): number {
-  let [value, unit] = [0, 1];
-  for (let at = from; ; at++) {
-    const octet = bytes[at] ?? 0;
-    value += (octet & (continued - 1)) * unit;
-    if (octet < continued) return value;
-    unit *= continued;
-  }
+  return tail[at - 1] === 0x20 ? readCount(tail, at) : unknown;
 }

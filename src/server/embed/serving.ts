@@ -13,7 +13,7 @@ import { gunzip } from "../../io/http/index.ts";
 import { Gateway } from "../gateway/index.ts";
 import { AccessController, clientHttp, HealthCounts, type HttpOptions } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { grpcOverheadBytes } from "../rpc/index.ts";
+import { grpcOverheadBytes, requiresLeader } from "../rpc/index.ts";
 import { type ClientHttp, clientHttpOf } from "./client-http.ts";
 import type { Config } from "../config/index.ts";
 import type { ServerMetrics } from "./metrics.ts";
@@ -53,7 +53,7 @@ export function servingOf(parts: Parts): Serving {
 
 /** What every call is asked first (api/v3rpc/interceptor.go). */
 function refusal(call: ServerCall, server: EtcdMember): Status | undefined {
-  const needsLeader = call.metadata.get("hasleader") === "true";
+  const needsLeader = requiresLeader(call);
   return needsLeader && server.member.lead === 0n ? errors.noLeader() : undefined;
 }
 

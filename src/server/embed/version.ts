@@ -3,8 +3,6 @@ import { readFileSync } from "node:fs";
 import { etcdVersion } from "../../release/index.ts";
 
 export { etcdVersion } from "../../release/index.ts";
-/** Oldest cluster version we work in. */
-export const minimumClusterVersion = "3.0.0";
 
 /** Quorate's own release. */
 export function quorateVersion(): string {

@@ -1,5 +1,6 @@
 // Protobuf bytes as they are put together from the inside out: lengths come before what they measure, so
 // pieces gather in a tree and are copied once.
+import { encodeVarint } from "../../base/index.ts";
 
 export interface WirePart {
   readonly bytes: number;
@@ -44,11 +45,7 @@ const singleOctets = Array.from({ length: 0x80 }, (_, octet) => Uint8Array.of(oc
 /** A varint; negative numbers take ten octets, as their 64-bit two's complement. Not to be changed. */
 export function varint(value: bigint): Uint8Array {
   if (value >= 0n && value < 0x80n) return singleOctets[Number(value)]!;
-  const octets: number[] = [];
-  let rest = BigInt.asUintN(64, value);
-  for (; rest >= 0x80n; rest >>= 7n) octets.push(Number(rest & 0x7fn) | 0x80);
-  octets.push(Number(rest));
-  return Uint8Array.from(octets);
+  return encodeVarint(value);
 }
 
 /** Of a tag or a length. */

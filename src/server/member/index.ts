@@ -36,7 +36,6 @@ export {
 } from "./cluster/cluster-version.ts";
 export type { ResolveHost } from "./start/same-urls.ts";
 export { SnapshotPace } from "./snapshot/snapshot-pace.ts";
-export { peerUrls as checkedPeerUrls, printedUrl, urlProblem } from "../../io/rafthttp/index.ts";
 export { probeRead } from "./probe-read.ts";
 export type { PeerTransport } from "./cluster/peers.ts";
 export { type Settled } from "./turn/raft-loop.ts";

@@ -1,5 +1,5 @@
 // Maintenance on the database file: a copy of it, and making it shorter. Neither holds anybody up.
-import { formatDuration, humanSize } from "../../base/index.ts";
+import { formatDuration, humanSize, sizeCount, writeCount } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import {
   decodeDefragmentRequest,
@@ -9,7 +9,6 @@ import {
   makeDefragmentResponse,
   makeSnapshotResponse,
 } from "../../core/proto/index.ts";
-import { sizeCount, writeCount } from "../../core/mvcc/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import {
   type BackendCopy,

@@ -22,7 +22,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
-import { checkedPeerUrls } from "../member/index.ts";
+import { peerUrls } from "../../base/index.ts";
 import { fail, headerOf, type RpcContext, unary } from "./context.ts";
 import { requireAdmin, requireUser, tokenOf } from "./identity.ts";
 
@@ -85,7 +85,7 @@ const list = (context: RpcContext): MethodHandler =>
 const add = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberAddRequest, (call, { peerURLs, isLearner }) => {
     // Looked at before the caller is, as in ClusterServer.MemberAdd.
-    const urls = checkedPeerUrls(peerURLs);
+    const urls = peerUrls(peerURLs);
     if (urls === undefined) throw errors.memberBadURLs();
     requireAdmin(context, call);
     context.server.duties.membership.add(urls, { isLearner }, (outcome, added) => {
@@ -107,7 +107,7 @@ const update = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberUpdateRequest, (call, { ID, peerURLs }) => {
     requireAdmin(context, call);
     // etcd takes whatever is given, and all members panic when they apply it.
-    if (checkedPeerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
+    if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
     const encode = (answer: Told): Uint8Array =>
       encodeMemberUpdateResponse(makeMemberUpdateResponse(answer));
     context.server.duties.membership.update(ID, peerURLs, changing(context, call, encode));

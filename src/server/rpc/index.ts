@@ -13,7 +13,7 @@ import { historyMethods } from "./history.ts";
 import { watchRefusal } from "./identity.ts";
 import { kvMethods, type KvOptions } from "./kv.ts";
 import { LateTokens } from "./late-tokens.ts";
-import { LeaderStreams, requiresLeader } from "./leader-streams.ts";
+import { LeaderStreams } from "./leader-streams.ts";
 import { leaseMethods } from "./lease.ts";
 import { LearnerGate } from "./learner-gate.ts";
 import { maintenanceMethods } from "./maintenance.ts";
@@ -22,6 +22,7 @@ import type { WatchPlace } from "./watch-options.ts";
 
 export { monitorLeader } from "./leader-monitor.ts";
 export type { WatchPlace } from "./watch-options.ts";
+export { requiresLeader } from "./leader-streams.ts";
 
 export interface Services {
   readonly methods: ReadonlyMap<string, MethodHandler>;
@@ -51,18 +52,18 @@ export const grpcOverheadBytes = 512 * 1024;
 export function services(server: EtcdMember, options: ServiceOptions): Services {
   const context = contextOf(server);
   const health = new HealthService(context);
+  const leaderStreams = new LeaderStreams();
   const watch = new WatchService({
     hub: server.hub,
     currentRevision: () => server.store.currentRevision,
     header: (revision) => headerOf(context, revision),
     checkPermission: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
-    requiresLeader,
+    leaderStreams,
     fragmentBytesMax: options.maxRequestBytes + grpcOverheadBytes,
     place: options.watchPlace,
     pace: context.pace,
   });
   const late = new LateTokens(context);
-  const leaderStreams = new LeaderStreams();
   const guarded = [
     ...kvMethods(context, options),
     ...watch.methods(),
@@ -80,9 +81,5 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
   }
   const gate = new LearnerGate(context);
   for (const [path, handler] of methods) methods.set(path, gate.before(path, handler));
-  const endStreamsRequiringLeader = (): void => {
-    watch.endStreamsRequiringLeader();
-    leaderStreams.endStreamsRequiringLeader();
-  };
-  return { methods, health, watch, endStreamsRequiringLeader };
+  return { methods, health, watch, endStreamsRequiringLeader: () => leaderStreams.endAll() };
 }

@@ -4,7 +4,7 @@ import type { ServerCall } from "../../io/grpc/index.ts";
 export const requiresLeader = (call: ServerCall): boolean =>
   call.metadata.get("hasleader") === "true";
 
-/** Streams, other than watches, whose callers asked to be cut off when there is no leader. */
+/** The open streams whose callers asked to be cut off when there is no leader. */
 export class LeaderStreams {
   readonly #calls = new Set<ServerCall>();
 
@@ -16,13 +16,12 @@ export class LeaderStreams {
     this.#calls.delete(call);
   }
 
-  /** As WatchService.endStreamsRequiringLeader. */
-  endStreamsRequiringLeader(): void {
+  /** Ends them all with "no leader". Each handler cleans up as if its client had left. */
+  endAll(): void {
     const calls = [...this.#calls];
     this.#calls.clear();
     for (const call of calls) {
       call.end(errors.noLeader());
-      // What goes on for the call ends as when its client leaves.
       call.onCancel?.("reset");
     }
   }

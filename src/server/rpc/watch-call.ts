@@ -11,7 +11,7 @@ import {
   type WatchResponse,
 } from "../../core/proto/index.ts";
 import type { ServerCall, Status } from "../../io/grpc/index.ts";
-import type { WatchCarrier, Watchers, WatchEvents } from "./watch-port.ts";
+import type { WatchSink, WatchStream, EventRun } from "../../core/mvcc/watch/index.ts";
 import { type ResponsePiece, RunResponses } from "./watch-response.ts";
 import type { WatchPlace, WatchServiceOptions } from "./watch-options.ts";
 
@@ -32,10 +32,10 @@ const turnBytes = 512 * 1024;
 const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
 
 /** One client stream of Watch: requests in, responses out. */
-export class WatchCall implements WatchCarrier {
+export class WatchCall implements WatchSink {
   readonly call: ServerCall;
   readonly #service: WatchOwner;
-  readonly #watchers: Watchers;
+  readonly #watchers: WatchStream;
   /** The carrier said it holds enough, and `onDrain` will follow. */
   #full = false;
   /** Requests wait, because the client does not read our answers. */
@@ -89,7 +89,7 @@ export class WatchCall implements WatchCarrier {
   /** The client says no more; its watchers live on until the call ends. */
   halfClose(): void {}
 
-  events(watchId: number, run: WatchEvents, fragment: boolean): void {
+  events(watchId: number, run: EventRun, fragment: boolean): void {
     const { place } = this.#service.options;
     place?.reach("beforeSendWatchResponse", (ms) => this.#hold(place, ms));
     const { carried } = run;

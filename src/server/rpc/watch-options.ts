@@ -1,8 +1,9 @@
 // What the Watch service is given by its member.
 import type { ResponseHeader } from "../../core/proto/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
+import type { WatchHub } from "../../core/mvcc/watch/index.ts";
 import type { ReadPace } from "./read-pace.ts";
-import type { WatchHub } from "./watch-port.ts";
+import type { LeaderStreams } from "./leader-streams.ts";
 
 /** Where fault suites hold streams up: reached before each response with events. */
 export interface WatchPlace {
@@ -26,8 +27,7 @@ export interface WatchServiceOptions {
     key: Uint8Array,
     rangeEnd: Uint8Array,
   ) => string | undefined;
-  /** Whether the caller asked, with `hasleader: true`, to be cut off when there is no leader. */
-  readonly requiresLeader: (call: ServerCall) => boolean;
+  readonly leaderStreams: Pick<LeaderStreams, "add" | "remove">;
   /** From this size on a response to a watcher that allows it is split: the receive limit. */
   readonly fragmentBytesMax: number;
   readonly place?: WatchPlace | undefined;

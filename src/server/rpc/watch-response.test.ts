@@ -7,7 +7,7 @@ import {
   makeResponseHeader,
   makeWatchResponse,
 } from "../../core/proto/index.ts";
-import type { WatchEvents } from "./watch-port.ts";
+import type { EventRun } from "../../core/mvcc/watch/index.ts";
 import { RunResponses } from "./watch-response.ts";
 
 const header = makeResponseHeader({
@@ -18,11 +18,18 @@ const header = makeResponseHeader({
 });
 
 /** Events whose bodies are `sizes` bytes of rubbish: a response does not look into them. */
-function runOf(sizes: readonly number[]): { run: WatchEvents; events: Uint8Array[] } {
+function runOf(sizes: readonly number[]): { run: EventRun; events: Uint8Array[] } {
   const events = sizes.map((size, at) => new Uint8Array(size).fill(at + 1));
   const frames = events.map((event) => encodeWatchResponse(makeWatchResponse({ events: [event] })));
   const byteLength = frames.reduce((sum, frame) => sum + frame.length, 0);
-  const run = { headerRevision: 300, frames, byteLength, isLong: false, carried: undefined };
+  const run = {
+    firstRevision: 300,
+    headerRevision: 300,
+    frames,
+    byteLength,
+    isLong: false,
+    carried: undefined,
+  };
   return { run, events };
 }
 

@@ -1,9 +1,9 @@
-// WatchResponse bytes on the hot path. Watchers that receive the same events differ in nothing but
+// WatchResponse bytes on the hot path. WatchStream that receive the same events differ in nothing but
 // their id, so a response is built once for all ids of one length, and each watcher's id is written
 // over the last one's: io/grpc copies a message before `send` returns.
-import { concatBytes } from "../../base/index.ts";
+import { concatBytes, sizeCount, writeCount } from "../../base/index.ts";
 import { encodeWatchResponse, makeWatchResponse } from "../../core/proto/index.ts";
-import type { WatchEvents } from "./watch-port.ts";
+import type { EventRun } from "../../core/mvcc/watch/index.ts";
 
 const headerTag = 0x0a;
 const watchIdTag = 0x10;
@@ -34,11 +34,11 @@ function response(
   idField: Uint8Array,
   rest: readonly Uint8Array[],
 ): Uint8Array {
-  let length = 1 + varintLength(header.length) + header.length + idField.length;
+  let length = 1 + sizeCount(header.length) + header.length + idField.length;
   for (const part of rest) length += part.length;
   const bytes = Buffer.allocUnsafe(length);
   bytes[0] = headerTag;
-  let at = writeVarint(bytes, 1, header.length);
+  let at = writeCount(header.length, bytes, 1);
   bytes.set(header, at);
   at += header.length;
   bytes.set(idField, at);
@@ -53,7 +53,7 @@ function response(
 /** One run's responses, for every watcher that receives it. */
 export class RunResponses {
   readonly #header: Uint8Array;
-  readonly #run: WatchEvents;
+  readonly #run: EventRun;
   /** By length of the id field. */
   readonly #byIdLength: (Uint8Array | undefined)[] = [
     undefined,
@@ -66,10 +66,10 @@ export class RunResponses {
   readonly #idAt: number;
 
   /** `header` is the ResponseHeader of the run's header revision. */
-  constructor(run: WatchEvents, header: Uint8Array) {
+  constructor(run: EventRun, header: Uint8Array) {
     this.#run = run;
     this.#header = header;
-    this.#idAt = 1 + varintLength(header.length) + header.length;
+    this.#idAt = 1 + sizeCount(header.length) + header.length;
   }
 
   /** The response for one watcher; valid until the next is asked for. */
@@ -85,7 +85,7 @@ export class RunResponses {
     }
     if (length > 0) {
       bytes[this.#idAt] = watchIdTag;
-      writeVarint(bytes, this.#idAt + 1, watchId);
+      writeCount(watchId, bytes, this.#idAt + 1);
     }
     return bytes;
   }
@@ -157,18 +157,4 @@ export interface ResponsePiece {
   readonly bytes: Uint8Array;
   /** Of the message that begins with it. */
   readonly total: number | undefined;
-}
-
-function varintLength(value: number): number {
-  let length = 1;
-  for (let rest = value; rest > 0x7f; rest >>>= 7) length++;
-  return length;
-}
-
-function writeVarint(bytes: Uint8Array, from: number, value: number): number {
-  let at = from;
-  let rest = value;
-  for (; rest > 0x7f; rest >>>= 7) bytes[at++] = (rest & 0x7f) | 0x80;
-  bytes[at++] = rest;
-  return at;
 }

@@ -14,8 +14,8 @@ import {
   type WatchResponse,
 } from "../../core/proto/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
+import type { WatchHub } from "../../core/mvcc/watch/index.ts";
 import { ReadPace } from "./read-pace.ts";
-import type { WatchHub } from "./watch-port.ts";
 import { WatchService } from "./watch.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
 
@@ -91,22 +91,22 @@ export interface Client {
 export function serve(
   hub: WatchHub,
   more: Partial<WatchServiceOptions> & Pick<WatchServiceOptions, "currentRevision">,
-): { service: WatchService; connect: () => Client } {
+): { service: WatchService; connect: (metadata?: Map<string, string>) => Client } {
   const service = new WatchService({
     hub,
     header: (revision) =>
       makeResponseHeader({ clusterId: 7n, memberId: 8n, revision, raftTerm: 9 }),
     checkPermission: () => undefined,
-    requiresLeader: () => false,
+    leaderStreams: { add: () => {}, remove: () => {} },
     fragmentBytesMax: 2 * 1024 * 1024,
     pace: new ReadPace({ nowMs: () => 0, later: (fn) => fn() }),
     ...more,
   });
-  return { service, connect: () => connect(service) };
+  return { service, connect: (metadata = new Map()) => connect(service, metadata) };
 }
 
-function connect(service: WatchService): Client {
-  const call = new FakeCall();
+function connect(service: WatchService, metadata: Map<string, string>): Client {
+  const call = Object.assign(new FakeCall(), { metadata });
   const [, handler] = service.methods()[0]!;
   if (handler.kind !== "stream") throw new Error("Watch is a stream");
   const { message, halfClose } = bound(handler.open(call as unknown as ServerCall));

@@ -6,13 +6,14 @@ import { World } from "../../core/mvcc/watch/hub.fixture.ts";
 import { type Client, eventTexts, serve } from "./watch.fixture.ts";
 import type { WatchService } from "./watch.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
+import { LeaderStreams } from "./leader-streams.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 function start(more: Partial<WatchServiceOptions> = {}): {
   world: World;
   service: WatchService;
-  connect: () => Client;
+  connect: (metadata?: Map<string, string>) => Client;
 } {
   const world = new World();
   const currentRevision = (): number => world.history.currentRevision;
@@ -276,12 +277,12 @@ test("a call whose deadline passes ends as DeadlineExceeded", () => {
 });
 
 test("streams that require a leader end when told there is none; others stay", () => {
-  const { connect, service } = start({ requiresLeader: (call) => call.context === "strict" });
-  const [strict, easy] = [connect(), connect()];
-  strict.call.context = "strict";
+  const leaderStreams = new LeaderStreams();
+  const { connect } = start({ leaderStreams });
+  const [strict, easy] = [connect(new Map([["hasleader", "true"]])), connect()];
   strict.create("a");
   easy.create("a");
-  service.endStreamsRequiringLeader();
+  leaderStreams.endAll();
   assert.deepEqual(strict.call.status, { code: 14, message: "etcdserver: no leader" });
   assert.equal(easy.call.ended, false);
 });

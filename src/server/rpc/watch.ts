@@ -1,5 +1,4 @@
 // etcdserverpb.Watch: the one bidirectional stream, on the watch hub.
-import { errors } from "../../core/errors/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import { WatchCall } from "./watch-call.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
@@ -39,25 +38,17 @@ export class WatchService {
     return [["/etcdserverpb.Watch/Watch", { kind: "stream", open: (call) => this.#open(call) }]];
   }
 
-  /**
-   * Ends the streams whose callers require a leader. To be called when three polls in a row, an
-   * election timeout apart, saw none (monitorLeader in v3rpc/interceptor.go).
-   */
-  endStreamsRequiringLeader(): void {
-    for (const call of this.#calls) {
-      if (this.options.requiresLeader(call.call)) call.end(errors.noLeader());
-    }
-  }
-
   /** Takes back what a call that ends held. */
   release(call: WatchCall, heldBytes: number): void {
     this.heldBytes -= heldBytes;
     this.#calls.delete(call);
+    this.options.leaderStreams.remove(call.call);
   }
 
   #open(call: ServerCall): WatchCall {
     const opened = new WatchCall(this, call);
     this.#calls.add(opened);
+    this.options.leaderStreams.add(call);
     return opened;
   }
 }

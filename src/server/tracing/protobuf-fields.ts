@@ -1,5 +1,5 @@
 // Protobuf fields one after another, for the few messages of OTLP that are sent.
-import { concatBytes, encodeUtf8 } from "../../base/index.ts";
+import { concatBytes, encodeUtf8, encodeVarint } from "../../base/index.ts";
 
 const bytesType = 2;
 const fixed64Type = 1;
@@ -9,7 +9,7 @@ export class ProtobufFields {
 
   /** A number of any size; negative ones take ten bytes. */
   varint(field: number, value: number | bigint): this {
-    this.#parts.push(varint(BigInt(field << 3)), varint(BigInt.asUintN(64, BigInt(value))));
+    this.#parts.push(encodeVarint(field << 3), encodeVarint(value));
     return this;
   }
 
@@ -22,7 +22,7 @@ export class ProtobufFields {
   }
 
   bytes(field: number, value: Uint8Array): this {
-    this.#parts.push(varint(BigInt((field << 3) | bytesType)), varint(BigInt(value.length)), value);
+    this.#parts.push(encodeVarint((field << 3) | bytesType), encodeVarint(value.length), value);
     return this;
   }
 
@@ -41,18 +41,7 @@ export class ProtobufFields {
   #eight(field: number, write: (view: DataView) => void): this {
     const value = new Uint8Array(8);
     write(new DataView(value.buffer));
-    this.#parts.push(varint(BigInt((field << 3) | fixed64Type)), value);
+    this.#parts.push(encodeVarint((field << 3) | fixed64Type), value);
     return this;
   }
-}
-
-function varint(value: bigint): Uint8Array {
-  const bytes: number[] = [];
-  let rest = value;
-  while (rest > 127n) {
-    bytes.push(Number(rest & 127n) | 128);
-    rest >>= 7n;
-  }
-  bytes.push(Number(rest));
-  return Uint8Array.from(bytes);
 }

@@ -1,7 +1,8 @@
 import { bytesFromLatin1, compareBytes, crc32c } from "../../../base/index.ts";
-import type { Backend, BackendReader, BucketName } from "../backend.ts";
+import type { Backend, BackendReader } from "../backend.ts";
 import { keyAfter, leastKey } from "../key.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
+import { type BucketName, bucketNames } from "../buckets.ts";
 
 /** Keys that a hash leaves out, by bucket. */
 export type HashIgnores = ReadonlyMap<BucketName, readonly Uint8Array[]>;
@@ -10,19 +11,6 @@ export type HashIgnores = ReadonlyMap<BucketName, readonly Uint8Array[]>;
 export const memberHashIgnores: HashIgnores = new Map([
   ["meta", ["consistent_index", "term", "storageVersion"].map(bytesFromLatin1)],
 ]);
-
-const buckets: readonly BucketName[] = [
-  "alarm",
-  "auth",
-  "authRoles",
-  "authUsers",
-  "cluster",
-  "key",
-  "lease",
-  "members",
-  "members_removed",
-  "meta",
-];
 
 /**
  * Hash: CRC-32C over every bucket's name, keys and values (backend.go Hash). Sliced; a result means
@@ -46,8 +34,8 @@ export class BackendHash {
   /** Hashes about `budget` rows; the hash when it is complete. */
   step(budget: number): number | undefined {
     let left = budget;
-    for (; this.#bucket < buckets.length; this.#bucket++) {
-      const name = buckets[this.#bucket]!;
+    for (; this.#bucket < bucketNames.length; this.#bucket++) {
+      const name = bucketNames[this.#bucket]!;
       if (!this.#opened) {
         this.#crc = crc32c(this.#crc, bytesFromLatin1(name));
         this.#opened = true;

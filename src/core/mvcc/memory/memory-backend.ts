@@ -1,5 +1,5 @@
 import { compareBytes, latin1FromBytes, ownBytes } from "../../../base/index.ts";
-import type { Backend, BucketName } from "../backend.ts";
+import type { Backend } from "../backend.ts";
 import {
   isRevisionKey,
   mainOfKey,
@@ -7,6 +7,7 @@ import {
   subOfKey,
   tombstoneKeyLength,
 } from "../record/revision-key.ts";
+import type { BucketName } from "../buckets.ts";
 import { RecordSlabs } from "./record-slabs.ts";
 
 interface Row {

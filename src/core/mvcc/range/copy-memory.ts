@@ -2,7 +2,8 @@
 // places, `set(subarray)` takes 70 ns, half of it for the view, and WebAssembly's memory.copy 14.
 import { op, type WasmExports, wasmModule, wasmPageBytes } from "../../../base/index.ts";
 
-/** memory.copy of the three parameters. */
+// (func (param $to i32) (param $from i32) (param $length i32)
+//   (memory.copy (local.get $to) (local.get $from) (local.get $length)))
 const parameters = [op.localGet, 0, op.localGet, 1, op.localGet, 2];
 const code = [...parameters, op.memory, op.copy, 0, 0];
 

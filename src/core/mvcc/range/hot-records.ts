@@ -1,6 +1,6 @@
 // Records that lists ask for again and again, ready as fields of an answer. Keys that change at random
 // have their records on pages all over bucket `key`: a search each costs ten times the copy.
-import { writeCount } from "../record/varint.ts";
+import { writeCount } from "../../../base/index.ts";
 import { CopyMemory } from "./copy-memory.ts";
 
 /** Below the fields kept, a place where others are put together before they go to a writer. */

@@ -1,8 +1,8 @@
+import { sizeCount } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { keyAfter, rangeEndOf } from "../key.ts";
 import type { Store } from "../store.ts";
-import { sizeCount } from "../record/varint.ts";
 import type { RangeWriter } from "./range-writer.ts";
 
 /** One message of a stream: the body of its RangeResponse, and what the last one's header says. */

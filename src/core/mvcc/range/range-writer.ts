@@ -9,33 +9,11 @@ import type { Store } from "../store.ts";
 import { KeyState, type Ref } from "../tree/index.ts";
 import { gatherKeysMax, gatherKeysMin, RecordGather } from "./record-gather.ts";
 import { numberBy, type RangeItem, rangeItem, sortItems } from "./sorted-range.ts";
+import { hasRevisionFilters, isSorted, sortedItemsMax, isFiltered } from "./range-options.ts";
 
 const kvsTag = 0x12;
 const moreTag = 0x18;
 const countTag = 0x20;
-
-/** KEY in either default order: what the index gives without sorting. */
-export function isDefaultOrdering(request: RangeRequest): boolean {
-  return (
-    request.sortOrder === SortOrder.NONE ||
-    (request.sortTarget === SortTarget.KEY && request.sortOrder === SortOrder.ASCEND)
-  );
-}
-
-export function hasRevisionFilters(request: RangeRequest): boolean {
-  return (
-    request.minModRevision !== 0 ||
-    request.maxModRevision !== 0 ||
-    request.minCreateRevision !== 0 ||
-    request.maxCreateRevision !== 0
-  );
-}
-
-/** Without an order etcd reads only one key more than the limit and sorts those. */
-export function sortedItemsMax(request: RangeRequest): number {
-  const isEarly = isDefaultOrdering(request) && !hasRevisionFilters(request) && request.limit > 0;
-  return isEarly ? request.limit + 1 : Infinity;
-}
 
 /** Keys from `from` to `end`, undefined being the end of all, as they were at revision `at`. */
 export interface ItemRange {
@@ -437,17 +415,3 @@ const guessKeys = 2;
 const gatheredBytesMax = 16 * 1024;
 /** No more than this is set aside on a guess. */
 const expectedBytesMax = 1 << 26;
-
-export const isSorted = (request: RangeRequest): boolean =>
-  request.sortTarget !== SortTarget.KEY || request.sortOrder === SortOrder.DESCEND;
-
-/** Bounds are inclusive and 0 is none (filterRangeResults). */
-function isFiltered(request: RangeRequest, state: KeyState): boolean {
-  const { maxModRevision, minModRevision, maxCreateRevision, minCreateRevision } = request;
-  return (
-    (maxModRevision !== 0 && state.main > maxModRevision) ||
-    (minModRevision !== 0 && state.main < minModRevision) ||
-    (maxCreateRevision !== 0 && state.createRevision > maxCreateRevision) ||
-    (minCreateRevision !== 0 && state.createRevision < minCreateRevision)
-  );
-}

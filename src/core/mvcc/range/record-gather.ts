@@ -1,10 +1,9 @@
 // Records of many keys: keys come in key order, their records lie in revision order. Read in that
 // order neighbours share a page, so most need no search from the root of the tree.
-import { assert } from "../../../base/index.ts";
+import { assert, writeCount } from "../../../base/index.ts";
 import { type RecordBucket, type RecordCursor, RecordRun } from "../backend.ts";
 import type { ByteWriter } from "../record/byte-writer.ts";
 import type { Ref } from "../tree/index.ts";
-import { writeCount } from "../record/varint.ts";
 import { CopyMemory } from "./copy-memory.ts";
 import { HotWriter } from "./hot-writer.ts";
 

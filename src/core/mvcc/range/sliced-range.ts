@@ -4,8 +4,9 @@ import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter, pieceBytes } from "../record/pieced-writer.ts";
 import { keyAfter, rangeEndOf } from "../key.ts";
 import type { Store } from "../store.ts";
-import { isSorted, rangeEndBytes, sortedItemsMax, writeRangeEnd } from "./range-writer.ts";
+import { rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
 import { SlicedSort } from "./sliced-sort.ts";
+import { isSorted, sortedItemsMax } from "./range-options.ts";
 
 /** A range of no more keys is read at once. */
 const slicedFromKeys = 512;

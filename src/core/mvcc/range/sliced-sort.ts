@@ -4,8 +4,9 @@ import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter } from "../record/pieced-writer.ts";
 import { rangeEndOf } from "../key.ts";
 import type { Store } from "../store.ts";
-import { rangeEndBytes, sortedItemsMax, writeRangeEnd } from "./range-writer.ts";
+import { rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
 import { compareItems, type RangeItem, sortItems } from "./sorted-range.ts";
+import { sortedItemsMax } from "./range-options.ts";
 
 /** One step gathers and sorts, or merges and writes, about so much: some milliseconds. */
 const runItemsMax = 4096;

@@ -1,5 +1,4 @@
-import { assert } from "../../../base/index.ts";
-import { sizeCount, writeCount } from "./varint.ts";
+import { assert, sizeCount, writeCount } from "../../../base/index.ts";
 
 /**
  * Room left in front of what is written, so that a response header, and a frame around it, can be

@@ -1,7 +1,17 @@
 // The stored form of one change: mvccpb.KeyValue as proto3 bytes with its fields in order, exactly
 // as etcd stores it, so that hashes agree and a response can splice it in (kvstore_txn.go).
-import { assert, type Id64, zeroId } from "../../../base/index.ts";
-import { readCount, readEnd, readId, sizeCount, sizeId, writeCount, writeId } from "./varint.ts";
+import {
+  assert,
+  type Id64,
+  readCount,
+  readEnd,
+  readId,
+  sizeCount,
+  sizeId,
+  writeCount,
+  writeId,
+  zeroId,
+} from "../../../base/index.ts";
 
 const keyTag = 0x0a;
 const createTag = 0x10;

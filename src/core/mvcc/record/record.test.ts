@@ -1,11 +1,22 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { bytesFromHex, compareBytes, hexOf, seededRandom } from "../../../base/index.ts";
+import {
+  bytesFromHex,
+  compareBytes,
+  hexOf,
+  readCount,
+  readEnd,
+  readId,
+  seededRandom,
+  sizeCount,
+  sizeId,
+  writeCount,
+  writeId,
+} from "../../../base/index.ts";
 import { decodeKeyValue, encodeKeyValue, makeKeyValue } from "../../proto/index.ts";
 import { fuzzKeyValue, mutatedKeyValue } from "./key-value.fuzz.ts";
 import { KeyValueView, sizeKeyValue, writeKeyValue } from "./key-value.ts";
 import { isRevisionKey, isTombstoneKey, mainOfKey, revisionKey, subOfKey } from "./revision-key.ts";
-import { readCount, readEnd, readId, sizeCount, sizeId, writeCount, writeId } from "./varint.ts";
 
 test("revision keys are etcd's bytes and sort as revisions do", () => {
   assert.equal(hexOf(revisionKey(20, 2, true)), "00000000000000145f000000000000000274");

@@ -3,9 +3,10 @@
 // watchable_store.go); here a few sweeps move forward in slices, and each event is read once for
 // all that ride along.
 import { assert } from "../../../base/index.ts";
+import type { StoreEvent } from "../store-event.ts";
 import type { WatchCounts } from "./counts.ts";
 import { Fanout } from "./fanout.ts";
-import type { StoreEvent, WatchSource } from "./source.ts";
+import type { WatchSource } from "./source.ts";
 import { Place, type Watcher } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";
 

@@ -1,8 +1,8 @@
 // Events as bytes. Each is encoded once, in one or both of two variants, and shared by every
 // watcher and stream that receives it.
-import { assert } from "../../../base/index.ts";
+import { assert, sizeCount, writeCount } from "../../../base/index.ts";
+import type { StoreEvent } from "../store-event.ts";
 import type { FrameMemory } from "./frame-memory.ts";
-import type { StoreEvent } from "./source.ts";
 import { option, variantMask } from "./watcher.ts";
 
 /** One event, framed as WatchResponse.events (field 11), so that frames in a row are a message. */
@@ -68,42 +68,28 @@ function frame(
   previous: Uint8Array | undefined,
 ): Uint8Array {
   const { kv } = event;
-  let length = 1 + varintLength(kv.length) + kv.length;
+  let length = 1 + sizeCount(kv.length) + kv.length;
   if (event.tombstone) length += 2;
-  if (previous !== undefined) length += 1 + varintLength(previous.length) + previous.length;
-  const bytes = memory.allocate(1 + varintLength(length) + length);
+  if (previous !== undefined) length += 1 + sizeCount(previous.length) + previous.length;
+  const bytes = memory.allocate(1 + sizeCount(length) + length);
   bytes[0] = eventsTag;
-  let at = writeVarint(bytes, 1, length);
+  let at = writeCount(length, bytes, 1);
   if (event.tombstone) {
     bytes[at++] = typeTag;
     bytes[at++] = typeDelete;
   }
   bytes[at++] = kvTag;
-  at = writeVarint(bytes, at, kv.length);
+  at = writeCount(kv.length, bytes, at);
   bytes.set(kv, at);
   at += kv.length;
   if (previous !== undefined) {
     bytes[at++] = previousTag;
-    at = writeVarint(bytes, at, previous.length);
+    at = writeCount(previous.length, bytes, at);
     bytes.set(previous, at);
     at += previous.length;
   }
   assert(at === bytes.length, "an event fills its frame");
   return bytes;
-}
-
-function varintLength(value: number): number {
-  let length = 1;
-  for (let rest = value; rest > 0x7f; rest >>>= 7) length++;
-  return length;
-}
-
-function writeVarint(bytes: Uint8Array, from: number, value: number): number {
-  let at = from;
-  let rest = value;
-  for (; rest > 0x7f; rest >>>= 7) bytes[at++] = (rest & 0x7f) | 0x80;
-  bytes[at++] = rest;
-  return at;
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { StoreEvent } from "../store-event.ts";
 import {
   type EncodedEvent,
   encodeEvent,
@@ -6,7 +7,7 @@ import {
   runsOf,
 } from "./event-run.ts";
 import { FrameMemory } from "./frame-memory.ts";
-import type { StoreEvent, WatchSource } from "./source.ts";
+import type { WatchSource } from "./source.ts";
 import type { WatchCounts } from "./counts.ts";
 import { option, variantCount, variantMask, type Watcher, type WatcherGroup } from "./watcher.ts";
 import type { WatcherIndex } from "./watcher-index.ts";

@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { seedOf } from "../../../../test/seed.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom, zeroId } from "../../../base/index.ts";
 import { MemoryBackend, Store } from "../index.ts";
+import type { StoreEvent } from "../store-event.ts";
 import { type Change, MemoryHistory } from "./memory-history.fixture.ts";
-import type { StoreEvent } from "./source.ts";
 import type { WatchSpec, WatchStream } from "./stream.ts";
 import { type RecordingSink, type Seen, type SeenEvent, specOf, World } from "./hub.fixture.ts";
 

@@ -1,9 +1,10 @@
 import { assert, type RandomSource } from "../../../base/index.ts";
+import type { StoreEvent } from "../store-event.ts";
 import { CatchUp } from "./catch-up.ts";
 import type { WatchCounts } from "./counts.ts";
 import { Fanout } from "./fanout.ts";
 import type { WatchSink } from "./sink.ts";
-import type { StoreEvent, WatchSource } from "./source.ts";
+import type { WatchSource } from "./source.ts";
 import { type StreamHost, WatchStream } from "./stream.ts";
 import { option, Place, type Watcher } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";

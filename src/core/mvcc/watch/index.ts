@@ -21,9 +21,10 @@
 // Memory: about 300 bytes a watcher and 800 a stream with its carrier; besides, what one turn publishes
 // until `flush`, at most 4 MiB and one revision, shared by all, and 1 MiB and one revision for a
 // slice of history. What a stream may hold unsent is its sink's to decide.
+export type { StoreEvent } from "../store-event.ts";
 export type { WatchCounts } from "./counts.ts";
 export type { EventRun } from "./event-run.ts";
 export { WatchHub, type WatchHubOptions } from "./hub.ts";
 export type { WatchSink } from "./sink.ts";
-export type { StoreEvent, WatchSource } from "./source.ts";
+export type { WatchSource } from "./source.ts";
 export type { WatchCreated, WatchSpec, WatchStream } from "./stream.ts";

@@ -1,8 +1,9 @@
 // A store's history in memory: what the watch machine's tests, benches and simulations read from.
 import { assert, equalBytes, ownBytes } from "../../../base/index.ts";
 import { encodeKeyValue, makeKeyValue } from "../../proto/index.ts";
+import type { StoreEvent } from "../store-event.ts";
 import { keyText } from "./key-text.ts";
-import type { StoreEvent, WatchSource } from "./source.ts";
+import type { WatchSource } from "./source.ts";
 
 export interface Change {
   readonly key: Uint8Array;

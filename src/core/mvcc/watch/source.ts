@@ -1,20 +1,5 @@
 // What the watch machine asks of the store. The store fulfils it; nothing here changes a store.
-
-/** One change to one key, as the key bucket records it. All bytes are borrowed until the call ends. */
-export interface StoreEvent {
-  /** True for a deletion. */
-  readonly tombstone: boolean;
-  readonly key: Uint8Array;
-  /** The KeyValue message an Event carries; for a deletion it holds key and mod_revision alone. */
-  readonly kv: Uint8Array;
-  readonly mainRevision: number;
-  readonly subRevision: number;
-  /** True when the key did not exist before: create_revision equals mod_revision. */
-  readonly created: boolean;
-  /** The record this one replaced; 0 when there is none or it is compacted. */
-  readonly previousMain: number;
-  readonly previousSub: number;
-}
+import type { StoreEvent } from "../store-event.ts";
 
 export interface WatchSource {
   /** The newest main revision. */

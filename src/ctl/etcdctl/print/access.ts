@@ -1,5 +1,5 @@
 // Answers about users and roles.
-import { equalBytes, quoteBytes, quoteText } from "../../../base/index.ts";
+import { equalBytes, isOpenEnd, quoteBytes, quoteText } from "../../../base/index.ts";
 import { prefixEnd } from "../../../client/wire/index.ts";
 import {
   type AuthRoleGetResponse,
@@ -30,8 +30,6 @@ export const authStatusView: View<AuthStatusResponse> = messageView(
     },
   },
 );
-
-const isOpenEnd = (rangeEnd: Uint8Array): boolean => rangeEnd.length === 1 && rangeEnd[0] === 0;
 
 /** What stands behind the bracket: `a`, `a, b)`, `a, <open ended>`. */
 function rangeText(page: Page, key: Uint8Array, rangeEnd: Uint8Array): void {

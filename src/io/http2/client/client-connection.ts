@@ -167,10 +167,7 @@ export class ClientConnection implements FrameSink {
     start: number,
     end: number,
   ): void {
-    const { continues } = this.#headers;
-    if (continues !== 0 && (type !== frameType.continuation || streamId !== continues)) {
-      throw new ConnectionError(protocolError, "a header block interrupted");
-    }
+    this.#headers.checkNextFrame(type, streamId);
     if (!this.#isOpen && type !== frameType.settings) {
       throw new ConnectionError(protocolError, "the first frame is not SETTINGS");
     }
@@ -180,7 +177,7 @@ export class ClientConnection implements FrameSink {
       case frameType.headers:
         return this.#onSection(this.#headers.onHeaders(flags, streamId, bytes, start, end, 0));
       case frameType.continuation:
-        if (continues === 0)
+        if (this.#headers.continues === 0)
           throw new ConnectionError(protocolError, "CONTINUATION without HEADERS");
         return this.#onSection(this.#headers.onContinuation(flags, bytes, start, end));
       case frameType.rstStream:

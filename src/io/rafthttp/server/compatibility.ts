@@ -1,4 +1,5 @@
 // Whether a request may be answered at all (checkClusterCompatibilityFromHeader of http.go).
+import { minClusterVersion } from "../../../release/index.ts";
 import type { PeerRequest } from "../../http/index.ts";
 import type { TransportContext } from "../ports.ts";
 import { clusterMismatchText, incompatibleText } from "../requests.ts";
@@ -6,7 +7,7 @@ import { incompatibility, parseVersion } from "../version.ts";
 
 /** The text of the refusal (status 412), or undefined. Where Go's parser panics, we refuse. */
 export function refusalOf(context: TransportContext, request: PeerRequest): string | undefined {
-  const { options, minClusterVersion } = context;
+  const { options } = context;
   const name = request.header("X-Server-From");
   const server = request.header("X-Server-Version");
   const minCluster = request.header("X-Min-Cluster-Version");

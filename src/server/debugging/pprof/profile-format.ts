@@ -1,5 +1,6 @@
 // pprof's profile.proto, gzipped, as `go tool pprof` reads it (github.com/google/pprof).
 import { gzipSync } from "node:zlib";
+import { encodeVarint } from "../../../base/index.ts";
 
 /** One function as V8 names it. */
 export interface Frame {
@@ -119,13 +120,4 @@ class Writer {
   }
 }
 
-function varint(value: number): Uint8Array {
-  const bytes: number[] = [];
-  let rest = Math.max(0, value);
-  while (rest > 127) {
-    bytes.push((rest % 128) + 128);
-    rest = Math.floor(rest / 128);
-  }
-  bytes.push(rest);
-  return Uint8Array.from(bytes);
-}
+const varint = (value: number): Uint8Array => encodeVarint(value > 0 ? Math.floor(value) : 0);

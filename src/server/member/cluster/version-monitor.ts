@@ -12,6 +12,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
 import type { AskPeer } from "../../../io/rafthttp/index.ts";
+import { minClusterVersion } from "../../../release/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import { isLessMinor, isOneMinorBelow, minorOf, minorText } from "./cluster-version.ts";
 
@@ -29,7 +30,6 @@ export interface VersionMonitorParts {
 
 const intervalMs = 4000;
 const downgradeIntervalMs = 5000;
-const minClusterVersion = "3.0.0";
 
 /** Versions by member; undefined for one that did not say. */
 type Versions = ReadonlyMap<Id64, string | undefined>;

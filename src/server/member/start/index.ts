@@ -2,5 +2,4 @@
 // member's files without one running. It promises the ids that a starting member would derive, and etcd's
 // words for flags that will not do. Members themselves come through the door of server/member.
 export { checkAdvertised, type InitialMembers, initialMembers } from "./initial-cluster.ts";
-export { urlProblem } from "../../../io/rafthttp/index.ts";
 export type { ResolveHost } from "./same-urls.ts";

@@ -4,6 +4,7 @@ import { decodeUtf8, type Id64, id64FromHex, id64Hex, errorText } from "../../..
 import { type Member, parseMembers } from "../../../core/membership/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import type { AskPeer, PeerAnswer, PeerQuestion } from "../../../io/rafthttp/index.ts";
+import { minClusterVersion } from "../../../release/index.ts";
 import { namedMembers, type Sha1 } from "./initial-cluster.ts";
 import { isLessMinor, minorOf, minorText } from "../cluster/cluster-version.ts";
 import { differenceOfUrls, type ResolveHost } from "./same-urls.ts";
@@ -36,7 +37,6 @@ interface RemoteCluster {
 
 const membersTimeoutMs = 10_000;
 const bootstrappedTimeoutMs = 1000;
-const minClusterVersion = "3.0.0";
 
 const asking = (ask: AskPeer, question: PeerQuestion): Promise<PeerAnswer | Error> =>
   new Promise((resolve) => {

@@ -1,7 +1,7 @@
 // Answers as etcd's log lines show them (server/etcdserver/txn/util.go): how many pairs, and
 // how many bytes. They are looked at as they are encoded: a line must not cost another decoding.
 
-import { emptyBytes } from "../../../base/index.ts";
+import { emptyBytes, readCount, readEnd, sizeCount } from "../../../base/index.ts";
 
 /** An answer without its header, which carries this revision. */
 export interface PlainAnswer {
@@ -63,27 +63,15 @@ const rangesText = (counts: readonly number[]): string =>
   counts.map((count) => `range_response_count:${count}`).join(" ");
 
 /** The header holds nothing but the revision at that point. */
-function sizeOf(revision: number, bytes: number): number {
-  let size = 4 + bytes;
-  for (let rest = revision; rest >= 0x80; rest /= 0x80) size++;
-  return size;
-}
+const sizeOf = (revision: number, bytes: number): number => 3 + sizeCount(revision) + bytes;
 
 /** The messages of one field, in order. */
 function* submessages(bytes: Uint8Array, field: number): Generator<Uint8Array> {
   let at = 0;
-  const varint = (): number => {
-    let [value, unit] = [0, 1];
-    for (;;) {
-      const octet = bytes[at++] ?? 0;
-      value += (octet & 0x7f) * unit;
-      if (octet < 0x80) return value;
-      unit *= 0x80;
-    }
-  };
   while (at < bytes.length) {
-    const tag = varint();
-    const value = varint();
+    const tag = readCount(bytes, at);
+    const value = readCount(bytes, readEnd);
+    at = readEnd;
     if ((tag & 7) !== bytesWire) continue;
     if (tag >>> 3 === field) yield bytes.subarray(at, at + value);
     at += value;

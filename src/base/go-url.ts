@@ -1,4 +1,4 @@
-// What etcd says of a URL it does not take: Go's url.Parse first, then types.NewURLs, in their words.
+// URLs by Go's rules: url.Parse first, then etcd's types.NewURLs, with their error texts.
 
 const hostCharacters = /^[A-Za-z0-9\-_.~!$&'()*+,;=:[\]<>"\u0080-\uffff]*$/;
 
@@ -44,6 +44,14 @@ export function urlProblem(text: string): string | undefined {
     return `URL address does not have the form "host:port": ${text}`;
   }
   return path === "" ? undefined : `URL must not contain a path: ${text}`;
+}
+
+/** Splits `user@host:port`. The host loses its brackets, and a missing port is empty. */
+export function splitHostPort(authority: string): { host: string; port: string } {
+  const address = authority.slice(authority.lastIndexOf("@") + 1);
+  const [, bracketed, plain = "", port = ""] =
+    /^(?:\[(.*)\]|([^:]*))(?::(.*))?$/.exec(address) ?? [];
+  return { host: bracketed ?? plain, port };
 }
 
 function hostProblem(scheme: string, host: string): string | undefined {

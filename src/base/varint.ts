@@ -1,5 +1,5 @@
-// The few protobuf pieces that a stored record and a spliced response are made of. The store writes
-// and reads them in place; whole messages belong to core/proto.
+// Varints (LEB128), as protobuf and WebAssembly use them. The readers here trust their input;
+// core/proto and io/wal check bytes that come from outside.
 const two32 = 4_294_967_296;
 
 /** Bytes a count takes as a varint. */
@@ -21,6 +21,13 @@ export function writeCount(value: number, target: Uint8Array, start: number): nu
     target[at++] = (rest & 127) | 128;
     rest = Math.floor(rest / 128);
   }
+  return writeUint32(rest, target, at);
+}
+
+/** Like `writeCount`, for values below 2^32. */
+export function writeUint32(value: number, target: Uint8Array, start: number): number {
+  let rest = value;
+  let at = start;
   while (rest > 127) {
     target[at++] = (rest & 127) | 128;
     rest >>>= 7;
@@ -42,6 +49,14 @@ export function writeId(id: bigint, target: Uint8Array, start: number): number {
   for (; rest > 127n; rest >>= 7n) target[at++] = Number(rest & 127n) | 128;
   target[at++] = Number(rest);
   return at;
+}
+
+/** Returns a varint in new bytes. A negative value takes ten, as its 64-bit two's complement. */
+export function encodeVarint(value: number | bigint): Uint8Array {
+  const bits = BigInt.asUintN(64, BigInt(value));
+  const bytes = new Uint8Array(sizeId(bits));
+  writeId(bits, bytes, 0);
+  return bytes;
 }
 
 /** Where the last read ended. Read it at once. */

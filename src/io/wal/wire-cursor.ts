@@ -4,23 +4,6 @@
 const twoTo32 = 0x1_0000_0000;
 const groupDepthMax = 10_000;
 
-/** Writes a counter (0 to 2^53) at `at`; returns the place after it. */
-export function writeVarint(target: Uint8Array, at: number, value: number): number {
-  let rest = value;
-  let place = at;
-  while (rest >= twoTo32) {
-    target[place++] = (rest % 128) | 0x80;
-    rest = Math.floor(rest / 128);
-  }
-  let low = rest >>> 0;
-  while (low >= 0x80) {
-    target[place++] = (low & 0x7f) | 0x80;
-    low >>>= 7;
-  }
-  target[place++] = low;
-  return place;
-}
-
 /**
  * A cursor over one message. Reading past `end`, or a varint of more than 64 bits, sets `broken`
  * and yields zeros, so that a decoder checks once at its end and needs no exceptions on the way.

@@ -1,0 +1,40 @@
+// What the sort, limit and filter fields of a RangeRequest mean.
+import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
+import type { KeyState } from "../tree/index.ts";
+
+/** KEY in either default order: what the index gives without sorting. */
+export function isDefaultOrdering(request: RangeRequest): boolean {
+  return (
+    request.sortOrder === SortOrder.NONE ||
+    (request.sortTarget === SortTarget.KEY && request.sortOrder === SortOrder.ASCEND)
+  );
+}
+
+export function hasRevisionFilters(request: RangeRequest): boolean {
+  return (
+    request.minModRevision !== 0 ||
+    request.maxModRevision !== 0 ||
+    request.minCreateRevision !== 0 ||
+    request.maxCreateRevision !== 0
+  );
+}
+
+export const isSorted = (request: RangeRequest): boolean =>
+  request.sortTarget !== SortTarget.KEY || request.sortOrder === SortOrder.DESCEND;
+
+/** Without an order etcd reads only one key more than the limit and sorts those. */
+export function sortedItemsMax(request: RangeRequest): number {
+  const isEarly = isDefaultOrdering(request) && !hasRevisionFilters(request) && request.limit > 0;
+  return isEarly ? request.limit + 1 : Infinity;
+}
+
+/** Bounds are inclusive and 0 is none (filterRangeResults). */
+export function isFiltered(request: RangeRequest, state: KeyState): boolean {
+  const { maxModRevision, minModRevision, maxCreateRevision, minCreateRevision } = request;
+  return (
+    (maxModRevision !== 0 && state.main > maxModRevision) ||
+    (minModRevision !== 0 && state.main < minModRevision) ||
+    (maxCreateRevision !== 0 && state.createRevision > maxCreateRevision) ||
+    (minCreateRevision !== 0 && state.createRevision < minCreateRevision)
+  );
+}
