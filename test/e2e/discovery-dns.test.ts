@@ -62,4 +62,11 @@ test("services are asked for by the resolver's search list, in Go's order", asyn
     assert.deepEqual(theirs.nodes, ["a=http://etcd-0.example.com:2380"], theirs.end);
     assert.deepEqual(ours, theirs);
   }
+  await t.test("etcdctl finds its endpoints as Go's does", async () => {
+    const path = join(folder, "resolv.conf");
+    writeFileSync(path, kubernetes);
+    const place = join(projectRoot, "test/e2e/ctl/dns-place.ts");
+    const done = await run("unshare", [...alone, path, process.execPath, place]);
+    assert.equal(done.code, 0, done.stderr);
+  });
 });

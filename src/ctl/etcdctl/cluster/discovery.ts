@@ -1,5 +1,7 @@
 // Endpoints by DNS: the SRV records of a domain (client/pkg/srv).
-import { resolveSrv } from "node:dns/promises";
+import { getServers } from "node:dns";
+import { isIPv4, isIPv6 } from "node:net";
+import { nodeResolver } from "../../../io/dns/index.ts";
 
 interface Asked {
   readonly domain: string;
@@ -16,8 +18,7 @@ export async function discoverEndpoints({ domain, serviceName }: Asked): Promise
   ];
   const found = await Promise.allSettled(
     kinds.map(async ({ scheme, service }) => {
-      const records = await resolveSrv(`_${service}._tcp.${domain}`);
-      records.sort((a, b) => a.priority - b.priority || b.weight - a.weight);
+      const records = await nodeResolver.services(`_${service}._tcp.${domain}`);
       return records.map(({ name, port }) => `${scheme}://${name.replace(/\.$/, "")}:${port}`);
     }),
   );
@@ -32,5 +33,11 @@ export async function discoverEndpoints({ domain, serviceName }: Asked): Promise
 function lookupError(reason: unknown, service: string, domain: string): string {
   const { code = "" } = reason as NodeJS.ErrnoException;
   const why = ["ENOTFOUND", "ENODATA"].includes(code) ? "no such host" : code;
-  return `lookup _${service}._tcp.${domain}: ${why}`;
+  return `lookup _${service}._tcp.${domain} on ${nameServer()}: ${why}`;
+}
+
+function nameServer(): string {
+  const [server = ""] = getServers();
+  if (isIPv6(server)) return `[${server}]:53`;
+  return isIPv4(server) ? `${server}:53` : server;
 }

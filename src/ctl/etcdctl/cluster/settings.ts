@@ -97,7 +97,8 @@ async function endpointsOf({ flags, err }: Call): Promise<readonly string[]> {
   });
   const secure = found.filter((endpoint) => {
     if (flags.bool("insecure-discovery") || !endpoint.startsWith("http://")) return true;
-    err(`ignoring discovered insecure endpoint "${endpoint}"\n`);
+    // Go prints the host with its last dot.
+    err(`ignoring discovered insecure endpoint "${endpoint.replace(/:\d+$/, ".$&")}"\n`);
     return false;
   });
   return secure.length === 0 ? given : secure;

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Resolver } from "../../../io/dns/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
-import { dnsCluster, type Resolver } from "./dns-cluster.ts";
+import { dnsCluster } from "./dns-cluster.ts";
 
 function resolver(services: Readonly<Record<string, readonly [string, number][]>>): Resolver {
   return {

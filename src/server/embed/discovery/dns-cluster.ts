@@ -1,20 +1,9 @@
 // The first members by DNS: SRV records _etcd-server-ssl._tcp and _etcd-server._tcp of a domain
 // (embed.Config.GetDNSClusterNames, client/pkg/srv).
 import { errorText } from "../../../base/index.ts";
+import type { Resolver } from "../../../io/dns/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import { parseUrl } from "../../config/index.ts";
-
-export interface ServiceRecord {
-  readonly name: string;
-  readonly port: number;
-}
-
-/** What DNS answers; both reject as a resolver does. */
-export interface Resolver {
-  services(name: string): Promise<readonly ServiceRecord[]>;
-  /** An address of the host, as text, an IPv4 one if there is any. */
-  address(host: string): Promise<string>;
-}
 
 export interface DnsCluster {
   readonly domain: string;

@@ -7,7 +7,7 @@ import { GrpcChannel, parseEndpoint } from "../../../io/grpc-client/index.ts";
 import type { ListenUrl, DiscoveryConfig, DnsConfig } from "../../config/index.ts";
 import { joinThroughDiscovery } from "./discovery.ts";
 import { dnsCluster } from "./dns-cluster.ts";
-import { nodeResolver } from "./node-resolver.ts";
+import { nodeResolver } from "../../../io/dns/index.ts";
 import { EtcdRegistryClient } from "./registry-client.ts";
 
 const receiveBytesMax = 4 * 1024 * 1024;

@@ -2,8 +2,19 @@
 import { readFileSync } from "node:fs";
 import { lookup, resolveSrv } from "node:dns/promises";
 import { hostname } from "node:os";
-import type { Resolver, ServiceRecord } from "./dns-cluster.ts";
 import { hostsAddress, namesToTry, searchRules } from "./resolv-conf.ts";
+
+export interface ServiceRecord {
+  readonly name: string;
+  readonly port: number;
+}
+
+/** What DNS answers; both reject as a resolver does. */
+export interface Resolver {
+  services(name: string): Promise<readonly ServiceRecord[]>;
+  /** An address of the host, as text, an IPv4 one if there is any. */
+  address(host: string): Promise<string>;
+}
 
 export const nodeResolver: Resolver = {
   services: async (name) => {
