@@ -6,14 +6,17 @@ root=${here%/bin/*}
 for node in "$root"/runtime/node_modules/node-*/bin/node; do [ -x "$node" ] || node=; done
 if [ -z "$node" ]; then
   node=node
-  version=$(node --version 2>/dev/null)
-  case $version in
-    v20.19.* | v20.[2-9]?.* | v22.1[2-9].* | v22.[2-9]?.* | v2[3-9].* | v[3-9]?.*) ;;
-    *)
-      echo "$program: needs Node 20.19, 22.12 or newer; this machine has ${version:-none}" >&2
-      exit 1
-      ;;
-  esac
+  # etcdctl checks the version itself, which saves it a process.
+  if [ "$program" != etcdctl ] || ! command -v node >/dev/null; then
+    version=$(node --version 2>/dev/null)
+    case $version in
+      v20.19.* | v20.[2-9]?.* | v22.1[2-9].* | v22.[2-9]?.* | v2[3-9].* | v[3-9]?.*) ;;
+      *)
+        echo "$program: needs Node 20.19, 22.12 or newer; this machine has ${version:-none}" >&2
+        exit 1
+        ;;
+    esac
+  fi
 fi
 
 # A release brings a library that Node needs and a bare Debian does not have.
@@ -32,13 +35,22 @@ if [ -d "$root/src" ] && [ -n "$QUORATE_UNBUNDLED$([ -e "$main" ] || echo none)$
 fi
 
 # Compiled code is kept beside the program, or where this user may write.
-if [ -z "$NODE_COMPILE_CACHE" ]; then
+cache=$NODE_COMPILE_CACHE
+if [ -z "$cache" ]; then
   if [ -w "$root" ]; then
-    export NODE_COMPILE_CACHE="$root/.cache/compile"
+    cache=$root/.cache/compile
   elif [ -n "$HOME" ]; then
-    export NODE_COMPILE_CACHE="${XDG_CACHE_HOME:-$HOME/.cache}/quorate"
+    cache=${XDG_CACHE_HOME:-$HOME/.cache}/quorate
   fi
 fi
+
+if [ "$main" = "$root/dist/etcdctl.js" ]; then
+  # Node 20 spends 100 ms on these certificates at every start. etcdctl reads them when it needs them.
+  export QUORATE_CODE_CACHE="$cache" QUORATE_EXTRA_CA_CERTS="$NODE_EXTRA_CA_CERTS"
+  unset NODE_EXTRA_CA_CERTS
+  exec "$node" "$main" "$@"
+fi
+[ -n "$cache" ] && export NODE_COMPILE_CACHE="$cache"
 
 set -- "$main" "$@"
 if [ -n "$serves" ]; then

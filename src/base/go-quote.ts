@@ -14,12 +14,13 @@ const named: Readonly<Record<string, string>> = {
 };
 
 /** What strconv.IsPrint calls printable: no space but the ASCII one. */
-const printable = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
+const isPrintable = (character: string): boolean =>
+  /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u.test(character);
 
 function escaped(character: string): string {
   const name = named[character];
   if (name !== undefined) return name;
-  if (printable.test(character)) return character;
+  if (isPrintable(character)) return character;
   const code = character.codePointAt(0)!;
   if (code < 0x20 || code === 0x7f) return `\\x${code.toString(16).padStart(2, "0")}`;
   if (code >= 0xd800 && code <= 0xdfff) return "\ufffd";

@@ -1,19 +1,13 @@
 // node tools/package/build.mjs [--types]: writes dist/, the JavaScript of every program and library door, made
 // of src/, and the doors' types where they are asked for.
 // Plain JavaScript: it runs on the Node of whoever installs from git.
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../runtime.mjs";
 import { bundle, madeApart } from "./bundle.mjs";
 import { writeDeclarations } from "./declarations.mjs";
+import { oneScript } from "./one-script.mjs";
+import { replaceFolder } from "./replace-folder.mjs";
 import { logCallers } from "./log-callers.mjs";
 import { licenceTexts } from "./licences.mjs";
 import { writePages } from "./pages.mjs";
@@ -42,19 +36,22 @@ function isThere([, path]) {
 const isClient = ([name]) => name === "client";
 const scripts = [
   ...(await bundle(doors.filter(isClient))),
+  ...(await bundle([["etcdctl", "src/cli/etcdctl/cached-main.ts"]])),
   ...(await bundle(
-    [...doors, ...programs].filter((door) => !isClient(door)),
+    [...doors, ...programs].filter((door) => !isClient(door) && door[0] !== "etcdctl"),
     madeApart("src/client/index.ts", "./client.js"),
   )),
 ];
+
+// Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
+const etcdctlScript = oneScript(await bundle([["main", "src/cli/etcdctl/main.ts"]]));
 
 // Whole or not at all: a program may be started meanwhile.
 const made = join(root, `.dist-${process.pid}`);
 mkdirSync(made);
 try {
   write(made, scripts, await writePages(made));
-  rmSync(join(root, "dist"), { recursive: true, force: true });
-  renameSync(made, join(root, "dist"));
+  replaceFolder(join(root, "dist"), made);
 } finally {
   rmSync(made, { recursive: true, force: true });
 }
@@ -64,6 +61,7 @@ function write(directory, chunks, pageChunks) {
   for (const { fileName, code } of chunks) {
     put(fileName, code.replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n"));
   }
+  put("etcdctl-script.js", etcdctlScript);
   put("log-callers.json", JSON.stringify(logCallers(chunks)));
   put("third-party-licences.txt", licenceTexts(root, [...chunks, ...pageChunks]));
   if (process.argv.includes("--types")) {

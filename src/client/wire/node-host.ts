@@ -1,11 +1,16 @@
 // The outside world on Node.
-import { after, type ConnectionOptions, GrpcConnection } from "../../io/grpc-client/index.ts";
+import {
+  after,
+  type ConnectionOptions,
+  GrpcConnection,
+  nowMs,
+} from "../../io/grpc-client/index.ts";
 import type { ClientHost } from "./host.ts";
 
 export function nodeHost(options: ConnectionOptions): ClientHost {
   let { keepalive } = options;
   return {
-    nowMs: () => performance.now(),
+    nowMs,
     after,
     chance: () => Math.random(),
     dial: (endpoint) =>

@@ -17,6 +17,8 @@ export interface WireOptions extends CredentialOptions {
   readonly endpoints: readonly string[];
   /** Used for `https`, and for bare addresses where it is there. */
   readonly tls?: ClientTls | undefined;
+  /** Used for `https` when there is no `tls`. */
+  readonly loadDefaultTls?: (() => Promise<ClientTls>) | undefined;
   /** To a connection that speaks gRPC; 20 s like grpc-go's, unless told otherwise. */
   readonly dialTimeoutMs?: number | undefined;
   /** Pings while calls are open and nothing comes in; without it a silent member is not noticed. */
@@ -50,6 +52,7 @@ export class Wire implements AsyncDisposable {
     const { tls, dialTimeoutMs, keepalive, receiveBytesMax, onAttemptFailed } = options;
     const connection = {
       tls,
+      loadDefaultTls: options.loadDefaultTls,
       dialTimeoutMs: dialTimeoutMs ?? dialTimeoutMsDefault,
       keepalive,
       receiveBytesMax: receiveBytesMax ?? receiveBytesMaxDefault,

@@ -7,11 +7,13 @@ import { dial } from "./dial.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { keepAlive, type KeepaliveTimes } from "./keepalive.ts";
 import { type CallEvents, type CallRequest, type ClientCall, StreamCall } from "./stream-call.ts";
-import { after, afterUnowned, timeoutText } from "./timers.ts";
+import { after, afterUnowned, nowMs, timeoutText } from "./timers.ts";
 
 export interface ConnectionOptions {
   /** Used where an endpoint demands TLS, or leaves it open. */
   readonly tls?: ClientTls | undefined;
+  /** Used without `tls` where an endpoint demands TLS. Without both, Node's own roots are trusted. */
+  readonly loadDefaultTls?: (() => Promise<ClientTls>) | undefined;
   /** To the server's first frame. */
   readonly dialTimeoutMs: number;
   readonly keepalive?: KeepaliveTimes | undefined;
@@ -60,15 +62,17 @@ export class GrpcConnection {
 
   /** Rejects with the socket's own error. */
   static async open(endpoint: Endpoint, options: ConnectionOptions): Promise<GrpcConnection> {
-    const { tls, dialTimeoutMs: timeoutMs, keepalive } = options;
+    const { loadDefaultTls, dialTimeoutMs: timeoutMs, keepalive } = options;
+    const tls =
+      options.tls ?? (endpoint.security === "required" ? await loadDefaultTls?.() : undefined);
     const connection = new GrpcConnection(endpoint, options);
-    const untilMs = performance.now() + timeoutMs;
+    const untilMs = nowMs() + timeoutMs;
     const onBytes = (bytes: Uint8Array, length: number): void => {
       connection.#received++;
       if (!connection.#http2.receive(bytes, length)) connection.#socket?.destroy();
     };
     const socket = await dial(endpoint, { tls, timeoutMs }, onBytes);
-    await connection.#greet(socket, untilMs - performance.now());
+    await connection.#greet(socket, untilMs - nowMs());
     if (keepalive !== undefined) connection.#keepAlive(socket, keepalive);
     connection.#hold();
     return connection;

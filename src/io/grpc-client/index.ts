@@ -14,5 +14,5 @@ export { type ConnectionOptions, GrpcConnection } from "./connection.ts";
 export { dialErrorText } from "./dial-error.ts";
 export { type Endpoint, parseEndpoint } from "./endpoint.ts";
 export type { CallStatus } from "./status.ts";
-export { after } from "./timers.ts";
+export { after, nowMs } from "./timers.ts";
 export { callUnary } from "./unary.ts";

@@ -6,6 +6,9 @@ export type Cancel = () => void;
 /** Calls `fn` once, not before `ms` have passed. */
 export type After = (ms: number, fn: () => void) => Cancel;
 
+/** A monotonic clock. The first `performance.now()` of a process loads ten modules of Node. */
+export const nowMs = (): number => process.uptime() * 1000;
+
 /** Node fires a longer one at once. */
 const timerMsMax = 2 ** 31 - 1;
 

@@ -38,3 +38,4 @@ export { ServerTls, type ServerTlsOptions } from "./tls/server-tls.ts";
 export type { HandshakeCounts, Rejection } from "./tls/tls-acceptor.ts";
 export { isEmptyTls, noTls, type TlsInfo, tlsInfoText, type TlsVersion } from "./tls/tls-info.ts";
 export type { ListenAddress } from "./listen-error.ts";
+export { systemPool } from "./tls/system-pool.ts";

@@ -46,6 +46,7 @@ export class Client implements Disposable {
     this.style = settings.style;
     this.wire = new Wire({
       ...wire,
+      loadDefaultTls: async () => (await import("./default-tls.ts")).defaultTls,
       dialTimeoutMs: settings.dialTimeoutMs || undefined,
       keepalive: settings.keepalive,
       receiveBytesMax: settings.receiveBytesMax || undefined,

@@ -2,6 +2,7 @@
 import { get as getPlain, type IncomingMessage } from "node:http";
 import { get as getSecure } from "node:https";
 import type { TLSSocket } from "node:tls";
+import { defaultTls } from "./default-tls.ts";
 import type { TlsFiles } from "./tls-settings.ts";
 
 const answerBytesMax = 64 * 1024 * 1024;
@@ -20,7 +21,7 @@ export async function fetchMetrics(
 ): Promise<MetricsAnswer> {
   const url = `${/^https?:\/\//.test(endpoint) ? endpoint : `http://${endpoint}`}/metrics`;
   const files = tls && (await import("./tls-settings.ts")).tlsOf(tls)();
-  return fetchText(url, files ?? {});
+  return fetchText(url, files ?? (url.startsWith("https:") ? defaultTls() : {}));
 }
 
 function fetchText(url: string, tls: object): Promise<MetricsAnswer> {

@@ -46,14 +46,13 @@ interface TreeNode {
 
 function assignCodes(): void {
   let code = 0;
-  for (let bits = 5; bits <= 30; bits++) {
-    for (let symbol = 0; symbol <= 256; symbol++) {
-      if ((symbol === endOfString ? endOfStringBits : lengths[symbol]!) === bits) {
-        codes[symbol] = code++;
-      }
-    }
+  for (let bits = 5; bits <= endOfStringBits; bits++) {
     code *= 2;
+    for (let at = lengths.indexOf(bits); at >= 0; at = lengths.indexOf(bits, at + 1)) {
+      codes[at] = code++;
+    }
   }
+  codes[endOfString] = code;
 }
 
 function build(): void {

@@ -1,0 +1,62 @@
+// dist/etcdctl.js: runs main.ts, bundled into one script, from cached bytecode (docs/adr/0029).
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Script } from "node:vm";
+import { compileCached } from "./code-cache.ts";
+
+/** What tools/package/one-script.mjs writes. */
+type Modules = Readonly<Record<string, (exports: object, require: Require) => void>>;
+type Require = (name: string) => unknown;
+
+/** Each has a cache file of its own, because a small cache loads faster than a complete one. */
+const commonCommands = new Set(["get", "put", "del", "txn", "lease", "member", "endpoint"]);
+
+function compile(cacheFolder: string | undefined): Script {
+  const filename = join(import.meta.dirname, "etcdctl-script.js");
+  const source = readFileSync(filename);
+  if (!cacheFolder) return new Script(source.toString("latin1"), { filename });
+  const isHelp = process.argv.some((word) => ["-h", "--help", "help", "__complete"].includes(word));
+  const command = isHelp ? "help" : process.argv.find((word) => commonCommands.has(word));
+  const name = `etcdctl-${command ?? "other"}-${process.version}-${process.arch}`;
+  const { script, save } = compileCached(source, filename, join(cacheFolder, name));
+  // A command that failed has run too little of its code.
+  process.once("exit", (status) => {
+    if (status === 0) save();
+  });
+  return script;
+}
+
+function loaderOf(modules: Modules): Require {
+  const loaded = new Map<string, object>();
+  return function load(name) {
+    const define = modules[name];
+    if (define === undefined) return process.getBuiltinModule(name);
+    if (!loaded.has(name)) {
+      const members = {};
+      loaded.set(name, members);
+      define(members, load);
+    }
+    return loaded.get(name);
+  };
+}
+
+/** Reads a variable that bin/launch.sh set. The commands that etcdctl runs do not inherit it. */
+function takeVariable(name: string): string | undefined {
+  const value = process.env[name];
+  Reflect.deleteProperty(process.env, name);
+  return value;
+}
+
+function run(): void {
+  const extraRoots = takeVariable("QUORATE_EXTRA_CA_CERTS");
+  if (extraRoots) process.env["NODE_EXTRA_CA_CERTS"] = extraRoots;
+  const script = compile(takeVariable("QUORATE_CODE_CACHE"));
+  loaderOf(script.runInThisContext() as Modules)("./main.js");
+}
+
+if (typeof process.getBuiltinModule === "function") run();
+else {
+  const found = `this machine has ${process.version}`;
+  process.stderr.write(`etcdctl: needs Node 20.19, 22.12 or newer; ${found}\n`);
+  process.exitCode = 1;
+}

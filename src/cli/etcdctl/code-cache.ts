@@ -1,0 +1,74 @@
+// Compiles a script once and keeps V8's bytecode in a file. Node's own compile cache is missing on
+// Node 20, and elsewhere it leaves out the functions that V8 compiles on their first call.
+import {
+  accessSync,
+  closeSync,
+  constants,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname } from "node:path";
+import { Script } from "node:vm";
+import { crc32 } from "node:zlib";
+
+const checksumBytes = 4;
+
+export interface CachedScript {
+  readonly script: Script;
+  /** Stores the bytecode of all functions that have run. It does nothing when the cache was used. */
+  readonly save: () => void;
+}
+
+/** `source` is ASCII. A cache file that is missing, stale, damaged or another user's is ignored. */
+export function compileCached(source: Buffer, filename: string, cacheFile: string): CachedScript {
+  // V8 compares only the length of the source, and it crashes on damaged bytecode.
+  const sourceSum = crc32(source);
+  const cachedData = readCache(cacheFile, sourceSum);
+  const script = new Script(source.toString("latin1"), { filename, cachedData });
+  const save = (): void => {
+    if (script.cachedDataRejected === false) return;
+    try {
+      writeCache(cacheFile, script, sourceSum);
+    } catch {
+      // The folder is read-only or full. The program then starts a little slower.
+    }
+  };
+  return { script, save };
+}
+
+function readCache(file: string, sourceSum: number): Buffer | undefined {
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(file, "r");
+    const { uid, mode } = fstatSync(descriptor);
+    // Bytecode runs with our rights, so only this user or root may have written it.
+    if ((uid !== 0 && uid !== process.geteuid!()) || (mode & 0o022) !== 0) return undefined;
+    const content = readFileSync(descriptor);
+    const code = content.subarray(0, -checksumBytes);
+    return content.readUInt32LE(code.length) === crc32(code, sourceSum) ? code : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
+}
+
+function writeCache(file: string, script: Script, sourceSum: number): void {
+  mkdirSync(dirname(file), { recursive: true });
+  accessSync(dirname(file), constants.W_OK);
+  const code = script.createCachedData();
+  const content = Buffer.concat([code], code.length + checksumBytes);
+  content.writeUInt32LE(crc32(code, sourceSum), code.length);
+  const partFile = `${file}.${process.pid}`;
+  try {
+    writeFileSync(partFile, content, { flag: "wx", mode: 0o644 });
+    renameSync(partFile, file);
+  } finally {
+    rmSync(partFile, { force: true });
+  }
+}

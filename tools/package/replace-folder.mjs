@@ -1,0 +1,21 @@
+import { renameSync, rmSync } from "node:fs";
+
+/** Moves the folder `made` to `target`. Of several builds that do so at once, the last one wins. */
+export function replaceFolder(target, made) {
+  const setAside = [];
+  while (!tryRename(made, target, ["ENOTEMPTY", "EEXIST"])) {
+    setAside.push(`${made}-old${setAside.length}`);
+    tryRename(target, setAside.at(-1), ["ENOENT"]);
+  }
+  for (const old of setAside) rmSync(old, { recursive: true, force: true });
+}
+
+function tryRename(from, to, expectedCodes) {
+  try {
+    renameSync(from, to);
+    return true;
+  } catch (error) {
+    if (expectedCodes.includes(error.code)) return false;
+    throw error;
+  }
+}
