@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 
 const lost = "\ufffd";
-const carried = /[\udc80-\udcff]/;
+const carried = /[\udc80-\udcff]/u;
 
 /** The arguments as they were given, where Node's are not. */
 export function exactArguments(argv: readonly string[]): readonly string[] {
@@ -30,10 +30,16 @@ function carry(octets: string): string {
   });
 }
 
+/** Decodes bytes so that `bytesOf` gives them back, even if they are not UTF-8. */
+export function exactText(bytes: Buffer): string {
+  const text = bytes.toString();
+  return text.includes(lost) ? carry(bytes.toString("latin1")) : text;
+}
+
 export function bytesOf(text: string): Uint8Array {
   if (!carried.test(text)) return Buffer.from(text);
   const parts = text
-    .split(/([\udc80-\udcff])/)
+    .split(/([\udc80-\udcff])/u)
     .map((part) =>
       /^[\udc80-\udcff]$/.test(part) ? Buffer.of(part.charCodeAt(0) - 0xdc00) : Buffer.from(part),
     );

@@ -1,5 +1,6 @@
 // Standard input, for everybody in one run who reads from it: a password, then a transaction.
 import { ExitError, type Surroundings } from "../../command-line/index.ts";
+import { exactText } from "./argument-bytes.ts";
 
 export interface InputLine {
   /** Without its line end. */
@@ -36,7 +37,7 @@ class StandardInput {
     }
     const isCut = end < 0;
     if (isCut && this.#held.length === 0) return undefined;
-    const text = this.#held.toString("utf8", 0, isCut ? this.#held.length : end);
+    const text = exactText(isCut ? this.#held : this.#held.subarray(0, end));
     this.#held = this.#held.subarray(isCut ? this.#held.length : end + 1);
     const clean = this.#isAtStart ? text.replace(/^\ufeff/, "") : text;
     this.#isAtStart = false;

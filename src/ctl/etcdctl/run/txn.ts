@@ -8,6 +8,9 @@ import { txnView } from "../print/key-value.ts";
 import { readComparison } from "./txn-comparison.ts";
 import { readRequest } from "./txn-request.ts";
 
+const partsHint =
+  "a script has three parts (compares, success, failure), each ended by an empty line (LF or CRLF)";
+
 export async function txn(call: Call): Promise<void> {
   if (call.arguments.length > 0) throw new ExitError(128, "txn command does not accept argument");
   using client = await connect(call);
@@ -34,7 +37,7 @@ async function readPart<Item>(
   const items: Item[] = [];
   for (;;) {
     const line = await inputOf(call).line();
-    if ((line === undefined || line.isCut) && !isLast) throw new ExitError(3, "EOF");
+    if ((line === undefined || line.isCut) && !isLast) throw new ExitError(3, "EOF", partsHint);
     const text = line?.text.trim() ?? "";
     if (text !== "") items.push(await read(text));
     if (text === "" || line?.isCut === true) return items;

@@ -5,7 +5,7 @@ import { X509Certificate } from "node:crypto";
 import { nodeTls } from "../node-tls.ts";
 import type { Log } from "../../host/index.ts";
 import { checkCipherSuites } from "./cipher-suites.ts";
-import { readFile } from "./file-errors.ts";
+import { readPem } from "./pem-files.ts";
 import { namesOf, type NamedCertificate, whyNotValidFor } from "./host-names.ts";
 import { protocolOptions, WatchedFiles } from "./secure-context.ts";
 import { isAllowed } from "./server-tls.ts";
@@ -72,7 +72,7 @@ function identityError(
  */
 export function requireEmptyCommonName(info: TlsInfo): void {
   if (isEmptyTls(info)) return;
-  const { commonName } = namesOf(new X509Certificate(readFile(info.certFile)));
+  const { commonName } = namesOf(new X509Certificate(readPem(info.certFile)));
   if (commonName !== "") {
     throw new Error(`cert has non empty Common Name (${commonName}): ${info.certFile}`);
   }

@@ -11,9 +11,18 @@ export interface KeyPair {
 
 const block = /-----BEGIN ([^-\n]+)-----\r?\n[\s\S]*?\r?\n?-----END \1-----/g;
 
+/** Reads a file without what editors and terminals add: byte order marks, CRs, spaces at line ends. */
+export function readPem(file: string): Buffer {
+  const lines = readFile(file)
+    .toString("latin1")
+    .replaceAll("\xef\xbb\xbf", "")
+    .split(/\r\n?|\n/);
+  return Buffer.from(lines.map((line) => line.trimEnd()).join("\n"), "latin1");
+}
+
 /** Throws as Go does when the files are missing, hold something else or do not fit. */
 export function readKeyPair(certFile: string, keyFile: string): KeyPair {
-  const pair = { cert: readFile(certFile), key: readFile(keyFile) };
+  const pair = { cert: readPem(certFile), key: readPem(keyFile) };
   checkKeyPair(pair);
   return pair;
 }
@@ -82,7 +91,7 @@ function firstBlock(
 
 /** The certificates of a CA file, each by itself as node:tls wants them. A file may hold none. */
 export function readPool(file: string): string[] {
-  const text = readFile(file).toString("latin1");
+  const text = readPem(file).toString("latin1");
   return Array.from(text.matchAll(block), ([pem]) => {
     try {
       return new X509Certificate(pem).toString();

@@ -4,7 +4,7 @@ import type { SecureContextOptions, SecureVersion } from "node:tls";
 import type { Log } from "../../host/index.ts";
 import { openSslCiphers } from "./cipher-suites.ts";
 import { readFile } from "./file-errors.ts";
-import { checkKeyPair, type KeyPair, readKeyPair, readPool } from "./pem-files.ts";
+import { checkKeyPair, type KeyPair, readKeyPair, readPem, readPool } from "./pem-files.ts";
 import { systemPool } from "./system-pool.ts";
 import type { TlsInfo, TlsVersion } from "./tls-info.ts";
 
@@ -74,7 +74,7 @@ export class WatchedFiles {
   #refreshPair(): boolean {
     if (this.#pair === undefined) return false;
     try {
-      const pair = { cert: readFile(this.#certFile), key: readFile(this.#keyFile) };
+      const pair = { cert: readPem(this.#certFile), key: readPem(this.#keyFile) };
       if (pair.cert.equals(this.#pair.cert) && pair.key.equals(this.#pair.key)) return false;
       checkKeyPair(pair);
       this.#pair = pair;
