@@ -8,6 +8,8 @@ import { patienceMs as patienceMilliseconds } from "../patience.ts";
 export interface ClusterOptions {
   /** Of every member, or by kind. */
   flags?: readonly string[] | ((kind: Kind) => readonly string[]);
+  /** More flags of each founder, which may name where it listens for clients. */
+  flagsAt?: (clientUrl: string) => readonly string[];
   /** Below which directory each member keeps its data, if not where the system keeps temporary files. */
   parents?: readonly (string | undefined)[];
   /** How long a start may take. */
@@ -89,6 +91,7 @@ export class TestCluster {
         ServerProcess.start({
           kind: kinds[at]!,
           flags: flagsOf(options, kinds[at]!),
+          flagsAt: options.flagsAt,
           ...(options.parents?.[at] !== undefined && { parent: options.parents[at] }),
           ...patienceOf(options),
           place: { ...place, initialCluster },

@@ -1,6 +1,7 @@
 // What a member holds, by name: memory, files, and what it keeps for clients.
 import { globSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { connect } from "../../src/client/index.ts";
 import type { ServerProcess } from "../e2e/server-process.ts";
 import { patienceMs } from "../patience.ts";
 
@@ -17,6 +18,7 @@ export const gauges: Readonly<Record<string, Gauge>> = {
   "resident memory": { chance: 32 * mib, goesWithClients: false },
   "open files": { chance: 32, goesWithClients: false },
   "bytes on disk": { chance: 80 * mib, goesWithClients: false },
+  leases: { chance: 128, goesWithClients: true },
   watchers: { chance: 32, goesWithClients: true },
   "watch streams": { chance: 16, goesWithClients: true },
   "proposals that wait": { chance: 64, goesWithClients: true },
@@ -36,7 +38,9 @@ export async function read(member: ServerProcess): Promise<Readonly<Record<strin
     name,
     Number(new RegExp(`^${family} (.*)$`, "m").exec(text)?.[1] ?? Number.NaN),
   ]);
+  await using etcd = connect(member.endpoint);
   return {
+    leases: (await etcd.leases.ids()).length,
     "resident memory": member.usage().residentBytes,
     "open files": readdirSync(`/proc/${member.pid}/fd`).length,
     "bytes on disk": bytesBelow(member.dataDirectory),

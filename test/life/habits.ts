@@ -1,6 +1,6 @@
 // Clients as they are: each does its thing again and again, through breaks and restarts.
 import { setTimeout as pause } from "node:timers/promises";
-import { connect, type Etcd } from "../../src/client/index.ts";
+import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
 
 type Round = (etcd: Etcd, round: number) => Promise<unknown>;
 
@@ -30,8 +30,8 @@ export const habits: Readonly<Record<string, Round>> = {
 };
 
 /** A program that is killed: its lease and its watch are left behind. */
-async function dies(endpoints: readonly string[], round: number): Promise<void> {
-  const etcd = connect({ endpoints });
+async function dies(options: ConnectOptions, round: number): Promise<void> {
+  const etcd = connect(options);
   try {
     const lease = await etcd.lease({ ttlSeconds });
     await etcd.put(`killed/${round}`, "here", { lease });
@@ -45,7 +45,7 @@ const pauseMs = 20;
 
 /** All of them side by side until the signal; how often each succeeded. */
 export async function live(
-  endpoints: readonly string[],
+  options: ConnectOptions,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, number>> {
   const done = new Map<string, number>();
@@ -61,7 +61,7 @@ export async function live(
     }
   };
   const client = async (name: string, round: Round): Promise<void> => {
-    const etcd = connect({ endpoints });
+    const etcd = connect(options);
     // The last round may wait for what does not come any more.
     const leave = (): void => etcd.close();
     signal.addEventListener("abort", leave);
@@ -70,7 +70,7 @@ export async function live(
   };
   await Promise.all([
     ...Object.entries(habits).map(([name, round]) => client(name, round)),
-    repeat("is killed", (round) => dies(endpoints, round)),
+    repeat("is killed", (round) => dies(options, round)),
   ]);
   return done;
 }

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "../../src/client/index.ts";
 import { TestCluster, until } from "../e2e/test-cluster.ts";
+import { makeCertificates } from "./certificates.ts";
 import { gauges, read } from "./gauges.ts";
 import { growthOf, isGrowing } from "./growth.ts";
 import { live } from "./habits.ts";
@@ -20,11 +21,17 @@ const readings = 60;
 
 /** Lives for so long, then waits until nothing is left of clients that have gone. */
 export async function spend(ms: number, tell: (line: string) => void): Promise<Life> {
-  await using cluster = await TestCluster.start(three, { flags });
+  using certificates = await makeCertificates();
+  const { flagsAt, caFile } = certificates;
+  await using cluster = await TestCluster.start(three, { flags, flagsAt });
   const members = [...cluster.members];
   const endpoints = members.map(({ endpoint }) => endpoint);
   const over = new AbortController();
-  const work = Promise.all([live(endpoints, over.signal), operate(cluster, over.signal)]);
+  const overTls = { endpoints: endpoints.map((one) => `https://${one}`), tls: { caFile } };
+  const work = Promise.all([
+    live(overTls, over.signal),
+    operate(cluster, certificates, over.signal),
+  ]);
   // It is awaited below; until then a failure only ends the readings.
   work.catch(() => over.abort());
   const seen = new Map<string, number[]>();

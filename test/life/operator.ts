@@ -1,9 +1,10 @@
-// Who runs the cluster: compacts, defragments, restarts and replaces members, one thing after another.
+// The operator compacts, defragments, renews certificates, and restarts and adds members, in turns.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "../../src/client/index.ts";
 import type { TestCluster } from "../e2e/test-cluster.ts";
+import type { Certificates } from "./certificates.ts";
 
-type Task = (cluster: TestCluster, round: number) => Promise<void>;
+type Task = (cluster: TestCluster, round: number, certificates: Certificates) => Promise<void>;
 
 /** All but the first member are restarted, whose memory is looked at. */
 const restarted = (cluster: TestCluster, round: number): TestCluster["members"][number] =>
@@ -18,6 +19,8 @@ export const tasks: Readonly<Record<string, Task>> = {
   defragments: async (cluster, round) => {
     await cluster.ask(restarted(cluster, round), "defrag", "--command-timeout=60s");
   },
+  "renews the certificate": (cluster, _round, certificates) =>
+    certificates.renew(cluster.members.map(({ endpoint }) => endpoint)),
   "restarts a member": async (cluster, round) => {
     const member = restarted(cluster, round);
     await member.end(round % 2 === 0 ? "SIGTERM" : "SIGKILL");
@@ -38,13 +41,14 @@ const pauseMs = 2_000;
 /** Every task in its turn, once at least, until the signal; how often each was done. */
 export async function operate(
   cluster: TestCluster,
+  certificates: Certificates,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, number>> {
   const done = new Map<string, number>();
   for (let round = 0; round === 0 || !signal.aborted; round++) {
     for (const [name, task] of Object.entries(tasks)) {
       if (signal.aborted && round > 0) break;
-      await task(cluster, round);
+      await task(cluster, round, certificates);
       done.set(name, (done.get(name) ?? 0) + 1);
       await pause(pauseMs);
     }
