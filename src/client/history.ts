@@ -9,11 +9,14 @@ import { CallError, methods } from "./wire/index.ts";
 export interface HistoryOptions extends Limits {
   /** Where to begin; fails where that is compacted. The oldest revision there is by default. */
   readonly revision?: number | undefined;
+  /** Whether events carry the version before them; they do by default. */
+  readonly previous?: boolean | undefined;
 }
 
 interface Asked extends KeyRange {
   readonly start: number;
   readonly end: number;
+  readonly prevKv: boolean;
 }
 
 /** A member answers how far it has told a watch only when it has told all; it is asked again until then. */
@@ -23,11 +26,13 @@ export async function* history(
   session: Session,
   scope: Scope,
   target: Target,
-  { revision, signal }: HistoryOptions,
+  { revision, previous: prevKv = true, signal }: HistoryOptions,
 ): AsyncGenerator<WatchEvent, void, undefined> {
   const range = scope.range(target);
   const { header } = await session.call(methods.range, { ...range, countOnly: true }, { signal });
-  const asked = { ...range, start: revision ?? 1, end: header?.revision ?? 0 };
+  const asked = { ...range, prevKv, start: revision ?? 1, end: header?.revision ?? 0 };
+  // A watch that begins in the future is told of no progress.
+  if (asked.start > asked.end) return;
   const oldest = yield* read(session, scope, asked, signal);
   if (oldest === undefined) return;
   if (revision !== undefined) throw compacted(oldest);
@@ -44,7 +49,7 @@ async function* read(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<WatchEvent, number | undefined, undefined> {
   await using stream = session.wire.stream(methods.watch, patiently(signal));
-  const value = makeWatchCreateRequest({ ...range, startRevision: start, prevKv: true });
+  const value = makeWatchCreateRequest({ ...range, startRevision: start });
   stream.send({ requestUnion: { case: "createRequest", value } });
   let cancel = (): void => {};
   const askHowFar = (): void => {

@@ -2,6 +2,7 @@
 import type { Member } from "../../core/proto/codecs/index.ts";
 import type { Limits, Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
+import type { AtMember } from "./maintenance.ts";
 
 export interface ClusterMember {
   readonly id: bigint;
@@ -27,8 +28,12 @@ export class Cluster {
     this.#session = session;
   }
 
-  async members(limits?: Limits): Promise<ClusterMember[]> {
-    const request = { linearizable: true };
+  /** With `serializable` a member answers from its own state, also without a quorum. */
+  async members({
+    serializable = false,
+    ...limits
+  }: { readonly serializable?: boolean } & AtMember = {}): Promise<ClusterMember[]> {
+    const request = { linearizable: !serializable };
     const { members } = await this.#session.call(methods.memberList, request, limits);
     return members.map(memberOf);
   }
