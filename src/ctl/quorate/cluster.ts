@@ -2,6 +2,8 @@
 import { connect, type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
 import { readSettings, type Settings } from "../etcdctl/cluster/index.ts";
+import { shownText } from "./shown.ts";
+import { oldestRevision } from "./versions.ts";
 
 /** Runs `work` with a client; its failures are told in a line that says what to do where that is known. */
 export async function withEtcd(
@@ -25,26 +27,12 @@ export async function withEtcd(
         insecureSkipVerify: tls.skipsVerification,
       },
     });
-    return await work(etcd, settings);
+    return await work(etcd, settings).catch(async (error: unknown) => {
+      if (!isCompacted(error)) throw error;
+      const oldest = await oldestRevision(etcd, call.arguments[0]);
+      throw new ExitError(1, `that history is compacted; the oldest revision left is ${oldest}`);
+    });
   } catch (error) {
-    if (!(error instanceof EtcdError)) throw error;
-    const { compactRevision, message } = error;
-    if (!isCompacted(error)) throw new ExitError(1, message);
-    const oldest = compactRevision === undefined ? "" : `; the oldest there is: ${compactRevision}`;
-    throw new ExitError(1, `that history is compacted${oldest}`);
+    throw error instanceof EtcdError ? new ExitError(1, shownText(error.message)) : error;
   }
-}
-
-/** A revision that a flag names; undefined where it was not given. */
-export function revisionOf({ flags }: Call, name: string): number | undefined {
-  if (!flags.isChanged(name)) return undefined;
-  const revision = flags.integer(name);
-  if (revision < 1) throw new ExitError(128, `--${name} takes a revision, which is at least 1`);
-  return revision;
-}
-
-export function neededRevisionOf(call: Call, name: string): number {
-  const revision = revisionOf(call, name);
-  if (revision === undefined) throw new ExitError(128, `say --${name} REVISION`);
-  return revision;
 }

@@ -1,6 +1,7 @@
 // A key with its value in an exported file: as text where it is text, else in base64, so that every byte
 // comes back.
 import { ExitError } from "../command-line/index.ts";
+import { shownJson, textOf } from "./shown.ts";
 
 export interface ExportedPair {
   readonly key: string;
@@ -9,18 +10,13 @@ export interface ExportedPair {
   readonly base64?: readonly ("key" | "value")[];
 }
 
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
-function textOrUndefined(bytes: Uint8Array): string | undefined {
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    return undefined;
-  }
+export interface ImportedPair {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
 }
 
 export function exportedPair(keyBytes: Uint8Array, valueBytes: Uint8Array): ExportedPair {
-  const [key, value] = [textOrUndefined(keyBytes), textOrUndefined(valueBytes)];
+  const [key, value] = [textOf(keyBytes), textOf(valueBytes)];
   const base64 = [
     ...(key === undefined ? (["key"] as const) : []),
     ...(value === undefined ? (["value"] as const) : []),
@@ -32,22 +28,28 @@ export function exportedPair(keyBytes: Uint8Array, valueBytes: Uint8Array): Expo
   };
 }
 
+const nameOf = (name: unknown): string => String(name).trim().toLowerCase();
+
 /** Throws what is wrong with it; `place` is where it stands in its file. */
-export function bytesOfExported(
-  pair: unknown,
-  place: string,
-): { readonly key: Uint8Array; readonly value: Uint8Array } {
-  const { key, value, base64 = [] } = (pair ?? {}) as Partial<ExportedPair>;
+export function importedPair(pair: unknown, place: string): ImportedPair {
+  const fields = new Map(
+    Object.entries(pair ?? {}).map(([name, field]) => [nameOf(name), field as unknown]),
+  );
   const refuse = (why: string): never => {
     throw new ExitError(1, `${place}: ${why}`);
   };
-  if (typeof key !== "string" || key === "") return refuse("there is no key");
-  if (typeof value !== "string") return refuse(`the value of ${JSON.stringify(key)} is no text`);
-  if (!Array.isArray(base64)) return refuse('base64 names "key", "value" or both in a list');
+  const [key, value] = [fields.get("key"), fields.get("value")];
+  if (typeof key !== "string" || key === "") return refuse("there is no key, or it is no text");
+  if (typeof value !== "string") return refuse(`the value of ${shownJson(key)} is no text`);
+  const encoded = [fields.get("base64") ?? []].flat().map(nameOf);
+  if (encoded.some((name) => name !== "key" && name !== "value")) {
+    return refuse('base64 names "key", "value" or both in a list');
+  }
   const read = (text: string, name: "key" | "value"): Uint8Array => {
-    if (!base64.includes(name)) return Buffer.from(text);
+    if (/\p{Cs}/u.test(text)) return refuse(`the ${name} has half a surrogate pair`);
+    if (!encoded.includes(name)) return Buffer.from(text);
     const bytes = Buffer.from(text, "base64");
-    const isWhole = bytes.toString("base64").replace(/=+$/, "") === text.replace(/=+$/, "");
+    const isWhole = bytes.toString("base64").replaceAll("=", "") === text.replaceAll(/[\s=]/g, "");
     return isWhole ? bytes : refuse(`the ${name} is not base64`);
   };
   return { key: read(key, "key"), value: read(value, "value") };

@@ -8,6 +8,7 @@ import {
   when,
 } from "../../client/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
+import { batchesOf } from "./batches.ts";
 import { shown, shownValue } from "./shown.ts";
 
 /** What a key is to become, and what it was when that was decided. Undefined is no such key. */
@@ -15,10 +16,9 @@ export interface GuardedChange {
   readonly key: Uint8Array;
   readonly now: Pair | undefined;
   readonly value: Uint8Array | undefined;
+  /** The version that comes back was attached to a lease. */
+  readonly hadLease: boolean;
 }
-
-/** etcd's default for the operations of one transaction. */
-const changesMax = 128;
 
 const conditionOf = ({ key, now }: GuardedChange): Condition =>
   now === undefined ? when.absent(key) : when.unchanged(now);
@@ -27,13 +27,14 @@ const conditionOf = ({ key, now }: GuardedChange): Condition =>
 const operationOf = ({ key, now, value }: GuardedChange): Operation<unknown> =>
   value === undefined ? op.delete(key) : op.put(key, value, { keepLease: now !== undefined });
 
-function lineOf({ key, now, value }: GuardedChange): string {
+function lineOf({ key, now, value, hadLease }: GuardedChange): string {
   if (value === undefined) return `delete ${shown(key)}  ${shownValue(now!.bytes)}`;
-  const before = now === undefined ? "" : `  (now ${shownValue(now.bytes)})`;
-  return `put    ${shown(key)}  ${shownValue(value)}${before}`;
+  const lease = hadLease ? "  (without its lease: it will not expire)" : "";
+  const note = now === undefined ? lease : `  (now ${shownValue(now.bytes, value)})`;
+  return `put    ${shown(key)}  ${shownValue(value, now?.bytes)}${note}`;
 }
 
-/** Makes the changes, or shows them with `--dry-run`. More than 128 take several transactions. */
+/** Makes the changes, or shows them with `--dry-run`. Many or large ones take several transactions. */
 export async function carryOut(
   call: Call,
   etcd: Etcd,
@@ -42,18 +43,20 @@ export async function carryOut(
   for (const change of changes) call.out(`${lineOf(change)}\n`);
   if (changes.length === 0) call.err("nothing to do\n");
   if (changes.length === 0 || call.flags.bool("dry-run")) return 0;
-  for (let at = 0; at < changes.length; at += changesMax) {
-    const part = changes.slice(at, at + changesMax);
-    const { succeeded } = await etcd
-      .txn()
-      .if(...part.map(conditionOf))
-      .then(...part.map(operationOf))
-      .commit();
-    if (!succeeded) {
-      const done = at === 0 ? "nothing was done" : `only the first ${at} changes were made`;
-      throw new ExitError(1, `somebody changed one of these keys meanwhile: ${done}. Try again`);
+  let done = 0;
+  try {
+    for (const batch of batchesOf(changes)) {
+      const { succeeded } = await etcd
+        .txn()
+        .if(...batch.map(conditionOf))
+        .then(...batch.map(operationOf))
+        .commit();
+      if (!succeeded)
+        throw new ExitError(1, "somebody changed one of these keys meanwhile. Try again");
+      done += batch.length;
     }
+  } finally {
+    call.err(`${done} ${done === 1 ? "key" : "keys"} changed\n`);
   }
-  call.err(`${changes.length} ${changes.length === 1 ? "key" : "keys"} changed\n`);
   return 0;
 }

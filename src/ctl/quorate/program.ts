@@ -5,12 +5,17 @@ import { connectionFlags } from "../etcdctl/cluster/index.ts";
 const { bool, int64, string } = flags;
 
 const dryRun = bool("dry-run", "show what would be done, and do nothing");
-const at = int64("at", "the revision to look at");
+const at = string("at", 'the revision or time to look at: 42, "10m ago", 2026-03-01T14:30:00Z');
+const full = bool("full", "show long values whole");
 
 const history: CommandSpec = {
   use: "history [options] <key>",
   short: "Show every version of a key that history still has",
-  flags: [bool("prefix", "all keys with this prefix")],
+  flags: [
+    bool("prefix", "all keys with this prefix"),
+    string("since", "begin at this revision or time"),
+    full,
+  ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/history.ts")).history(call),
 };
@@ -18,7 +23,11 @@ const history: CommandSpec = {
 const diff: CommandSpec = {
   use: "diff [options] <prefix>",
   short: "Show what changed between two revisions",
-  flags: [int64("from", "the older revision"), int64("to", "the newer revision; now by default")],
+  flags: [
+    string("from", "the older revision or time"),
+    string("to", "the newer revision or time; now by default"),
+    full,
+  ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/diff.ts")).diff(call),
 };
@@ -26,7 +35,7 @@ const diff: CommandSpec = {
 const show: CommandSpec = {
   use: "show [options] <prefix>",
   short: "Show the keys below a prefix as they were at a revision",
-  flags: [at],
+  flags: [at, full],
   arguments: exactly(1),
   run: async (call) => (await import("./run/show.ts")).show(call),
 };
@@ -36,7 +45,7 @@ const undelete: CommandSpec = {
   short: "Put deleted keys back with their last values",
   flags: [
     bool("prefix", "all deleted keys with this prefix"),
-    int64("since", "leave alone what was deleted before this revision"),
+    string("since", "leave alone what was deleted before this revision or time"),
     dryRun,
   ],
   arguments: exactly(1),
@@ -47,7 +56,7 @@ const revert: CommandSpec = {
   use: "revert [options] <key or prefix>",
   short: "Bring keys back to what they were at a revision",
   flags: [
-    int64("to", "the revision to go back to"),
+    string("to", "the revision or time to go back to"),
     bool("prefix", "all keys with this prefix"),
     dryRun,
   ],
@@ -74,7 +83,7 @@ const exportKeys: CommandSpec = {
 };
 
 const importKeys: CommandSpec = {
-  use: "import [options] <file>",
+  use: "import [options] <file>...",
   short: "Put the keys of an exported file; - reads standard input",
   flags: [bool("if-absent", "leave keys alone that are there"), dryRun],
   arguments: atLeast(1),
@@ -89,7 +98,11 @@ const space: CommandSpec = {
     {
       use: "recover [options]",
       short: "Compact, defragment one member after the other, and disarm NOSPACE",
-      flags: [int64("keep", "how many revisions of history to keep"), dryRun],
+      flags: [
+        int64("keep", "how many revisions of history to keep"),
+        string("keep-since", "keep history from this revision or time on"),
+        dryRun,
+      ],
       run: async (call) => (await import("./run/space-recover.ts")).recover(call),
     },
   ],

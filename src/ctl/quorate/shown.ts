@@ -1,5 +1,8 @@
 // What users stored, as one line of text for a person: whatever it contains, it moves no cursor, hides
 // nothing and cannot be taken for words of ours.
+import { hexOf } from "../../base/index.ts";
+import type { Call } from "../command-line/index.ts";
+
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Control characters, and those that turn the direction of writing. */
@@ -14,20 +17,58 @@ const named: Readonly<Record<string, string>> = {
 const escaped = (character: string): string =>
   named[character] ?? `\\u{${character.codePointAt(0)!.toString(16)}}`;
 
-/** Bytes that are no text are shown in hexadecimal, like etcdctl's `--hex`. */
-export function shown(bytes: Uint8Array): string {
+export const shownText = (text: string): string => text.replaceAll(unseen, escaped);
+
+/** Undefined for bytes that are not UTF-8. */
+export function textOf(bytes: Uint8Array): string | undefined {
   try {
-    return decoder.decode(bytes).replaceAll(unseen, escaped);
+    return decoder.decode(bytes);
   } catch {
-    return [...bytes].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join("");
+    return undefined;
   }
 }
 
-const valueCharactersMax = 200;
+/** Bytes that are no text are shown in hexadecimal, like etcdctl's `--hex`. */
+export function shown(bytes: Uint8Array): string {
+  const text = textOf(bytes);
+  return text === undefined ? hexOf(bytes).replaceAll(/../g, "\\x$&") : shownText(text);
+}
 
-/** A value, cut where it is long. */
-export function shownValue(bytes: Uint8Array): string {
-  const text = shown(bytes);
-  if (text.length <= valueCharactersMax) return text;
-  return `${text.slice(0, valueCharactersMax)}… (${bytes.length} bytes)`;
+/** JSON that is safe on a terminal: `JSON.stringify` leaves DEL, C1 controls and direction marks raw. */
+export const shownJson = (value: unknown): string =>
+  JSON.stringify(value).replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]/gu, (character) =>
+    character.replaceAll(
+      /[^]/g,
+      (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
+    ),
+  );
+
+const valueBytesMax = 200;
+const contextBytes = 40;
+
+/** A value, cut where it is long. The part shown holds its first difference from `other`. */
+export function shownValue(bytes: Uint8Array, other?: Uint8Array): string {
+  if (bytes.length <= valueBytesMax) return shown(bytes);
+  const same = other === undefined ? 0 : commonLength(bytes, other);
+  const from = same < valueBytesMax - contextBytes ? 0 : same - contextBytes;
+  const [start, end] = [characterStart(bytes, from), characterStart(bytes, from + valueBytesMax)];
+  const part = shown(bytes.subarray(start, end));
+  return `${start > 0 ? "…" : ""}${part}${end < bytes.length ? "…" : ""} (${bytes.length} bytes)`;
+}
+
+/** How a command shows values: whole with `--full`. */
+export const valueShower = ({ flags }: Call): typeof shownValue =>
+  flags.bool("full") ? shown : shownValue;
+
+function commonLength(a: Uint8Array, b: Uint8Array): number {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length++;
+  return length;
+}
+
+/** Steps back over UTF-8's continuation bytes, so that a cut splits no character. */
+function characterStart(bytes: Uint8Array, position: number): number {
+  let at = position;
+  while (at > Math.max(0, position - 3) && ((bytes[at] ?? 0) & 0xc0) === 0x80) at--;
+  return at;
 }

@@ -1,7 +1,6 @@
-// A member's metrics, and what else its answer tells: its clock and its certificate.
+// A member's metrics or another of its plain pages, and the time by its clock.
 import { get as getPlain, type IncomingMessage } from "node:http";
 import { get as getSecure } from "node:https";
-import type { TLSSocket } from "node:tls";
 import { defaultTls } from "./default-tls.ts";
 import type { TlsFiles } from "./tls-settings.ts";
 
@@ -12,14 +11,14 @@ export interface MetricsAnswer {
   readonly text: string;
   /** When the member says it is, in whole seconds. */
   readonly clockMs: number | undefined;
-  readonly certificateEndsMs: number | undefined;
 }
 
 export async function fetchMetrics(
   endpoint: string,
   tls: TlsFiles | undefined,
+  path = "/metrics",
 ): Promise<MetricsAnswer> {
-  const url = `${/^https?:\/\//.test(endpoint) ? endpoint : `http://${endpoint}`}/metrics`;
+  const url = `${/^https?:\/\//.test(endpoint) ? endpoint : `http://${endpoint}`}${path}`;
   const files = tls && (await import("./tls-settings.ts")).tlsOf(tls)();
   return fetchText(url, files ?? (url.startsWith("https:") ? defaultTls() : {}));
 }
@@ -27,8 +26,6 @@ export async function fetchMetrics(
 function fetchText(url: string, tls: object): Promise<MetricsAnswer> {
   return new Promise((resolve, reject) => {
     const answered = (response: IncomingMessage): void => {
-      const { socket } = response;
-      const end = "getPeerCertificate" in socket ? certificateEnd(socket as TLSSocket) : undefined;
       const clockMs = Date.parse(response.headers.date ?? "");
       const chunks: Buffer[] = [];
       let length = 0;
@@ -42,7 +39,6 @@ function fetchText(url: string, tls: object): Promise<MetricsAnswer> {
         resolve({
           text: Buffer.concat(chunks).toString(),
           clockMs: Number.isNaN(clockMs) ? undefined : clockMs,
-          certificateEndsMs: end,
         });
       });
     };
@@ -53,9 +49,4 @@ function fetchText(url: string, tls: object): Promise<MetricsAnswer> {
     request.on("timeout", () => request.destroy(new Error("i/o timeout")));
     request.on("error", reject);
   });
-}
-
-function certificateEnd(socket: TLSSocket): number | undefined {
-  const endsMs = Date.parse(socket.getPeerCertificate().valid_to ?? "");
-  return Number.isNaN(endsMs) ? undefined : endsMs;
 }

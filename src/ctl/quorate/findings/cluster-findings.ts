@@ -9,13 +9,11 @@ const nearlyFullShare = 0.8;
 const freeShare = 0.5;
 const freeBytesMin = 64 * 1024 * 1024;
 
-export function clusterFindings(
-  members: readonly SeenMember[],
-  alarms: readonly RaisedAlarm[],
-): Finding[] {
+export function clusterFindings(members: readonly SeenMember[]): Finding[] {
   return [
     ...quorumFindings(members),
-    ...alarmFindings(members, alarms),
+    ...alarmFindings(members, alarmsOf(members)),
+    ...quotaFindings(members),
     ...versionFindings(members),
     ...members.flatMap(({ member, status }) =>
       status === undefined ? [] : statusFindings(nameOf(member), status),
@@ -48,7 +46,10 @@ function quorumFindings(members: readonly SeenMember[]): Finding[] {
     found.push({
       severity: "critical",
       what: `${alive} of ${voters.length} voters run: one more loss stops all writes`,
-      advice: "bring the missing members back before anything else",
+      advice:
+        alive === voters.length
+          ? "add a third member"
+          : "bring the missing members back before anything else",
     });
   }
   if (voters.length === 1) {
@@ -65,6 +66,24 @@ function quorumFindings(members: readonly SeenMember[]): Finding[] {
     });
   }
   return found;
+}
+
+/** From the statuses: the call that lists alarms needs a quorum and writes to the log. */
+function alarmsOf(members: readonly SeenMember[]): RaisedAlarm[] {
+  const alarms = new Map<string, RaisedAlarm>();
+  for (const text of members.flatMap(({ status }) => status?.errors ?? [])) {
+    const [, id = "0", alarm] = /(?:memberID:\s*(\d+)\s+)?alarm:\s*(\w+)/.exec(text) ?? [];
+    if (alarm === "NOSPACE" || alarm === "CORRUPT")
+      alarms.set(id + alarm, { memberId: BigInt(id), alarm });
+  }
+  return [...alarms.values()];
+}
+
+function quotaFindings(members: readonly SeenMember[]): Finding[] {
+  const quotas = new Set(members.flatMap(({ status }) => status?.databaseBytesMax || []));
+  if (quotas.size <= 1) return [];
+  const what = "members differ in --quota-backend-bytes: the smallest quota stops all writes";
+  return [{ severity: "warning", what, advice: "give all the same value" }];
 }
 
 const alarmFindings = (members: readonly SeenMember[], alarms: readonly RaisedAlarm[]): Finding[] =>
@@ -101,7 +120,7 @@ function statusFindings(member: string, status: MemberStatus): Finding[] {
     found.push({
       severity: used >= fullShare ? "critical" : "warning",
       member,
-      what: `its database has reached ${Math.round(used * 100)} % of its quota`,
+      what: `has reached ${Math.round(used * 100)} % of its quota`,
       advice: "quorate space shows what fills it; quorate space recover makes room",
     });
   }
@@ -110,7 +129,7 @@ function statusFindings(member: string, status: MemberStatus): Finding[] {
     found.push({
       severity: "note",
       member,
-      what: "more than half of its database file is free pages",
+      what: "has a database file that is more than half free pages",
       advice: "a defragmentation gives them back to the disk",
     });
   }

@@ -2,7 +2,10 @@
 
 const bucketLine = /^(\w+)_bucket\{(?:.*,)?le="([^"]+)"\} (\S+)/;
 
-/** The upper bound of the bucket it lies in; undefined where nothing was counted. */
+/** With fewer, one slow start would decide. */
+const samplesMin = 100;
+
+/** The upper bound of the bucket it lies in; undefined where too little was counted. */
 export function quantile(text: string, metric: string, share: number): number | undefined {
   const counts = new Map<number, number>();
   for (const line of text.split("\n")) {
@@ -13,7 +16,7 @@ export function quantile(text: string, metric: string, share: number): number | 
   }
   const buckets = [...counts].toSorted(([a], [b]) => a - b);
   const total = buckets.at(-1)?.[1] ?? 0;
-  if (total === 0) return undefined;
+  if (total < samplesMin) return undefined;
   const [bound] = buckets.find(([, count]) => count >= total * share)!;
   // Beyond the last bound nothing is known but that it is more.
   return bound === Infinity ? buckets.at(-2)?.[0] : bound;

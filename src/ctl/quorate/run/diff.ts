@@ -1,21 +1,23 @@
-import { compareBytes } from "../../../base/index.ts";
-import type { Etcd, Pair } from "../../../client/index.ts";
+import { compareBytes, equalBytes } from "../../../base/index.ts";
+import type { Etcd, Pair, Target } from "../../../client/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { neededRevisionOf, revisionOf, withEtcd } from "../cluster.ts";
-import { shown, shownValue } from "../shown.ts";
+import { withEtcd } from "../cluster.ts";
+import { neededRevisionOf, revisionOf } from "../moments.ts";
+import { shown, valueShower } from "../shown.ts";
 
 /** Exits with 1 where something differs, like diff(1). */
 export const diff = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const [prefix = ""] = call.arguments;
-    const from = neededRevisionOf(call, "from");
-    const to = revisionOf(call, "to");
+    const from = await neededRevisionOf(call, etcd, "from");
+    const to = await revisionOf(call, etcd, "to");
+    const show = valueShower(call);
     let status = 0;
-    for await (const [before, after] of changes(etcd, prefix, from, to)) {
+    for await (const [before, after] of changes(etcd, { prefix }, from, to)) {
       status = 1;
       const key = shown((before ?? after)!.keyBytes);
-      if (before !== undefined) call.out(`- ${key}  ${shownValue(before.bytes)}\n`);
-      if (after !== undefined) call.out(`+ ${key}  ${shownValue(after.bytes)}\n`);
+      if (before !== undefined) call.out(`- ${key}  ${show(before.bytes, after?.bytes)}\n`);
+      if (after !== undefined) call.out(`+ ${key}  ${show(after.bytes, before?.bytes)}\n`);
     }
     return status;
   });
@@ -25,18 +27,18 @@ type Change = readonly [before: Pair | undefined, after: Pair | undefined];
 /** Both states are walked side by side, in the order of keys; neither is held whole. */
 export async function* changes(
   etcd: Etcd,
-  prefix: string,
+  target: Target,
   from: number,
   to: number | undefined,
 ): AsyncGenerator<Change, void, undefined> {
-  const older = etcd.list({ prefix }, { revision: from })[Symbol.asyncIterator]();
-  const newer = etcd.list({ prefix }, { revision: to })[Symbol.asyncIterator]();
+  const older = etcd.list(target, { revision: from })[Symbol.asyncIterator]();
+  const newer = etcd.list(target, { revision: to })[Symbol.asyncIterator]();
   let before = (await older.next()).value ?? undefined;
   let after = (await newer.next()).value ?? undefined;
   while (before !== undefined || after !== undefined) {
     const order = orderOf(before, after);
     const change: Change = [order <= 0 ? before : undefined, order >= 0 ? after : undefined];
-    if (order !== 0 || before?.modRevision !== after?.modRevision) yield change;
+    if (order !== 0 || !equalBytes(before!.bytes, after!.bytes)) yield change;
     if (order <= 0) before = (await older.next()).value ?? undefined;
     if (order >= 0) after = (await newer.next()).value ?? undefined;
   }

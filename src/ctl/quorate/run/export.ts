@@ -1,12 +1,14 @@
 import { type Call, ExitError } from "../../command-line/index.ts";
-import { revisionOf, withEtcd } from "../cluster.ts";
+import { withEtcd } from "../cluster.ts";
+import { revisionOf } from "../moments.ts";
 import { exportedPair, type ExportedPair } from "../exported.ts";
+import { shownJson } from "../shown.ts";
 
 export const exportKeys = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const [prefix = ""] = call.arguments;
-    const lineOf = await writerOf(call.flags.string("format"));
-    const revision = revisionOf(call, "at");
+    const lineOf = await writerOf(call.flags.string("format").toLowerCase());
+    const revision = await revisionOf(call, etcd, "at");
     for await (const { pairs } of etcd.list({ prefix }, { revision }).pages()) {
       const lines = pairs.map(({ keyBytes, bytes }) => lineOf(exportedPair(keyBytes, bytes)));
       call.out(lines.join(""));
@@ -14,9 +16,15 @@ export const exportKeys = (call: Call): Promise<number | void> =>
   });
 
 async function writerOf(format: string): Promise<(pair: ExportedPair) => string> {
-  if (format === "ndjson") return (pair) => `${JSON.stringify(pair)}\n`;
+  if (format === "ndjson") return (pair) => `${shownJson(pair)}\n`;
   if (format !== "yaml") throw new ExitError(128, `--format takes ndjson or yaml, not ${format}`);
   const { stringify } = await import("yaml");
   // A list, item by item: the file may be larger than memory.
-  return (pair) => stringify([pair], { lineWidth: 0 });
+  return (pair) =>
+    needsQuotes.test(pair.key) || needsQuotes.test(pair.value)
+      ? `- ${shownJson(pair)}\n`
+      : stringify([pair], { lineWidth: 0 });
 }
+
+/** Characters that a terminal acts on, and white space that an editor may change. JSON is YAML, too. */
+const needsQuotes = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]|^\s| $| \n|\n\n$/u;

@@ -1,38 +1,44 @@
-import type { WatchEvent } from "../../../client/index.ts";
+import type { Pair, WatchEvent } from "../../../client/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
-import { shown, shownValue } from "../shown.ts";
+import { noTimes, sinceOf, timesFrom } from "../moments.ts";
+import { shown, valueShower } from "../shown.ts";
+import { oldestRevision, survivors, targetOf } from "../versions.ts";
+
+/** Lines are written together: a write for each takes longer than reading the history. */
+const outputCharacters = 64 * 1024;
 
 export const history = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const [key = ""] = call.arguments;
-    const isPrefix = call.flags.bool("prefix");
-    let events = 0;
-    for await (const event of etcd.history(isPrefix ? { prefix: key } : key)) {
-      if (events++ === 0) tellWhatIsGone(call, event);
-      call.out(`${lineOf(event, isPrefix)}\n`);
-    }
-    if (events > 0) return 0;
-    const pair = isPrefix ? undefined : await etcd.get(key);
-    if (pair === undefined) {
-      call.err("no change of it is in the history that is left\n");
-      return 1;
-    }
-    call.out(`${pair.modRevision}  put     ${shownValue(pair.bytes)}\n`);
-    call.err("older versions are compacted\n");
-    return 0;
+    const target = targetOf(call);
+    const since = await sinceOf(call, etcd);
+    const oldest = await oldestRevision(etcd, call.arguments[0]);
+    if (oldest > Math.max(1, since)) call.err(`history before revision ${oldest} is compacted\n`);
+    const timeOf = await timesFrom(etcd, since);
+    if (timeOf === undefined) call.err(`${noTimes}\n`);
+    let [count, text] = [0, ""];
+    const print = (version: Pair | WatchEvent): void => {
+      if (version.modRevision < since) return;
+      const time = timeOf === undefined ? [] : [timeOf(version.modRevision)];
+      text += `${[version.modRevision, ...time, ...wordsOf(call, version)].join("  ")}\n`;
+      count++;
+      if (text.length < outputCharacters) return;
+      call.out(text);
+      text = "";
+    };
+    if (since < oldest) for await (const pair of survivors(etcd, target, oldest)) print(pair);
+    const revision = Math.max(since, oldest);
+    for await (const event of etcd.history(target, { revision })) print(event);
+    call.out(text);
+    if (count === 0) call.err("no change of it is in the history that is left\n");
+    return Number(count === 0);
   });
 
-/** The first event of a key says whether there was something before it. */
-function tellWhatIsGone({ err }: Call, event: WatchEvent): void {
-  const isFirst = event.type === "put" && event.isNew;
-  if (!isFirst) err(`before revision ${event.modRevision} history is compacted\n`);
-}
-
-function lineOf(event: WatchEvent, namesKey: boolean): string {
-  const words = [String(event.modRevision)];
-  words.push(event.type === "delete" ? "delete" : event.isNew ? "create" : "put   ");
-  if (namesKey) words.push(shown(event.keyBytes));
-  if (event.type === "put") words.push(shownValue(event.bytes));
-  return words.join("  ");
+function wordsOf(call: Call, version: Pair | WatchEvent): string[] {
+  const key = call.flags.bool("prefix") ? [shown(version.keyBytes)] : [];
+  if ("type" in version && version.type === "delete") return ["delete", ...key];
+  const show = valueShower(call);
+  const before = "previous" in version ? version.previous?.bytes : undefined;
+  const was = before === undefined ? [] : [`(was ${show(before, version.bytes)})`];
+  return [version.version === 1 ? "create" : "put   ", ...key, show(version.bytes, before), ...was];
 }

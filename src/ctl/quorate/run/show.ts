@@ -1,12 +1,14 @@
 import type { Call } from "../../command-line/index.ts";
-import { revisionOf, withEtcd } from "../cluster.ts";
-import { shown, shownValue } from "../shown.ts";
+import { withEtcd } from "../cluster.ts";
+import { revisionOf } from "../moments.ts";
+import { shown, valueShower } from "../shown.ts";
 
 export const show = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const [prefix = ""] = call.arguments;
-    const revision = revisionOf(call, "at");
+    const revision = await revisionOf(call, etcd, "at");
+    const showValue = valueShower(call);
     for await (const { keyBytes, bytes } of etcd.list({ prefix }, { revision })) {
-      call.out(`${shown(keyBytes)}  ${shownValue(bytes)}\n`);
+      call.out(`${shown(keyBytes)}  ${showValue(bytes)}\n`);
     }
   });

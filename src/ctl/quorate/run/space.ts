@@ -3,21 +3,32 @@ import type { Call } from "../../command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { nameOf, seenMembers } from "../members.ts";
-import { storedSizes } from "../stored-sizes.ts";
+import { type StoredSize, storedSizes } from "../stored-sizes.ts";
+import { sizesTable } from "./top.ts";
+
+const prefixesShown = 5;
 
 export const space = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd) => {
-    const members = await seenMembers(etcd);
+  withEtcd(call, async (etcd, { commandTimeoutMs }) => {
+    const members = await seenMembers(etcd, commandTimeoutMs);
     const rows = members.map(({ member, status }) => {
       if (status === undefined) return [nameOf(member), "no answer", "", "", ""];
       const { databaseBytes, databaseBytesInUse, databaseBytesMax } = status;
       const free = databaseBytes - databaseBytesInUse;
-      const sizes = [databaseBytes, databaseBytesInUse, free, databaseBytesMax];
-      return [nameOf(member), ...sizes.map(humanSize)];
+      const quota = databaseBytesMax > 0 ? humanSize(databaseBytesMax) : "";
+      return [nameOf(member), ...[databaseBytes, databaseBytesInUse, free].map(humanSize), quota];
     });
     call.out(tableText(["member", "file", "in use", "free pages", "quota"], rows));
-    const all = (await storedSizes(etcd, "", () => "")).get("");
-    const { keys = 0, versions = 0, bytes = 0, liveBytes = 0 } = all ?? {};
+    const sizes = await storedSizes(etcd, { prefix: "", separator: "/", depth: 2 });
+    if (sizes.length > 0) call.out(sizesTable(sizes.slice(0, prefixesShown)));
+    const sum = (field: Exclude<keyof StoredSize, "prefix">): number =>
+      sizes.reduce((total, size) => total + size[field], 0);
+    const [keys, versions, bytes, liveBytes] = [
+      sum("keys"),
+      sum("versions"),
+      sum("bytes"),
+      sum("liveBytes"),
+    ];
     const free = members.map(({ status }) =>
       status === undefined ? 0 : status.databaseBytes - status.databaseBytesInUse,
     );

@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { flagFindings } from "./flag-findings.ts";
+import { memberFindings } from "./member-findings.ts";
+
+const histogram = (name: string, seconds: number, count = 1000): string =>
+  `${name}_bucket{le="0.001"} 0\n${name}_bucket{le="${seconds}"} ${count}\n` +
+  `${name}_bucket{le="+Inf"} ${count}\n`;
+
+const ofAnswer = (text: string, clockMs?: number): string[] =>
+  memberFindings("m", { text, clockMs }, { askedMs: 100_500, answeredMs: 110_000 }).map(
+    ({ what }) => what,
+  );
+
+const ofFlags = (line: string, metrics = ""): string[] =>
+  flagFindings([{ name: "m", commandLine: line.split(" "), metrics }]).map(({ what }) => what);
+
+test("a wrong clock is found, and a slow answer is not taken for one", () => {
+  assert.deepEqual(ofAnswer("", 100_000), []);
+  assert.deepEqual(ofAnswer("", 115_000), ["has a clock 5 s ahead of this machine's"]);
+  assert.deepEqual(ofAnswer("", 90_000), ["has a clock 10 s behind this machine's"]);
+});
+
+test("slow syncs are found once there are enough to judge", () => {
+  const name = "etcd_disk_wal_fsync_duration_seconds";
+  assert.deepEqual(ofAnswer(histogram(name, 0.008)), []);
+  assert.deepEqual(ofAnswer(histogram(name, 0.256, 5)), []);
+  assert.match(ofAnswer(histogram(name, 0.256)).join(), /256 ms .* syncs of its log/);
+  assert.match(
+    ofAnswer(histogram("etcd_disk_backend_commit_duration_seconds", 1)).join(),
+    /commits/,
+  );
+});
+
+test("round trips are held against the member's own election timeout", () => {
+  const metrics = histogram("etcd_network_peer_round_trip_time_seconds", 0.2);
+  assert.match(ofFlags("etcd", metrics).join(), /200 ms, too long for the default/);
+  assert.match(ofFlags("etcd -election-timeout=1500", metrics).join(), /--election-timeout=1500/);
+  assert.deepEqual(ofFlags("etcd --election-timeout 5000", metrics), []);
+});
+
+test("a risky flag counts only where it is in force", () => {
+  assert.equal(ofFlags("etcd --force-new-cluster --quota-backend-bytes -1 --pre-vote=0").length, 3);
+  assert.deepEqual(ofFlags("etcd --force-new-cluster=false --pre-vote"), []);
+  assert.deepEqual(ofFlags("etcd --force-new-cluster --config-file a.yml"), []);
+});
+
+test("a history that nobody compacts is noted", () => {
+  const metrics =
+    "etcd_debugging_mvcc_current_revision 2e+06\netcd_debugging_mvcc_compact_revision 0\n";
+  assert.deepEqual(ofFlags("etcd", metrics), ["2000000 revisions of history are kept"]);
+});

@@ -1,0 +1,86 @@
+// Flags that cause trouble. /debug/vars shows a member's command line, but not its environment or its
+// configuration file, so a flag that is absent is never taken as proof.
+import type { Finding } from "./finding.ts";
+import { quantile } from "./quantile.ts";
+
+export interface ConfiguredMember {
+  readonly name: string;
+  readonly commandLine: readonly string[];
+  readonly metrics: string;
+}
+
+type Flags = ReadonlyMap<string, string>;
+
+const isOn = (value: string): boolean => /^(?:1|t|true)$/i.test(value);
+const isOff = (value: string): boolean => !isOn(value);
+
+type Risk = readonly [flag: string, applies: (value: string) => boolean, effect: string];
+
+const risks: readonly Risk[] = [
+  ["unsafe-no-fsync", isOn, "a power cut loses acknowledged writes"],
+  ["force-new-cluster", isOn, "its next start removes all other members"],
+  ["pre-vote", isOff, "it can depose a healthy leader after a partition"],
+  ["strict-reconfig-check", isOff, "a membership change can cost the quorum"],
+  ["max-wals", (value) => value === "0", "old logs fill the disk"],
+  ["quota-backend-bytes", (value) => Number(value) < 0, "the database can fill the disk"],
+];
+
+const sharedFlags = ["heartbeat-interval", "election-timeout", "max-request-bytes", "max-txn-ops"];
+const longHistory = 1_000_000;
+
+export function flagFindings(members: readonly ConfiguredMember[]): Finding[] {
+  const all = members.map((member) => ({ ...member, flags: flagsOf(member.commandLine) }));
+  return [
+    ...all.flatMap(({ name, flags }) => riskFindings(name, flags)),
+    ...all.flatMap(({ name, flags, metrics }) => timeoutFindings(name, flags, metrics)),
+    ...sharedFlags.flatMap((flag): Finding[] => {
+      const values = new Set(all.flatMap(({ flags }) => flags.get(flag) ?? []));
+      const what = `members differ in --${flag}: ${[...values].join(", ")}`;
+      return values.size > 1
+        ? [{ severity: "warning", what, advice: "give all the same value" }]
+        : [];
+    }),
+    ...historyFindings(members[0]?.metrics ?? ""),
+  ];
+}
+
+function flagsOf(commandLine: readonly string[]): Flags {
+  const flags = new Map<string, string>();
+  for (const [at, word] of commandLine.entries()) {
+    const [, name, value] = /^--?([a-z][\w-]*)(?:=(.*))?$/.exec(word) ?? [];
+    const next = commandLine[at + 1] ?? "true";
+    if (name !== undefined) flags.set(name, value ?? (/^--?[a-z]/.test(next) ? "true" : next));
+  }
+  // A configuration file overrides the whole command line.
+  return flags.has("config-file") ? new Map() : flags;
+}
+
+const riskFindings = (member: string, flags: Flags): Finding[] =>
+  risks.flatMap(([flag, applies, effect]) => {
+    const value = flags.get(flag);
+    if (value === undefined || !applies(value)) return [];
+    const what = `runs with --${flag}=${value}: ${effect}`;
+    return { severity: "warning", member, what, advice: "remove the flag and restart it" };
+  });
+
+/** etcd's tuning guide asks for an election timeout of ten round trips. */
+function timeoutFindings(member: string, flags: Flags, metrics: string): Finding[] {
+  const seconds = quantile(metrics, "etcd_network_peer_round_trip_time_seconds", 0.99) ?? 0;
+  const tripMs = Math.ceil(seconds * 1000);
+  const given = flags.get("election-timeout");
+  if (10 * tripMs <= Number(given ?? 1000)) return [];
+  const timeout =
+    given === undefined ? "the default election timeout" : `--election-timeout=${given}`;
+  const what = `has round trips of up to ${tripMs} ms, too long for ${timeout}`;
+  const advice = `run all members with --heartbeat-interval=${tripMs} --election-timeout=${10 * tripMs}`;
+  return [{ severity: "warning", member, what, advice }];
+}
+
+function historyFindings(metrics: string): Finding[] {
+  const revision = (name: string): number =>
+    Number(new RegExp(`^etcd_debugging_mvcc_${name}_revision (\\S+)`, "m").exec(metrics)?.[1] ?? 0);
+  const kept = revision("current") - Math.max(0, revision("compact"));
+  if (kept < longHistory) return [];
+  const what = `${kept} revisions of history are kept`;
+  return [{ severity: "note", what, advice: "set --auto-compaction-retention, or shorten it" }];
+}

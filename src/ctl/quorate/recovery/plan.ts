@@ -1,0 +1,53 @@
+// The order of the steps: compaction, the followers, the leader after a hand-over, the alarms.
+import type { Etcd } from "../../../client/index.ts";
+import { ExitError } from "../../command-line/index.ts";
+import { memberPatienceMs, nameOf } from "../members.ts";
+import { heirOf, Recovery } from "./recovery.ts";
+
+interface RecoveryOptions {
+  /** How many revisions of history to keep. */
+  readonly keep: number;
+  /** A revision to keep, with all later ones. */
+  readonly keepSince?: number | undefined;
+  /** How long a member may take to answer. */
+  readonly patienceMs?: number | undefined;
+}
+
+interface RecoveryStep {
+  readonly what: string;
+  /** May answer with a line about its effect. */
+  run(): Promise<string | void>;
+}
+
+/** Changes nothing. Throws if the cluster is not healthy enough to begin. */
+export async function planRecovery(
+  etcd: Etcd,
+  { keep, keepSince = Infinity, patienceMs = memberPatienceMs }: RecoveryOptions,
+): Promise<RecoveryStep[]> {
+  const recovery = new Recovery(etcd, patienceMs);
+  const members = await recovery.healthyMembers();
+  const alarms = await etcd.maintenance.alarms();
+  if (alarms.some(({ alarm }) => alarm === "CORRUPT")) {
+    throw new ExitError(1, "members hold different data (alarm CORRUPT): replace the wrong one");
+  }
+  const steps: RecoveryStep[] = [];
+  const add = (what: string, run: RecoveryStep["run"]): void => void steps.push({ what, run });
+  const newest = Math.max(...members.map(({ status }) => status.revision));
+  const revision = Math.min(newest - keep, keepSince);
+  if (revision > 1)
+    add(`forget history before revision ${revision}`, () => recovery.compact(revision));
+  const heir = heirOf(members);
+  for (const { member, isLeader } of members.toSorted((a, b) => +a.isLeader - +b.isLeader)) {
+    if (isLeader && heir !== undefined) {
+      const what = `hand the leadership from ${nameOf(member)} to ${nameOf(heir.member)}`;
+      add(what, async () => void (await recovery.asFollower(member.id)));
+    }
+    add(`defragment ${nameOf(member)}`, () => recovery.defragment(member.id));
+  }
+  const names = alarms.map(({ memberId }) => {
+    const seen = members.find(({ member }) => member.id === memberId);
+    return seen === undefined ? memberId.toString(16) : nameOf(seen.member);
+  });
+  if (names.length > 0) add(`disarm NOSPACE of ${names.join(", ")}`, () => recovery.disarm());
+  return steps;
+}

@@ -1,0 +1,124 @@
+// What each step of a recovery does.
+import { humanSize } from "../../../base/index.ts";
+import { type Etcd, isCompacted, type MemberStatus } from "../../../client/index.ts";
+import { ExitError } from "../../command-line/index.ts";
+import { pause } from "../../etcdctl/cluster/index.ts";
+import { nameOf, type SeenMember, seenMembers } from "../members.ts";
+
+type HealthyMember = SeenMember & { readonly status: MemberStatus };
+
+const lookAgainMs = 100;
+/** A compaction counts as finished when no member's data has shrunk for so many looks. */
+const quietLooks = 5;
+/** The limit of one compaction or defragmentation. */
+const workMs = 30 * 60_000;
+/** A member that is fuller would raise its alarm again at once. */
+const fullShare = 0.95;
+
+export const heirOf = (members: readonly SeenMember[]): SeenMember | undefined =>
+  members.find(({ member, isLeader }) => !isLeader && !member.isLearner);
+
+const namesOf = (members: readonly SeenMember[]): string =>
+  members.map(({ member }) => nameOf(member)).join(", ");
+
+export class Recovery {
+  readonly #etcd: Etcd;
+  readonly #patienceMs: number;
+
+  constructor(etcd: Etcd, patienceMs: number) {
+    this.#etcd = etcd;
+    this.#patienceMs = patienceMs;
+  }
+
+  /**
+   * The health gate: all voters answer, follow one leader and have caught up. Full members pass it.
+   * Learners are left out, because they refuse to be defragmented.
+   */
+  async healthyMembers(): Promise<HealthyMember[]> {
+    let committed: number | undefined;
+    for (let waitedMs = 0; ; waitedMs += lookAgainMs) {
+      const seen = await seenMembers(this.#etcd, this.#patienceMs);
+      const voters = seen.filter(({ member }) => !member.isLearner);
+      const silent = voters.filter(({ status }) => status === undefined);
+      if (silent.length > 0)
+        throw new ExitError(1, `these members do not answer: ${namesOf(silent)}`);
+      const members = voters as HealthyMember[];
+      const leader = members.find(({ isLeader }) => isLeader);
+      const goal = (committed ??= Math.max(...members.map(({ status }) => status.raftIndex)));
+      const behind = members.filter(
+        ({ status }) => status.leaderId !== leader?.member.id || status.raftAppliedIndex < goal,
+      );
+      if (behind.length === 0) return members;
+      if (waitedMs >= this.#patienceMs) {
+        const why = `these members are behind: ${namesOf(behind)}`;
+        throw new ExitError(1, leader === undefined ? "the cluster has no leader" : why);
+      }
+      await pause(lookAgainMs);
+    }
+  }
+
+  async compact(revision: number): Promise<void> {
+    await this.healthyMembers();
+    try {
+      await this.#etcd.compact(revision, { physical: true, timeoutMs: workMs });
+    } catch (error) {
+      // An earlier run got this far.
+      if (!isCompacted(error)) throw error;
+    }
+    await this.#awaitCompactions();
+  }
+
+  /** A physical compaction waits for one member only, and no call asks the others how far they are. */
+  async #awaitCompactions(): Promise<void> {
+    const least = new Map<bigint, number>();
+    for (let quiet = 0; quiet < quietLooks; quiet++) {
+      for (const { member, status } of await this.healthyMembers()) {
+        if (status.databaseBytesInUse >= (least.get(member.id) ?? Infinity)) continue;
+        least.set(member.id, status.databaseBytesInUse);
+        quiet = 0;
+      }
+      await pause(lookAgainMs);
+    }
+  }
+
+  /** Moves the leadership away from this member, if it leads and another can. */
+  async asFollower(id: bigint): Promise<HealthyMember> {
+    const members = await this.healthyMembers();
+    const seen = members.find(({ member }) => member.id === id);
+    if (seen === undefined)
+      throw new ExitError(1, `member ${id.toString(16)} has left the cluster`);
+    const heir = heirOf(members);
+    if (seen.isLeader && heir !== undefined) {
+      await this.#etcd.maintenance.moveLeader(heir.member.id, { endpoint: seen.endpoint });
+    }
+    return seen;
+  }
+
+  async defragment(id: bigint): Promise<string> {
+    const { maintenance } = this.#etcd;
+    // An election may have made it the leader since the plan was made.
+    const { endpoint, status: before } = await this.asFollower(id);
+    await maintenance.defragment({ endpoint, timeoutMs: workMs });
+    const after = await maintenance.status({ endpoint });
+    return `${humanSize(before.databaseBytes)} → ${humanSize(after.databaseBytes)}`;
+  }
+
+  async disarm(): Promise<void> {
+    const { maintenance } = this.#etcd;
+    const full = (await this.healthyMembers()).filter(
+      ({ status: { databaseBytes, databaseBytesMax } }) =>
+        databaseBytesMax > 0 && databaseBytes >= databaseBytesMax * fullShare,
+    );
+    if (full.length > 0) {
+      throw new ExitError(
+        1,
+        `still full: ${namesOf(full)}. Delete keys (see quorate top), keep less history, ` +
+          "or raise --quota-backend-bytes",
+      );
+    }
+    // More members may have raised the alarm since the plan was made.
+    for (const raised of await maintenance.alarms()) {
+      if (raised.alarm === "NOSPACE") await maintenance.disarm(raised);
+    }
+  }
+}

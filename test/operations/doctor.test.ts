@@ -1,0 +1,75 @@
+// `quorate doctor` on real members. The rules for clocks, disks and round trips have unit tests.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, suite, test } from "node:test";
+import { silentLog } from "../../src/io/host/index.ts";
+import { selfSignedTls, type TlsInfo } from "../../src/io/http/index.ts";
+import { kinds } from "../client/servers.ts";
+import { freePorts, ServerProcess } from "../e2e/server-process.ts";
+import { TestCluster, until } from "../e2e/test-cluster.ts";
+import { quorate } from "./quorate.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-doctor-"));
+after(() => rmSync(folder, { recursive: true }));
+
+const certificate = (days: number): Promise<TlsInfo> =>
+  selfSignedTls({
+    directory: join(folder, String(days)),
+    hosts: ["127.0.0.1"],
+    validityYears: 1,
+    nowMs: Date.now() + (days + 0.5 - 365) * 86_400_000,
+    log: silentLog,
+  });
+const [ending, expired] = [await certificate(10), await certificate(-3)];
+
+void suite("doctor", { concurrency: 3 }, () => {
+  for (const kind of kinds) {
+    test(`it finds certificates that end and flags that bite, worst first (${kind})`, async () => {
+      const peerUrl = `https://127.0.0.1:${(await freePorts(1))[0]}`;
+      const flagsAt = (url: string): string[] => [
+        `--listen-client-urls=${url.replace("http", "https")}`,
+        `--advertise-client-urls=${url.replace("http", "https")}`,
+        `--listen-peer-urls=${peerUrl}`,
+        `--initial-advertise-peer-urls=${peerUrl}`,
+        `--initial-cluster=default=${peerUrl}`,
+        `--cert-file=${ending.certFile}`,
+        `--key-file=${ending.keyFile}`,
+        `--peer-cert-file=${expired.certFile}`,
+        `--peer-key-file=${expired.keyFile}`,
+        `--peer-trusted-ca-file=${expired.certFile}`,
+        "--unsafe-no-fsync",
+      ];
+      await using server = await ServerProcess.start({ kind, flagsAt });
+      const { status, out } = await quorate(
+        { endpoints: [server.endpoint] },
+        "doctor",
+        "--cacert",
+        ending.certFile,
+      );
+      assert.equal(status, 2);
+      assert.ok(out.startsWith(`critical: the certificate of ${peerUrl} has expired`), out);
+      assert.match(out, /^warning: the certificate of \S+ ends in 10 days/m);
+      assert.match(out, /^warning: the certificate in \S+ ends in 10 days/m);
+      assert.match(out, /^warning: default runs with --unsafe-no-fsync/m);
+    });
+  }
+
+  test("it works without a quorum, and without any member", async () => {
+    const flags = (kind: string): string[] => [`--max-txn-ops=${kind === "etcd" ? 100 : 200}`];
+    await using cluster = await TestCluster.start(["quorate", "etcd", "etcd"], { flags });
+    const where = { endpoints: [cluster.endpoints] };
+    const finds = (what: RegExp, exitCode: number): Promise<true> =>
+      until(String(what), async () => {
+        const { status, out } = await quorate(where, "doctor", "--json", "--command-timeout=500ms");
+        const findings = JSON.parse(out) as { what: string }[];
+        return (status === exitCode && findings.some((one) => what.test(one.what))) || undefined;
+      });
+    await finds(/members differ in --max-txn-ops/, 1);
+    await Promise.all(cluster.members.slice(1).map((member) => member.kill()));
+    await finds(/there is no leader/, 2);
+    await cluster.members[0]!.kill();
+    await finds(/no member can be asked/, 2);
+  });
+});

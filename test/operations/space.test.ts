@@ -1,0 +1,102 @@
+// `quorate space recover` on three members, Go's and ours.
+import assert from "node:assert/strict";
+import { suite, test } from "node:test";
+import { connect, type Etcd } from "../../src/client/index.ts";
+import { planRecovery } from "../../src/ctl/quorate/recovery/index.ts";
+import { kinds } from "../client/servers.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { TestCluster, until } from "../e2e/test-cluster.ts";
+import { patienceMs } from "../patience.ts";
+import { fill, outputOf, quorate, refusalOf, smallQuota } from "./quorate.ts";
+
+/** Compaction, two followers, the hand-over, the old leader, the alarms. */
+const allSteps = [0, 1, 2, 3, 4, 5];
+const killedSteps = process.env["QUORATE_RECOVERY_STEPS"] === "all" ? allSteps : [2];
+
+/** As an operator would, runs the command again if an election on a busy machine stopped it. */
+const recover = (etcd: Etcd): Promise<string> =>
+  until("a recovery", async () => {
+    const { status, out, err } = await quorate(etcd, "space", "recover");
+    if (status !== 0) assert.match(err, /leader|timed out|too long|still full/);
+    return status === 0 ? out : undefined;
+  });
+
+async function assertRecovered(cluster: TestCluster, etcd: Etcd): Promise<void> {
+  await etcd.put("after", "1", { idempotent: true });
+  assert.equal((await etcd.get("big"))?.bytes.length, 200_000);
+  for (const { endpoint } of cluster.members) {
+    assert.ok((await etcd.maintenance.status({ endpoint })).databaseBytes < 2 << 20);
+  }
+  await cluster.sameHash();
+}
+
+/** Runs the steps before `at`. Then it abandons the run, and kills the member that the next step needs. */
+async function killDuring(cluster: TestCluster, at: number): Promise<ServerProcess> {
+  await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
+  const step = await until("the earlier steps", async () => {
+    const steps = await planRecovery(etcd, { keep: 0, patienceMs });
+    assert.equal(steps.length, allSteps.length);
+    try {
+      for (const earlier of steps.slice(0, at)) await earlier.run();
+      return steps[at];
+    } catch (error) {
+      return void assert.match(String(error), /leader|timed out|too long/);
+    }
+  });
+  const victim =
+    cluster.members.find(({ name }) => step.what.includes(name)) ?? (await cluster.leader());
+  const running = step.run().catch(() => {});
+  // About as long as the step's health gate takes.
+  await planRecovery(etcd, { keep: 0, patienceMs }).catch(() => {});
+  await victim.kill();
+  etcd.close();
+  await running;
+  return victim;
+}
+
+void suite("space recover", { concurrency: 2 }, () => {
+  for (const kind of kinds) {
+    test(`it can be repeated after a member was killed (${kind})`, async () => {
+      await using cluster = await TestCluster.start([kind, kind, kind], { flags: smallQuota });
+      await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
+      for (const at of killedSteps) {
+        await fill(etcd);
+        assert.match(
+          await outputOf(etcd, "space", "recover", "--dry-run"),
+          /^forget .*\ndefragment m.\ndefragment m.\nhand the leadership from (m.) .*\ndefragment \1\ndisarm .*\n$/,
+        );
+        assert.match((await quorate(etcd, "doctor")).out, /^critical: m. has no room/m);
+        const victim = await killDuring(cluster, at);
+        await until("the health gate names the dead member", async () => {
+          const { status, out, err } = await quorate(
+            etcd,
+            "space",
+            "recover",
+            "--command-timeout=500ms",
+          );
+          assert.deepEqual([status, out], [1, ""]);
+          return err.includes(`do not answer: ${victim.name}\n`) || undefined;
+        });
+        await victim.restart();
+        await recover(etcd);
+        await assertRecovered(cluster, etcd);
+      }
+    });
+  }
+
+  for (const kind of kinds) {
+    test(`the alarm stays while live keys fill the quota (${kind})`, async () => {
+      await using server = await ServerProcess.start({ kind, flags: smallQuota.slice(1) });
+      await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+      for (const at of allSteps) await etcd.put(`live/keys/${at}`, new Uint8Array(1_000_000));
+      await server.end("SIGTERM");
+      await server.restart(...smallQuota);
+      await fill(etcd);
+      assert.match(await outputOf(etcd, "space"), /live\/keys\/ │ +6 │[^]*6 keys take 6.0 MB/);
+      assert.match(await refusalOf(etcd, "space", "recover"), /still full: default/);
+      await etcd.delete({ prefix: "live/" });
+      await outputOf(etcd, "space", "recover");
+      await etcd.put("a", "1");
+    });
+  }
+});
