@@ -106,9 +106,15 @@ test("a concurrent history under kill -9 has an order that explains every answer
 });
 
 test("the linearizability checker finds what is planted in its history", async () => {
-  await using server = await ServerProcess.start({ kind: targetKind() });
   for (const fault of ["stale", "value", "revision"]) {
-    const args = [`-endpoint=${server.endpoint}`, "-seconds=1", `-plant=${fault}`];
+    // The checker expects an empty store: keys of an earlier history would be a violation by themselves.
+    await using server = await ServerProcess.start({ kind: targetKind() });
+    const args = [
+      `-endpoint=${server.endpoint}`,
+      "-seconds=0",
+      "-operations=100",
+      `-plant=${fault}`,
+    ];
     const done = await run(peer("linearizable"), args);
     assert.equal(done.code, 1, fault);
     assert.match(done.stdout, /VIOLATION/, fault);

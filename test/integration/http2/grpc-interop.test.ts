@@ -7,6 +7,7 @@ import { GrpcServer, type MethodHandler, type ServerCall } from "../../../src/io
 import { gunzip, Mux } from "../../../src/io/http/index.ts";
 import { nodeClock } from "../../../src/io/host/node/index.ts";
 import { echoMethods, maxReceiveBytes } from "./grpc-process.ts";
+import { patienceMs } from "../../patience.ts";
 
 const same = (bytes: Buffer): Buffer => bytes;
 const cancelled: string[] = [];
@@ -147,7 +148,7 @@ function unary(
   message: Uint8Array,
   options: { metadata?: grpc.Metadata; deadlineMs?: number; by?: grpc.Client } = {},
 ): Promise<Buffer> {
-  const { metadata = new grpc.Metadata(), deadlineMs = 20_000, by = client } = options;
+  const { metadata = new grpc.Metadata(), deadlineMs = patienceMs, by = client } = options;
   const callOptions = { deadline: Date.now() + deadlineMs };
   return new Promise((resolve, reject) => {
     const path = `/test.Echo/${method}`;
@@ -348,7 +349,7 @@ test("a drained server finishes its calls, and the client goes elsewhere", async
 });
 
 async function until(done: () => boolean): Promise<void> {
-  const deadline = Date.now() + 5_000;
+  const deadline = Date.now() + patienceMs;
   while (!done()) {
     assert.ok(Date.now() < deadline, "what was waited for came");
     await new Promise((resolve) => setTimeout(resolve, 2));

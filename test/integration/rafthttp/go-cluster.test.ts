@@ -161,7 +161,7 @@ test("behind what the Go leader keeps in its log, we are given its database", as
   }
   for (let round = 0; round < 6; round++) {
     const keys = Array.from({ length: 20 }, (_, at) => `filler-${round}-${at}`);
-    await Promise.all(keys.map(put));
+    await Promise.all(keys.map((key) => until("a filler is put", () => tryPut(key))));
   }
   await cluster.startOurs(false);
   const { c } = cluster;

@@ -1,6 +1,7 @@
 // One member of a mixed cluster that is etcd itself.
 import { type ChildProcess, spawn } from "node:child_process";
 import { peer } from "../../peers/peers.ts";
+import { etcdctl as runEtcdctl } from "../../e2e/command.ts";
 
 export interface GoMemberOptions {
   readonly name: string;
@@ -65,18 +66,8 @@ export class GoMember {
 }
 
 /** Runs etcdctl; its output, or an error that says what it said. */
-export function etcdctl(endpoint: string, ...words: readonly string[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(peer("etcdctl"), [`--endpoints=${endpoint}`, ...words], {
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    let said = "";
-    child.stdout.on("data", (chunk: Buffer) => (said += chunk.toString("utf8")));
-    child.stderr.on("data", (chunk: Buffer) => (said += chunk.toString("utf8")));
-    child.once("error", reject);
-    child.once("exit", (code) => {
-      if (code === 0) resolve(said);
-      else reject(new Error(`etcdctl ${words.join(" ")}: ${said}`));
-    });
-  });
+export async function etcdctl(endpoint: string, ...words: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runEtcdctl(endpoint, words);
+  if (code !== 0) throw new Error(`etcdctl ${words.join(" ")}: ${stdout}${stderr}`);
+  return stdout + stderr;
 }

@@ -20,6 +20,7 @@ import {
   type TransportLimits,
 } from "../../../src/io/rafthttp/index.ts";
 import { Snapshotter } from "../../../src/io/snap/index.ts";
+import { patienceMs as usualPatienceMs } from "../../patience.ts";
 
 export interface NodeOptions {
   readonly id: bigint;
@@ -140,7 +141,7 @@ export class RecordingRaft implements RaftPort {
 export async function until(
   what: string,
   holds: () => boolean | Promise<boolean>,
-  patienceMs = 20_000,
+  patienceMs = usualPatienceMs,
 ): Promise<void> {
   const endMs = performance.now() + patienceMs;
   while (!(await holds())) {

@@ -24,6 +24,7 @@ func main() {
 	clients := flag.Int("clients", 10, "how many clients")
 	keys := flag.Int("keys", 6, "over how many keys")
 	seconds := flag.Int("seconds", 10, "for how long")
+	operations := flag.Int("operations", 0, "operations of each client, at least")
 	rate := flag.Int("rate", 150, "operations a second for each client, at most")
 	seed := flag.Uint64("seed", 0, "seed of the clients' choices; 0 picks one")
 	plant := flag.String("plant", "", "spoil one answer, to test the test: stale, value or revision")
@@ -60,7 +61,7 @@ func main() {
 			client: client, id: i, keys: *keys, history: history, pause: time.Second / time.Duration(*rate),
 			random: rand.New(rand.NewPCG(*seed, uint64(i))), seen: map[string]int64{},
 		}
-		all.Go(func() { worker.work(time.Duration(*seconds) * time.Second) })
+		all.Go(func() { worker.work(time.Duration(*seconds)*time.Second, *operations) })
 	}
 	all.Wait()
 	judge(history, *plant, *picture)

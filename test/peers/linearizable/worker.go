@@ -24,8 +24,9 @@ type worker struct {
 	count int
 }
 
-func (w *worker) work(howLong time.Duration) {
-	for deadline := time.Now().Add(howLong); time.Now().Before(deadline); w.count++ {
+// work goes on for howLong, and further until it has made operationsMin calls.
+func (w *worker) work(howLong time.Duration, operationsMin int) {
+	for deadline := time.Now().Add(howLong); time.Now().Before(deadline) || w.count < operationsMin; w.count++ {
 		began := time.Now()
 		w.one(fmt.Sprintf("linear/%d", w.random.IntN(w.keys)))
 		if rest := w.pause - time.Since(began); rest > 0 {
