@@ -1,6 +1,5 @@
-// quorate: a server in this process. It promises etcd's flags under their own names, and that nothing is left
-// behind by a server that was stopped. The library for clients is `quorate/client`, servers for tests are
-// `quorate/testing`.
+// quorate: runs a server in this process. Options are etcd's flags under the same names, and stopping
+// releases all resources. See `quorate/client` for the client and `quorate/testing` for test servers.
 export {
   type Flags,
   type RunningServer,

@@ -19,15 +19,15 @@ export interface ConnectOptions {
   readonly token?: string | undefined;
   /** For `https://` endpoints, and for those without a scheme. */
   readonly tls?: TlsOptions | undefined;
-  /** Of each call that does not name its own: 10 s. Infinity for none. */
+  /** Timeout of calls that set none. Default: 10 s. Infinity disables it. */
   readonly timeoutMs?: number | undefined;
   /** To a connection: 5 s. */
   readonly dialTimeoutMs?: number | undefined;
-  /** Of one request: 2 MiB, a little more than servers take unless told otherwise. */
+  /** Largest request. Default: 2 MiB, slightly above the servers' default. */
   readonly sendBytesMax?: number | undefined;
-  /** So long a silence makes the client ask whether a member is alive, and then leave it: 10 s each. */
+  /** Silence before the client pings a member, and the wait for its answer. Default: 10 s each. */
   readonly keepalive?: { readonly timeMs: number; readonly timeoutMs: number } | undefined;
-  /** Told of every attempt that failed, also of those that are made again. */
+  /** Called for every failed attempt, including those that are retried. */
   readonly onAttemptFailed?: ((failure: AttemptFailure) => void) | undefined;
   /** Time, chance and connections, for simulations. */
   readonly host?: ClientHost | undefined;

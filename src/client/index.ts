@@ -1,12 +1,13 @@
-// client: etcd for programs in TypeScript and JavaScript (`quorate/client`).
+// client: the etcd client for TypeScript and JavaScript (`quorate/client`).
 //
 //   await using etcd = connect({ endpoints: ["http://127.0.0.1:2379"] });
 //   await etcd.put("config/a", "1");
 //
-// It promises that a write is made at most once unless its caller allows more; that a watch misses
-// nothing and repeats nothing, or says that history is gone; that who holds a lease, a lock or an office
-// is told when it may be lost; and that an abort ends every call and leaves nothing behind.
-// It depends on nothing but Node, and takes time, chance and connections from its host.
+// - A write happens at most once, unless its caller allows retries.
+// - A watch misses and repeats nothing, or reports that its history was compacted.
+// - The holder of a lease, lock or leadership is told when it may be lost.
+// - An abort ends any call and releases what the call held.
+// Time, randomness and connections come from the client's host.
 export { Code } from "../core/errors/index.ts";
 export type { Access, Auth, Granted } from "./admin/auth.ts";
 export type { Cluster, ClusterMember } from "./admin/cluster.ts";

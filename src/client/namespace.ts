@@ -62,7 +62,7 @@ export interface Deleted {
   /** How many keys there were. */
   readonly deleted: number;
   readonly revision: number;
-  /** Those, where `previous` asks for them. */
+  /** The deleted pairs, if the option `previous` was set. */
   readonly previous: readonly Pair[];
 }
 
@@ -186,7 +186,7 @@ export class Namespace {
     return place === undefined ? undefined : new Lock(this, place);
   }
 
-  /** So many may hold a permit of this name at a time; everybody must name the same number. */
+  /** A semaphore with this many permits. All its users must pass the same number. */
   semaphore(name: string, permits: number): Semaphore {
     if (!Number.isSafeInteger(permits) || permits < 1) {
       throw new RangeError(`a semaphore has at least one permit, not ${permits}`);

@@ -40,7 +40,7 @@ export interface WriteOptions {
 
 export interface RangeOptions {
   readonly limit?: number | undefined;
-  /** As it was then; now, unless told otherwise. */
+  /** The revision to read at. Default: the current one. */
   readonly revision?: number | undefined;
   readonly keysOnly?: boolean | undefined;
   /** Any member may answer from what it has: faster, and maybe a little old. */

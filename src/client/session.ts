@@ -7,7 +7,7 @@ import type { CallOptions, ClientHost, UnaryMethod, Wire } from "./wire/index.ts
 export interface Limits {
   /** An abort ends the call with `Canceled`; its reason is the error's cause. */
   readonly signal?: AbortSignal | undefined;
-  /** The client's own limit unless told otherwise; Infinity for none. */
+  /** Default: the client's timeout. Infinity disables it. */
   readonly timeoutMs?: number | undefined;
   /**
    * A write that does no harm when it is done twice: it is made again when nobody knows what became of

@@ -5,7 +5,7 @@ import type { ConnectionOptions } from "node:tls";
 type Pem = string | Uint8Array;
 
 export interface TlsOptions {
-  /** Whom to trust: a file like `--cacert`, or its contents. Node's own roots without it. */
+  /** Trusted CAs, as a file like `--cacert` or as its contents. Default: Node's roots. */
   readonly caFile?: string | undefined;
   readonly ca?: Pem | undefined;
   /** Our certificate and its key: files like `--cert` and `--key`, or their contents. */

@@ -11,7 +11,7 @@ import type { Limits } from "./session.ts";
 export class Draft {
   readonly #space: Namespace;
   readonly #limits: Limits;
-  /** Of the first read; later ones look at the same state. */
+  /** Revision of the first read. Later reads use it too. */
   #revision: number | undefined;
   readonly #conditions: Condition[] = [];
   readonly #writes: Operation<unknown>[] = [];

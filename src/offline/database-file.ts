@@ -15,7 +15,7 @@ import { refuseForeign, UnusableFileError } from "./foreign-file.ts";
 const lockRetryMs = 50;
 
 export interface LockPatience {
-  /** How long to wait for whoever has the file; 0 is for as long as it takes, 10 s unless told. */
+  /** How long to wait for the file's lock. Default: 10 s. 0 waits forever. */
   readonly lockTimeoutMs?: number | undefined;
 }
 
@@ -33,7 +33,7 @@ export async function openBackend(
   options: Omit<BackendOptions, "onFailure"> & LockPatience,
 ): Promise<FileBackend> {
   refuseForeign(options.disk, options.path);
-  // Whoever waits for a commit is told of its failure, and damage is thrown where it is read.
+  // A failed commit is reported to its caller, and damage throws at the read.
   const onFailure = (): void => {};
   return whenUnlocked(options, () =>
     named(options.path, () => FileBackend.open({ ...options, onFailure })),

@@ -1,4 +1,4 @@
-// release: which etcd this stands for, for everything that says so. It knows nothing else.
+// release: the etcd versions that Quorate reports and supports.
 
 /** The etcd release whose behaviour this is. */
 export const etcdVersion = "3.7.4";

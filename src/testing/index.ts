@@ -1,7 +1,6 @@
-// quorate/testing: real members in this process, for tests of programs that use etcd. They keep everything in
-// memory, in a time that can be moved on, and fail on request.
-// It promises that a test server is the server itself, only with another disk, clock and network; that it
-// listens on loopback alone; and that nothing is left behind when it is closed.
+// quorate/testing: real members in this process, for testing programs that use etcd. Only the disk,
+// clock and network differ: data stays in memory, time can be advanced, and faults can be injected.
+// Servers listen only on loopback, and closing them releases all resources.
 export type { Duration } from "./duration.ts";
 export type { Failures } from "./failures.ts";
 export { startTestCluster, TestCluster, type TestClusterOptions } from "./test-cluster.ts";

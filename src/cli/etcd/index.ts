@@ -1,3 +1,3 @@
-// cli/etcd: the program `etcd`: its subcommands and how it meets signals. Flags, log and exit codes are
-// server/embed's.
+// cli/etcd: the subcommands and signal handling of the program `etcd`. server/embed handles its flags,
+// log and exit codes.
 export { ignoreSignals } from "./ignored-signals.ts";

@@ -11,7 +11,7 @@ export interface Command {
   readonly help?: () => Promise<string>;
 }
 
-/** Those of src/ctl/quorate, for any etcd. */
+/** Defines a command of src/ctl/quorate. These work with any etcd. */
 const own = (name: string, args: string, summary: string): Command => ({
   name,
   arguments: args,

@@ -12,7 +12,7 @@ export interface KeptLease {
   readonly ttlMs: number;
   /** By then, at the earliest, the cluster may have ended it. */
   endsMs: number;
-  /** Told once; the keeper has forgotten the lease by then. */
+  /** Called once; the keeper has forgotten the lease by then. */
   onLost(error: CallError): void;
 }
 
@@ -55,7 +55,7 @@ export class LeaseKeeper {
     this.#schedule();
   }
 
-  /** Whoever holds a lease cannot know any more how long it lives. */
+  /** Stops renewing. Holders can no longer know how long their leases live. */
   close(): void {
     const cares = [...this.#cares.values()];
     this.#cares.clear();

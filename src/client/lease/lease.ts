@@ -7,7 +7,7 @@ import type { KeptLease } from "./keeper.ts";
 export interface LeaseOptions extends Limits {
   /** How long the keys stay after this process has fallen silent. */
   readonly ttlSeconds: number;
-  /** Chosen by the cluster unless told otherwise. */
+  /** The lease's id. By default the cluster chooses it. */
   readonly id?: bigint | undefined;
 }
 

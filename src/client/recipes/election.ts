@@ -36,12 +36,12 @@ export class Election {
     return new Leadership(this.#line.space, await this.#line.join(value, options));
   }
 
-  /** Who leads now; undefined when nobody does. */
+  /** Returns the current leader, or undefined if there is none. */
   async leader(limits: Limits = {}): Promise<Pair | undefined> {
     return (await this.#first(limits)).pairs[0];
   }
 
-  /** Who leads, and again whenever that, or its value, changes. An abort ends the loop. */
+  /** Yields the leader, and again whenever it or its value changes. An abort ends the loop. */
   async *observe({ signal }: Pick<Limits, "signal"> = {}): AsyncGenerator<Pair, void, undefined> {
     const range = { prefix: `${this.name}/` };
     let told: number | undefined;

@@ -18,7 +18,7 @@ export interface LineOptions {
   readonly signal?: AbortSignal | undefined;
   /** Ends the waiting with DeadlineExceeded. Without it the line is as long as it is. */
   readonly timeoutMs?: number | undefined;
-  /** How long others wait when this process falls silent: 30 s, unless told otherwise. */
+  /** How long others wait when this process falls silent: 30 s by default. */
   readonly ttlSeconds?: number | undefined;
   /** Lines up with this lease, instead of one of its own. */
   readonly lease?: Lease | undefined;
@@ -37,7 +37,7 @@ export class Line {
   readonly space: Namespace;
   readonly #session: Session;
   readonly #name: string;
-  /** So many of the oldest have their turn together. */
+  /** Number of places at the front that have their turn together. */
   readonly #turns: number;
 
   constructor(session: Session, space: Namespace, name: string, turns = 1) {
@@ -47,7 +47,7 @@ export class Line {
     this.#turns = turns;
   }
 
-  /** Resolves when it is this one's turn. Of a vain attempt nothing stays. */
+  /** Resolves when it is this caller's turn. A failed attempt leaves nothing behind. */
   async join(value: Bytes, options: LineOptions): Promise<Place> {
     const place = await this.#join(value, options, true);
     if (place === undefined) throw new CallError(Code.Aborted, "the line was left");

@@ -7,7 +7,7 @@ import type { View, ViewOptions } from "../view.ts";
 import { isClosed } from "../wire/index.ts";
 
 export interface RegisterOptions extends Limits {
-  /** How long the instance stays listed when its process falls silent: 10 s, unless told otherwise. */
+  /** How long the instance stays listed when its process falls silent: 10 s by default. */
   readonly ttlSeconds?: number | undefined;
 }
 
@@ -103,7 +103,7 @@ export class Registry {
     return Registration.open(this.#ground, [`${this.name}/${id}`, value], options);
   }
 
-  /** Who is there, always current: from the id to the pair with its value. */
+  /** A live view of the registered instances, by id. */
   instances(options: ViewOptions = {}): Promise<View> {
     return this.#ground.space.namespace(`${this.name}/`).view("", options);
   }

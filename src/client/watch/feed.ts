@@ -35,7 +35,7 @@ export class Feed implements Watcher {
     this.ready = new Promise((resolve, reject) => {
       this.#onReady = { resolve, reject };
     });
-    // Whoever only reads events learns of a failure there.
+    // A caller that only reads events gets the failure from the loop.
     this.ready.catch(() => {});
   }
 
@@ -91,7 +91,7 @@ export class Feed implements Watcher {
     return !this.#isParked;
   }
 
-  /** Whoever closes the client wants no more events, and no errors either. */
+  /** After the client is closed, neither events nor errors are delivered. */
   onFailed(error: EtcdError): void {
     this.end(isClosed(error) ? undefined : error, error);
   }

@@ -44,7 +44,7 @@ const metadata = { hasleader: "true" };
 
 export class WatchHub {
   readonly #session: Session;
-  /** Those that want events, and the id each has on the present stream. */
+  /** Active watchers, with their ids on the current stream. */
   readonly #ids = new Map<Watcher, number>();
   readonly #watchers = new Map<number, Watcher>();
   /** Asked for, in order, and not answered. */

@@ -7,7 +7,7 @@ import { Feed } from "./feed.ts";
 import type { WatchHub } from "./hub.ts";
 
 export interface WatchOptions {
-  /** The first revision to tell of; whatever comes next, unless told otherwise. */
+  /** The first revision to report. Default: the next one. */
   readonly revision?: number | undefined;
   /** Also tell what was there before. */
   readonly previous?: boolean | undefined;

@@ -168,7 +168,7 @@ export abstract class Attempts {
   #renewToken(): void {
     this.#line.credentials.renew(this.#usedToken).then(
       () => this.#next(),
-      // Whoever asked first may have had less time than this call has.
+      // The call that asked first may have had a shorter deadline than this one.
       (error: CallError) => (error.isRetryable ? this.#next() : this.#give(error)),
     );
   }

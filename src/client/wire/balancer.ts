@@ -10,7 +10,7 @@ const redialGrowth = 1.6;
 const redialJitter = 0.2;
 /** A connection lost so young counts as one that failed. */
 const youngMs = 1000;
-/** So long after its member could not serve is an endpoint the last choice. */
+/** How long an endpoint stays the last choice after its member failed to serve. */
 const restMs = 5000;
 
 interface Place {

@@ -3,7 +3,7 @@ import { Code, EtcdError } from "../../core/errors/index.ts";
 export interface CallErrorDetails {
   /** `/etcdserverpb.KV/Put`. */
   readonly path?: string | undefined;
-  /** Who answered, where somebody did. */
+  /** The endpoint that answered, if any. */
   readonly endpoint?: string | undefined;
   readonly isRetryable?: boolean;
   readonly compactRevision?: number | undefined;
@@ -23,7 +23,7 @@ export class CallError extends EtcdError {
   readonly isRetryable: boolean;
   readonly path: string | undefined;
   readonly endpoint: string | undefined;
-  /** Of a watch whose history is gone: the oldest revision that there still is. */
+  /** The oldest remaining revision, if a watch's history was compacted. */
   readonly compactRevision: number | undefined;
 
   constructor(code: number, message: string, details: CallErrorDetails = {}) {

@@ -8,7 +8,7 @@ export interface CredentialOptions {
   readonly token?: string | undefined;
 }
 
-/** Of clientv3's minor version; servers count calls by it. */
+/** clientv3's minor version. Servers count calls by it. */
 const apiVersion = "3.7";
 
 /** For the call that gets a token. */

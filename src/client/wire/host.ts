@@ -21,7 +21,7 @@ export interface Connection {
   /** False when no further call can begin here. */
   readonly isUsable: boolean;
   readonly openCalls: number;
-  /** Told once, when `isUsable` becomes false. */
+  /** Called once, when `isUsable` becomes false. */
   onLeave: () => void;
   /** Events come later, never before this returns. */
   open(request: CallRequest, events: CallEvents): ClientCall;

@@ -1,8 +1,7 @@
-// client/wire: calls to a cluster of etcd, each by its own messages, as clientv3 makes them.
-// It promises that a read is made again until it is answered or its time is over, and a write only when
-// no server can have seen it; that calls go to endpoints that can be reached, in turn, with a token
-// that is renewed; that each call ends exactly once, also after an abort, and leaves nothing behind.
-// It does not know what a key, a watch or a lease is.
+// client/wire: raw calls to an etcd cluster, with clientv3's retry rules. A read is retried until its
+// deadline. A write is retried only if no server can have seen it. Calls go round-robin to reachable
+// endpoints, and tokens are renewed. Each call ends exactly once, even after an abort. This room knows
+// nothing of keys, watches or leases.
 export { openEnd, prefixEnd } from "../../base/index.ts";
 export type { AttemptFailure, CallOptions } from "./attempts.ts";
 export { abortedError, CallError, closedError, isClosed } from "./call-error.ts";

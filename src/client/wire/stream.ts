@@ -143,7 +143,7 @@ export class StreamAttempts<Request, Response>
     this.#requests.push(bytes);
     this.#requestBytes += bytes.length;
     if (this.#requestBytes <= keptBytesMax) return;
-    // Those that have not been sent yet must be kept all the same.
+    // Unsent requests must be kept in any case.
     if (this.call === undefined) return;
     this.#requests = undefined;
     this.isCommitted = true;

@@ -19,7 +19,7 @@ export interface WireOptions extends CredentialOptions {
   readonly tls?: ClientTls | undefined;
   /** Used for `https` when there is no `tls`. */
   readonly loadDefaultTls?: (() => Promise<ClientTls>) | undefined;
-  /** To a connection that speaks gRPC; 20 s like grpc-go's, unless told otherwise. */
+  /** Time limit for establishing a gRPC connection. Default: 20 s, as in grpc-go. */
   readonly dialTimeoutMs?: number | undefined;
   /** Pings while calls are open and nothing comes in; without it a silent member is not noticed. */
   readonly keepalive?: { readonly timeMs: number; readonly timeoutMs: number } | undefined;
@@ -28,7 +28,7 @@ export interface WireOptions extends CredentialOptions {
   /** One request, at most; 2 MiB like clientv3's. */
   readonly sendBytesMax?: number | undefined;
   readonly onAttemptFailed?: ((failure: AttemptFailure) => void) | undefined;
-  /** Time, chance and connections; the machine's own unless told otherwise. */
+  /** Source of time, randomness and connections. Default: the real ones. */
   readonly host?: ClientHost | undefined;
 }
 
@@ -42,7 +42,7 @@ export class Wire implements AsyncDisposable {
   readonly host: ClientHost;
   readonly #balancer: Balancer;
   readonly #line: Line;
-  /** Of endpoints that are asked by name and do not belong to the others. */
+  /** Balancers for individually addressed endpoints outside the configured list. */
   readonly #others = new Map<string, Balancer>();
 
   #isClosed = false;

@@ -27,7 +27,7 @@ export class Alarms {
     return this.#membersOf(alarm).size > 0;
   }
 
-  /** Those of one type, or all for NONE; by type, then member. */
+  /** Lists the alarms of one type, or all for NONE, sorted by type and member. */
   list(alarm: number): AlarmMember[] {
     const types = [...this.#raised.keys()].toSorted((a, b) => a - b);
     return types

@@ -56,11 +56,11 @@ import { applyPut } from "./put.ts";
 import { applyTxn, largeTxn } from "./txn.ts";
 
 export interface EntryOutcome {
-  /** Of the request in the entry; 0 when it has none. */
+  /** Id of the request in the entry; 0 when it has none. */
   readonly requestId: Id64;
   /**
-   * Undefined when nobody may be told of one: the entry was passed over. Whoever waits for it hears of no
-   * success, for what the backend holds at this index may be another's (applyEntryNormal).
+   * Undefined if the entry was skipped. Its caller must not see success, because the backend may hold
+   * another entry's effect at this index (applyEntryNormal).
    */
   readonly outcome: Outcome | undefined;
   /** What the request was; undefined when nothing was done for it. */

@@ -14,7 +14,7 @@ export interface Guard {
 export function checkPutAuth(guard: Guard, info: AuthInfo | undefined, request: PutRequest): void {
   const { auth } = guard;
   auth.checkPut(info, request.key);
-  // Who may not revoke a lease may not attach keys to it either.
+  // A user who may not revoke a lease may not attach keys to it either.
   checkLeaseWrite(guard, info, request.lease);
   if (request.prevKv) auth.checkRange(info, request.key, emptyBytes);
 }

@@ -46,7 +46,7 @@ export type Encode = (header: ResponseHeader) => Uint8Array;
 /** An Auth request in a log entry. */
 export interface AuthEntry {
   readonly value: Uint8Array;
-  /** Who proposed it. */
+  /** The user who proposed the request. */
   readonly info: AuthInfo | undefined;
   /** The last entry applied before this one. */
   readonly index: number;

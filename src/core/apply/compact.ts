@@ -2,7 +2,7 @@ import type { Compaction, Store } from "../mvcc/index.ts";
 import type { CompactionRequest } from "../proto/index.ts";
 import type { KvResponse } from "./response.ts";
 
-/** An accepted compaction. Who asked for `physical` is answered once `compaction.done`. */
+/** An accepted compaction. A `physical` request is answered once `compaction.done`. */
 export interface AppliedCompaction {
   readonly response: KvResponse;
   readonly compaction: Compaction;

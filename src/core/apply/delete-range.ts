@@ -49,7 +49,7 @@ export function largeDeletion(
 export const stepBytes = 1024 * 1024;
 /** Free in a piece before records are written to it. */
 const roomBytes = 64 * 1024;
-/** So much longer a key takes whose record is read, at worst from a page that no other is on. */
+/** Relative cost of a key whose record is read, at worst from a page of its own. */
 const recordCost = 8;
 
 /** As `runDeleteRange` of a range, with a pause after every `stepKeys` keys, or sooner. */

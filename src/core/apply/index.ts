@@ -1,6 +1,6 @@
-// core/apply: the replicated machine. A committed entry in, its answer and its changes out; the same
-// entries make the same state on every member. It conducts mvcc, lease, auth and membership, which do
-// not know each other. It never waits, and an error means that nothing has changed.
+// core/apply: the replicated state machine. It applies a committed entry and returns the answer and the
+// changes. The same entries give the same state on every member. It coordinates mvcc, lease, auth and
+// membership, which do not know each other. It never waits, and an error means that nothing changed.
 export { type Answer, isPieced, type Outcome, type Response } from "./answer.ts";
 export { Alarms } from "./alarms.ts";
 export { Applier, type ConfChangeTaker, type EntryOutcome } from "./applier.ts";

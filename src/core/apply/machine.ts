@@ -14,7 +14,7 @@ export interface KeyRange {
   readonly end: Uint8Array | undefined;
 }
 
-/** Told as entries are applied; none of it may change the replicated state. */
+/** Callbacks during applying. They must not change replicated state. */
 export interface Effects {
   /** A revision was made: before anything else sees the store, watchers must hear of it. */
   published(revision: number, events: readonly StoreEvent[]): void;
@@ -41,7 +41,7 @@ export interface Machine {
   readonly alarms: Alarms;
   readonly auth: AuthStore;
   readonly effects: Effects;
-  /** Keys that one step of a large change makes; `stepKeysDefault` unless told. */
+  /** Keys changed in one step of a large change. Default: `stepKeysDefault`. */
   readonly stepKeys?: number | undefined;
   /** Whether the backend would be beyond its quota with so many bytes more. */
   isOverQuota(bytes: number): boolean;

@@ -4,7 +4,7 @@ import type { RequestOp, TxnRequest } from "../proto/index.ts";
 import { stepBytes } from "./delete-range.ts";
 import type { PathReader } from "./txn-path.ts";
 
-/** So many single records are answered without a look at their length. */
+/** Up to this many single records are answered without checking their size. */
 const recordsUnseen = 4;
 
 /** Whether it might be too much; to be sure one must look at the store. */

@@ -83,7 +83,7 @@ export function largeTxn(
   const path = new PathReader(choosePath(store, request));
   const { changes, bytes: answered } = weightOf(store, request, path);
   if (changes <= stepKeys && answered <= stepBytes) {
-    // Whoever applies it now compares once more.
+    // The caller will evaluate the comparisons again.
     store.counts.ranges = ranges;
     return undefined;
   }
@@ -107,7 +107,7 @@ interface Steps {
   readonly tx: WriteTx;
   readonly path: PathReader;
   readonly stepKeys: number;
-  /** So many changes end the step. */
+  /** The step ends at this count of changes. */
   pauseAt: number;
   /** Bytes answered since the last pause. */
   bytes: number;

@@ -1,7 +1,7 @@
-// core/auth: users, roles and what they permit (etcd's auth store). It promises etcd's errors in
-// etcd's order, its records byte for byte, and that a change that fails has changed nothing; every
-// member that applies the same requests permits the same. It never hashes, signs or takes time and
-// chance by itself: passwords come hashed, tokens are a provider's. With auth off a check is one test.
+// core/auth: users, roles and permissions (etcd's auth store). Errors, their order and the stored
+// records match etcd's. A failed change changes nothing. Passwords arrive hashed and tokens come from a
+// provider, so this room needs no cryptography, clock or randomness. With auth off, a check costs one
+// comparison.
 export { encodeBase64 } from "./base64.ts";
 export type { AuthBackend, AuthBucket, AuthInfo, AuthLog, TokenProvider } from "./ports.ts";
 export { SimpleTokens, tokenIndex, tokenPrefix } from "./simple-tokens.ts";

@@ -1,10 +1,10 @@
 // What the store of users asks of its surroundings.
 import type { EtcdError } from "../errors/index.ts";
 
-/** Who asks, and what was known of users and roles when that was found out. */
+/** The caller's identity, and the auth revision at which it was established. */
 export interface AuthInfo {
   readonly username: string;
-  /** Of the auth store; 0 says that nobody was found. */
+  /** Revision of the auth store; 0 if no user was identified. */
   readonly revision: number;
 }
 
@@ -38,7 +38,7 @@ export interface TokenProvider {
    * `revision` is the auth store's, `index` the last entry applied before this one.
    */
   assign(username: string, revision: number, prefix: string, index: number): () => string;
-  /** Who shows this token; undefined for one that is unknown, wrong or too old. */
+  /** Returns the token's owner, or undefined if the token is unknown, invalid or expired. */
   infoOf(token: string, revision: number): AuthInfo | undefined;
 }
 

@@ -1,5 +1,5 @@
-// Of all texts only the token that was given lets in, only within its time, and none names an entry
-// that is not a number.
+// Only the issued token authenticates, and only until it expires. No text parses to a non-numeric entry
+// index.
 import { mutateText } from "../../../test/fuzz/mutation.ts";
 import { assert, seededRandom } from "../../base/index.ts";
 import { SimpleTokens, tokenIndex, tokenPrefix } from "./simple-tokens.ts";

@@ -57,7 +57,7 @@ export class AuthState {
     else this.tokens.disable();
   }
 
-  /** One change more. Whoever was let in by what held before may have to ask again. */
+  /** Advances the auth revision. Requests authorised under the old one may have to be repeated. */
   commitRevision(): void {
     this.revision++;
     this.#records.saveRevision(this.revision);
@@ -104,7 +104,7 @@ export class AuthState {
     return this.#users.get(username)?.roles.includes(role) === true;
   }
 
-  /** Of a user that exists. A role that was never made gives nothing. */
+  /** Permissions of an existing user. A missing role grants nothing. */
   permissionsOf(username: string): RangePermissions {
     let permissions = this.#permissions.get(username);
     if (permissions === undefined) {

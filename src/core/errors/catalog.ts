@@ -176,7 +176,7 @@ export const errorByMessage = (message: string): EtcdError | undefined => byMess
 export const watchCancelReasons = {
   emptyRange: "mvcc: watcher range is empty",
   duplicateId: "mvcc: duplicate watch ID provided on the WatchStream",
-  /** Of a negative start revision; a compacted one is told by compact_revision alone. */
+  /** Reason for a negative start revision. A compacted one is reported only by compact_revision. */
   negativeStart: errors.compacted().message,
   permissionDenied: statusText(errors.permissionDenied()),
   invalidAuthToken: statusText(errors.invalidAuthToken()),

@@ -1,9 +1,8 @@
 import { type Code, codeName } from "./code.ts";
 
 /**
- * An answer that is an error: the gRPC code and the text a client sees. Those of the catalogue are
- * made once and shared, so they may be compared with `===`, cost nothing to throw, and their stack
- * says nothing of where they were thrown.
+ * An error as a client sees it: a gRPC code and a text. Catalogue errors are shared objects, so `===`
+ * works and throwing is cheap. Their stack does not show where they were thrown.
  */
 export class EtcdError extends Error {
   override readonly name = "EtcdError";

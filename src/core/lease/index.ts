@@ -1,5 +1,5 @@
-// core/lease: leases, the keys attached to them, and when they expire. Time comes as a parameter in
-// milliseconds of the host's monotonic clock; storing records and deleting keys is the caller's.
+// core/lease: leases, their keys and their expiry. Time is a parameter, in milliseconds of the host's
+// monotonic clock. The caller stores the records and deletes the keys.
 export {
   type LeaseCheckpointed,
   type LeaseRecord,

@@ -17,7 +17,7 @@ import { Promotion } from "./promotion.ts";
 /** Largest TTL etcd takes, in seconds. */
 const leaseTtlMax = 9_000_000_000;
 
-/** So many leases a new leader gives their time in one go: a few milliseconds. */
+/** Leases whose deadline a new leader resets in one step of a few milliseconds. */
 const promotedAtOnce = 10_000;
 
 interface Lease {
@@ -172,7 +172,7 @@ export class Lessor {
     return this.#leases.get(id)?.keys?.size ?? 0;
   }
 
-  /** Those keys in no order, as latin1 text, which compares as their bytes do. */
+  /** A lease's keys in no order, as latin1 text, which compares as their bytes do. */
   keyTexts(id: Id64): string[] {
     return [...(this.#leases.get(id)?.keys ?? [])];
   }
@@ -216,7 +216,7 @@ export class Lessor {
     return this.#leaseOfKey.get(latin1FromBytes(key))?.id ?? 0n;
   }
 
-  /** Those keys, each made when it is asked for. */
+  /** Yields a lease's keys, creating each on demand. */
   *eachKeyOf(id: Id64): Generator<Uint8Array, void> {
     for (const text of this.keyTexts(id)) yield bytesFromLatin1(text);
   }

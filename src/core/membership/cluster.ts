@@ -1,5 +1,5 @@
-// Who belongs to the cluster: the replicated membership (etcd's api/membership.RaftCluster). It is
-// changed only by applying log entries, in the same order on every member.
+// The replicated membership (etcd's api/membership.RaftCluster). It is changed only by applying log
+// entries, in the same order on every member.
 import { assert, compareId64, type Id64 } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import type { ConfChangeContext, Member } from "./member.ts";

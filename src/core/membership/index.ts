@@ -1,5 +1,5 @@
-// core/membership: who belongs to the cluster. Changed only by applied entries; decides nothing about
-// quorums (raft does) and knows no clock. Ids and URLs are as etcd's membership records have them.
+// core/membership: the members of the cluster, with ids and URLs as in etcd's records. Only applied
+// entries change them. Quorums are raft's job.
 export { Cluster, type MembershipChange } from "./cluster.ts";
 export {
   type ConfChangeContext,

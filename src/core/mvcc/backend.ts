@@ -62,7 +62,7 @@ export class RecordRun {
   readonly starts = new Float64Array(RecordRun.countMax);
   readonly ends = new Float64Array(RecordRun.countMax);
 
-  /** Begins anew in `buffer`. */
+  /** Starts over in `buffer`. */
   begin(buffer: Uint8Array): void {
     this.buffer = buffer;
     this.count = 0;

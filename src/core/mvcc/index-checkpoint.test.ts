@@ -17,7 +17,7 @@ function dumpOf({ index, compactedRevision, currentRevision, keyCount }: Store):
     for (let ref = entry; ref !== 0;) {
       keys.get(ref, state);
       const { main, sub, createRevision, version, live, leased } = state;
-      // Of a deleted key compaction keeps the record alone, and of it only the revision counts.
+      // Compaction keeps only a deleted key's tombstone, so only its revision is compared.
       const rest = live ? `${createRevision} v${version} ${leased}` : "dead";
       revisions.push(`${main}.${sub} ${rest}`);
       ref = main > compactedRevision ? keys.older(ref) : 0;

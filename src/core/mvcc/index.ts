@@ -1,9 +1,8 @@
-// mvcc: every key at every revision that is not compacted, in order, and what changed when. It
-// promises etcd's revisions, versions, counts and hashes exactly; a transaction is one revision,
-// which nobody sees before it is whole; compaction costs what it deletes and hashing is sliced, so no
-// call runs long unless the answer itself is long. It never waits, never fails halfway, and does not
-// know that leases, users or raft exist: a transaction returns its events and lease changes to whoever
-// began it. What is borrowed and until when stands beside each function.
+// core/mvcc: every uncompacted revision of every key. Revisions, versions, counts and hashes match
+// etcd's exactly. A transaction is one revision, invisible until it is complete. Compaction and hashing
+// run in slices. The store never waits and never fails halfway. It knows no lessor, users or raft: a
+// transaction returns its events and lease changes to the caller. Each function says which bytes it
+// borrows.
 export {
   type Backend,
   type BackendReader,

@@ -3,7 +3,7 @@ import type { Backend, RecordCursor } from "./backend.ts";
 import { KeyValueView } from "./record/key-value.ts";
 import { KeyState, TreeIndex } from "./tree/index.ts";
 
-/** Of a large record each page takes as long as a small one. */
+/** Each page of a large record costs as much as one small record. */
 const pageShift = 12;
 
 /** Fills an index from bucket `key`, read in revision order (kvstore.go restoreIntoIndex). */

@@ -168,10 +168,10 @@ export class Store {
   }
 
   /**
-   * Tells `visit` the events of main revisions `from` to `to`, in order and never half a revision,
+   * Calls `visit` with the events of main revisions `from` to `to`, in order and never half a revision,
    * until about `budget` records were read or `visit` returns false. An event's bytes are borrowed
-   * until `visit` returns. Returns the first main revision not wholly visited. Whoever refused an event
-   * in the midst of one goes on there with `fromSub`.
+   * until `visit` returns. Returns the first main revision not wholly visited. A caller that stopped
+   * within a revision resumes with `fromSub`.
    */
   eventsBetween(
     from: number,

@@ -149,8 +149,8 @@ export class WriteTx {
   }
 
   /**
-   * How many keys of a range have been deleted so far, none having been made; undefined when that is not
-   * known. Who counts a range as it was before need not look at every key then.
+   * Number of keys deleted so far from a range in which none was created; undefined if unknown. It lets
+   * a reader count the earlier state without visiting every key.
    */
   deletedOf(key: Uint8Array, end: Uint8Array | undefined): number | undefined {
     const swept = this.#swept;
@@ -228,7 +228,7 @@ export class WriteTx {
     if (!this.#isLarge) this.#events.push(new CommittedEvent(event));
   }
 
-  /** Of the key that was changed last. */
+  /** Records a lease change for the key that was changed last. */
   #changeLease(detached: Id64, attached: Id64): void {
     const { buffer, keyStart, keyEnd } = this.#scratch.event;
     const key = this.#events.at(-1)?.key ?? buffer.subarray(keyStart, keyEnd);

@@ -1,6 +1,6 @@
-// Room for one encoded message. V8 keeps small byte arrays on its own heap, but asks the system for
-// each larger one, which costs more than encoding does (docs/adr/0006). So those between the two
-// limits are cut from slabs, as Node cuts its Buffers.
+// Allocates memory for one encoded message. V8 keeps small byte arrays on its own heap, but asks the
+// system for each larger one, which costs more than encoding does (docs/adr/0006). Sizes between the
+// two limits are therefore cut from slabs, as Node cuts its Buffers.
 
 /** Up to here V8 allocates on its heap. */
 const heapBytesMax = 64;

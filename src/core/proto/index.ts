@@ -1,10 +1,10 @@
-// proto: every message of etcd's API, peer protocol and files, as plain objects, and their bytes.
-// For each message Foo: the interface Foo with every field present, makeFoo, decodeFoo, sizeFoo,
-// writeFoo and encodeFoo. Promises: decoding what was encoded gives it back; bytes are those etcd's
-// Go writers make; decoders throw MalformedError and nothing else, and read nothing outside their
-// range. Byte fields of a decoded message are views into the bytes it came from; what encodeFoo
-// returns belongs to the caller, but may share a buffer with others: never transfer its `.buffer`.
-// It never judges a value: an unknown enum number or an empty key is the business of others.
+// core/proto: all messages of etcd's API, peer protocol and files, as plain objects. Each message Foo
+// has an interface with every field present, and makeFoo, decodeFoo, sizeFoo, writeFoo and encodeFoo.
+// - Encoded bytes match those of etcd's Go code.
+// - Decoders throw only MalformedError, and never read outside their range.
+// - Decoded byte fields are views of the input.
+// - The caller owns the result of encodeFoo, but its `.buffer` may be shared. Never transfer it.
+// - Values are not validated: unknown enum numbers and empty keys pass.
 export type {
   EnumDescriptor,
   FieldDescriptor,

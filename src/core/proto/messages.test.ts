@@ -80,7 +80,7 @@ test("a message that was read back is the message that was written, in the same 
 
 test("two encodings one behind the other read as their merger, as the protobuf rules say", () => {
   for (const name of names) {
-    // Of two requests in one entry we keep one, by etcd's order; see dispatch-order.test.ts.
+    // If an entry has two requests, we keep one, by etcd's order (dispatch-order.ts).
     if (name === "etcdserverpb.InternalRaftRequest") continue;
     const pair = fc.tuple(plainArbitrary(name), plainArbitrary(name));
     fc.assert(

@@ -4,11 +4,10 @@ import type { RaftState } from "./state.ts";
 import { votersOf } from "./tracker/configuration.ts";
 
 /**
- * In ticks since the leader was heard of. By chance in [electionTicks, 2 * electionTicks), as in
- * Go's raft; with `rankedElections` a follower whose leader fell silent has a turn instead, so that
- * the first campaign begins one tick after votes are free, and the next long enough after it that
- * votes do not split. Who has failed to be elected, or knows no leader, keeps to chance: others may
- * believe in another order.
+ * Ticks without a leader's message before this node campaigns. As in Go, it is random in
+ * [electionTicks, 2 * electionTicks). With `rankedElections`, a follower of a known leader has a fixed
+ * turn instead (ADR 0020). A node that lost an election or knows no leader stays random, because others
+ * may assume another order.
  */
 export function electionTimeoutTicks(raft: RaftState): number {
   const isRanked = raft.settings.rankedElections && raft.role === "follower";

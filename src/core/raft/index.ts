@@ -1,9 +1,8 @@
-// core/raft: consensus, as go.etcd.io/raft v3.7 does it, one node at a time. A RawNode takes in
-// messages, proposals and ticks, and hands out in each Ready what its host must save, apply and
-// send. Promises: no two nodes apply different entries at one index, whatever is lost, delayed,
-// doubled or restarted, as long as the host saves what it is told before it sends; the same inputs
-// give the same outputs; a Go peer cannot tell it from its own kind. What contradicts itself stops
-// the node with an InvariantError. It never waits, reads a clock, or looks into what it replicates.
+// core/raft: one consensus node, compatible with go.etcd.io/raft v3.7. A RawNode takes messages,
+// proposals and ticks. Each Ready tells its host what to save, apply and send. If hosts save before
+// they send, no two nodes apply different entries at one index. The same inputs give the same outputs.
+// A broken invariant throws InvariantError. The node never waits, reads a clock or inspects the data it
+// replicates.
 export { type AnyConfChange, asV2, decodeChange } from "./conf-change/change.ts";
 export type { Peer } from "./bootstrap.ts";
 export type { Config, ReadOnlyOption } from "./host/config.ts";

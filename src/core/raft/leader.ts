@@ -117,7 +117,7 @@ function receiveAcknowledgement(raft: RaftState, progress: Progress, index: numb
 function receiveRejection(raft: RaftState, progress: Progress, message: Message): void {
   let hint = message.rejectHint;
   if (message.logTerm > 0) {
-    // At the hint the follower is in `logTerm`, and terms only grow along a log. So the logs
+    // At the hint the follower is in `logTerm`, and terms only grow along a log. The logs therefore
     // cannot agree where ours is in a later term: one probe per term, not one per entry.
     hint = raft.log.findConflictByTerm(hint, message.logTerm).index;
   }

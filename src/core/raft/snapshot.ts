@@ -34,7 +34,7 @@ function restore(raft: RaftState, snapshot: Snapshot): "restored" | "ignored" | 
   const index = snapshotIndex(snapshot);
   if (index <= raft.log.committed) return "ignored";
   const confState = snapshotConfState(snapshot);
-  // Who is not in it must not take it: the rest of the code counts on finding itself.
+  // A node must refuse a snapshot whose configuration lacks it: other code relies on finding itself.
   const { voters, learners, votersOutgoing } = confState;
   if (![...voters, ...learners, ...votersOutgoing].includes(raft.id)) return "ignored";
   if (raft.log.matchTerm(index, snapshotTerm(snapshot))) {

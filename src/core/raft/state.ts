@@ -14,7 +14,7 @@ export class RaftState {
   // What must survive a crash (the third is log.committed): saved before it is acted upon.
   /** Never decreases. */
   term = 0;
-  /** Who got our vote in this term; zero for nobody. Never changes from one to another in a term. */
+  /** The node we voted for in this term, or zero. A vote never changes within a term. */
   vote: Id64 = zeroId;
   readonly log: RaftLog;
 
@@ -32,7 +32,7 @@ export class RaftState {
   messagesAfterAppend: Message[] = [];
   readStates: ReadState[] = [];
 
-  // Of a leader.
+  // Leader state.
   /** To whom leadership is being handed over, or zero. Meanwhile nothing is proposed. */
   leadTransferee: Id64 = zeroId;
   /** At or after the last configuration change in the log; no other while it is not applied. */
@@ -48,7 +48,7 @@ export class RaftState {
   electionElapsed = 0;
   /** Leader: since the last heartbeat. */
   heartbeatElapsed = 0;
-  /** In [electionTicks, 2 * electionTicks), drawn anew for every term and role. */
+  /** In [electionTicks, 2 * electionTicks), drawn again for every term and role. */
   randomizedElectionTicks = 0;
 
   constructor(settings: Settings) {

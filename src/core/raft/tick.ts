@@ -26,7 +26,7 @@ function tickLeader(raft: RaftState): void {
   if (raft.electionElapsed >= electionTicks) {
     raft.electionElapsed = 0;
     if (checkQuorum) step(raft, toSelf(raft, MessageType.MsgCheckQuorum));
-    // Who was to take over has not done it in time.
+    // The leadership transfer timed out.
     abortTransfer(raft);
   }
   if (raft.role !== "leader" || raft.heartbeatElapsed < heartbeatTicks) return;

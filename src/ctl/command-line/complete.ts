@@ -105,7 +105,7 @@ function offerValues({ spec: { completions } }: Flag): Offer {
   return { choices, directive: goOn.withFiles };
 }
 
-/** Those that must be given come alone, until they are. */
+/** While required flags are missing, only they are offered. */
 function flagNames(command: Command, begun: string): readonly string[] {
   const required = requiredFlags(command, begun);
   if (required.length > 0) return required;

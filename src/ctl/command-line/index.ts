@@ -1,7 +1,6 @@
-// ctl/command-line: programs whose commands, flags and texts behave as those of Go's cobra and pflag,
-// which etcd's own tools are made with. A program is data: a tree of commands with their flags.
-// It promises the same reading of command lines, the same help, usage and error texts, statuses and
-// suggestions, and scripts with which four shells complete them. It never ends the process.
+// ctl/command-line: command lines that behave like Go's cobra and pflag, which etcd's tools use. A
+// program is a tree of commands with their flags. Parsing, help, errors, exit codes and suggestions
+// match cobra's. It generates completion scripts for four shells. It never exits the process.
 export { atLeast, exactly } from "./argument-rules.ts";
 export type {
   ArgumentRule,

@@ -14,7 +14,7 @@ export interface Program extends CommandSpec {
   readonly helpFooter?: string;
   /** Help texts show the usage alone. */
   readonly helpIsUsage?: boolean;
-  /** Whoever runs it says what was wrong with the command line. */
+  /** If set, the caller prints command line errors itself. */
   readonly isSilentAboutErrors?: boolean;
 }
 

@@ -1,6 +1,6 @@
-// ctl/etcdctl: etcd's command line client, for any etcd. Commands, flags, texts, formats and statuses
-// are those of Go's etcdctl 3.7. It promises to have written everything when it answers, and to load
-// only what the command in hand needs. It never ends the process.
+// ctl/etcdctl: the command line client, for any etcd. Commands, flags, texts, formats and exit codes
+// match Go's etcdctl 3.7. It loads only what a command needs, and writes all output before it returns.
+// It never exits the process.
 import { runProgram, type Surroundings } from "../command-line/index.ts";
 import { exactArguments } from "./input/argument-bytes.ts";
 import { standardOutput } from "../printing/index.ts";

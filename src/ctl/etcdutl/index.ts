@@ -1,5 +1,5 @@
-// ctl/etcdutl: etcd's tool for files of members that do not run. It promises the commands, flags, texts
-// and statuses of Go's etcdutl, and reads a file without changing it. What it does is done by `offline`.
+// ctl/etcdutl: the tool for the files of stopped members. Commands, flags, texts and exit codes match
+// Go's etcdutl. Inspecting a file never changes it. The room `offline` does the work.
 import { runProgram } from "../command-line/index.ts";
 import { standardOutput } from "../printing/index.ts";
 import { program } from "./program.ts";

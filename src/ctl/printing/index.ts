@@ -1,5 +1,5 @@
-// ctl/printing: what etcd's tools print alike, and where. It promises the characters of Go's tablewriter,
-// progress only for people at a terminal, and a quiet end when nobody reads any more.
+// ctl/printing: output shared by etcd's tools. Tables match Go's tablewriter. Progress appears only on
+// a terminal, and a closed pipe ends the output quietly.
 export { bar, Progress } from "./progress.ts";
 export { standardOutput } from "./standard-output.ts";
 export { tableText } from "./table.ts";

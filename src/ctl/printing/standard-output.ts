@@ -35,7 +35,7 @@ export const standardOutput = {
   },
   /** All that was written has gone to where it goes, and nothing is read any more. */
   written: async (): Promise<void> => {
-    // Whoever feeds us may leave the pipe open, and the process would wait for more.
+    // The writer may leave the pipe open, which would keep this process alive.
     if (hasInput) process.stdin.destroy();
     await Promise.all([...used].map((stream) => new Promise((done) => stream.write("", done))));
   },

@@ -1,6 +1,6 @@
-// ctl/quorate: what Quorate's tools do beyond etcd's, for any etcd: the history of keys, and taking changes
-// back. It promises that nothing is changed that somebody else has changed since it was looked at, that what
-// was stored is shown as text whatever it contains, and that a history that was compacted is said to be gone.
+// ctl/quorate: Quorate's own commands, such as showing and reverting the history of keys. They work
+// with any etcd. They never overwrite a concurrent change, they escape stored data, and they report
+// compacted history.
 import { runProgram, type Surroundings } from "../command-line/index.ts";
 import { standardOutput } from "../etcdctl/cluster/index.ts";
 import { program } from "./program.ts";

@@ -60,7 +60,7 @@ export async function seenMembers(
 
 const withoutScheme = (url: string): string => url.replace(/^https?:\/\//, "");
 
-/** Whom the member of the newest term follows. */
+/** The leader according to the member with the newest term. */
 function leaderOf(statuses: readonly MemberStatus[]): bigint | undefined {
   const newest = statuses.toSorted((a, b) => b.raftTerm - a.raftTerm)[0];
   return newest === undefined || newest.leaderId === 0n ? undefined : newest.leaderId;

@@ -9,9 +9,9 @@ export interface StoredSize {
   keys: number;
   /** Live values and tombstones among them. */
   versions: number;
-  /** Of all versions. */
+  /** Size of all versions. */
   bytes: number;
-  /** Of those that a compaction would keep. */
+  /** Size of the versions that a compaction would keep. */
   liveBytes: number;
 }
 
@@ -21,7 +21,7 @@ interface Grouping {
   readonly depth: number;
 }
 
-/** Of each stored record, beside key and value. */
+/** Overhead of a stored record beyond its key and value. */
 const recordBytes = 40;
 
 /** The largest first. */

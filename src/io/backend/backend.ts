@@ -11,11 +11,11 @@ import { BackendSnapshot } from "./snapshot.ts";
 export interface BackendOptions {
   readonly disk: Disk;
   readonly path: string;
-  /** etcd's `--backend-batch-interval`; 100 unless told. */
+  /** etcd's `--backend-batch-interval`. Default: 100. */
   readonly batchIntervalMs?: number | undefined;
-  /** etcd's `--backend-batch-limit`: operations; 10,000 unless told. */
+  /** etcd's `--backend-batch-limit`, in operations. Default: 10,000. */
   readonly batchLimit?: number | undefined;
-  /** Bytes of the page cache; 64 MiB unless told. */
+  /** Size of the page cache. Default: 64 MiB. */
   readonly cacheBytesMax?: number | undefined;
   /** etcd's `--unsafe-no-fsync`. */
   readonly noSync?: boolean | undefined;
@@ -23,9 +23,9 @@ export interface BackendOptions {
   readonly readOnly?: boolean | undefined;
   /** As `onlyGrows` of the database: for a few changes to a large file. */
   readonly onlyGrows?: boolean | undefined;
-  /** A sidecar with the checksums of the file's pages; none is kept unless told. */
+  /** Path of the file with page checksums. By default none is kept. */
   readonly sumsPath?: string | undefined;
-  /** Pages one call of `maybeCommit` may touch at most; 64, a millisecond or two, unless told. */
+  /** Most pages that one `maybeCommit` may touch. Default: 64, about 1 to 2 ms. */
   readonly stepPages?: number | undefined;
   /** Called when `maybeCommit` would have something to do before the interval is over. */
   readonly wake?: (() => void) | undefined;
@@ -45,12 +45,12 @@ export interface BackendMeter {
   defragmented(seconds: number): void;
 }
 
-/** Told when what it stands for is durable, or why it will not be. */
+/** Called when the work is durable, or with the error that prevents it. */
 export type Done = (error: Error | undefined) => void;
 
 /** A batch is committed early when it holds this many bytes. */
 const batchBytesMax = 16 * 1024 * 1024;
-/** Of the pages a step may touch, what one of a small batch touches. */
+/** The share of `stepPages` that a step of a small batch uses. */
 const smallStep = 1 / 4;
 /** Above this the disk is too slow for what is written. */
 const overloadedBytes = 64 * 1024 * 1024;
@@ -118,7 +118,7 @@ export class FileBackend implements Backend {
       readOnly: options.readOnly === true,
       onlyGrows: options.onlyGrows === true,
       sumsPath: options.sumsPath,
-      // Whoever was reading, nothing of such a file may be answered.
+      // A damaged file must serve nothing more, whichever read found the damage.
       onDamage: options.onFailure,
       ...(options.cacheBytesMax === undefined ? {} : { cacheBytesMax: options.cacheBytesMax }),
     });
@@ -270,10 +270,7 @@ export class FileBackend implements Backend {
     });
   }
 
-  /**
-   * Makes the file shorter without a pause; `done` when it is as short as it gets. Who asks while one
-   * is under way is told when that one ends.
-   */
+  /** Shrinks the file while it stays in use. A call during a defragmentation joins the running one. */
   defragment(done: Defragmented): void {
     if (this.#defragmentation !== undefined) {
       this.#defragmentingFor.push(done);

@@ -2,7 +2,7 @@ import type { FileImage, ReadTransaction } from "../bbolt/index.ts";
 
 /**
  * A copy of the whole file as it was at one commit, read in pieces of any size while writes go on
- * (backend.go `Snapshot`). Whoever has it must close it: until then no page it can see is used again.
+ * (backend.go `Snapshot`). The owner must close it: until then no page it can see is used again.
  */
 export class BackendSnapshot {
   readonly #reader: ReadTransaction;

@@ -11,7 +11,7 @@ import { bucketAt, heightMax } from "./tree/walk.ts";
 import type { Work } from "./tree/work.ts";
 
 export interface CheckOptions {
-  /** Problems after which it stops looking; 100 unless told. */
+  /** The check stops after this many problems. Default: 100. */
   readonly problemsMax?: number;
 }
 

@@ -20,13 +20,13 @@ export interface DatabaseOptions {
   readonly path: string;
   /** Only reading; a missing file is an error then. */
   readonly readOnly?: boolean;
-  /** Bytes of pages kept in memory; 64 MiB unless told. */
+  /** Size of the page cache. Default: 64 MiB. */
   readonly cacheBytesMax?: number;
   /** Leaves syncing out: for tests, and etcd's `--unsafe-no-fsync`. */
   readonly noSync?: boolean;
-  /** Of a file that is made; 4096 unless told. */
+  /** Page size of a new file. Default: 4096. */
   readonly pageBytes?: number;
-  /** Permission bits of a file that is made; 0o600 unless told. */
+  /** Permission bits of a new file. Default: 0o600. */
   readonly mode?: number;
   /**
    * Looks for no free pages, which reads the whole tree: what is written goes behind all the rest. For a
@@ -35,9 +35,9 @@ export interface DatabaseOptions {
   readonly onlyGrows?: boolean;
   /** Takes no lock on the file, for who has made sure otherwise that it is alone. */
   readonly isLocked?: boolean;
-  /** A sidecar file with a checksum of every page; none is read or kept unless told. */
+  /** Path of the file with page checksums. By default none is read or kept. */
   readonly sumsPath?: string | undefined;
-  /** Told of a page whose checksum does not hold, before the read of it throws. */
+  /** Called for a page with a wrong checksum, before its read throws. */
   readonly onDamage?: ((error: CorruptFileError) => void) | undefined;
 }
 

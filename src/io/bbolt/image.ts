@@ -6,8 +6,8 @@ const readAheadPages = 64;
 
 /**
  * The file as one transaction sees it, to be copied in pieces (bbolt/tx.go, `WriteTo`): both metas
- * made anew, page 1 one transaction older than page 0, then the pages as they lie in the file. It
- * is `size` bytes exactly. Valid while its transaction is open.
+ * rebuilt, page 1 one transaction older than page 0, then the pages as they lie in the file. It is
+ * `size` bytes exactly. Valid while its transaction is open.
  */
 export class FileImage {
   readonly size: number;

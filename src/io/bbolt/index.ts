@@ -1,9 +1,8 @@
-// io/bbolt: the database file of bbolt 1.5, read and written in place.
-// It promises that a commit is atomic under any crash: pages are written where no state that could
-// be found after it has any, then synced, then the meta page is written and synced. It does its work
-// in steps whose size the caller sets, waits for no device on the caller's thread, and keeps pages in
-// a bounded cache outside the JavaScript heap. Whatever bytes a file holds, reading it gives data or
-// a CorruptFileError with the place. It never takes time or chance, and knows no bucket by name.
+// io/bbolt: reads and writes bbolt 1.5 database files. A commit is atomic under any crash: it writes
+// unreachable pages, syncs, writes the meta page and syncs again. Work runs in steps that the caller
+// sizes, and syncs run off the caller's thread. The page cache is bounded and outside the JavaScript
+// heap. Reading any file gives data or a CorruptFileError with the offset. This room uses no clock or
+// randomness and knows no bucket names.
 export { Batch, type BucketChanges } from "./batch.ts";
 export type { CheckOptions } from "./check.ts";
 export type { CommitOptions } from "./commit.ts";

@@ -1,7 +1,6 @@
-// io/credentials: what knowing somebody costs: bcrypt on threads of its own, and signed tokens by
-// node:crypto. It promises that nothing here holds up the member or its disk for a password, that a
-// password nobody has takes as long as a wrong one, and that a token is verified by the configured
-// method and key alone. It never decides who may do what.
+// io/credentials: bcrypt in worker threads, and signed tokens with node:crypto. Hashing never blocks
+// the member or its disk. An unknown user takes as long as a wrong password. Tokens are verified only
+// with the configured method and key. Permissions belong to core/auth.
 export { bcryptCosts, BcryptPasswords } from "./bcrypt-passwords.ts";
 export { type JwtKey, type JwtMethod, jwtMethod } from "./jwt.ts";
 export { type JwtTokenOptions, JwtTokens } from "./jwt-tokens.ts";

@@ -28,7 +28,7 @@ const tooManyPings = "too_many_pings";
 
 export class GrpcConnection {
   readonly endpoint: Endpoint;
-  /** Told once, when no further call can begin here. */
+  /** Called once, when no further call can begin here. */
   onLeave: () => void = () => {};
   readonly #http2: ClientConnection;
   readonly #receiveBytesMax: number;
@@ -39,7 +39,7 @@ export class GrpcConnection {
   readonly #onWritten = (): void => this.#written();
   readonly #onFlush = (): void => this.#flush();
   #writes = 0;
-  /** Of the write that the socket has not taken whole. */
+  /** Buffers of a write that the socket has not finished. */
   #blocked: readonly Buffer[] | undefined;
   #isHeld = true;
   #opened: (() => void) | undefined;

@@ -1,8 +1,6 @@
-// io/grpc-client: calls to etcd servers, over one HTTP/2 connection at a time to one of several
-// endpoints, in clear, with TLS or through a unix socket. Messages are bytes.
-// It promises that a call ends exactly once, with a status; that a silent server is noticed where
-// keepalive is asked for; and that no answer is longer than its limit. It never repeats a call, never
-// compresses, and does not know what messages say.
+// io/grpc-client: gRPC calls over one HTTP/2 connection at a time, by TCP, TLS or a unix socket.
+// Messages are opaque bytes of limited size. Each call ends exactly once, with a status. Optional
+// keepalive detects a silent server. Calls are never retried or compressed.
 export {
   type CallEvents,
   type CallRequest,

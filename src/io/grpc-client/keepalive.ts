@@ -3,9 +3,9 @@
 import type { After, Cancel } from "./timers.ts";
 
 export interface KeepaliveTimes {
-  /** So long a silence is followed by a ping. */
+  /** Silence before a ping is sent. */
   readonly timeMs: number;
-  /** So long a silence after a ping ends the connection. */
+  /** Silence after a ping before the connection is closed. */
   readonly timeoutMs: number;
 }
 

@@ -6,7 +6,7 @@ const headBytes = 5;
 
 export class MessageSplitter {
   readonly #bytesMax: number;
-  /** Of a message that is not whole, with its head. */
+  /** Pieces of an incomplete message, including its prefix. */
   #kept: Uint8Array[] = [];
   #keptBytes = 0;
   #neededBytes = headBytes;

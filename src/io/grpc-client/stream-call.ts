@@ -41,7 +41,7 @@ export interface ClientCall {
   resume(): void;
 }
 
-/** Of the message being sent; copied before the call that uses it returns. */
+/** Prefix of the message being sent; copied before the call that uses it returns. */
 const prefix = new Uint8Array(5);
 
 function prefixFor(message: Uint8Array): Uint8Array {

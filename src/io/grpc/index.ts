@@ -1,8 +1,7 @@
-// io/grpc: a gRPC server on io/http2: envelope, status, metadata, deadlines and the four kinds of
-// calls, with grpc-go's behaviour and words, because etcd's clients know those.
-// It promises that a handler sees whole messages only, that nothing is called after a call's end, and
-// that what waits for a slow client is bounded or the handler is told. It never interprets messages,
-// never compresses answers, and knows no service.
+// io/grpc: a gRPC server on io/http2, with framing, status, metadata, deadlines and all four kinds of
+// calls. Behaviour and texts match grpc-go, which etcd's clients expect. A handler sees only whole
+// messages, and gets no callback after its call ends. Slow clients cause back-pressure. This room knows
+// no service and never compresses answers.
 export type { CallCounts, CallStats, Gunzip, SlowCalls } from "./call-host.ts";
 export { unknownMethod as unknownMethodStatus } from "./call-head.ts";
 export type { Metadata } from "./metadata.ts";

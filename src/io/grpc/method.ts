@@ -4,7 +4,10 @@ import type { Status } from "./status.ts";
 
 export interface Peer {
   readonly address: string;
-  /** Of the verified client certificate; empty when it has no name, undefined without one. */
+  /**
+   * Common name of the verified client certificate. Empty if it has none; undefined without a
+   * certificate.
+   */
   readonly commonName: string | undefined;
 }
 

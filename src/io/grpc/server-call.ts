@@ -82,7 +82,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   /** It, while it waits for its answer, for those who want to hear of slow ones. */
   #kept: Uint8Array | undefined = undefined;
   #keptAt = 0;
-  /** Of an answer in parts. */
+  /** State of an answer that is sent in parts. */
   #parts: AnswerParts | undefined = undefined;
 
   constructor(

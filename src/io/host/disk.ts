@@ -13,7 +13,7 @@ export interface OpenOptions {
   readonly exclusive?: boolean;
   /** Cuts it to nothing. */
   readonly truncate?: boolean;
-  /** Permission bits of a file that is made, before the umask; 0o600 unless told. */
+  /** Permission bits of a new file, before the umask. Default: 0o600. */
   readonly mode?: number;
 }
 
@@ -38,7 +38,7 @@ export interface Disk {
   /** Replaces `to`. Durable after a sync of the directories it left and entered. */
   rename(from: string, to: string): void;
   unlink(path: string): void;
-  /** Makes the directory and those above it; content when it is there. 0o700 unless told. */
+  /** Creates the directory and its parents, unless they exist. Default mode: 0o700. */
   mkdir(path: string, mode?: number): void;
   /** Removes the file or the whole tree; content when it is not there. */
   rmtree(path: string): void;

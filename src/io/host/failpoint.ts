@@ -1,11 +1,11 @@
 import type { Clock } from "./clock.ts";
 
 /**
- * A named place where a test may stop, delay or break the program, under gofail's names
- * (`walBeforeSync`). Whoever has no use for it passes nothing and pays nothing.
+ * A named place where a test may stop, delay or break the program, with gofail's names
+ * (`walBeforeSync`). Without a failpoint function it costs nothing.
  *
- * A returned text is the error of a `string` failpoint; throwing is a `panic` one. Where a sleep is to
- * hold up less than the process, the place brings `sleep`, which gets the milliseconds.
+ * A returned text is the error of a `string` failpoint; a `panic` one throws. A place passes `sleep` if
+ * a delay should block less than the whole process.
  */
 export type Failpoint = (name: string, sleep?: (ms: number) => void) => string | undefined | void;
 

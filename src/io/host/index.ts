@@ -1,7 +1,6 @@
-// io/host: the outside world as ports. A room that needs a disk, a clock or chance is given one and
-// never takes it; the simulator gives its own. It promises that nothing here decides anything about
-// etcd, and that every refusal of a disk is a DiskError with Go's words. It never keeps state.
-// The implementations on Node stand behind a door of their own, node/index.ts.
+// io/host: interfaces for disk, clock, randomness and log. Rooms are given these ports, so the
+// simulator can supply its own. Every disk failure is a DiskError with Go's text. The implementations
+// for Node are in node/index.ts.
 export { type Cancel, type Clock, every } from "./clock.ts";
 export {
   type Disk,

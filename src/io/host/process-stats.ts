@@ -24,7 +24,7 @@ export interface ProcessStats {
   readonly startedSeconds: number;
   readonly fileLimit: number;
   openFiles(): number;
-  /** Of the machine's network name space. */
+  /** Bytes received in the whole network namespace. */
   readonly receivedBytes: number;
   readonly sentBytes: number;
   readonly activeResources: number;
@@ -34,7 +34,7 @@ export interface ProcessStats {
   readonly heapUsedBytes: number;
   readonly heapLimitBytes: number;
   readonly externalBytes: number;
-  /** Of all time. */
+  /** Total bytes allocated since the start. */
   readonly allocatedBytes: number;
   /** Unix time; 0 before the first collection. */
   readonly lastGcSeconds: number;

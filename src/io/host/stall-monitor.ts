@@ -13,7 +13,7 @@ const looksToRest = 50;
 const warnFromMs = 150;
 /** Lines, at most one in so long. */
 const warnEveryMs = 10_000;
-/** Of the histogram of delays. */
+/** Bucket bounds of the delay histogram. */
 export const stallBoundsSeconds: readonly number[] = [
   0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.15, 0.25, 0.5, 1, 2.5, 5,
 ];

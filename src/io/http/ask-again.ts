@@ -2,9 +2,9 @@
 import type { PeerCallRequest } from "./peer-exchange.ts";
 
 /**
- * Of a call that failed on a connection that was used before, and without an answer: the server may
- * have closed it just as it was used again, and then has not looked at the request. It may have died
- * after it did, too, so only questions are asked again (RFC 9110 9.2.2); a proposal would be made twice.
+ * Whether to retry a call that got no answer on a reused connection. The server may have closed it
+ * before reading the request, or died afterwards. Only idempotent requests are retried (RFC 9110
+ * 9.2.2), so no proposal is made twice.
  */
 export const isAskedAgain = ({ method }: PeerCallRequest, code: string | undefined): boolean =>
   code === "ECONNRESET" && method === "GET";

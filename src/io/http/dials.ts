@@ -1,6 +1,6 @@
-// How many connections lead to one place. Each dial that is given up and made anew stands in a slow
-// server's queue before those that count: so few are under way at a time, and one after a dial that has
-// failed. One that was begun goes on when its call is given up, and serves the next (http.Transport).
+// Limits concurrent dials to one address. Abandoned dials clog a slow server's accept queue, so few run
+// at once, and only one after a failure. A dial outlives its call and serves the next one, as in Go's
+// http.Transport.
 
 /** Dials under way at once to one place. */
 export const dialsMax = 16;
@@ -37,7 +37,7 @@ export class Dials {
     else this.#waiting.add(caller);
   }
 
-  /** It does not want a connection any more. Of one that it has we hear by `closed`, then `leave`. */
+  /** The caller no longer wants a connection. If it has one, `closed` and `leave` follow. */
   giveUp(caller: Caller): void {
     this.#waiting.delete(caller);
     for (const dial of this.#dialling) if (dial.caller === caller) dial.caller = undefined;
@@ -78,7 +78,7 @@ export class Dials {
   #begin(caller: Caller): void {
     this.#beginning = caller;
     caller.begin();
-    // Who did not dial was given a connection that was free.
+    // A caller that did not dial got an idle connection.
     if (this.#beginning !== undefined) this.#served.add(caller);
     this.#beginning = undefined;
   }

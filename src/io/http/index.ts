@@ -1,7 +1,6 @@
-// io/http: the front door of a port. It listens, speaks TLS when told to, and hands every connection
-// to HTTP/2 or to Node's HTTP/1 server by its first bytes.
-// It promises that silent or half-open peers are let go, and that a listener's connections have a
-// limit. It never answers a request itself and knows no path.
+// io/http: listens on a port, with TLS if configured. A connection's first bytes decide between HTTP/2
+// and Node's HTTP/1 server. Silent and half-open connections are closed, and their number is limited.
+// This room knows no paths.
 export type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 export { isAskedAgain } from "./ask-again.ts";
 export { gunzip } from "./gunzip.ts";

@@ -17,7 +17,7 @@ export interface ListenerLimits {
   readonly http1HeadersTimeoutMs: number;
   /** HTTP/1: the whole request; answers may take longer. */
   readonly http1RequestTimeoutMs: number;
-  /** Of a connection between two requests; 0 for as long as it likes. */
+  /** Idle time allowed between two requests; 0 for no limit. */
   readonly http1KeepAliveTimeoutMs: number;
 }
 

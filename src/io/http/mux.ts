@@ -14,7 +14,7 @@ import { commonNameOf } from "./tls/common-name.ts";
 import type { ServerTls } from "./tls/server-tls.ts";
 import { type HandshakeCounts, type Rejection, TlsAcceptor } from "./tls/tls-acceptor.ts";
 
-/** Who is at the other end. */
+/** The other end of a connection. */
 export interface RemotePeer {
   readonly address: string;
   /** Common name of the client certificate, when TLS verified one; empty when that has no name. */

@@ -48,7 +48,7 @@ export class PeerAgents {
     return this.#secure;
   }
 
-  /** Of a kept connection; undefined where each call has its own. */
+  /** The dial limiter for reused connections; undefined if each call has its own connection. */
   dialsTo(to: RequestOptions): Dials | undefined {
     return this.#options.keepAlive === true ? this.#placeOf(to) : undefined;
   }
@@ -59,7 +59,7 @@ export class PeerAgents {
     for (const socket of this.#dialling) socket.destroy();
   }
 
-  /** Asks for its options at each connection, and resumes no session: each is verified anew. */
+  /** Asks for its options at each connection, and resumes no session: each is verified in full. */
   #tlsAgent(): TlsAgent {
     const { Agent: NodeTlsAgent } = nodeHttps();
     const tls = this.#tls;

@@ -1,8 +1,8 @@
 import { isIPv6, type Socket } from "node:net";
 
 /**
- * Who is at the other end, as Go prints it: `host:port`, or "@" of a unix socket. A listener of both families
- * sees IPv4 clients in IPv6 clothes.
+ * The remote address as Go prints it: `host:port`, or "@" for a unix socket. A dual-stack listener sees
+ * IPv4 clients as IPv4-mapped IPv6.
  */
 export function remoteAddressOf({ remoteAddress, remotePort }: Socket): string {
   if (remoteAddress === undefined) return "@";

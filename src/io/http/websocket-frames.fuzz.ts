@@ -65,7 +65,7 @@ export function fuzzWebSocketOne(seed: number): string {
   return whole.slice(whole.lastIndexOf(";") + 1);
 }
 
-/** So many inputs from the seed on; how often each ended how. */
+/** Runs `rounds` inputs from seed `first`, and counts the outcomes. */
 export function fuzzWebSocket(first: number, rounds: number): ReadonlyMap<string, number> {
   const ends = new Map<string, number>();
   for (let seed = first; seed < first + rounds; seed++) {

@@ -3,7 +3,7 @@
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { clientPreface, frameHeaderBytes, framePayloadBytesMax, readUint31 } from "./frame.ts";
 
-/** Who takes the frames. The payload is bytes[start, end), borrowed until the call returns. */
+/** Receives frames. The payload is bytes[start, end), borrowed until the call returns. */
 export interface FrameSink {
   onFrame(
     type: number,

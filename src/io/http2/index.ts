@@ -1,8 +1,7 @@
-// io/http2: an HTTP/2 server engine (RFC 9113, RFC 7541) on any duplex stream. The connection itself
-// is sans-I/O: bytes in, bytes out, time as an argument; the server joins it to sockets.
-// It promises that what a peer can make it hold or do has a bound (docs/limits.md), that small
-// answers are not starved by large ones, and one write per connection and round of the event loop.
-// It never interprets what it carries, never pushes, never compresses, and never waits.
+// io/http2: an HTTP/2 server (RFC 9113, RFC 7541) on any duplex stream. A connection takes bytes and
+// the time, and returns bytes; the server joins it to a socket. A peer's use of memory and CPU is
+// bounded (docs/limits.md), and large answers do not starve small ones. Each connection writes once per
+// round of the event loop. It never pushes, and never inspects or compresses payloads.
 export {
   concurrentStreamsMax,
   type ConnectionHost,

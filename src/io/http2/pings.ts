@@ -1,5 +1,5 @@
-// Who may ping whom and how often. The rules are grpc-go's (internal/transport/http2_server.go), so
-// that a client tuned against etcd meets the same answers.
+// Keepalive pings and their enforcement. The rules are grpc-go's (internal/transport/http2_server.go),
+// so that a client tuned against etcd meets the same answers.
 import { ConnectionError, errorCode } from "./error-code.ts";
 
 export interface KeepalivePolicy {

@@ -21,7 +21,7 @@ export interface BudgetLimits {
   readonly looseBytesMax: number;
   readonly looseBytesEver: number;
   readonly sparedBytes: number;
-  /** Of header blocks above their limit, which are read for their tables' sake. */
+  /** Budget for oversized header blocks, which must be read to keep the HPACK tables in step. */
   readonly longHeadBytesMax: number;
 }
 

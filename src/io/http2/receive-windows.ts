@@ -7,7 +7,7 @@
 //   to nothing, so that only granted messages flow; at half of that the windows are given back.
 //   A stream without a message under way waits for that.
 // - Until the peer has acknowledged those SETTINGS, the connection's window is not refilled.
-// So one connection makes us hold at most heldBytesHigh + connectionWindowBytes + the larger of
+// One connection thus holds at most heldBytesHigh + connectionWindowBytes + the larger of
 // grantBytesMax and one message. What all of them may hold together is the budget's business: while it
 // is scarce, heldBytesHigh is less, and a grant waits until others have given theirs back.
 import { ConnectionError, errorCode } from "./error-code.ts";

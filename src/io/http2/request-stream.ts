@@ -16,7 +16,7 @@ export type { RequestListener } from "node:http";
  * whole. Others go on as they are read, and what becomes of them is their handler's affair.
  */
 const wholeBodyBytesMax = 4 * 1024 * 1024;
-/** Of those others on one connection. A further one waits behind its first window until another has ended. */
+/** Streamed bodies per connection. A further one waits after its first window until another ends. */
 export const openBodiesMax = 100;
 /** What a body without a length may bring before it is one of them. */
 const freeBytes = defaultWindowBytes / 2;
@@ -80,7 +80,7 @@ function headersOf({ fields, authority }: RequestHead): Record<string, string> {
 
 class RequestStream extends Http2Stream {
   readonly #requests: Requests;
-  /** Of a body that is held until it is whole; else undefined. */
+  /** Length of a body that is buffered whole; otherwise undefined. */
   readonly #length: number | undefined;
   #isOpenBody = false;
   readonly #request: StreamRequest;

@@ -1,6 +1,6 @@
 // What etcd's metrics of the transport count, as plain fields that are read when someone asks.
 
-/** Of one other member; the names in parentheses are etcd's, under `etcd_network_`. */
+/** Counters for one peer. The names in parentheses are etcd's, under `etcd_network_`. */
 export class PeerCounters {
   /** Whether it is active now (active_peers). */
   active = 0;

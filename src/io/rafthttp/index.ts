@@ -1,8 +1,6 @@
-// io/rafthttp: what members say to each other, as etcd's package of this name does it on the wire:
-// streams for the small and frequent, POST for what finds no stream, databases piece by piece. It
-// promises that messages of one stream arrive in order, once or not at all, that raft is told when
-// some may be lost, and that no queue, body or buffer grows without limit. It decides nothing about
-// raft, owns no socket, and never waits longer than its limits say.
+// io/rafthttp: etcd's peer protocol. Frequent messages use streams, POST is the fallback, and databases
+// go in pieces. Messages of one stream arrive in order, at most once. Possible losses are reported to
+// raft. Every queue, buffer and wait has a limit. This room owns no socket and makes no raft decisions.
 export { PeerCounters, TransportCounters } from "./counters.ts";
 export { type AskPeer, type PeerAnswer, peerAsker, type PeerQuestion } from "./peer-asker.ts";
 export {

@@ -37,7 +37,7 @@ export interface SnapshotStore {
   freeBytes?(): number;
 }
 
-/** Told what histograms and traces want to know, as it happens. */
+/** Receives events for histograms and traces. */
 export interface TransportObserver {
   /** Smoothed, once in a while (etcd_network_peer_round_trip_time_seconds). */
   roundTrip?(id: Id64, seconds: number): void;
@@ -68,7 +68,7 @@ export interface TransportLimits {
   readonly writeTimeoutMs: number;
   /** From dialling a stream to its answer, without TLS. */
   readonly dialTimeoutMs: number;
-  /** So much longer an answer may take with TLS. */
+  /** Extra time allowed for an answer over TLS. */
   readonly handshakeTimeoutMs: number;
   /** One dial of a stream in such a time, as an average; a burst of one. */
   readonly dialIntervalMs: number;

@@ -7,7 +7,7 @@ export interface MajorMinor {
 
 const shape = /^(\d{1,9})\.(\d{1,9})\.(\d{1,9})(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?$/;
 
-/** Who says nothing is etcd 2.0. Undefined for what is no version. */
+/** An empty text means etcd 2.0. Returns undefined for an invalid version. */
 export function parseVersion(text: string): MajorMinor | undefined {
   const found = shape.exec(text === "" ? "2.0.0" : text);
   return found === null ? undefined : { major: Number(found[1]), minor: Number(found[2]) };
@@ -21,7 +21,7 @@ export const compareVersions = (a: MajorMinor, b: MajorMinor): number =>
 export const hasStreams = ({ major, minor }: MajorMinor): boolean =>
   (major === 2 && minor >= 1 && minor <= 3) || (major === 3 && minor <= 7);
 
-/** Of the other side and of this one. */
+/** One side's server version and minimum cluster version. */
 export interface VersionPair {
   readonly server: MajorMinor | undefined;
   readonly minCluster: MajorMinor | undefined;

@@ -35,7 +35,7 @@ export class DatabaseReceiver {
   /** Bytes that a sync was begun for. */
   #synced = 0;
   #isSyncing = false;
-  /** Told once by the disk: what it lost it does not tell again. */
+  /** Remembered because the disk reports a failed sync only once. */
   #syncFailure: Error | undefined;
   #whenSynced: (() => void) | undefined;
   #over = false;

@@ -1,7 +1,7 @@
 // io/snap: the files of `member/snap` that are not the live database: raft snapshots (`.snap`) and
-// databases received from other members (`.snap.db`). It promises that a file has its final name
-// only when it is whole and durable, and that a broken one is put aside, never used. It decides
-// neither when a snapshot is made nor which database is installed.
+// databases received from other members (`.snap.db`). A file gets its final name only when it is
+// complete and durable. A broken one is set aside. The member decides when to make or install a
+// snapshot.
 export { type DatabaseReceiver } from "./database-receiver.ts";
 export { SnapError, type SnapErrorCode } from "./snap-error.ts";
 export { decodeSnapFile } from "./snap-file.ts";

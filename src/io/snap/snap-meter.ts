@@ -1,6 +1,6 @@
 // Durations of snapshot work, for the metrics.
 
-/** Told how long things took, in seconds. */
+/** Receives durations, in seconds. */
 export interface SnapMeter {
   encodedSnap(seconds: number): void;
   syncedSnap(seconds: number): void;

@@ -1,7 +1,6 @@
-// io/wal: the write-ahead log in etcd's own files, so that either program opens what the other
-// wrote. It promises that what `done` confirmed is read back after any crash, in order, and that a
-// damaged log is refused or cut only where a torn write explains the damage. It never retries a
-// sync, never decides what to log, and never waits: whoever calls goes on and is called back.
+// io/wal: the write-ahead log, in etcd's format. Records confirmed by `done` survive any crash, in
+// order. A damaged log is refused, unless a torn write explains the damage; then it is cut. A failed
+// sync is never retried. Completion is reported by callback.
 export { emptyHardState, isEmptyHardState } from "./hard-state.ts";
 export {
   newestSnapshotEntry,

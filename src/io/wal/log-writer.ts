@@ -35,7 +35,7 @@ const zeroAheadBytesDefault = 1024 * 1024;
 const largeWriteBytesDefault = 1024 * 1024;
 /** Syncs of so many bytes and more are given no zeros: of what a journal commit writes about half. */
 const zeroAheadSyncBytesMax = 8 * 1024;
-/** Of the average of a write: how much the newest counts. */
+/** Weight of the newest write in the moving average. */
 const averageShare = 1 / 16;
 const nobody: Synced[] = [];
 
@@ -317,7 +317,7 @@ export class LogWriter {
     };
     try {
       disk.rename(newborn.temporaryPath, newborn.path);
-      // Opened anew, so that errors speak of the file by its name.
+      // Reopened so that errors show the file's final name.
       const file = disk.open(newborn.path);
       this.#file.close();
       this.#file = file;

@@ -165,9 +165,9 @@ export class RecordDecoder {
   }
 
   /**
-   * A sector of zeros inside a record was never written: the crash came in between. So did it where
-   * zeros begin inside a sector, with nothing behind the record: a write the disk refused midway.
-   * etcd refuses that log; the mark says here that nobody was told of the record.
+   * An all-zero sector inside a record was never written before the crash. Zeros from mid-sector on,
+   * with nothing after the record, mean a write that failed midway. etcd refuses that log; our mark
+   * shows that the record was not acknowledged.
    */
   #isTorn(reader: SegmentReader, length: number): boolean {
     if (this.#endsInZeros(reader, length)) return true;

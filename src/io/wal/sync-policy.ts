@@ -1,6 +1,6 @@
 /** What `adaptive` takes for a quick disk, in milliseconds. */
 const quickMs = 0.25;
-/** So many quick answers in a row before the first sync on the calling thread. */
+/** Consecutive fast syncs needed before syncing on the calling thread. */
 const quickStreak = 64;
 /** What an answer that is neither quick nor slow takes away: one among some quick ones changes nothing. */
 const hesitation = 8;

@@ -17,7 +17,7 @@ export type WalErrorCode =
   | "unexpectedBlock"
   /** Bytes whose checksum holds and that are no protobuf message: another program's work. */
   | "malformed"
-  /** A write or sync failed before: the log takes nothing more until it is opened anew. */
+  /** A write or sync failed before: the log takes nothing more until it is reopened. */
   | "failed"
   | "closed"
   | "invalidSnapshot";

@@ -17,11 +17,11 @@ export interface WalOptions {
   readonly meter?: WalMeter;
   /** gofail's walBeforeSync and walAfterSync. */
   readonly failpoint?: Failpoint | undefined;
-  /** A segment is cut when it reaches this; 64,000,000 unless told. */
+  /** A segment is cut at this size. Default: 64,000,000. */
   readonly segmentBytes?: number;
-  /** Zeros kept in front of the log; 1 MiB unless told, 0 for none, none with `inline`. */
+  /** Zeros written ahead of the log. Default: 1 MiB. 0 and `inline` write none. */
   readonly zeroAheadBytes?: number;
-  /** A write of so much is done off the calling thread, except with `inline`; 1 MiB unless told. */
+  /** Writes of this size run off the calling thread, except with `inline`. Default: 1 MiB. */
   readonly largeWriteBytes?: number | undefined;
   /** `--unsafe-no-fsync`: nothing is ever synced. */
   readonly unsafeNoFsync?: boolean;

@@ -31,7 +31,7 @@ export interface SnapshotStatus {
   readonly totalKeys: number;
   /** Up to the last page that may be in use; free pages count. */
   readonly totalBytes: number;
-  /** Of the storage, as `3.7.0`; empty before etcd 3.6. */
+  /** Storage version, such as `3.7.0`; empty before etcd 3.6. */
   readonly version: string;
 }
 

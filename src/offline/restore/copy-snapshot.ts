@@ -9,7 +9,7 @@ const digestBytes = 32;
 const sectorBytes = 512;
 /** Small enough to stay in the processor's cache from reading to writing: half the time of 8 MiB. */
 const pieceBytes = 256 * 1024;
-/** So much is written before the disk is told: it works meanwhile, and the last sync waits for less. */
+/** Bytes written between background syncs, which shorten the final sync. */
 const syncedBytes = 64 * 1024 * 1024;
 
 export interface CopyOptions {
@@ -18,7 +18,7 @@ export interface CopyOptions {
   readonly to: string;
   /** Leaves the digest unread: for what was copied from a data directory. */
   readonly skipHashCheck: boolean;
-  /** Told of the bytes copied so far, and of all. */
+  /** Called with the bytes copied so far and the total. */
   readonly progress?: ((copied: number, total: number) => void) | undefined;
 }
 

@@ -1,4 +1,4 @@
-// Who is in the cluster that begins with a restored snapshot: flags, read as a member reads them.
+// The first members of a restored cluster, from flags read as a member reads them.
 import { createHash } from "node:crypto";
 import { lookup } from "node:dns/promises";
 import {
@@ -10,7 +10,7 @@ import {
 import { urlProblem } from "../../base/index.ts";
 
 export interface FounderOptions {
-  /** Of the member whose directory is made; it stands in `initialCluster`. */
+  /** Name of the member being restored. It must appear in `initialCluster`. */
   readonly name: string;
   /** `name=url,name=url` */
   readonly initialCluster: string;

@@ -1,3 +1,3 @@
-// offline/restore: the directory of a member made from a snapshot. It promises a whole and durable one, or
-// none: a server that finds what an interrupted restore left never takes it for a member's.
+// offline/restore: makes a member's directory from a snapshot. The result is complete and durable. A
+// server never mistakes the remains of an interrupted restore for a member.
 export { type RestoreOptions, restoreSnapshot } from "./restore.ts";

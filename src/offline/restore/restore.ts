@@ -20,7 +20,7 @@ export interface RestoreOptions extends FounderOptions {
   readonly snapshotPath: string;
   /** Does not exist, or is empty. */
   readonly dataDirectory: string;
-  /** `member/wal` of the data directory unless told; it does not exist. */
+  /** Default: `member/wal` in the data directory. It must not exist yet. */
   readonly walDirectory?: string | undefined;
   /** For a file copied from a data directory, which has no checksum. Its pages are checked instead. */
   readonly skipHashCheck?: boolean;

@@ -1,5 +1,5 @@
-// offline/upkeep: changes to the database of a member that does not run. Each is a commit or several, so
-// that it may be interrupted at any moment.
+// offline/upkeep: changes the database of a stopped member. Every change consists of commits, so it is
+// safe to interrupt.
 export { defragmentFile } from "./defragment.ts";
 export { migrateStorage, type MigrateOptions } from "./migrate.ts";
 export { firstKnownVersion, isLess, parseVersion, type StorageVersion } from "./storage-version.ts";

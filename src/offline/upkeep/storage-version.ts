@@ -1,6 +1,6 @@
 // Versions of the storage, and the steps between them (storage/schema/migration.go).
 
-/** Of etcd: only major and minor mean something for files. */
+/** An etcd version. Only major and minor matter for files. */
 export interface StorageVersion {
   readonly major: number;
   readonly minor: number;

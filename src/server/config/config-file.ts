@@ -267,7 +267,7 @@ function read(path: string): string {
   return converted(() => yamlText(bytes));
 }
 
-/** Of `ENOENT: no such file or directory, open '…'` what the system says. */
+/** Extracts the system's text from `ENOENT: no such file or directory, open '…'`. */
 const systemWords = (message: string): string => /^\w+: (.*?), \w+/.exec(message)?.[1] ?? message;
 
 /** Loads the parser only for who has a file. */

@@ -82,7 +82,7 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   /** Peers are called from the advertised address. */
   readonly setsLocalAddress: boolean;
   readonly unsafeNoFsync: boolean;
-  /** Of the database, in bytes. */
+  /** Size of the database's page cache. */
   readonly pageCacheBytes: number;
   readonly clearsNoSpaceAlarm: boolean;
   readonly socketReusePort: boolean;
@@ -301,7 +301,7 @@ type Founding = Pick<
   "initialCluster" | "initialClusterState" | "initialClusterToken" | "discovery" | "dns"
 >;
 
-/** Who the first members are, or how to find them. */
+/** Reads the initial members, or the way to discover them. */
 function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[]): Founding {
   const text = (name: string): string => values.text.get(name) ?? "";
   const discovery = readDiscovery(text, values);

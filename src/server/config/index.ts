@@ -1,6 +1,5 @@
-// server/config: what the operator asked for: flags, ETCD_* variables and configuration files, as etcd reads
-// them, checked and made into one Config. It promises that nothing is half understood: a value is taken as
-// etcd takes it, or refused in etcd's words. It opens no socket and touches no disk but the file it is given.
+// server/config: turns flags, ETCD_* variables and a configuration file into one checked Config. Each
+// value is read as etcd reads it, or refused with etcd's text. The only I/O is reading that file.
 export { type Config, configFrom } from "./config.ts";
 export { type DiscoveryConfig, discovers, type DnsConfig } from "./config-discovery.ts";
 export { readConfigFile, readConfigText } from "./config-file.ts";

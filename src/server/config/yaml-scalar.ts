@@ -1,5 +1,5 @@
-// What a scalar of a YAML file is to etcd: go-yaml 2's resolve.go. Of YAML 1.1 it leaves out numbers of
-// base 60, and what looks like a point in time stays text.
+// Resolves YAML scalars as etcd does (go-yaml 2's resolve.go). Unlike YAML 1.1, base-60 numbers and
+// timestamps stay text.
 
 /** Whole numbers are bigints. */
 export type YamlScalar = string | boolean | null | number | bigint;
@@ -17,7 +17,7 @@ const words: ReadonlyMap<string, YamlScalar> = new Map<string, YamlScalar>([
   ...["-.inf", "-.Inf", "-.INF"].map((word) => [word, -Infinity] as const),
 ]);
 
-/** Of a scalar without quotes and tag. */
+/** Resolves a scalar without quotes and tag. */
 export function plainScalar(text: string): YamlScalar {
   const word = words.get(text);
   if (word !== undefined) return word;
@@ -59,7 +59,7 @@ const kindOf = (value: YamlScalar): string =>
           ? "float"
           : "str";
 
-/** Of a scalar with a tag; throws with go-yaml's words. A tag of somebody's own says nothing. */
+/** Resolves a tagged scalar, or throws with go-yaml's text. Custom tags are ignored. */
 export function taggedScalar(tag: string, text: string): YamlScalar {
   if (!tag.startsWith(standard)) return text;
   const kind = tag.slice(standard.length);

@@ -10,7 +10,7 @@ export type TermAct = (typeof acts)[number];
 export interface Term {
   readonly act: TermAct;
   readonly value: TermValue;
-  /** Told each time in turn; all must allow it. */
+  /** Conditions, checked in order at each hit. All must allow the action. */
   readonly allows: readonly (() => boolean)[];
 }
 

@@ -51,7 +51,7 @@ const failpointNames = [
   "walBeforeSync",
 ] as const;
 
-/** Those where etcd stops raft's goroutine or the applier's: here the member alone stops for a sleep. */
+/** Failpoints in etcd's raft or apply goroutine. A sleep there holds only the member. */
 const isOfTheMember = (name: string): boolean => /^(raft|beforeApply)/.test(name);
 
 interface Armed {

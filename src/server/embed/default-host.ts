@@ -1,5 +1,5 @@
-// Who listens everywhere and does not say where, is known to others by this machine's own address, as in
-// embed.Config.UpdateDefaultClusterFromName: "localhost" would lead them to themselves.
+// A member that listens on all addresses and advertises none uses this machine's address, because
+// "localhost" is useless to others (embed.Config.UpdateDefaultClusterFromName).
 import { readFileSync } from "node:fs";
 import { networkInterfaces, type NetworkInterfaceInfo } from "node:os";
 import type { Log } from "../../io/host/index.ts";

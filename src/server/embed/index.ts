@@ -1,5 +1,5 @@
-// server/embed: the composition root. The only place that makes a disk, a socket or a clock, and the
-// process around them: flags, log, signals, exit codes.
+// server/embed: the composition root. It creates the real disk, sockets and clock, and runs the
+// process: flags, log, signals and exit codes.
 import type * as start from "./start.ts";
 
 export {

@@ -72,7 +72,7 @@ const counts = ({ requestBytes }: CallStats, requests: number, responses: number
   responses,
 });
 
-/** Of a transaction the branch that was taken counts; of one that failed, nothing. */
+/** Counts the branch that a transaction took. A failed transaction counts nothing. */
 function txnCounts(stats: CallStats): Counts {
   const { request, response } = stats;
   // One that could not be read has no answer either.

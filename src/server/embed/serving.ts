@@ -23,7 +23,7 @@ import { requestStats } from "./request-stats.ts";
 export interface Serving {
   readonly grpc: GrpcServer;
   readonly http: ClientHttp;
-  /** Of the plain paths; a metrics port serves some of them. */
+  /** Options of the plain HTTP paths. A metrics port serves some of them. */
   readonly httpOptions: HttpOptions;
 }
 

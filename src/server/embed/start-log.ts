@@ -80,7 +80,7 @@ function startFields(config: Config, disk: Disk): Record<string, unknown> {
     "local-address": inferredAddress(config) ?? "",
     cors: config.cors.toSorted(),
     "host-whitelist": config.hostWhitelist.toSorted(),
-    // Whoever has begun before goes by its log.
+    // A restarted member follows its log and ignores the flag.
     "initial-cluster": wasInitialized ? "" : foundersText(config),
     "initial-cluster-state": config.initialClusterState,
     "initial-cluster-token": wasInitialized ? "" : config.initialClusterToken,
@@ -112,7 +112,7 @@ function foundersText({ discovery, name, advertisePeerUrls, initialCluster }: Co
   return pairs.toSorted().join(",");
 }
 
-/** Of the lines that begin and end a stop. */
+/** Fields of the log lines that begin and end a stop. */
 export const closingFields = (config: Config): LogFields => ({
   name: config.name,
   "data-dir": config.dataDirectory,

@@ -93,7 +93,7 @@ export function fuzzGatewayOne(seed: number): string {
   }
 }
 
-/** So many inputs from the seed on; how often each ended how. */
+/** Runs `rounds` inputs from seed `first`, and counts the outcomes. */
 export function fuzzGateway(first: number, rounds: number): ReadonlyMap<string, number> {
   const ends = new Map<string, number>();
   for (let seed = first; seed < first + rounds; seed++) {

@@ -13,7 +13,7 @@ import { flatten, joined, lengthField, varint, varintField, type WirePart } from
 
 const utf8 = new TextEncoder();
 
-/** So much JSON is taken apart in one step. */
+/** Bytes of JSON parsed in one step. */
 const stepBytes = 128 * 1024;
 
 /** One JSON value as a message of the type; throws JsonError. */

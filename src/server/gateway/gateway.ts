@@ -43,7 +43,7 @@ const base64Growth = 4 / 3;
 
 export class Gateway {
   readonly #options: GatewayOptions;
-  /** Of one request's JSON; checked before any of it is parsed. */
+  /** Size limit of one request's JSON; checked before any of it is parsed. */
   readonly bodyBytesMax: number;
   /** Long requests that are taken apart, each a step at a time. */
   readonly #waiting: (() => void)[] = [];

@@ -1,7 +1,6 @@
-// server/gateway: etcd's API as JSON over HTTP/1.1 and WebSocket, on the handlers that serve gRPC.
-// It promises grpc-gateway's paths, JSON, statuses and words, that a body is bounded before any of it is
-// parsed, and that whatever is sent ends at most its own call. It knows no service: which messages a
-// method has, the generated descriptors say.
+// server/gateway: etcd's API as JSON over HTTP and WebSocket, on the gRPC handlers. Paths, JSON,
+// statuses and texts match grpc-gateway. A body's size is checked before parsing, and bad input ends
+// only its own call. The generated descriptors define each method's messages.
 export { Gateway, type GatewayOptions } from "./gateway.ts";
 export { HttpExchange } from "./http-exchange.ts";
 export { openApi } from "./open-api.ts";

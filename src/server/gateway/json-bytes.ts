@@ -7,7 +7,7 @@ const equalSign = 0x3d;
 /** Longer bytes are quicker made into text by the engine, in pieces that stay in the processor's cache. */
 const loopBytesMax = 256;
 const pieceBytes = 48 * 1024;
-/** Of text that was taken; a longer buffer goes to the collector. */
+/** Largest buffer that is reused after its text was taken. */
 const keptBytesMax = 1024 * 1024;
 const intMax = 0x7fff_ffff;
 

@@ -4,7 +4,7 @@ import { JsonError, quotedOctet } from "./json-error.ts";
 
 /** Values nested deeper than this are refused; the deepest transaction etcd takes has 400 levels. */
 const jsonDepthMax = 1000;
-/** Who has sent as much is believed how much more will come. */
+/** After this many bytes have arrived, the announced length is trusted. */
 const believedFromBytes = 1024 * 1024;
 
 const State = {

@@ -124,7 +124,7 @@ export class JsonWriter {
       if (field !== undefined && field.print <= print.string) {
         return this.#long(level, field, start, length);
       }
-      // Of numbers in one piece only requests have lists.
+      // Only requests have packed lists of numbers.
       if (field !== undefined) this.isOdd = true;
       this.#isPrinted = false;
       this.#valueLeft = length;

@@ -32,9 +32,9 @@ export interface FieldShape {
   readonly repeated: boolean;
   /** A member of a oneof is printed even when it is zero. */
   readonly isChoice: boolean;
-  /** Of a message. */
+  /** Set for a message field. */
   shape: MessageShape | undefined;
-  /** Of an enum: its values' names in quotes. */
+  /** Set for an enum field: the quoted names of its values. */
   readonly names: ReadonlyMap<number, Uint8Array> | undefined;
   readonly type: string;
 }

@@ -48,7 +48,7 @@ export function varint(value: bigint): Uint8Array {
   return encodeVarint(value);
 }
 
-/** Of a tag or a length. */
+/** Encodes a tag or a length. */
 const smallVarint = (value: number): Uint8Array =>
   value < 0x80 ? singleOctets[value]! : varint(BigInt(value));
 

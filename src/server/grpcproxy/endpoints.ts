@@ -1,4 +1,4 @@
-// Whom the proxy calls: the endpoints it was given, or the members of the cluster they belong to.
+// The proxy's targets: the endpoints it was given, or the members of the cluster they belong to.
 import {
   decodeMemberListResponse,
   encodeMemberListRequest,

@@ -90,7 +90,7 @@ function replyText(response: ServerResponse, status: number, text: string): void
   response.end(text);
 }
 
-/** Those of the first endpoint that answers. */
+/** Replies with the metrics of the first endpoint that answers. */
 function replyMetrics(response: ServerResponse, parts: ProbeParts, at: number): void {
   const endpoint = parts.cluster.endpoints[at];
   if (endpoint === undefined) return replyText(response, 500, "no member answers\n");

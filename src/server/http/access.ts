@@ -1,4 +1,4 @@
-// Who may speak plain HTTP here: host names against DNS rebinding, and origins for browsers
+// Access control for plain HTTP: host names against DNS rebinding, and origins for browsers
 // (accessController in embed/serve.go).
 import type { Log } from "../../io/host/index.ts";
 import {
@@ -56,8 +56,8 @@ export class AccessController {
   }
 
   /**
-   * Whether the caller of the gateway has a certificate with a name, which would not count: the
-   * gateway asks in its own. Who means to be that user must not be taken for nobody.
+   * Whether a gateway caller's certificate has a common name. The gateway ignores that name, so the
+   * caller is refused instead of being treated as anonymous.
    */
   refusesName(request: IncomingMessage): boolean {
     if (request.url?.startsWith("/v3/") !== true || !this.#knowsByCertificate()) return false;

@@ -1,5 +1,4 @@
-// server/http: what probes, dashboards and peers ask by plain HTTP. It reads the member's state and
-// changes none of it.
+// server/http: the plain HTTP endpoints for probes, dashboards and peers.
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { debugVars, type ProcessVariables } from "./debug-vars.ts";

@@ -55,7 +55,7 @@ export class Authenticator {
     const { name } = request;
     const { revision } = auth;
     const stored = auth.passwordOf(name);
-    // Who is not there, or has no password, costs as much time as who is.
+    // An unknown or passwordless user must take as long as a known one.
     const hash = stored?.isGiven === true ? stored.hash : undefined;
     credentials.passwords.verify(request.password, hash, (matches) => {
       const refusal =
@@ -124,7 +124,7 @@ export class Authenticator {
     this.#hash(request.password, info, settle, propose);
   }
 
-  /** Who is refused at the end anyway is refused before work is done for them. */
+  /** Refuses an unauthorised caller before spending time on the hash. */
   #hash(
     password: string,
     info: AuthInfo | undefined,

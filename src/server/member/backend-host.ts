@@ -48,7 +48,7 @@ export interface CheckpointFile {
 
 export interface BackendHost {
   readonly backend: Backend;
-  /** Of its file, where it has one. */
+  /** Path of the database file, if there is one. */
   readonly path?: string;
   /** Bytes allocated, as Status shows them and the quota counts them. */
   sizeBytes(): number;

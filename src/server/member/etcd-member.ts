@@ -359,7 +359,7 @@ export class EtcdMember implements MemberState {
   #endTurn(): void {
     this.hub.flush();
     if (this.hub.hasWork && this.hub.catchUp(catchUpBudget)) this.member.wake();
-    // A leader elected anew is no change of leader, but its answers bear the new term.
+    // A re-elected leader causes no leader change, but its answers must carry the new term.
     this.header.setTerm(this.member.term);
     const nowMs = this.clock.nowMs();
     this.hub.tick(nowMs);

@@ -1,6 +1,6 @@
-// server/member: one running member. Everything that changes replicated state passes its turn. It
-// promises that nothing is acknowledged before the sync that covers it, and that a member whose disk
-// fails or whose state contradicts itself stops. It never touches a socket.
+// server/member: one running member. Every change of replicated state passes through its turn. Nothing
+// is acknowledged before the sync that covers it. A disk failure or a broken invariant stops the
+// member. This room never touches a socket.
 export {
   type BackendCopy,
   type BackendDone,

@@ -33,7 +33,7 @@ export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   readonly clientCertAuth?: boolean;
   readonly compactionSleepMs: number;
   readonly compactionBatchLimit?: number;
-  /** Changes of more keys are applied in steps of so many; 2048 unless told. */
+  /** Keys per step when a large change is applied. Default: 2048. */
   readonly applyStepKeys?: number | undefined;
   readonly applyPauseMs?: number | undefined;
   readonly autoCompaction: { readonly mode: "periodic" | "revision"; readonly retention: number };

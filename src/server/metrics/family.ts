@@ -9,7 +9,7 @@ export interface Family {
   readonly help: string;
   /** Label names; without any there is exactly one sample, at first zero. */
   readonly labels: readonly string[];
-  /** Of a histogram: upper bounds, without infinity. */
+  /** A histogram's upper bounds, without infinity. */
   readonly bounds: readonly number[];
 }
 
@@ -31,7 +31,7 @@ export type Reader = () => Iterable<Sample>;
 
 interface Rest {
   readonly labels?: readonly string[];
-  /** Of exponential buckets: the first bound, the factor, how many. */
+  /** Exponential buckets: first bound, factor and count. */
   readonly bounds?: readonly [start: number, factor: number, count: number];
 }
 

@@ -1,7 +1,6 @@
-// server/metrics: what /metrics says. Rooms count in plain fields; readers here look at them when
-// somebody scrapes, and nothing is allocated per request.
-// It promises every name, kind, label and bucket of an etcd server, there from the start. It measures
-// nothing itself: a family whose room is not built yet is zero, and is fed by `MetricsRegistry.feed`.
+// server/metrics: the content of /metrics. Rooms count in plain fields, which are read at each scrape,
+// so requests allocate nothing. All of etcd's names, kinds, labels and buckets exist from the start. A
+// family is zero until `MetricsRegistry.feed` gives it a source.
 export { etcdFamilies } from "./etcd-families.ts";
 export type { Family, Reader, Sample } from "./family.ts";
 export { addGrpcMetrics, methodCounts } from "./grpc-metrics.ts";

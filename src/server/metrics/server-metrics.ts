@@ -111,7 +111,7 @@ function* kindSamples(
 const pascal = (kind: string): string => kind.charAt(0).toUpperCase() + kind.slice(1);
 
 function feedStore(registry: MetricsRegistry, server: EtcdMember): void {
-  // The store and the lessor are asked for anew: a snapshot of a leader may put others in their place.
+  // Read the store and the lessor at each scrape, because a leader's snapshot may replace them.
   const values: Readonly<Record<string, () => number>> = {
     etcd_mvcc_put_total: () => server.store.counts.puts,
     etcd_mvcc_delete_total: () => server.store.counts.deletes,

@@ -34,7 +34,7 @@ const blobsPerSlice = 2;
 export const backendMethods = (
   context: RpcContext,
   sha256: () => Digest,
-  /** Told not to serve while the database is defragmented (the gate StopGRPCServiceOnDefrag). */
+  /** Reports "not serving" while the database is defragmented (the gate StopGRPCServiceOnDefrag). */
   health: HealthService | undefined,
 ): [string, MethodHandler][] => [
   ["/etcdserverpb.Maintenance/Defragment", defragment(context, health)],

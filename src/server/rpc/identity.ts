@@ -1,5 +1,5 @@
-// Who makes a call, and what of it that person may do (api/v3rpc/auth.go, EtcdServer.AuthInfoFromCtx).
-// With auth off each of these is one test and allocates nothing.
+// Identifies a caller and checks permissions (api/v3rpc/auth.go, EtcdServer.AuthInfoFromCtx). With auth
+// off, each check is one comparison and allocates nothing.
 import { checkTxnAuth } from "../../core/apply/index.ts";
 import type { AuthInfo, AuthStore } from "../../core/auth/index.ts";
 import { EtcdError, errors, watchCancelReasons } from "../../core/errors/index.ts";
@@ -18,8 +18,9 @@ export function tokenOf({ metadata }: ServerCall): string | undefined {
 }
 
 /**
- * Who makes the call: the owner of its token, else of its certificate; undefined for nobody, and
- * for everybody while auth is off. @throws invalidAuthToken
+ * Returns the user of the call's token, or else of its certificate. Returns undefined for an anonymous
+ * call, or while auth is off.
+ * @throws invalidAuthToken
  */
 export function identify(context: ServerContext, call: ServerCall): AuthInfo | undefined {
   const { auth, credentials, log } = context.server;

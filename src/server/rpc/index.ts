@@ -1,5 +1,5 @@
 // server/rpc: etcd's gRPC services on a running member. A service checks the shape of a request, asks
-// the member, and puts the answer into words; it keeps no state of the cluster.
+// the member, and encodes the answer. It keeps no state of the cluster.
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { Digest, EtcdMember } from "../member/index.ts";
 import type { Timeline } from "../revision-times/index.ts";

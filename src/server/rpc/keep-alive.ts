@@ -1,6 +1,6 @@
-// One LeaseKeepAlive stream. etcd answers one request before it takes the next. A member that does not lead
-// needs a round trip to the leader for each, and a client of some hundred leases would lose them where that
-// takes a few hundredths of a second. So many are under way at once, and are answered in order.
+// One LeaseKeepAlive stream. etcd handles one request at a time, and a follower needs a round trip to
+// the leader for each. A client with hundreds of leases can then lose them. We run many renewals at
+// once and answer in order.
 import type { Id64 } from "../../base/index.ts";
 import { checkLeaseWrite } from "../../core/apply/index.ts";
 import { EtcdError } from "../../core/errors/index.ts";
@@ -78,7 +78,7 @@ export class KeepAliveStream implements RequestSink {
     );
   }
 
-  /** Who may not write all keys of a lease may not keep it alive (EtcdServer.checkLeaseRenew). */
+  /** Renewing needs write permission for all keys of the lease (EtcdServer.checkLeaseRenew). */
   #check(id: Id64): void {
     const { server } = this.#context;
     if (server.auth.isEnabled) checkLeaseWrite(server, requireUser(this.#context, this.#call), id);

@@ -28,7 +28,7 @@ const turnBytes = 1024 * 1024;
 const turnMs = 2;
 /** An answer no longer is given to the client whole. */
 export const wholeBytesMax = 256 * 1024;
-/** So long a compaction waits for clients that are slow to take their answers. */
+/** How long a compaction waits for clients that are slow to take their answers. */
 const patienceMs = 10_000;
 
 /** Sends a large answer as the client takes it, and gives its memory back as it goes. */

@@ -8,7 +8,7 @@ import { fail, type RpcContext } from "./context.ts";
 const always = new Set(["/etcdserverpb.Maintenance/Status", "/etcdserverpb.Maintenance/Snapshot"]);
 const rangePath = "/etcdserverpb.KV/Range";
 
-/** Whether this member is a learner, looked up anew when the configuration has changed. */
+/** Whether this member is a learner, looked up again when the configuration has changed. */
 export class LearnerGate {
   readonly #context: RpcContext;
   #known: unknown;

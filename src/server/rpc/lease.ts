@@ -100,7 +100,7 @@ const timeToLive = (context: RpcContext): MethodHandler =>
 /** Keys written in one step. */
 const stepKeys = 1024;
 
-/** Of a LeaseTimeToLiveResponse, but its header. */
+/** The fields of a LeaseTimeToLiveResponse after its header. */
 function* timeFields(
   fields: Partial<LeaseTimeToLiveResponse>,
   all: Iterable<Uint8Array>,
@@ -125,10 +125,7 @@ const leases = (context: RpcContext): MethodHandler =>
     replyInSteps(context, call, leaseFields(server, info));
   });
 
-/**
- * Of a LeaseLeasesResponse, but its header.
- * @throws permissionDenied
- */
+/** The fields of a LeaseLeasesResponse after its header. @throws permissionDenied */
 function* leaseFields(server: EtcdMember, info: AuthInfo | undefined): Generator<Uint8Array, void> {
   const { auth, lessor } = server;
   for (const ids of lessor.idsInSteps()) {

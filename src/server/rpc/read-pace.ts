@@ -1,4 +1,4 @@
-/** Of the server's clock what a pace needs. */
+/** The part of the server's clock that pacing needs. */
 export interface RoundClock {
   nowMs(): number;
   /** Calls `fn` after input that waits has been handled. */

@@ -178,7 +178,7 @@ export class WatchCall implements WatchSink {
   #answer(fields: Partial<WatchResponse>, revision: number): void {
     const header = this.#service.options.header(revision);
     const belowMark = this.#send(encodeWatchResponse(makeWatchResponse({ ...fields, header })));
-    // Who does not read answers may not ask for more: etcd's loop stops receiving here, too.
+    // Stop reading requests from a client that does not read answers, as etcd does.
     if (belowMark || this.#paused) return;
     this.#paused = true;
     this.call.pause();

@@ -155,6 +155,6 @@ interface Cut {
 
 export interface ResponsePiece {
   readonly bytes: Uint8Array;
-  /** Of the message that begins with it. */
+  /** Length of the whole message, if this piece begins one. */
   readonly total: number | undefined;
 }

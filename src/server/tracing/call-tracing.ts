@@ -10,7 +10,7 @@ import { SpanSender } from "./span-sender.ts";
 import { traceParent } from "./trace-parent.ts";
 
 export interface TracingOptions {
-  /** Of the collector, `host:port`; without TLS. */
+  /** The collector's `host:port`, reached without TLS. */
   readonly address: string;
   readonly serviceName: string;
   /** "" when it has none. */

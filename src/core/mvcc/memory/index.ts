@@ -1,3 +1,3 @@
-// memory: mvcc's backend without a disk, for tests and servers that need not outlive their process.
-// It promises what the port says and about 14 bytes beside each record; it never persists anything.
+// core/mvcc/memory: a backend in memory, for tests and temporary servers. Each record has about 14
+// bytes of overhead.
 export { MemoryBackend } from "./memory-backend.ts";

@@ -1,5 +1,5 @@
-// range: reading many keys at once, at one revision, straight into response bytes. It promises what
-// etcd's Range answers in every order, limit and filter; it never keeps what it read.
+// core/mvcc/range: reads many keys at one revision, straight into response bytes. Orders, limits and
+// filters match etcd's Range.
 export { type RangeOutcome, RangeWriter } from "./range-writer.ts";
 export { type RangeChunk, RangeStream } from "./range-stream.ts";
 export { SlicedRange } from "./sliced-range.ts";

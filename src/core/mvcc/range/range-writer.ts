@@ -27,7 +27,7 @@ export interface ItemLimits {
   readonly keys: number;
   /** Keys found. */
   readonly items: number;
-  /** Of the values read to sort by them. */
+  /** Size of the values that were read for sorting. */
   readonly bytes: number;
   /** Whether the request's own limit counts the keys when they are sorted. */
   readonly isCutSorted: boolean;

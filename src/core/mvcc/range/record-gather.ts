@@ -41,7 +41,7 @@ export class RecordGather {
   #places = new Int32Array(0);
   /** The place, plus one, that was added before with the same revision. */
   readonly #same = new Int32Array(gatherKeysMax);
-  /** Those of one revision: the sub revision times gatherKeysMax plus the place, which sorts quickly. */
+  /** Sort keys within one revision: sub revision times gatherKeysMax, plus the position. */
   readonly #order = new Float64Array(gatherKeysMax);
   /** Places in the order of their revisions. */
   readonly #sorted = new Int32Array(gatherKeysMax);
@@ -53,7 +53,7 @@ export class RecordGather {
   /** Fields, then records in revision order, which end at `#heldEnd`. */
   readonly #memory = new CopyMemory();
   #heldEnd = fieldsBytes;
-  /** Of records that were looked at and not held. */
+  /** Size of the records that were examined but not held. */
   #longBytes = 0;
   #least = 0;
   #most = 0;
@@ -90,8 +90,8 @@ export class RecordGather {
   }
 
   /**
-   * Writes the records and begins anew. It ends early, but for a few megabytes at most, when the writer
-   * is `lengthMax` long. Returns how many it wrote.
+   * Writes the records, starts over, and returns how many it wrote. It stops early once the writer
+   * reaches `lengthMax`, overshooting by at most a few megabytes.
    */
   writeTo(writer: ByteWriter, lengthMax = Infinity): number {
     const { count } = this;

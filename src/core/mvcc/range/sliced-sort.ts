@@ -13,7 +13,7 @@ const runItemsMax = 4096;
 const lookedAtMax = 32_768;
 const mergedItemsMax = 4096;
 const stepBytesMax = 1024 * 1024;
-/** Of one item, about. */
+/** Approximate size of one item. */
 const itemBytes = 1024;
 
 /** Items in order, of which some are written already. */

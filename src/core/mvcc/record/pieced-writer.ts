@@ -3,7 +3,7 @@ import { ByteWriter } from "./byte-writer.ts";
 
 /** One piece is about so long. Longer is only what a single write made so. */
 export const pieceBytes = 1024 * 1024;
-/** So much of a message is held; what is more is written once more when the client takes it. */
+/** Bytes of a message that are held. The rest is written again when the client takes it. */
 const heldBytesDefault = 32 * 1024 * 1024;
 /** Another's bytes are copied behind ours when they are no more. */
 const copiedBytesMax = 64 * 1024;
@@ -23,7 +23,7 @@ export class PiecedWriter {
   readonly #pieces: (ByteWriter | LatePiece)[];
   /** In all pieces but the last. */
   #bytesBefore = 0;
-  /** Of them in late pieces. */
+  /** Bytes in late pieces. */
   #lateBytes = 0;
   /** Above it `isFull`. */
   heldBytesMax = heldBytesDefault;
@@ -42,7 +42,7 @@ export class PiecedWriter {
     return this.#bytesBefore + this.#last.length;
   }
 
-  /** Of them those in memory. */
+  /** Bytes held in memory. */
   get heldBytes(): number {
     return this.length - this.#lateBytes;
   }

@@ -1,6 +1,6 @@
-// The index as it was at one revision, as the arena's own blocks: entries in key order, each followed by
-// the older revisions that are kept. Whoever loads the blocks as the first chunks of an arena finds
-// every ref right. Unit 0 of a block is given out by no arena; here it says how far the block is filled.
+// The index as it was at one revision, as the arena's own blocks: entries in key order, each followed
+// by the older revisions that are kept. All refs are valid when the blocks are loaded as an arena's
+// first chunks. An arena never allocates unit 0 of a block; here it says how far the block is filled.
 import { assert, ownBytes } from "../../../base/index.ts";
 import { keyAfter, leastKey } from "../key.ts";
 import { type Arena, chunkMask, chunkOf, chunkUnits, type Ref } from "./arena.ts";

@@ -1,6 +1,5 @@
-// tree: the ordered key index, off the JavaScript heap. It promises O(log n) search, insert, delete
-// and count, and answers for every revision that is not compacted. It never holds values and never
-// talks to the backend.
+// core/mvcc/tree: the ordered key index, outside the JavaScript heap. Search, insert, delete and count
+// take O(log n). It covers every uncompacted revision. It holds no values and never calls the backend.
 export type { Ref } from "./arena.ts";
 export type { GarbageQueue } from "./garbage-queue.ts";
 export { imageBlockBytes, IndexImageWriter } from "./index-image.ts";

@@ -42,7 +42,7 @@ export class CatchUp {
   readonly #counts: WatchCounts;
   readonly #synced: WatcherIndex;
   readonly #sweeps: Sweep[] = [];
-  /** Of sweeps that are over: their memory is used again. */
+  /** Fanouts of finished sweeps, kept for reuse. */
   readonly #spare: Fanout[] = [];
   /** Came since the last run. */
   readonly #entering = new Set<Watcher>();

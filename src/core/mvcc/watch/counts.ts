@@ -4,7 +4,7 @@ export interface WatchCounts {
   streams: number;
   /** Live watchers (watcher_total). */
   watchers: number;
-  /** Those not synced (slow_watcher_total). */
+  /** Watchers that are not synced (slow_watcher_total). */
   slowWatchers: number;
   /** Events handed to streams (events_total). */
   events: number;

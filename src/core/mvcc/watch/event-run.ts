@@ -25,7 +25,7 @@ export interface EventRun {
   readonly frames: readonly Uint8Array[];
   /** The sum of the frames. */
   readonly byteLength: number;
-  /** So many bytes that they are never used again: a carrier may keep them. */
+  /** True if the bytes are too large to be reused, so the sink may keep them. */
   readonly isLong: boolean;
   /** Room for what a carrier made of this run and may use again for its other watchers. */
   carried: object | undefined;

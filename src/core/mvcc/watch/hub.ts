@@ -142,7 +142,7 @@ export class WatchHub {
     this.#sendBehind(this.#synced.take(Number.MAX_SAFE_INTEGER), from);
   }
 
-  /** Those that were synced have everything below `from`. */
+  /** Watchers that were synced have everything below `from`. */
   #sendBehind(watchers: readonly Watcher[], from: number): void {
     this.#deliver(() => {
       for (const watcher of watchers) {

@@ -1,11 +1,8 @@
-// core/mvcc/watch: who watches what, and what each watcher has not yet been given. A pure machine:
-// changes and bytes in, responses out to sinks; it reads history from the store and changes nothing.
+// core/mvcc/watch: delivers changes to watchers. It reads history from the store and never changes it.
 //
-// It promises each watcher every matching change once, in order, whole revisions at a time, from
-// its start revision on (reliability guarantees W1 to W15), and a cancellation instead of a gap
-// when compaction took what it needed. It never keeps events for a stream that takes none: such a
-// watcher is a revision to go on from, so memory does not grow with what a client fails to read,
-// and a slow client costs the writers nothing.
+// A watcher gets every matching change from its start revision on: once, in order, in whole revisions
+// (W1 to W15 in docs/simulation.md). If compaction removed what it needs, it is cancelled. A watcher whose
+// client does not read keeps only the revision to resume from. It uses no more memory and slows no writer.
 //
 // How its driver (server/member) calls it:
 // 1. `hub.publish(revision, events)` after each applied write, before anything else sees the store;

@@ -7,9 +7,9 @@ export interface WatchSource {
   /** The revision of the last compaction; history is whole from this revision on. */
   readonly compactedRevision: number;
   /**
-   * Visits the changes with from <= main revision <= to in (main, sub) order, never half a
-   * revision, until about `budget` were visited or `visit` returns false. Returns the first main
-   * revision not wholly visited. Of revision `from` it begins at `fromSub`, where a visit ended before.
+   * Visits the changes with from <= main revision <= to in (main, sub) order, never half a revision,
+   * until about `budget` were visited or `visit` returns false. Returns the first main revision not
+   * wholly visited. `fromSub` resumes within revision `from`.
    */
   eventsBetween(
     from: number,

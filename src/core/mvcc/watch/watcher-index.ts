@@ -4,9 +4,8 @@ import { keyText, openEnd, singleKey } from "./key-text.ts";
 import { type Watcher, WatcherGroup } from "./watcher.ts";
 
 /**
- * Watchers found by key. Those on one key stand in a hash map, those on a range in an interval
- * tree; equal ranges share a group. One change costs O(log ranges + matching groups), however many
- * watchers there are.
+ * Watchers found by key. Single keys are in a hash map and ranges in an interval tree; equal ranges
+ * share a group. One change costs O(log ranges + matching groups), however many watchers there are.
  */
 export class WatcherIndex {
   readonly #single = new Map<string, WatcherGroup>();

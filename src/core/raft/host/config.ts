@@ -13,7 +13,7 @@ export type ReadOnlyOption = "safe" | "lease";
 
 /** The settings of one node (Config of raft.go). Sizes are in bytes, Infinity is no limit. */
 export interface Config {
-  /** Who this node is: not zero and not one of the two highest numbers. */
+  /** This node's id: not zero and not one of the two highest numbers. */
   readonly id: Id64;
   /** Without news of a leader for this many ticks, up to twice as many, a follower campaigns. */
   readonly electionTicks: number;
@@ -55,7 +55,7 @@ export interface Config {
   readonly disableConfChangeValidation?: boolean;
   /** A leader that is removed or becomes a learner steps down. */
   readonly stepDownOnRemoval?: boolean;
-  /** Told what happens, for logs and metrics. */
+  /** Receives events for logs and metrics. */
   readonly observer?: RaftObserver;
 }
 

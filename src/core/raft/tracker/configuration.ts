@@ -1,4 +1,4 @@
-// Who belongs to the group and in which role.
+// The members of the group and their roles.
 import { compareId64, type Id64 } from "../../../base/index.ts";
 import type { ConfState } from "../messages.ts";
 import type { JointConfig } from "../quorum/joint.ts";

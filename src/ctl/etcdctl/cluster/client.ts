@@ -17,12 +17,12 @@ import { hintFor } from "./hints.ts";
 import { readSettings, type Settings } from "./settings.ts";
 
 export interface AskOptions {
-  /** `--command-timeout` unless told otherwise; undefined for as long as it takes. */
+  /** Default: `--command-timeout`. An explicit undefined means no limit. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal;
   /** Asks this one and no other. */
   readonly endpoint?: string;
-  /** What to end with when the call fails; 1 unless told otherwise. */
+  /** Exit code when the call fails. Default: 1. */
   readonly exitCode?: number;
   /** Puts the failure's text into a sentence. */
   readonly say?: (failure: string) => string;
@@ -33,7 +33,7 @@ export class Client implements Disposable {
   readonly wire: Wire;
   readonly call: Call;
   style: Style;
-  /** Who speaks in the log; Go's client has another name in some commands. */
+  /** The logger's name. Go's client uses another in some commands. */
   logger = "etcd-client";
   /** Nobody is to hear of what ends with it. */
   isClosed = false;

@@ -5,11 +5,11 @@ import { nodeResolver } from "../../../io/dns/index.ts";
 
 interface Asked {
   readonly domain: string;
-  /** Of `_etcd-client-ssl-NAME._tcp`. */
+  /** The NAME in `_etcd-client-ssl-NAME._tcp`. */
   readonly serviceName: string;
 }
 
-/** Those with TLS first. Throws when neither kind of record can be had. */
+/** Returns TLS endpoints first. Throws if neither kind of SRV record can be found. */
 export async function discoverEndpoints({ domain, serviceName }: Asked): Promise<string[]> {
   const suffix = serviceName === "" ? "" : `-${serviceName}`;
   const kinds = [

@@ -18,7 +18,7 @@ export function hintFor(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const { cause } = error;
   if (!(cause instanceof Error)) return hints.get(error.message);
-  // Of a call whose time went by before there was a connection.
+  // Extracts the cause from a call that timed out before it had a connection.
   const why = /desc = "(?:transport: )?(?:Error while dialing: )?(.*)"$/s.exec(cause.message)?.[1];
   return why === undefined ? undefined : `no endpoint could be reached: ${why.trim()}`;
 }

@@ -1,5 +1,5 @@
-// How etcdctl's flags and ETCDCTL_* variables say which cluster is meant, for other tools that take the same.
-// It promises the same reading, the same refusals and the same order of precedence.
+// ctl/etcdctl/cluster: etcdctl's connection flags and ETCDCTL_* variables, for use by other tools. They
+// get the same parsing, errors and precedence.
 export { connectionFlags } from "./connection-flags.ts";
 export { fetchMetrics, type MetricsAnswer } from "./metrics.ts";
 export { pause } from "./pause.ts";

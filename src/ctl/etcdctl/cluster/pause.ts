@@ -3,7 +3,7 @@
 /** Node fires a longer timer at once. */
 const stepMsMax = 2 ** 31 - 1;
 
-/** Of any length; ends early when the signal is given. */
+/** Waits for any duration, or until the signal aborts. */
 export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted === true) return resolve();

@@ -26,7 +26,7 @@ import { Watch } from "./watch.ts";
 export interface QueueKey {
   readonly key: Uint8Array;
   readonly createRevision: number;
-  /** Of the answer that told that it is our turn. */
+  /** Revision of the answer that showed it was our turn. */
   readonly ownedSince: number;
 }
 
@@ -63,7 +63,7 @@ export async function queueUp(client: Client, wish: Wish, signal: AbortSignal): 
   return { key, createRevision, ownedSince };
 }
 
-/** Deletes the key, unless somebody else has put it anew. */
+/** Deletes the key, unless somebody else has created it again. */
 export async function leaveQueue(client: Client, { key, createRevision }: QueueKey): Promise<void> {
   await client.ask(methods.txn, {
     compare: [createdAt(key, createRevision)],

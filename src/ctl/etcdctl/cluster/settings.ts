@@ -85,7 +85,7 @@ function readVariables({ command, environment, err, flags }: Call): void {
   for (const flag of inherited) err(`${variableOf("ETCDCTL", flag.name)}=${flag.text}\n`);
 }
 
-/** Those of `--discovery-srv`, or else of `--endpoints`. */
+/** The endpoints of `--discovery-srv`, or else of `--endpoints`. */
 async function endpointsOf({ flags, err }: Call): Promise<readonly string[]> {
   const given = flags.strings("endpoints").map((endpoint) => endpoint.trim());
   const domain = flags.string("discovery-srv");

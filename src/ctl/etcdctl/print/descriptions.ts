@@ -1,5 +1,5 @@
-// Messages printed whole, by tables that know them all. Those are loaded for the formats that need them
-// and no other: they cost a tenth of a start.
+// Prints whole messages with the descriptor tables. Only formats that need the tables load them,
+// because they cost a tenth of a start.
 import type { GoJson } from "./go-json.ts";
 import type * as messageTables from "./message-json.ts";
 

@@ -68,7 +68,7 @@ async function memoryOf(call: Call, settings: Settings, when: string): Promise<n
   throw new ExitError(1, "");
 }
 
-/** So many writes, and how far they are. */
+/** Limits the load to a number of writes and tracks its progress. */
 function counted(keys: number): {
   readonly next: () => Promise<boolean>;
   readonly onWritten: () => void;

@@ -34,7 +34,7 @@ async function check({ endpoint, connect }: Single): Promise<{ health: Health; s
     client.ask(methods.range, { key: Buffer.from("health") }),
   );
   const took = formatDuration(performance.now() - startedMs);
-  // Whoever may not read the key was told so by a quorum all the same.
+  // "Permission denied" also proves that a quorum answered.
   const isRead = readError === "" || readError === errors.permissionDenied().message;
   const error = isRead ? await alarmError(client) : readError;
   return { health: { endpoint, health: error === "", took, error }, style };

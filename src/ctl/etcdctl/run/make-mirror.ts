@@ -32,7 +32,7 @@ export async function makeMirror(call: Call): Promise<void> {
       "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one",
     );
   }
-  // Of two passwords the destination's is asked for first.
+  // The destination's password is prompted for before the source's.
   const login = await userAndPassword(call, flags.string("dest-user"), {
     given: flags.string("dest-password"),
     prompt: "Destination Password: ",

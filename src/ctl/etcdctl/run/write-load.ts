@@ -8,7 +8,7 @@ import { bytesOf } from "../input/argument-bytes.ts";
 
 export interface LoadOptions {
   readonly prefix: string;
-  /** Of the part of a key behind the prefix. */
+  /** Length of a key after its prefix. */
   readonly keyBytes: number;
   readonly valueBytes: number;
   /** Waits until the next write may begin; false when there is none. */

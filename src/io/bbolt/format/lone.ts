@@ -1,6 +1,6 @@
-// Elements of many pages. bbolt puts two elements into a leaf at least (node.go, `splitTwo`), and so
-// writes a record of megabytes anew whenever something is put behind it; its format asks for no such
-// thing. Ours gives each a leaf of its own, writes that in pieces, and leaves it where it is.
+// Elements that span many pages. bbolt puts at least two elements into a leaf (node.go, `splitTwo`), so
+// it rewrites a large record whenever another follows it. The format does not require that. We give
+// each its own leaf, write it in pieces and leave it in place.
 import { headerBytes, type Page } from "./page.ts";
 
 const loneBytesMin = 64 * 1024;

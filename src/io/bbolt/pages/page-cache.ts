@@ -78,7 +78,7 @@ export class PageCache {
     this.#largeBytes += page.length;
     for (const [id, oldest] of this.#large) {
       if (this.#largeBytes <= this.#largeBytesMax) break;
-      // Whoever still holds the page keeps its memory alive; only the cache lets go of it.
+      // Only the cache drops the page. Other references keep its memory alive.
       this.#large.delete(id);
       this.#largeBytes -= oldest.length;
     }

@@ -5,7 +5,7 @@ import type { Page } from "../format/page.ts";
 import { wordSum } from "./page-sum.ts";
 import { decodeRecord, encodeBase, encodeChanges, type SumsRecord } from "./sums-record.ts";
 
-/** Records of changes are gathered up to this, or twice the table, before it is written anew. */
+/** The table is rewritten when change records exceed both this size and twice its own. */
 const changesBytesMin = 256 * 1024;
 const changedPagesMin = 4096;
 /** Zeros are written ahead of the records: what only changes blocks a file has is synced faster. */

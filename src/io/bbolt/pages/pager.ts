@@ -16,7 +16,7 @@ const growBytes = 16 * 1024 * 1024;
 export interface PagerOptions {
   readonly cacheBytesMax: number;
   readonly sums: PageSums | undefined;
-  /** Told, before anything else happens, of a page that is not what was written there. */
+  /** Called first when a page differs from what was written. */
   readonly onDamage: ((error: CorruptFileError) => void) | undefined;
 }
 

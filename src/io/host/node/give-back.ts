@@ -1,5 +1,5 @@
-// Where the last descriptor of a file without a name goes, the file system takes back its room, and whoever
-// closes it waits: half a second for a gigabyte, 20 ms for a segment of the log. So another thread does.
+// Closes deleted files on another thread. The last close frees a file's space and blocks: half a second
+// for a gigabyte, 20 ms for a log segment.
 import { close, closeSync, constants, fstatSync, openSync, statSync } from "node:fs";
 
 /** Less is taken back at once. */

@@ -1,4 +1,4 @@
-// io/host/node: the ports of io/host on Node. Only the composition root, tests and tools come here.
+// io/host/node: the ports of io/host on Node. Only the composition root, tests and tools import it.
 export { logCaller } from "./log-caller.ts";
 export { nodeClock } from "./node-clock.ts";
 export { nodeDisk } from "./node-disk.ts";

@@ -1,5 +1,5 @@
-// Who wrote a line of the log: `folder/file.ts:line`, of the stack. In the package the modules stand in a few
-// scripts, and a table beside them knows which line came from where (tools/package/log-callers.mjs).
+// Finds a log line's `folder/file.ts:line` on the stack. In the package, a table maps bundled lines to
+// their sources (tools/package/log-callers.mjs).
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 

@@ -73,7 +73,7 @@ export function nodeProcessStats(): () => ProcessStats {
       gcSeconds: pauses.byKind,
       lastGcSeconds: pauses.lastAtMs / 1000,
     };
-    // One scrape reads many figures in one go; the next one reads them anew.
+    // One scrape reads many figures in one go; the next one reads them again.
     setImmediate(() => (cached = undefined));
     return cached;
   };

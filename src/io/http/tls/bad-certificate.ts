@@ -57,7 +57,7 @@ const lingerMs = 1000;
 export class BadCertificateAlerts {
   readonly #secrets = new WeakMap<TLSSocket, Uint8Array>();
 
-  /** Of connections to this server alerts can be sent from now on. */
+  /** Enables alerts on this server's future connections. */
   constructor(server: Server) {
     server.on("keylog", (line, socket) => {
       const [label, , secret = ""] = line.toString("latin1").trim().split(" ");

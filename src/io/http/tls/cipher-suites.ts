@@ -52,8 +52,8 @@ export function checkCipherSuites(names: readonly string[]): void {
 }
 
 /**
- * Of OpenSSL's levels the first asks of keys what Go does: RSA keys from 1,024 bits on, and no signatures of
- * SHA-1 or MD5. The second, its default, would lock old installations out.
+ * OpenSSL's level 1 matches Go: RSA keys of at least 1,024 bits, and no SHA-1 or MD5 signatures. Its
+ * default, level 2, would lock old installations out.
  */
 const securityLevel = "@SECLEVEL=1";
 

@@ -15,7 +15,7 @@ interface Waiting<T> {
   readonly sinceMs: number;
 }
 
-/** Who may begin, and who waits. Time is an argument, in milliseconds. */
+/** Rate-limits handshakes. Time is an argument, in milliseconds. */
 export class HandshakeQueue<T> {
   readonly #pace: HandshakePace;
   /** By address; the line whose turn it is stands first. */
@@ -65,7 +65,7 @@ export class HandshakeQueue<T> {
     return undefined;
   }
 
-  /** Who was next does not begin after all. */
+  /** Returns the slot of a handshake that did not begin after all. */
   giveBack(): void {
     this.#tokens++;
   }

@@ -1,4 +1,4 @@
-// The list of revoked certificates, as etcd reads it: serial numbers alone count, in DER, read anew at
+// The list of revoked certificates, as etcd reads it: serial numbers alone count, in DER, read again at
 // each handshake (client/pkg/transport/listener_tls.go, checkCRL).
 import { errorText } from "../../../base/index.ts";
 import type * as Asn1 from "asn1js";

@@ -1,4 +1,4 @@
-// What node:tls is told, from an operator's TlsInfo, with the files read anew when they have changed.
+// Builds node:tls options from a TlsInfo, and reloads files that have changed.
 import { constants } from "node:crypto";
 import type { SecureContextOptions, SecureVersion } from "node:tls";
 import type { Log } from "../../host/index.ts";
@@ -66,7 +66,7 @@ export class WatchedFiles {
     return this.#pair === undefined ? {} : { cert: this.#pair.cert, key: this.#pair.key };
   }
 
-  /** Whom to trust: the pool, or without one the machine's own, which take a while to load. */
+  /** The trusted CAs: the configured pool, or the system's, which is slow to load. */
   get trusted(): SecureContextOptions {
     return { ca: this.#pool === undefined ? systemPool() : [...this.#pool] };
   }

@@ -21,9 +21,9 @@ export interface ServerTlsOptions {
 export class NotAllowed extends Error {}
 
 /**
- * A session that is resumed was judged when it began: OpenSSL does not ask again whether the client's
- * certificate has ended or its issuer was revoked. So where certificates are asked for, each connection shows
- * one. Without tickets there is nothing to resume, for node:tls keeps no sessions itself.
+ * OpenSSL does not check expiry or revocation when a session is resumed. Resumption is therefore off
+ * where client certificates are requested. Disabling tickets suffices, because node:tls has no session
+ * cache.
  */
 const withoutSessions = constants.SSL_OP_NO_TICKET;
 
@@ -126,7 +126,7 @@ export function isAllowed(info: TlsInfo, names: CertificateNames): boolean {
   return allowedHostnames.some((host) => whyNotValidFor(names, host) === undefined);
 }
 
-/** Those of the leaf and of what the client sent with it. */
+/** Serial numbers of the client's certificate and of the chain it sent. */
 function serialNumbersOf(socket: TLSSocket): string[] {
   const serials: string[] = [];
   const seen = new Set<PeerCertificate>();

@@ -16,7 +16,7 @@ export interface Rejection {
   readonly remoteAddress: string;
   /** The name the client asked for. */
   readonly serverName: string;
-  /** Of the client's certificate, when it showed one. */
+  /** Names in the client's certificate, if it sent one. */
   readonly names: { readonly ipAddresses: string[]; readonly dnsNames: string[] } | undefined;
   /** It left without a word: a port scan or a probe, not worth a warning. */
   readonly isEof: boolean;
@@ -101,7 +101,7 @@ export class TlsAcceptor {
     if (this.#queue.waiting > 0) this.#serveLater();
   };
 
-  /** The files are read anew first, as etcd does for every connection. */
+  /** Reloads the files first, as etcd does for every connection. */
   #begin(socket: Socket): void {
     const { tls } = this.#options;
     if (tls.refresh()) {
@@ -160,7 +160,7 @@ export class TlsAcceptor {
   }
 
   #reject(error: Error, socket: TLSSocket): void {
-    // Who was crowded out has been counted.
+    // An evicted handshake has already been counted.
     if (this.#handshakeEnded(socket)) this.#options.counts.failed++;
     this.#options.onRejected(this.#rejectionOf(socket, handshakeError(error, socket)));
     socket.destroy();

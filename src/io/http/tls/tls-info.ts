@@ -9,10 +9,10 @@ export interface TlsInfo {
   readonly keyFile: string;
   readonly clientCertFile: string;
   readonly clientKeyFile: string;
-  /** Whom we trust. With it alone a server already demands a certificate of its clients. */
+  /** The trusted CAs. Setting only this already makes a server demand client certificates. */
   readonly trustedCaFile: string;
   readonly clientCertAuth: boolean;
-  /** Revoked serial numbers (DER); read anew at each handshake. */
+  /** Revoked serial numbers (DER); read again at each handshake. */
   readonly crlFile: string;
   /** Common names one of which the other end must bear; excludes `allowedHostnames`. */
   readonly allowedCommonNames: readonly string[];

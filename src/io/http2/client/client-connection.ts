@@ -24,7 +24,7 @@ export interface ClientConnectionEvents {
   wake(): void;
   /** The server speaks HTTP/2. */
   onOpen(): void;
-  /** No further stream can be opened; `reason` is the server's. Told once. */
+  /** No further stream can be opened; `reason` is the server's. Called once. */
   onLeave(reason: string): void;
 }
 
@@ -232,7 +232,7 @@ export class ClientConnection implements FrameSink {
     else this.#streams.delete(stream.id);
     if (stream.blocks !== undefined) this.#sender.drop(stream);
     if (this.#opening.length > 0) this.#beginMore();
-    // Whoever owns the socket may want to let it go.
+    // The socket's owner may now want to close it.
     if (this.#streams.size === 0) this.#events.wake();
   }
 

@@ -1,7 +1,6 @@
-// io/http2/client: the client's side of an HTTP/2 connection, sans-I/O: bytes in, bytes out.
-// It promises that a peer's limits hold (windows, streams at a time), that many requests of one round
-// of the event loop leave in one write, and that each stream ends exactly once, and says whether the
-// server had begun it. It opens no socket, sets no timer and never interprets what it carries.
+// io/http2/client: the client side of an HTTP/2 connection, without sockets or timers. It obeys the
+// server's windows and stream limit, and writes once per round of the event loop. Each stream ends
+// exactly once and reports whether the server had begun it.
 export { ClientConnection, type ClientConnectionEvents } from "./client-connection.ts";
 export { ClientStream } from "./client-stream.ts";
 export { errorCode } from "../error-code.ts";

@@ -7,7 +7,7 @@ export class FrameBuffer {
   /** Where `reserve` gave room. Read it after each call: it may be another one. */
   target: Uint8Array = emptyBytes;
   #slab: Uint8Array = emptyBytes;
-  /** Of the slab: what was taken away, and what is filled. */
+  /** Offsets in the slab: the end of the taken bytes, and of the filled ones. */
   #taken = 0;
   #filled = 0;
   #pieces: Uint8Array[] = [];

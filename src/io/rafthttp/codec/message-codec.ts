@@ -30,7 +30,7 @@ export class MessageEncoder implements StreamEncoder {
 export class MessageDecoder implements StreamDecoder {
   readonly #input = new ByteAssembler();
   readonly #bytesMax: number;
-  /** Of the message that comes; -1 while its length is to come. */
+  /** Length of the incoming message; -1 until it is known. */
   #length = -1;
 
   constructor(bytesMax = streamMessageBytesMax) {

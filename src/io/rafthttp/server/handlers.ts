@@ -62,7 +62,7 @@ export class Handlers {
   }
 
   #snapshot(request: PeerRequest, response: PeerResponse): void {
-    // Whoever is refused is not to send gigabytes for nothing.
+    // Closing keeps a refused sender from uploading gigabytes.
     const headers = { ...this.#clusterHeaders, Connection: "close" };
     if (request.method === "POST" && this.#admits(request, response, headers)) {
       this.#introduce(request);

@@ -11,7 +11,7 @@ import type { TransportContext } from "../ports.ts";
 import { DatabaseIntake } from "../snapshot/database-intake.ts";
 import { replyError, replyNoContent } from "./replies.ts";
 
-/** Of the message before the database (snapshotLimitByte). */
+/** Size limit of the message before the database (snapshotLimitByte). */
 const snapshotEnvelopeBytesMax = 64 * 1024 * 1024;
 
 export const unknownSender = "UNKNOWN_SNAPSHOT_SENDER";

@@ -42,8 +42,8 @@ const pieceBytes = 256 * 1024;
 const progressIntervalMs = 10_000;
 
 /**
- * A stream was dialled anew, so what went by the old connections may be lost: a sending that does not move
- * for so long after it is begun anew. With all of it sent, the receiver has time to sync it.
+ * After a stream reconnects, older connections may be dead too. A transfer that then stalls this long
+ * is restarted. Once all is sent, the receiver gets time to sync.
  */
 const standstillMs = 2_000;
 const syncedBytesPerMs = 20_000;

@@ -27,7 +27,7 @@ interface Dial {
   call: PeerCall;
   /** Set once the stream is there. */
   decoder: StreamDecoder | undefined;
-  /** Of an answer that is a refusal. */
+  /** Status and headers of a refusal. */
   head: PeerAnswerHead | undefined;
   refusal: string;
   /** When something was last heard, on the monotonic clock. */

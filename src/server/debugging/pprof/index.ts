@@ -1,5 +1,5 @@
-// --enable-pprof: profiles of this process below /debug/pprof/, in the format of Go's tools. What only
-// a Go program has (goroutines, mutexes) is answered as an unknown profile.
+// server/debugging/pprof: serves profiles in Go's format below /debug/pprof/ (--enable-pprof). Profiles
+// that only Go has, such as goroutines, are reported as unknown.
 import { errorText } from "../../../base/index.ts";
 import { type Log, shownArguments } from "../../../io/host/index.ts";
 import type { RequestListener, ServerResponse } from "../../../io/http/index.ts";

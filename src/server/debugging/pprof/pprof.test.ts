@@ -25,7 +25,7 @@ test("a profile names its functions, files and types", () => {
 
 test("profiles are served below /debug/pprof/", async () => {
   const server = createServer(await serveProfiles());
-  // Of allocations one is sampled in half a megabyte or so: enough that some are.
+  // About one allocation per half megabyte is sampled, so allocate several megabytes.
   const kept = Array.from({ length: 300_000 }, (_, at) => ({ at }));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo;

@@ -1,4 +1,4 @@
-// Who has registered under a token so far, in the order in which they came.
+// The members registered under a discovery token, in order of arrival.
 
 export interface Registration {
   readonly key: string;

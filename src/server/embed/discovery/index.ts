@@ -1,5 +1,5 @@
 // server/embed/discovery: how the first members of a cluster find each other, through another etcd or
-// by DNS. Loaded only by a member that has to.
+// by DNS. It is loaded only when needed.
 import type { Id64 } from "../../../base/index.ts";
 import { type Log } from "../../../io/host/index.ts";
 import { type ClientTls, clientTls, noTls } from "../../../io/http/index.ts";

@@ -73,7 +73,7 @@ export interface Minor {
   readonly minor: number;
 }
 
-/** Of `3.7.3`, `3.7.0-rc.1`; undefined when it is no version. */
+/** Parses versions such as `3.7.3` or `3.7.0-rc.1`; undefined if invalid. */
 export function minorOf(version: string): Minor | undefined {
   const match = /^(\d+)\.(\d+)\.\d+(?:[-+].*)?$/.exec(version);
   return match === null ? undefined : { major: Number(match[1]), minor: Number(match[2]) };

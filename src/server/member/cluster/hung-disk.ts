@@ -1,6 +1,6 @@
-// etcd's leader falls silent while its disk hangs, and another is elected. Ours goes on talking, and what the
-// others have written is committed, but it applies none of it itself: no lease would end, no new one could be
-// renewed. So it hands over to who has written most.
+// etcd's leader falls silent while its disk hangs, and is replaced. Ours keeps replicating but applies
+// nothing, so leases would neither expire nor become renewable. It therefore hands over to the follower
+// with the longest log.
 import type { Id64 } from "../../../base/index.ts";
 import type { RawNode } from "../../../core/raft/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";

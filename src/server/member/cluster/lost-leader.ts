@@ -18,7 +18,7 @@ export interface LostLeaderParts {
   readonly isActive: (id: Id64) => boolean;
 }
 
-/** Of an election timeout: in the first a leader that lives is connected again. */
+/** Shares of an election timeout. A live leader reconnects within the first. */
 const confirmShare = 0.05;
 /** Followers spread their campaigns over so much, that their votes do not split. */
 const spreadShare = 0.15;
@@ -56,7 +56,7 @@ export class LostLeader {
     log.info("lost the connections to the leader; campaigning early", {
       "leader-member-id": id64Hex(id),
     });
-    // Whoever of the others campaigns first is to have this vote.
+    // Free this member's vote for the first one that campaigns.
     member.request((raft) => raft.forgetLeader());
     this.#later(this.#spread(), () => this.#campaign(id, campaignsMax));
   }

@@ -29,7 +29,7 @@ export interface MembershipChangesParts {
 /** The members as they are after the change, or why it was not made. */
 export type Changed = (outcome: readonly Member[] | EtcdError) => void;
 
-/** Who was connected for a shorter time does not count (etcdserver HealthInterval). */
+/** A member connected for a shorter time does not count (etcdserver HealthInterval). */
 const healthIntervalMs = 5000;
 /** How much of the leader's log a learner must have to be promoted. */
 const readyShare = 0.9;

@@ -98,8 +98,8 @@ export class Peers implements RaftPort {
   // What goes -----------------------------------------------------------------------------------
 
   /**
-   * Sends what raft gives out in one turn. Of several acknowledgements to one member the last says
-   * all; what is for a removed member is dropped; databases take their own way.
+   * Sends one turn's raft messages. Only the last acknowledgement to each member is sent. Messages to
+   * removed members are dropped, and snapshots go separately.
    */
   send(messages: readonly Message[]): void {
     const { cluster } = this.#parts;
@@ -144,7 +144,7 @@ export class Peers implements RaftPort {
     );
   }
 
-  // Who is there --------------------------------------------------------------------------------
+  // Connection state.
 
   /** Begins with those who are known at the start; `remotes` may be asked for a snapshot by us. */
   begin(members: readonly ClusterMember[], remotes: readonly ClusterMember[]): void {
@@ -192,7 +192,7 @@ export class Peers implements RaftPort {
     return members.filter(({ id }) => id === memberId || this.isConnectedSince(id, sinceMs)).length;
   }
 
-  /** Of these members the one that has been active longest; undefined when none is. */
+  /** The listed member that has been active longest; undefined when none is. */
   longestConnected(ids: readonly Id64[]): Id64 | undefined {
     let longest: Id64 | undefined;
     let oldestMs = Infinity;

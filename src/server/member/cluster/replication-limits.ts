@@ -2,7 +2,7 @@
 
 /** Settings of raft; sizes in bytes. */
 export const replicationLimits = {
-  /** Of one append (maxSizePerMsg of etcd's raft.go). */
+  /** Size limit of one append (maxSizePerMsg of etcd's raft.go). */
   messageSizeMax: 512 * 1024,
   /** Appends on their way. */
   inflightMessagesMax: 512,

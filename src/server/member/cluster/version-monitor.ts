@@ -63,7 +63,7 @@ export class VersionMonitor {
     this.#cancelDowngrade();
   }
 
-  /** Decides anew, on a leader; to be called when its term begins, too. */
+  /** On a leader, decides the cluster version again. Also call it when the term begins. */
   check(): void {
     const { member, cluster, ask, memberId } = this.#parts;
     if (!member.isLeader || this.#isAsking) return;

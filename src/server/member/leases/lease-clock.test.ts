@@ -152,7 +152,7 @@ test("one who is deposed, or hands over, between the read and its turn revokes n
   member.raft.takesProposals = false;
   clock.advance(3000);
   assert.equal(member.proposed.length, 0);
-  // Elected anew in between: the leases have been given their time again.
+  // Re-elected in between: the leases have been given their time again.
   Object.assign(member.raft, { takesProposals: true, term: 3 });
   clock.advance(3000);
   assert.equal(member.proposed.length, 0);

@@ -36,7 +36,7 @@ export interface LeaseOptions {
   readonly electionMs: number;
   /** Whether the leader makes the remaining time of long leases known to the others. */
   readonly leaseCheckpoint?: boolean;
-  /** How often; etcd's five minutes unless told. */
+  /** Interval between checkpoints. Default: five minutes, as in etcd. */
   readonly leaseCheckpointIntervalMs?: number | undefined;
   /** Whether every member keeps that on disk, also in clusters older than 3.6. */
   readonly leaseCheckpointPersist?: boolean;
@@ -153,7 +153,7 @@ export class LeaseClock {
         this.#pending--;
         this.#revoked(ID, outcome);
       };
-      // Whoever owns its keys: that a lease ends is nobody's permission to give.
+      // Expiry runs as root, because it must not depend on the permissions for the lease's keys.
       this.#member.propose("leaseRevoke", request, settle, this.#auth.rootInfo());
     }
   }

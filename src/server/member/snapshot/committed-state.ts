@@ -13,7 +13,7 @@ export interface CommittedState {
   readonly data: () => Uint8Array;
 }
 
-/** Of a database that holds all up to `index`; undefined when that is nothing. */
+/** Describes a database that holds all entries up to `index`; undefined for index 0. */
 export function committedState(
   index: number,
   term: number,
@@ -37,9 +37,8 @@ export function checkDatabaseReaches(snapshotIndex: number, consistentIndex: num
 }
 
 /**
- * Entries that the database holds already change nothing again. So a log that ends before the database
- * does must first be filled up by the other members; a member that is alone would take writes and keep
- * none of them.
+ * Entries up to the database's index are skipped when applied. Other members must therefore refill a
+ * log that ends earlier. A single member would acknowledge writes and store none.
  */
 export function checkLogReaches(
   { id, storage, peers }: Pick<Booted, "id" | "storage" | "peers">,

@@ -9,7 +9,7 @@ interface Applying {
   readonly appliedIndex: number;
 }
 
-/** Asked after each piece. Who writes goes first, with most of the processor; a copy can wait. */
+/** Decides the pause after each piece of a snapshot, so that writes get most of the CPU. */
 export class SnapshotPace {
   readonly #member: () => Applying;
   readonly #clock: Pick<Clock, "nowMs">;

@@ -14,7 +14,7 @@ export interface SnapshotSendingParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly durable: () => DurableBackend | undefined;
-  /** Of the newest commit. */
+  /** The state at the newest commit. */
   readonly committed: () => CommittedState | undefined;
   readonly send: (snapshot: OutgoingSnapshot) => void;
 }

@@ -58,7 +58,7 @@ export interface Booted {
   readonly storage: MemoryStorage;
   /** The first members of a cluster that begins now; empty for a member that goes on. */
   readonly peers: readonly Peer[];
-  /** Who is in the cluster, as far as it is known before the log says it. */
+  /** The members known before the log lists them. */
   readonly members?: readonly Member[];
   /** Members of a cluster that is being joined, who do not know this one yet. */
   readonly remotes?: readonly Member[];
@@ -99,7 +99,7 @@ function begin(options: BootstrapOptions, walOptions: WalOptions): Booted {
     "local-member-id": id64Hex(local.id),
     "cluster-id": id64Hex(clusterId),
   });
-  // Who joins learns the members from the log; its raft begins with none.
+  // A joining member learns the members from the log; its raft begins with none.
   const peers = joined === undefined ? foundersOf(members) : [];
   return {
     id: local.id,

@@ -183,7 +183,7 @@ async function isCompatible(options: JoinOptions, others: readonly Member[]): Pr
   );
   const isDowngrading = await downgradeEnabled(options, others);
   const own = minorOf(serverVersion)!;
-  // Who is downgraded into a cluster finds it one minor above himself.
+  // During a downgrade, a joining member finds the cluster one minor version above its own.
   const highest = isDowngrading ? `${own.major}.${own.minor + 1}.0` : minorText(serverVersion);
   const lowest = isDowngrading ? highest : minClusterVersion;
   let isSomebodyThere = false;

@@ -29,7 +29,7 @@ export function rangeAnswerText(answer: PlainAnswer | LargeAnswer): string {
   return `${rangesText(counts)} size:${sizeOf(revision, bytes)}`;
 }
 
-/** Of a write. */
+/** The log text for a write's answer. */
 export const writeAnswerText = (answer: {
   readonly revision: number;
   readonly body: { readonly length: number } | undefined;

@@ -18,7 +18,7 @@ import type { ReadIndex } from "./read-index.ts";
 import type { RequestIds } from "./request-ids.ts";
 import type { Wait, Waiting } from "./wait.ts";
 
-/** Who is told of what has been applied. */
+/** The parts that are notified of applied entries. */
 export interface AppliedEntriesParts {
   readonly parts: MemberParts;
   readonly ids: RequestIds;
@@ -53,11 +53,11 @@ export class AppliedEntries {
     this.#confState = confStateOf(parts.raft);
   }
 
-  /** Of the last entry that has been applied. */
+  /** Index of the last applied entry. */
   get index(): number {
     return this.#index;
   }
-  /** Of the last entry applied since the start; 0 before. */
+  /** Term of the last entry applied since the start; 0 before. */
   get term(): number {
     return this.#term;
   }
@@ -146,7 +146,7 @@ export class AppliedEntries {
 
   /** Tells whoever proposed the entry here. It carries its caller, unless it came from the log. */
   #tell(entry: Entry, { requestId, outcome }: EntryOutcome): void {
-    // Whoever waits hears that time is up, as with etcd.
+    // The caller will time out, as in etcd.
     if (outcome === undefined) return;
     const { tag } = entry;
     if (tag !== undefined) {

@@ -11,7 +11,7 @@ export const turnBytesMax = 2 * 1024 * 1024;
 
 export interface ApplyThreadParts {
   readonly entries: AppliedEntries;
-  /** Told how far the entries are applied. */
+  /** Notified of the applied index. */
   readonly reads: ReadIndex;
   readonly memory: MemoryCompaction;
   readonly clock: Pick<Clock, "after" | "nowMs">;

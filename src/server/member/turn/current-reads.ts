@@ -1,5 +1,5 @@
-// Reads that ask nobody. Of a write that another member has answered, word may have come together with the
-// question for it, so a member that follows first looks at what has reached it: at the end of its next turn.
+// Serializable reads. A commit notice and a read of that write may arrive together. A follower
+// therefore answers at the end of its next turn, after it has processed its inbox.
 
 import type { MemberParts } from "./member-parts.ts";
 

@@ -39,7 +39,7 @@ export function forwardable(entries: Entry[]): Entry[][] {
   return parts;
 }
 
-/** Told when raft has taken a message, or with why it has not. */
+/** Called when raft has accepted a message, or with the reason it has not. */
 export type Stepped = (error: Error | undefined) => void;
 
 interface Held {

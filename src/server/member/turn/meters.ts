@@ -77,7 +77,7 @@ export class MemberMeters {
     const sinceMs = (tag as Waiting<Settled> | undefined)?.sinceMs;
     const isOk = !(outcome instanceof EtcdError);
     const tookMs = endedMs - startedMs;
-    // Whoever compacts what was compacted is no failure to etcd, nor to those who watch for failures.
+    // Like etcd, do not count a repeated compaction as a failure.
     const isFailure = !isOk && outcome !== errors.compacted();
     this.applySeconds.observe(kind, !isFailure, tookMs / 1000);
     if (sinceMs !== undefined) {

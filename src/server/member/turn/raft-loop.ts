@@ -348,7 +348,7 @@ export class RaftLoop {
       refusal.kind === "proposal dropped" &&
       refusal.reason === "leadership transfer in progress"
     ) {
-      // Whoever is to lead gets them; if nobody does, this member takes them after all.
+      // The next leader gets these proposals. If the transfer fails, this member takes them.
       this.#proposals = [...proposals, ...this.#proposals];
       this.#proposalBytes += bytes;
       return;
@@ -358,8 +358,8 @@ export class RaftLoop {
   }
 
   /**
-   * Of those that wait here for a leader: who has waited too long is told that nothing was done (etcd's
-   * Propose ends with its context), and who has gone is forgotten, so that a leader to come does not do it.
+   * Expires proposals that wait for a leader, as etcd's Propose ends with its context. Those whose
+   * caller has left are dropped, so that a later leader does not run them.
    */
   #expireHeld(limitMs: number): void {
     for (const { tag } of this.#proposals) {

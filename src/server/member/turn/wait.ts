@@ -71,7 +71,7 @@ export class Wait<Outcome> {
     for (const waiting of all) this.settle(waiting, outcome);
   }
 
-  /** Those at the front that were told; the rest moves down only when half of it is gone. */
+  /** Drops settled waiters from the front. The array is compacted only when half of it is gone. */
   #forgetTold(): void {
     const queue = this.#queue;
     while (this.#head < queue.length && queue[this.#head]!.settle === undefined) this.#head++;

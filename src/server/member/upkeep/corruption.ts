@@ -262,7 +262,7 @@ export class CorruptionChecker {
     return true;
   }
 
-  /** Those outside the majority are wrong; without a majority nobody knows who is. */
+  /** Members outside the majority are wrong; without a majority nobody knows who is. */
   #disagreed(leader: KeyValueHash, members: Map<number, Id64[]>, memberCount: number): void {
     const { log, raiseAlarm } = this.#parts;
     const fields = {

@@ -5,7 +5,7 @@ import type { BackendHost } from "../backend-host.ts";
 
 export type DatabaseSize = Pick<BackendHost, "sizeBytes" | "inUseBytes" | "path">;
 
-/** Of a defragmentation that begins (backend.go defrag). */
+/** Log fields for a defragmentation that begins (backend.go defrag). */
 export const defragmentingFields = (database: DatabaseSize): LogFields => ({
   path: database.path ?? "",
   ...sizeFields(database),
@@ -22,7 +22,7 @@ export function sizeFields(database: DatabaseSize): LogFields {
   };
 }
 
-/** Of a defragmentation that ends now (backend.go defrag). */
+/** Log fields for a defragmentation that ends now (backend.go defrag). */
 export function defragmentedFields(
   database: DatabaseSize,
   before: { readonly size: number; readonly inUse: number },

@@ -11,7 +11,7 @@ class Hosts {
   readonly clock = new HandClock();
   readonly ended = new Set<bigint>();
   hasAlarm = false;
-  /** Whom all follow. */
+  /** The leader that all members follow. */
   readonly member = { lead: 1n };
   readonly #ids: readonly bigint[];
   readonly #full: ReadonlySet<bigint>;

@@ -1,7 +1,6 @@
-// What becomes of a member whose disk is full. etcd's ends at once, and its cluster goes on without it. So
-// does this one where the others are enough, if no room comes within some seconds: its clients are better
-// off with them. Where they are not, as it is alone or their disks are full too, it stays, and NOSPACE
-// keeps writes away from all members while reads are answered.
+// Decides what a member with a full disk does. etcd's exits at once. Ours exits after some seconds if
+// the others form a quorum, because they serve its clients better. Otherwise it stays: NOSPACE then
+// blocks writes on all members, and reads are still answered.
 import type { Id64 } from "../../../base/index.ts";
 import { AlarmType } from "../../../core/proto/index.ts";
 import type { MemberState } from "../member-state.ts";

@@ -25,7 +25,7 @@ export function observe(context: ConcurrencyContext): MethodHandler {
     runScript(call, follow(callerOf(context, call), prefixOf(name)), (outcome) => {
       leaderStreams.remove(call);
       if ("error" in outcome) fail(context, call, outward(outcome.error));
-      // The watch was lost: etcd ends the stream without an error, and clients observe anew.
+      // The watch was lost: etcd ends the stream without an error, and clients observe again.
       else call.end({ code: 0, message: "" });
     });
   });
