@@ -12,4 +12,6 @@ export {
   type TransportOptions,
 } from "./ports.ts";
 export type { OutgoingSnapshot, SnapshotSource } from "./snapshot/snapshot-sender.ts";
+export type { Channel } from "./peer.ts";
+export { typeName } from "./type-name.ts";
 export { Transport } from "./transport.ts";

@@ -18,6 +18,8 @@ import { UrlPicker } from "./url-picker.ts";
 /** Messages of one member that raft has not looked at yet; proposals are counted by themselves. */
 const receiveQueueMax = 4_096;
 
+export type Channel = StreamType | "pipeline";
+
 export class Peer {
   readonly #context: TransportContext;
   readonly #id: Id64;
@@ -124,14 +126,16 @@ export class Peer {
   }
 
   /** A snapshot would keep others waiting in a stream, so it never takes one. */
+  channelOf(type: number): Channel {
+    if (type === MessageType.MsgSnap) return "pipeline";
+    if (type === MessageType.MsgApp && this.#msgAppWriter.isWorking) return "msgapp";
+    return this.#writer.isWorking ? "message" : "pipeline";
+  }
+
   #pick(message: Message): boolean {
-    const { type } = message;
-    if (type === MessageType.MsgSnap) return this.#pipeline.offer(message);
-    if (type === MessageType.MsgApp && this.#msgAppWriter.isWorking) {
-      return this.#msgAppWriter.offer(message);
-    }
-    if (this.#writer.isWorking) return this.#writer.offer(message);
-    return this.#pipeline.offer(message);
+    const channel = this.channelOf(message.type);
+    if (channel === "pipeline") return this.#pipeline.offer(message);
+    return (channel === "msgapp" ? this.#msgAppWriter : this.#writer).offer(message);
   }
 
   /**

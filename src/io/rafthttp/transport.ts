@@ -3,7 +3,7 @@ import { assert, type Id64, id64Hex, peerUrls, zeroId } from "../../base/index.t
 import type { Message } from "../../core/raft/index.ts";
 import type { PeerRequest, PeerResponse } from "../http/index.ts";
 import { TransportCounters } from "./counters.ts";
-import { Peer } from "./peer.ts";
+import { type Channel, Peer } from "./peer.ts";
 import { defaultTransportLimits, type TransportContext, type TransportOptions } from "./ports.ts";
 import { Probe } from "./probe.ts";
 import { Remote } from "./remote.ts";
@@ -62,6 +62,11 @@ export class Transport {
     }
     for (const peer of this.#touched) peer.flush();
     this.#touched.clear();
+  }
+
+  /** The channel that a message of this type would take to the member now. */
+  channelOf(id: Id64, type: number): Channel {
+    return this.#peers.get(id)?.channelOf(type) ?? "pipeline";
   }
 
   /** Sends a database beside everything else; its outcome is reported to raft. */
