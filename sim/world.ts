@@ -3,9 +3,7 @@
 import { type Id64, seededRandom } from "../src/base/index.ts";
 import { DiskError } from "../src/io/host/index.ts";
 import { isWalError } from "../src/io/wal/index.ts";
-import { initialMembers } from "../src/server/member/start/initial-cluster.ts";
 import type { Message } from "../src/core/raft/index.ts";
-import { createHash } from "node:crypto";
 import { Clients } from "./load/clients.ts";
 import { Connections } from "./network/connections.ts";
 import { Faults } from "./faults.ts";
@@ -13,7 +11,7 @@ import { checkHashes } from "./judge/hash-checks.ts";
 import { checkLiveness } from "./judge/liveness.ts";
 import { History } from "./judge/history.ts";
 import { Loop, runEvent, type SimEvent } from "./loop.ts";
-import { clusterNames, type Joining, SimMember } from "./member/member.ts";
+import { founderOf, type Joining, SimMember } from "./member/member.ts";
 import { Network } from "./network/network.ts";
 import { Oracle } from "./judge/oracle.ts";
 import { type Plan, seedFor } from "./plan.ts";
@@ -64,9 +62,8 @@ export class World implements Stage {
       electionMs: plan.cluster.electionMs,
       nowUs: () => this.loop.nowUs,
     });
-    const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
     const founders = Array.from({ length: plan.members }, (_, index) =>
-      initialMembers(clusterNames(plan.members, index), sha1),
+      founderOf(plan.members, index),
     );
     this.clusterId = founders[0]!.clusterId;
     // One place more, for a learner.

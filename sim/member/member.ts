@@ -16,6 +16,7 @@ import {
   type PeerTransport,
   EtcdMember,
 } from "../../src/server/member/index.ts";
+import { initialMembers } from "../../src/server/member/start/initial-cluster.ts";
 import { SimClock } from "./clock.ts";
 import { simCredentials } from "./credentials.ts";
 import { SimDatabase } from "./database.ts";
@@ -40,7 +41,8 @@ export interface MemberScope {
   readonly plan: Plan;
   readonly loop: Loop;
   readonly checks: RaftChecks;
-  readonly carrier: DatabaseCarrier;
+  /** Needed unless members talk by bytes. */
+  readonly carrier?: DatabaseCarrier;
   /** Where members talk by bytes. */
   readonly connect?: ((place: TransportPlace) => PeerTransport) | undefined;
   /** The log is about to forget entries: what was applied of them is to be told first. */
@@ -265,7 +267,7 @@ export class SimMember implements Endpoint {
   #connect(place: Omit<TransportPlace, "member" | "snapshotter">): PeerTransport {
     const { connect, carrier } = this.#scope;
     const whole = { ...place, member: this, snapshotter: this.#snapshotter };
-    return connect?.(whole) ?? new SimTransport(this, carrier, place.port);
+    return connect?.(whole) ?? new SimTransport(this, carrier!, place.port);
   }
 
   #makeServer(
@@ -427,8 +429,12 @@ export class SimMember implements Endpoint {
   }
 }
 
+/** The ids of a founder and of its cluster. */
+export const founderOf = (members: number, index: number): ReturnType<typeof initialMembers> =>
+  initialMembers(clusterNames(members, index), sha1);
+
 /** What every founder is started with. */
-export function clusterNames(
+function clusterNames(
   members: number,
   index: number,
 ): {

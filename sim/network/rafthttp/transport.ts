@@ -1,5 +1,6 @@
 // A member's real transport (io/rafthttp) over the simulated network of bytes.
 import { silentLog } from "../../../src/io/host/index.ts";
+import type { PeerRequest, PeerResponse } from "../../../src/io/http/index.ts";
 import {
   type OutgoingSnapshot,
   type RaftPort,
@@ -8,7 +9,7 @@ import {
 } from "../../../src/io/rafthttp/index.ts";
 import type { Snapshotter } from "../../../src/io/snap/index.ts";
 import type { Message } from "../../../src/core/raft/index.ts";
-import type { Booted, PeerTransport } from "../../../src/server/member/index.ts";
+import type { Booted } from "../../../src/server/member/index.ts";
 import type { SimClock } from "../../member/clock.ts";
 import type { Process } from "../../loop.ts";
 import type { LinkedMember } from "../transport.ts";
@@ -33,10 +34,12 @@ export interface ByteWorld {
   /** Told of every message before the transport has it, and of every one it brings. */
   readonly sends: (from: LinkedMember, message: Message) => void;
   readonly brings: (to: LinkedMember, message: Message) => void;
+  /** Sees each request first, as a proxy would. The connection is closed if it returns false. */
+  readonly admits?: (request: PeerRequest, response: PeerResponse) => boolean;
 }
 
 /** Listens on the member's host and calls others from there, for one life of it. */
-export function byteTransport(world: ByteWorld, place: TransportPlace): PeerTransport {
+export function byteTransport(world: ByteWorld, place: TransportPlace): Transport {
   const { network, electionMs } = world;
   const { member, process, clock, booted, snapshotter, port } = place;
   const { name, index } = member;
@@ -69,7 +72,10 @@ export function byteTransport(world: ByteWorld, place: TransportPlace): PeerTran
       snapshotAnswerMs: 2 * snapshotStallMs,
     },
   });
-  const handle = transport.handle.bind(transport);
+  const handle = (request: PeerRequest, response: PeerResponse): void => {
+    if (world.admits?.(request, response) ?? true) transport.handle(request, response);
+    else response.abort();
+  };
   const listener = { loop: network.loop, process, handle, reports };
   network.listen(name, index, process, (end) => void new ServerConnection(listener, end));
   return transport;

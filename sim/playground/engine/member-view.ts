@@ -1,0 +1,127 @@
+// Reads what the page shows out of a running member.
+import { decodeUtf8 } from "../../../src/base/index.ts";
+import type { Store } from "../../../src/core/mvcc/index.ts";
+import {
+  decodeCompactionRequest,
+  decodeDeleteRangeRequest,
+  decodeInternalRaftRequest,
+  decodeKeyValue,
+  decodePutRequest,
+} from "../../../src/core/proto/index.ts";
+import { electionTimeoutTicks } from "../../../src/core/raft/election-timeout.ts";
+import { type Entry, isConfChange, noLimit } from "../../../src/core/raft/index.ts";
+import type { RaftLog } from "../../../src/core/raft/log/log.ts";
+import type { SimMember } from "../../member/member.ts";
+import type { KeyVersion, LogEntry, MemberView } from "./recording.ts";
+
+export const unstartedView: MemberView = {
+  role: "stopped",
+  term: 0,
+  faults: [],
+  timeoutShare: 0,
+  streams: 0,
+  log: [],
+  firstIndex: 1,
+  lastIndex: 0,
+  syncedIndex: 0,
+  commitIndex: 0,
+  appliedIndex: 0,
+  revision: 1,
+  compactedRevision: 0,
+  versions: [],
+  snapshotsInstalled: 0,
+};
+
+/** Unchanged lists are shared with `before`. A stopped member shows what it last had. */
+export function viewOf(
+  member: SimMember,
+  before: MemberView,
+  { faults, streams }: Pick<MemberView, "faults" | "streams">,
+): MemberView {
+  const { server, booted } = member;
+  const { raft } = member.witness;
+  if (server === undefined || booted === undefined || raft === undefined) {
+    return { ...before, role: "stopped", timeoutShare: 0, streams: 0, faults };
+  }
+  const { role, term, log } = raft;
+  return {
+    role,
+    term,
+    faults,
+    timeoutShare: role === "leader" ? 0 : raft.electionElapsed / electionTimeoutTicks(raft),
+    streams,
+    log: entriesOf(log, before),
+    firstIndex: log.firstIndex(),
+    lastIndex: log.lastIndex(),
+    syncedIndex: Math.min(booted.storage.lastIndex(), log.unstable.offset - 1),
+    commitIndex: log.committed,
+    appliedIndex: log.applied,
+    revision: server.store.currentRevision,
+    compactedRevision: Math.max(0, server.store.compactedRevision),
+    versions: versionsOf(server.store),
+    snapshotsInstalled: member.installs,
+  };
+}
+
+const fields = Object.keys(unstartedView) as (keyof MemberView)[];
+
+export const isSameView = (a: MemberView, b: MemberView): boolean =>
+  fields.every((field) => a[field] === b[field]);
+
+function entriesOf(log: RaftLog, before: MemberView): readonly LogEntry[] {
+  const isSameRange =
+    log.firstIndex() === before.firstIndex && log.lastIndex() === before.lastIndex;
+  const last = before.log.at(-1);
+  if (isSameRange && (last === undefined || last.term === log.lastTerm())) return before.log;
+  return (log.entriesFrom(log.firstIndex(), noLimit) ?? []).map((entry) => {
+    const { index, term } = entry;
+    const known = before.log[index - before.firstIndex];
+    return known?.term === term ? known : { index, term, ...describe(entry) };
+  });
+}
+
+const textOf = (bytes: Uint8Array): string => decodeUtf8(bytes) ?? "";
+
+function describe(entry: Entry): Pick<LogEntry, "label" | "text"> {
+  if (isConfChange(entry)) return { label: "join", text: "a member joins the cluster" };
+  if (entry.data.length === 0) return { label: "lead", text: "the empty entry of a new leader" };
+  const { request } = decodeInternalRaftRequest(entry.data);
+  if (request?.case === "put") {
+    const { key, value } = decodePutRequest(request.value);
+    return { label: "put", text: `put ${textOf(key)} = ${textOf(value)}` };
+  }
+  if (request?.case === "deleteRange") {
+    return { label: "del", text: `delete ${textOf(decodeDeleteRangeRequest(request.value).key)}` };
+  }
+  if (request?.case === "compaction") {
+    return {
+      label: "cmp",
+      text: `compact at revision ${decodeCompactionRequest(request.value).revision}`,
+    };
+  }
+  return { label: "info", text: "a member's name and URLs, or the cluster's version" };
+}
+
+const readVersions = new WeakMap<Store, { changes: number; versions: readonly KeyVersion[] }>();
+
+/** Every record in the database's `key` bucket. It is read again only after a change. */
+function versionsOf(store: Store): readonly KeyVersion[] {
+  const changes = store.currentRevision + store.compactedRecords;
+  const known = readVersions.get(store);
+  if (known?.changes === changes) return known.versions;
+  const versions: KeyVersion[] = [];
+  const cursor = store.backend.records.cursor();
+  for (let isFound = cursor.seekFrom(0, 0); isFound; isFound = cursor.next()) {
+    const record = cursor.buffer.subarray(cursor.start, cursor.end);
+    versions.push({ ...keyVersionOf(record), revision: cursor.main });
+  }
+  readVersions.set(store, { changes, versions });
+  return versions;
+}
+
+/** Decodes a KeyValue. Version 0 marks a deletion. */
+export function keyVersionOf(record: Uint8Array): KeyVersion {
+  const { key, value, modRevision, createRevision, version } = decodeKeyValue(record);
+  const text = version === 0 ? undefined : textOf(value);
+  return { key: textOf(key), value: text, revision: modRevision, createRevision, version };
+}

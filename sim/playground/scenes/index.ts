@@ -1,0 +1,10 @@
+// The guided scenes, in the order of the tour.
+import { leaderDies } from "./leader-dies.ts";
+import { mvcc } from "./mvcc.ts";
+import { partition } from "./partition.ts";
+import { put } from "./put.ts";
+import { snapshot } from "./snapshot.ts";
+import { watch } from "./watch.ts";
+
+export { type Panel, perform, type Scene, type Step } from "./scene.ts";
+export const scenes = [put, leaderDies, partition, snapshot, mvcc, watch] as const;

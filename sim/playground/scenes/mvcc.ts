@@ -1,0 +1,65 @@
+import type { Director, Scene } from "./scene.ts";
+
+export const mvcc: Scene = { id: "mvcc", title: "One key, four versions", members: 3, script };
+
+function script(scene: Director): void {
+  const { run, leader } = scene;
+  scene.put(leader, "color", "red");
+  scene.say(
+    "store",
+    leader,
+    "A put makes a revision",
+    `An empty store is at revision 1. The first put makes revision 2 and creates the key color in
+    version 1.`,
+  );
+
+  scene.put(leader, "color", "green");
+  scene.say(
+    "store",
+    leader,
+    "Nothing is overwritten",
+    `The second put adds a record, and the old one stays. This is MVCC: multi-version concurrency
+    control.`,
+  );
+
+  scene.put(leader, "size", "large");
+  scene.put(leader, "color", "blue");
+  scene.put(leader, "color", "gold");
+  scene.say(
+    "store",
+    leader,
+    "Revisions are not versions",
+    `The revision counts changes to the whole store, so the put of size took revision 4. The
+    version counts changes to one key: color has four.`,
+  );
+
+  scene.get(leader, "color", { revision: 3 });
+  scene.say(
+    "client",
+    leader,
+    "You can read the past",
+    `A get at revision 3 sees the store as it was then, and returns green. A read adds nothing to
+    the log.`,
+  );
+
+  scene.untilAnswered(scene.send({ kind: "compact", member: leader, revision: 5 }));
+  run.settle();
+  scene.wait(100);
+  scene.say(
+    "store",
+    leader,
+    "Compaction removes old versions",
+    `A compaction at revision 5 removes red and green, which were already replaced by then. The
+    key size stays, because its only version is still current.`,
+  );
+
+  scene.get(leader, "color", { revision: 3 });
+  scene.get(leader, "color");
+  scene.say(
+    "client",
+    leader,
+    "That past is gone",
+    `The same get at revision 3 now fails. The present is untouched: color is gold, still in
+    version 4.`,
+  );
+}

@@ -1,0 +1,70 @@
+import { nameOf } from "../engine/actions.ts";
+import type { Director, Scene } from "./scene.ts";
+
+export const partition: Scene = { id: "partition", title: "A partition", members: 5, script };
+
+function script(scene: Director): void {
+  const { run, leader, follower } = scene;
+  scene.put(leader, "color", "red");
+  run.settle();
+  scene.say(
+    "cluster",
+    leader,
+    "Five members need three",
+    `All five members agree that color = red. Any three of them are a quorum, so at most one side
+    of a partition can have one.`,
+  );
+
+  for (const member of [leader, follower]) scene.begin(member, "partitioned");
+  const lost = scene.send({ kind: "put", member: leader, key: "color", value: "blue" });
+  scene.wait(100);
+  scene.untilSent(({ type }) => type === "MsgHeartbeat");
+  const index = scene.view(leader).lastIndex;
+  scene.say(
+    "log",
+    leader,
+    "The leader is on the small side",
+    `A partition cuts off ${nameOf(leader)} and ${nameOf(follower)}. The client puts color = blue
+    there. Entry ${index} reaches only two disks, so it cannot commit and the client waits.`,
+  );
+
+  const successor = scene.untilSuccessor();
+  scene.put(successor, "color", "green");
+  scene.say(
+    "log",
+    successor,
+    "The majority moves on",
+    `The other three elect ${nameOf(successor)} and commit color = green. The two sides now hold
+    different entries at index ${index}.`,
+  );
+
+  run.until(() => scene.view(leader).role !== "leader");
+  scene.get(leader, "color", { serializable: true });
+  scene.say(
+    "client",
+    leader,
+    "The minority only knows the past",
+    `${nameOf(leader)} has stepped down because no quorum answers it. A serializable get skips
+    the quorum and returns the stale value red. A normal get would wait.`,
+  );
+
+  for (const member of [leader, follower]) scene.end(member, "partitioned");
+  run.settle();
+  scene.say(
+    "log",
+    leader,
+    "The partition heals",
+    `The log of the higher term wins. ${nameOf(leader)} and ${nameOf(follower)} discard their
+    uncommitted entry ${index} and take the entries of the new leader.`,
+  );
+
+  scene.untilAnswered(lost);
+  scene.get(leader, "color");
+  scene.say(
+    "client",
+    leader,
+    "No confirmed write was lost",
+    `The put of blue ends with an error, and no store ever held that value. Every member now says
+    green.`,
+  );
+}
