@@ -50,7 +50,7 @@ function run(command, args, cwd) {
 function isBuilt() {
   const made = statSync(join(root, "dist/package.json"), { throwIfNoEntry: false });
   if (made === undefined) return false;
-  const inputs = ["src", "tools/package"].flatMap((folder) =>
+  const inputs = ["src", "sim", "tools/package"].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true }).map((name) => join(root, folder, name)),
   );
   const isNewer = (path) => !path.endsWith(".test.ts") && statSync(path).mtimeMs > made.mtimeMs;

@@ -42,15 +42,15 @@ test("a put is forwarded, appended, synced, committed, applied and then answered
   assert.deepEqual(at("Any member takes a put").channelsOf("MsgProp"), ["message"]);
   const appended = at("The leader appends it to the log");
   const index = appended.leader.lastIndex;
-  assert.deepEqual(appended.members.filter(hasEntry("put color = red")), [appended.leader]);
+  assert.deepEqual(appended.members.filter(hasEntry("put fruit = apple")), [appended.leader]);
   assert.deepEqual(appended.channelsOf("MsgApp"), ["msgapp", "msgapp"]);
   for (const view of at("The followers store it").members) {
     assert.deepEqual([view.syncedIndex, view.commitIndex, values(view)], [index, index - 1, ""]);
   }
   const { leader, follower, answers } = at("A majority commits it");
-  assert.deepEqual([values(leader), values(follower), answers], ["red", "", ["waiting"]]);
+  assert.deepEqual([values(leader), values(follower), answers], ["apple", "", ["waiting"]]);
   const applied = at("Every member applies it");
-  assert.deepEqual(applied.members.map(values), ["red", "red", "red"]);
+  assert.deepEqual(applied.members.map(values), ["apple", "apple", "apple"]);
   assert.deepEqual(applied.answers, ["OK, revision 2"]);
 
   const broken = at("Without a Stream, the Pipeline");
@@ -61,7 +61,7 @@ test("a put is forwarded, appended, synced, committed, applied and then answered
   );
   assert.ok(posted.some(({ label }) => label === `entry ${index + 1}`));
   const { members } = at("The result is the same");
-  assert.deepEqual(members.map(values), Array(3).fill("red,green"));
+  assert.deepEqual(members.map(values), Array(3).fill("apple,pear"));
   assert.deepEqual(
     members.map(({ streams }) => streams),
     [0b110, 0b101, 0b011],
@@ -83,29 +83,32 @@ test("a dead leader is replaced after a pre-vote and a vote, and returns as a fo
     ["leader", 1],
   ]);
   const won = at("Two votes of three win");
-  assert.deepEqual([values(won.selected), values(won.leader)], ["red,green", "red"]);
+  assert.deepEqual([values(won.selected), values(won.leader)], ["apple,pear", "apple"]);
   const { leader } = at("The old leader returns as a follower");
-  assert.deepEqual([leader.role, leader.term, values(leader)], ["follower", term + 1, "red,green"]);
+  assert.deepEqual(
+    [leader.role, leader.term, values(leader)],
+    ["follower", term + 1, "apple,pear"],
+  );
 });
 
 test("the small side of a partition commits nothing and discards its entry", () => {
   const { at, recording } = play("partition");
-  const hasBlue = hasEntry("put color = blue");
+  const hasPlum = hasEntry("put fruit = plum");
   const cut = at("The leader is on the small side");
-  assert.equal(cut.members.filter(hasBlue).length, 2);
+  assert.equal(cut.members.filter(hasPlum).length, 2);
   assert.equal(cut.leader.commitIndex, cut.leader.lastIndex - 1);
   const { selected, leader, answers } = at("The majority moves on");
   assert.deepEqual(answers, ["OK, revision 2", "waiting", "OK, revision 3"]);
   assert.ok(selected.log.find(({ index }) => index === leader.lastIndex)!.term > leader.term);
   const stale = at("The minority only knows the past");
   assert.notEqual(stale.leader.role, "leader");
-  assert.match(stale.answers.at(-1)!, /^red /);
-  assert.equal(at("The partition heals").members.some(hasBlue), false);
+  assert.match(stale.answers.at(-1)!, /^apple /);
+  assert.equal(at("The partition heals").members.some(hasPlum), false);
   const end = at("No confirmed write was lost");
   assert.match(end.answers[1]!, /^etcdserver: /);
-  assert.deepEqual(end.members.map(values), Array(5).fill("red,green"));
+  assert.deepEqual(end.members.map(values), Array(5).fill("apple,pear"));
   const everyView = recording.members.flatMap(({ changes }) => changes.map(({ value }) => value));
-  assert.doesNotMatch(everyView.map(values).join(), /blue/);
+  assert.doesNotMatch(everyView.map(values).join(), /plum/);
 });
 
 test("a follower that is behind the leader's log gets a snapshot", () => {
@@ -124,7 +127,7 @@ test("a follower that is behind the leader's log gets a snapshot", () => {
   assert.equal(end.follower.snapshotsInstalled, 1);
   assert.deepEqual(end.follower.versions, end.leader.versions);
   const { changes } = recording.members[follower]!;
-  assert.ok(!changes.some(({ value }) => value.log.some(({ label }) => label === "put")));
+  assert.ok(!changes.some(({ value }) => value.log.some(({ text }) => text.startsWith("put"))));
 });
 
 test("four versions of a key can be read until a compaction removes two", () => {
@@ -133,7 +136,7 @@ test("four versions of a key can be read until a compaction removes two", () => 
     at(title).leader.versions.map(
       ({ revision, value, version }) => `${revision} ${value} v${version}`,
     );
-  const all = ["2 red v1", "3 green v2", "4 large v1", "5 blue v3", "6 gold v4"];
+  const all = ["2 apple v1", "3 pear v2", "4 large v1", "5 plum v3", "6 fig v4"];
   assert.deepEqual(records("A put makes a revision"), all.slice(0, 1));
   assert.deepEqual(records("Nothing is overwritten"), all.slice(0, 2));
   assert.deepEqual(records("Revisions are not versions"), all);
@@ -143,10 +146,10 @@ test("four versions of a key can be read until a compaction removes two", () => 
   );
   assert.deepEqual(records("Compaction removes old versions"), all.slice(2));
   assert.deepEqual(at("That past is gone").answers.slice(-4), [
-    "green (version 2, revision 3)",
+    "pear (version 2, revision 3)",
     "OK",
     "etcdserver: mvcc: required revision has been compacted",
-    "gold (version 4, revision 6)",
+    "fig (version 4, revision 6)",
   ]);
 });
 

@@ -17,6 +17,22 @@ const pages = [
     styles: [theme],
     files: ["src/console/page/index.html", "src/console/page/icon.svg"],
   },
+  {
+    folder: "console/playground",
+    script: "sim/playground/page/main.tsx",
+    styles: [
+      theme,
+      ...["layout", "cluster", "panels"].map((name) => `sim/playground/page/styles/${name}.css`),
+    ],
+    files: ["sim/playground/page/index.html", "src/console/page/icon.svg"],
+    options: {
+      // Browsers load no ES modules from a file: URL.
+      format: "iife",
+      resolve: { alias: { "node:crypto": join(root, "sim/playground/page/crypto.ts") } },
+      treeshake: { moduleSideEffects: (id) => id.includes("preact") },
+      transform: { inject: { Buffer: ["buffer", "Buffer"] } },
+    },
+  },
 ];
 
 /** Writes the pages below `directory`, or only the one named, and returns their scripts. */
@@ -36,7 +52,7 @@ async function writePage(directory, { folder, script, styles, files, options }) 
   return chunks;
 }
 
-async function bundle(script, options = {}) {
+async function bundle(script, { format = "esm", ...options } = {}) {
   const made = await rolldown({
     cwd: root,
     input: { main: script },
@@ -48,7 +64,7 @@ async function bundle(script, options = {}) {
     },
   });
   const { output } = await made.generate({
-    format: "esm",
+    format,
     chunkFileNames: "part-[name].js",
     minify: true,
   });

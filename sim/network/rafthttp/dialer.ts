@@ -1,13 +1,14 @@
 // The calls of one simulated member to others: what `PeerClient` is over Node's sockets, over the
 // simulator's. It keeps connections, asks again and fails as that one does.
 import type { Cancel } from "../../../src/io/host/index.ts";
-import {
-  isAskedAgain,
-  type PeerAnswerHead,
-  type PeerCall,
-  type PeerCallEvents,
-  type PeerCallRequest,
-  type PeerDialer,
+// The folder's index needs Node's sockets, and the playground runs this file in a browser.
+import { isAskedAgain } from "../../../src/io/http/ask-again.ts";
+import type {
+  PeerAnswerHead,
+  PeerCall,
+  PeerCallEvents,
+  PeerCallRequest,
+  PeerDialer,
 } from "../../../src/io/http/index.ts";
 import type { SimClock } from "../../member/clock.ts";
 import type { Process } from "../../loop.ts";

@@ -9,7 +9,8 @@ import {
   makePutRequest,
   makeRangeRequest,
 } from "../../../src/core/proto/index.ts";
-import { callMember, type Request } from "../../load/calls.ts";
+import { callMember } from "../../load/calls.ts";
+import type { Request } from "../../load/request.ts";
 import type { SimMember } from "../../member/member.ts";
 import type { Call } from "./actions.ts";
 import type { ClientLink } from "./client-link.ts";

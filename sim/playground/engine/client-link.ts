@@ -43,6 +43,6 @@ export class ClientLink {
 
   #record(message: Pick<Flight, "from" | "to" | "type" | "label">): void {
     const times = { atMs: this.nowMs, delayMs: clientLinkMs, arrivedMs: this.nowMs + clientLinkMs };
-    this.recording.flights.push({ ...message, ...times, channel: "client", isBlocked: false });
+    this.recording.flights.push({ ...message, ...times, channel: "client" });
   }
 }

@@ -10,14 +10,14 @@ import { byteTransport, type TransportPlace } from "../../network/rafthttp/trans
 import { type Plan, seedFor } from "../../plan.ts";
 import type { Fault } from "./actions.ts";
 import { entriesText } from "./notes.ts";
-import type { Flight } from "./recording.ts";
+import type { Flight, Recording } from "./recording.ts";
 import { bytesPlan, electionMs, linkMs, slowLinkMs } from "./settings.ts";
 
 interface LinksScope {
   readonly plan: Plan;
   readonly loop: Loop;
   readonly members: readonly SimMember[];
-  readonly flights: Flight[];
+  readonly recording: Recording;
   readonly has: (member: number, fault: Fault) => boolean;
 }
 
@@ -63,6 +63,7 @@ export class Links {
         this.network.slow(from, to, (this.#delayMs(from, to) - linkMs) * 1000);
       }
     }
+    this.#blockFlights();
     for (const [name, { ends, abort }] of this.#streams) {
       if (!ends.some((end) => has(end, "streamless"))) continue;
       this.#streams.delete(name);
@@ -80,6 +81,16 @@ export class Links {
     return bits;
   }
 
+  /** A fault also stops the messages that are already on its links. */
+  #blockFlights(): void {
+    const nowMs = this.#scope.loop.nowUs / 1000;
+    for (const flight of this.#scope.recording.sentBetween(nowMs - slowLinkMs, nowMs)) {
+      const { from, to, arrivedMs } = flight;
+      if (from === "client" || to === "client" || arrivedMs !== undefined) continue;
+      if (!this.network.isOpen(from, to)) flight.blockedMs ??= nowMs;
+    }
+  }
+
   #admits(
     { member, clock }: TransportPlace,
     { path }: PeerRequest,
@@ -95,7 +106,7 @@ export class Links {
   }
 
   #sent(from: number, message: Message): void {
-    const { loop, flights } = this.#scope;
+    const { loop, recording } = this.#scope;
     const to = this.#indexOf(message.to);
     if (to < 0) return;
     const { type } = message;
@@ -108,9 +119,9 @@ export class Links {
       type: typeName(type),
       label: labelOf(message),
       delayMs: this.#delayMs(from, to),
-      isBlocked: !this.network.isOpen(from, to),
     };
-    flights.push(flight);
+    if (!this.network.isOpen(from, to)) flight.blockedMs = flight.atMs;
+    recording.flights.push(flight);
     const key = keyOf(message);
     const alike = this.#underWay.get(key);
     if (alike === undefined) this.#underWay.set(key, [flight]);

@@ -83,23 +83,26 @@ function entriesOf(log: RaftLog, before: MemberView): readonly LogEntry[] {
 const textOf = (bytes: Uint8Array): string => decodeUtf8(bytes) ?? "";
 
 function describe(entry: Entry): Pick<LogEntry, "label" | "text"> {
-  if (isConfChange(entry)) return { label: "join", text: "a member joins the cluster" };
-  if (entry.data.length === 0) return { label: "lead", text: "the empty entry of a new leader" };
+  if (isConfChange(entry)) return { label: "", text: "a member joins the cluster" };
+  if (entry.data.length === 0) return { label: "elected", text: "the empty entry of a new leader" };
   const { request } = decodeInternalRaftRequest(entry.data);
   if (request?.case === "put") {
     const { key, value } = decodePutRequest(request.value);
-    return { label: "put", text: `put ${textOf(key)} = ${textOf(value)}` };
+    return { label: `=${textOf(value)}`, text: `put ${textOf(key)} = ${textOf(value)}` };
   }
   if (request?.case === "deleteRange") {
-    return { label: "del", text: `delete ${textOf(decodeDeleteRangeRequest(request.value).key)}` };
+    return {
+      label: "delete",
+      text: `delete ${textOf(decodeDeleteRangeRequest(request.value).key)}`,
+    };
   }
   if (request?.case === "compaction") {
     return {
-      label: "cmp",
+      label: "compact",
       text: `compact at revision ${decodeCompactionRequest(request.value).revision}`,
     };
   }
-  return { label: "info", text: "a member's name and URLs, or the cluster's version" };
+  return { label: "", text: "a member's name and URLs, or the cluster's version" };
 }
 
 const readVersions = new WeakMap<Store, { changes: number; versions: readonly KeyVersion[] }>();
@@ -121,7 +124,7 @@ function versionsOf(store: Store): readonly KeyVersion[] {
 
 /** Decodes a KeyValue. Version 0 marks a deletion. */
 export function keyVersionOf(record: Uint8Array): KeyVersion {
-  const { key, value, modRevision, createRevision, version } = decodeKeyValue(record);
+  const { key, value, modRevision, version } = decodeKeyValue(record);
   const text = version === 0 ? undefined : textOf(value);
-  return { key: textOf(key), value: text, revision: modRevision, createRevision, version };
+  return { key: textOf(key), value: text, revision: modRevision, version };
 }

@@ -6,7 +6,7 @@ import type { Fault } from "./actions.ts";
 export interface LogEntry {
   readonly index: number;
   readonly term: number;
-  /** One short word for a cell, and the whole description. */
+  /** A word for its cell, empty for entries that set up the cluster. */
   readonly label: string;
   readonly text: string;
 }
@@ -16,7 +16,6 @@ export interface KeyVersion {
   readonly key: string;
   readonly value: string | undefined;
   readonly revision: number;
-  readonly createRevision: number;
   readonly version: number;
 }
 
@@ -51,9 +50,10 @@ export interface Flight {
   /** Raft's name for the message, or the client's. */
   readonly type: string;
   readonly label: string;
-  /** The delay of its link, and whether the link was cut when it left. */
+  /** The delay of its link. */
   readonly delayMs: number;
-  readonly isBlocked: boolean;
+  /** Since when a fault stands in its way. TCP may still deliver it later. */
+  blockedMs?: number;
   arrivedMs?: number;
 }
 
@@ -124,6 +124,10 @@ export class Recording {
   readonly flights: Flight[] = [];
   readonly exchanges: Exchange[] = [];
   readonly notes: Note[] = [];
+
+  sentBetween(fromMs: number, toMs: number): Flight[] {
+    return this.flights.slice(countUntil(this.flights, fromMs), countUntil(this.flights, toMs));
+  }
 
   membersAt(atMs: number): MemberView[] {
     return this.members.map((track) => track.at(atMs));

@@ -49,7 +49,7 @@ export class Run {
       this.recording.members.push(new Track(unstartedView));
     }
     const has = (member: number, fault: Fault): boolean => this.#faults[member]!.includes(fault);
-    this.#links = new Links({ plan, loop, members, flights: this.recording.flights, has });
+    this.#links = new Links({ plan, loop, members, recording: this.recording, has });
     for (const member of members) {
       member.start();
       this.#observe(member);
@@ -138,9 +138,9 @@ export class Run {
     const before = this.#faults[member.index]!;
     if (before.includes(fault) === isOn) return;
     this.#faults[member.index] = isOn ? [...before, fault] : before.filter((one) => one !== fault);
-    if (fault !== "stopped") this.#links.applyFaults();
-    else if (isOn) this.#stop(member);
-    else member.start();
+    if (fault === "stopped" && isOn) this.#stop(member);
+    else if (fault === "stopped") member.start();
+    this.#links.applyFaults();
     this.#observe(member);
   }
 

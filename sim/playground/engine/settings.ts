@@ -1,6 +1,5 @@
 // The playground's cluster. Timers are etcd's defaults. Links and disks are slow enough to watch.
-import type { BytesPlan } from "../../network/rafthttp/plan.ts";
-import { faultlessNetwork, type Plan } from "../../plan.ts";
+import { type BytesPlan, faultlessNetwork, type Plan } from "../../plan.ts";
 import type { PlayPlan } from "./actions.ts";
 
 export const linkMs = 30;

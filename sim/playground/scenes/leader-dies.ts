@@ -5,13 +5,13 @@ export const leaderDies: Scene = { id: "leader", title: "A leader dies", members
 
 function script(scene: Director): void {
   const { run, leader, follower } = scene;
-  scene.put(leader, "color", "red");
+  scene.put(leader, "fruit", "apple");
   run.settle();
   scene.say(
     "cluster",
     leader,
     "Heartbeats keep the peace",
-    `${nameOf(leader)} leads term ${scene.view(leader).term} and has committed color = red. The
+    `${nameOf(leader)} leads term ${scene.view(leader).term} and has committed fruit = apple. The
     ring around each follower is its election timer. Every heartbeat resets it.`,
   );
 
@@ -45,7 +45,7 @@ function script(scene: Director): void {
   );
 
   const successor = scene.untilSuccessor();
-  scene.put(follower, "color", "green");
+  scene.put(follower, "fruit", "pear");
   scene.say(
     "log",
     successor,

@@ -4,16 +4,16 @@ export const mvcc: Scene = { id: "mvcc", title: "One key, four versions", member
 
 function script(scene: Director): void {
   const { run, leader } = scene;
-  scene.put(leader, "color", "red");
+  scene.put(leader, "fruit", "apple");
   scene.say(
     "store",
     leader,
     "A put makes a revision",
-    `An empty store is at revision 1. The first put makes revision 2 and creates the key color in
+    `An empty store is at revision 1. The first put makes revision 2 and creates the key fruit in
     version 1.`,
   );
 
-  scene.put(leader, "color", "green");
+  scene.put(leader, "fruit", "pear");
   scene.say(
     "store",
     leader,
@@ -23,22 +23,22 @@ function script(scene: Director): void {
   );
 
   scene.put(leader, "size", "large");
-  scene.put(leader, "color", "blue");
-  scene.put(leader, "color", "gold");
+  scene.put(leader, "fruit", "plum");
+  scene.put(leader, "fruit", "fig");
   scene.say(
     "store",
     leader,
     "Revisions are not versions",
     `The revision counts changes to the whole store, so the put of size took revision 4. The
-    version counts changes to one key: color has four.`,
+    version counts changes to one key: fruit has four.`,
   );
 
-  scene.get(leader, "color", { revision: 3 });
+  scene.get(leader, "fruit", { revision: 3 });
   scene.say(
     "client",
     leader,
     "You can read the past",
-    `A get at revision 3 sees the store as it was then, and returns green. A read adds nothing to
+    `A get at revision 3 sees the store as it was then, and returns pear. A read adds nothing to
     the log.`,
   );
 
@@ -49,17 +49,17 @@ function script(scene: Director): void {
     "store",
     leader,
     "Compaction removes old versions",
-    `A compaction at revision 5 removes red and green, which were already replaced by then. The
+    `A compaction at revision 5 removes apple and pear, which were already replaced by then. The
     key size stays, because its only version is still current.`,
   );
 
-  scene.get(leader, "color", { revision: 3 });
-  scene.get(leader, "color");
+  scene.get(leader, "fruit", { revision: 3 });
+  scene.get(leader, "fruit");
   scene.say(
     "client",
     leader,
     "That past is gone",
-    `The same get at revision 3 now fails. The present is untouched: color is gold, still in
+    `The same get at revision 3 now fails. The present is untouched: fruit is fig, still in
     version 4.`,
   );
 }

@@ -5,18 +5,18 @@ export const partition: Scene = { id: "partition", title: "A partition", members
 
 function script(scene: Director): void {
   const { run, leader, follower } = scene;
-  scene.put(leader, "color", "red");
+  scene.put(leader, "fruit", "apple");
   run.settle();
   scene.say(
     "cluster",
     leader,
     "Five members need three",
-    `All five members agree that color = red. Any three of them are a quorum, so at most one side
+    `All five members agree that fruit = apple. Any three of them are a quorum, so at most one side
     of a partition can have one.`,
   );
 
   for (const member of [leader, follower]) scene.begin(member, "partitioned");
-  const lost = scene.send({ kind: "put", member: leader, key: "color", value: "blue" });
+  const lost = scene.send({ kind: "put", member: leader, key: "fruit", value: "plum" });
   scene.wait(100);
   scene.untilSent(({ type }) => type === "MsgHeartbeat");
   const index = scene.view(leader).lastIndex;
@@ -24,28 +24,29 @@ function script(scene: Director): void {
     "log",
     leader,
     "The leader is on the small side",
-    `A partition cuts off ${nameOf(leader)} and ${nameOf(follower)}. The client puts color = blue
+    `A partition cuts off ${nameOf(leader)} and ${nameOf(follower)}. The client puts fruit = plum
     there. Entry ${index} reaches only two disks, so it cannot commit and the client waits.`,
   );
 
   const successor = scene.untilSuccessor();
-  scene.put(successor, "color", "green");
+  scene.put(successor, "fruit", "pear");
+  scene.wait(60);
   scene.say(
     "log",
     successor,
     "The majority moves on",
-    `The other three elect ${nameOf(successor)} and commit color = green. The two sides now hold
+    `The other three elect ${nameOf(successor)} and commit fruit = pear. The two sides now hold
     different entries at index ${index}.`,
   );
 
   run.until(() => scene.view(leader).role !== "leader");
-  scene.get(leader, "color", { serializable: true });
+  scene.get(leader, "fruit", { serializable: true });
   scene.say(
     "client",
     leader,
     "The minority only knows the past",
     `${nameOf(leader)} has stepped down because no quorum answers it. A serializable get skips
-    the quorum and returns the stale value red. A normal get would wait.`,
+    the quorum and returns the stale value apple. A normal get would wait.`,
   );
 
   for (const member of [leader, follower]) scene.end(member, "partitioned");
@@ -59,12 +60,12 @@ function script(scene: Director): void {
   );
 
   scene.untilAnswered(lost);
-  scene.get(leader, "color");
+  scene.get(leader, "fruit");
   scene.say(
     "client",
     leader,
     "No confirmed write was lost",
-    `The put of blue ends with an error, and no store ever held that value. Every member now says
-    green.`,
+    `The put of plum ends with an error, and no store ever held that value. Every member now says
+    pear.`,
   );
 }

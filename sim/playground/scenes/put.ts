@@ -15,13 +15,13 @@ function script(scene: Director): void {
     The solid lines are Streams: connections that stay open for such small, frequent messages.`,
   );
 
-  const exchange = scene.send({ kind: "put", member: follower, key: "color", value: "red" });
+  const exchange = scene.send({ kind: "put", member: follower, key: "fruit", value: "apple" });
   scene.untilSent(({ type }) => type === "MsgProp");
   scene.say(
     "cluster",
     follower,
     "Any member takes a put",
-    `The client asks ${nameOf(follower)} to put color = red. Only the leader decides the order of
+    `The client asks ${nameOf(follower)} to put fruit = apple. Only the leader decides the order of
     writes, so ${nameOf(follower)} forwards the put as a proposal.`,
   );
 
@@ -29,7 +29,7 @@ function script(scene: Director): void {
   const index = scene.view(leader).lastIndex;
   scene.say(
     "log",
-    leader,
+    follower,
     "The leader appends it to the log",
     `The put becomes entry ${index}. The leader writes it to disk and sends it to both followers.
     It is not committed yet, so no client can read it.`,
@@ -38,7 +38,7 @@ function script(scene: Director): void {
   scene.untilSent(({ type }) => type === "MsgAppResp");
   scene.say(
     "log",
-    leader,
+    follower,
     "The followers store it",
     `Each follower syncs entry ${index} to its write-ahead log before it answers. A power cut can
     no longer erase its copy.`,
@@ -48,7 +48,7 @@ function script(scene: Director): void {
   scene.wait(14);
   scene.say(
     "log",
-    leader,
+    follower,
     "A majority commits it",
     `Two copies out of three are a quorum. The leader moves its commit index to ${index}, applies
     the put to its store, and tells the followers.`,
@@ -70,7 +70,7 @@ function showPipeline(scene: Director): void {
   const { leader, follower } = scene;
   scene.begin(follower, "streamless");
   scene.wait(300);
-  const exchange = scene.send({ kind: "put", member: leader, key: "color", value: "green" });
+  const exchange = scene.send({ kind: "put", member: leader, key: "fruit", value: "pear" });
   scene.untilSent(({ label, channel }) => channel === "pipeline" && label.startsWith("entr"));
   scene.say(
     "cluster",

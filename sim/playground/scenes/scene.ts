@@ -34,8 +34,8 @@ export class Director {
   readonly follower: number;
   #fromMs: number;
 
-  constructor(members: 3 | 5, seed: number) {
-    this.run = new Run({ members, seed, actions: [] });
+  constructor(members: 3 | 5) {
+    this.run = new Run({ members, seed: 1, actions: [] });
     this.run.settle();
     this.wait(300);
     this.leader = leaderOf(this.run.views);
@@ -101,8 +101,8 @@ export class Director {
   }
 }
 
-export function perform({ members, script }: Scene, seed = 1): Director {
-  const director = new Director(members, seed);
+export function perform({ members, script }: Scene): Director {
+  const director = new Director(members);
   script(director);
   return director;
 }

@@ -37,7 +37,7 @@ function script(scene: Director): void {
     leader,
     "The leader trims its log",
     `Writes go on, and a log cannot grow forever. Here the leader keeps ${catchUpEntries} old
-    entries; a real one keeps 5,000. ${name} needs entry ${needed}, which is gone.`,
+    entries; the default is 5,000. ${name} needs entry ${needed}, which is gone.`,
   );
 
   scene.end(follower, "partitioned");

@@ -2,7 +2,6 @@
 // and Node's HTTP/1 server. Silent and half-open connections are closed, and their number is limited.
 // This room knows no paths.
 export type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
-export { isAskedAgain } from "./ask-again.ts";
 export { gunzip } from "./gunzip.ts";
 export { compressed, wantsGzip } from "./gzip.ts";
 export { type ListenerLimits } from "./limits.ts";
