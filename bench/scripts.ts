@@ -10,6 +10,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   "follower-reads": ["cluster/main.ts --only follower-reads", "how soon followers know a write"],
   growth: ["growth/main.ts", "memory and start time when the data grows tenfold"],
   mvcc: ["parts/mvcc.ts", "the key-value store alone"],
+  playground: ["playground.ts", "how much faster than real time five members run in Chromium"],
   proto: ["parts/proto.ts", "the protobuf codec alone"],
   raft: ["parts/raft.ts", "raft alone"],
   restart: ["storage/restart.ts", "start time, empty and with a million keys"],

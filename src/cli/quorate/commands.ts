@@ -46,6 +46,13 @@ export const commands: readonly Command[] = [
   own("export", "[PREFIX]", "Write keys and values as lines of JSON, or as YAML."),
   own("import", "FILE", "Put the keys of an exported file."),
   {
+    name: "playground",
+    arguments: "FOLDER",
+    summary: "Write a web page that runs a cluster to learn from.",
+    run: async (argv) => (await import("./playground.ts")).writePlayground(argv),
+    help: async () => (await import("./playground.ts")).playgroundHelp,
+  },
+  {
     name: "ctl",
     arguments: "…",
     summary: "etcdctl: read and write keys, look after a cluster.",

@@ -1,0 +1,43 @@
+// How fast Chromium runs the playground's five members: it replays a link with puts and restarts.
+import { parseArgs } from "node:util";
+import type { TimedAction } from "../sim/playground/engine/actions.ts";
+import { planText } from "../sim/playground/engine/plan-text.ts";
+import { launchBrowser, openPage } from "../test/browser.ts";
+import { median } from "./report.ts";
+
+const { values } = parseArgs({ options: { seconds: { type: "string", default: "120" } } });
+const seconds = Number(values.seconds);
+const rounds = 3;
+
+/** One put a second. Each member in turn is down for five seconds. */
+function actionsAt(second: number): TimedAction[] {
+  const [atMs, member] = [second * 1000, Math.floor(second / 10) % 5];
+  const put = {
+    atMs,
+    member: (member + 1) % 5,
+    kind: "put",
+    key: "a",
+    value: `${second}`,
+  } as const;
+  if (second % 5 !== 4) return [put];
+  return [put, { atMs, member, kind: "fault", fault: "stopped", isOn: second % 10 === 4 }];
+}
+
+const actions = Array.from({ length: seconds }, (_, second) => actionsAt(second)).flat();
+const plan = planText({ members: 5, seed: 1, atMs: seconds * 1000, actions });
+const url = new URL(`../dist/console/playground/index.html#plan=${plan}`, import.meta.url);
+const browser = await launchBrowser();
+try {
+  const factors: number[] = [];
+  for (let round = 0; round < rounds; round++) {
+    const { page } = await openPage(browser, url.href);
+    await page.locator(`[aria-valuetext="${seconds}.000 s"]`).waitFor();
+    factors.push((seconds * 1000) / (await page.evaluate<number>("performance.now()")));
+    await page.close();
+  }
+  console.log(
+    `five members, ${seconds} s, page load included: ${median(factors).toFixed(1)}× real time`,
+  );
+} finally {
+  await browser.close();
+}
