@@ -46,3 +46,4 @@ export {
   writeUint32,
 } from "./varint.ts";
 export { isOpenEnd, openEnd, prefixEnd } from "./key-range.ts";
+export { shownJson } from "./shown-json.ts";

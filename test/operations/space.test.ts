@@ -40,7 +40,8 @@ async function killDuring(cluster: TestCluster, at: number): Promise<ServerProce
       for (const earlier of steps.slice(0, at)) await earlier.run();
       return steps[at];
     } catch (error) {
-      return void assert.match(String(error), /leader|timed out|too long/);
+      assert.match(String(error), /leader|timed out|too long/);
+      return undefined;
     }
   });
   const victim =
@@ -63,7 +64,7 @@ void suite("space recover", { concurrency: 2 }, () => {
         await fill(etcd);
         assert.match(
           await outputOf(etcd, "space", "recover", "--dry-run"),
-          /^forget .*\ndefragment m.\ndefragment m.\nhand the leadership from (m.) .*\ndefragment \1\ndisarm .*\n$/,
+          /^forget .*\n(?:defragment m.\n){2}hand .* from (m.) .*\ndefragment \1\ndisarm .*\n$/,
         );
         assert.match((await quorate(etcd, "doctor")).out, /^critical: m. has no room/m);
         const victim = await killDuring(cluster, at);

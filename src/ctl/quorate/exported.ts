@@ -1,7 +1,8 @@
 // A key with its value in an exported file: as text where it is text, else in base64, so that every byte
 // comes back.
+import { shownJson } from "../../base/index.ts";
 import { ExitError } from "../command-line/index.ts";
-import { shownJson, textOf } from "./shown.ts";
+import { textOf } from "./shown.ts";
 
 export interface ExportedPair {
   readonly key: string;

@@ -34,15 +34,6 @@ export function shown(bytes: Uint8Array): string {
   return text === undefined ? hexOf(bytes).replaceAll(/../g, "\\x$&") : shownText(text);
 }
 
-/** JSON that is safe on a terminal: `JSON.stringify` leaves DEL, C1 controls and direction marks raw. */
-export const shownJson = (value: unknown): string =>
-  JSON.stringify(value).replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]/gu, (character) =>
-    character.replaceAll(
-      /[^]/g,
-      (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
-    ),
-  );
-
 const valueBytesMax = 200;
 const contextBytes = 40;
 

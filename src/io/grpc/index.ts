@@ -16,3 +16,4 @@ export {
 export { sendBufferBytesHigh } from "./server-call.ts";
 export type { Status } from "./status.ts";
 export { parseTimeout } from "./timeout.ts";
+export { observeEnd } from "./call-end.ts";

@@ -5,6 +5,8 @@ import { type CompactionConfig, readCompaction } from "./config-compaction.ts";
 import { checkSecurity, readSecurity, type SecurityConfig } from "./config-security.ts";
 import { type LogConfig, readLog } from "./config-log.ts";
 import type { TracingOptions } from "../tracing/index.ts";
+import type { AuditOptions } from "../audit/index.ts";
+import { readAudit } from "./config-audit.ts";
 import { readTracing } from "./config-tracing.ts";
 import {
   checkDiscovery,
@@ -85,6 +87,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   /** Size of the database's page cache. */
   readonly pageCacheBytes: number;
   readonly clearsNoSpaceAlarm: boolean;
+  readonly spaceRecovery: { readonly keepRevisions: number } | undefined;
+  readonly audit: AuditOptions | undefined;
   readonly socketReusePort: boolean;
   readonly socketReuseAddress: boolean;
   readonly enablePprof: boolean;
@@ -256,6 +260,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     enablePprof: bool("enable-pprof"),
     memoryMlock: bool("memory-mlock"),
     tracing: readTracing(text),
+    audit: readAudit(text),
     metrics: text("metrics") === "extensive" ? "extensive" : "basic",
     enableGrpcGateway: bool("enable-grpc-gateway"),
     cors: corsOf(text("cors"), values),
@@ -270,13 +275,20 @@ function readOwn(
   text: ReadonlyMap<string, string>,
 ): Pick<
   Config,
-  "pageCacheBytes" | "clearsNoSpaceAlarm" | "socketReusePort" | "socketReuseAddress"
+  | "pageCacheBytes"
+  | "clearsNoSpaceAlarm"
+  | "spaceRecovery"
+  | "socketReusePort"
+  | "socketReuseAddress"
 > {
+  const recoversSpace = text.get("quorate-recover-space") === "true";
+  const keepRevisions = Number(text.get("quorate-recover-space-keep"));
   return {
     socketReusePort: text.get("socket-reuse-port") === "true",
     socketReuseAddress: text.get("socket-reuse-address") === "true",
     pageCacheBytes: Number(text.get("quorate-page-cache-bytes")),
-    clearsNoSpaceAlarm: text.get("quorate-disarm-nospace") === "true",
+    clearsNoSpaceAlarm: recoversSpace || text.get("quorate-disarm-nospace") === "true",
+    spaceRecovery: recoversSpace ? { keepRevisions } : undefined,
   };
 }
 

@@ -203,6 +203,16 @@ const otherGroups: readonly FlagGroup[] = [
     flags: [
       flag("quorate-page-cache-bytes", "uint", "67108864", "Database pages kept in memory."),
       flag("quorate-disarm-nospace", "bool", "false", "Disarm NOSPACE when there is room again."),
+      flag(
+        "quorate-recover-space",
+        "bool",
+        "false",
+        "Defragment unasked; end NOSPACE by compacting.",
+      ),
+      flag("quorate-recover-space-keep", "uint", "0", "Revisions that this never compacts."),
+      flag("quorate-audit-log", "string", "", "File that records who changed what."),
+      flag("quorate-audit-log-maxsize", "uint", "100", "MiB at which that file is rotated."),
+      flag("quorate-audit-log-maxbackup", "uint", "10", "Rotated audit files to keep."),
     ],
   },
   {

@@ -6,9 +6,16 @@ import type { PeerDialer } from "../../io/http/index.ts";
 import { type Host, type Log, StallMonitor } from "../../io/host/index.ts";
 import { nodeClock, nodeHost, threadCpuMs } from "../../io/host/node/index.ts";
 import { Snapshotter } from "../../io/snap/index.ts";
-import { type Digest, EtcdMember, type ServerParts, watchSpace } from "../member/index.ts";
+import {
+  type Digest,
+  EtcdMember,
+  recoverSpace,
+  type ServerParts,
+  watchSpace,
+} from "../member/index.ts";
 import type { RevisionTimes } from "../revision-times/index.ts";
 import { monitorLeader, type Services, services } from "../rpc/index.ts";
+import { openAudit } from "./audit.ts";
 import { openCredentials } from "./auth-token.ts";
 import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
@@ -95,7 +102,9 @@ export async function startServer(
   server = makeServer({ ...place, times }, hooks);
   backend.setBeforeCommit(() => server!.beforeCommit());
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
-  const served = services(server, { ...config, sha256, watchPlace, timeline: times.timeline });
+  const audit = await openAudit(place, server);
+  const { timeline } = times;
+  const served = services(server, { ...config, ...audit, sha256, watchPlace, timeline });
   const { methods, endTraces } = await traced(served.methods, config.tracing, { host, log });
   const serving = servingOf({ config, log, server, methods, metrics, intercept });
   flush = () => serving.grpc.flush();
@@ -120,7 +129,7 @@ export async function startServer(
     }
     await new Promise<void>((done) => server!.stop(() => done()));
     await Promise.all([clients, peers, probes, login, times].map((each) => each.close()));
-    await endTraces();
+    await Promise.all([endTraces(), audit.close()]);
     clearInterval(background.alive);
     log.info("closed etcd server", fields);
   }
@@ -146,6 +155,8 @@ function startBackground(
   metrics.feedStalls(stalls);
   const stopLeaderMonitor = monitorLeader(server, served);
   const stopSpaceWatch = config.clearsNoSpaceAlarm ? watchSpace(server) : () => {};
+  const { spaceRecovery } = config;
+  const stopSpaceRecovery = spaceRecovery && recoverSpace(server, spaceRecovery.keepRevisions);
   return {
     // The clock's timers do not keep a process alive; a member that is running does.
     alive: setInterval(() => {}, 2 ** 30),
@@ -153,6 +164,7 @@ function startBackground(
     stop: () => {
       stopLeaderMonitor();
       stopSpaceWatch();
+      stopSpaceRecovery?.();
       stalls.stop();
     },
   };

@@ -47,3 +47,4 @@ export { EtcdMember } from "./etcd-member.ts";
 export type { ServerOptions, ServerParts } from "./server-parts.ts";
 export { watchSpace } from "./upkeep/space-watch.ts";
 export { requestTimeoutMs } from "./raft-setup.ts";
+export { recoverSpace } from "./upkeep/space-recovery.ts";

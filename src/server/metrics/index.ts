@@ -2,7 +2,7 @@
 // so requests allocate nothing. All of etcd's names, kinds, labels and buckets exist from the start. A
 // family is zero until `MetricsRegistry.feed` gives it a source.
 export { etcdFamilies } from "./etcd-families.ts";
-export type { Family, Reader, Sample } from "./family.ts";
+export { counter, type Family, type Reader, type Sample } from "./family.ts";
 export { addGrpcMetrics, methodCounts } from "./grpc-metrics.ts";
 export { addHandshakeMetrics } from "./handshake-metrics.ts";
 export { metricsListener, type Scrapes } from "./listener.ts";

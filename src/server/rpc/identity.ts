@@ -33,6 +33,16 @@ export function identify(context: ServerContext, call: ServerCall): AuthInfo | u
   throw errors.invalidAuthToken();
 }
 
+/** The name that `identify` finds, without refusing or logging a bad token. */
+export function userNameOf(context: ServerContext, call: ServerCall): string | undefined {
+  const { auth } = context.server;
+  if (!auth.isEnabled) return undefined;
+  const token = tokenOf(call);
+  const info =
+    token === undefined ? certified(context, call) : auth.tokens.infoOf(token, auth.revision);
+  return info?.username;
+}
+
 /**
  * With --client-cert-auth the common name of a verified certificate is a user's name. A certificate without
  * one makes a user all the same, of the empty name and without any role.

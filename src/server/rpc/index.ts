@@ -20,6 +20,7 @@ import { maintenanceMethods } from "./maintenance.ts";
 import { WatchService } from "./watch.ts";
 import type { WatchPlace } from "./watch-options.ts";
 
+export { userNameOf } from "./identity.ts";
 export { monitorLeader } from "./leader-monitor.ts";
 export type { WatchPlace } from "./watch-options.ts";
 export { requiresLeader } from "./leader-streams.ts";
@@ -43,6 +44,8 @@ export interface ServiceOptions extends KvOptions {
   readonly watchPlace?: WatchPlace | undefined;
   /** The times of revisions, where the member records them. */
   readonly timeline?: Timeline;
+  /** Stands before each method, also where locks and elections call it. */
+  readonly wrap?: (path: string, handler: MethodHandler) => MethodHandler;
 }
 
 /** gRPC's own room above max-request-bytes (embed.grpcOverheadBytes). */
@@ -80,6 +83,9 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     methods.set(...method);
   }
   const gate = new LearnerGate(context);
-  for (const [path, handler] of methods) methods.set(path, gate.before(path, handler));
+  for (const [path, handler] of methods) {
+    const gated = gate.before(path, handler);
+    methods.set(path, options.wrap?.(path, gated) ?? gated);
+  }
   return { methods, health, watch, endStreamsRequiringLeader: () => leaderStreams.endAll() };
 }

@@ -1,9 +1,13 @@
 // Every sampled call is a span of its own, of the client's trace when it names one; what the call asks
 // of the member is a span within it.
 import { Code } from "../../core/errors/index.ts";
-import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
+import {
+  type MethodHandler,
+  observeEnd,
+  type RequestSink,
+  type ServerCall,
+} from "../../io/grpc/index.ts";
 import type { Clock, Random } from "../../io/host/index.ts";
-import { observeEnd } from "./call-end.ts";
 import { describe } from "./request-attributes.ts";
 import { type Attributes, type Span, type SpanContext, SpanKind } from "./span.ts";
 import { SpanSender } from "./span-sender.ts";
@@ -78,7 +82,7 @@ export class CallTracing {
         const begun = this.#begin(call);
         if (begun !== undefined) {
           const inner = this.#inner(call.path, request, begun);
-          observeEnd(call, (code) => {
+          observeEnd(call, ({ code }) => {
             if (inner !== undefined) this.#end(inner);
             this.#finish(begun, code);
           });
@@ -95,7 +99,7 @@ export class CallTracing {
         const begun = this.#begin(call);
         if (begun === undefined) return handler.open(call);
         const inner: Span[] = [];
-        observeEnd(call, (code) => {
+        observeEnd(call, ({ code }) => {
           for (const span of inner) this.#end(span);
           this.#finish(begun, code);
         });

@@ -1,4 +1,4 @@
-import { errorText } from "../../../base/index.ts";
+import { errorText, shownJson } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { fetchMetrics, type Settings } from "../../etcdctl/cluster/index.ts";
@@ -12,7 +12,7 @@ import { type Finding, severities } from "../findings/finding.ts";
 import { type ConfiguredMember, flagFindings } from "../findings/flag-findings.ts";
 import { memberFindings } from "../findings/member-findings.ts";
 import { nameOf, type SeenMember, seenMembers } from "../members.ts";
-import { shownJson, shownText } from "../shown.ts";
+import { shownText } from "../shown.ts";
 
 /** As Nagios and its successors read them. */
 const exitCodes = { critical: 2, warning: 1, note: 0 } as const;

@@ -1,8 +1,8 @@
+import { shownJson } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { revisionOf } from "../moments.ts";
 import { exportedPair, type ExportedPair } from "../exported.ts";
-import { shownJson } from "../shown.ts";
 
 export const exportKeys = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {

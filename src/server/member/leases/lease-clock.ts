@@ -57,7 +57,11 @@ export const lessorFor = (options: LeaseOptions): Lessor =>
     persistsCheckpoints: options.leaseCheckpointPersist,
   });
 
+/** Called before an expired lease is revoked. The function it returns gets the outcome. */
+export type ExpiryObserver = (id: bigint) => (outcome: Settled) => void;
+
 export class LeaseClock {
+  observer: ExpiryObserver | undefined;
   /** Renewals, as long as this member leads. */
   readonly renewals: LeaseRenewals;
   readonly #lessor: Lessor;
@@ -149,7 +153,9 @@ export class LeaseClock {
     for (const ID of this.#lessor.expired(this.#clock.nowMs(), room, retryMs)) {
       const request = encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID }));
       this.#pending++;
+      const observed = this.observer?.(ID);
       const settle = (outcome: Settled): void => {
+        observed?.(outcome);
         this.#pending--;
         this.#revoked(ID, outcome);
       };

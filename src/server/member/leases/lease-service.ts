@@ -15,7 +15,7 @@ import { ForwardedRenewals } from "./forwarded-renewals.ts";
 import { forwardingOf, type LeaderForwarding } from "../cluster/leader-forwarding.ts";
 import { applyTimeoutMs, type LeaseRenewals, type Renewed } from "./lease-renewals.ts";
 import { askAboutLease } from "./lease-question.ts";
-import { LeaseClock } from "./lease-clock.ts";
+import { type ExpiryObserver, LeaseClock } from "./lease-clock.ts";
 
 interface LeaseParts extends Pick<MemberState, "lessor" | "member" | "clock"> {
   readonly forwarding: LeaderForwarding | undefined;
@@ -49,6 +49,10 @@ export class LeaseService {
     this.#expiry = new LeaseClock(lessor, member, clock, log, auth, hold?.free);
     this.renewals = this.#expiry.renewals;
     if (forwarding !== undefined) this.#forwarded = new ForwardedRenewals(forwarding);
+  }
+
+  observeExpiries(observer: ExpiryObserver): void {
+    this.#expiry.observer = observer;
   }
 
   start(): void {

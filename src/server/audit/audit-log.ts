@@ -1,0 +1,156 @@
+// Watches calls and lease expiries, and writes one line when each has ended.
+import { emptyBytes, type Id64, ownBytes } from "../../base/index.ts";
+import { Code, EtcdError, errors } from "../../core/errors/index.ts";
+import { AlarmType, decodeCompactionResponse, MalformedError } from "../../core/proto/index.ts";
+import {
+  type MethodHandler,
+  observeEnd,
+  type ServerCall,
+  type Status,
+} from "../../io/grpc/index.ts";
+import type { EtcdMember, Settled } from "../member/index.ts";
+import { userNameOf } from "../rpc/index.ts";
+import type { AuditFile } from "./audit-file.ts";
+import { auditedMethods, type Describe, type Description } from "./audited-methods.ts";
+import { type Fields, leaseFields } from "./changes.ts";
+
+/** A request that ends with one of these may still be applied. */
+const undecided: ReadonlySet<number> = new Set([
+  Code.Canceled,
+  Code.DeadlineExceeded,
+  Code.Unavailable,
+]);
+
+export class AuditLog {
+  readonly #server: EtcdMember;
+  readonly #file: AuditFile;
+
+  constructor(server: EtcdMember, file: AuditFile) {
+    this.#server = server;
+    this.#file = file;
+  }
+
+  /** The handler of a method, with a line for each call. Methods that only read stay as they are. */
+  wrap(path: string, handler: MethodHandler): MethodHandler {
+    const method = path.slice(path.lastIndexOf("/") + 1);
+    const describe = auditedMethods[method];
+    if (describe === undefined) return handler;
+    if (handler.kind === "stream") {
+      return {
+        ...handler,
+        open: (call) => {
+          this.#observe(call, method, describe(emptyBytes, this.#server.lessor));
+          return handler.open(call);
+        },
+      };
+    }
+    return {
+      kind: "unary",
+      handle: (call, request) => {
+        const description = this.#describe(describe, request);
+        if (description !== undefined) this.#observe(call, method, description, keepAnswer(call));
+        handler.handle(call, request);
+      },
+    };
+  }
+
+  /** To be called before the leader revokes an expired lease. The result takes the outcome. */
+  expiring(id: Id64): (outcome: Settled) => void {
+    const { lessor, options } = this.#server;
+    const fields = { member: options.name, method: "LeaseExpire", ...leaseFields(lessor, id) };
+    return (outcome) => {
+      const result =
+        outcome instanceof EtcdError
+          ? failure(outcome)
+          : { result: "ok", revision: outcome.revision };
+      this.#file.append({ ...fields, ...result });
+    };
+  }
+
+  #describe(describe: Describe, request: Uint8Array): Description {
+    try {
+      return describe(ownBytes(request), this.#server.lessor);
+    } catch (error) {
+      // The handler refuses it, and that is recorded.
+      if (error instanceof MalformedError) return {};
+      throw error;
+    }
+  }
+
+  #observe(
+    call: ServerCall,
+    method: string,
+    description: Description,
+    kept: KeptAnswer = {},
+  ): void {
+    const server = this.#server;
+    const { address: from, commonName: certificate } = call.peer;
+    // A change of password ends the token that it was made with.
+    const userBefore = userNameOf({ server }, call);
+    const wasFull = server.alarms.isRaised(AlarmType.NOSPACE);
+    observeEnd(call, (status) => {
+      const { answer } = kept;
+      const user = userBefore ?? userNameOf({ server }, call);
+      try {
+        const fields = typeof description === "function" ? description(answer) : description;
+        const isDone = answer !== undefined || status.code === Code.OK;
+        const result = isDone ? success(answer) : failure(status, wasFull);
+        this.#file.append({
+          member: server.options.name,
+          user,
+          certificate,
+          from,
+          method,
+          ...fields,
+          ...result,
+        });
+      } catch (error) {
+        // This runs inside the member's turn, where an exception would stop the member.
+        this.#file.drop(1, error);
+      }
+    });
+  }
+}
+
+/** Every answer begins with the header, and a CompactionResponse is nothing else. */
+const success = (answer: Uint8Array | undefined): Fields => ({
+  result: "ok",
+  revision: (answer && decodeCompactionResponse(answer).header?.revision) || undefined,
+});
+
+function failure({ code, message }: Status, wasFull = false): Fields {
+  // etcd applies the write that crosses the quota, and answers it with NOSPACE.
+  const crossedQuota = !wasFull && message === errors.noSpace().message;
+  const isOpen = undecided.has(code) || crossedQuota;
+  return { result: isOpen ? "unknown" : "refused", error: message.slice(0, 1024) };
+}
+
+interface KeptAnswer {
+  answer?: Uint8Array;
+}
+
+/** A whole answer is borrowed, because the call ends within `reply`. */
+function keepAnswer(call: ServerCall): KeptAnswer {
+  const kept: KeptAnswer = {};
+  const reply = call.reply.bind(call);
+  call.reply = (message) => {
+    kept.answer = message;
+    reply(message);
+  };
+  const sendPart = call.sendPart?.bind(call);
+  if (sendPart === undefined) return kept;
+  call.sendPart = (part, total) => {
+    kept.answer ??= leadingFields(part);
+    return sendPart(part, total);
+  };
+  return kept;
+}
+
+/** Of a long answer: the header, which is under 128 bytes, and field 2 if it is `succeeded` or `deleted`. */
+function leadingFields(part: Uint8Array): Uint8Array {
+  const secondVarintTag = 0x10;
+  let end = 2 + part[1]!;
+  if (part[end] === secondVarintTag)
+    end = 1 + part.findIndex((byte, at) => at > end && byte < 0x80);
+  return ownBytes(part.subarray(0, end));
+}

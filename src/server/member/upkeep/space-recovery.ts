@@ -1,0 +1,118 @@
+// --quorate-recover-space: a member gives free pages back to the disk. Under NOSPACE it first forgets as much
+// history as it needs. space-watch.ts then disarms the alarm.
+import {
+  AlarmType,
+  encodeCompactionRequest,
+  makeCompactionRequest,
+} from "../../../core/proto/index.ts";
+import { type Cancel, every } from "../../../io/host/index.ts";
+import type { MemberState } from "../member-state.ts";
+import { defragmentedFields, defragmentingFields } from "./database-size.ts";
+
+const intervalMs = 500;
+/** History is forgotten until the data takes no more than this share of the quota. */
+const goalShare = 0.7;
+const routineFreeBytesMin = 64 * 1024 * 1024;
+/** Without an alarm, each member waits this much longer than the one before it. */
+const turnMs = 60_000;
+const retryMs = 60_000;
+
+/** The newest `keepRevisions` revisions are never compacted. */
+export function recoverSpace(server: MemberState, keepRevisions: number): Cancel {
+  const recovery = new SpaceRecovery(server, keepRevisions);
+  return every(server.clock, intervalMs, () => recovery.look());
+}
+
+class SpaceRecovery {
+  readonly #server: MemberState;
+  readonly #keepRevisions: number;
+  #isBusy = false;
+  /** The compaction that the size in use is known to show. */
+  #measuredRevision: number | undefined;
+  #notBeforeMs = 0;
+  #wastefulSinceMs: number | undefined;
+  #hasWarned = false;
+
+  constructor(server: MemberState, keepRevisions: number) {
+    this.#server = server;
+    this.#keepRevisions = keepRevisions;
+  }
+
+  look(): void {
+    const { alarms, store, backend } = this.#server;
+    if (this.#isBusy || store.pendingCompactions > 0 || alarms.isRaised(AlarmType.CORRUPT)) return;
+    // A snapshot that is being read keeps old pages in use, however much is compacted.
+    if ((backend.openReaders?.() ?? 0) > 0) this.#measuredRevision = undefined;
+    else if (store.compactedRevision !== this.#measuredRevision) this.#measure();
+    else if (alarms.isRaised(AlarmType.NOSPACE)) this.#relieve();
+    else this.#tidy();
+  }
+
+  /** The size in use shows a compaction after two commits: one frees its pages, the next releases them. */
+  #measure(): void {
+    const { backend, store } = this.#server;
+    const { durable } = backend;
+    this.#measuredRevision = store.compactedRevision;
+    this.#isBusy = true;
+    durable?.commit(() => durable.commit(() => (this.#isBusy = false)));
+  }
+
+  #tidy(): void {
+    const { backend, clock, cluster, memberId } = this.#server;
+    this.#hasWarned = false;
+    if (this.#freeBytes() < Math.max(routineFreeBytesMin, backend.inUseBytes())) {
+      this.#wastefulSinceMs = undefined;
+      return;
+    }
+    this.#wastefulSinceMs ??= clock.nowMs();
+    const turn = cluster.members().filter(({ id }) => id <= memberId).length;
+    if (clock.nowMs() - this.#wastefulSinceMs >= turn * turnMs) this.#defragment();
+  }
+
+  #relieve(): void {
+    const { backend, store, options, log } = this.#server;
+    const quota = options.quotaBackendBytes;
+    const isFull = quota > 0 && backend.inUseBytes() > quota * goalShare;
+    const oldest = Math.max(1, store.compactedRevision);
+    const limit = store.currentRevision - this.#keepRevisions;
+    if (isFull && limit > oldest) return this.#compact(Math.ceil((oldest + limit) / 2));
+    if (this.#freeBytes() >= backend.sizeBytes() / 20) return this.#defragment();
+    if (!isFull || this.#hasWarned) return;
+    this.#hasWarned = true;
+    log.warn("no more space can be recovered; delete keys or raise the quota");
+  }
+
+  /** Members that do this at the same time ask for the same revision, and all but one are refused. */
+  #compact(revision: number): void {
+    const { member, log, auth } = this.#server;
+    log.warn("forgetting history to end NOSPACE", { "compact-revision": revision });
+    this.#isBusy = true;
+    const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
+    member.propose("compaction", request, () => (this.#isBusy = false), auth.rootInfo());
+  }
+
+  #defragment(): void {
+    const { backend, clock, log } = this.#server;
+    const startedMs = clock.nowMs();
+    if (backend.durable === undefined || startedMs < this.#notBeforeMs) return;
+    const before = { size: backend.sizeBytes(), inUse: backend.inUseBytes() };
+    log.info("defragmenting", defragmentingFields(backend));
+    this.#isBusy = true;
+    backend.durable.defragment((error) => {
+      this.#isBusy = false;
+      this.#wastefulSinceMs = undefined;
+      if (error !== undefined || backend.sizeBytes() >= before.size)
+        this.#notBeforeMs = clock.nowMs() + retryMs;
+      if (error !== undefined) return log.warn("failed to defragment", { error });
+      log.info(
+        "finished defragmenting directory",
+        defragmentedFields(backend, before, clock.nowMs() - startedMs),
+      );
+    });
+  }
+
+  #freeBytes(): number {
+    const { backend } = this.#server;
+    return backend.sizeBytes() - backend.inUseBytes();
+  }
+}
