@@ -319,6 +319,11 @@ export class FileBackend implements Backend {
     });
   }
 
+  /** To be called before another database is opened with the same `sumsPath`. */
+  detachSums(): void {
+    this.#database.detachSums();
+  }
+
   /** Closes at once; what is not committed is lost, as in a crash. Closing twice is harmless. */
   close(): void {
     if (this.#isClosed) return;

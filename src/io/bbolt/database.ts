@@ -37,7 +37,7 @@ export interface DatabaseOptions {
   readonly isLocked?: boolean;
   /** Path of the file with page checksums. By default none is read or kept. */
   readonly sumsPath?: string | undefined;
-  /** Called for a page with a wrong checksum, before its read throws. */
+  /** Called for a page that is unreadable or has a wrong checksum, before its read throws. */
   readonly onDamage?: ((error: CorruptFileError) => void) | undefined;
 }
 
@@ -337,6 +337,11 @@ export class Database {
   /** The number of free pages below page `id`. */
   freePagesBelow(id: number): number {
     return this.#freelist?.freeBelow(id) ?? 0;
+  }
+
+  /** Writes no more checksums: another database has taken this file's name and its sidecar. */
+  detachSums(): void {
+    this.#sums?.detach();
   }
 
   /** Closing twice is harmless. A running commit is abandoned: the file keeps the old state. */

@@ -14,7 +14,7 @@ const lockWarningMs = 10_000;
 const retireMs = 60_000;
 const retireStepMs = 50;
 
-/** A database that came with a snapshot has no checksums of ours before the next start. */
+/** A database that came with a snapshot gets checksums when it is put in place. */
 type Open = (origin: "own" | "received", path?: string) => FileBackend;
 
 /** The member's database: the file at this path, or the one that replaced it. */
@@ -62,7 +62,8 @@ export class OpenedBackend {
     const old = this.#file;
     this.#indexFile.remove();
     this.#disk.rename(received, this.#path);
-    this.#file = this.#open("received");
+    old.detachSums();
+    this.#file = this.#open("own");
     this.#file.setBeforeCommit(this.#beforeCommit);
     this.#host = this.#hostOf(this.#file);
     old.setBeforeCommit(() => {});

@@ -43,6 +43,7 @@ export class PageSums {
   #isRewritten = false;
   #mustRewrite = false;
   #faults = 0;
+  #isDetached = false;
 
   constructor(disk: Disk, path: string, pageBytes: number) {
     this.#disk = disk;
@@ -199,6 +200,7 @@ export class PageSums {
 
   /** Writes the sums that changed; `sync` makes them durable. Throws DiskError, to be tried again. */
   append(txid: number): void {
+    if (this.#isDetached) return;
     const file = this.#file;
     const isLong = this.#end > Math.max(changesBytesMin, 12 * this.#pages);
     try {
@@ -249,6 +251,7 @@ export class PageSums {
 
   /** Makes what was appended durable, off this thread. */
   sync(done: Synced): void {
+    if (this.#isDetached) return done(undefined);
     const file = this.#file;
     assert(file !== undefined, "sums are appended before they are synced");
     file.sync((error) => {
@@ -278,6 +281,12 @@ export class PageSums {
   #takeName(): void {
     this.#disk.rename(`${this.#path}.tmp`, this.#path);
     this.#isRewritten = false;
+  }
+
+  /** Leaves the sidecar to the database that replaces this one. Pages are still checked. */
+  detach(): void {
+    this.#isDetached = true;
+    this.#dropFile();
   }
 
   close(): void {

@@ -1,7 +1,7 @@
 import { CorruptFileError } from "../errors.ts";
 import { isLone } from "../format/lone.ts";
 import { Page, pageProblem, wordsOf } from "../format/page.ts";
-import type { DiskFile, Synced } from "../../host/index.ts";
+import { type DiskFile, isDiskError, type Synced } from "../../host/index.ts";
 import { PageCache } from "./page-cache.ts";
 import type { PageSums } from "./page-sums.ts";
 import { PageWriter } from "./page-writer.ts";
@@ -130,7 +130,7 @@ export class Pager {
     const damaged = sums.check(page, id);
     if (damaged >= 0) {
       const what = `page ${damaged}: checksum mismatch: ${adviceOnDamage}`;
-      this.#onDamage?.(this.corrupt(damaged, what));
+      this.damaged(damaged, what);
       return what;
     }
     const problem = pageProblem(page, id);
@@ -155,15 +155,26 @@ export class Pager {
   #readWhole(page: Page, id: number, from: number): void {
     const length = page.length - from;
     const position = id * this.pageBytes + from;
-    const got = this.file.readInto(page.bytes, page.start + from, length, position);
+    const got = this.read(page.bytes, page.start + from, length, position);
     if (got === length) return;
     this.#cache.forget(id);
-    throw this.corrupt(id, `page ${id}: the file ends after ${got} of ${length} bytes`);
+    throw this.damaged(id, `page ${id}: the file ends after ${got} of ${length} bytes`);
+  }
+
+  /** As the file's `readInto`, but a sector that the disk cannot read is told as damage. */
+  read(target: Uint8Array, start: number, length: number, position: number): number {
+    try {
+      return this.file.readInto(target, start, length, position);
+    } catch (error) {
+      const id = Math.floor(position / this.pageBytes);
+      if (isDiskError(error, "EIO")) this.damaged(id, `page ${id}: input/output error`);
+      throw error;
+    }
   }
 
   /** Reads bytes as they are; those beyond the end of the file are zero. */
   readBytes(target: Uint8Array, start: number, length: number, position: number): void {
-    const got = this.file.readInto(target, start, length, position);
+    const got = this.read(target, start, length, position);
     if (got < length) target.fill(0, start + got, start + length);
   }
 
@@ -174,9 +185,7 @@ export class Pager {
   checkCopy(id: number, words: Uint32Array, start: number, isSeen: (id: number) => boolean): void {
     const sums = this.#sums;
     if (sums === undefined || sums.checkWords(id, words, start, 1) < 0 || !isSeen(id)) return;
-    const error = this.corrupt(id, `page ${id}: checksum mismatch: ${adviceOnDamage}`);
-    this.#onDamage?.(error);
-    throw error;
+    throw this.damaged(id, `page ${id}: checksum mismatch: ${adviceOnDamage}`);
   }
 
   /** Takes over the image of a page that was just built in the writer, so that it need not be read. */
@@ -228,6 +237,13 @@ export class Pager {
       done(error);
     });
     return true;
+  }
+
+  /** As `corrupt`, and tells `onDamage` where the file is guarded by checksums. */
+  damaged(id: number, what: string): CorruptFileError {
+    const error = this.corrupt(id, what);
+    if (this.#sums !== undefined) this.#onDamage?.(error);
+    return error;
   }
 
   corrupt(id: number, what: string): CorruptFileError {

@@ -68,11 +68,11 @@ export class RunReader {
     }
     const { pageBytes } = this.#pager;
     const length = (last - first + 1) * pageBytes;
-    const got = this.#pager.file.readInto(this.#bytes, 0, length, first * pageBytes);
+    const got = this.#pager.read(this.#bytes, 0, length, first * pageBytes);
     this.#first = first;
     this.#count = Math.floor(got / pageBytes);
     if (this.#count === 0) {
-      throw this.#pager.corrupt(first, `page ${first}: lies beyond the end of the file`);
+      throw this.#pager.damaged(first, `page ${first}: lies beyond the end of the file`);
     }
   }
 }
