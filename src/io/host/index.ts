@@ -17,6 +17,7 @@ export {
 } from "./disk.ts";
 export { DiskError, hasNoRoom, isDiskError } from "./disk-error.ts";
 export { behind, type Failpoint } from "./failpoint.ts";
+export { Fence } from "./fence.ts";
 export type { Host } from "./host.ts";
 export { type Log, type LogFields, type LogLevel, silentLog } from "./log.ts";
 export { gcBoundsSeconds, type ProcessStats, type Quantiles } from "./process-stats.ts";
