@@ -1,25 +1,10 @@
 // A bit that the disk changed: Go's etcd serves it; ours must find it before a client sees it.
 import assert from "node:assert/strict";
-import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
 import { test } from "node:test";
+import { flipBitOf } from "../healing/harm.ts";
 import { etcdctl } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { ServerProcess } from "./server-process.ts";
-
-/** Flips one bit in the middle of a value, past the cache of whoever has the file open. */
-function flipBitOf(file: string, value: string): number {
-  const bytes = readFileSync(file);
-  // Copy on write leaves older copies about; all are damaged, so that the one in force is.
-  let at = bytes.indexOf(value);
-  assert.ok(at > 0, "the value is in the file");
-  const found = at;
-  const descriptor = openSync(file, "r+");
-  for (; at > 0; at = bytes.indexOf(value, at + 1)) {
-    writeSync(descriptor, Buffer.of(bytes[at + 9]! ^ 4), 0, 1, at + 9);
-  }
-  closeSync(descriptor);
-  return found;
-}
 
 test("a flipped bit in a stored value stops the start with file, offset and advice", async () => {
   const value = "the value that is damaged later on";

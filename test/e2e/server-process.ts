@@ -92,7 +92,8 @@ export class ServerProcess {
     this.#ports = ports;
     this.dataDirectory = join(home, "data");
     this.endpoint = `127.0.0.1:${ports[0]}`;
-    this.peerUrl = `http://127.0.0.1:${ports[1]}`;
+    const scheme = options.place?.advertisedPeerUrl?.startsWith("https:") ? "https" : "http";
+    this.peerUrl = `${scheme}://127.0.0.1:${ports[1]}`;
   }
 
   /** Starts a member with a data directory of its own and returns when it says it is ready. */

@@ -11,6 +11,7 @@ export type { Ready, SoftState } from "./host/ready.ts";
 export type { DropReason, Refusal } from "./host/refusal.ts";
 export type { BasicStatus, ProgressStatus, Status } from "./host/status.ts";
 export { encodedSize, noLimit, payloadSize } from "./log/entry-size.ts";
+export { LostEntriesError } from "./log/log.ts";
 export { MemoryStorage } from "./log/memory-storage.ts";
 export { type Storage, type StorageRefusal } from "./log/storage.ts";
 export {

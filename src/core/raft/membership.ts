@@ -14,7 +14,7 @@ import { abortTransfer } from "./transfer.ts";
 /** Whether this node may be elected: a voter whose log is not about to be replaced. */
 export function isPromotable(raft: RaftState): boolean {
   const own = raft.tracker.get(raft.id);
-  return own !== undefined && !own.isLearner && !raft.log.hasSnapshot;
+  return own !== undefined && !own.isLearner && !raft.log.hasSnapshot && !raft.abstains;
 }
 
 /**

@@ -67,6 +67,14 @@ export class RawNode {
     return this.#raft.log.applied;
   }
 
+  /** A node that abstains follows a leader, but it neither campaigns nor votes. */
+  get abstains(): boolean {
+    return this.#raft.abstains;
+  }
+  set abstains(abstains: boolean) {
+    this.#raft.abstains = abstains;
+  }
+
   /** Starts a new cluster on an empty storage: the peers become the first, committed entries. */
   bootstrap(peers: readonly Peer[]): void {
     bootstrap(this.#raft, peers);

@@ -24,6 +24,8 @@ export class RaftState {
   readonly tracker: ProgressTracker;
   /** Whether the present configuration has this node as a learner. */
   isLearner = false;
+  /** Set by the host while the node may lack entries that it once acknowledged. */
+  abstains = false;
 
   // Outgoing.
   /** May go out at once. None is addressed to this node. */

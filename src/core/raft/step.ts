@@ -35,7 +35,7 @@ export function step(raft: RaftState, message: Message): Refusal | undefined {
       return undefined;
     case MessageType.MsgVote:
     case MessageType.MsgPreVote:
-      answerVoteRequest(raft, message);
+      if (!raft.abstains) answerVoteRequest(raft, message);
       return undefined;
     default:
       return stepByRole(raft, message);

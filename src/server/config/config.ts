@@ -86,6 +86,7 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly unsafeNoFsync: boolean;
   /** Size of the database's page cache. */
   readonly pageCacheBytes: number;
+  readonly heals: boolean;
   readonly clearsNoSpaceAlarm: boolean;
   readonly spaceRecovery: { readonly keepRevisions: number } | undefined;
   readonly audit: AuditOptions | undefined;
@@ -275,6 +276,7 @@ function readOwn(
   text: ReadonlyMap<string, string>,
 ): Pick<
   Config,
+  | "heals"
   | "pageCacheBytes"
   | "clearsNoSpaceAlarm"
   | "spaceRecovery"
@@ -287,6 +289,7 @@ function readOwn(
     socketReusePort: text.get("socket-reuse-port") === "true",
     socketReuseAddress: text.get("socket-reuse-address") === "true",
     pageCacheBytes: Number(text.get("quorate-page-cache-bytes")),
+    heals: text.get("quorate-heal") === "true",
     clearsNoSpaceAlarm: recoversSpace || text.get("quorate-disarm-nospace") === "true",
     spaceRecovery: recoversSpace ? { keepRevisions } : undefined,
   };

@@ -4,7 +4,13 @@ import { join } from "node:path";
 import { ClusterRecords } from "../../core/apply/index.ts";
 import type { Clock, Disk, Failpoint, Host, Log } from "../../io/host/index.ts";
 import { type ClientTls, PeerClient, type PeerDialer } from "../../io/http/index.ts";
-import { type AskPeer, peerAsker, type RaftPort, Transport } from "../../io/rafthttp/index.ts";
+import {
+  type AskPeer,
+  peerAsker,
+  type RaftPort,
+  Transport,
+  type TransportOptions,
+} from "../../io/rafthttp/index.ts";
 import type { NetworkMeters } from "../metrics/index.ts";
 import { id64Hex, errorText } from "../../base/index.ts";
 import type { Snapshotter } from "../../io/snap/index.ts";
@@ -13,6 +19,7 @@ import {
   type Booted,
   bootstrap,
   checkAdvertised,
+  DamageError,
   isAlreadyBootstrapped,
   isLessMinor,
   joinCluster,
@@ -24,6 +31,7 @@ import {
   requestTimeoutMs,
 } from "../member/index.ts";
 import { type Config, discovers } from "../config/index.ts";
+import type { Healer } from "../healing/index.ts";
 import { localAddressOf } from "./local-address.ts";
 import type { OpenedBackend } from "./open-backend.ts";
 import { hostResolver } from "./resolve-host.ts";
@@ -66,7 +74,7 @@ export function peerLink(
   return { dialer, ask: peerAsker(questions, clock) };
 }
 
-const walDirectoryOf = (config: Config): string =>
+export const walDirectoryOf = (config: Config): string =>
   config.walDirectory || join(config.dataDirectory, "member", "wal");
 
 /** Whether the member has begun before: then its cluster is known. */
@@ -81,12 +89,16 @@ export interface BootPlace {
   readonly snapshotter: Snapshotter;
   readonly failpoint: Failpoint | undefined;
   readonly walMeter: WalMeter;
+  readonly healer: Healer;
 }
 
 /** Founds, joins or goes on in its cluster. */
 export async function bootMember(place: BootPlace, ask: AskPeer): Promise<Booted> {
   try {
-    return await begin(place, ask);
+    const { healer, backend } = place;
+    healer.checkLogExists();
+    const booted = await begin(place, ask);
+    return healer.checkBooted(booted, new ClusterRecords(backend.host.backend).consistentIndex());
   } catch (error) {
     place.log.error("bootstrap failed", { error });
     throw error;
@@ -94,7 +106,7 @@ export async function bootMember(place: BootPlace, ask: AskPeer): Promise<Booted
 }
 
 async function begin(
-  { config, host, log, backend, snapshotter, failpoint, walMeter }: BootPlace,
+  { config, host, log, backend, snapshotter, failpoint, walMeter, healer }: BootPlace,
   ask: AskPeer,
 ): Promise<Booted> {
   requireKnownStorage(backend, log);
@@ -102,6 +114,7 @@ async function begin(
   const isNew = !walExists(host.disk, walDirectory);
   const founding = isNew ? await foundersOf(config, log) : config;
   const joined = isNew ? await joinIfExisting(founding, log, ask) : undefined;
+  if (joined !== undefined && (await hasLostItsData(joined, ask))) healer.checkNewcomer(joined);
   if (!isNew && discovers(config.discovery)) {
     const warning =
       "discovery token is ignored since cluster already initialized; valid logs are found";
@@ -125,6 +138,19 @@ async function begin(
     forceNewCluster: config.forceNewCluster,
     recoverDatabase: (logBegins) => recoverDatabase(log, backend, snapshotter, logBegins),
   });
+}
+
+/** Whether the joining member has published itself before, and no other process answers in its name. */
+async function hasLostItsData({ local, remotes }: JoinedCluster, ask: AskPeer): Promise<boolean> {
+  if (!remotes.some(({ id, clientUrls }) => id === local.id && clientUrls.length > 0)) return false;
+  const isServed = (url: string): Promise<boolean> =>
+    new Promise((resolve) => {
+      ask({ method: "GET", url: `${url}/members`, timeoutMs: 5000 }, (answer) =>
+        resolve(!(answer instanceof Error) && answer.status === 200),
+      );
+    });
+  if (!(await Promise.all(local.peerUrls.map(isServed))).includes(true)) return true;
+  throw new Error(`member ${id64Hex(local.id)} is already running at ${local.peerUrls.join(",")}`);
 }
 
 /** With --discovery-endpoints the first members are those that register there. */
@@ -165,6 +191,8 @@ async function joinIfExisting(
   await checkAdvertised({ name: config.name, peerUrls }, local.peerUrls, options.resolve);
   const known = await isAlreadyBootstrapped(options);
   if (known === undefined) return undefined;
+  const advice = "if its disk was lost, start it with --initial-cluster-state=existing";
+  if (config.heals) log.warn("this member has run before, but it has no data", { advice });
   throw new Error(`member ${id64Hex(known)} has already been bootstrapped`);
 }
 
@@ -187,7 +215,8 @@ function recoverDatabase(
     backend.replace(snapshotter.databasePath(logBegins));
   } catch (error) {
     const why = errorText(error);
-    throw new Error(
+    throw new DamageError(
+      "database",
       `failed to find database snapshot file (${why}): the log begins at ${logBegins}, ` +
         `the database ends at ${consistentIndex}`,
     );
@@ -219,26 +248,28 @@ export interface TransportPlace {
   readonly metrics: { readonly network: NetworkMeters };
 }
 
+/** What every transport of this member is made with. */
+export const transportOptions = (
+  { config, host, log, link }: Pick<TransportPlace, "config" | "host" | "log" | "link">,
+  { id, clusterId }: Pick<Booted, "id" | "clusterId">,
+): Omit<TransportOptions, "raft" | "snapshots"> => ({
+  id,
+  clusterId,
+  urls: config.advertisePeerUrls.map(({ text }) => text),
+  dialer: link.dialer,
+  clock: host.clock,
+  log,
+  serverVersion: etcdVersion,
+  limits: { readTimeoutMs: config.raftReadTimeoutMs, writeTimeoutMs: config.raftWriteTimeoutMs },
+});
+
 /** The transport of this member. */
 export const transportOf =
-  ({ config, host, log, booted, snapshotter, link, metrics }: TransportPlace) =>
+  (place: TransportPlace) =>
   (raft: RaftPort): Transport => {
-    const transport = new Transport({
-      id: booted.id,
-      clusterId: booted.clusterId,
-      urls: config.advertisePeerUrls.map(({ text }) => text),
-      raft,
-      dialer: link.dialer,
-      observer: metrics.network,
-      clock: host.clock,
-      log,
-      snapshots: snapshotter,
-      serverVersion: etcdVersion,
-      limits: {
-        readTimeoutMs: config.raftReadTimeoutMs,
-        writeTimeoutMs: config.raftWriteTimeoutMs,
-      },
-    });
+    const { booted, snapshotter: snapshots, metrics } = place;
+    const options = transportOptions(place, booted);
+    const transport = new Transport({ ...options, raft, snapshots, observer: metrics.network });
     metrics.network.attach(transport.counters);
     return transport;
   };

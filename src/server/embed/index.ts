@@ -13,7 +13,8 @@ export {
   flagsText,
 } from "../config/index.ts";
 export { type Front, runServer } from "./run.ts";
-export type { RunningServer as RunningMember, StartOptions } from "./start.ts";
+export type { StartOptions } from "./start.ts";
+export type { RunningServer as RunningMember } from "./supervisor.ts";
 export { etcdVersion, quorateVersion, versionText } from "./version.ts";
 
 /** What makes a member; loaded when asked for, since a version or a refused flag needs none of it. */

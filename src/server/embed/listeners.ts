@@ -17,6 +17,7 @@ import { type HttpOptions, metricsHttp, peerHttp } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { clientEndpoints } from "./client-endpoints.ts";
 import { asksForWebSocket } from "./client-http.ts";
+import { EarlyClients } from "./early-clients.ts";
 import { Http2Requests } from "./http2-requests.ts";
 import type { Config, ListenUrl } from "../config/index.ts";
 import { connectionsMax } from "./file-limit.ts";
@@ -102,14 +103,9 @@ export async function listenForClients(
   { config, security, log, handshakes }: ListenContext,
   ready: Promise<Serving>,
 ): Promise<ClientListeners> {
-  let serving: Serving | undefined;
-  void ready.then((all) => (serving = all));
-  const whenReady = (serve: (all: Serving) => void): void => {
-    if (serving !== undefined) serve(serving);
-    else void ready.then(serve);
-  };
+  const early = new EarlyClients(ready);
   const answer: RequestListener = (request, response) =>
-    whenReady(({ http }) => http.request(request, response));
+    early.serve(request, ({ http }) => http.request(request, response));
   const requests = new Http2Requests(answer);
   const serves = {
     http: {
@@ -117,14 +113,17 @@ export async function listenForClients(
       onHttp2: requests.accept,
       upgrades: (request) => config.enableGrpcGateway && asksForWebSocket(request),
       onUpgrade: (request, stream, first) =>
-        whenReady(({ http }) => http.upgrade(request, stream, first)),
+        early.serve(stream, ({ http }) => http.upgrade(request, stream, first)),
     } satisfies MuxOptions,
     grpc: {
-      onHttp2: (stream, peer, first) => whenReady(({ grpc }) => grpc.accept(stream, peer, first)),
+      onHttp2: (stream, peer, first) =>
+        early.serve(stream, ({ grpc }) => grpc.accept(stream, peer, first)),
     } satisfies MuxOptions,
     both: {
       onHttp2: (stream, peer, first) =>
-        whenReady(({ grpc }) => grpc.accept(stream, peer, first, requests.beside(stream))),
+        early.serve(stream, ({ grpc }) =>
+          grpc.accept(stream, peer, first, requests.beside(stream)),
+        ),
     } satisfies MuxOptions,
   };
   const muxes: Mux[] = [];
@@ -152,7 +151,7 @@ export async function listenForClients(
       if (secure !== undefined) log.info("serving client traffic securely", fields);
     });
   }
-  return { ...together(muxes, requests), logReady: () => lines.forEach((say) => say()) };
+  return { ...together(muxes, requests, early), logReady: () => lines.forEach((say) => say()) };
 }
 
 /** Opens the metrics addresses: probes and metrics alone, from before the member is ready. */
@@ -199,12 +198,12 @@ function addressText(address: Awaited<ReturnType<Mux["listen"]>>): string {
   return `${host}:${address.port}`;
 }
 
-const together = (muxes: readonly Mux[], requests?: Http2Requests): Listeners => ({
+const together = (muxes: readonly Mux[], ...others: { close(): void }[]): Listeners => ({
   stopAccepting: () => {
     for (const mux of muxes) mux.stopAccepting();
   },
   close: async () => {
-    requests?.close();
+    for (const other of others) other.close();
     await Promise.all(muxes.map((mux) => mux.close()));
   },
 });

@@ -16,7 +16,7 @@ import {
 import { logDirectory } from "./data-directory.ts";
 import { withDefaultHost } from "./default-host.ts";
 import { DiscoveryError } from "./discovery/discovery.ts";
-import type { RunningServer } from "./start.ts";
+import type { RunningServer } from "./supervisor.ts";
 import { versionText } from "./version.ts";
 
 const logFlags = ["log-level", "log-format", "log-outputs", "config-file"] as const;

@@ -57,7 +57,7 @@ function refusal(call: ServerCall, server: EtcdMember): Status | undefined {
   return needsLeader && server.member.lead === 0n ? errors.noLeader() : undefined;
 }
 
-type Intercept = (call: ServerCall) => Status | undefined;
+export type Intercept = (call: ServerCall) => Status | undefined;
 
 const faultLogger =
   (log: Log) =>

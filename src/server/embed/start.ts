@@ -19,9 +19,9 @@ import { openAudit } from "./audit.ts";
 import { openCredentials } from "./auth-token.ts";
 import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
-import { bootMember, peerLink, sha1, type TransportPlace, transportOf } from "./cluster.ts";
+import { bootMember, sha1, type TransportPlace, transportOf } from "./cluster.ts";
 import type { Config } from "../config/index.ts";
-import { loadFailpoints, type MemberHold } from "../debugging/index.ts";
+import { type Failpoints, loadFailpoints, type MemberHold } from "../debugging/index.ts";
 import { checkInitially } from "./initial-check.ts";
 import {
   listenContext,
@@ -30,25 +30,17 @@ import {
   listenForPeers,
   type PeerListeners,
 } from "./listeners.ts";
+import type { MemberRun } from "./member-run.ts";
 import { ServerMetrics } from "./metrics.ts";
 import { type OpenedBackend, openBackend } from "./open-backend.ts";
 import { openRevisionTimes } from "./revision-times.ts";
-import { logClientTls, peerClientTls } from "./security.ts";
+import { linkOfRun, prepareRepair, refusingDoubtful } from "./repair.ts";
+import { logClientTls } from "./security.ts";
 import { type Serving, servingOf } from "./serving.ts";
 import { closingFields, logServing, logStarting } from "./start-log.ts";
+import { type RunningServer, Supervisor } from "./supervisor.ts";
 import { traced } from "./tracing.ts";
 import { etcdVersion } from "./version.ts";
-
-export interface RunningServer {
-  readonly server: EtcdMember;
-  /** How late the event loop was. */
-  readonly stalls: StallMonitor;
-  /**
-   * Lets calls under way end, hands the leadership over, writes the log and closes everything. "At once"
-   * waits for no call and no other member.
-   */
-  stop(how?: "in order" | "at once"): Promise<void>;
-}
 
 export interface StartOptions {
   /** The member stopped by itself: its disk failed, or its state contradicts itself. */
@@ -70,50 +62,62 @@ const drainGraceMs = 700;
 export async function startServer(
   config: Config,
   log: Log,
-  { fail, removed, host = nodeHost, dialer, intercept }: StartOptions,
+  options: StartOptions,
 ): Promise<RunningServer> {
-  const { clock, disk } = host;
-  logStarting(config, log, disk);
+  const { fail, host = nodeHost } = options;
+  logStarting(config, log, host.disk);
+  const failpoints = await loadFailpoints(process.env, host.clock);
+  const supervisor = new Supervisor({ config, log, host, fail }, (run) =>
+    startRun(run, { config, log, ...options, ...failpoints }),
+  );
+  await supervisor.start();
+  return supervisor;
+}
+
+type RunOptions = StartOptions & Failpoints & { readonly config: Config; readonly log: Log };
+
+/** Whatever is opened here without `host` must be given to `run`, which closes it for a repair. */
+async function startRun(run: MemberRun, options: RunOptions): Promise<RunningServer> {
+  const { config, log, removed, dialer, failpoint, hold, watchPlace } = options;
+  const { host, healer, fail } = run;
+  const { clock } = host;
   let server: EtcdMember | undefined = undefined;
   const listening = await listenContext(config, log);
-  const peers = await listenForPeers(listening, () => server);
+  await prepareRepair(run, listening, dialer);
+  const peers = run.owned(await listenForPeers(listening, () => server));
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
-  const clients = await listenForClients(listening, ready);
+  const clients = run.owned(await listenForClients(listening, ready));
   let flush = (): void => {};
-  const snapDirectory = join(config.dataDirectory, "member", "snap");
-  makeDirectories(config.dataDirectory, disk, log);
-  const { failpoint, hold, watchPlace } = await loadFailpoints(process.env, clock);
   const metrics = new ServerMetrics(config, log, listening);
-  const backend = await openBackend(
-    join(snapDirectory, "db"),
-    { config, host, log },
-    { meter: metrics.disk, wake: () => server?.member.wake(), onFailure: fail, failpoint },
-  );
-  const login = openCredentials(config, clock, log);
-  const link = peerLink(config, peerClientTls(listening.security, log), { clock, log, dialer });
-  const snapMeters = { failpoint, meter: metrics.disk };
-  const snapshotter = new Snapshotter({ ...host, log, directory: snapDirectory, ...snapMeters });
-  snapshotter.removeTemporary();
-  const boot = { config, host, log, backend, snapshotter, failpoint, walMeter: metrics.disk };
+  const wake = (): void => server?.member.wake();
+  const files = await openFiles({ config, host, log, meter: metrics.disk, wake, fail, failpoint });
+  const { backend, snapshotter } = files;
+  const login = run.owned(openCredentials(config, clock, log));
+  const link = linkOfRun(run, listening, dialer);
+  const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
   const booted = await bootMember(boot, link.ask);
-  const place = { config, host, log, booted, backend, snapshotter, link, peers, metrics };
+  const place = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
   const times = openRevisionTimes(place);
   server = makeServer({ ...place, times }, hooks);
   backend.setBeforeCommit(() => server!.beforeCommit());
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
-  const audit = await openAudit(place, server);
+  const audit = run.owned(await openAudit(place, server));
   const { timeline } = times;
   const served = services(server, { ...config, ...audit, sha256, watchPlace, timeline });
   const { methods, endTraces } = await traced(served.methods, config.tracing, { host, log });
+  run.own(endTraces);
+  const intercept = refusingDoubtful(healer, options.intercept);
   const serving = servingOf({ config, log, server, methods, metrics, intercept });
+  run.owned(serving.grpc);
   flush = () => serving.grpc.flush();
   logServing(config, log, server);
   defragmentAtStart(backend.host, config.bootstrapDefragMegabytes, { clock, log });
-  server.start(() => becomeReady(serving));
+  healer.start(server, booted, { ask: link.ask, fail, ready: () => becomeReady(serving) });
   const background = startBackground(config, log, server, { served, metrics });
+  run.own(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
-  const probes = await listenForMetrics(listening, server, serving.httpOptions);
+  const probes = run.owned(await listenForMetrics(listening, server, serving.httpOptions));
   await ready;
   clients.logReady();
   return { server, stalls: background.stalls, stop };
@@ -135,12 +139,29 @@ export async function startServer(
   }
 }
 
+interface FilePlace
+  extends Pick<Place, "config" | "host" | "log">, Pick<Hooks, "fail" | "failpoint"> {
+  readonly meter: ServerMetrics["disk"];
+  readonly wake: () => void;
+}
+
+async function openFiles(place: FilePlace): Promise<Pick<Place, "backend" | "snapshotter">> {
+  const { config, host, log, meter, wake, fail, failpoint } = place;
+  makeDirectories(config.dataDirectory, host.disk, log);
+  const directory = join(config.dataDirectory, "member", "snap");
+  const hooks = { meter, wake, onFailure: fail, failpoint };
+  const backend = await openBackend(join(directory, "db"), place, hooks);
+  const snapshotter = new Snapshotter({ ...host, log, directory, failpoint, meter });
+  snapshotter.removeTemporary();
+  return { backend, snapshotter };
+}
+
 const sha256 = (): Digest => createHash("sha256");
 
 interface Background {
   readonly alive: NodeJS.Timeout;
   readonly stalls: StallMonitor;
-  stop(): void;
+  readonly stop: () => void;
 }
 
 /** What runs beside the member as long as it serves. */
@@ -174,6 +195,7 @@ interface Place extends TransportPlace {
   readonly backend: OpenedBackend;
   readonly peers: PeerListeners;
   readonly times: RevisionTimes;
+  readonly run: MemberRun;
 }
 
 type Hooks = Pick<ServerParts, "credentials" | "endTurn" | "fail" | "failpoint" | "removed"> & {
@@ -181,7 +203,7 @@ type Hooks = Pick<ServerParts, "credentials" | "endTurn" | "fail" | "failpoint" 
 };
 
 function makeServer(place: Place, hooks: Hooks): EtcdMember {
-  const { config, host, log, booted, backend, snapshotter, link, peers, times } = place;
+  const { config, host, log, booted, backend, snapshotter, link, peers, times, run } = place;
   const connect = transportOf(place);
   const server: EtcdMember = new EtcdMember({
     options: {
@@ -196,13 +218,14 @@ function makeServer(place: Place, hooks: Hooks): EtcdMember {
     booted,
     backend: backend.host,
     snapshotter,
-    clock: hooks.hold ?? host.clock,
+    clock: hooks.hold === undefined ? host.clock : run.fence.clock(hooks.hold),
     random: host.random,
     log,
     sha1,
     ask: link.ask,
     connect: (port) => {
       const transport = connect(port);
+      run.own(() => transport.stop());
       peers.serve((request, response) => transport.handle(request, response));
       return transport;
     },
@@ -216,5 +239,6 @@ function makeServer(place: Place, hooks: Hooks): EtcdMember {
       hooks.endTurn();
     },
   });
+  run.own(() => server.member.stop());
   return server;
 }

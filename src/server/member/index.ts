@@ -48,3 +48,6 @@ export type { ServerOptions, ServerParts } from "./server-parts.ts";
 export { watchSpace } from "./upkeep/space-watch.ts";
 export { requestTimeoutMs } from "./raft-setup.ts";
 export { recoverSpace } from "./upkeep/space-recovery.ts";
+export { type DamagedPart, DamageError } from "./damage-error.ts";
+export type { HashAnswer, PeerHash } from "./upkeep/corruption.ts";
+export { peerHashes } from "./upkeep/peer-hashes.ts";

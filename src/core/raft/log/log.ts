@@ -117,7 +117,7 @@ export class RaftLog {
     const last = this.lastIndex();
     if (index > last) {
       // etcd's words: whoever meets them looks for them.
-      throw new InvariantError(
+      throw new LostEntriesError(
         `tocommit(${index}) is out of range [lastIndex(${last})]. ` +
           "Was the raft log corrupted, truncated, or lost?",
       );
@@ -220,3 +220,6 @@ export class RaftLog {
     return allowUnstable ? this.#committed : Math.min(this.#committed, this.unstable.offset - 1);
   }
 }
+
+/** The leader counts on entries that this node acknowledged once and no longer has. */
+export class LostEntriesError extends InvariantError {}

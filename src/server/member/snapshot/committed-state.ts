@@ -1,5 +1,6 @@
 // Where a member's database stands: what a copy of it is sent as, and whether the log can go on from it.
 import type { ConfState } from "../../../core/raft/index.ts";
+import { DamageError } from "../damage-error.ts";
 import type { Booted } from "../start/bootstrap.ts";
 import type { Member } from "../../../core/membership/index.ts";
 import { encodeV2Store, type StoredMembership } from "../../../io/snap/index.ts";
@@ -30,7 +31,8 @@ export function committedState(
  */
 export function checkDatabaseReaches(snapshotIndex: number, consistentIndex: number): void {
   if (snapshotIndex <= consistentIndex) return;
-  throw new Error(
+  throw new DamageError(
+    "database",
     "failed to find database snapshot file (snap: snapshot file doesn't exist): the log begins " +
       `at ${snapshotIndex}, the database ends at ${consistentIndex}`,
   );
@@ -48,7 +50,8 @@ export function checkLogReaches(
   const logIndex = storage.lastIndex() + peers.length;
   if (consistentIndex <= logIndex) return;
   if (members.some((member) => member.id !== id && !member.isLearner)) return;
-  throw new Error(
+  throw new DamageError(
+    "log",
     `the database is ahead of the log: it holds all up to entry ${consistentIndex}, ` +
       `the log ends at ${logIndex}. Put the log back that belongs to it, or begin anew from the ` +
       "database with `etcdutl snapshot restore --skip-hash-check`",

@@ -19,6 +19,7 @@ import {
   type WalMeter,
   type WalOptions,
 } from "../../../io/wal/index.ts";
+import { DamageError } from "../damage-error.ts";
 import { forceNewCluster } from "./force-new-cluster.ts";
 import { initialMembers, type Sha1 } from "./initial-cluster.ts";
 import type { JoinedCluster } from "./join.ts";
@@ -141,7 +142,7 @@ function restart(options: BootstrapOptions, walOptions: WalOptions): Booted {
   const base = newestSnapshotEntry(walOptions);
   if (base === undefined) {
     const why = "a restore into it was not finished, or its files are damaged";
-    throw new Error(`the log in ${options.walDirectory} has no beginning: ${why}`);
+    throw new DamageError("log", `the log in ${options.walDirectory} has no beginning: ${why}`);
   }
   const consistentIndex = options.recoverDatabase?.(base.index) ?? 0;
   const { wal, content } = openOrRepairWal(walOptions, { index: base.index, term: base.term });

@@ -1,0 +1,88 @@
+// One run of a member inside its process. Damage ends a run as a kill would, and the next run repairs it.
+import { join } from "node:path";
+import { Fence, type Host, type Log } from "../../io/host/index.ts";
+import type { Config } from "../config/index.ts";
+import { Healer, type Repair } from "../healing/index.ts";
+import { walDirectoryOf } from "./cluster.ts";
+
+export interface RunParts {
+  readonly config: Config;
+  readonly log: Log;
+  readonly host: Host;
+  /** The member has stopped for good. */
+  readonly fail: (error: Error) => void;
+}
+
+export class MemberRun {
+  readonly fence = new Fence();
+  /** Its timers, files and locks end with the run. */
+  readonly host: Host;
+  readonly healer: Healer;
+  readonly #closers: (() => unknown)[] = [];
+  readonly #damage = Promise.withResolvers<Repair>();
+  readonly #fail: RunParts["fail"];
+  #isAborted = false;
+
+  constructor({ config, log, host, fail }: RunParts, mayRepair: () => boolean, found?: Repair) {
+    this.host = { ...host, clock: this.fence.clock(host.clock), disk: this.fence.disk(host.disk) };
+    this.#fail = fail;
+    const place = {
+      ...config,
+      ...this.host,
+      log,
+      directory: join(config.dataDirectory, "member"),
+      walDirectory: walDirectoryOf(config),
+      get isEnabled() {
+        return config.heals && mayRepair();
+      },
+    };
+    this.healer = new Healer(place, found);
+  }
+
+  /** Resolves when damage has ended this run. */
+  get damaged(): Promise<Repair> {
+    return this.#damage.promise;
+  }
+
+  /** Has these called if the run is aborted. For what does not come from `host`: sockets, threads. */
+  own(...closers: (() => unknown)[]): void {
+    this.#closers.push(...closers);
+    if (this.#isAborted) this.abort();
+  }
+
+  /** Returns `part`, and closes it if the run is aborted. */
+  owned<Part extends { close(): unknown }>(part: Part): Part {
+    this.own(() => part.close());
+    return part;
+  }
+
+  /** What the parts of the member call when it cannot go on. */
+  readonly fail = (error: Error): void => {
+    if (!this.endsForRepair(error)) this.#fail(error);
+  };
+
+  /** Aborts the run if a repair can mend what `error` tells of. Errors of an aborted run mean nothing. */
+  endsForRepair(error: unknown): boolean {
+    if (this.#isAborted) return true;
+    const repair = this.healer.diagnose(error);
+    if (repair === undefined) return false;
+    this.abort();
+    this.#damage.resolve(repair);
+    return true;
+  }
+
+  /** Closes everything and waits for nothing. No client and no peer is answered after this call. */
+  abort(): void {
+    this.#isAborted = true;
+    for (const close of this.#closers.splice(0).toReversed()) void quietly(close);
+    this.fence.close();
+  }
+}
+
+async function quietly(close: () => unknown): Promise<void> {
+  try {
+    await close();
+  } catch {
+    // A part of a damaged member may fail while it closes. The other parts must close all the same.
+  }
+}

@@ -1,0 +1,255 @@
+// One start of a member, as healing sees it: before its files are opened, while it boots, and while it runs.
+import { AlarmType } from "../../core/proto/index.ts";
+import { LostEntriesError } from "../../core/raft/index.ts";
+import { DiskError, every, existsOn, type Synced } from "../../io/host/index.ts";
+import type { AskPeer } from "../../io/rafthttp/index.ts";
+import { walExists } from "../../io/wal/index.ts";
+import {
+  type Booted,
+  type DamagedPart,
+  DamageError,
+  type EtcdMember,
+  type JoinedCluster,
+} from "../member/index.ts";
+import { AlarmCheck } from "./alarm-check.ts";
+import { checkLogEnd, damagedPart } from "./diagnosis.ts";
+import type { HealingPlace, RepairLink } from "./ports.ts";
+import { prepareRefill } from "./preparation.ts";
+import { canBeRepaired, RecordFile, type Repair, type Roster } from "./records.ts";
+import { damageText, logRepaired, logUnrepaired } from "./reports.ts";
+import { databasePath } from "./set-aside.ts";
+
+interface Hooks {
+  readonly ask: AskPeer | undefined;
+  /** Clients may be served. */
+  readonly ready: () => void;
+  readonly fail: (error: Error) => void;
+}
+
+export class Healer {
+  readonly #place: HealingPlace;
+  readonly #rosterFile: RecordFile<Roster>;
+  readonly #repairFile: RecordFile<Repair>;
+  #roster: Roster | undefined;
+  #repair: Repair | undefined;
+  #alarm: AlarmCheck | undefined;
+
+  /** `found` is what `diagnose` returned for the start before, in the same process. */
+  constructor(place: HealingPlace, found?: Repair) {
+    const { disk, walDirectory } = place;
+    this.#place = place;
+    this.#rosterFile = new RecordFile(place, "roster");
+    this.#repairFile = new RecordFile(place, "repair");
+    this.#roster = this.#rosterFile.read();
+    this.#repair = found ?? this.#storedRepair();
+    this.#roster = this.#repair?.roster ?? this.#roster;
+    if (this.#roster === undefined || this.#repair !== undefined) return;
+    // An operator has removed etcd's files and overlooked ours: this is a new member.
+    if (!walExists(disk, walDirectory) && !existsOn(disk, databasePath(place))) this.#forget();
+  }
+
+  /** The member's keys may be wrong, so it must not show them to clients. */
+  get isDoubtful(): boolean {
+    return this.#alarm?.isDoubtful === true && this.#canRepair;
+  }
+
+  get #isRefilling(): boolean {
+    return this.#repair?.stage === "refilling";
+  }
+
+  get #isEnabled(): boolean {
+    return this.#place.isEnabled && !this.#place.forceNewCluster;
+  }
+
+  get #canRepair(): boolean {
+    return this.#isEnabled && this.#roster !== undefined && canBeRepaired(this.#roster);
+  }
+
+  /** Takes a repair as far as the refill. The member's files may be opened after `done`. */
+  prepare(linkOf: (roster: Roster) => RepairLink, done: Synced): void {
+    const repair = this.#repair;
+    if (repair?.stage !== "found" && repair?.stage !== "clearing") return done(undefined);
+    const save = (next: Repair): void => this.#save(next);
+    prepareRefill({ place: this.#place, linkOf, save, done }, repair);
+  }
+
+  /** Throws when a member that has run has no log. It would else start as a new one, and vote. */
+  checkLogExists(): void {
+    const { disk, walDirectory } = this.#place;
+    if (!this.#canRepair && !this.#isRefilling) return;
+    if (walExists(disk, walDirectory)) return;
+    throw new DamageError("log", `the log in ${walDirectory} is missing`);
+  }
+
+  /** Throws when the cluster knows the joining member as one that has run, and can repair it. */
+  checkNewcomer({ local: { id }, clusterId, remotes: members }: JoinedCluster): void {
+    const roster = { id, clusterId, members };
+    if (!this.#isEnabled || !canBeRepaired(roster)) return;
+    this.#roster = roster;
+    throw new DamageError("log", "the data directory is empty, but this member has run before");
+  }
+
+  /** Throws when the log ends early. Tells a member that is refilled who its peers are. */
+  checkBooted(booted: Booted, consistentIndex: number): Booted {
+    const { id, clusterId } = booted;
+    if (
+      this.#roster !== undefined &&
+      (this.#roster.id !== id || this.#roster.clusterId !== clusterId)
+    ) {
+      // An operator has put another member's files here.
+      this.#forget();
+    }
+    if (this.#canRepair) checkLogEnd(booted, consistentIndex);
+    if (!this.#isRefilling) return booted;
+    const { members } = this.#repair!.roster;
+    return { ...booted, members, remotes: members };
+  }
+
+  /** Starts the member. One that is refilled neither votes nor is ready until it has caught up. */
+  start(server: EtcdMember, booted: Booted, hooks: Hooks): void {
+    const serve = (): void => {
+      this.#watch(server, hooks);
+      hooks.ready();
+    };
+    if (!this.#isRefilling) return server.start(serve);
+    const { forgottenTerm } = this.#repair!;
+    server.raft.abstains = true;
+    server.start(() => {
+      const cancel = repeat(server, hooks, () => {
+        if ((booted.storage.term(server.member.appliedIndex) ?? 0) <= forgottenTerm) return;
+        cancel();
+        // After this commit a restart finds the present members, and not those of an old entry.
+        server.backend.durable!.commit((error) => {
+          if (error !== undefined || server.member.isStopped) return;
+          orFail(hooks, () => {
+            this.#refilled(server);
+            serve();
+          });
+        });
+      });
+    });
+  }
+
+  /** The repair that an error calls for. Undefined when the member has to end instead. */
+  diagnose(error: unknown): Repair | undefined {
+    const part = damagedPart(error);
+    if (part === undefined) return undefined;
+    const damage = damageText(error);
+    if (!this.#canRepair) {
+      logUnrepaired(this.#place, { part, damage }, this.#roster);
+      return undefined;
+    }
+    const repair = { ...this.#found(part, damage), isRepeated: this.#isRefilling };
+    // The next start would find any other damage again. This one shows only under the present leader.
+    if (error instanceof LostEntriesError) unlessDiskRefuses(() => this.#save(repair));
+    return repair;
+  }
+
+  #found(part: DamagedPart, damage: string): Repair {
+    const foundWallMs = this.#place.clock.wallMs();
+    const roster = this.#roster!;
+    return {
+      stage: "found",
+      part,
+      damage,
+      foundWallMs,
+      roster,
+      forgottenTerm: 0,
+      isRepeated: true,
+    };
+  }
+
+  #storedRepair(): Repair | undefined {
+    const file = this.#repairFile;
+    if (!file.exists) return undefined;
+    const repair = file.read();
+    if (repair === undefined) {
+      const damage = `${file.path}, the record of an unfinished repair, is damaged`;
+      if (this.#canRepair) return this.#found("log", damage);
+      throw new Error(
+        `${damage}: start on an empty directory with --initial-cluster-state=existing`,
+      );
+    }
+    if (this.#isEnabled) return repair;
+    if (repair.stage === "disarming" || (repair.stage === "found" && !repair.isRepeated)) {
+      file.remove();
+      return undefined;
+    }
+    if (!this.#place.forceNewCluster) return repair;
+    throw new Error(
+      "--force-new-cluster would lose data: this member is being repaired and is incomplete. " +
+        "Use a sound member or a backup",
+    );
+  }
+
+  #save(repair: Repair): void {
+    this.#repairFile.write(repair);
+    this.#repair = repair;
+    this.#roster = repair.roster;
+  }
+
+  #forget(): void {
+    this.#roster = undefined;
+    this.#rosterFile.remove();
+    this.#endRepair();
+  }
+
+  #endRepair(): void {
+    this.#repairFile.remove();
+    this.#repair = undefined;
+  }
+
+  #refilled(server: EtcdMember): void {
+    const repair = this.#repair!;
+    if (repair.part === "content") this.#save({ ...repair, stage: "disarming" });
+    else this.#endRepair();
+    server.raft.abstains = false;
+    logRepaired(this.#place, repair, server.store.currentRevision);
+  }
+
+  #watch(server: EtcdMember, hooks: Hooks): void {
+    const mayDisarm = (): boolean => this.#repair?.stage === "disarming";
+    const alarm = new AlarmCheck({ ...hooks, server, mayDisarm, roster: () => this.#roster! });
+    this.#alarm = alarm;
+    this.#keepRoster(server);
+    repeat(server, hooks, () => {
+      this.#keepRoster(server);
+      if (this.#canRepair) alarm.look();
+      if (mayDisarm() && !server.alarms.isRaised(AlarmType.CORRUPT)) this.#endRepair();
+    });
+  }
+
+  /** A member that has always been alone needs no roster. */
+  #keepRoster({ memberId: id, clusterId, cluster }: EtcdMember): void {
+    const roster = { id, clusterId, members: cluster.members() };
+    if (this.#roster === undefined && roster.members.length < 2) return;
+    this.#roster = roster;
+    unlessDiskRefuses(() => this.#rosterFile.write(roster));
+  }
+}
+
+/** Calls `look` at each heartbeat until the member stops. */
+function repeat(server: EtcdMember, hooks: Hooks, look: () => void): () => void {
+  const cancel = every(server.clock, server.options.heartbeatMs, () => {
+    if (server.member.isStopped) cancel();
+    else orFail(hooks, look);
+  });
+  return cancel;
+}
+
+function orFail({ fail }: Hooks, run: () => void): void {
+  try {
+    run();
+  } catch (error) {
+    fail(error as Error);
+  }
+}
+
+/** For a record that is written again later: a full disk must not end the member. */
+function unlessDiskRefuses(write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+  }
+}

@@ -1,0 +1,171 @@
+// The first step of a repair. The damaged member acknowledges nothing and grants no vote. It learns the last
+// term in which it may have promised something, and has its peers elect a leader in a later term.
+import { bytesFromLatin1, hexOf, type Id64, id64Hex, latin1FromBytes } from "../../base/index.ts";
+import type { Member } from "../../core/membership/index.ts";
+import {
+  EntryType,
+  type Message,
+  MessageType,
+  newEntry,
+  newMessage,
+} from "../../core/raft/index.ts";
+import { type Cancel, every } from "../../io/host/index.ts";
+import type { RaftPort } from "../../io/rafthttp/index.ts";
+import type { PeerTransport } from "../member/index.ts";
+import type { HealingPlace, RepairLink } from "./ports.ts";
+import { otherVoters, type Repair, type Roster } from "./records.ts";
+
+export type Findings = Pick<Repair, "roster" | "forgottenTerm">;
+
+export interface InquiryParts {
+  readonly place: Pick<HealingPlace, "clock" | "random" | "heartbeatMs" | "electionMs">;
+  readonly link: RepairLink;
+  readonly roster: Roster;
+  /** The member's own last term, where its log is sound. Without it every other voter must answer. */
+  readonly loggedTerm: number | undefined;
+  readonly done: (outcome: Findings | "removed") => void;
+}
+
+/** A leader is asked so often to hand over. Then it is made to step down, which costs an election timeout. */
+const transfersMax = 2;
+
+export class Inquiry implements RaftPort {
+  readonly #parts: InquiryParts;
+  readonly #transport: PeerTransport;
+  readonly #stopTicks: Cancel;
+  /** Marks the reads of this inquiry: an answer to an earlier process proves nothing. */
+  readonly #nonce: string;
+  #roster: Roster;
+  #isRosterCurrent = false;
+  /** When each peer may next be asked for the members. */
+  readonly #askAtMs = new Map<Id64, number>();
+  /** For each voter, the term in which a quorum confirmed the read that went through it. */
+  readonly #confirmed = new Map<Id64, number>();
+  #forgottenTerm: number | undefined;
+  #requests = 0;
+  #requestAtMs = -Infinity;
+  #isOver = false;
+
+  constructor(parts: InquiryParts) {
+    const { place, link, roster } = parts;
+    this.#parts = parts;
+    this.#roster = roster;
+    const nonce = new Uint8Array(12);
+    place.random.fill(nonce);
+    this.#nonce = hexOf(nonce);
+    this.#transport = link.connect(this);
+    for (const { id, peerUrls } of this.#peers) this.#transport.addPeer(id, peerUrls);
+    this.#stopTicks = every(place.clock, place.heartbeatMs, () => this.#tick());
+  }
+
+  /** The voters that have not shown yet that they follow a working leader. */
+  get awaited(): Member[] {
+    return otherVoters(this.#roster).filter(({ id }) => !this.#confirmed.has(id));
+  }
+
+  process(message: Message, settled: (error: undefined) => void): void {
+    settled(undefined);
+    if (this.#isOver || message.to !== this.#roster.id) return;
+    if (message.type === MessageType.MsgReadIndexResp) this.#readConfirmed(message);
+    else if (message.type === MessageType.MsgHeartbeat) this.#leaderHeard(message);
+  }
+
+  localMemberRemoved(): void {
+    this.#finish("removed");
+  }
+
+  isIdRemoved(): boolean {
+    return false;
+  }
+  reportUnreachable(): void {}
+  reportSnapshot(): void {}
+
+  get #peers(): Member[] {
+    return this.#roster.members.filter(({ id }) => id !== this.#roster.id);
+  }
+
+  #tick(): void {
+    for (const peer of this.#peers) this.#askMembers(peer);
+    if (!this.#isRosterCurrent || this.#forgottenTerm !== undefined) return;
+    for (const { id } of this.awaited) {
+      const entries = [newEntry(EntryType.EntryNormal, bytesFromLatin1(this.#contextFor(id)))];
+      this.#send(MessageType.MsgReadIndex, id, { entries });
+    }
+  }
+
+  #askMembers(peer: Member): void {
+    const { clock, electionMs } = this.#parts.place;
+    if (clock.nowMs() < (this.#askAtMs.get(peer.id) ?? -Infinity)) return;
+    this.#askAtMs.set(peer.id, Infinity);
+    this.#parts.link.askMembers(peer, (members) => {
+      this.#askAtMs.set(peer.id, clock.nowMs() + electionMs);
+      if (members !== undefined && !this.#isOver) this.#membersLearned(members);
+    });
+  }
+
+  #membersLearned(members: readonly Member[]): void {
+    if (!members.some(({ id }) => id === this.#roster.id)) return this.#finish("removed");
+    const known = new Map(this.#peers.map(({ id, peerUrls }) => [id, String(peerUrls)]));
+    this.#roster = { ...this.#roster, members };
+    this.#isRosterCurrent = true;
+    for (const { id, peerUrls } of this.#peers) {
+      if (!known.has(id)) this.#transport.addPeer(id, peerUrls);
+      else if (known.get(id) !== String(peerUrls)) this.#transport.updatePeer(id, peerUrls);
+    }
+  }
+
+  #contextFor(voter: Id64): string {
+    return `${this.#nonce} ${id64Hex(voter)}`;
+  }
+
+  /** Only a follower or a leader passes a read on: that voter is no candidate holding a forgotten vote. */
+  #readConfirmed({ entries: [entry], term }: Message): void {
+    const context = entry && latin1FromBytes(entry.data);
+    const voter = this.awaited.find(({ id }) => this.#contextFor(id) === context);
+    if (voter !== undefined) this.#confirmed.set(voter.id, term);
+  }
+
+  #leaderHeard(heartbeat: Message): void {
+    const forgottenTerm = (this.#forgottenTerm ??= this.#lastPromisedTerm());
+    if (forgottenTerm === undefined) return;
+    if (heartbeat.term > forgottenTerm) this.#finish({ roster: this.#roster, forgottenTerm });
+    else this.#requestNewTerm(heartbeat, forgottenTerm);
+  }
+
+  #lastPromisedTerm(): number | undefined {
+    const { loggedTerm } = this.#parts;
+    if (this.#confirmed.size === 0) return undefined;
+    if (loggedTerm === undefined && this.awaited.length > 0) return undefined;
+    return Math.max(loggedTerm ?? 0, ...this.#confirmed.values());
+  }
+
+  /** A leader counts on what this member acknowledged, and never sends that again, until its term ends. */
+  #requestNewTerm({ from: leader, term }: Message, forgottenTerm: number): void {
+    const { clock, electionMs } = this.#parts.place;
+    if (clock.nowMs() < this.#requestAtMs) return;
+    this.#requestAtMs = clock.nowMs() + 2 * electionMs;
+    const followers = otherVoters(this.#roster).filter(({ id }) => id !== leader);
+    const answering = followers.filter(({ id }) => this.#confirmed.has(id));
+    const successors = answering.length > 0 ? answering : followers;
+    const successor = successors[this.#requests % successors.length];
+    if (this.#requests++ < transfersMax && successor !== undefined) {
+      // Raft names the successor in `from`, also where a follower forwards the request.
+      this.#send(MessageType.MsgTransferLeader, leader, { from: successor.id, term });
+    } else this.#send(MessageType.MsgAppResp, leader, { term: forgottenTerm + 1 });
+  }
+
+  #send(type: MessageType, to: Id64, fields: Partial<Message>): void {
+    this.#transport.send([{ ...newMessage(type, to), from: this.#roster.id, ...fields }]);
+  }
+
+  #finish(outcome: Findings | "removed"): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#stopTicks();
+    // The transport may be the caller.
+    this.#parts.place.clock.later(() => {
+      this.#transport.stop();
+      this.#parts.done(outcome);
+    });
+  }
+}

@@ -1,0 +1,81 @@
+// What the person on call reads about damage and its repair.
+import { errorText, formatDuration, id64Hex } from "../../base/index.ts";
+import type { Member } from "../../core/membership/index.ts";
+import type { DamagedPart } from "../member/index.ts";
+import type { HealingPlace } from "./ports.ts";
+import { canBeRepaired, type Repair, type Roster } from "./records.ts";
+import { databasePath, keptPaths } from "./set-aside.ts";
+
+/** The first sentence of an error. The rest is advice for a member that nobody repairs. */
+export const damageText = (error: unknown): string => errorText(error).split(/\. [A-Z]/, 1)[0]!;
+
+export function logFound({ log }: HealingPlace, { damage }: Repair): void {
+  log.warn("found damage; this member serves no clients until its peers have repaired it", {
+    damage,
+  });
+}
+
+export function logWaiting(
+  { log }: HealingPlace,
+  { damage }: Repair,
+  awaited: readonly Member[],
+): void {
+  log.error("cannot repair this member yet; waiting for a sound quorum", {
+    damage,
+    "waiting-for": awaited.map(({ id, name }) => name || id64Hex(id)),
+    advice:
+      "start these members, or remove those that are gone with `etcdctl member remove`. If the " +
+      "quorum is lost for good, start a sound member with --force-new-cluster, or restore a backup",
+  });
+}
+
+export function logRepaired(place: HealingPlace, repair: Repair, revision: number): void {
+  place.log.warn("repaired this member from its peers", {
+    damage: repair.damage,
+    action: `replaced the log and the database with the leader's data, up to revision ${revision}`,
+    "damaged-files-kept": keptPaths(place),
+    took: formatDuration(Math.max(0, place.clock.wallMs() - repair.foundWallMs)),
+  });
+}
+
+/** No repair will be made: says why, what is lost and what to run. */
+export function logUnrepaired(
+  place: HealingPlace,
+  { part, damage }: Pick<Repair, "part" | "damage">,
+  roster: Roster | undefined,
+): void {
+  const hasPeers = roster !== undefined && roster.members.length > 1;
+  const outlook = hasPeers ? withPeers(roster) : whenAlone(place, part);
+  place.log.error("found damage that this member cannot repair", { damage, ...outlook });
+}
+
+const whenOff = {
+  reason:
+    "healing is off (--quorate-heal=false, --force-new-cluster, or too many repairs in an hour)",
+  lost: "nothing, if the other members are sound",
+  advice: "check the disk, then start this member with --quorate-heal=true",
+};
+
+const whenNeeded = {
+  reason: "the other members are no quorum without this one",
+  lost: "nothing, if another voting member is sound",
+  advice:
+    "start a sound voting member with --force-new-cluster and add this one anew, or restore a backup",
+};
+
+const withPeers = (roster: Roster): Record<string, string> =>
+  canBeRepaired(roster) ? whenOff : whenNeeded;
+
+function whenAlone(place: HealingPlace, part: DamagedPart): Record<string, string> {
+  const isLog = part === "log";
+  const source = isLog ? `${databasePath(place)} --skip-hash-check` : "BACKUP";
+  return {
+    reason: "it knows of no other member",
+    lost: isLog
+      ? "the writes after the last commit of the database"
+      : "the writes after your last backup",
+    advice:
+      `run \`etcdutl snapshot restore ${source} --data-dir NEW\` and start on NEW. If it has peers ` +
+      "after all, start it on an empty directory with --initial-cluster-state=existing instead",
+  };
+}

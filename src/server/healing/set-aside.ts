@@ -1,0 +1,64 @@
+// The second step of a repair: the member's files get the suffix `.damaged`, and an empty log takes their
+// place. Each rename stays within its folder, so it is atomic. The step may be repeated after a crash.
+import { zeroId } from "../../base/index.ts";
+import { encodeMetadata, makeMetadata } from "../../core/proto/index.ts";
+import { existsOn, parentDirectory, type Synced } from "../../io/host/index.ts";
+import { createWal } from "../../io/wal/index.ts";
+import type { HealingPlace } from "./ports.ts";
+import type { Repair } from "./records.ts";
+
+/** Room that a refill needs beside the database: two log files and the transport's reserve. */
+const spareBytes = 256 * 1024 * 1024;
+
+const asideOf = (path: string): string => `${path}.damaged`;
+
+const storedPaths = ({ directory, walDirectory }: HealingPlace): string[] => [
+  walDirectory.replace(/\/+$/, ""),
+  `${directory}/snap`,
+  `${directory}/db.sum`,
+];
+
+export const databasePath = ({ directory }: HealingPlace): string => `${directory}/snap/db`;
+
+/** What the last repair has kept. */
+export const keptPaths = (place: HealingPlace): string[] =>
+  storedPaths(place)
+    .map(asideOf)
+    .filter((path) => existsOn(place.disk, path));
+
+export function removeKept(place: HealingPlace): void {
+  for (const path of keptPaths(place)) {
+    place.disk.rmtree(path);
+    place.disk.syncDirectoryNow(parentDirectory(path));
+  }
+}
+
+/** Keeps the damaged files only where the disk has room for them and for their replacement. */
+export function setAside(place: HealingPlace): void {
+  const { disk, directory } = place;
+  for (const path of storedPaths(place).filter((each) => existsOn(disk, each))) {
+    if (existsOn(disk, asideOf(path))) disk.rmtree(path);
+    else disk.rename(path, asideOf(path));
+    disk.syncDirectoryNow(parentDirectory(path));
+  }
+  const databaseBytes = disk.stat(`${asideOf(`${directory}/snap`)}/db`)?.size ?? 0;
+  if (disk.freeBytes(directory) < databaseBytes + spareBytes) removeKept(place);
+  disk.mkdir(`${directory}/snap`);
+  disk.syncDirectoryNow(directory);
+}
+
+/** The new log begins above the forgotten term, so Raft itself refuses every leader of the past. */
+export function beginLog(
+  place: HealingPlace,
+  { roster, forgottenTerm }: Repair,
+  done: Synced,
+): void {
+  const { disk, clock, walDirectory: directory, segmentBytes } = place;
+  const wal = createWal(
+    { disk, clock, directory, syncing: "background", ...(segmentBytes && { segmentBytes }) },
+    encodeMetadata(makeMetadata({ nodeID: roster.id, clusterID: roster.clusterId })),
+  );
+  wal.save({ term: forgottenTerm + 1, vote: zeroId, commit: 0 }, [], (error) => {
+    wal.close((closing) => done(error ?? closing));
+  });
+}

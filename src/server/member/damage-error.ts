@@ -1,0 +1,13 @@
+// Damage that shows only when a member's files are compared with each other, or with its peers.
+
+/** "content": every checksum holds, but the keys differ from those of the other members. */
+export type DamagedPart = "log" | "database" | "content";
+
+export class DamageError extends Error {
+  readonly part: DamagedPart;
+
+  constructor(part: DamagedPart, message: string) {
+    super(message);
+    this.part = part;
+  }
+}

@@ -1,0 +1,230 @@
+// Real processes with damaged files, beside Go's etcd and beside ours.
+//   QUORATE_REAL_REPAIRS=70   so many faults under a Go leader instead of four
+import assert from "node:assert/strict";
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { describe, test } from "node:test";
+import { etcdctl, run } from "../e2e/command.ts";
+import { databaseOf } from "../e2e/directory.ts";
+import { PutLoad } from "../e2e/put-load.ts";
+import { type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { type ClusterOptions, TestCluster, until } from "../e2e/test-cluster.ts";
+import { makeCast } from "../integration/tls/cast.ts";
+import { CertificateFolder } from "../integration/tls/certificates.ts";
+import { peer } from "../peers/peers.ts";
+import { harms, linesWith, marker, nextLine, repairedLine } from "./harm.ts";
+
+const rounds = Number(process.env["QUORATE_REAL_REPAIRS"] ?? 4);
+const quick = ["--heartbeat-interval=50", "--election-timeout=500"];
+const bySnapshot = [...quick, "--snapshot-count=5", "--snapshot-catchup-entries=2"];
+const withGo = ["quorate", "etcd", "etcd"] as const;
+const flipBit = harms["a flipped bit in the database"];
+
+/** Repeats a command that an election may cut short. */
+const ask = (member: ServerProcess, ...args: string[]): Promise<string> =>
+  until(args.join(" "), async () => {
+    const { code, stdout } = await etcdctl(member.endpoint, args);
+    return code === 0 ? stdout.trim() : undefined;
+  });
+
+const valueAt = (member: ServerProcess, key: string, ...flags: string[]): Promise<string> =>
+  ask(member, "get", key, "--consistency=s", "--print-value-only", ...flags);
+
+/** Its first member is the one to damage, and has applied the marker. */
+async function filled(kinds: readonly Kind[], options: ClusterOptions): Promise<TestCluster> {
+  const cluster = await TestCluster.start(kinds, options);
+  for (let at = 0; at < 8; at++) await ask(cluster.members[0]!, "put", `key${at}`, marker);
+  return cluster;
+}
+
+async function underGoLeader(): Promise<void> {
+  await using cluster = await filled(withGo, { flags: bySnapshot });
+  const member = cluster.members[0]!;
+  const load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint));
+  const list = Object.entries(harms);
+  try {
+    for (let round = 0; round < rounds; round++) {
+      const [name, harm] = list[round % list.length]!;
+      await load.more(20);
+      await ask(member, "put", "last", name);
+      await member.end("SIGTERM");
+      harm(member.dataDirectory);
+      const before = linesWith(member, repairedLine).length;
+      await member.restart();
+      assert.equal(await valueAt(member, "key3"), marker, name);
+      assert.equal(await valueAt(member, "last"), name);
+      // A log that still begins at the first entry rebuilds a lost database without the peers.
+      if (name !== "a lost database")
+        assert.equal(linesWith(member, repairedLine).length, before + 1, name);
+    }
+  } finally {
+    await load.stop();
+  }
+  await cluster.sameHash();
+  await load.check(member.endpoint);
+  assert.match(
+    linesWith(member, repairedLine)[0]!,
+    /db: offset \d+.*checksum mismatch.*snap\.damaged/,
+  );
+  const kept = readdirSync(join(member.dataDirectory, "member")).filter((name) =>
+    /damaged/.test(name),
+  );
+  assert.ok(kept.includes("snap.damaged") && kept.length <= 3, String(kept));
+  await member.end("SIGTERM");
+  await member.handOver("etcd");
+  await cluster.sameHash();
+}
+
+async function whileServing(): Promise<void> {
+  await using cluster = await filled(["quorate", "quorate", "quorate"], { flags: bySnapshot });
+  const member = cluster.members[0]!;
+  const save = ["snapshot", "save", `${member.dataDirectory}.db`];
+  // The second round damages the database that the first one received.
+  for (let round = 0; round < 2; round++) {
+    await cluster.moveLeader(member);
+    await ask(member, ...save);
+    const repaired = nextLine(member, repairedLine);
+    flipBit(member.dataDirectory);
+    // A snapshot reads every page. etcdctl fails, or asks again after the repair and gets a sound one.
+    await etcdctl(member.endpoint, save);
+    assert.ok(readFileSync(save[2]!).includes(marker));
+    assert.match(await repaired, /checksum mismatch/);
+    assert.equal(await valueAt(member, "key3"), marker);
+  }
+  await cluster.sameHash();
+  assert.equal((await member.end("SIGTERM")).signal, "SIGTERM");
+}
+
+async function withAuthAndTls(): Promise<void> {
+  using folder = new CertificateFolder();
+  const { server, ca } = await makeCast(folder);
+  await using cluster = await filled(withGo, {
+    advertise: (_name, url) => Promise.resolve(url.replace("http:", "https:")),
+    flags: [
+      ...bySnapshot,
+      "--bcrypt-cost=4",
+      "--peer-client-cert-auth",
+      `--peer-cert-file=${server.certFile}`,
+      `--peer-key-file=${server.keyFile}`,
+      `--peer-trusted-ca-file=${ca.certFile}`,
+    ],
+  });
+  const member = cluster.members[0]!;
+  await until("the user root exists", async () => {
+    const { code, stderr } = await etcdctl(member.endpoint, ["user", "add", "root:secret"]);
+    return code === 0 || stderr.includes("already exists") || undefined;
+  });
+  await ask(member, "user", "grant-role", "root", "root");
+  await ask(member, "auth", "enable", "--user=root:secret");
+  await member.kill();
+  rmSync(member.dataDirectory, { recursive: true });
+  await member.restart("--initial-cluster-state=existing");
+  assert.match(linesWith(member, repairedLine)[0]!, /the data directory is empty/);
+  assert.equal(await valueAt(member, "key3", "--user=root:secret"), marker);
+  assert.match((await etcdctl(member.endpoint, ["get", "key3"])).stderr, /user name is empty/);
+}
+
+async function withoutQuorum(): Promise<void> {
+  await using cluster = await filled(withGo, { flags: bySnapshot });
+  const [member, other] = cluster.members as [ServerProcess, ServerProcess];
+  await member.end("SIGTERM");
+  await other.kill();
+  harms["zeroed meta pages"](member.dataDirectory);
+  const damaged = readFileSync(databaseOf(member.dataDirectory));
+  await assert.rejects(member.restart("--quorate-heal=false"), /healing is off/);
+  const killAt = async (text: string): Promise<string> => {
+    const known = linesWith(member, text).length;
+    let isOver = false;
+    const started = member
+      .restart()
+      .catch(() => {})
+      .finally(() => (isOver = true));
+    const line = await until(text, () =>
+      Promise.resolve(linesWith(member, text)[known] ?? (isOver ? "" : undefined)),
+    );
+    process.kill(member.pid, "SIGKILL");
+    await started;
+    await member.exited;
+    return line;
+  };
+  assert.match(await killAt("waiting for a sound quorum"), /"waiting-for":\[.*"m1"/);
+  assert.ok(damaged.equals(readFileSync(databaseOf(member.dataDirectory))));
+  await other.restart();
+  for (const step of ["found damage;", "restarting local member", "applying snapshot"])
+    await killAt(step);
+  await member.restart();
+  assert.equal(await valueAt(member, "key3"), marker);
+  assert.ok(damaged.equals(readFileSync(join(member.dataDirectory, "member/snap.damaged/db"))));
+  assert.ok(!existsSync(join(member.dataDirectory, "member/repair")));
+  await cluster.sameHash();
+}
+
+async function afterAlarm(): Promise<void> {
+  await using cluster = await filled(withGo, { flags: quick });
+  const [member, sound] = cluster.members as [ServerProcess, ServerProcess];
+  await member.end("SIGTERM");
+  // Without its checksums the member takes the changed value for good.
+  flipBit(member.dataDirectory);
+  rmSync(join(member.dataDirectory, "member/db.sum"));
+  await member.restart("--corrupt-check-time=2s");
+  const repaired = nextLine(member, repairedLine);
+  await until("the damaged leader blames a follower", async () => {
+    if (member.log.includes("alarm raised")) return true;
+    await cluster.moveLeader(member);
+    return undefined;
+  });
+  const answer = await until("the wrong value is withheld", async () => {
+    const { stdout, stderr } = await etcdctl(member.endpoint, ["get", "key3"]);
+    return /corrupt cluster/.exec(stderr)?.[0] ?? (stdout.includes(marker) ? marker : undefined);
+  });
+  assert.ok(answer === "corrupt cluster" || linesWith(member, repairedLine).length > 0);
+  assert.match(await repaired, /alarm CORRUPT/);
+  await ask(sound, "put", "after", "the alarm");
+  assert.equal(await valueAt(member, "key3"), marker);
+  await cluster.sameHash();
+}
+
+async function fromOlderCopy(): Promise<void> {
+  await using cluster = await filled(withGo, { flags: quick });
+  const member = cluster.members[0]!;
+  const { dataDirectory } = member;
+  await member.end("SIGTERM");
+  cpSync(dataDirectory, `${dataDirectory}.old`, { recursive: true });
+  await member.restart();
+  for (const value of ["old", "new"]) await ask(member, "put", "last", value);
+  await member.kill();
+  rmSync(dataDirectory, { recursive: true });
+  renameSync(`${dataDirectory}.old`, dataDirectory);
+  // Under the same leader this is etcd's panic "tocommit is out of range".
+  await member.restart();
+  assert.equal(await valueAt(member, "last"), "new");
+  await cluster.sameHash();
+}
+
+async function alone(): Promise<void> {
+  await using member = await ServerProcess.start({ kind: "quorate" });
+  const { dataDirectory } = member;
+  await ask(member, "put", "key", marker);
+  await member.end("SIGTERM");
+  harms["a log that ends early"](dataDirectory);
+  const told = nextLine(member, "cannot repair");
+  await assert.rejects(member.restart());
+  const { lost, advice } = JSON.parse(await told) as { lost: string; advice: string };
+  assert.match(lost, /writes after the last commit/);
+  const command = /`etcdutl (.*) NEW`/.exec(advice)![1]!.split(" ");
+  const restored = await run(peer("etcdutl"), [...command, `${dataDirectory}.new`]);
+  assert.equal(restored.code, 0, restored.stderr);
+  await member.restart(`--data-dir=${dataDirectory}.new`);
+  assert.equal(await valueAt(member, "key"), marker);
+}
+
+// The tests mostly wait for timeouts of Raft.
+describe("a damaged member", { concurrency: 2 }, () => {
+  test("is repaired by a Go leader under load, and Go's etcd starts on the result", underGoLeader);
+  test("that leads and serves is repaired inside its process, and can lead again", whileServing);
+  test("with a new disk is repaired while auth and peer certificates are required", withAuthAndTls);
+  test("touches no file without a quorum, and its repair survives kills", withoutQuorum);
+  test("that raised CORRUPT against a sound one repairs itself and disarms the alarm", afterAlarm);
+  test("whose whole directory is an older copy comes back with the newest write", fromOlderCopy);
+  test("without peers says what is lost, and the command that it names works", alone);
+});
