@@ -27,6 +27,7 @@ export interface SeedsCommand extends Common {
   readonly members: number | undefined;
   readonly seconds: number | undefined;
   readonly transport?: "rafthttp" | undefined;
+  readonly damage?: boolean | undefined;
 }
 
 /** Runs seeds until one breaks a promise; returns whether one did. */
@@ -36,8 +37,8 @@ export function runSeeds(command: SeedsCommand): boolean {
   let simulatedMs = 0;
   const started = process.cpuUsage();
   for (let seed = from; seed < from + count; seed++) {
-    const { registers, transport } = command;
-    const plan = planFrom({ seed, members, seconds, registers, transport });
+    const { registers, transport, damage } = command;
+    const plan = planFrom({ seed, members, seconds, registers, transport, damage });
     const result = runOne(command, plan);
     simulatedMs += result.simulatedMs;
     for (const [name, value] of Object.entries(result.counts)) {

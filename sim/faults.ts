@@ -4,6 +4,7 @@ import type { Id64 } from "../src/base/index.ts";
 import { type RandomSource, seededRandom } from "../src/base/index.ts";
 import { encodeConfChangeContext } from "../src/core/membership/index.ts";
 import { type ConfChange, ConfChangeType, makeConfChange } from "../src/core/proto/index.ts";
+import { damage } from "./damage/fault.ts";
 import type { SimMember } from "./member/member.ts";
 import { type Fault, seedFor } from "./plan.ts";
 import { Violation } from "./judge/violation.ts";
@@ -72,6 +73,8 @@ export class Faults {
       case "clock rate":
       case "wall jump":
         return this.#machine(fault);
+      case "damage":
+        return damage(this.#world, this.#member(fault.member)!, fault, this.#random);
       case "transfer":
         return this.#transfer(fault);
       case "defragment":

@@ -13,6 +13,7 @@ const { values } = parseArgs({
     members: { type: "string" },
     seconds: { type: "string" },
     transport: { type: "string" },
+    damage: { type: "boolean" },
     mutant: { type: "string" },
     hunt: { type: "string" },
     "crash-suite": { type: "boolean", default: false },
@@ -82,6 +83,7 @@ async function run(): Promise<boolean> {
     count: values.seed === undefined ? (number(values.seeds) ?? 20) : 1,
     members: number(values.members),
     seconds: number(values.seconds),
+    damage: values.damage,
     transport: values.transport === "rafthttp" ? "rafthttp" : undefined,
   });
 }

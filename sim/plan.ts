@@ -27,6 +27,8 @@ export interface ClusterPlan {
   readonly preVote: boolean;
   /** Whether members keep their state in memory or in a database file. */
   readonly backend: "memory" | "file";
+  /** Members repair damaged files; they need the backend "file" for it. */
+  readonly heals?: true;
   readonly snapshotCount: number;
   /** Entries kept in memory behind the applied ones; absent: all of them. */
   readonly catchUpEntries?: number;
@@ -194,6 +196,30 @@ export interface PlannedStream {
   readonly stalls: readonly { readonly atMs: number; readonly ms: number }[];
 }
 
+/** The process or the machine dies after so many disk operations of a repair. */
+export interface Interruption {
+  readonly operations: number;
+  readonly power: boolean;
+}
+
+/** One fault in one file. The seed chooses the place. */
+export interface Damage {
+  readonly kind: "damage";
+  readonly member: number;
+  readonly file: "log" | "database" | "other";
+  readonly how:
+    | "flipped bit"
+    | "zeroed sector"
+    | "misplaced sector"
+    | "cut short"
+    | "lost file"
+    | "lost folder";
+  readonly when: "running" | "killed" | "without power";
+  /** Until the member's next start. */
+  readonly ms: number;
+  readonly interruption?: Interruption;
+}
+
 export type Fault = { readonly atMs: number } &
   /** `operations`: at so many disk operations after that; absent, at once. `ms`: until it starts. */
   (
@@ -245,6 +271,7 @@ export type Fault = { readonly atMs: number } &
         readonly ms: number;
       }
     | { readonly kind: "wall jump"; readonly member: number; readonly jumpMs: number }
+    | Damage
     | { readonly kind: "transfer"; readonly to: number }
     | { readonly kind: "defragment"; readonly member: number }
     | { readonly kind: "learner"; readonly action: "add" | "promote" | "remove" }

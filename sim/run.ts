@@ -59,6 +59,8 @@ function countsOf(world: World): Record<string, number> {
     hashes: world.hashesCompared,
     installs: sum(members.map((member) => member.installs)),
     defragments: sum(members.map((member) => member.defragments)),
+    damaged: members.filter(({ healing }) => healing.harmedInLife !== undefined).length,
+    repairs: sum(members.map(({ healing }) => healing.repairs)),
     renewals: world.oracle.renewals,
     unanswered: world.unanswered,
     refused: oracle.auth.refused,

@@ -10,6 +10,7 @@ import {
   type PlannedOp,
   seedFor,
 } from "./plan.ts";
+import { damageSeconds, withDamage } from "./damage/plan.ts";
 import { planAuthOps, planTokens, withUsers } from "./load/auth-load.ts";
 import { planLeaseOps } from "./load/lease-load.ts";
 import { byteStreamsSeconds, healAtMsOf, overByteStreams } from "./network/rafthttp/plan.ts";
@@ -26,6 +27,8 @@ export interface SwarmOptions {
   readonly seconds?: number | undefined;
   /** What members talk by. */
   readonly transport?: "messages" | "rafthttp" | undefined;
+  /** One file of one member is damaged, and members repair themselves. They talk by messages. */
+  readonly damage?: boolean | undefined;
 }
 
 const faultNames = [
@@ -60,6 +63,10 @@ const stepsRepeatedMost = 1000;
 
 export function planFrom(options: SwarmOptions): Plan {
   const { seed } = options;
+  if (options.damage === true) {
+    const { members = 3, seconds = damageSeconds } = options;
+    return withDamage(planFrom({ seed, members, seconds }));
+  }
   const random = seededRandom(seedFor(seed, "swarm"));
   const members = options.members ?? pick(random, [1, 3, 3, 3, 3, 3, 5]);
   const isBytes = options.transport === "rafthttp";

@@ -103,12 +103,17 @@ export class World implements Stage {
       {
         plan: this.plan,
         loop: this.loop,
+        trace: this.trace,
         checks: this.checks,
         carrier: this.#carrier,
         connect: this.plan.bytes && ((place) => connectByBytes(this, place)),
         beforeCut: (cut) => {
           this.checks.observe(cut.witness);
           this.#tell(cut);
+        },
+        reach: (from, to) => {
+          const peer = this.members.find((other) => other.id === to);
+          return peer && !this.network.isBlocked(from.index, peer.index) ? peer.server : undefined;
         },
         stopped: (stopped, error) => this.#stopped(stopped, error),
       },
@@ -142,7 +147,7 @@ export class World implements Stage {
   }
 
   start(member: SimMember): void {
-    if (member.isUp || !this.members.includes(member)) return;
+    if (member.process !== undefined || !this.members.includes(member)) return;
     this.trace.line(this.loop.nowUs, member.name, "starts");
     switch (member.start()) {
       case "running":
@@ -286,6 +291,10 @@ export class World implements Stage {
   /** A member gave up: it may when its disk failed, and starts again later. */
   #stopped(member: SimMember, error: Error): void {
     if (error instanceof Violation) throw error;
+    if (member.healing.diagnose(error)) {
+      this.trace.line(this.loop.nowUs, member.name, "finds damage", error.message);
+      return this.crash(member, { power: false, restartMs: 10 });
+    }
     const isDisk = error instanceof DiskError || isWalError(error, "failed");
     if (!member.hasFailedDisk || !isDisk) throw failed(member.name, error);
     this.trace.line(this.loop.nowUs, member.name, "stops", error.message);

@@ -6,7 +6,8 @@ import { hold } from "./violation.ts";
 
 /** Compares all members that are up at one revision all of them have. Returns the pairs compared. */
 export function checkHashes(members: readonly SimMember[]): number {
-  const up = members.filter(({ server }) => server !== undefined);
+  // A judge must not be the one who finds the damage of a running member.
+  const up = members.filter(({ isUp, healing, lives }) => isUp && healing.harmedInLife !== lives);
   if (up.length < 2) return 0;
   const revision = Math.min(...up.map(({ server }) => server!.store.currentRevision));
   if (isAmbiguous(up, revision)) return 0;

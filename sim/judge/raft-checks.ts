@@ -33,6 +33,8 @@ export interface RaftWitness {
   /** What others rely on: it has been in this term, and gave this vote in it. */
   promisedTerm: number;
   promisedVote: Id64;
+  /** It knew entries up to here to be committed before a repair emptied its log. */
+  forgottenIndex: number;
   /** As it was before the event: an entry may be committed under it and replace it at once. */
   voters: JointConfig | undefined;
 }
@@ -71,6 +73,7 @@ export class RaftChecks {
       firstIndex: 1,
       promisedTerm: 0,
       promisedVote: zeroId,
+      forgottenIndex: 0,
       voters: undefined,
     };
     this.#witnesses.push(witness);
@@ -83,6 +86,12 @@ export class RaftChecks {
 
   committedTerm(index: number): number | undefined {
     return this.#committed[index]?.term;
+  }
+
+  /** A repair has emptied the member's log. Its promises of terms and votes still stand. */
+  cleared(witness: RaftWitness): void {
+    witness.forgottenIndex = Math.max(witness.forgottenIndex, witness.committed);
+    witness.storage = undefined;
   }
 
   /** A member runs again, or for the first time. */
@@ -160,6 +169,12 @@ export class RaftChecks {
       raft.term >= witness.term,
       "terms only grow",
       () => `${witness.name} went from term ${witness.term} to ${raft.term}`,
+    );
+    hold(
+      raft.abstains || raft.log.lastIndex() >= witness.forgottenIndex,
+      "a member that forgot entries does not vote",
+      () =>
+        `${witness.name} may vote with ${raft.log.lastIndex()} of ${witness.forgottenIndex} entries`,
     );
     const isLeader = raft.role === "leader";
     const stays = witness.wasLeader && isLeader && raft.term === witness.term;

@@ -3,8 +3,12 @@
 import { ClusterRecords } from "../../src/core/apply/index.ts";
 import { FileBackend } from "../../src/io/backend/index.ts";
 import { type Clock, writeWholeFile } from "../../src/io/host/index.ts";
-import type { Snapshotter } from "../../src/io/snap/index.ts";
-import type { BackendHost, ReceivedReader } from "../../src/server/member/index.ts";
+import { SnapError, type Snapshotter } from "../../src/io/snap/index.ts";
+import {
+  type BackendHost,
+  DamageError,
+  type ReceivedReader,
+} from "../../src/server/member/index.ts";
 import type { SimDisk } from "../disk/disk.ts";
 
 export interface SimDatabaseOptions {
@@ -29,12 +33,12 @@ export class SimDatabase {
     this.#options = options;
     // A file that exists but is empty is as good as none, as in server/embed.
     if (disk.stat(path) === undefined) writeWholeFile(disk, path, new Uint8Array(0));
-    this.#file = this.#open(`${path}.sum`);
+    this.#file = this.#open();
   }
 
-  /** A database that came with a snapshot has no checksums of ours before the next start. */
-  #open(sumsPath: string | undefined): FileBackend {
+  #open(): FileBackend {
     const { disk, path, wake, onFailure } = this.#options;
+    const sumsPath = `${path}.sum`;
     return FileBackend.open({ disk, path, sumsPath, batchLimit, wake, onFailure });
   }
 
@@ -59,7 +63,11 @@ export class SimDatabase {
 
   /** At a start: the log may begin behind what the database holds. Returns where that stands. */
   recover(logBegins: number): number {
-    if (logBegins > this.consistentIndex) this.install(logBegins);
+    try {
+      if (logBegins > this.consistentIndex) this.install(logBegins);
+    } catch (error) {
+      throw error instanceof SnapError ? new DamageError("database", error.message) : error;
+    }
     return this.consistentIndex;
   }
 
@@ -74,7 +82,8 @@ export class SimDatabase {
     const { disk, path, snapshotter } = this.#options;
     const old = this.#file;
     disk.rename(snapshotter.databasePath(index), path);
-    this.#file = this.#open(undefined);
+    old.detachSums();
+    this.#file = this.#open();
     this.#file.setBeforeCommit(this.#beforeCommit);
     old.setBeforeCommit(() => {});
     this.#retire(old);

@@ -20,6 +20,16 @@ import { initialMembers } from "../../src/server/member/start/initial-cluster.ts
 import { SimClock } from "./clock.ts";
 import { simCredentials } from "./credentials.ts";
 import { SimDatabase } from "./database.ts";
+import { type HealingLife, SimHealing } from "./healing.ts";
+import {
+  clusterNames,
+  databasePath,
+  directory,
+  healingPlace,
+  serverOptions,
+  snapDirectory,
+  walDirectory,
+} from "./settings.ts";
 import { type DiskFault, type DiskOperation, SimDisk, type SimDiskOptions } from "../disk/disk.ts";
 import { drainSoon, type Loop, Process } from "../loop.ts";
 import type { Endpoint } from "../network/network.ts";
@@ -27,19 +37,17 @@ import { type Plan, seedFor } from "../plan.ts";
 import type { RaftChecks, RaftWitness } from "../judge/raft-checks.ts";
 import type { TransportPlace } from "../network/rafthttp/transport.ts";
 import { type DatabaseCarrier, Reception, SimTransport } from "../network/transport.ts";
+import type { Trace } from "../judge/trace.ts";
 import { PowerLoss, Violation } from "../judge/violation.ts";
 
-const directory = "/member";
 /** Some writes of the log are over when a call returns, others are not. */
 const largeWriteBytes = 1024;
-const walDirectory = `${directory}/wal`;
-const snapDirectory = `${directory}/snap`;
-const databasePath = `${snapDirectory}/db`;
 const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
 
 export interface MemberScope {
   readonly plan: Plan;
   readonly loop: Loop;
+  readonly trace?: Trace;
   readonly checks: RaftChecks;
   /** Needed unless members talk by bytes. */
   readonly carrier?: DatabaseCarrier;
@@ -47,6 +55,8 @@ export interface MemberScope {
   readonly connect?: ((place: TransportPlace) => PeerTransport) | undefined;
   /** The log is about to forget entries: what was applied of them is to be told first. */
   readonly beforeCut: (member: SimMember) => void;
+  /** The member with this id, if it runs and `from` can reach it. */
+  readonly reach?: (from: SimMember, id: Id64) => EtcdMember | undefined;
   /** The process ended by itself; `error` says why. */
   readonly stopped: (member: SimMember, error: Error) => void;
 }
@@ -61,6 +71,7 @@ export class SimMember implements Endpoint {
   readonly index: number;
   readonly name: string;
   readonly witness: RaftWitness;
+  readonly healing = new SimHealing();
   readonly #scope: MemberScope;
   readonly #joining: Joining;
   readonly #random: RandomSource;
@@ -129,19 +140,28 @@ export class SimMember implements Endpoint {
   installs = 0;
   defragments = 0;
 
+  get disk(): SimDisk {
+    return this.#disk;
+  }
+
+  /** A fault of its disk is planned or has struck. */
+  get hasDiskTrouble(): boolean {
+    return this.hasFailedDisk || this.#nextError !== undefined || this.#crashAt < Infinity;
+  }
+
   get isUp(): boolean {
     return this.server !== undefined;
   }
 
   receive(message: Message): void {
-    this.server?.peers!.process(message, () => {});
+    (this.server?.peers ?? this.healing.inquiry)?.process(message, () => {});
   }
 
   // Lives ---------------------------------------------------------------------------------------
 
   /** Starts the process. "dead": the power failed meanwhile; "failed": its disk would not do. */
   start(): "running" | "dead" | "failed" {
-    const { plan, loop, checks } = this.#scope;
+    const { plan, loop } = this.#scope;
     this.lives++;
     const process = new Process(this.name);
     const clockRandom = seededRandom(seedFor(plan.seed, `clock ${this.name} ${this.lives}`));
@@ -153,23 +173,8 @@ export class SimMember implements Endpoint {
     this.clock = clock;
     this.#disk = this.#disk.reopened(this.#diskOptions(process));
     try {
-      const database = this.#openDatabase(process, clock);
-      // A call that swallows errors may go on without power.
-      if (process.isDead) return "dead";
-      const booted = this.#boot(clock, database);
-      if (process.isDead) return "dead";
-      this.#restoredIndex = database?.consistentIndex ?? 0;
-      this.#tellBeforeCuts(booted.storage);
-      const server = this.#makeServer(booted, database, clock, process);
-      if (process.isDead) return "dead";
-      this.booted = booted;
-      this.server = server;
-      checks.started(this.witness, server.raft, booted.storage);
-      this.toldIndex = server.member.appliedIndex;
-      server.start(() => {
-        if (!process.isDead) this.isReady = true;
-      });
-      drainSoon(process);
+      if (plan.cluster.heals) this.#repairAndRun(process, clock);
+      else this.#run(process, clock);
       return process.isDead ? "dead" : "running";
     } catch (error) {
       if (process.isDead) return "dead";
@@ -177,6 +182,65 @@ export class SimMember implements Endpoint {
       if (this.hasFailedDisk) return "failed";
       throw new Violation("a member starts", `${this.name}: ${String(error)}`, error);
     }
+  }
+
+  #repairAndRun(process: Process, clock: SimClock): void {
+    const { plan, carrier, reach, stopped } = this.#scope;
+    const { healing, disk } = this;
+    if (healing.isRepairing && healing.interruption !== undefined) {
+      this.crashAtOperation(healing.interruption.operations, healing.interruption.crash);
+      healing.interruption = undefined;
+    }
+    const random = repeatableRandom(seedFor(plan.seed, `repair ${this.name} ${this.lives}`));
+    const life: HealingLife = {
+      place: healingPlace(plan, { disk, clock, random }),
+      connect: (port) => new SimTransport(this, carrier!, port),
+      reach: (id) => reach?.(this, id),
+    };
+    healing.begin(life, (refusal) => {
+      try {
+        if (refusal !== undefined) throw refusal;
+        disk.mkdir(snapDirectory);
+        disk.syncDirectoryNow(directory);
+        this.#run(process, clock);
+      } catch (error) {
+        if (!process.isDead) stopped(this, error as Error);
+      }
+    });
+  }
+
+  #run(process: Process, clock: SimClock): void {
+    const { checks, stopped } = this.#scope;
+    const { healer } = this.healing;
+    const database = this.#openDatabase(process, clock);
+    // A call that swallows errors may go on without power.
+    if (process.isDead) return;
+    healer?.checkLogExists();
+    const found = this.#boot(clock, database);
+    if (process.isDead) return;
+    this.#restoredIndex = database?.consistentIndex ?? 0;
+    const booted = healer?.checkBooted(found, this.#restoredIndex) ?? found;
+    this.#tellBeforeCuts(booted.storage);
+    const server = this.#makeServer(booted, database, clock, process);
+    if (process.isDead) return;
+    if (this.healing.takeCleared()) checks.cleared(this.witness);
+    this.booted = booted;
+    this.server = server;
+    checks.started(this.witness, server.raft, booted.storage);
+    this.toldIndex = server.member.appliedIndex;
+    const ready = (): void => {
+      if (process.isDead) return;
+      this.isReady = true;
+      if (!this.healing.ready()) return;
+      this.#crashAt = Infinity;
+      this.#scope.trace?.line(this.#scope.loop.nowUs, this.name, "is repaired");
+    };
+    const fail = (error: Error): void => {
+      if (!process.isDead) stopped(this, error);
+    };
+    if (healer === undefined) server.start(ready);
+    else healer.start(server, booted, { ask: undefined, ready, fail });
+    drainSoon(process);
   }
 
   /** A database begins to come. */
@@ -277,35 +341,9 @@ export class SimMember implements Endpoint {
     process: Process,
   ): EtcdMember {
     const { plan } = this.#scope;
-    const { heartbeatMs, electionMs, preVote, compactionSleepMs, watchProgressMs } = plan.cluster;
     const random = repeatableRandom(seedFor(plan.seed, `raft ${this.name} ${this.lives}`));
     const server = new EtcdMember({
-      options: {
-        name: this.name,
-        clientUrls: [`http://${this.name}:2379`],
-        heartbeatMs,
-        electionMs,
-        preVote,
-        maxRequestBytes: 1_572_864,
-        snapshotCatchUpEntries: plan.cluster.catchUpEntries ?? Number.MAX_SAFE_INTEGER,
-        quotaBackendBytes: 0,
-        snapshotCount: plan.cluster.snapshotCount,
-        maxWalFiles: 5,
-        maxSnapshotFiles: 5,
-        maxLearners: 1,
-        compactionSleepMs,
-        ...(plan.cluster.compactionBatchLimit !== undefined && {
-          compactionBatchLimit: plan.cluster.compactionBatchLimit,
-        }),
-        applyStepKeys: plan.cluster.applySteps?.keys,
-        applyPauseMs: plan.cluster.applySteps?.pauseMs,
-        leaseCheckpoint: plan.cluster.leaseCheckpointMs !== undefined,
-        leaseCheckpointIntervalMs: plan.cluster.leaseCheckpointMs,
-        leaseCheckpointPersist: plan.cluster.leaseCheckpointMs !== undefined,
-        autoCompaction: { mode: "periodic", retention: 0 },
-        watchProgressNotifyMs: watchProgressMs,
-        serverVersion: "3.7.0",
-      },
+      options: serverOptions(plan, this.name),
       booted,
       backend: database?.host ?? memoryBackendHost(),
       snapshotter: this.#snapshotter,
@@ -374,6 +412,7 @@ export class SimMember implements Endpoint {
     this.booted = undefined;
     this.clock = undefined;
     this.witness.raft = undefined;
+    this.healing.died();
     this.#crashAt = Infinity;
     this.#nextError = undefined;
     this.hasFailedDisk = false;
@@ -432,24 +471,3 @@ export class SimMember implements Endpoint {
 /** The ids of a founder and of its cluster. */
 export const founderOf = (members: number, index: number): ReturnType<typeof initialMembers> =>
   initialMembers(clusterNames(members, index), sha1);
-
-/** What every founder is started with. */
-function clusterNames(
-  members: number,
-  index: number,
-): {
-  name: string;
-  initialCluster: string;
-  initialClusterState: "new";
-  token: string;
-  peerUrls: string[];
-} {
-  const url = (at: number): string => `http://m${at}:2380`;
-  return {
-    name: `m${index}`,
-    initialCluster: Array.from({ length: members }, (_, at) => `m${at}=${url(at)}`).join(","),
-    initialClusterState: "new",
-    token: "simulated",
-    peerUrls: [url(index)],
-  };
-}

@@ -24,6 +24,8 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
     mutant.net === "crash suite" ? ["--crash-suite"] : ["--seeds", String(seedsMax), "--brief"];
   const transport = mutant.net === "byte streams" ? "rafthttp" : undefined;
   if (transport !== undefined) args.push("--transport", transport);
+  const damage = mutant.net === "damage";
+  if (damage) args.push("--damage");
   if (mutant.members !== undefined) args.push("--members", String(mutant.members));
   const child = spawnSync(process.execPath, [main, "--mutant", mutant.name, ...args], {
     encoding: "utf8",
@@ -42,7 +44,7 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
   const members = seed === null ? undefined : Number(seed[2]);
   if (seeds > 0) {
     const { violation: own } = runPlan(
-      planFrom({ seed: seeds, members: mutant.members, transport }),
+      planFrom({ seed: seeds, members: mutant.members, transport, damage }),
     );
     if (own !== undefined) throw new Error(`seed ${seeds} fails without a mutant: ${own.message}`);
   }

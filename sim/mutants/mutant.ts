@@ -6,8 +6,8 @@ export interface Mutant {
   readonly file: string;
   readonly snippet: string;
   readonly instead: string;
-  /** Who kills it: whole clusters, those over byte streams, or the exhaustive power losses under the log. */
-  readonly net: "seeds" | "byte streams" | "crash suite";
+  /** Who kills it: whole clusters, those over byte streams or with damage, or power losses under the log. */
+  readonly net: "seeds" | "byte streams" | "damage" | "crash suite";
   /** The cluster it can show itself in, where not every size will do. */
   readonly members?: number;
 }

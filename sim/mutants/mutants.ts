@@ -2,6 +2,7 @@
 // `npm run sim -- --hunt all` tells how long each lives.
 import type { Mutant } from "./mutant.ts";
 import { authMutants } from "./mutants-auth.ts";
+import { healingMutants } from "./mutants-healing.ts";
 import { leaseMutants } from "./mutants-leases.ts";
 import { raftMutants } from "./mutants-raft.ts";
 import { rafthttpMutants } from "./mutants-rafthttp.ts";
@@ -15,4 +16,5 @@ export const mutants: readonly Mutant[] = [
   ...authMutants,
   ...rafthttpMutants,
   ...stepMutants,
+  ...healingMutants,
 ];

@@ -1,0 +1,97 @@
+// The repairs of one simulated member, through all its lives. server/embed does the same for a real one.
+import type { Id64 } from "../../src/base/index.ts";
+import { existsOn, type Synced } from "../../src/io/host/index.ts";
+import type { RaftPort } from "../../src/io/rafthttp/index.ts";
+import {
+  Healer,
+  type HealingPlace,
+  type Repair,
+  type RepairLink,
+} from "../../src/server/healing/index.ts";
+import type { EtcdMember } from "../../src/server/member/index.ts";
+import type { Interruption } from "../plan.ts";
+import { hold } from "../judge/violation.ts";
+
+const askTimeoutMs = 5000;
+
+export interface HealingLife {
+  readonly place: HealingPlace;
+  readonly connect: RepairLink["connect"];
+  /** The peer, if it runs and can be reached. */
+  readonly reach: (id: Id64) => EtcdMember | undefined;
+}
+
+export class SimHealing {
+  healer: Healer | undefined;
+  /** Takes the messages while the member waits for a sound quorum. */
+  inquiry: RaftPort | undefined;
+  /** The life in which a fault last changed a file; undefined while none has. */
+  harmedInLife: number | undefined;
+  /** A crash that is planned for the next repair. */
+  interruption: (Interruption & { readonly crash: () => void }) | undefined;
+  repairs = 0;
+  #place: HealingPlace | undefined;
+  #found: Repair | undefined;
+  #wasDiagnosed = false;
+  #isRefilling = false;
+
+  /** From the diagnosis until the member is ready again. */
+  get isRepairing(): boolean {
+    return this.#wasDiagnosed || this.#isRefilling;
+  }
+
+  /** Calls `done` when the member's files may be opened. */
+  begin({ place, connect, reach }: HealingLife, done: Synced): void {
+    const found = this.#found;
+    this.#found = undefined;
+    this.#place = place;
+    this.healer = new Healer(place, found);
+    const link: RepairLink = {
+      connect: (port) => connect((this.inquiry = port)),
+      askMembers: ({ id }, told) => {
+        let answer: typeof told = (members) => {
+          answer = () => {};
+          told(members);
+        };
+        const peer = reach(id);
+        place.clock.after(peer === undefined ? 1 : askTimeoutMs, () => answer(undefined));
+        peer?.member.readIndex((error) => {
+          const members = error === undefined ? peer.cluster.members() : undefined;
+          place.clock.after(1, () => answer(members));
+        });
+      },
+    };
+    this.healer.prepare(() => link, done);
+  }
+
+  /** Whether the error is damage that the next life repairs. */
+  diagnose(error: unknown): boolean {
+    this.#found = this.healer?.diagnose(error);
+    if (this.#found === undefined) return false;
+    hold(this.harmedInLife !== undefined, "only damage is repaired", () => String(error));
+    this.#wasDiagnosed = true;
+    return true;
+  }
+
+  /** Whether this is the first start on the empty files of a repair. True once. */
+  takeCleared(): boolean {
+    if (!this.#wasDiagnosed) return false;
+    const { disk, directory } = this.#place!;
+    this.#isRefilling = existsOn(disk, `${directory}/repair`);
+    this.#wasDiagnosed = false;
+    return this.#isRefilling;
+  }
+
+  /** The member serves. True when that ends a repair. */
+  ready(): boolean {
+    if (!this.#isRefilling) return false;
+    this.#isRefilling = false;
+    this.repairs++;
+    return true;
+  }
+
+  died(): void {
+    this.healer = undefined;
+    this.inquiry = undefined;
+  }
+}

@@ -1,0 +1,71 @@
+// What a simulated member is started with: its paths, its options and its cluster.
+import { type Host, silentLog } from "../../src/io/host/index.ts";
+import type { HealingPlace } from "../../src/server/healing/index.ts";
+import type { ServerOptions } from "../../src/server/member/index.ts";
+import type { Plan } from "../plan.ts";
+
+export const directory = "/member";
+export const walDirectory = `${directory}/wal`;
+export const snapDirectory = `${directory}/snap`;
+export const databasePath = `${snapDirectory}/db`;
+
+export function serverOptions(plan: Plan, name: string): ServerOptions {
+  const { heartbeatMs, electionMs, preVote, compactionSleepMs, watchProgressMs } = plan.cluster;
+  return {
+    name,
+    clientUrls: [`http://${name}:2379`],
+    heartbeatMs,
+    electionMs,
+    preVote,
+    maxRequestBytes: 1_572_864,
+    snapshotCatchUpEntries: plan.cluster.catchUpEntries ?? Number.MAX_SAFE_INTEGER,
+    quotaBackendBytes: 0,
+    snapshotCount: plan.cluster.snapshotCount,
+    maxWalFiles: 5,
+    maxSnapshotFiles: 5,
+    maxLearners: 1,
+    compactionSleepMs,
+    ...(plan.cluster.compactionBatchLimit !== undefined && {
+      compactionBatchLimit: plan.cluster.compactionBatchLimit,
+    }),
+    applyStepKeys: plan.cluster.applySteps?.keys,
+    applyPauseMs: plan.cluster.applySteps?.pauseMs,
+    leaseCheckpoint: plan.cluster.leaseCheckpointMs !== undefined,
+    leaseCheckpointIntervalMs: plan.cluster.leaseCheckpointMs,
+    leaseCheckpointPersist: plan.cluster.leaseCheckpointMs !== undefined,
+    autoCompaction: { mode: "periodic", retention: 0 },
+    watchProgressNotifyMs: watchProgressMs,
+    serverVersion: "3.7.0",
+  };
+}
+
+export const healingPlace = ({ cluster }: Plan, host: Host): HealingPlace => ({
+  ...cluster,
+  ...host,
+  log: silentLog,
+  directory,
+  walDirectory,
+  isEnabled: true,
+  forceNewCluster: false,
+});
+
+/** What every founder is started with. */
+export function clusterNames(
+  members: number,
+  index: number,
+): {
+  name: string;
+  initialCluster: string;
+  initialClusterState: "new";
+  token: string;
+  peerUrls: string[];
+} {
+  const url = (at: number): string => `http://m${at}:2380`;
+  return {
+    name: `m${index}`,
+    initialCluster: Array.from({ length: members }, (_, at) => `m${at}=${url(at)}`).join(","),
+    initialClusterState: "new",
+    token: "simulated",
+    peerUrls: [url(index)],
+  };
+}
