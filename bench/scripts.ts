@@ -9,6 +9,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   coordination: ["coordination/main.ts", "watches, leases and a Kubernetes mix"],
   "follower-reads": ["cluster/main.ts --only follower-reads", "how soon followers know a write"],
   growth: ["growth/main.ts", "memory and start time when the data grows tenfold"],
+  healing: ["healing.ts", "the repair of a damaged member"],
   history: ["history.ts", "history of many versions; NOSPACE to the first write"],
   mvcc: ["parts/mvcc.ts", "the key-value store alone"],
   playground: ["playground.ts", "how much faster than real time five members run in Chromium"],
