@@ -1,6 +1,6 @@
 // Facts about our own program. They are always on: a member that contradicts itself must stop.
 
-/** Thrown when the program contradicts itself. Never caught to go on: the member stops. */
+/** Thrown when an invariant is broken. The member stops; nothing recovers from it. */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";
 }

@@ -1,4 +1,4 @@
-// Byte strings. A view (`subarray`) is borrowed until the call that gave it returns; whoever keeps
+// Byte strings. A view (`subarray`) is borrowed until the call that gave it returns. Code that keeps
 // bytes calls `ownBytes`.
 
 export const emptyBytes: Uint8Array = new Uint8Array(0);

@@ -26,7 +26,7 @@ export function parseDuration(text: string): number | undefined {
   return sign === "-" ? -total : total;
 }
 
-/** Why Go does not take a duration, in its words: `missing unit in duration "5"`. */
+/** Go's error text for an invalid duration: `missing unit in duration "5"`. */
 export function durationProblem(text: string): string {
   const quoted = JSON.stringify(text);
   for (let rest = text.replace(/^[-+]/, ""); rest !== "";) {
@@ -40,7 +40,7 @@ export function durationProblem(text: string): string {
   return `invalid duration ${quoted}`;
 }
 
-/** As Go prints it: 0s, 1.5ms, 100ms, 1m0s, 2h0m0s. */
+/** Formats a duration as Go does: 0s, 1.5ms, 100ms, 1m0s, 2h0m0s. */
 export function formatDuration(ms: number): string {
   const sign = ms < 0 ? "-" : "";
   // Go counts nanoseconds.

@@ -1,10 +1,10 @@
 import { assert } from "./assert.ts";
 
-/** How often values fell where, as Prometheus counts: plain fields, read when somebody asks. */
+/** A Prometheus histogram in plain fields, which are read at each scrape. */
 export class Histogram {
   /** Upper bounds, ascending; what is above the last one falls into a place of its own. */
   readonly bounds: readonly number[];
-  /** By place, not cumulative; one more than bounds. */
+  /** Count per bucket, not cumulative. There is one more bucket than bounds. */
   readonly counts: number[];
   sum = 0;
 

@@ -9,7 +9,7 @@ export function humanSize(bytes: number): string {
   return `${value < 10 ? value.toFixed(1) : toEven(value)} ${units[power]}`;
 }
 
-/** As Go prints with %.0f: a half goes to the even neighbour. */
+/** Rounds half to even, like Go's %.0f. */
 function toEven(value: number): number {
   const below = Math.floor(value);
   if (value - below !== 0.5) return Math.round(value);

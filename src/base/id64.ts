@@ -7,7 +7,7 @@ export type Id64 = bigint;
 
 export const zeroId: Id64 = 0n;
 
-/** From two halves of 32 bits. */
+/** Builds an id from two 32-bit halves. */
 export function id64(high: number, low: number): Id64 {
   return (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0);
 }
@@ -17,7 +17,7 @@ export const id64High = (id: Id64): number => Number((id >> 32n) & 0xffff_ffffn)
 /** The lower 32 bits, unsigned. */
 export const id64Low = (id: Id64): number => Number(id & 0xffff_ffffn);
 
-/** As Go prints `%x`: lower case, not padded. */
+/** Formats an id like Go's `%x`: lower case, not padded. */
 export const id64Hex = (id: Id64): string => BigInt.asUintN(64, id).toString(16);
 
 /** Reads what `id64Hex` printed. */

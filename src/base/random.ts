@@ -1,7 +1,7 @@
-// A seeded generator (xoshiro128**): the only pure source of chance. The host's Random port gives
+// A seeded generator (xoshiro128**): the only pure source of randomness. The host's Random port gives
 // the seed; the same seed gives the same numbers on every machine.
 
-/** What a machine may ask of chance. */
+/** The randomness that a state machine may use. */
 export interface RandomSource {
   /** An integer in [0, limit). */
   below(limit: number): number;

@@ -28,7 +28,7 @@ export async function openDatabase(place: DatabasePlace): Promise<Database> {
   return whenUnlocked(place, () => named(place.path, () => Database.open(place)));
 }
 
-/** As `openDatabase`, with etcd's buckets. */
+/** Like `openDatabase`, with etcd's buckets. */
 export async function openBackend(
   options: Omit<BackendOptions, "onFailure"> & LockPatience,
 ): Promise<FileBackend> {
@@ -40,7 +40,7 @@ export async function openBackend(
   );
 }
 
-/** Runs what reads a database; damage that it meets is told with the file's name and place. */
+/** Runs `read`, and reports any damage with the file's name and offset. */
 export function named<Result>(path: string, read: () => Result): Result {
   try {
     return read();

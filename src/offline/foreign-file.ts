@@ -1,4 +1,4 @@
-// What people give a tool in place of a snapshot, told by its first bytes.
+// Recognises, by their first bytes, files that users mistake for snapshots.
 import { type Disk, DiskError } from "../io/host/index.ts";
 
 /** A file that cannot be what it was given as. The message names it and says why. */

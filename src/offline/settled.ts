@@ -1,8 +1,8 @@
-// Ports call back when something is durable; here a promise tells.
+// Turns the ports' durability callbacks into promises.
 import type { Synced } from "../io/host/index.ts";
 import type { FileBackend } from "../io/backend/index.ts";
 
-/** Resolves when `begin` is told so, rejects with the error it is told. */
+/** Resolves or rejects when `begin` calls `done`. */
 export const settled = (begin: (done: Synced) => void): Promise<void> =>
   new Promise((resolve, reject) => {
     begin((error) => (error === undefined ? resolve() : reject(error)));
@@ -20,7 +20,7 @@ export async function commitAll(backend: FileBackend): Promise<void> {
       done(error);
     }),
   );
-  // A rejection is taken below, after the loop has seen that nothing more is to come.
+  // A rejection is handled below, after the loop.
   committed.catch(() => {});
   while (!isDone) {
     while (backend.maybeCommit(performance.now()));

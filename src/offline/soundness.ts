@@ -16,7 +16,7 @@ export function refuseUnsound(database: Database, name: string): void {
   throw new UnusableFileError([head, ...problems, `${name} is damaged`].join("\n"));
 }
 
-/** As `refuseUnsound`, of a copy that the user does not know of. */
+/** Like `refuseUnsound`, for an internal copy of the user's file. */
 export async function assertSound(file: {
   readonly disk: Disk;
   readonly path: string;

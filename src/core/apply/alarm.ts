@@ -28,7 +28,7 @@ function changed(machine: Machine, request: AlarmRequest): AlarmMember[] {
       return alarms.list(alarm);
     case AlarmAction.ACTIVATE:
       if (alarm === AlarmType.NONE) return [];
-      // One that is raised already is answered all the same (AlarmStore.Activate).
+      // An alarm that is already raised is still part of the answer (AlarmStore.Activate).
       if (!alarms.raise(alarm, memberID)) return [member];
       records.saveAlarm(member);
       effects.alarmChanged(member, true);

@@ -1,4 +1,4 @@
-// What an applied request answers.
+// The answer to an applied request.
 import { PiecedWriter } from "../mvcc/index.ts";
 import type { ResponseHeader } from "../proto/index.ts";
 import type { EtcdError } from "../errors/index.ts";

@@ -107,8 +107,8 @@ export class Applier {
   }
 
   /**
-   * Applies a normal entry. One whose effects the backend already holds changes nothing again. Undefined
-   * when it changes so much that `step` must go on with it; nothing else is applied before its end.
+   * Applies a normal entry, unless the backend already holds its effects. Returns undefined for a large
+   * change, which `step` must finish before anything else is applied.
    */
   apply(index: number, term: number, data: Uint8Array): EntryOutcome | undefined {
     try {
@@ -216,7 +216,7 @@ export class Applier {
     }
   }
 
-  /** `info` says who proposed it; with auth off it is not looked at. */
+  /** `info` identifies the proposer. It is ignored while auth is off. */
   #dispatch(
     { case: kind, value }: InternalRaftRequestRequest,
     info: AuthInfo | undefined,

@@ -1,5 +1,5 @@
-// What a request needs to be permitted: the keys it reads and writes, those it would show on the way
-// and those a lease holds already (etcdserver/apply/auth.go). Checked before anything changes.
+// Checks a request's permissions before anything changes (etcdserver/apply/auth.go). They cover the
+// keys it reads, writes or returns, and the keys already attached to its lease.
 import { emptyBytes, type Id64 } from "../../base/index.ts";
 import type { AuthInfo, AuthStore } from "../auth/index.ts";
 import type { Lessor } from "../lease/index.ts";

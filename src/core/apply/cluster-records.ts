@@ -101,9 +101,9 @@ export class ClusterRecords {
     this.#backend.put("meta", storageVersionKey, bytesFromLatin1(version));
   }
 
-  /** By their ids: at most `limit`, from the first behind `after`. */
+  /** Returns at most `limit` leases in id order, starting after `after`. */
   leases(limit = Infinity, after?: Id64): LeaseRecord[] {
-    // There may be a hundred thousand, and whoever reads them does nothing else meanwhile: no copies.
+    // Avoid copies: there may be 100,000 leases, and reading them blocks the member.
     const leases: LeaseRecord[] = [];
     const from = after === undefined ? noBytes : keyAfter(leaseKey(after));
     this.#backend.visit("lease", from, undefined, (_key, value) => {
@@ -135,7 +135,7 @@ export class ClusterRecords {
     return this.#count(termKey);
   }
 
-  /** To be called in the same commit as the data of entry `index`. */
+  /** Must be called in the same commit as the data of entry `index`. */
   saveConsistentIndex(index: number, term: number): void {
     this.#backend.put("meta", consistentIndexKey, countBytes(index));
     if (term > 0) this.#backend.put("meta", termKey, countBytes(term));

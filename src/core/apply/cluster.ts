@@ -45,7 +45,7 @@ export function applyDowngrade(machine: Machine, request: DowngradeInfoSetReques
   return done(machine);
 }
 
-/** What a conf change entry asks of the membership; its context is ours or a peer's. */
+/** The membership change in a conf change entry, written by this member or a peer. */
 export function changeOf(change: ConfChange): MembershipChange {
   const id = change.nodeId;
   if (change.type === ConfChangeType.ConfChangeRemoveNode) return { kind: "remove", id };

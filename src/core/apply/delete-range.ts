@@ -52,7 +52,7 @@ const roomBytes = 64 * 1024;
 /** Relative cost of a key whose record is read, at worst from a page of its own. */
 const recordCost = 8;
 
-/** As `runDeleteRange` of a range, with a pause after every `stepKeys` keys, or sooner. */
+/** Like `runDeleteRange` for a range, with a pause after every `stepKeys` keys, or sooner. */
 export function* deleteInSteps(
   store: Store,
   tx: WriteTx,

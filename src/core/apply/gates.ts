@@ -1,5 +1,4 @@
-// What stands before every request: alarms that make the cluster refuse it (etcdserver/apply's capped
-// and corrupt appliers).
+// Refuses requests while an alarm is raised (etcdserver/apply's capped and corrupt appliers).
 import { type EtcdError, errors } from "../errors/index.ts";
 import {
   AlarmType,
@@ -38,10 +37,10 @@ export function refusedBy(
 }
 
 const putOverheadBytes = 256;
-/** What a lease grant counts against the quota. */
+/** The quota cost of a lease grant. */
 export const leaseGrantBytes = 64;
 
-/** What a put counts against the quota (storage/quota.go). */
+/** The quota cost of a put (storage/quota.go). */
 export const putCost = (key: Uint8Array, value: Uint8Array): number =>
   putOverheadBytes + key.length + value.length;
 

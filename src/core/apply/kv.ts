@@ -1,6 +1,5 @@
-// The KV part of apply: a checked request and a store become an answer and what changed. It promises
-// that an error means nothing has changed, and the same request on the same store the same outcome.
-// Gates (auth, quota, alarms) stand before it and belong to its caller.
+// Applies checked KV requests to a store, deterministically. An error means that nothing changed. The
+// caller checks auth, quota and alarms first.
 export type { KvOutcome, LeaseLookup } from "./kv-outcome.ts";
 export { type AppliedCompaction, applyCompaction } from "./compact.ts";
 export { applyDeleteRange } from "./delete-range.ts";

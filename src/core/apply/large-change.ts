@@ -1,5 +1,5 @@
-// Requests that change very many keys are applied in steps: at once a million deletions would keep a
-// member from its heartbeats for seconds. Nobody sees the revision before it is whole.
+// Applies requests that change very many keys in steps. A million deletions at once would block
+// heartbeats for seconds. The revision is invisible until it is complete.
 import type { Store, WriteTx } from "../mvcc/index.ts";
 import type { KeyRange, Machine } from "./machine.ts";
 import type { Outcome } from "./answer.ts";
@@ -12,7 +12,7 @@ export interface LargeWork {
   readonly range: KeyRange;
   /** Makes the changes, with a pause whenever enough was done; an EtcdError must not come of it. */
   run(tx: WriteTx): Iterator<void, void>;
-  /** What is left to do when the keys are changed, and the answer. */
+  /** Runs after all keys are changed, and returns the answer. */
   finish(revision: number): Outcome;
 }
 
@@ -36,7 +36,7 @@ export class LargeChange {
     this.#store.pauseWrite();
   }
 
-  /** Goes on; the answer when all is done. */
+  /** Runs one step. The last one returns the answer. */
   step(): Outcome | undefined {
     const { effects, lessor } = this.#machine;
     this.#store.resumeWrite();
@@ -51,7 +51,7 @@ export class LargeChange {
     const { revision } = this.#tx.end();
     this.#store.unpin();
     const outcome = this.#work.finish(revision);
-    // It may have been large for what it reads.
+    // A request that is large only in its reads makes no revision.
     if (revision > before) effects.publishedLarge(revision, this.#work.range);
     return outcome;
   }

@@ -46,7 +46,7 @@ export function applyLeaseRevoke(machine: Machine, id: Id64): Answer {
   return revoked;
 }
 
-/** Its keys are deleted. */
+/** Removes a lease whose keys have been deleted. */
 function endLease(machine: Machine, id: Id64): Answer {
   machine.lessor.drop(id);
   machine.store.backend.delete("lease", leaseKey(id));
@@ -55,7 +55,7 @@ function endLease(machine: Machine, id: Id64): Answer {
   );
 }
 
-/** As `applyLeaseRevoke`, in steps; undefined when few keys are attached. */
+/** Like `applyLeaseRevoke`, in steps; undefined when few keys are attached. */
 export function largeRevocation(machine: Machine, id: Id64): LargeWork | undefined {
   const { lessor, stepKeys = stepKeysDefault } = machine;
   if (lessor.keyCount(id) <= stepKeys) return undefined;

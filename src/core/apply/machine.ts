@@ -16,9 +16,9 @@ export interface KeyRange {
 
 /** Callbacks during applying. They must not change replicated state. */
 export interface Effects {
-  /** A revision was made: before anything else sees the store, watchers must hear of it. */
+  /** Reports a new revision. Watchers must get it before anything else reads the store. */
   published(revision: number, events: readonly StoreEvent[]): void;
-  /** As `published`, of a large revision: its events, all within `range`, are read from the store. */
+  /** Like `published`, for a large revision: its events, all within `range`, are read from the store. */
   publishedLarge(revision: number, range: KeyRange): void;
   /** Everything up to this entry is applied; its effects go into the next backend commit. */
   applied(index: number, term: number): void;
@@ -43,7 +43,7 @@ export interface Machine {
   readonly effects: Effects;
   /** Keys changed in one step of a large change. Default: `stepKeysDefault`. */
   readonly stepKeys?: number | undefined;
-  /** Whether the backend would be beyond its quota with so many bytes more. */
+  /** Whether this many more bytes would exceed the quota. */
   isOverQuota(bytes: number): boolean;
   /** Only the primary lessor lives by it; members may differ. */
   nowMs(): number;

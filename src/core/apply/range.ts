@@ -17,8 +17,8 @@ export function readRange(store: Store, request: RangeRequest): KvResponse {
 }
 
 /**
- * The same; undefined when the answer would be longer than about so much: then it is to be read in
- * steps, which begins it once more.
+ * Reads a range at once. Returns undefined if the answer is too long; the caller then starts over in
+ * steps.
  * @throws futureRev, compacted
  */
 export function readShortRange(

@@ -1,5 +1,5 @@
-// What a request must look like before it is proposed (etcdserver/api/v3rpc/key.go). Nothing is
-// read: the same request is refused whatever the store holds.
+// Validates a request before it is proposed (etcdserver/api/v3rpc/key.go). The checks never read the
+// store.
 import { compareBytes, latin1FromBytes } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import { hasRevisionFilters, isDefaultOrdering } from "../mvcc/index.ts";
@@ -44,7 +44,7 @@ export function checkDeleteRangeRequest(request: DeleteRangeRequest): void {
   if (request.key.length === 0) throw errors.emptyKey();
 }
 
-/** @throws tooManyOps, duplicateKey, keyNotFound for an op that is none, and what its ops throw */
+/** @throws tooManyOps, duplicateKey, keyNotFound for an empty op, and what its ops throw */
 export function checkTxnRequest(request: TxnRequest, operationsMax: number): void {
   checkShape(request, operationsMax);
   // After the limit, so that comparing keys stays cheap.
@@ -81,7 +81,7 @@ interface Interval {
   readonly end: Uint8Array;
 }
 
-/** What a branch writes, with what the branches nested in it write. */
+/** The keys that a branch and its nested branches write. */
 interface Footprint {
   readonly puts: Map<string, Uint8Array>;
   readonly deletes: Interval[];

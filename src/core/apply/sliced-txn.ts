@@ -9,7 +9,7 @@ import type { RangeRequest, TxnRequest } from "../proto/index.ts";
 import { chosenRanges, rangeHeadBytes, writeRangeHead, writeSucceeded } from "./txn.ts";
 import { isReadOnlyTxn } from "./txn-kind.ts";
 
-/** One step reads about so much: a millisecond or two. */
+/** Bytes read in one step of 1 to 2 ms. */
 const stepBytesMax = 1024 * 1024;
 const stepRangesMax = 256;
 
@@ -124,7 +124,7 @@ export class SlicedTxn {
       writeRangeHead(this.body.room(rangeHeadBytes), this.headerRevision, body.length);
       this.body.append(body);
     }
-    // What is held needs the store no more.
+    // A fully buffered answer no longer needs the store.
     if (this.body.isHeld) this.close();
   }
 }

@@ -47,7 +47,7 @@ export interface TxnWeight {
   bytes: number;
 }
 
-/** By the state before it, on the arms chosen. */
+/** Estimates the work of the chosen branches from the current state. */
 export function weightOf(store: Store, request: TxnRequest, path: PathReader): TxnWeight {
   const weight = { changes: 0, bytes: 0 };
   weigh(store, request, path, weight);

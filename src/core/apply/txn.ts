@@ -113,7 +113,7 @@ interface Steps {
   bytes: number;
 }
 
-/** As `runTxn`, with pauses. */
+/** Like `runTxn`, with pauses. */
 function* runInSteps(steps: Steps, request: TxnRequest, body: PiecedWriter): Generator<void, void> {
   const { tx, path, stepKeys } = steps;
   const succeeded = path.next();
@@ -190,8 +190,8 @@ export function chosenRanges(
 }
 
 /**
- * A read-only transaction; undefined when its answer would be longer than about so much: then it is to
- * be read in steps, which begins it once more.
+ * Runs a read-only transaction at once. Returns undefined if the answer is too long; the caller then
+ * starts over in steps.
  * @throws futureRev, compacted
  */
 export function readShortTxn(

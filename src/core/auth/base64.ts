@@ -1,4 +1,4 @@
-// Standard base64 with padding, as Go's base64.StdEncoding: how a hashed password stands in the log.
+// Padded base64, like Go's base64.StdEncoding. Log entries carry password hashes in this form.
 
 const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
@@ -14,7 +14,7 @@ export function encodeBase64(bytes: Uint8Array): string {
   return text;
 }
 
-/** Undefined where it is no base64. Go passes over line ends, and so do we. */
+/** Returns undefined for invalid base64. Line ends are skipped, as in Go. */
 export function decodeBase64(text: string): Uint8Array | undefined {
   const dense = text.replaceAll(/[\r\n]/g, "");
   if (dense.length % 4 !== 0) return undefined;

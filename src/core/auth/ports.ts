@@ -27,22 +27,22 @@ export interface AuthBackend {
 export interface TokenProvider {
   /** Why no token can be made; undefined when one can. */
   readonly refusal: EtcdError | undefined;
-  /** Whether tokens need a random beginning from whoever proposes them. */
+  /** Whether the proposer must supply a random token prefix. */
   readonly wantsPrefix: boolean;
   enable(): void;
   /** Forgets every token. */
   disable(): void;
   invalidateUser(username: string): void;
   /**
-   * The token of an Authenticate entry: what it gives is called where somebody waits for the text.
-   * `revision` is the auth store's, `index` the last entry applied before this one.
+   * Assigns an Authenticate entry's token. The returned function is called only on the member where a
+   * client waits. `revision` is the auth store's, `index` the last entry applied before this one.
    */
   assign(username: string, revision: number, prefix: string, index: number): () => string;
   /** Returns the token's owner, or undefined if the token is unknown, invalid or expired. */
   infoOf(token: string, revision: number): AuthInfo | undefined;
 }
 
-/** What an operator is told; lines and fields are etcd's. */
+/** The log of auth events, with etcd's lines and fields. */
 export interface AuthLog {
   debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;

@@ -43,7 +43,7 @@ export class AuthRecords {
     this.#backend.put("auth", revisionKey, bytes);
   }
 
-  /** In the order of their names' bytes. */
+  /** All users, in byte order of their names. */
   users(): User[] {
     return this.#all("authUsers", decodeUser);
   }

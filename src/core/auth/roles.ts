@@ -29,7 +29,7 @@ function roleOf(state: AuthState, name: string): Role {
   return role;
 }
 
-/** What a role permits; role root, whatever is kept of it, everything. @throws roleNotFound */
+/** A role's permissions. The role root permits everything, whatever is stored. @throws roleNotFound */
 export function permissionsOfRole(state: AuthState, name: string): readonly Permission[] {
   const role = roleOf(state, name);
   if (name !== rootRole) return role.keyPermission;
@@ -45,7 +45,7 @@ export function addRole(state: AuthState, name: string): void {
   state.log.info("created a role", { "role-name": name });
 }
 
-/** Takes it from everybody who holds it, too. @throws invalidAuthMgmt, roleNotFound */
+/** Deletes a role and revokes it from all users. @throws invalidAuthMgmt, roleNotFound */
 export function deleteRole(state: AuthState, name: string): void {
   if (state.enabled && name === rootRole) {
     state.log.error("cannot delete 'root' role", { "role-name": name });
@@ -75,7 +75,7 @@ export function grantPermission(state: AuthState, request: AuthRoleGrantPermissi
   });
   state.saveRole({ ...role, keyPermission: withPermission(role.keyPermission, granted) });
   state.commitRevision();
-  // etcd calls the role a user here, and so do those who read its log.
+  // etcd's line says "user" for the role. Log readers depend on that text.
   state.log.info("granted/updated a permission to a user", {
     "user-name": name,
     "permission-name": permissionName(perm.permType),

@@ -13,12 +13,12 @@ const prefixLength = 16;
 const sweepIntervalMs = 1000;
 
 export interface SimpleTokenOptions {
-  /** From the last use on. */
+  /** A token's lifetime, counted from its last use. */
   readonly ttlMs: number;
   readonly nowMs: () => number;
 }
 
-/** As many tokens as were asked for within their time; each cost whoever asked one password check. */
+/** Holds all unexpired tokens. Their number is limited only by the password check that each costs. */
 export class SimpleTokens implements TokenProvider {
   readonly refusal = undefined;
   readonly wantsPrefix = true;

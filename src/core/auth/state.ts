@@ -22,7 +22,7 @@ export class AuthState {
   #records: AuthRecords;
   readonly #users = new Map<string, User>();
   readonly #roles = new Map<string, Role>();
-  /** By user; made when first asked for, forgotten with every change. */
+  /** Permissions cached by user. Every change clears the cache. */
   readonly #permissions = new Map<string, RangePermissions>();
 
   constructor(backend: AuthBackend, tokens: TokenProvider, log: AuthLog) {
@@ -44,8 +44,8 @@ export class AuthState {
     for (const role of this.#records.roles()) this.#roles.set(textOf(role.name), role);
     this.revision = this.#records.revision();
     this.enabled = this.#records.isEnabled();
-    // A snapshot jumps over entries that ended tokens, which ones nobody can tell here: as after a
-    // start, users log in again. (etcd keeps them, those of deleted users and old passwords too.)
+    // A snapshot skips entries that may have invalidated tokens, so all users must log in again. etcd
+    // keeps the tokens, even those of deleted users and old passwords.
     this.tokens.disable();
     if (this.enabled) this.tokens.enable();
   }

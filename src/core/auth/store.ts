@@ -1,4 +1,4 @@
-// The auth store: users, roles, and whether somebody may do something (etcd's auth.authStore).
+// The auth store: users, roles, and permission checks (etcd's auth.authStore).
 import { latin1FromBytes } from "../../base/index.ts";
 import { type EtcdError, errors } from "../errors/index.ts";
 import type {
@@ -55,7 +55,7 @@ export class AuthStore {
     return this.#state.tokens;
   }
 
-  /** To be called when a snapshot has replaced the backend. */
+  /** Must be called when a snapshot has replaced the backend. */
   recover(backend: AuthBackend): void {
     this.#state.recover(backend);
   }
@@ -96,7 +96,7 @@ export class AuthStore {
     return tokens.assign(username, revision, prefix, index);
   }
 
-  /** Undefined for nobody. Compare with some hash all the same, so that both take the same time. */
+  /** Returns undefined for an unknown user. The caller must still compare a hash, to take the same time. */
   passwordOf(username: string): StoredPassword | undefined {
     const user = this.#state.user(username);
     if (user === undefined) return undefined;
@@ -172,7 +172,7 @@ export class AuthStore {
     throw errors.permissionDenied();
   }
 
-  /** Whether no permission is needed: auth is off, or who asks holds role root. */
+  /** Whether no permission is needed: auth is off, or the caller holds role root. */
   #isFree(info: AuthInfo | undefined, key: Uint8Array): boolean {
     const { enabled, revision, log } = this.#state;
     if (!enabled) return true;
@@ -194,7 +194,10 @@ export class AuthStore {
     return user.roles.includes(rootRole);
   }
 
-  /** Why who asks is no administrator; undefined for one, and for everybody while auth is off. */
+  /**
+   * The error for a caller that is not an administrator. Undefined for one that is, or while auth is
+   * off.
+   */
   adminRefusal(info: AuthInfo | undefined): EtcdError | undefined {
     if (!this.#state.enabled) return undefined;
     if (info === undefined || info.username === "") return errors.userEmpty();

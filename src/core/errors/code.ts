@@ -23,5 +23,5 @@ export type Code = (typeof Code)[keyof typeof Code];
 
 const names = Object.keys(Code);
 
-/** As Go's codes.Code.String: `OutOfRange`, or `Code(99)` for a number without a name. */
+/** Like Go's codes.Code.String: `OutOfRange`, or `Code(99)` for a number without a name. */
 export const codeName = (code: number): string => names[code] ?? `Code(${code})`;

@@ -14,6 +14,6 @@ export class EtcdError extends Error {
   }
 }
 
-/** As Go prints a status error, and as a watch is told why it was refused. */
+/** Formats an error like Go's status package. A refused watch gets this text. */
 export const statusText = (error: EtcdError): string =>
   `rpc error: code = ${codeName(error.code)} desc = ${error.message}`;

@@ -35,8 +35,8 @@ interface Lease {
 const appointments = (): Appointments<Lease> => new Appointments();
 
 /**
- * What a renewal meets. `checkpointed`: its checkpoint must be cleared through the log first, or the
- * next leader would go on from there. `expired`: it is being revoked.
+ * A lease's state at a renewal. `checkpointed`: its checkpoint must be cleared through the log first,
+ * or the next leader would resume from it. `expired`: it is being revoked.
  */
 export type LeaseStanding = "unknown" | "expired" | "checkpointed" | "alive";
 
@@ -99,7 +99,7 @@ export class Lessor {
   #checkpoints = appointments();
   #primary = false;
   #promotion: Promotion<Lease> | undefined;
-  /** For so long nobody could renew: lessor time stands still while its member does. */
+  /** Total time that the member was stalled. No client could renew then, so lease time excludes it. */
   #standstillMs = 0;
   /** Since the start; what etcd_debugging_lease_* say. */
   readonly counts = {
@@ -127,7 +127,7 @@ export class Lessor {
     return this.#leases.has(id);
   }
 
-  /** Grants; a shorter TTL is raised to the minimum. The record is to be stored by the caller. */
+  /** Grants a lease, raising a short TTL to the minimum. The caller stores the record. */
   grant(id: Id64, ttl: number, nowMs: number): LeaseRecord {
     if (id === 0n) throw errors.leaseNotFound();
     if (ttl > leaseTtlMax) throw errors.leaseTTLTooLarge();
@@ -225,7 +225,7 @@ export class Lessor {
     return [...(this.#leases.get(id)?.keys ?? [])].map(bytesFromLatin1);
   }
 
-  /** What a renewal of this lease would meet on the primary. */
+  /** The lease's state for a renewal on the primary. */
   standing(id: Id64, nowMs: number): LeaseStanding {
     const lease = this.#leases.get(id);
     if (lease === undefined) return "unknown";
@@ -248,8 +248,8 @@ export class Lessor {
   }
 
   /**
-   * Applied on every member: how much time was left (LeaseCheckpoint). It changes no expiry; a later
-   * primary goes on from it.
+   * Records a lease's remaining time on every member (LeaseCheckpoint). The expiry stays the same; a
+   * later primary resumes from this value.
    */
   checkpoint(id: Id64, remainingTtl: number, nowMs: number): LeaseRecord | undefined {
     const lease = this.#leases.get(id);
@@ -259,7 +259,7 @@ export class Lessor {
     return { id, ttl: lease.ttl, remainingTtl };
   }
 
-  /** Up to `limit` leases whose remaining time is to be made known now. */
+  /** Returns up to `limit` leases that are due for a checkpoint. */
   checkpointsDue(nowMs: number, limit: number): LeaseCheckpointed[] {
     const now = this.#own(nowMs);
     const due: LeaseCheckpointed[] = [];
@@ -320,8 +320,8 @@ export class Lessor {
   }
 
   /**
-   * This member became leader: every lease gets its full time again, plus `extendMs`. With very many
-   * `promoteMore` goes on; a lease it has not come to does not expire.
+   * This member became leader: every lease gets its full time again, plus `extendMs`. `promoteMore`
+   * continues if there are many. A lease cannot expire before its turn.
    */
   promote(nowMs: number, extendMs: number): void {
     this.#primary = true;
@@ -359,7 +359,7 @@ export class Lessor {
     for (const lease of this.#leases.values()) lease.expiryMs = Infinity;
   }
 
-  /** The member stood still for so long: no lease comes nearer to its end by that. */
+  /** Excludes a stall of the member from every lease's time. */
   stoodStill(ms: number): void {
     this.#standstillMs += ms;
   }
@@ -379,7 +379,7 @@ export class Lessor {
         continue;
       }
       due.push(lease.id);
-      // It stays due until its revocation is applied: a lost proposal is made again.
+      // The lease stays due until its revocation is applied: a lost proposal is made again.
       this.#expiries.make(lease, now + retryMs);
     }
     return due;

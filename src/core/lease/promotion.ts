@@ -5,13 +5,13 @@ const spreadFrom = 1000;
 const perSecondMax = 750;
 
 export class Promotion<Lease> {
-  /** From when on leases have their time. */
+  /** The moment from which the leases' time counts. */
   readonly startMs: number;
   readonly #leases: Iterator<Lease>;
   readonly #isSpread: boolean;
   /** How many expire in a second. */
   readonly #counts = new Map<number, number>();
-  /** The first second with room for those who belong into another, full one. */
+  /** Maps a full second to the next second with room. */
   readonly #later = new Map<number, number>();
 
   constructor(startMs: number, leases: ReadonlyMap<unknown, Lease>) {
@@ -26,7 +26,7 @@ export class Promotion<Lease> {
     return done === true ? undefined : value;
   }
 
-  /** When a lease with so much time left expires: never earlier than that. */
+  /** Returns the expiry for a lease with `leftMs` remaining. It may be later, but never earlier. */
   place(leftMs: number): number {
     const atMs = this.startMs + leftMs;
     if (!this.#isSpread) return atMs;

@@ -4,7 +4,7 @@ import { assert, compareId64, type Id64 } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import type { ConfChangeContext, Member } from "./member.ts";
 
-/** What a validated conf change asks of the membership. */
+/** The effect of a validated conf change on the membership. */
 export type MembershipChange =
   | { readonly kind: "add"; readonly context: ConfChangeContext }
   | { readonly kind: "update"; readonly context: ConfChangeContext }
@@ -96,7 +96,7 @@ export class Cluster {
     let member: Member = given;
     if (change.kind === "update") {
       assert(known !== undefined, "a member that is updated is known");
-      // What is given says nothing of whether it is a learner: MemberUpdateRequest has only URLs.
+      // Keep the learner flag: a MemberUpdateRequest has only URLs.
       member = { ...known, peerUrls: given.peerUrls };
     } else if (change.context.isPromote) {
       assert(known !== undefined, "a member that is promoted is known");
@@ -106,7 +106,7 @@ export class Cluster {
     return member;
   }
 
-  /** A member publishes its name and client URLs; unknown and removed ones are passed over. */
+  /** A member publishes its name and client URLs; unknown and removed ones are ignored. */
   setAttributes(id: Id64, name: string, clientUrls: readonly string[]): Member | undefined {
     const known = this.#members.get(id);
     if (known === undefined) return undefined;

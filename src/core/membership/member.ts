@@ -19,7 +19,7 @@ export interface ConfChangeContext {
 /** The record of bucket `members`: Go's JSON of membership.Member, ids as bare uint64. */
 export const encodeMember = (member: Member): Uint8Array => encodeUtf8(memberJson(member));
 
-/** As etcdserver encodes the context of AddNode, AddLearnerNode and UpdateNode. */
+/** Encodes the context of AddNode, AddLearnerNode and UpdateNode as etcdserver does. */
 export const encodeConfChangeContext = (context: ConfChangeContext): Uint8Array =>
   encodeUtf8(memberJson(context.member, context.isPromote));
 

@@ -91,7 +91,7 @@ export interface RecordCursor {
   readonly tombstone: boolean;
   /** Goes to exactly this revision's record; false when it is not there. */
   seek(main: number, sub: number): boolean;
-  /** Goes to the first record at or behind this revision; false when there is none. */
+  /** Goes to the first record at or after this revision; false when there is none. */
   seekFrom(main: number, sub: number): boolean;
   /** Goes to the next record; false at the end. */
   next(): boolean;

@@ -1,5 +1,5 @@
-// The index as a start finds it beside the database, in place of reading every record. It is only ever
-// believed as far as the backend agrees with it.
+// A saved key index, which spares a start from reading every record. It is used only if it matches the
+// backend.
 import { assert } from "../../base/index.ts";
 import type { Backend } from "./backend.ts";
 import { finishedCompaction } from "./compaction/compact-marks.ts";
@@ -10,7 +10,7 @@ import { IndexImageWriter } from "./tree/index.ts";
 export interface IndexCheckpoint {
   readonly revision: number;
   readonly compacted: number;
-  /** Blocks of `imageBlockBytes`, to be kept by whoever is given them. */
+  /** Blocks of `imageBlockBytes`. The receiver owns them. */
   readonly blocks: readonly Uint8Array[];
 }
 

@@ -1,4 +1,4 @@
-// What a key is in memory: bytes, never text (docs/adr/0004-bytes-and-keys.md).
+// Keys in memory are bytes, never text (docs/adr/0004-bytes-and-keys.md).
 import { emptyBytes, isOpenEnd } from "../../base/index.ts";
 
 /** Where a range of keys ends: see `rangeEndOf`. */

@@ -11,7 +11,7 @@ export class IndexRestore {
   readonly index: TreeIndex;
   /** The newest main revision seen; 0 when there is none. */
   newest = 0;
-  /** By key, as latin1 text, the last lease that a record named; a later record may name none. */
+  /** The last lease that a record named, by latin1 key. A later record may have no lease. */
   readonly #leases = new Map<string, Id64>();
   readonly #cursor: RecordCursor;
   readonly #view = new KeyValueView();
@@ -25,7 +25,10 @@ export class IndexRestore {
     this.#more = this.#cursor.seekFrom(from + 1, 0);
   }
 
-  /** Reads so many records more, about a microsecond each, or fewer large ones; true when all are read. */
+  /**
+   * Reads up to `recordsMax` records, about a microsecond each, or fewer large ones; true when all are
+   * read.
+   */
   step(recordsMax: number): boolean {
     const cursor = this.#cursor;
     for (let left = recordsMax; this.#more && left > 0; left--) {

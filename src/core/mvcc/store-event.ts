@@ -24,7 +24,7 @@ export interface LeaseChange {
   readonly attached: Id64;
 }
 
-/** What a transaction changed, for those who must hear of it. */
+/** The changes that a transaction made. */
 export interface Changes {
   /** The store's revision after the transaction. */
   readonly revision: number;
@@ -75,7 +75,7 @@ export class EventFields {
   keyEnd = 0;
 }
 
-/** An event of a transaction that just ended. Its views are made when somebody looks. */
+/** An event of a transaction that just ended. Its views are made on demand. */
 export class CommittedEvent implements StoreEvent {
   readonly tombstone: boolean;
   readonly mainRevision: number;

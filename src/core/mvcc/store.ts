@@ -33,12 +33,12 @@ export class Store {
   readonly #scratch = new WriteScratch();
   readonly #state = new KeyState();
   readonly #view = new KeyValueView();
-  /** Where the checkpoint stood that the index was restored from; 0 when it was not. */
+  /** Revision of the checkpoint that the index was restored from, or 0. */
   checkpointRevision = 0;
   #current = firstRevision;
   #compacted = neverCompacted;
   #writing: WriteTx | undefined;
-  /** One that goes on later: others see the revision before it. */
+  /** A paused transaction. Readers see the revision before it. */
   #paused: WriteTx | undefined;
 
   /**
@@ -77,7 +77,7 @@ export class Store {
     return this.#writing?.revision ?? this.#current;
   }
 
-  /** From this revision on what the index marks as alive is what exists; at older ones it must ask. */
+  /** From this revision on, the index's live marks are exact. Older reads must check each key. */
   get liveRevision(): number {
     return this.#paused?.nextRevision ?? this.readRevision;
   }
@@ -91,8 +91,8 @@ export class Store {
   }
 
   /**
-   * Begins the only transaction there may be; `end` it before anything else is written. A large one may
-   * be paused, and tells nobody of its events: they are read from the records.
+   * Begins the only write transaction; `end` it before the next. A large one may be paused and collects
+   * no events: watchers read them from the records.
    */
   write(isLarge = false): WriteTx {
     assert(this.#writing === undefined, "transactions follow one another");
@@ -256,7 +256,7 @@ export class Store {
     return new HashJob(this.#compactor, hash, undefined);
   }
 
-  /** Tells `visit` of every live key that names a lease; after a restart, for the lease table. */
+  /** Calls `visit` for every live key with a lease, to rebuild the lease table. */
   visitLeases(visit: (key: Uint8Array, lease: Id64) => void): void {
     const { keys } = this.index;
     const cursor = this.index.cursor();

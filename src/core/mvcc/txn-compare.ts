@@ -44,7 +44,7 @@ function holds(store: Store, compare: Compare): boolean {
 }
 
 function holdsWithoutKey(compare: Compare): boolean {
-  // A missing value cannot be told from an empty one, so it never compares.
+  // A missing value looks like an empty one, so the comparison always fails.
   if (compare.target === CompareTarget.VALUE) return false;
   if (compare.target === CompareTarget.LEASE) return judge(compare, orderOfLease(compare, zeroId));
   return judge(compare, orderOfCount(compare, 0));

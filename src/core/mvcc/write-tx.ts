@@ -41,9 +41,8 @@ export class WriteScratch {
 }
 
 /**
- * One revision being made: every change gets the next sub revision of it, and reads through the
- * store see the changes made so far. Nothing here fails for reasons of a client, and nothing is
- * ever taken back: whoever begins a transaction has checked everything (kvstore_txn.go).
+ * Builds one revision (kvstore_txn.go). Each change gets the next sub revision, and reads see the
+ * changes so far. There is no rollback, so the caller must check the whole request first.
  */
 export class WriteTx {
   readonly #store: Store;
@@ -124,7 +123,7 @@ export class WriteTx {
     return 1;
   }
 
-  /** As `deleteRange`, of a part of a range that counts as one deletion. */
+  /** Like `deleteRange`, for a part of a range that counts as one deletion. */
   deletePart(key: Uint8Array, end: Uint8Array | undefined): number {
     const { index } = this.#store;
     const { before } = this.#scratch;

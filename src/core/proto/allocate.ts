@@ -10,7 +10,7 @@ const slabBytes = 65_536;
 let slab = new ArrayBuffer(0);
 let used = 0;
 
-/** Zeroed bytes that nobody else holds. They may share a buffer: never transfer `.buffer`. */
+/** Returns zeroed bytes that the caller owns. They may share a buffer: never transfer `.buffer`. */
 export function allocate(size: number): Uint8Array {
   if (size <= heapBytesMax || size > cutBytesMax) return new Uint8Array(size);
   if (used + size > slab.byteLength) {
@@ -18,7 +18,7 @@ export function allocate(size: number): Uint8Array {
     used = 0;
   }
   const bytes = new Uint8Array(slab, used, size);
-  // Copies of whole words are quicker from a word's border.
+  // Aligned memory is faster to copy.
   used = (used + size + 7) & ~7;
   return bytes;
 }

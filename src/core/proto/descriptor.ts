@@ -1,5 +1,5 @@
-// What there is to know of a message besides its codec: for JSON, for printing, and for finding the
-// oldest etcd that can read a log.
+// Message descriptors, used for JSON, for printing, and for finding the oldest etcd that can read a
+// log.
 
 /** How a value is carried: `id64` is a bigint, `raw` an encoded sub-message, `enum` a number. */
 export type FieldKind =
@@ -16,11 +16,11 @@ export type FieldKind =
   | "raw";
 
 export interface FieldDescriptor {
-  /** As in the .proto file: `range_end`. */
+  /** The name in the .proto file: `range_end`. */
   readonly name: string;
-  /** As protobuf's JSON mapping makes it of the name: `rangeEnd`. */
+  /** The name in protobuf's JSON mapping: `rangeEnd`. */
   readonly jsonName: string;
-  /** As in our interface; for a member of a oneof, its `case`. */
+  /** The property in our interface; for a member of a oneof, its `case`. */
   readonly property: string;
   readonly number: number;
   readonly kind: FieldKind;
@@ -52,7 +52,7 @@ export interface EnumDescriptor {
 
 export interface MethodDescriptor {
   readonly name: string;
-  /** As in the HTTP/2 request: `/etcdserverpb.KV/Range`. */
+  /** The path in the HTTP/2 request: `/etcdserverpb.KV/Range`. */
   readonly path: string;
   readonly request: string;
   readonly response: string;

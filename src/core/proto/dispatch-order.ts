@@ -36,7 +36,7 @@ const dispatchOrder: readonly InternalRaftRequestRequestCase[] = [
   "authRoleList",
 ];
 
-/** What is to be run once another request was found in the same entry. */
+/** Chooses the request to run when an entry contains more than one. */
 export function joinInternalRaftRequestRequest(
   found: InternalRaftRequestRequest | undefined,
   next: InternalRaftRequestRequestCase,

@@ -1,5 +1,5 @@
-// Requests of etcd's second API, which 3.5 and older wrote into the log for names of members and the
-// cluster's version. The message is gone from the API; of its bytes no more is read than tells what it was.
+// Recognises v2 requests, which etcd 3.5 and older logged for member names and the cluster version. The
+// message no longer exists in the API, so only its identifying fields are read.
 import { cursor, longTag, readId64, readText, skipField } from "./wire-read.ts";
 
 const idTag = 8;
@@ -12,10 +12,7 @@ export interface LegacyRequest {
   readonly path: string;
 }
 
-/**
- * Undefined for all others: they have no second field, so that their first bytes tell. Throws
- * MalformedError.
- */
+/** Returns undefined for other requests, which have no field 2. Throws MalformedError. */
 export function legacyRequestOf(bytes: Uint8Array): LegacyRequest | undefined {
   if (bytes[0] !== idTag) return undefined;
   const id = readId64(bytes, 1, bytes.length);
@@ -37,6 +34,6 @@ export const isLegacyMetadata = ({ method, path }: LegacyRequest): boolean =>
   method === "PUT" &&
   (path.includes("/members/") ? path.endsWith("/attributes") : path.endsWith("/version"));
 
-/** As etcd prints it. */
+/** Formats the request as etcd does. */
 export const legacyText = ({ id, method, path }: LegacyRequest): string =>
   `RequestV2{ID:${id} Method:${JSON.stringify(method)} Path:${JSON.stringify(path)}}`;

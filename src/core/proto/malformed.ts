@@ -1,4 +1,4 @@
-// What a decoder says of bytes that are no message.
+// The errors that decoders throw for invalid bytes.
 
 /** Thrown by every decoder, and by nothing else: the bytes are not the message they claim to be. */
 export class MalformedError extends Error {
@@ -13,7 +13,7 @@ export class TooDeepError extends MalformedError {
 /** The wire format is broken: cut short, overlong, unbalanced or too deep. Texts are Go's. */
 export const malformed = (): MalformedError => new MalformedError(brokenText);
 
-/** A message stands in itself too often. */
+/** A message is nested too deeply. */
 export const tooDeep = (): TooDeepError =>
   new TooDeepError("proto: exceeded maximum recursion depth");
 

@@ -8,9 +8,9 @@ const commit = 1 << 8;
 const rejectHint = 1 << 11;
 
 /**
- * The field numbers, as bits, that go onto the wire even when zero. Taken from the places where
- * raft.go of go.etcd.io/raft v3.7.0 fills a message; the link heartbeat of rafthttp is a
- * MsgHeartbeat from nobody and carries its type alone.
+ * The field numbers, as bits, that go onto the wire even when zero. Taken from the places where raft.go
+ * of go.etcd.io/raft v3.7.0 fills a message; the link heartbeat of rafthttp is a MsgHeartbeat without a
+ * sender, and carries its type alone.
  */
 export function forcedFields(message: Message): number {
   switch (message.type) {

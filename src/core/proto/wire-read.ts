@@ -1,6 +1,6 @@
-// Reading the protobuf wire format: varints, lengths, and fields nobody knows.
-// A reader takes (bytes, at, end), returns the value and leaves the next position in `cursor`, so
-// that reading a message allocates nothing but the message (docs/adr/0006).
+// Reading the protobuf wire format: varints, lengths, and unknown fields. A reader takes (bytes, at,
+// end), returns the value and leaves the next position in `cursor`, so that reading a message allocates
+// nothing but the message (docs/adr/0006).
 import { decodeUtf8 } from "../../base/index.ts";
 import { invalidText, malformed, tooDeep } from "./malformed.ts";
 
@@ -173,7 +173,7 @@ export function readText(bytes: Uint8Array, at: number, end: number): string {
 /** How deep unknown groups may nest, as in Go. */
 const groupDepthMax = 10_001;
 
-/** Passes over the value of an unknown field and returns the position behind it. */
+/** Skips the value of an unknown field and returns the position after it. */
 export function skipField(bytes: Uint8Array, at: number, end: number, tag: number): number {
   if (tag < 8) throw malformed();
   switch (tag & 7) {

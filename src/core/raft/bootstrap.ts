@@ -5,7 +5,7 @@ import { ConfChangeType, encodeConfChange, EntryType, newEntry } from "./message
 import { becomeFollower } from "./roles.ts";
 import type { RaftState } from "./state.ts";
 
-/** A member of a new cluster; `context` is stored with it and given back when it is applied. */
+/** A member of a new cluster; `context` is stored with it and returned when it is applied. */
 export interface Peer {
   readonly id: Id64;
   readonly context: Uint8Array;

@@ -1,4 +1,4 @@
-// How a leader comes to be: campaigns, votes, and the answers to those who ask for one.
+// Elections: campaigns, vote requests and their answers.
 import { assert, bytesFromLatin1, equalBytes, zeroId } from "../../base/index.ts";
 import { isPromotable } from "./membership.ts";
 import { isConfChange, type Message, MessageType, newMessage } from "./messages.ts";
@@ -8,10 +8,10 @@ import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } fro
 import type { RaftState } from "./state.ts";
 import { votersOf } from "./tracker/configuration.ts";
 
-/** "transfer" is asked for by the leader itself, so nobody's lease on it stands in the way. */
+/** The leader itself requests a "transfer" campaign, so voters ignore their lease. */
 export type Campaign = "pre-election" | "election" | "transfer";
 
-/** What a vote request carries that a leader has asked for. */
+/** The context of a vote request during a leadership transfer. */
 const transferContext = bytesFromLatin1("CampaignTransfer");
 
 /** Campaigns, unless this node leads, cannot be elected, or has a configuration to apply first. */
@@ -22,7 +22,7 @@ export function startElection(raft: RaftState, campaign: Campaign): void {
     observer?.({ kind: "election refused", reason: "not promotable" });
     return;
   }
-  // In an outdated configuration it could count a quorum that is none any more.
+  // With an outdated configuration, the node could count a quorum that no longer is one.
   if (hasUnappliedConfChange(raft)) {
     observer?.({ kind: "election refused", reason: "configuration change not applied" });
     return;
@@ -40,7 +40,7 @@ function runCampaign(raft: RaftState, campaign: Campaign): void {
   const term = isPre ? raft.term + 1 : raft.term;
   for (const id of votersOf(raft.tracker.config)) {
     if (id === raft.id) {
-      // Its own vote, too, counts only when it is on disk: it comes back to it then.
+      // The node's own vote counts only once it is on disk, and comes back as a message then.
       const own = newMessage(responseTo(request), id);
       own.term = term;
       send(raft, own);
@@ -124,7 +124,7 @@ export function answerVoteRequest(raft: RaftState, message: Message): void {
   }
 }
 
-/** While a leader was heard of lately, nobody else is helped to replace it. */
+/** A node that recently heard from its leader does not vote to replace it. */
 export function isLeased(raft: RaftState, message: Message): boolean {
   if (equalBytes(message.context, transferContext)) return false;
   const { checkQuorum, electionTicks } = raft.settings;
@@ -133,7 +133,7 @@ export function isLeased(raft: RaftState, message: Message): boolean {
   return leased;
 }
 
-/** To a pre-candidate of an earlier term: it learns the term it has to reach. */
+/** Rejects a pre-candidate from an earlier term, which thereby learns the current term. */
 export function rejectPreVote(raft: RaftState, message: Message): void {
   tellAsked(raft, message, "rejected");
   const response = newMessage(MessageType.MsgPreVoteResp, message.from);

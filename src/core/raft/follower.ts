@@ -47,7 +47,7 @@ export function stepFollower(raft: RaftState, message: Message): Refusal | undef
   return undefined;
 }
 
-/** Entries from the leader: taken if they follow ours, else the leader is told where to look. */
+/** Appends the leader's entries if they continue our log. Otherwise rejects them with a hint. */
 export function receiveAppend(raft: RaftState, message: Message): void {
   const { log } = raft;
   const response = newMessage(MessageType.MsgAppResp, message.from);
@@ -105,7 +105,7 @@ export function drop(raft: RaftState, refusal: DroppedProposal): Refusal {
   return refusal;
 }
 
-/** Sends a request on to the leader, in the name of who made it. */
+/** Forwards a request to the leader, keeping its original sender. */
 function forward(raft: RaftState, message: Message): void {
   const forwarded = newMessage(message.type as MessageType, raft.lead);
   forwarded.from = message.from;
@@ -115,8 +115,8 @@ function forward(raft: RaftState, message: Message): void {
 }
 
 /**
- * Follows nobody, so that it may vote for another at once. A lease would then be broken, so with
- * lease-based reads it does not.
+ * Forgets the leader, so this node can vote at once. Lease-based reads forbid it, because it would
+ * break the lease.
  */
 function forgetLeader(raft: RaftState): void {
   if (raft.settings.readOnlyOption === "lease" || raft.lead === zeroId) return;

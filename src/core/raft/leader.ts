@@ -53,7 +53,7 @@ function stepFor(raft: RaftState, progress: Progress, message: Message): void {
       receiveSnapshotStatus(progress, { isFailed: message.reject });
       break;
     case MessageType.MsgUnreachable:
-      // What was sent ahead to it is probably lost.
+      // Appends in flight to this follower are probably lost.
       if (progress.state === "replicate") progress.becomeProbe();
       break;
     case MessageType.MsgTransferLeader:
@@ -82,7 +82,7 @@ function checkQuorum(raft: RaftState): void {
 
 /** The follower has everything up to `index`. The leader's own disk reports in the same way. */
 function receiveAcknowledgement(raft: RaftState, progress: Progress, index: number): void {
-  // Nobody can have more of our log than we have.
+  // No follower can have more of our log than we have.
   if (index > raft.log.lastIndex()) return;
   // A follower being probed says with an old index that it is there and where it ends.
   const isProbeAnswered = progress.state === "probe" && progress.match === index;
@@ -92,7 +92,7 @@ function receiveAcknowledgement(raft: RaftState, progress: Progress, index: numb
       progress.becomeReplicate();
       break;
     case "snapshot":
-      // Whatever snapshot it got, and from whom: if our log continues it, entries do from here.
+      // If our log continues the follower's, send entries again, whichever snapshot it got.
       if (progress.match + 1 >= raft.log.firstIndex()) {
         progress.becomeProbe();
         progress.becomeReplicate();
@@ -138,10 +138,10 @@ function receiveHeartbeatResponse(raft: RaftState, progress: Progress, message: 
   }
 }
 
-/** The host tells how sending a snapshot went. */
+/** Handles the host's report on a sent snapshot. */
 function receiveSnapshotStatus(progress: Progress, { isFailed }: { isFailed: boolean }): void {
   if (progress.state !== "snapshot") return;
-  // Without the snapshot the follower still stands where it stood.
+  // After a failure, the follower's log is unchanged.
   if (isFailed) progress.pendingSnapshot = 0;
   progress.becomeProbe();
   // Sent: wait for its own answer. Failed: wait for a heartbeat's, then try again.

@@ -1,4 +1,4 @@
-// What raft nodes say to each other, as raftpb has it, and what of it raft itself must tell apart.
+// Raft's messages (raftpb) and the classes of them that raft distinguishes.
 import { emptyBytes, type Id64, zeroId } from "../../base/index.ts";
 import {
   type ConfState,
@@ -61,7 +61,7 @@ const localTypes = flagsOf([
   MessageType.MsgStorageApplyResp,
 ]);
 
-/** Types that answer something; only who is in the configuration may send them. */
+/** Response types. Only nodes in the configuration may send them. */
 const responseTypes = flagsOf([
   MessageType.MsgAppResp,
   MessageType.MsgVoteResp,

@@ -41,7 +41,7 @@ function admitChange(raft: RaftState, entry: Entry, index: number): void {
     raft.pendingConfIndex = index;
     return;
   }
-  // It stays in the log, empty, so that its proposer learns of it when it is applied.
+  // The entry stays in the log, empty, so that its proposer learns of it when it is applied.
   raft.settings.observer?.({ kind: "configuration change refused", reason });
   entry.type = EntryType.EntryNormal;
   entry.data = emptyBytes;

@@ -56,7 +56,7 @@ export class RawNode {
   get term(): number {
     return this.#raft.term;
   }
-  /** Whether this node leads and is not about to hand over: what is proposed now stands in its own log. */
+  /** Whether this node leads with no transfer under way, so a proposal enters its own log. */
   get takesProposals(): boolean {
     return this.#raft.lead === this.#raft.id && this.#raft.leadTransferee === zeroId;
   }
@@ -159,7 +159,7 @@ export class RawNode {
     this.#request(MessageType.MsgUnreachable, id);
   }
 
-  /** How it went to send a snapshot to `id`; must be told for every one. */
+  /** Reports the result of sending a snapshot to `id`. Every snapshot must be reported. */
   reportSnapshot(id: Id64, outcome: "finished" | "failed"): void {
     const message = newMessage(MessageType.MsgSnapStatus, zeroId);
     message.from = id;
@@ -180,8 +180,8 @@ export class RawNode {
   }
 
   /**
-   * Takes what there is to do. In the synchronous form `advance` must follow before the next one;
-   * messages may be stepped in between.
+   * Takes the pending work. In the synchronous form `advance` must follow before the next one; messages
+   * may be stepped in between.
    */
   ready(): Ready {
     return this.#handOut.ready();
@@ -192,7 +192,7 @@ export class RawNode {
     for (const message of this.#handOut.takeAnswers()) step(this.#raft, message);
   }
 
-  /** A request of the host, in the name of `about` or of nobody. */
+  /** Steps a local message, with `about` as its sender if given. */
   #request(type: MessageType, about = zeroId): void {
     const message = newMessage(type, zeroId);
     message.from = about;

@@ -1,8 +1,7 @@
-// Reads that wait until a quorum has confirmed who leads.
+// Reads that wait for a quorum to confirm the leader (read_only.go).
 //
-// Reads are counted. A heartbeat carries the count of all reads known when it was sent; who echoes
-// it confirms that no newer leader had reached it by then, and so confirms every read up to it. A
-// count is never used for two different reads, whatever ids the callers chose (read_only.go).
+// A heartbeat carries the count of reads so far. A follower that echoes it has seen no newer leader,
+// and so confirms all those reads. Counts are unique, whatever ids the callers chose.
 import type { Id64 } from "../../base/index.ts";
 import type { Message } from "./messages.ts";
 import { type JointConfig, jointCommittedIndex } from "./quorum/joint.ts";
@@ -36,7 +35,7 @@ export class ReadOnlyQueue {
     this.#waiting.push({ request, index: commitIndex });
   }
 
-  /** What a heartbeat carries: the count as a little-endian uint64; nothing when no read waits. */
+  /** A heartbeat's context: the count as a little-endian uint64; nothing when no read waits. */
   heartbeatContext(): Uint8Array | undefined {
     if (this.#waiting.length === 0) return undefined;
     const context = new Uint8Array(contextLength);

@@ -6,7 +6,7 @@ import { send } from "./outbox.ts";
 import { broadcastHeartbeat, hasCommittedInTerm } from "./replication.ts";
 import type { RaftState } from "./state.ts";
 
-/** Past so many waiting reads a new one is dropped; its reader asks again, as after any loss. */
+/** Further reads are dropped. Their members retry, as after any loss. */
 const waitingReadsMax = 65_536;
 
 /** A read reached the leader, from its own host or from a follower. */
@@ -24,7 +24,7 @@ export function receiveReadIndex(raft: RaftState, request: Message): void {
   confirm(raft, request);
 }
 
-/** The first commit of this term is there: the reads that waited for it go on. */
+/** Resumes the reads that waited for this term's first commit. */
 export function releasePendingReads(raft: RaftState): void {
   if (raft.pendingReads.length === 0) return;
   assert(hasCommittedInTerm(raft), "reads wait until this term has committed something");

@@ -1,5 +1,5 @@
-// A leader sends: entries to those who lack them, a snapshot to those it can no longer serve with
-// entries, heartbeats to all, and the commit index as it moves.
+// The leader's sending: entries, heartbeats, the commit index, and snapshots for followers that are too
+// far behind.
 import { assert, emptyBytes } from "../../base/index.ts";
 import { payloadSize } from "./log/entry-size.ts";
 import { type Entry, MessageType, newMessage, snapshotIndex } from "./messages.ts";
@@ -14,7 +14,7 @@ export function broadcastAppend(raft: RaftState): void {
   }
 }
 
-/** Sends one append, which may be empty: it tells the commit index. */
+/** Sends one append. An empty one still carries the commit index. */
 export function sendAppend(raft: RaftState, progress: Progress): void {
   maybeSendAppend(raft, progress, { sendIfEmpty: true });
 }
@@ -68,7 +68,7 @@ function maybeSendSnapshot(raft: RaftState, progress: Progress): boolean {
   return true;
 }
 
-/** Tells everyone that this leader is here, and asks them to confirm the reads that wait. */
+/** Sends heartbeats to all followers. Their answers also confirm waiting reads. */
 export function broadcastHeartbeat(raft: RaftState): void {
   const context = raft.readOnly.heartbeatContext() ?? emptyBytes;
   for (const progress of raft.tracker.ordered) {

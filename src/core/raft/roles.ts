@@ -1,4 +1,4 @@
-// From one role to the next. What a node knows as a leader or a candidate does not outlive it.
+// Role transitions. Leader and candidate state is cleared when the role ends.
 import { assert, emptyBytes, type Id64, zeroId } from "../../base/index.ts";
 import { EntryType, newEntry } from "./messages.ts";
 import { appendEntries } from "./proposal.ts";
@@ -6,14 +6,14 @@ import { ReadOnlyQueue } from "./read-only-queue.ts";
 import type { RaftState } from "./state.ts";
 import type { Role } from "./host/events.ts";
 
-/** Follows `lead`, or nobody known, in `term`. */
+/** Follows `lead` in `term`. Zero means that no leader is known. */
 export function becomeFollower(raft: RaftState, term: number, lead: Id64): void {
   reset(raft, term);
   raft.lead = lead;
   enter(raft, "follower");
 }
 
-/** Asks who would vote, without beginning a term: term and vote stay as they are. */
+/** Starts a pre-vote. Term and vote stay unchanged. */
 export function becomePreCandidate(raft: RaftState): void {
   assert(raft.role !== "leader", "a leader does not campaign");
   raft.tracker.resetVotes();

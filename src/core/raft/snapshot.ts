@@ -14,7 +14,7 @@ import {
 import { send } from "./outbox.ts";
 import type { RaftState } from "./state.ts";
 
-/** Takes the snapshot or not, and tells the leader how far this log goes now. */
+/** Restores or ignores a snapshot, and answers with the index that this log now reaches. */
 export function receiveSnapshot(raft: RaftState, message: Message): void {
   const snapshot = message.snapshot ?? emptySnapshot();
   const outcome = restore(raft, snapshot);

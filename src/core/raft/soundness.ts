@@ -1,8 +1,8 @@
-// What a message must be to come from any raft node at all. A peer may be broken or hostile: what no
-// working node could have sent is refused at the door, before it can contradict what we know.
+// Validates incoming messages. A peer may be broken or hostile, so a message that no working node could
+// send is refused before it can break an invariant.
 import { type Message, MessageType, snapshotIndex, snapshotTerm } from "./messages.ts";
 
-/** Nobody has counted up to here; and from here on there is room to count. */
+/** No real counter reaches this, and incrementing it is still exact. */
 const counterMax = 2 ** 52;
 
 /** Whether the message makes sense by itself; O(1), but for the entries of an append. */
@@ -20,7 +20,7 @@ export function isSound(message: Message): boolean {
   }
 }
 
-/** Indexes go on from the entry before without a gap, terms never decrease along a log. */
+/** Indexes must be consecutive, and terms must not decrease. */
 function areSoundEntries({ entries, index, logTerm, term }: Message): boolean {
   let previousTerm = logTerm;
   for (let at = 0; at < entries.length; at++) {

@@ -6,7 +6,7 @@ import { becomeFollower } from "./roles.ts";
 import { RaftState } from "./state.ts";
 import { zeroId } from "../../base/index.ts";
 
-/** Restores configuration, hard state and applied index, and starts as a follower of nobody. */
+/** Restores configuration, hard state and applied index, and starts as a follower without a leader. */
 export function startRaft(config: Config): RaftState {
   const settings = settingsOf(config);
   const raft = new RaftState(settings);

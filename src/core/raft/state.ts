@@ -35,7 +35,7 @@ export class RaftState {
   readStates: ReadState[] = [];
 
   // Leader state.
-  /** To whom leadership is being handed over, or zero. Meanwhile nothing is proposed. */
+  /** The target of a leadership transfer, or zero. Nothing is proposed during one. */
   leadTransferee: Id64 = zeroId;
   /** At or after the last configuration change in the log; no other while it is not applied. */
   pendingConfIndex = 0;
@@ -46,7 +46,7 @@ export class RaftState {
   pendingReads: Message[] = [];
 
   // Ticks.
-  /** Follower and candidate: since the leader was heard of; leader: since the last quorum check. */
+  /** Ticks since the leader's last message. On a leader: ticks since the last quorum check. */
   electionElapsed = 0;
   /** Leader: since the last heartbeat. */
   heartbeatElapsed = 0;

@@ -56,7 +56,7 @@ function stepByRole(raft: RaftState, message: Message): Refusal | undefined {
   }
 }
 
-/** Follows into the message's term where it should. False when the message is to be ignored. */
+/** Adopts the message's higher term where raft requires it. Returns false to ignore the message. */
 function enterHigherTerm(raft: RaftState, message: Message): boolean {
   switch (message.type) {
     case MessageType.MsgPreVote:

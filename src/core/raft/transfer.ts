@@ -12,7 +12,7 @@ export function startTransfer(raft: RaftState, transferee: Progress): void {
   if (transferee.isLearner || raft.leadTransferee === transferee.id) return;
   abortTransfer(raft);
   if (transferee.id === raft.id) return;
-  // It has one election timeout to succeed; then this leader goes on.
+  // The transfer has one election timeout to succeed. After that, this leader resumes.
   raft.electionElapsed = 0;
   raft.leadTransferee = transferee.id;
   raft.settings.observer?.({ kind: "transfer started", to: transferee.id });

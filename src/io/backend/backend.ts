@@ -21,7 +21,7 @@ export interface BackendOptions {
   readonly noSync?: boolean | undefined;
   /** Nothing is ever committed, and others may read the file, too. It must exist. */
   readonly readOnly?: boolean | undefined;
-  /** As `onlyGrows` of the database: for a few changes to a large file. */
+  /** See the database's `onlyGrows`. It suits a few changes to a large file. */
   readonly onlyGrows?: boolean | undefined;
   /** Path of the file with page checksums. By default none is kept. */
   readonly sumsPath?: string | undefined;
@@ -35,7 +35,7 @@ export interface BackendOptions {
   readonly meter?: BackendMeter | undefined;
 }
 
-/** What a backend tells its meter; the names follow etcd_disk_backend_*. */
+/** The backend's measurements; the names follow etcd_disk_backend_*. */
 export interface BackendMeter {
   nowMs(): number;
   /** A commit took `seconds`, from its begin until it was durable. */
@@ -66,7 +66,7 @@ const retryMs = 1000;
  */
 export class FileBackend implements Backend {
   readonly records: FileRecords;
-  /** No batch is closed meanwhile; a commit under way goes on. */
+  /** While set, no batch is closed. A running commit continues. */
   isHeld = false;
   readonly #options: BackendOptions;
   readonly #database: Database;
@@ -152,7 +152,7 @@ export class FileBackend implements Backend {
   get pendingOperations(): number {
     return this.#buffer.active.operationCount;
   }
-  /** Writes come faster than the disk takes them: whoever applies entries waits while it is so. */
+  /** True while writes arrive faster than the disk takes them. */
   get isOverloaded(): boolean {
     return this.#buffer.committing !== undefined && this.#buffer.active.bytes > overloadedBytes;
   }
@@ -208,8 +208,8 @@ export class FileBackend implements Backend {
   }
 
   /**
-   * To be called once a turn, between two entries, and at least every batch interval. Begins a
-   * commit when it is time, or works on the one under way. True when it has more to do at once.
+   * Call this once a turn, between two entries, and at least every batch interval. Begins a commit when
+   * it is time, or works on the one under way. True when it has more to do at once.
    */
   maybeCommit(nowMs: number): boolean {
     this.#nowMs = nowMs;
@@ -277,7 +277,7 @@ export class FileBackend implements Backend {
       return;
     }
     const failpoint = this.#options.failpoint;
-    // No file is made here, but who plays out a disk without room for one is to see it fail so.
+    // We create no file here, but these failpoints must fail the call as they do in etcd.
     const failed = failpoint?.("defragOpenFileError") ?? failpoint?.("defragdbFail");
     if (failed !== undefined) {
       done(new Error(failed));

@@ -24,10 +24,9 @@ type Step = "commit" | "again" | "wait" | "over";
 export type Defragmented = (error: Error | undefined) => void;
 
 /**
- * Makes the file shorter while reads and writes go on: pages that are sparse or lie high are
- * rewritten into low free ones, some with each commit, until the end of the file is free and can be
- * cut off. Each commit is like any other, so a crash at any moment leaves a sound file and everything
- * moved so far stays moved. (etcd copies the whole file while everything waits, backend.go `defrag`.)
+ * Shrinks the file while reads and writes continue. Each commit moves some sparse or high pages into
+ * low free ones, until the end can be truncated. A crash leaves a valid file and keeps the progress.
+ * etcd copies the whole file and blocks meanwhile (backend.go `defrag`).
  */
 export class Defragmentation {
   readonly #database: Database;
@@ -43,7 +42,7 @@ export class Defragmentation {
   #highWaterBefore = Number.POSITIVE_INFINITY;
   #settled = 0;
 
-  /** With `wake`, called when a step that said `wait` may be followed, the file is cut off the thread. */
+  /** With `wake`, truncation runs off the main thread. `wake` is called when a `wait` is over. */
   constructor(database: Database, done: Defragmented, wake?: () => void) {
     this.#database = database;
     this.#done = done;
@@ -54,14 +53,14 @@ export class Defragmentation {
     return this.#phase === "over";
   }
 
-  /** The keys whose leaves the next commit is to rewrite. */
+  /** The keys whose leaves the next commit must rewrite. */
   get touch(): ReadonlyMap<string, Operations> | undefined {
     return this.#plan?.touch;
   }
 
   /**
-   * To be called while no commit runs. Does about `pages` pages of work; says whether it wants a
-   * commit now, to be called again, to be called after `wake`, or nothing more.
+   * Does about `pages` pages of work; no commit may be running. The result asks for a commit, another
+   * call, a call after `wake`, or nothing.
    */
   step(pages: number): Step {
     try {

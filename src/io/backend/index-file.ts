@@ -1,6 +1,5 @@
-// The index checkpoint beside the database: blocks of 1 MiB, and behind them a trailer with what they
-// are and a sum of each. Nothing depends on the file: it is written without a sync, believed only while
-// every sum holds, and a start without it reads the records.
+// The index checkpoint file: 1 MiB blocks and a trailer with their checksums. It is written without a
+// sync and used only if every checksum matches. Without it, a start reads the records.
 import { type IndexCheckpoint, imageBlockBytes } from "../../core/mvcc/index.ts";
 import { wordSum } from "../bbolt/index.ts";
 import { type Disk, DiskError, type DiskFile, unlinkIfThere } from "../host/index.ts";
@@ -22,7 +21,7 @@ export class IndexFile {
     this.#path = path;
   }
 
-  /** Undefined when there is none, or none that is whole. */
+  /** Returns undefined if the file is missing or damaged. */
   load(): IndexCheckpoint | undefined {
     if (this.#disk.stat(this.#path) === undefined) return undefined;
     try {
@@ -38,7 +37,10 @@ export class IndexFile {
     }
   }
 
-  /** It is not of the database any more. Throws DiskError when it cannot be removed. */
+  /**
+   * Removes a checkpoint that no longer matches the database. Throws DiskError when it cannot be
+   * removed.
+   */
   remove(): void {
     unlinkIfThere(this.#disk, this.#path);
     unlinkIfThere(this.#disk, `${this.#path}.tmp`);

@@ -11,9 +11,9 @@ import {
 } from "../bbolt/index.ts";
 
 /**
- * What a read sees: the batch being filled, before the batch being committed, before the committed
- * state. One of each at any time, so that a write is visible at once and stays so until its commit
- * replaces `view` (etcd's txReadBuffer, and one more for the commit under way).
+ * The layers that a read sees, newest first: the open batch, the batch being committed and the
+ * committed state. A write is thus visible at once. etcd's txReadBuffer has only the first and the
+ * last.
  */
 export interface ReadBuffer {
   active: Batch;
@@ -75,7 +75,7 @@ export class BufferCursor {
     return this.#settle();
   }
 
-  /** The leaf it stands in, and the element's place there; undefined when it stands in a batch. */
+  /** The current leaf; undefined if the current element is in a batch. */
   get leaf(): Page | undefined {
     return this.#layer === treeLayer ? this.#tree!.leaf : undefined;
   }
@@ -94,7 +94,7 @@ export class BufferCursor {
     return isAlone ? last + 1 - this.position : 1;
   }
 
-  /** Passes over elements of the same leaf: fewer than `countInLeaf`. */
+  /** Skips elements of the same leaf: fewer than `countInLeaf`. */
   skip(count: number): void {
     this.#tree!.skip(count);
     this.#standOnTree();
@@ -132,7 +132,7 @@ export class BufferCursor {
     }
   }
 
-  /** Passes over what the least key hides in older layers. */
+  /** Picks the layer with the lowest key, and skips that key in older layers. */
   #leastLayer(newer: Operations | undefined, older: Operations | undefined): number {
     let layer = treeLayer;
     let key: Buffer | undefined;
@@ -153,7 +153,7 @@ export class BufferCursor {
     return this.#hidesTree(newerKey) ? 0 : treeLayer;
   }
 
-  /** Whether `key` comes before the tree's element; an equal one in the tree is passed over. */
+  /** Whether `key` comes before the tree's element; an equal one in the tree is skipped. */
   #hidesTree(key: Buffer): boolean {
     if (!this.#treeStands) return true;
     const { leaf, position } = this.#tree!;

@@ -124,7 +124,7 @@ class FileRecordCursor implements RecordCursor {
     return found;
   }
 
-  /** Takes the element the cursor stands on; passes over what is no revision. */
+  /** Reads the current element, skipping keys that are not revisions. */
   #take(): boolean {
     const cursor = this.#cursor;
     while (!isRevision(cursor.bytes, cursor.keyStart, cursor.valueStart)) {

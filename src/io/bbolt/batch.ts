@@ -1,7 +1,7 @@
 import { assert } from "../../base/index.ts";
 import { Operations } from "./tree/operations.ts";
 
-/** What a batch does to one bucket of the root. */
+/** A batch's changes to one top-level bucket. */
 export interface BucketChanges {
   readonly name: string;
   /** The bucket is made when it is not there. */
@@ -39,7 +39,7 @@ export class Batch {
     this.#operationCount++;
   }
 
-  /** Drops the bucket with all it holds; content when there is none. */
+  /** Deletes the bucket and its contents, if it exists. */
   deleteBucket(name: string): void {
     const changes = this.changesOf(name);
     changes.isDropped = true;
@@ -64,7 +64,7 @@ export class Batch {
     this.#operationCount++;
   }
 
-  /** The changes of one bucket, made when there are none: for who writes many to one. */
+  /** Returns a bucket's changes, created on demand. Callers can reuse them for many writes. */
   changesOf(name: string): BucketChanges {
     let changes = this.#buckets.get(name);
     if (changes === undefined) {
@@ -80,7 +80,7 @@ export class Batch {
     return this.#buckets.get(name);
   }
 
-  /** In byte order of the names. */
+  /** The changed buckets, in byte order of their names. */
   inOrder(): BucketChanges[] {
     return [...this.#buckets.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
   }

@@ -33,7 +33,7 @@ export interface DatabaseOptions {
    * few changes to a large file.
    */
   readonly onlyGrows?: boolean;
-  /** Takes no lock on the file, for who has made sure otherwise that it is alone. */
+  /** The caller already has exclusive access, so the file is not locked again. */
   readonly isLocked?: boolean;
   /** Path of the file with page checksums. By default none is read or kept. */
   readonly sumsPath?: string | undefined;
@@ -41,8 +41,10 @@ export interface DatabaseOptions {
   readonly onDamage?: ((error: CorruptFileError) => void) | undefined;
 }
 
-/** Where the running commit is. `broken`: a sync or the meta page failed, and nobody knows what the
- * disk holds; only reopening, after a check, may go on. */
+/**
+ * The stage of the running commit. `broken` means that a sync or the meta page failed. The disk's
+ * content is then unknown, and the file must be checked and reopened.
+ */
 export type CommitStage =
   | "idle"
   | "listing free pages"
@@ -71,7 +73,7 @@ export class Database {
   readonly #options: DatabaseOptions;
   #view: View;
   #freelist: Freelist | undefined;
-  /** What the file says is free: believed for figures and checks, not for writing. */
+  /** The freelist stored in the file. It is used for statistics and checks, never for writing. */
   readonly #storedFreelist: Freelist | undefined;
   #listing: Generator<void, Freelist> | undefined;
   readonly #work: Work = { left: 0 };
@@ -131,7 +133,7 @@ export class Database {
     }
   }
 
-  /** The last committed state. Replaced by a commit: who reads over several turns pins instead. */
+  /** The last committed state. Each commit replaces it, so a read over several turns must pin a view. */
   get view(): View {
     return this.#view;
   }
@@ -281,7 +283,7 @@ export class Database {
     return runToEnd(this.checkSteps(options, { left: Number.POSITIVE_INFINITY }));
   }
 
-  /** As `check`, in steps, of the state when it began. Readers and commits may go on meanwhile. */
+  /** Like `check`, in steps, on the state at its start. Reads and commits may continue. */
   *checkSteps(options: CheckOptions, work: Work): Generator<void, string[]> {
     const reader = this.beginRead();
     try {
@@ -314,8 +316,9 @@ export class Database {
   }
 
   /**
-   * As `truncateUnused`, off this thread, for a journal may make it wait: the stage is `cutting` and no
-   * commit can start until `done`, which comes unless the database is closed. False: nothing to cut.
+   * Like `truncateUnused`, but off this thread, because the file system's journal may block. No commit
+   * can start until `done`, which is not called after a close. Returns false if there is nothing to
+   * cut.
    */
   cutUnused(bytesMax: number, done: Synced): boolean {
     assert(this.#stage === "idle", "no commit runs while the file is cut");
@@ -386,7 +389,7 @@ export class Database {
   }
 
   #sync(done: Committed): void {
-    // Without syncs the commit goes on at once, still after the step that ended its pages.
+    // Without syncs the commit continues at once, still after the step that ended its pages.
     if (this.#options.noSync === true) done(undefined);
     else this.#disk.sync(done);
   }

@@ -6,7 +6,7 @@ import type { Pager } from "./pages/pager.ts";
 import { walkBuckets } from "./tree/walk.ts";
 import type { Work } from "./tree/work.ts";
 
-/** From the page that holds it. Throws CorruptFileError. */
+/** Reads the stored freelist page. Throws CorruptFileError. */
 export function freelistFromFile(pager: Pager, meta: Meta): Freelist {
   const ids = decodeFreelist(pager.rawPage(meta.freelist), meta.highWater);
   if (typeof ids === "string") throw pager.corrupt(meta.freelist, ids);

@@ -42,8 +42,8 @@ export class FileImage {
   }
 
   /**
-   * Fills `target` with the next bytes and returns how many; 0 at the end. Throws CorruptFileError:
-   * nobody is given a page that is not what was written.
+   * Fills `target` with the next bytes and returns how many; 0 at the end. Throws CorruptFileError for
+   * a damaged page.
    */
   read(target: Uint8Array): number {
     let filled = 0;

@@ -14,8 +14,8 @@ interface Committer {
 }
 
 /**
- * A view that stays as it is while commits go on: the pages it can see are not written over until
- * it is closed. Long-lived ones make the file grow.
+ * A view that later commits do not change: the pages it can see are not written over until it is
+ * closed. Long-lived ones make the file grow.
  */
 export class ReadTransaction extends View {
   readonly #pager: Pager;

@@ -6,9 +6,9 @@ import type { PasswordAnswer, PasswordTask } from "./password-task.ts";
 
 type Done<Result> = (result: Result | Error) => void;
 
-/** What runs at once: hashing must leave the processor to the member, whoever knocks how often. */
+/** Concurrent hashes. A flood of logins must leave CPU time for the member. */
 const threadsMax = 2;
-/** What waits for a thread; more is refused, and whoever asks may ask again. */
+/** Passwords that may wait for a thread. More are refused, and the client may retry. */
 export const waitingPasswordsMax = 64;
 /** bcrypt takes these alone; etcd hashes with the default where another is configured. */
 export const bcryptCosts = { min: 4, max: 31, default: 10 } as const;
@@ -49,7 +49,7 @@ export class BcryptPasswords {
     });
   }
 
-  /** Ends the threads; what waits is told so. */
+  /** Ends the threads and fails the waiting tasks. */
   async close(): Promise<void> {
     const waiting = this.#waiting;
     this.#waiting = [];

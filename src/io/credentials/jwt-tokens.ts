@@ -1,4 +1,4 @@
-// Signed tokens: whoever holds the key knows them, and no member keeps any (auth/jwt.go).
+// Signed tokens. Any member with the key can verify them, so none are stored (auth/jwt.go).
 import type { AuthInfo, TokenProvider } from "../../core/auth/index.ts";
 import { type EtcdError, errors } from "../../core/errors/index.ts";
 import { type JwtKey, type JwtMethod, signJwt, verifyJwt } from "./jwt.ts";
@@ -39,7 +39,7 @@ export class JwtTokens implements TokenProvider {
 
   enable(): void {}
   disable(): void {}
-  /** A signed token stays what it is; the revision it bears grows old. */
+  /** A signed token cannot be revoked. Its auth revision becomes outdated instead. */
   invalidateUser(): void {}
 
   assign(username: string, revision: number): () => string {

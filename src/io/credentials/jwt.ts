@@ -19,7 +19,7 @@ export interface JwtMethod {
   readonly hash: string | undefined;
 }
 
-/** The methods of --auth-token's sign-method; undefined for a name that is none. */
+/** The methods of --auth-token's sign-method; undefined for an unknown name. */
 export function jwtMethod(name: string): JwtMethod | undefined {
   if (name === "EdDSA") return { name, family: "EdDSA", hash: undefined };
   const [, family, bits] = /^(RS|PS|ES|HS)(256|384|512)$/.exec(name) ?? [];

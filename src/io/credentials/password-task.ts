@@ -6,7 +6,7 @@ export type PasswordTask =
       readonly id: number;
       readonly kind: "verify";
       readonly password: string;
-      /** Undefined for nobody's password. */
+      /** Undefined if the user is unknown or has no password. */
       readonly hash: Uint8Array | undefined;
     };
 

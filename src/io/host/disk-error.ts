@@ -1,6 +1,6 @@
-// What a disk may answer instead of doing what it was asked.
+// Errors of the Disk port.
 
-/** The words Go prints for an errno; etcd's own messages end in them. */
+/** Go's text for each errno. etcd's messages end with it. */
 const wordsOf: Readonly<Record<string, string>> = {
   EACCES: "permission denied",
   EBUSY: "device or resource busy",

@@ -52,8 +52,8 @@ export interface Disk {
   /** Bytes an unprivileged process may still allocate on the file system of `path`. */
   freeBytes(path: string): number;
   /**
-   * Takes the lock of a file or directory that exists, or returns undefined when another holder has
-   * it, be it in this process. docs/adr/0008-file-locks.md says whom it keeps out.
+   * Locks an existing file or directory. Returns undefined if it is already locked, even by this
+   * process. See docs/adr/0008-file-locks.md.
    */
   tryLock(path: string, mode?: "exclusive" | "shared"): DiskLock | undefined;
 }
@@ -65,7 +65,7 @@ export interface DiskFile {
   readInto(target: Uint8Array, targetStart: number, length: number, position: number): number;
   /** Writes all of `bytes` at `position` or throws; a hole before it reads as zeros. */
   write(bytes: Uint8Array, position: number): void;
-  /** As `write`, off the calling thread. `bytes` belongs to the disk until `done`. */
+  /** Like `write`, off the calling thread. `bytes` belongs to the disk until `done`. */
   writeInBackground(bytes: Uint8Array, position: number, done: Synced): void;
   /** fdatasync off the calling thread: covers every write that returned before the call. */
   sync(done: Synced): void;
@@ -73,7 +73,7 @@ export interface DiskFile {
   syncNow(): void;
   /** Cuts the file or extends it with zeros. */
   truncate(size: number): void;
-  /** As `truncate`, off the calling thread. */
+  /** Like `truncate`, off the calling thread. */
   truncateInBackground(size: number, done: Synced): void;
   size(): number;
   /** At least `size` bytes long, by zeros at the end that take no room before they are written. */
@@ -116,7 +116,6 @@ export function unlinkIfThere(disk: Disk, path: string): void {
   }
 }
 
-/** The directory a path stands in. */
 export function parentDirectory(path: string): string {
   const cut = path.replace(/\/+$/, "").lastIndexOf("/");
   if (cut < 0) return ".";

@@ -9,7 +9,7 @@ import type { Clock } from "./clock.ts";
  */
 export type Failpoint = (name: string, sleep?: (ms: number) => void) => string | undefined | void;
 
-/** Goes on behind a place where a sleep holds up one request alone. */
+/** Passes a failpoint whose sleep delays only one request, then continues. */
 export function behind(
   failpoint: Failpoint | undefined,
   name: string,

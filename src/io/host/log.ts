@@ -9,7 +9,7 @@ export interface Log {
   info(message: string, fields?: LogFields): void;
   warn(message: string, fields?: LogFields): void;
   error(message: string, fields?: LogFields): void;
-  /** The last words of a process; ending it is the caller's business. */
+  /** Logs a fatal error. The caller must end the process. */
   fatal(message: string, fields?: LogFields): void;
   /** The same log under a zap logger name, as `raft` or `bbolt`. */
   named(logger: string): Log;

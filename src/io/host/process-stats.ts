@@ -39,7 +39,7 @@ export interface ProcessStats {
   /** Unix time; 0 before the first collection. */
   readonly lastGcSeconds: number;
   gcPauses(): Quantiles;
-  /** By the kind of collection. */
+  /** Pause durations by kind of garbage collection. */
   readonly gcSeconds: ReadonlyMap<string, Histogram>;
   /** How long the event loop had something to do, since the start. */
   readonly loopActiveSeconds: number;

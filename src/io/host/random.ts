@@ -1,12 +1,12 @@
-// The Random port: chance from outside. Machines get a seeded generator of base/ whose seed is ours.
+// The Random port. State machines get a generator from base/, seeded from here.
 import { type RandomSource, seededRandom } from "../../base/index.ts";
 
 export interface Random extends RandomSource {
-  /** Fills `target` with bytes nobody can foretell. */
+  /** Fills `target` with unpredictable bytes. */
   fill(target: Uint8Array): void;
 }
 
-/** Chance that can be repeated: for simulation and tests. */
+/** Repeatable randomness, for simulation and tests. */
 export function repeatableRandom(seed: number): Random {
   const source = seededRandom(seed);
   return {

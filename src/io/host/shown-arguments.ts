@@ -1,8 +1,7 @@
-// Flags and variables as they may be shown: people who must not learn what a password is read logs,
-// /debug/vars and profiles.
+// Redacts secrets in flags and variables before they appear in logs, /debug/vars or profiles.
 
 const blank = "<redacted>";
-/** Also misspelt. `initial-cluster-token` tells clusters apart and opens nothing. */
+/** Also matches misspelt names. `initial-cluster-token` is not a secret. */
 const secret = /pass|pwd|secret|credential|discovery[-_]token/i;
 /** `name:password`. */
 const userAndPassword = /[-_]user$/i;
@@ -12,7 +11,7 @@ export function shownValue(name: string, value: string): string {
   if (value === "") return value;
   if (secret.test(name)) return blank;
   if (userAndPassword.test(name)) return value.replace(/:[\s\S]*$/, `:${blank}`);
-  // What stands before the host of a URL, in a list of them too.
+  // Redacts the user info of every URL in the value.
   return value.replaceAll(/(:\/\/)[^/?#,]*@/g, `$1${blank}@`);
 }
 

@@ -11,7 +11,7 @@ const atRestShare = 0.05;
 const looksToRest = 50;
 /** A heartbeat is due every 100 ms by default: a stall of this length is worth a line. */
 const warnFromMs = 150;
-/** Lines, at most one in so long. */
+/** Shortest interval between two warnings. */
 const warnEveryMs = 10_000;
 /** Bucket bounds of the delay histogram. */
 export const stallBoundsSeconds: readonly number[] = [

@@ -24,7 +24,7 @@ export interface DatabaseReceiverOptions {
   readonly meter: SnapMeter | undefined;
 }
 
-/** As much is synced while the rest still comes: at the end the disk has little left to do. */
+/** Syncing during the transfer keeps the final sync short. */
 const syncEveryBytes = 32 * 1024 * 1024;
 
 /** One call at a time: the next begins when `done` of the last was called. */
@@ -134,7 +134,7 @@ export class DatabaseReceiver {
     try {
       unlinkIfThere(this.#options.disk, this.#options.temporaryPath);
     } catch {
-      // The first error is the one to tell; the next start removes the file.
+      // The first error is the one to report; the next start removes the file.
     }
     done(error);
   }

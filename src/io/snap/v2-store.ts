@@ -15,7 +15,7 @@ export interface StoredMember {
 export interface StoredMembership {
   readonly members: readonly StoredMember[];
   readonly removed: readonly Id64[];
-  /** As `3.7.0`; undefined while the cluster has not decided. */
+  /** A version such as `3.7.0`; undefined while the cluster has not decided. */
   readonly clusterVersion: string | undefined;
 }
 

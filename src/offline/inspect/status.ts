@@ -118,7 +118,7 @@ class Records {
   }
 }
 
-/** etcd's words for a key that is no revision (mvcc/revision.go BytesToBucketKey). */
+/** etcd's error text for a key that is not a revision (mvcc/revision.go BytesToBucketKey). */
 function revisionProblem(key: Buffer): string | undefined {
   if (key.length !== revisionKeyLength && key.length !== tombstoneKeyLength) {
     return `invalid revision length: ${key.length}`;

@@ -64,7 +64,7 @@ async function copyBody(
     if ((at + pieceBytes) % syncedBytes !== 0) continue;
     await syncing;
     syncing = settled((done) => target.sync(done));
-    // Its failure is met where it is awaited.
+    // The failure is handled where the promise is awaited.
     syncing.catch(() => {});
     progress?.(at + read.length, bodyBytes);
   }

@@ -23,7 +23,7 @@ const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes)
 /** Names are looked up only where the flags spell a URL differently. */
 const resolveHost: ResolveHost = async (host) => (await lookup(host)).address;
 
-/** Throws with etcd's words when the flags do not fit together. */
+/** Throws with etcd's text when the flags do not fit together. */
 export async function foundersOf(options: FounderOptions): Promise<InitialMembers> {
   const { name } = options;
   const peerUrls = options.peerUrls.map((url) => url.trim());

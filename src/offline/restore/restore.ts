@@ -1,5 +1,4 @@
-// From a snapshot of a database to the directory of a member that begins with it (etcdutl's
-// snapshot/v3_snapshot.go).
+// Makes a new member's directory from a snapshot (etcdutl's snapshot/v3_snapshot.go).
 import { id64Hex } from "../../base/index.ts";
 import type { Clock, Disk, Log, Random } from "../../io/host/index.ts";
 import type { InitialMembers } from "../../server/member/start/index.ts";
@@ -24,9 +23,9 @@ export interface RestoreOptions extends FounderOptions {
   readonly walDirectory?: string | undefined;
   /** For a file copied from a data directory, which has no checksum. Its pages are checked instead. */
   readonly skipHashCheck?: boolean;
-  /** Raises the newest revision by so much, and marks all up to it as compacted. */
+  /** Raises the newest revision by this amount, and marks all up to it as compacted. */
   readonly revisionBump?: number;
-  /** Only told in the log: files are read here, never mapped. */
+  /** Only logged: files are read here, never mapped. */
   readonly initialMemoryMapBytes?: number;
   readonly progress?: (copied: number, total: number) => void;
 }

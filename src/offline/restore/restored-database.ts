@@ -1,4 +1,4 @@
-// What a database says of its cluster, changed so that it can be the first state of another one.
+// Rewrites a database's cluster records, so that a new cluster can start from it.
 import { emptyBytes, ownBytes } from "../../base/index.ts";
 import { ClusterRecords } from "../../core/apply/index.ts";
 import { mainOfKey, revisionKey, setScheduledCompaction } from "../../core/mvcc/index.ts";
@@ -14,11 +14,11 @@ export interface FoundingOptions {
   readonly log: Log;
   readonly path: string;
   readonly founders: InitialMembers;
-  /** Raises the newest revision by so much, and has everything up to it compacted; 0 for neither. */
+  /** Raises the newest revision by this amount, and marks all up to it as compacted; 0 for neither. */
   readonly revisionBump: number;
 }
 
-/** Replaces the members, and has the database stand behind the founders' entries. */
+/** Replaces the members, and sets the consistent index to the last founding entry. */
 export async function foundCluster(options: FoundingOptions): Promise<void> {
   const { disk, path, log, founders, revisionBump } = options;
   const newest = revisionBump > 0 ? await newestRevision(disk, path) : 0;
@@ -56,8 +56,8 @@ async function newestRevision(disk: Disk, path: string): Promise<number> {
 }
 
 /**
- * Clients that knew the lost revisions must not take new ones for them: the revision jumps over them, and
- * their watches are told that what they ask for is compacted.
+ * Skips over the lost revisions, so that clients cannot confuse new ones with them. Their watches get
+ * "compacted".
  */
 function bump(backend: FileBackend, newest: number, amount: number, log: Log): void {
   const revision = newest + amount;

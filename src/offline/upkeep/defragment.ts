@@ -5,7 +5,7 @@ import type { Disk, Log } from "../../io/host/index.ts";
 import { defragmentedFields, defragmentingFields } from "../../server/member/upkeep/index.ts";
 import { type LockPatience, named, openDatabase } from "../database-file.ts";
 
-/** It ends early without harm: each step is a commit, and what was moved stays moved. */
+/** Safe to interrupt: each step is a commit, and the progress is kept. */
 export async function defragmentFile(
   file: { readonly disk: Disk; readonly path: string; readonly log: Log } & LockPatience,
 ): Promise<void> {

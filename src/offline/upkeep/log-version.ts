@@ -32,7 +32,7 @@ export function oldestReaderOf(place: WalPlace): StorageVersion | undefined {
 /** Parts of requests are as old as etcd 3.5 or older, which reads every log that can be migrated. */
 function versionsIn({ type, data }: Entry): string[] {
   if (type !== EntryType.EntryNormal || data.length === 0) return [];
-  // Logs of etcd 3.5 may hold requests of its second API, which any version passes over.
+  // Logs of etcd 3.5 may hold v2 requests, which every version skips.
   if (legacyRequestOf(data) !== undefined) return [];
   const { request } = decodeInternalRaftRequest(data);
   if (request === undefined) return [];

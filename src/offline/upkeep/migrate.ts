@@ -20,7 +20,7 @@ export interface MigrateOptions extends LockPatience {
   readonly log: Log;
   readonly dataDirectory: string;
   readonly target: StorageVersion;
-  /** Where the way is not known, or the log holds newer entries: sets the version all the same. */
+  /** Set the version even if no migration is known, or the log holds newer entries. */
   readonly force: boolean;
 }
 

@@ -8,7 +8,7 @@ export interface StorageVersion {
 }
 
 export const firstKnownVersion: StorageVersion = { major: 3, minor: 5, patch: 0 };
-/** From here on a database says its version. */
+/** The first minor version whose database records its storage version. */
 const firstNamedMinor = 6;
 /** The newest whose changes are known. */
 const newestMinor = 7;

@@ -70,7 +70,7 @@ export class RevisionHash {
   #collect(budget: number): number {
     const { superseded, keys } = this.#index;
     let left = budget;
-    // With nothing kept etcd leaves nothing out; what waits to be deleted counts as deleted.
+    // If no key is kept, etcd's hash skips nothing. Records awaiting deletion count as deleted.
     const upTo = this.#keepsNothing ? this.#compactRevision : this.#revision;
     const needed = this.#compactRevision !== neverCompacted;
     while (needed && left > 0 && this.#collected < superseded.size) {

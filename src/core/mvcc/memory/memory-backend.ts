@@ -15,7 +15,7 @@ interface Row {
   value: Uint8Array;
 }
 
-/** A small bucket: rows by key, sorted when somebody walks them. */
+/** A small bucket: rows by key, sorted on iteration. */
 class MemoryBucket {
   readonly #rows = new Map<string, Row>();
   #sorted: Row[] | undefined;

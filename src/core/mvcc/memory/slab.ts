@@ -15,7 +15,7 @@ export class Slab {
   used = 0;
   liveCount = 0;
   liveBytes = 0;
-  /** Three words a record: main revision behind the first, sub revision and marks, end. */
+  /** Three words per record: main revision as an offset from the first, sub revision with flags, end. */
   #table: Uint32Array;
 
   constructor(firstMain: number, bytesMax: number, entries: number) {
@@ -88,7 +88,7 @@ export class Slab {
     this.#resize(this.count);
   }
 
-  /** The first entry at or behind (main, sub), dead ones included; `count` when there is none. */
+  /** The first entry at or after (main, sub), dead ones included; `count` when there is none. */
   lowerBound(main: number, sub: number, hint: number): number {
     const delta = main - this.firstMain;
     if (delta < 0) return 0;

@@ -7,7 +7,7 @@ import { op, type WasmExports, wasmModule, wasmPageBytes } from "../../../base/i
 const parameters = [op.localGet, 0, op.localGet, 1, op.localGet, 2];
 const code = [...parameters, op.memory, op.copy, 0, 0];
 
-/** Bytes that grow, and are never given back. */
+/** Memory that grows and never shrinks. */
 export class CopyMemory {
   readonly #memory: WasmExports["memory"];
   /** Copies [from, from + length) to `to`, all within `bytes`. */
@@ -22,7 +22,7 @@ export class CopyMemory {
     this.bytes = new Uint8Array(memory.buffer);
   }
 
-  /** Makes it at least so long, and at least twice as long as it was when it must grow. */
+  /** Grows to at least `length` bytes. Each growth at least doubles the size. */
   ensure(length: number): void {
     const { length: before } = this.bytes;
     if (length <= before) return;

@@ -10,9 +10,9 @@ const stagedBytesMax = 2048;
  */
 export class HotWriter {
   readonly #hot: HotRecords;
-  /** By place: the position of its field. */
+  /** The position of each record's field. */
   readonly #positions: Float64Array;
-  /** What is to be copied next: fields in the ring. */
+  /** The next run of fields to copy from the ring. */
   #runStart = 0;
   #runEnd = 0;
   #staged = 0;
@@ -22,7 +22,7 @@ export class HotWriter {
     this.#positions = new Float64Array(placesMax);
   }
 
-  /** Looks for the records of so many revisions; how many are not there. */
+  /** Looks up the records of `count` revisions, and returns how many are missing. */
   find(mains: Float64Array, subs: Float64Array, count: number): number {
     let missing = 0;
     for (let at = 0; at < count; at++) {
@@ -52,7 +52,7 @@ export class HotWriter {
     return this.#runEnd - this.#runStart + this.#staged;
   }
 
-  /** To be called before anything else is written or offered. */
+  /** Must be called before anything else is written or offered. */
   flush(writer: ByteWriter): void {
     this.#endRun(writer);
     this.#runStart = 0;

@@ -19,8 +19,8 @@ const countTag = 0x20;
 /**
  * RangeStream: a range in chunks that aim at a size, all read at the revision of the first
  * (etcdserver/v3_server.go rangeStream). Without an order, but with a target, each chunk is sorted by
- * it; etcd then goes on behind the wrong key, here every key comes once. Between chunks the store may
- * change; a compaction that overtakes the revision ends the stream with `compacted`.
+ * it; etcd then resumes after the wrong key, but here every key comes once. Between chunks the store
+ * may change; a compaction that overtakes the revision ends the stream with `compacted`.
  */
 export class RangeStream {
   readonly #store: Store;
@@ -54,7 +54,7 @@ export class RangeStream {
 
   #pin(): void {
     this.#headerRevision = this.#store.readRevision;
-    // etcd leaves a negative revision unpinned; a stream of several states serves nobody.
+    // etcd leaves a negative revision unpinned. We pin it, so that all chunks show one state.
     if (this.#request.revision <= 0) this.#request.revision = this.#headerRevision;
   }
 

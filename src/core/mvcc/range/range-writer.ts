@@ -49,7 +49,7 @@ interface RangeBounds {
   readonly lengthMax: number;
 }
 
-/** What a range gave; `writeRange` fills it. */
+/** The result of a range, filled in by the writer. */
 export interface RangeOutcome {
   /** Keys written. */
   written: number;
@@ -58,7 +58,7 @@ export interface RangeOutcome {
   count: number;
   /** The last key written, borrowed from the index; empty when there was none. */
   lastKey: Uint8Array;
-  /** It ended early, for its length. */
+  /** The range stopped at the length limit. */
   isCut: boolean;
 }
 
@@ -67,7 +67,7 @@ export class RangeWriter {
   readonly #store: Store;
   readonly #state = new KeyState();
   readonly #view = new KeyValueView();
-  /** Its buffers are made for the first range that fills them. */
+  /** Allocated by the first range that needs it. */
   #gathered: RecordGather | undefined;
 
   constructor(store: Store) {
@@ -75,11 +75,11 @@ export class RangeWriter {
   }
 
   /**
-   * Writes the fields `kvs`, `more` and `count` of the response. A chunk of a stream is only `kvs`,
-   * and is sorted within itself: its limit cuts in key order, so that the next chunk can go on.
-   * The revision read is the request's, or what the store shows at this moment; `pinnedAt` is one that
-   * was readable when the store was pinned. The range ends early where the writer is `lengthMax` long;
-   * only one in key order can be gone on with.
+   * Writes the fields `kvs`, `more` and `count` of the response. A chunk of a stream is only `kvs`, and
+   * is sorted within itself: its limit cuts in key order, so that the next chunk can continue. The
+   * revision read is the request's, or what the store shows at this moment; `pinnedAt` is one that was
+   * readable when the store was pinned. The range ends early where the writer is `lengthMax` long; only
+   * one in key order can be resumed.
    * @throws futureRev, compacted; then nothing is written
    */
   write(
@@ -89,7 +89,7 @@ export class RangeWriter {
     pinnedAt?: number,
     lengthMax = Infinity,
   ): RangeOutcome {
-    // What is read in steps was counted when it began.
+    // A sliced range was counted at its first step.
     if (pinnedAt === undefined) this.#store.counts.ranges++;
     const at = pinnedAt ?? this.#store.revisionToRead(request.revision);
     const end = rangeEndOf(request.rangeEnd);
@@ -118,8 +118,8 @@ export class RangeWriter {
   }
 
   /**
-   * Writes the stored records of a range, as it is now, as fields of `tag`, until so many keys or about
-   * so many bytes are written. Returns where it ended: the next key, a copy, or `end`.
+   * Writes a range's current records as fields of `tag`, up to the key and byte limits. Returns a copy
+   * of the next key, or `end`.
    */
   writeRecords(
     { key, end }: { readonly key: Uint8Array; readonly end: RangeEnd },
@@ -297,10 +297,9 @@ export class RangeWriter {
   }
 
   /**
-   * Keys to be sorted, in key order, from `from` on, until so many were looked at or found, or values
-   * of so many bytes read. `next` is where to go on, undefined behind the last. Where the oldest or the
-   * newest key alone is wanted, no other is held: everybody who waits for a lock or an election asks
-   * for it among all who wait.
+   * Collects keys for sorting, in key order from `from`, up to the limits. `next` is where to resume,
+   * or undefined at the end. If only the oldest or newest key is wanted, no other is held: every waiter
+   * for a lock or an election makes that request.
    */
   gather(request: RangeRequest, range: ItemRange, limits: ItemLimits): GatheredItems {
     const { index, keyCursor } = this.#store;
@@ -356,7 +355,7 @@ export class RangeWriter {
     }
     this.#seek(state);
     const { buffer, start, end } = this.#store.recordCursor;
-    // With room for what ends the answer: else an answer of one key would grow once more for it.
+    // Reserve room for the closing fields, so that a one-key answer does not grow twice.
     writer.ensure(end - start + rangeEndBytes);
     writer.bytesField(kvsTag, buffer, start, end);
   }

@@ -14,7 +14,7 @@ export const gatherKeysMax = 8192;
 
 /** Revisions further apart than this on average share no pages: they are read as they come. */
 const spreadMax = 16;
-/** What is held of records before they are written in the keys' order. */
+/** Most bytes of records buffered before they are written in key order. */
 const heldBytesMax = 4 << 20;
 /** The fields of records are put together here, below what is held, before they go to the writer. */
 const fieldsBytes = 1 << 16;
@@ -37,7 +37,7 @@ export class RecordGather {
   readonly #mains = new Float64Array(gatherKeysMax);
   readonly #subs = new Float64Array(gatherKeysMax);
   readonly #entries = new Float64Array(gatherKeysMax);
-  /** By distance from the least revision: the place it was added last, plus one. */
+  /** Indexed by distance from the lowest revision: the last position added for it, plus one. */
   #places = new Int32Array(0);
   /** The place, plus one, that was added before with the same revision. */
   readonly #same = new Int32Array(gatherKeysMax);
@@ -72,7 +72,7 @@ export class RecordGather {
     this.#ascends = true;
   }
 
-  /** `entry` is the key's, which `entryOf` tells. */
+  /** `entry` is the key's index entry, which `entryOf` returns later. */
   add(main: number, sub: number, entry: Ref): void {
     const at = this.count++;
     this.#entries[at] = entry;
@@ -174,15 +174,15 @@ export class RecordGather {
   #writeLong(at: number, held: Uint8Array, writer: ByteWriter): void {
     const start = this.#starts[at]!;
     if (start !== 0) return writer.bytesField(this.#tag, held, start, this.#ends[at]!);
-    // It is not held.
+    // This record is not buffered.
     const cursor = this.#cursor;
     this.#seek(at, false);
     writer.bytesField(this.#tag, cursor.buffer, cursor.start, cursor.end);
   }
 
   /**
-   * Reads the records in revision order; where they lie, `#starts` (0: nowhere) and `#ends` say. False
-   * when they are so long that reading them twice would be dearer than their order.
+   * Buffers the records in revision order, at `#starts` (0 if not held) and `#ends`. Returns false if
+   * they are so long that reading them twice costs more than the order saves.
    */
   #hold(count: number): boolean {
     this.#sort(count);

@@ -10,7 +10,7 @@ import { isSorted, sortedItemsMax } from "./range-options.ts";
 
 /** A range of no more keys is read at once. */
 const slicedFromKeys = 512;
-/** One step reads about so much: a millisecond or two. */
+/** Limits of one step of 1 to 2 ms. */
 const stepKeysMax = 4096;
 const stepBytesMax = 1024 * 1024;
 /** Until the size of a key is known. */
@@ -95,7 +95,7 @@ export class SlicedRange {
     this.#store.unpin();
   }
 
-  /** Reads so many keys, or bytes, at most; returns how many keys. */
+  /** Reads up to either limit, and returns the number of keys. */
   #readSome(keysMax: number, bytesMax: number): number {
     const { body } = this;
     const { ranges } = this.#store;
@@ -122,7 +122,7 @@ export class SlicedRange {
     if (!more || this.#left === 0) {
       writeRangeEnd(body.room(rangeEndBytes), more, this.#count);
       this.#isRead = true;
-      // What is held needs the store no more.
+      // A fully buffered answer no longer needs the store.
       if (body.isHeld) this.close();
     }
     return written;

@@ -8,7 +8,7 @@ import { rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
 import { compareItems, type RangeItem, sortItems } from "./sorted-range.ts";
 import { sortedItemsMax } from "./range-options.ts";
 
-/** One step gathers and sorts, or merges and writes, about so much: some milliseconds. */
+/** Limits of one sorting or merging step of a few milliseconds. */
 const runItemsMax = 4096;
 const lookedAtMax = 32_768;
 const mergedItemsMax = 4096;
@@ -19,7 +19,7 @@ const itemBytes = 1024;
 /** Items in order, of which some are written already. */
 interface Run {
   readonly items: readonly RangeItem[];
-  /** Its place among the runs, which is that of its keys. */
+  /** The run's position, which follows key order. */
   readonly place: number;
   at: number;
 }
@@ -148,7 +148,7 @@ export class SlicedSort {
     const { body } = this;
     const more = this.#gathered > this.#written;
     writeRangeEnd(body.room(rangeEndBytes), more, this.#count);
-    // What is held needs the store no more.
+    // A fully buffered answer no longer needs the store.
     if (body.isHeld) this.close();
   }
 }

@@ -14,8 +14,8 @@ const loopBytesMax = 24;
 let pool: Uint8Array = new Uint8Array(0);
 let poolUsed = 0;
 
-// Buffers of large messages that were given back. Each new one would count as memory outside the
-// heap, and a full collection comes with every few dozen megabytes of that.
+// Released buffers of large messages are reused. New ones count as external memory, and every few dozen
+// megabytes of that trigger a full garbage collection.
 const spareBytesMax = 8 << 20;
 const sparesBytesMax = 24 << 20;
 const spares: Uint8Array[] = [];
@@ -45,7 +45,7 @@ function giveBack(buffer: Uint8Array): void {
   sparesBytes += length;
 }
 
-/** Where in `pool` so many bytes are free; they are now taken. */
+/** Reserves bytes in `pool` and returns their offset. */
 function takeFromPool(bytes: number): number {
   // A place between two bytes would be no place: what is written there is lost.
   assert(Number.isInteger(bytes), "bytes are whole");

@@ -1,7 +1,7 @@
 import { assert } from "../../../base/index.ts";
 import { ByteWriter } from "./byte-writer.ts";
 
-/** One piece is about so long. Longer is only what a single write made so. */
+/** Target size of a piece. Only a single large write makes one longer. */
 export const pieceBytes = 1024 * 1024;
 /** Bytes of a message that are held. The rest is written again when the client takes it. */
 const heldBytesDefault = 32 * 1024 * 1024;
@@ -16,12 +16,12 @@ export interface LatePiece {
 }
 
 /**
- * A large message in pieces of memory: it neither grows as one nor is ever copied as a whole, and its
- * memory can be given back as it is sent. Its first piece has the headroom of a `ByteWriter`.
+ * A large message in several buffers. It is never copied whole, and each buffer can be released once
+ * sent. Its first piece has the headroom of a `ByteWriter`.
  */
 export class PiecedWriter {
   readonly #pieces: (ByteWriter | LatePiece)[];
-  /** In all pieces but the last. */
+  /** Bytes in all pieces but the last. */
   #bytesBefore = 0;
   /** Bytes in late pieces. */
   #lateBytes = 0;
@@ -73,7 +73,7 @@ export class PiecedWriter {
     return writer;
   }
 
-  /** Where to write next what will be about so long; to be asked again before each such write. */
+  /** Returns a writer with room for about `bytes`. Call it again before each write. */
   room(bytes: number): ByteWriter {
     const last = this.#last;
     if (last instanceof ByteWriter && (last.length === 0 || last.length + bytes <= pieceBytes)) {
@@ -85,7 +85,7 @@ export class PiecedWriter {
     return writer;
   }
 
-  /** What comes next is to be written when it is wanted. */
+  /** Appends a piece that is written only when it is needed. */
   addLate(piece: LatePiece): void {
     if (piece.length === 0) return;
     this.#add(piece);
@@ -108,7 +108,7 @@ export class PiecedWriter {
     other.release();
   }
 
-  /** Gives the memory back, of pieces too whose memory was given back before. */
+  /** Releases all memory. Pieces may have been released before. */
   release(): void {
     for (const piece of this.#pieces) if (piece instanceof ByteWriter) piece.release();
   }

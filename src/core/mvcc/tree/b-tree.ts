@@ -81,7 +81,7 @@ export class BTree {
     return path.position < words[base]! ? words[base + leafRefs + path.position]! : 0;
   }
 
-  /** How many live keys stand before `path`. */
+  /** How many live keys come before `path`. */
   rank(path: TreePath): number {
     let total = liveBefore(
       this.leaves.words(path.leaf),
@@ -224,7 +224,7 @@ export class BTree {
     return false;
   }
 
-  /** Splits the full leaf at `path`, into which `key` is to go. */
+  /** Splits the full leaf at `path`, into which `key` will go. */
   #splitLeaf(key: Uint8Array, path: TreePath): void {
     const left = path.leaf;
     const right = this.leaves.allocate();
@@ -342,7 +342,7 @@ export class BTree {
     const rightId = parent.children[leftIndex + 1]!;
     const right = this.inners[rightId]!;
     if (left.count + right.count > mergedMax) return;
-    // The parent's separator comes down to stand before the right node's first child.
+    // The parent's separator comes down before the right node's first child.
     right.separators[0] = parent.separators[leftIndex + 1]!;
     right.moveTo(left, 0);
     this.separators.refresh(left);

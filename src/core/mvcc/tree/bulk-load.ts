@@ -17,7 +17,7 @@ const subMask = 0x3fff_ffff;
 
 interface Child {
   readonly id: number;
-  /** What stands before it, where something does. */
+  /** The separator before this node, if any. */
   readonly separator: Ref;
   readonly live: number;
   readonly newest: number;

@@ -10,8 +10,8 @@ class Block {
 }
 
 /**
- * What compaction will remove, noted when it became removable: first in, first out, by ascending
- * main revision. Compaction thereby costs what there is to remove, not what there is.
+ * Records that compaction will remove, queued in revision order as they become removable. Compaction
+ * thus costs time only for what it removes.
  */
 export class GarbageQueue {
   readonly #blocks: Block[] = [];

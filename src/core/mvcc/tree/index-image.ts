@@ -15,7 +15,7 @@ const versionMax = 0xffff_fffe;
 const nodeUnits = 4;
 
 /**
- * Writes the image in steps while the index goes on: what is newer than `revision` is passed over.
+ * Writes the image in steps while the index stays in use. Changes after `revision` are skipped.
  * Compaction must delete nothing until it is done.
  */
 export class IndexImageWriter {
@@ -23,7 +23,7 @@ export class IndexImageWriter {
   readonly #revision: number;
   readonly #compacted: number;
   readonly #cursor: TreeCursor;
-  /** Full blocks, to be taken away by whoever calls `step`. */
+  /** Finished blocks. The caller of `step` takes them. */
   readonly blocks: Uint8Array[] = [];
   #bytes = new Uint8Array(imageBlockBytes);
   #words = new Uint32Array(this.#bytes.buffer);

@@ -11,13 +11,13 @@ import { assert } from "../../../base/index.ts";
 import { type Arena, chunkMask, chunkOf, type Ref } from "./arena.ts";
 import type { KeyState } from "./key-state.ts";
 
-/** Where the key's length and bytes stand in an entry. */
+/** Offset of the key's length and bytes in an entry. */
 export const entryKeyOffset = 28;
 const nodeBytes = 32;
 const deadFlag = 0x8000_0000;
 const leasedFlag = 0x4000_0000;
 const subMask = 0x3fff_ffff;
-/** A version that 32 bits cannot hold stands in a map beside the arena. */
+/** A version that 32 bits cannot hold is kept in a map beside the arena. */
 const versionElsewhere = 0xffff_ffff;
 
 export class KeyIndex {

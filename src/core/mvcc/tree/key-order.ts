@@ -40,7 +40,7 @@ export function headOf(bytes: Uint8Array, start: number, length: number, at: num
   return head >>> 0;
 }
 
-/** At least so many bytes two heads have in common; a zero may stand for a missing byte. */
+/** A lower bound of the bytes that two heads share. A zero may be padding. */
 export function sharedHead(head: number, other: number): number {
   const same = Math.clz32(head ^ other) >>> 3;
   for (let index = 0; index < same; index++) {

@@ -1,8 +1,8 @@
 import type { Ref } from "./arena.ts";
 
 /**
- * What the index knows of one key at one revision. A scratch object: whoever asks brings it and
- * reads it before asking again, so that a range of many keys allocates nothing.
+ * The index's data for one key at one revision. Callers reuse one such object, so a large range
+ * allocates nothing.
  */
 export class KeyState {
   /** The key's entry; stays good while the key is in the index. */

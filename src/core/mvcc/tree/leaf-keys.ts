@@ -13,7 +13,7 @@ export class LeafKeys {
     this.#leaves = leaves;
   }
 
-  /** Order of `key` and an entry's that share at least `from` bytes; tells `shared`. */
+  /** Compares `key` with an entry's key, given `from` shared bytes. Sets `shared`. */
   compare(key: Uint8Array, from: number, entry: Ref): number {
     const { arena } = this.#keys;
     const chunk = chunkOf(entry);

@@ -27,7 +27,7 @@ export class Separators {
     this.#arena.free(ref, 4 + length);
   }
 
-  /** Order of `key` and a separator that share at least `from` bytes; tells `shared`. */
+  /** Compares `key` with a separator, given `from` shared bytes. Sets `shared`. */
   compare(key: Uint8Array, from: number, ref: Ref): number {
     const chunk = chunkOf(ref);
     const word = (ref & chunkMask) << 1;

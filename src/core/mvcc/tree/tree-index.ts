@@ -82,7 +82,7 @@ export class TreeIndex {
     this.#delete(this.#path, main, sub, before);
   }
 
-  /** As `tombstone`, of the key a cursor stands on; the cursor may go on. */
+  /** Like `tombstone`, for the cursor's key. The cursor stays valid. */
   tombstoneAt(cursor: TreeCursor, main: number, sub: number, before: KeyState): void {
     assertSub(sub);
     this.#delete(cursor.place, main, sub, before);

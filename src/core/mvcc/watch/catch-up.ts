@@ -10,7 +10,7 @@ import type { WatchSource } from "./source.ts";
 import { Place, type Watcher } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";
 
-// Sweeps at different depths, so that who is a little behind need not wait for who is far behind.
+// Several sweeps run, so a watcher that is slightly behind does not wait for one that is far behind.
 const sweepsMax = 8;
 // A watcher this close above a sweep rides with it; a watcher this close to the present may take
 // the last free sweep, which is kept for such.
@@ -23,17 +23,17 @@ const moveUnits = 4;
 const sliceBytesMax = 1024 * 1024;
 // Changes gathered, each counted for every group it matches.
 const slicePendingMax = 4000;
-// A slice goes past its end by so much for the sake of a revision; a larger one takes several slices, and
-// is delivered whole behind the last.
+// A slice may exceed its limit by this factor to finish a revision. A larger revision takes several
+// slices and is delivered whole after the last.
 const overrun = 2;
 
 interface Sweep {
   /** Everything below this revision has been read for its riders. */
   position: number;
-  /** Changes of that revision that have been read, too; who comes now begins behind it. */
+  /** Changes of that revision already read. A watcher that joins now starts after the revision. */
   sub: number;
   readonly riders: WatcherIndex;
-  /** What was read and not delivered. */
+  /** Events read but not yet delivered. */
   readonly fanout: Fanout;
 }
 
@@ -72,15 +72,15 @@ export class CatchUp {
   }
 
   /**
-   * Takes in a watcher that is behind and stands in no list. Nothing is sent before `run`, so that
-   * a new watcher is acknowledged first.
+   * Adds a watcher that is behind and is in no list. Nothing is sent before `run`, so that a new
+   * watcher is acknowledged first.
    */
   enter(watcher: Watcher): void {
     watcher.place = Place.waiting;
     this.#entering.add(watcher);
   }
 
-  /** Lets go of a watcher that waits for a sweep. */
+  /** Removes a watcher that waits for a sweep. */
   forget(watcher: Watcher): void {
     this.#entering.delete(watcher);
     this.#waiting.delete(watcher);
@@ -92,8 +92,8 @@ export class CatchUp {
    */
   run(budget: number): boolean {
     let left = budget - moveUnits * this.#seatEntering(Math.ceil(budget / moveUnits));
-    // Sweeps set out when everybody who came together is seated, so that history is read once for
-    // all of them; but newcomers without end do not keep them from setting out.
+    // Start sweeps once all watchers that arrived together are assigned, so history is read once. The
+    // count keeps endless arrivals from delaying the start.
     if (this.#entering.size > 0 && ++this.#seatings < seatingsMax) return true;
     this.#seatings = 0;
     while (left > 0 && this.#sweeps.length > 0) {
@@ -125,7 +125,7 @@ export class CatchUp {
   #join(watcher: Watcher): void {
     if (watcher.nextRevision < this.#source.compactedRevision) return this.#end(watcher);
     const head = this.#source.currentRevision;
-    // One that starts in the future has nothing to read and rides with those who arrive.
+    // A watcher that starts in the future has nothing to read, and joins at the head.
     const from = Math.min(watcher.nextRevision, head + 1);
     const below = this.#sweepBelow(from);
     if (below !== undefined && from - below.position <= nearRevisions) {
@@ -214,10 +214,10 @@ export class CatchUp {
     return settled.length;
   }
 
-  /** Compaction passed the sweep: riders who needed what is gone end, the others go on. */
+  /** Compaction overtook the sweep. Watchers that needed the removed history end; the others continue. */
   #skipCompacted(sweep: Sweep): void {
     const compacted = this.#source.compactedRevision;
-    // The rest of a revision that was half read is gone: nobody gets half of it.
+    // The rest of a half-read revision is gone, so drop the first half too.
     sweep.fanout.drop();
     sweep.sub = 0;
     for (const watcher of sweep.riders.take(Number.MAX_SAFE_INTEGER)) {

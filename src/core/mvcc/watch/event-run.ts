@@ -11,7 +11,7 @@ export interface EncodedEvent {
   readonly tombstone: boolean;
   /** Without prev_kv; undefined when no receiver wanted it so. */
   readonly plain: Uint8Array | undefined;
-  /** With prev_kv; undefined when no receiver wanted it so. */
+  /** The frame with prev_kv; undefined if no watcher wants it. */
   readonly withPrevious: Uint8Array | undefined;
 }
 
@@ -19,7 +19,7 @@ export interface EncodedEvent {
 export interface EventRun {
   /** The revision of the first event. */
   readonly firstRevision: number;
-  /** The revision the response's header bears. */
+  /** The revision in the response's header. */
   readonly headerRevision: number;
   /** One frame an event: tag, length and Event message. */
   readonly frames: readonly Uint8Array[];
@@ -93,9 +93,9 @@ function frame(
 }
 
 /**
- * The runs a watcher with these options receives of `events` from revision `from` on: none when all
- * is filtered away, otherwise whole revisions, more than one to a run only while it stays small.
- * The header of the last run bears `coveredRevision`; without one, each bears its last event's.
+ * Groups the events from revision `from` on into runs, filtered by a watcher's options. A run holds
+ * whole revisions, and several only while it is small. The last run's header has `coveredRevision` if
+ * given. Otherwise a header has the revision of its last event.
  */
 export function runsOf(
   events: readonly EncodedEvent[],

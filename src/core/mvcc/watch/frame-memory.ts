@@ -20,13 +20,13 @@ export class FrameMemory {
     return this.#chunk.subarray(this.#used - length, this.#used);
   }
 
-  /** Leaves what was allocated to whoever holds frames. */
+  /** Abandons the current memory, so that existing frames stay valid. */
   leave(): void {
     this.#chunk = new Uint8Array(0);
     this.#used = 0;
   }
 
-  /** Nobody holds a frame any more. */
+  /** Reuses the memory. No frame may still be in use. */
   reset(): void {
     this.#used = 0;
   }

@@ -13,7 +13,7 @@ import { WatcherIndex } from "./watcher-index.ts";
 const pendingBytesMax = 4 * 1024 * 1024;
 const pendingCountMax = 20_000;
 const progressIntervalMinMs = 100;
-// With longer ones a heartbeat's lateness matters to nobody.
+// Longer progress intervals can rely on the heartbeat's turns.
 const tickedIntervalMs = 1000;
 // A timer may come a fraction early.
 const timerEarlyMs = 1;
@@ -73,8 +73,8 @@ export class WatchHub {
   }
 
   /**
-   * One revision has been made: the changes of it, in order. They are copied as far as somebody
-   * watches; nothing is delivered before `flush`, unless a turn publishes megabytes.
+   * Takes a new revision's changes, in order, and copies those that are watched. Delivery waits for
+   * `flush`, unless a turn publishes megabytes.
    */
   publish(revision: number, events: readonly StoreEvent[]): void {
     assert(revision > this.#revision, "revisions are published once, in order");
@@ -86,8 +86,8 @@ export class WatchHub {
   }
 
   /**
-   * As `publish`, of a revision with very many changes, all within `range`: whoever watches there reads
-   * them from the store, in slices.
+   * Like `publish`, for very many changes within `range`. Watchers of that range read them from the
+   * store, in slices.
    */
   publishLarge(
     revision: number,
@@ -134,7 +134,7 @@ export class WatchHub {
     this.#expectProgress(nextMs);
   }
 
-  /** The store was replaced by a snapshot: every watcher goes on from where it is, by reading. */
+  /** A snapshot replaced the store. Every watcher catches up from history. */
   storeReplaced(): void {
     this.flush();
     const from = this.#revision + 1;
@@ -255,7 +255,7 @@ export class WatchHub {
   }
 }
 
-/** Its next due time after now: one that came late moves none after it (as Go's time.Ticker). */
+/** The next due time after now. A late notification does not shift later ones, as with Go's time.Ticker. */
 function nextDueMs({ progressDueMs, progressPeriodMs }: WatchStream, nowMs: number): number {
   const periods = Math.floor((nowMs - progressDueMs) / progressPeriodMs) + 1;
   return progressDueMs + periods * progressPeriodMs;

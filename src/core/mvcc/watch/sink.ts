@@ -1,10 +1,10 @@
 import type { EventRun } from "./event-run.ts";
 
 /**
- * What carries one stream's responses to its client. The hub never keeps a response that the
- * carrier will not take: it looks at `ready` first and remembers only where to go on.
+ * Carries one stream's responses to its client. The hub checks `ready` first. If it is false, the hub
+ * keeps only the revision to resume from.
  *
- * A carrier whose `ready` turned false must call `WatchStream.drained()` once it is true again.
+ * The sink must call `WatchStream.drained()` when `ready` becomes true again.
  */
 export interface WatchSink {
   /** Whether the carrier takes more events now. */

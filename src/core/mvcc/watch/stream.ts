@@ -4,7 +4,7 @@ import { keyText, openEnd, singleKey } from "./key-text.ts";
 import type { WatchSink } from "./sink.ts";
 import { option, Place, Watcher } from "./watcher.ts";
 
-/** What a client asks to watch. Bytes are borrowed. */
+/** A client's watch request. Bytes are borrowed. */
 export interface WatchSpec {
   /** Empty stands for the smallest key, one zero byte. */
   readonly key: Uint8Array;
@@ -37,7 +37,7 @@ export interface StreamHost {
   admit(watcher: Watcher, startRevision: number): void;
   /** Takes up again a watcher that was parked. */
   resume(watcher: Watcher): void;
-  /** Takes a watcher out of whatever list of the hub it stands in. */
+  /** Takes a watcher out of whatever list of the hub it is in. */
   dismiss(watcher: Watcher): void;
   flush(): void;
   /** Asserts that no delivery is under way. */
@@ -110,7 +110,7 @@ export class WatchStream {
   requestProgress(): void {
     this.#host.assertQuiet();
     if (this.#closed) return;
-    // What was published before the request must be on its way before the answer is.
+    // Earlier events must be sent before the progress answer.
     this.#host.flush();
     if (!this.sink.ready) {
       this.#progressWanted = true;
@@ -144,7 +144,7 @@ export class WatchStream {
     });
   }
 
-  /** Keeps a watcher that stands in no list, to go on at `nextRevision` when the sink drains. */
+  /** Keeps a watcher that is in no list, to resume at `nextRevision` when the sink drains. */
   park(watcher: Watcher, nextRevision: number): void {
     if (watcher.place === Place.synced) {
       this.behindCount++;

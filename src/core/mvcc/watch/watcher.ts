@@ -45,8 +45,8 @@ export class Watcher {
   options: number;
   place: Place = Place.waiting;
   /**
-   * No event below this revision is given to it. Exact while it is parked or waiting; a lower bound
-   * while it is synced or riding, where the index it stands in says the rest.
+   * The watcher gets no event below this revision. The value is exact while it is parked or waiting.
+   * While it is synced or riding, it is only a lower bound.
    */
   nextRevision: number;
   group: WatcherGroup | undefined = undefined;

@@ -52,7 +52,7 @@ export function changeEntry(change: AnyConfChange | undefined, tag?: unknown): E
     : newEntry(EntryType.EntryConfChange, encodeConfChange(change), tag);
 }
 
-/** The change in an entry, or undefined when its bytes are none that has a meaning. */
+/** Decodes an entry's configuration change; undefined if it is invalid. */
 export function decodeChange(entry: Entry): AnyConfChange | undefined {
   try {
     const change =

@@ -1,5 +1,5 @@
-// One step from a configuration to the next. Nothing is changed here: a new configuration and new
-// progress are made and checked, or the reason is told why they cannot be (confchange/confchange.go).
+// Computes the next configuration and progress, or the reason for refusing the change. The inputs are
+// not modified (confchange/confchange.go).
 import { type Id64, zeroId } from "../../../base/index.ts";
 import { ConfChangeType, type ConfChangeSingle } from "../messages.ts";
 import { isJointVoter } from "../quorum/joint.ts";
@@ -7,7 +7,7 @@ import { type Configuration, copyConfiguration, isJoint } from "../tracker/confi
 import { Progress } from "../tracker/progress.ts";
 import type { ProgressMap, ProgressTracker } from "../tracker/tracker.ts";
 
-/** What a change leads to, or in `refusal` why it cannot be made, in the words of etcd's raft. */
+/** The result of a change, or in `refusal` the error text of etcd's raft. */
 export type ChangeOutcome =
   | { readonly config: Configuration; readonly progress: ProgressMap; readonly refusal?: undefined }
   | { readonly refusal: string };
@@ -46,7 +46,7 @@ export class Changer {
     return draft.finish();
   }
 
-  /** Drops the outgoing half; who voted only there leaves, or becomes the learner it was to be. */
+  /** Drops the outgoing half. A node that voted only there leaves, or becomes a learner as planned. */
   leaveJoint(): ChangeOutcome {
     const draft = this.#draft();
     const { config, progress } = draft;
@@ -152,7 +152,7 @@ class Draft {
   }
 
   #track(id: Id64, { isLearner }: { isLearner: boolean }): void {
-    // Probing begins at our last entry: the first refusal tells where its log really ends.
+    // Probing begins at our last entry: the first refusal shows where the follower's log really ends.
     const next = Math.max(this.#lastIndex, 1);
     const progress = new Progress(id, next, this.#tracker.newInflights(), isLearner);
     // A newcomer counts as active, else a quorum check could come before its first answer.

@@ -1,5 +1,5 @@
-// From the stored form of a configuration back to the configuration, by the very steps that could
-// have made it, so that no state can be restored that no change leads to (confchange/restore.go).
+// Rebuilds a stored configuration by replaying changes, so only reachable states can be restored
+// (confchange/restore.go).
 import type { Id64 } from "../../../base/index.ts";
 import { ConfChangeType, type ConfChangeSingle, type ConfState } from "../messages.ts";
 import { ProgressTracker } from "../tracker/tracker.ts";

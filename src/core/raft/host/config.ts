@@ -1,4 +1,4 @@
-// What a node is started with.
+// The settings of a raft node.
 import { assert, type Id64, type RandomSource, zeroId } from "../../../base/index.ts";
 import { noLimit } from "../log/entry-size.ts";
 import type { Storage } from "../log/storage.ts";
@@ -17,7 +17,7 @@ export interface Config {
   readonly id: Id64;
   /** Without news of a leader for this many ticks, up to twice as many, a follower campaigns. */
   readonly electionTicks: number;
-  /** A leader shows itself every so many ticks; fewer than `electionTicks`, a tenth is good. */
+  /** Ticks between heartbeats. It must be below `electionTicks`; a tenth works well. */
   readonly heartbeatTicks: number;
   readonly storage: Storage;
   /** Draws the election timeouts. */
@@ -38,19 +38,19 @@ export interface Config {
   readonly inflightBytesMax?: number;
   /** A leader that does not hear of a quorum steps down; followers of a live one do not vote. */
   readonly checkQuorum?: boolean;
-  /** Ask who would vote before a term is begun (raft thesis 9.6). */
+  /** Run a pre-vote before starting a new term (raft thesis 9.6). */
   readonly preVote?: boolean;
   /**
    * Followers of a leader that fell silent campaign one after another by their ids, the first soon
-   * after the election timeout, not by chance. Only with `preVote`; not in Go's raft.
+   * after the election timeout, not at random. Only with `preVote`; not in Go's raft.
    */
   readonly rankedElections?: boolean;
   readonly readOnlyOption?: ReadOnlyOption;
   /** Followers drop proposals where they would send them on to the leader. */
   readonly disableProposalForwarding?: boolean;
   /**
-   * Take configuration changes that do not seem to fit the present configuration. Only for those
-   * who check them above raft: one that does not fit when it is applied stops the node.
+   * Accept configuration changes without validation. The host must then check them, because an invalid
+   * one stops the node when it is applied.
    */
   readonly disableConfChangeValidation?: boolean;
   /** A leader that is removed or becomes a learner steps down. */
@@ -62,7 +62,7 @@ export interface Config {
 /** The settings with every default filled in. */
 export type Settings = Required<Omit<Config, "observer">> & Pick<Config, "observer">;
 
-/** Checks the settings; the facts are stated in the words of etcd's raft. */
+/** Validates the settings, with the error texts of etcd's raft. */
 export function settingsOf(config: Config): Settings {
   assert(config.id !== zeroId, "cannot use none as id");
   assert(!isLocalTarget(config.id), "cannot use local target as id");

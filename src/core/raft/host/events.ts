@@ -1,5 +1,5 @@
-// What a node tells about itself while it works, for the host's log and metrics. The core has no
-// words of its own: the host makes etcd's log lines of these. Nothing here happens per entry.
+// Events for the host's log and metrics. The host turns them into etcd's log lines. No event occurs per
+// entry.
 import type { Id64 } from "../../../base/index.ts";
 import type { MessageType } from "../messages.ts";
 import type { Configuration } from "../tracker/configuration.ts";
@@ -9,16 +9,16 @@ import type { DropReason } from "./refusal.ts";
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 
 export type RaftEvent =
-  /** It has a new role, or the same one in a new term. */
+  /** The node has a new role, or the same one in a new term. */
   | { readonly kind: "role"; readonly role: Role; readonly term: number; readonly lead: Id64 }
   | { readonly kind: "election started"; readonly term: number }
-  /** It was to campaign and must not. */
+  /** The node was asked to campaign but may not. */
   | {
       readonly kind: "election refused";
       readonly reason: "not promotable" | "configuration change not applied";
     }
   | { readonly kind: "vote requested"; readonly to: Id64; readonly request: MessageType }
-  /** A vote came, its own included; so many are in. */
+  /** A vote arrived, possibly the node's own. The event has the current tally. */
   | {
       readonly kind: "vote received";
       readonly from: Id64;
@@ -27,7 +27,7 @@ export type RaftEvent =
       readonly grantedCount: number;
       readonly rejectedCount: number;
     }
-  /** It was asked for its vote; "leased" means that it follows a live leader and did not answer. */
+  /** The node was asked for its vote; "leased" means that it follows a live leader and did not answer. */
   | {
       readonly kind: "vote asked";
       readonly from: Id64;

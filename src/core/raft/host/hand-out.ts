@@ -19,7 +19,7 @@ export class HandOut {
   readonly #appliable: { readonly allowUnstable: boolean };
   #lastSoftState: SoftState;
   #lastHardState: HardState;
-  /** What the node is to be told once the Ready under way is done. Synchronous form only. */
+  /** Messages for this node, due when the current Ready is done. Synchronous form only. */
   #answers: Message[] = [];
 
   constructor(raft: RaftState) {
@@ -88,7 +88,7 @@ export class HandOut {
     return ready;
   }
 
-  /** What the node is to be told now that the last Ready is saved and applied. */
+  /** Returns the messages for this node that waited for the last Ready to be saved and applied. */
   takeAnswers(): readonly Message[] {
     assert(!this.#isAsync, "Advance must not be called when using AsyncStorageWrites");
     const answers = this.#answers;
@@ -96,7 +96,7 @@ export class HandOut {
     return answers;
   }
 
-  /** Adds the messages that wait for the disk, and what this node is to be told when it is done. */
+  /** Adds the messages that wait for the disk, including those addressed to this node. */
   #collect(work: Ready): void {
     const raft = this.#raft;
     const { committedEntries, messages } = work;

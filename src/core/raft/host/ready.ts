@@ -22,12 +22,12 @@ export interface SoftState {
 export interface Ready {
   /** Undefined when it is as before. */
   readonly softState: SoftState | undefined;
-  /** To be saved with the entries; undefined when it is as before. */
+  /** Save it with the entries. Undefined if unchanged. */
   readonly hardState: HardState | undefined;
   readonly readStates: readonly ReadState[];
-  /** To be appended to the log, replacing what is there from the first of them on. */
+  /** Entries to append. They replace the log from their first index on. */
   readonly entries: Entry[];
-  /** To be saved in place of the whole log. */
+  /** A snapshot that replaces the whole log. */
   readonly snapshot: Snapshot | undefined;
   readonly committedEntries: Entry[];
   readonly messages: Message[];

@@ -1,5 +1,5 @@
-// Why a node did not take what it was given. A refusal is an answer, not an exception: the host
-// tells the proposer, or forgets the message.
+// Reasons for which a node refuses input. They are returned, not thrown. The host reports one to the
+// proposer, or drops the message.
 
 /** Why a proposal was dropped; the proposer may try again, here or elsewhere. */
 export type DropReason =
@@ -24,7 +24,7 @@ export type Refusal =
   | { readonly kind: "local message"; readonly message: string }
   /** No working node could have sent this message. */
   | { readonly kind: "malformed message"; readonly message: string }
-  /** A response came from someone who is not in the configuration. */
+  /** A response came from a node that is not in the configuration. */
   | { readonly kind: "peer not found"; readonly message: string };
 
 const dropped = (reason: DropReason): DroppedProposal => ({

@@ -11,13 +11,13 @@ export interface BasicStatus {
   readonly hardState: HardState;
   readonly softState: SoftState;
   readonly applied: number;
-  /** To whom leadership is being handed over, or zero. */
+  /** The target of a leadership transfer, or zero. */
   readonly leadTransferee: Id64;
 }
 
 export interface Status extends BasicStatus {
   readonly config: Configuration;
-  /** By ascending id; empty unless this node leads. */
+  /** Each node's progress, by ascending id; empty unless this node leads. */
   readonly progress: ReadonlyMap<Id64, ProgressStatus>;
 }
 

@@ -69,7 +69,7 @@ export function storageApply(raft: RaftState, entries: Entry[]): Message {
   return message;
 }
 
-/** Tells this node that the entries are applied. */
+/** The message that tells this node that the entries are applied. */
 export function storageApplyResponse(raft: RaftState, entries: Entry[]): Message {
   const message = newMessage(MessageType.MsgStorageApplyResp, raft.id);
   message.from = localApplyThread;

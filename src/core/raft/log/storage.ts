@@ -1,9 +1,9 @@
-// The port through which raft reads what was made durable. It only reads: what is to be written
-// leaves in each Ready (storage.go). All calls are synchronous.
+// The synchronous, read-only port to raft's durable state (storage.go). Writes leave through each
+// Ready.
 import type { ConfState, Entry, HardState, Snapshot } from "../messages.ts";
 
 export interface Storage {
-  /** What was saved last; no hard state at all is the zero one. Asked for once, at the start. */
+  /** The last saved state, read once at the start. A missing hard state counts as zero. */
   initialState(): { readonly hardState: HardState | undefined; readonly confState: ConfState };
 
   /**
@@ -25,7 +25,7 @@ export interface Storage {
   snapshot(): Snapshot | undefined;
 }
 
-/** Why a storage did not do as it was told, in the words of etcd's raft. */
+/** Storage errors, with the texts of etcd's raft. */
 export const storageRefusals = {
   compacted: "requested index is unavailable due to compaction",
   snapshotOutOfDate: "requested index is older than the existing snapshot",

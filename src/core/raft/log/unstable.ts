@@ -41,7 +41,7 @@ export class Unstable {
     return this.#inProgress < this.#entries.next;
   }
 
-  /** The entries nobody has begun to write. */
+  /** The entries whose write has not begun. */
   nextEntries(): Entry[] {
     return this.#entries.slice(this.#inProgress, this.#entries.next, noLimit);
   }

@@ -1,4 +1,4 @@
-// What a majority of one set of voters has agreed on.
+// Commit index and vote result for a majority of one set of voters.
 import type { Id64 } from "../../../base/index.ts";
 
 /** Voters that decide by majority: their ids, or what is known of them. */
@@ -6,13 +6,13 @@ export interface Voters<Voter> extends Iterable<Voter> {
   readonly size: number;
 }
 
-/** A set of voters that decides by majority. The empty set never stands in the way of a joint one. */
+/** A set of voters that decides by majority. The empty set never blocks a joint quorum. */
 export type MajorityConfig = ReadonlySet<Id64>;
 
 /** "pending" means that the votes still missing can turn it either way. */
 export type VoteResult = "pending" | "lost" | "won";
 
-/** What a voter has acknowledged, or undefined when nothing is known of it. */
+/** Returns the index that a voter has acknowledged, or undefined if unknown. */
 export type AckedIndex<Voter = Id64> = (voter: Voter) => number | undefined;
 
 /** A voter's vote, or undefined while it is missing. */

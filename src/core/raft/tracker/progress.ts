@@ -20,13 +20,13 @@ export class Progress {
   state: ProgressState = "probe";
   /** In state "snapshot": the index of the one sent. Then next is one more. Otherwise zero. */
   pendingSnapshot = 0;
-  /** Whether it was heard of since the last quorum check. */
+  /** Whether the follower has answered since the last quorum check. */
   recentActive = false;
   /** Set while nothing may be sent before a heartbeat is answered. */
   appendPaused = false;
   isLearner: boolean;
   readonly inflights: Inflights;
-  /** The highest commit index told to the follower, as far as it is known to matter. */
+  /** The highest commit index sent to the follower, as far as it is known to matter. */
   #sentCommit = 0;
 
   constructor(id: Id64, next: number, inflights: Inflights, isLearner: boolean) {

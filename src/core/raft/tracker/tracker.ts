@@ -20,7 +20,7 @@ export class ProgressTracker {
   #config: Configuration = emptyConfiguration();
   #progress: ProgressMap = new Map();
   #ordered: Progress[] = [];
-  /** The voters of the configuration as they are tracked, so that counting looks nobody up. */
+  /** The voters' progress objects, cached so that counting needs no lookups. */
   #voters: JointVoters<Progress> = { incoming: new Set(), outgoing: new Set() };
   readonly #votes = new Map<Id64, boolean>();
   readonly #voteOf = (id: Id64): boolean | undefined => this.#votes.get(id);
@@ -73,7 +73,7 @@ export class ProgressTracker {
     return index;
   }
 
-  /** Whether enough voters were heard of since the last check. */
+  /** Whether enough voters have answered since the last check. */
   isQuorumActive(): boolean {
     const heardOf = (id: Id64): boolean | undefined => {
       const progress = this.#progress.get(id);

@@ -9,7 +9,7 @@ const version = 2;
 const checksummedBytes = 56;
 /** Bytes of a meta page that mean something: its header, 56 bytes and their checksum. */
 export const metaBytes = headerBytes + checksummedBytes + 8;
-/** Behind that, in bytes that other programs leave zero, our stamp: three words and their sum. */
+/** Our stamp follows, in bytes that other programs leave zero: three words and their checksum. */
 const stampAt = metaBytes + 8;
 const stampMagic = 0x5153544d;
 export const stampEnd = stampAt + 16;

@@ -15,13 +15,13 @@ interface PendingPages {
 }
 
 /**
- * Which pages may be written. A page freed by transaction T stays pending while a reader may see
- * it: one whose snapshot is at least as new as the page and older than T. Free pages are bits, so
+ * Tracks the pages that may be written. A page freed by transaction T stays pending while a reader may
+ * see it: one whose snapshot is at least as new as the page and older than T. Free pages are bits, so
  * that a file of 1 GiB costs 32 KiB and the lowest free page is found by scanning words.
  */
 export class Freelist {
   #bits = new Uint32Array(64);
-  /** By page: which transaction gave it out, counted from `#epoch`; 0 for before that. */
+  /** The transaction that allocated each page, counted from `#epoch`; 0 if earlier. */
   #givenOut = new Uint32Array(2048);
   readonly #epoch: number;
   #freeCount = 0;
@@ -33,7 +33,7 @@ export class Freelist {
   #run = { next: 0, end: 0 };
   #hasRuns = true;
   #lowest = 0;
-  /** By length: no run as long begins below this page. */
+  /** For each length, a page below which no free run of that length begins. */
   readonly #runHints = new Float64Array(runHintsMax + 1);
 
   constructor(epoch: number) {
@@ -109,7 +109,7 @@ export class Freelist {
     this.#pendingCount += pages;
   }
 
-  /** Takes `pages` pages side by side for transaction `txid`; -1 when there are none. */
+  /** Allocates `pages` adjacent pages for transaction `txid`; -1 when there are none. */
   allocate(pages: number, txid: number): number {
     const id = pages === 1 ? this.#takeOne() : this.#takeRun(pages);
     if (id === undefined) return -1;
@@ -120,7 +120,7 @@ export class Freelist {
     return id;
   }
 
-  /** Notes who gave the page out, also for pages from above the high-water mark. */
+  /** Records the allocating transaction, also for pages from above the high-water mark. */
   noteGivenOut(id: number, pages: number, txid: number): void {
     this.#reserve(id + pages);
     this.#givenOut.fill(txid - this.#epoch, id, id + pages);
@@ -150,7 +150,7 @@ export class Freelist {
     return lowest < this.#limit ? lowest : undefined;
   }
 
-  /** Within a transaction no page becomes free, so a search goes on where the last one ended. */
+  /** Within a transaction no page becomes free, so a search resumes where the last one ended. */
   #takeRun(pages: number): number | undefined {
     const size = Math.min(pages, runHintsMax);
     const found = this.#findRun(pages, this.#runHints[size]!);

@@ -13,7 +13,7 @@ export class PageCache {
   readonly #pageBytes: number;
   readonly #framesMax: number;
   readonly #frames: Page[] = [];
-  /** By page id: the frame that holds it, plus one; 0 for none. Page ids are dense. */
+  /** Each page's frame plus one, or 0. An array suffices because page ids are dense. */
   #frameOf = new Int32Array(1024);
   /** Frames from here on have never been used. */
   #fresh = 0;

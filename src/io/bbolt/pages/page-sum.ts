@@ -1,9 +1,9 @@
 const [primeA, primeB, primeC] = [0x9e3779b1, 0x85ebca77, 0xc2b2ae3d];
 
 /**
- * A checksum of words[from, from + count), 32 bits, never 0; `count` is a multiple of 4. Four lanes
- * of xxHash32's kind run beside each other; every step is a bijection of its lane, so that damage to
- * a single word, as a flipped bit is, always shows. The seed is where the words belong.
+ * A checksum of words[from, from + count), 32 bits, never 0; `count` is a multiple of 4. Four lanes of
+ * xxHash32's kind run beside each other; every step is a bijection of its lane, so that damage to a
+ * single word, as a flipped bit is, always shows. The seed is the words' position.
  */
 export function wordSum(seed: number, words: Uint32Array, from: number, count: number): number {
   let a = (seed + primeA) | 0;

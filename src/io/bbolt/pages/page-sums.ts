@@ -13,31 +13,30 @@ const zeroAheadBytes = 64 * 1024;
 /** Pages above this have no sum: 16 TiB of 4 KiB pages. */
 const pageIdMax = 2 ** 32;
 
-/** What a meta page says of the sidecar: written by us, for this transaction, with this chain. */
+/** The stamp in a meta page. It ties a transaction of ours to a chain value in the checksum file. */
 export interface SumsStamp {
   readonly txid: number;
   readonly chain: number;
 }
 
 /**
- * A checksum for every page of a database file, in a sidecar that other programs know nothing of.
- * Each commit appends the sums of the pages it wrote and makes them durable before its meta page,
- * which bears a stamp of them; a program that commits without us leaves no stamp. Sums that the
- * stamp does not vouch for are forgotten, and a page without a sum gets one when it is first read.
- * A commit that came to nothing leaves only sums of pages that are free.
+ * A checksum for every database page, in a sidecar file. Each commit syncs its pages' checksums before
+ * its meta page, which carries their stamp. Other programs leave no stamp. Checksums that no stamp
+ * covers are discarded, and such a page gets one at its first read. A failed commit leaves only
+ * checksums of free pages.
  */
 export class PageSums {
   readonly #disk: Disk;
   readonly #path: string;
   readonly #pageWords: number;
-  /** By page id; 0 for a page whose sum is not known. */
+  /** Checksums by page id; 0 if unknown. */
   #sums = new Uint32Array(1024);
   /** Pages below this may have a sum. */
   #pages = 0;
   #changed: number[] = [];
   #file: DiskFile | undefined;
   #end = 0;
-  /** The file's size: behind its records are zeros, or what nobody vouches for. */
+  /** The file's size. Zeros or unverified bytes follow its records. */
   #fileBytes = 0;
   #chain = 0;
   #isRewritten = false;
@@ -51,7 +50,7 @@ export class PageSums {
     this.#pageWords = pageBytes / 4;
   }
 
-  /** What the next meta page is to say: the chain of what was appended last. */
+  /** The chain value of the last record, for the next meta page. */
   get chain(): number {
     return this.#chain;
   }
@@ -64,10 +63,7 @@ export class PageSums {
     return id < this.#pages && this.#sums[id] !== 0;
   }
 
-  /**
-   * Takes the sums from the file when they are of the state that bears this stamp; true then. Else
-   * begins with none.
-   */
+  /** Loads the checksums and returns true if they match the stamp. Otherwise starts with none. */
   load(stamp: SumsStamp | undefined): boolean {
     const words = stamp === undefined ? undefined : this.#readFile();
     if (stamp === undefined || words === undefined) return false;
@@ -100,8 +96,8 @@ export class PageSums {
   }
 
   /**
-   * Their records were made for states after this one: commits that came to nothing, or an older copy
-   * of the file was put back. What they say of a page may not be so; the next table leaves it out.
+   * Forgets the pages in a record that is newer than the database, after a failed commit or a restored
+   * older file. Their checksums may be wrong.
    */
   #forgetPagesOf(words: Uint32Array, { from, count }: SumsRecord): void {
     for (let at = from; at < from + 2 * count; at += 2) {
@@ -155,7 +151,7 @@ export class PageSums {
     this.#sums = sums;
   }
 
-  /** Pages [id, id + pages) are written with what begins at byte `start` of `words`. */
+  /** Records checksums for pages [id, id + pages), whose content begins at byte `start` of `words`. */
   set(id: number, words: Uint32Array, start: number, pages: number): void {
     if (id + pages > pageIdMax) return;
     this.#reserve(id + pages);
@@ -176,7 +172,7 @@ export class PageSums {
     return this.checkWords(id, page.words, page.start, pages);
   }
 
-  /** As `check`, for pages [id, id + pages) at byte `start` of `words`. */
+  /** Like `check`, for pages [id, id + pages) at byte `start` of `words`. */
   checkWords(id: number, words: Uint32Array, start: number, pages: number): number {
     for (let at = 0; at < pages && id + at < this.#pages; at++) {
       const known = this.#sums[id + at]!;
@@ -207,7 +203,7 @@ export class PageSums {
       if (file === undefined || isLong || this.#mustRewrite) this.#rewrite(txid);
       else this.#appendTo(file, txid);
     } catch (error) {
-      // Nobody knows what the file now holds; the next attempt makes a new one.
+      // The file's content is now unknown, so the next attempt creates a new one.
       this.#dropFile();
       throw error;
     }
@@ -265,7 +261,7 @@ export class PageSums {
     });
   }
 
-  /** As `sync`, on this thread. */
+  /** Like `sync`, on this thread. */
   syncNow(): void {
     this.#file!.syncNow();
     if (!this.#isRewritten) return;

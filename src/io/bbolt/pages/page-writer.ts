@@ -21,7 +21,7 @@ export class PageWriter {
     this.#pageBytes = pageBytes;
   }
 
-  /** Where in `bytes` the pages [id, id + pages) are to be built. The room holds old bytes. */
+  /** Returns the offset in `bytes` at which to build pages [id, id + pages). The space is not zeroed. */
   stage(id: number, pages: number): number {
     const length = pages * this.#pageBytes;
     const follows = id * this.#pageBytes === this.#firstId * this.#pageBytes + this.#filled;

@@ -60,8 +60,8 @@ export class Pager {
   }
 
   /**
-   * As `page`, but of a leaf that is one long element perhaps only the first page, with memory that
-   * the next call uses again: who asks wants its key, or its length.
+   * Like `page`, but may read only the first page of a leaf with one long element. That suffices for
+   * its key and length. The next call reuses the memory.
    */
   pageOrHead(id: number): Page {
     return this.#cache.find(id) ?? this.#load(id, true);
@@ -96,7 +96,7 @@ export class Pager {
     return this.#loadLarge(frame, id, overflow);
   }
 
-  /** Whether all that is wanted of the leaf is here and believable; else it is read, and judged, whole. */
+  /** Whether the first page holds a plausible, complete key. If not, the whole leaf is read and checked. */
   #isHeadOfLone(head: Page, id: number): boolean {
     return (
       head.storedId === id &&
@@ -123,7 +123,7 @@ export class Pager {
     return large;
   }
 
-  /** What is wrong with a branch or leaf page that was read from the file, or nothing. */
+  /** Describes the damage in a branch or leaf page, or returns undefined. */
   problemOf(page: Page, id: number): string | undefined {
     const sums = this.#sums;
     if (sums === undefined) return pageProblem(page, id);
@@ -179,8 +179,8 @@ export class Pager {
   }
 
   /**
-   * Holds a copy of one page's bytes, at byte `start` of `words`, against its sum. One that does not
-   * fit is damage only where `isSeen`. Throws CorruptFileError.
+   * Verifies a copy of one page, at byte `start` of `words`. A mismatch throws CorruptFileError only if
+   * `isSeen`.
    */
   checkCopy(id: number, words: Uint32Array, start: number, isSeen: (id: number) => boolean): void {
     const sums = this.#sums;
@@ -227,7 +227,7 @@ export class Pager {
     return shrunk > required;
   }
 
-  /** As `shrink`, off this thread: until `done` the file must not grow. False: there is nothing to cut. */
+  /** Like `shrink`, off this thread. The file must not grow until `done`. False if nothing can be cut. */
   shrinkInBackground(highWater: number, bytesMax: number, done: Synced): boolean {
     const required = highWater * this.pageBytes;
     if (required >= this.#fileBytes) return false;

@@ -1,17 +1,18 @@
-// What the sidecar file is made of: records one after the other, each chained to the one before.
-// Words, little-endian: magic, kind, transaction (two words), count, the chain before it; then `count`
-// entries, for a base one sum a page from page 0 on, else page and sum; padding to four words less
-// one; and the chain up to here, a sum over all the words before it.
+// The sidecar file is a chain of records. Each consists of little-endian words:
+// - magic, kind, transaction (two words), count, and the previous chain value;
+// - `count` entries: in a base record one checksum per page from page 0, otherwise page and checksum;
+// - padding to one word short of a multiple of four;
+// - the chain value, a checksum of all words before it.
 import { wordSum } from "./page-sum.ts";
 
 const magic = 0x51534d31;
 const headWords = 6;
 const kinds = { base: 1, changes: 2 } as const;
 
-/** Words of a record with so many words of entries; the chain is the last. */
+/** A record's length in words, including the final chain value. */
 const recordWords = (entryWords: number): number => (headWords + entryWords + 1 + 3) & ~3;
 
-/** What a record says. `sums` are words [from, from + count) or pairs of them, in `words`. */
+/** A decoded record. `sums` are words [from, from + count) or pairs of them, in `words`. */
 export interface SumsRecord {
   readonly isBase: boolean;
   readonly txid: number;

@@ -27,9 +27,9 @@ export function positionOf(leaf: Page, key: Uint8Array): number {
 }
 
 /**
- * Walks the elements of one bucket in key order, either way. It stands on an element or nowhere.
- * It keeps page ids, not memory, so any number of cursors may be open; what `key` and `value` give
- * is borrowed until the next call to anything that reads pages. Empty pages are passed over.
+ * Walks the elements of one bucket in key order, either way. It keeps page ids, not memory, so any
+ * number of cursors may be open; what `key` and `value` give is borrowed until the next call to
+ * anything that reads pages. Empty pages are skipped.
  */
 export class Cursor {
   readonly #pager: Pager;
@@ -41,7 +41,7 @@ export class Cursor {
   /** Steps from leaf to leaf since it was last placed: a long walk reads ahead. */
   #leavesPassed = 0;
   #reader: RunReader | undefined;
-  /** The leaf it stands in, when it was read ahead. */
+  /** The current leaf, if it was read ahead. */
   #ahead: Page | undefined;
   #siblings: number[] = [];
   #siblingsOf = -1;
@@ -59,7 +59,7 @@ export class Cursor {
     return this.#bucket.inline ?? this.#pager.page(this.#ids[depth]!);
   }
 
-  /** The leaf it stands in, and the position there. Borrowed. */
+  /** The current leaf. Borrowed. */
   get leaf(): Page {
     assert(this.#depth >= 0, "the cursor stands on an element");
     return this.#ahead ?? this.#page(this.#depth);
@@ -100,7 +100,7 @@ export class Cursor {
     return this.#settleForward();
   }
 
-  /** Whether the key's place is in the leaf it stands in: often so, for neighbours are read together. */
+  /** Whether the key belongs in the current leaf. This is common, because neighbours are read together. */
   #leafHolds(key: Uint8Array): boolean {
     if (this.#depth < 0) return false;
     const { leaf } = this;
@@ -117,7 +117,7 @@ export class Cursor {
     return this.#settleForward();
   }
 
-  /** Passes over elements of the leaf it stands in; there must be one more behind them. */
+  /** Skips elements of the current leaf. At least one must follow them. */
   skip(count: number): void {
     this.#at[this.#depth]! += count;
     assert(this.position < this.leaf.count, "it stays in the leaf");
@@ -130,7 +130,7 @@ export class Cursor {
     return this.#settleBackward();
   }
 
-  /** From page `id` at `depth` down to a leaf: towards `key`, or along one edge. */
+  /** Descends from page `id` at `depth` to a leaf: towards `key`, or along one edge. */
   #descend(depth: number, id: number, key: Uint8Array | undefined, toLast: boolean): void {
     this.#ahead = undefined;
     this.#ids[depth] = id;

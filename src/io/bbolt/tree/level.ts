@@ -94,7 +94,7 @@ export class Level {
     this.#pinnedUntil.splice(0, done);
   }
 
-  /** Lets go of every page: the row will not be written. */
+  /** Releases all pages of a row that will not be written. */
   abandon(): void {
     for (const page of this.#pinned) page.pins--;
     this.#pinned = [];

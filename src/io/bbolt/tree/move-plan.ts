@@ -11,7 +11,7 @@ import type { Work } from "./work.ts";
 
 /** Neighbouring leaves that are judged together: whether they would fit into fewer. */
 const windowLeaves = 32;
-/** They are rewritten when that saves more than this share of their pages. */
+/** Leaves are rewritten when that saves more than this share of their pages. */
 const savedShareMin = 0.1;
 
 /** A place in the walk over all buckets. */
@@ -22,9 +22,9 @@ export interface MovePosition {
 }
 
 export interface MoveOptions {
-  /** Pages from this one on are to be emptied. */
+  /** Pages from this one on must be emptied. */
   readonly cutoff: number;
-  /** Where to go on; the beginning without it. */
+  /** Where to resume. Default: the beginning. */
   readonly from: MovePosition | undefined;
   /** About how many pages to move at most, and to look at. */
   readonly movedPagesMax: number;
@@ -32,10 +32,10 @@ export interface MoveOptions {
 }
 
 export interface MovePlan {
-  /** Keys, by bucket, whose leaves are to be rewritten: for a commit's `touch`. */
+  /** Keys, by bucket, whose leaves must be rewritten: for a commit's `touch`. */
   readonly touch: Map<string, Operations>;
   readonly pages: number;
-  /** Where the next plan goes on; undefined at the end. */
+  /** Where the next plan resumes; undefined at the end. */
   readonly next: MovePosition | undefined;
 }
 

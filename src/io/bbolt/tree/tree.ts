@@ -35,12 +35,11 @@ const noOperations = new Operations();
 const noElements = Page.ofLength(headerBytes);
 
 /**
- * Rewrites one tree with a batch of operations: the touched pages are read in key order, their
- * elements merged with the operations, and new pages made bottom-up; untouched pages stay as they
- * are (bbolt does the same in two steps, node.go `rebalance` and `spill`). A page left below a
- * quarter full draws its right neighbour in. `touch` holds keys whose pages are to be rewritten
- * though nothing in them changes. A long element has a leaf of its own, which stays as it is when
- * something is put beside it. Old pages are only read, so readers of the old tree go on.
+ * Rewrites one tree with a batch of operations. Touched pages are merged with them in key order, and
+ * new pages are built bottom-up (bbolt's `rebalance` and `spill`). A page under a quarter full absorbs
+ * its right neighbour. `touch` holds keys whose pages must be rewritten even without a change. A long
+ * element has its own leaf, which new neighbours do not disturb. Old pages are only read, so their
+ * readers are unaffected.
  */
 export class TreeUpdate {
   readonly #pager: Pager;
@@ -83,7 +82,7 @@ export class TreeUpdate {
     return yield* this.#finish();
   }
 
-  /** Lets go of the pages of a rewrite that will not be finished. */
+  /** Releases the pages of a rewrite that will not be finished. */
   abandon(): void {
     for (const level of this.#levels) level.abandon();
   }
@@ -182,7 +181,7 @@ export class TreeUpdate {
       yield* this.#mergeLeaf(noElements, from, at);
       this.#close(0);
       if (isTouched) {
-        // Such a page has memory of its own, which nobody gives away.
+        // Such a page has its own memory, which the cache never reuses.
         const row = this.#level(0);
         row.push(page.bytes, page.leafKeyStart(0), keyLength, page.leafValueLength(0), 0);
         yield* this.#emitLone(row);
@@ -341,7 +340,7 @@ export class TreeUpdate {
     above.push(chunk, keyStart, keyLength, this.#writePage(row, count), 0);
   }
 
-  /** As `#emit`, of the only element of a leaf row, in pieces. */
+  /** Like `#emit`, for the only element of a leaf row, in pieces. */
   *#emitLone(row: Level): Generator<void, void> {
     assert(row.count === 1, "a long element stands alone");
     const { pageBytes } = this.#pager;

@@ -10,7 +10,7 @@ import type { Work } from "./work.ts";
 export const heightMax = 48;
 
 export interface WalkOptions {
-  /** Pages that hold only keys below this one are passed over. */
+  /** Pages that hold only keys below this one are skipped. */
   readonly from?: Uint8Array | undefined;
   /** More pages than this in one tree means that it leads back into itself. */
   readonly pagesMax: number;

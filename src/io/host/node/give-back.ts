@@ -7,7 +7,7 @@ const largeBytes = 1024 * 1024;
 /** One after the other: the pool's other threads are for syncs. */
 const waiting: number[] = [];
 
-/** Closes a descriptor that nobody uses any more. */
+/** Closes a descriptor that is no longer used. */
 export function giveBack(descriptor: number): void {
   const { nlink, size } = fstatSync(descriptor);
   if (nlink > 0 || size < largeBytes) return closeSync(descriptor);
@@ -40,7 +40,7 @@ function holdLarge(path: string): number | undefined {
     if (found?.isFile() !== true || found.size < largeBytes) return undefined;
     return openSync(path, constants.O_RDONLY);
   } catch {
-    // It may be removed without being readable.
+    // A file may be removed without being readable.
     return undefined;
   }
 }

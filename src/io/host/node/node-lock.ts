@@ -33,7 +33,7 @@ export function tryLockPath(path: string, mode: "exclusive" | "shared"): DiskLoc
   };
 }
 
-/** Undefined when the name is taken. `listening` tells at once: binding a local name is immediate. */
+/** Undefined when the name is taken. `listening` is set at once: binding a local name is immediate. */
 function bindName(identity: string): Server | undefined {
   const server = createServer((connection) => connection.destroy());
   server.on("error", () => {});

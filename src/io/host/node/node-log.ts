@@ -18,7 +18,7 @@ export interface LogOptions {
 const sampleFirst = 100;
 const sampleEvery = 100;
 
-/** From the least to the most urgent, as zap orders them. */
+/** zap's levels, from the least to the most urgent. */
 const zapLevels: readonly string[] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
 
 export function nodeLog(options: LogOptions): Log {
@@ -119,8 +119,8 @@ const toStdout = toFile(1);
 const toStderr = toFile(2);
 
 /**
- * Node makes a pipe's end one that never waits when its stream is first asked for. Without that, a reader of
- * the log that stands still would hold up the member.
+ * Accessing the stream makes Node set its pipe to non-blocking. Otherwise a stalled log reader would
+ * block the member.
  */
 const neverWait = (stream: NodeJS.WriteStream, sink: Sink): Sink => (stream.writable, sink);
 
@@ -163,7 +163,7 @@ function writeWhole(sink: Sink, line: string, json: string): void {
   try {
     sink(line, json);
   } catch {
-    // Nobody reads the log any more: serving goes on without it, as zap does.
+    // The log's reader is gone. Keep serving without it, as zap does.
   }
 }
 

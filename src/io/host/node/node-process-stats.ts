@@ -60,7 +60,7 @@ class GcPauses {
   }
 }
 
-/** Begins to watch collections; the reader is to be called at each scrape. */
+/** Starts observing garbage collections. Call the returned function at each scrape. */
 export function nodeProcessStats(): () => ProcessStats {
   const pauses = new GcPauses();
   let cached: ProcessStats | undefined;
@@ -170,7 +170,7 @@ export function threadCpuMs(): number {
   return (user + system) / 1000;
 }
 
-/** The same from Linux; elsewhere the whole process must stand for its thread. */
+/** The thread's CPU time from Linux. Other systems give that of the whole process. */
 export function scheduledMs(): number {
   const [nanoseconds = ""] = read("/proc/thread-self/schedstat").split(" ");
   if (nanoseconds !== "") return Number(nanoseconds) / 1e6;

@@ -5,7 +5,7 @@ import type { Log } from "../log.ts";
 
 const patienceMs = 10_000;
 
-/** Without `NOTIFY_SOCKET` nobody waits to be told. */
+/** Does nothing without `NOTIFY_SOCKET`. */
 export function notifyReady(log: Log, environment: NodeJS.ProcessEnv = process.env): void {
   log.info("notifying init daemon");
   const isAwaited = (environment["NOTIFY_SOCKET"] ?? "") !== "";

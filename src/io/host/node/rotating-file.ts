@@ -37,7 +37,7 @@ export class RotatingFile {
   #bytes: number;
   #compressing: Promise<void> = Promise.resolve();
 
-  /** Goes on with the file that is there. Throws when it cannot be opened. */
+  /** Appends to an existing file. Throws when it cannot be opened. */
   constructor(path: string, options: RotationOptions, nowMs: () => number) {
     this.#path = path;
     this.#options = options;
