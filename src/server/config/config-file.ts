@@ -1,6 +1,6 @@
-// --config-file: YAML or JSON in place of every flag and variable (embed.ConfigFromFile). Keys are the
-// flags' names, but for sections and for what a file cannot say; types are JSON's, durations integer
-// nanoseconds, unknown keys are passed over, and errors are those of encoding/json.
+// --config-file: YAML or JSON that replaces all flags and variables (embed.ConfigFromFile). Most keys
+// are flag names; some settings have sections, and some flags have no key. Types are JSON's, and
+// durations are integer nanoseconds. Unknown keys are ignored. Errors match encoding/json's.
 import { errorText } from "../../base/index.ts";
 import { readFileSync } from "node:fs";
 import { fileOnly } from "./config-security.ts";
@@ -8,7 +8,7 @@ import { type FlagKind, flagTable } from "./flag-table.ts";
 import { type FlagValues, UsageError } from "./flags.ts";
 import { yamlText } from "./yaml-text.ts";
 
-/** The types of Go's fields, where the kind of the flag does not tell. */
+/** Go's field types, where they differ from the flag's kind. */
 type GoType = FlagKind | "uint32" | "uint64" | "int64" | "[]string";
 type Section = Readonly<Record<string, readonly [flag: string, type: GoType]>>;
 
@@ -109,7 +109,7 @@ const kindOf = (value: unknown): string =>
 export const readConfigFile = async (path: string): Promise<FlagValues> =>
   readConfigText(read(path));
 
-/** The same of the file's text. */
+/** Reads a configuration from a file's text. */
 export async function readConfigText(text: string): Promise<FlagValues> {
   const root = await parsed(text);
   if (typeof root !== "object" || root === null || Array.isArray(root)) {
@@ -140,7 +140,7 @@ class FileValues {
     };
   }
 
-  /** Keys in JSON's order, so that of several errors the same one is told as by Go. */
+  /** Reads keys in JSON's order, so that the first error is the one Go reports. */
   readTop(root: Readonly<Record<string, unknown>>): void {
     for (const [key, value] of sorted(root)) {
       // A key without a value leaves what is the default: --initial-cluster made of the name, say.
@@ -238,7 +238,7 @@ const limits: Readonly<Record<string, readonly [bigint, bigint]>> = {
   duration: [-(2n ** 63n), 2n ** 63n - 1n],
 };
 
-/** As the flag would say it; undefined when the type does not fit. */
+/** The value as flag text; undefined when the type does not fit. */
 function textOf(value: unknown, type: GoType): string | undefined {
   const range = limits[type];
   if (range !== undefined) {
@@ -270,7 +270,7 @@ function read(path: string): string {
 /** Extracts the system's text from `ENOENT: no such file or directory, open '…'`. */
 const systemWords = (message: string): string => /^\w+: (.*?), \w+/.exec(message)?.[1] ?? message;
 
-/** Loads the parser only for who has a file. */
+/** Loads the YAML parser only when a file is given. */
 async function parsed(text: string): Promise<unknown> {
   const { yamlValue } = await import("./yaml-document.ts");
   return converted(() => yamlValue(text));

@@ -22,7 +22,7 @@ export interface LogConfig {
 }
 
 const levels = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
-/** In capitals or not, and `warning`, as zap's own reader takes them. */
+/** Accepts any letter case, and `warning`, as zap does. */
 const levelOf = (text: string): string => text.toLowerCase().replace(/^warning$/, "warn") || "info";
 const journal = "systemd/journal";
 const megabyte = 1024 * 1024;

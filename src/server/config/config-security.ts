@@ -55,7 +55,7 @@ export function readSecurity(text: (name: string) => string): SecurityConfig {
   };
 }
 
-/** What a configuration file can say and no flag: names in the table of values, not in that of flags. */
+/** Settings that exist only in a configuration file. They have values but no flags. */
 export const fileOnly = {
   clientAllowedCommonNames: "client-transport-security.allowed-cn",
   clientSkipSanVerification: "client-transport-security.skip-client-san-verification",

@@ -59,7 +59,7 @@ export const gatesText = (text: string): string =>
     .toSorted()
     .join(",");
 
-/** What a text sets by name, and what AllAlpha and AllBeta then set of the others. */
+/** The gates that a text sets, by name or through AllAlpha and AllBeta. */
 function setGates(text: string): Map<string, boolean> {
   const set = new Map<string, boolean>();
   for (const pair of text.split(",")) if (pair !== "") set.set(...parsePair(pair));

@@ -7,7 +7,7 @@ export type FlagKind = "string" | "bool" | "uint" | "int" | "duration" | "urls" 
 export interface FlagSpec {
   readonly name: string;
   readonly kind: FlagKind;
-  /** As etcd's help prints it; the empty string is Go's zero value of the kind. */
+  /** The default as etcd's help prints it; the empty string is Go's zero value of the kind. */
   readonly initial: string;
   readonly usage: string;
   /** The only values it takes, where etcd names them. */

@@ -34,7 +34,7 @@ export interface FlagValues {
   /** Name and value of each variable that counted. */
   readonly usedVariables: readonly (readonly [name: string, value: string])[];
   readonly help: boolean;
-  /** They come from a configuration file, which forgives what a command line does not. */
+  /** The values come from a configuration file, which is checked less strictly. */
   readonly isFile: boolean;
 }
 
@@ -82,7 +82,7 @@ const isOurVariable = (name: string): boolean =>
 const badVariable = (variable: string, value: string, why: string): UsageError =>
   new UsageError(`invalid value "${value}" for ${variable}: ${why}`, 1);
 
-/** A value that is refused where it is used, in the words for where it came from. */
+/** The error for a bad value, worded according to its source. */
 export function refused(values: FlagValues, name: string, value: string, why: string): UsageError {
   const variable = `ETCD_${name.toUpperCase().replaceAll("-", "_")}`;
   const isVariable = values.usedVariables.some(([used]) => used === variable);

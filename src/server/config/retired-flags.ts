@@ -16,7 +16,7 @@ const successors: Readonly<Record<string, string>> = {
   debug: "log-level=debug",
 };
 
-/** A sentence for who gives such a flag; undefined for others. */
+/** Advice for a flag that etcd has removed; undefined for others. */
 export function retiredFlag(name: string): string | undefined {
   const plain = name.replace(/^experimental-/, "");
   const successor =

@@ -24,7 +24,7 @@ export function yamlValue(text: string): unknown {
   }
   visit(first, {
     Pair: (_at, { key }) => {
-      // As of a template that nobody filled in: {{ name }}.
+      // This happens with an unfilled template: {{ name }}.
       if (isCollection(key)) throw new Error(`yaml: invalid map key: ${String(key)}`);
     },
     Scalar: (at, node) => {

@@ -30,7 +30,7 @@ export function plainScalar(text: string): YamlScalar {
 
 const prefixes = /^([-+]?)(0[xX][\da-fA-F]+|0[oO][0-7]+|0[bB][01]+|0[0-7]+|0|[1-9]\d*)$/;
 
-/** As strconv.ParseInt and ParseUint read it by its prefix; what 64 bits do not hold is none. */
+/** Parses an integer by its prefix, like strconv.ParseInt and ParseUint. Undefined beyond 64 bits. */
 function integerOf(text: string): bigint | undefined {
   const [, sign = "", size] = prefixes.exec(text) ?? [];
   if (size === undefined) return undefined;

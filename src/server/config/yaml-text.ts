@@ -1,5 +1,5 @@
-// The bytes of a YAML file as text: UTF-8, or UTF-16 that says so by its first bytes. What is neither is
-// refused, with go-yaml's words (readerc.go): a token with other letters would be another cluster's.
+// Decodes a YAML file as UTF-8, or as UTF-16 with a byte order mark. Other bytes are refused with
+// go-yaml's text (readerc.go), because a misread token would name another cluster.
 
 /** Throws an Error with the reason. */
 export function yamlText(bytes: Uint8Array): string {

@@ -6,7 +6,7 @@ export interface Failpoints {
   readonly failpoint: Failpoint | undefined;
   /** The member's clock where failpoints may hold it up. */
   readonly hold: MemberHold | undefined;
-  /** As the Watch service takes it: there a sleep holds up one stream. */
+  /** The failpoint for the Watch service, where a sleep delays one stream. */
   readonly watchPlace: WatchPlace | undefined;
 }
 

@@ -14,7 +14,7 @@ export interface Term {
   readonly allows: readonly (() => boolean)[];
 }
 
-/** The terms of a description, or undefined when it is none. `chance` gives numbers in [0, 1). */
+/** The terms of a description, or undefined when it is invalid. `chance` gives numbers in [0, 1). */
 export function parseTerms(description: string, chance: () => number): Term[] | undefined {
   const terms: Term[] = [];
   let rest = description;

@@ -6,7 +6,7 @@ import { createServer, type Server as HttpServer } from "node:http";
 import type { Failpoint } from "../../io/host/index.ts";
 import { parseTerms, sleepMs, type Term } from "./gofail-terms.ts";
 
-/** Every place there is; the names and what they stand before are etcd's. */
+/** All failpoints. Names and positions match etcd's. */
 const failpointNames = [
   "afterCommit",
   "afterStartDBTxn",
@@ -217,7 +217,7 @@ export function gofailFrom(
   });
   for (const [name, terms] of pairsOf(initial ?? "")) {
     const error = gofail.enable(name, terms);
-    // A name that nobody registers is never asked for in gofail, either.
+    // gofail also ignores names that are not registered.
     if (error !== undefined && error !== missing)
       throw new Error(`fail to set failpoint ${name}: ${error}`);
   }

@@ -1,5 +1,5 @@
-// Holding the member up while the process goes on, for the failpoints of its turn: in etcd one of them
-// stops the goroutine of raft or of the applier, while probes and serializable reads are still answered.
+// Pauses the member but not the process. In etcd, a failpoint stops raft's or the applier's goroutine,
+// while probes and serializable reads are still answered.
 import type { Cancel, Clock } from "../../io/host/index.ts";
 
 /** A clock whose callbacks wait while it is held. */
@@ -22,7 +22,7 @@ export class MemberHold implements Clock {
     return this.#clock.nowMs() < this.#untilMs;
   }
 
-  /** From now on nothing is called back for so long. */
+  /** Suspends all callbacks for `ms`. */
   hold(ms: number): void {
     this.#untilMs = Math.max(this.#untilMs, this.#clock.nowMs() + ms);
   }

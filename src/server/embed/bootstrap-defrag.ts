@@ -11,8 +11,8 @@ import {
 const bytesPerMegabyte = 1024 * 1024;
 
 /**
- * Begins a defragmentation where at least so much of the file is free (etcdserver/bootstrap.go
- * maybeDefragBackend). etcd finishes before it serves; here pages move while the member serves.
+ * Begins a defragmentation if enough of the file is free (etcdserver/bootstrap.go maybeDefragBackend).
+ * etcd finishes before it serves; here pages move while the member serves.
  */
 export function defragmentAtStart(
   host: BackendHost,

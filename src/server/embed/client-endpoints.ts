@@ -1,5 +1,6 @@
-// Which client address speaks what (embed/etcd.go, configureClientListeners): URLs that name one
-// address share a socket, in clear and with TLS at once; --listen-client-http-urls parts HTTP from gRPC.
+// Decides the protocols of each client address (embed/etcd.go, configureClientListeners). URLs with the
+// same address share a socket, even with and without TLS. --listen-client-http-urls separates HTTP from
+// gRPC.
 import type { Config, ListenUrl } from "../config/index.ts";
 
 export interface ClientEndpoint {
@@ -12,7 +13,7 @@ export interface ClientEndpoint {
 
 type Urls = Pick<Config, "listenClientUrls" | "listenClientHttpUrls">;
 
-/** Throws with etcd's text when one address is to be both. */
+/** Throws with etcd's text when one address is given for both gRPC and HTTP. */
 export function clientEndpoints({
   listenClientUrls,
   listenClientHttpUrls,

@@ -74,7 +74,7 @@ function describe(request: IncomingMessage, response: ServerResponse): void {
   else response.end();
 }
 
-/** Paths of clients older than 3.4 mean those of today, before anybody asks who may go there. */
+/** Rewrites the paths of clients older than 3.4, before the access checks. */
 function renewPath(request: IncomingMessage): void {
   if (request.url?.startsWith("/v3beta/") === true) {
     request.url = request.url.replace("/v3beta/", "/v3/");

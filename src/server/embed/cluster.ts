@@ -60,7 +60,7 @@ export function peerLink(
   // etcd: a second and the election timeout.
   const dialTimeoutMs = 1000 + config.electionMs;
   const options = { dialTimeoutMs, tls, ...(localAddress && { localAddress }) };
-  // Each waits for its own connections: however many leases are renewed, raft's messages do not stand behind.
+  // Separate connection pools keep raft's messages from waiting behind lease renewals.
   const client = (): PeerDialer => {
     const made = new PeerClient(options);
     return between?.(made) ?? made;
@@ -92,7 +92,7 @@ export interface BootPlace {
   readonly healer: Healer;
 }
 
-/** Founds, joins or goes on in its cluster. */
+/** Founds a cluster, joins one, or restarts from the data directory. */
 export async function bootMember(place: BootPlace, ask: AskPeer): Promise<Booted> {
   try {
     const { healer, backend } = place;

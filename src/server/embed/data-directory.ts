@@ -4,7 +4,7 @@ import { errorText } from "../../base/index.ts";
 import { dirname, join, resolve } from "node:path";
 import { type Disk, type FileStat, hasNoRoom, isDiskError, type Log } from "../../io/host/index.ts";
 
-/** Says whether a member has begun there. Throws when nobody can tell: it must not pass for an empty one. */
+/** Logs whether the directory holds a member. Throws if it is unreadable, so it cannot pass for empty. */
 export function logDirectory(directory: string, disk: Disk, log: Log): void {
   const names = namesIn(directory, disk, log);
   for (const filename of names) {
@@ -44,13 +44,13 @@ export function makeDirectories(dataDirectory: string, disk: Disk, log: Log): vo
   for (const made of above) syncIfPossible(dirname(made), disk);
 }
 
-/** The data directory and those above it that are to be made, if any. */
+/** The data directory and its parents, as far as they are missing. */
 function missingAbove(directory: string, disk: Disk): string[] {
   if (disk.stat(directory) !== undefined) return [];
   return [directory, ...missingAbove(dirname(directory), disk)];
 }
 
-/** What is above the data directory is somebody else's: it may be closed to us, or know no sync. */
+/** A parent of the data directory may be inaccessible or may not support sync. */
 function syncIfPossible(directory: string, disk: Disk): void {
   try {
     disk.syncDirectoryNow(directory);
@@ -76,7 +76,7 @@ function checkDirectory(directory: string, disk: Disk, log: Log): boolean {
     disk.open(probe, { create: true }).close();
     disk.unlink(probe);
   } catch (error) {
-    // A full disk is a member's own affair: it goes on and answers reads.
+    // A member handles a full disk itself, and still answers reads.
     if (hasNoRoom(error)) return true;
     const why = errorText(error);
     throw new Error(`cannot access data directory: ${why}`, { cause: error });
@@ -84,7 +84,7 @@ function checkDirectory(directory: string, disk: Disk, log: Log): boolean {
   return true;
 }
 
-/** As Go's FileMode prints it: drwxr-xr-x, dgrwxrwxr-x. */
+/** Formats a mode like Go's FileMode: drwxr-xr-x, dgrwxrwxr-x. */
 function modeText(found: FileStat): string {
   const marks = [
     found.isDirectory && "d",

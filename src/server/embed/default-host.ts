@@ -25,7 +25,7 @@ function ownHost(): string | undefined {
   }
 }
 
-/** With the advertised URLs that nobody gave, where a listener takes all addresses. */
+/** Fills in missing advertised URLs when a listener binds all addresses. */
 export function withDefaultHost(config: Config, log: Log, find = ownHost): Config {
   const isOpen = ([first]: readonly ListenUrl[], advertised: readonly ListenUrl[], flag: string) =>
     first?.host === "0.0.0.0" &&

@@ -15,7 +15,7 @@ export function connectionsMax(log: Log): number {
   throw new Error(`file descriptor limit ${limit} is too low`);
 }
 
-/** The soft limit; Infinity where nobody tells. */
+/** The soft limit; Infinity if unknown. */
 function openFilesMax(): number {
   try {
     const text = readFileSync("/proc/self/limits", "utf8");

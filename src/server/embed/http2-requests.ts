@@ -1,5 +1,5 @@
-// Plain requests over HTTP/2: what a port answers over HTTP/1.1, for clients that chose the other over TLS.
-// In clear HTTP/2 is gRPC's alone, as in etcd.
+// Serves plain HTTP requests to clients that chose HTTP/2 over TLS. Without TLS, HTTP/2 carries only
+// gRPC, as in etcd.
 import type { Duplex } from "node:stream";
 import { nodeClock } from "../../io/host/node/index.ts";
 import {
@@ -31,7 +31,7 @@ export class Http2Requests {
     this.#server.accept(stream, requestStreams(listener, stream), first).freePings();
   };
 
-  /** Answers those that come beside gRPC; undefined in clear. */
+  /** The listener for plain requests on a gRPC connection; undefined without TLS. */
   beside(stream: Duplex): RequestListener | undefined {
     return "encrypted" in stream ? this.#listener : undefined;
   }

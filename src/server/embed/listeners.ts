@@ -37,14 +37,14 @@ export async function listenContext(config: Config, log: Log): Promise<ListenCon
 }
 
 export interface PeerListeners extends Listeners {
-  /** From now on requests below /raft go there. */
+  /** Routes requests below /raft to `handle` from now on. */
   serve(handle: PeerHandler): void;
 }
 
 type PeerHandler = (request: PeerRequest, response: PeerResponse) => void;
 
-// A stream of another member may take its time with a request. A kept connection is closed by who made it,
-// after some minutes: a new one costs a handshake, at which a slow leader would be the longest.
+// A peer's request may take long. Idle connections are left for the dialer to close, because a new
+// handshake is slowest just when the leader is busy.
 const peerLimits = {
   http1RequestTimeoutMs: 0,
   http1KeepAliveTimeoutMs: 300_000,
@@ -96,8 +96,8 @@ export interface ClientListeners extends Listeners {
 }
 
 /**
- * Opens the client addresses: before the member starts, as etcd does, so that a port in use is known at once
- * and who comes early waits until it serves. One that is refused comes again only after a second and more.
+ * Opens the client addresses before the member starts, as etcd does. A port in use then fails at once,
+ * and early clients wait. A refused client would back off for over a second.
  */
 export async function listenForClients(
   { config, security, log, handshakes }: ListenContext,
@@ -191,7 +191,7 @@ function listenAddressOf({ scheme, host, port }: ListenUrl, config: Config): Lis
   return { host: address, port, reusePort: config.socketReusePort };
 }
 
-/** As Go prints a listener's address. */
+/** Formats a listener's address as Go does. */
 function addressText(address: Awaited<ReturnType<Mux["listen"]>>): string {
   if (typeof address === "string") return address;
   const host = isIPv6(address.address) ? `[${address.address}]` : address.address;

@@ -21,7 +21,7 @@ import {
 import { type Config, type FeatureGates, type GateName, gateStage } from "../config/index.ts";
 import type { ListenContext } from "./listen-context.ts";
 
-/** Clients choose the label: what comes after so many versions counts as unknown. */
+/** Clients choose this label, so further versions count as unknown. */
 const clientVersionsMax = 32;
 
 export class ServerMetrics {

@@ -1,4 +1,4 @@
-// Opens member/snap/db, waiting for whoever still has it.
+// Opens member/snap/db, waiting for its lock.
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { formatDuration } from "../../base/index.ts";
@@ -10,7 +10,7 @@ import type { Config } from "../config/index.ts";
 // etcd tries every 50 ms and says so after ten seconds (etcdserver/storage OpenBackend).
 const lockRetryMs = 50;
 const lockWarningMs = 10_000;
-// A database that was replaced stays open for so long, for ranges that are still read from it.
+// How long a replaced database stays open for ranges that still read from it.
 const retireMs = 60_000;
 const retireStepMs = 50;
 
@@ -74,7 +74,7 @@ export class OpenedBackend {
   #retire(old: FileBackend, sinceMs: number): void {
     const nowMs = this.#clock.nowMs();
     const again = (): void => this.#retire(old, sinceMs);
-    // Its last commit may be one of megabytes: step by step, as in the member's turns.
+    // The last commit may have megabytes, so run it in steps.
     if (old.maybeCommit(nowMs)) return this.#clock.later(again);
     if (old.openReaders > 0 || nowMs - sinceMs < retireMs) {
       this.#clock.after(retireStepMs, again);
@@ -145,7 +145,7 @@ async function commitBuckets(file: FileBackend, clock: Clock): Promise<void> {
   if (failure !== undefined) throw failure;
 }
 
-/** Below this writes are refused: room for what must be written though nobody may write. */
+/** Writes are refused below this free space. It is reserved for the member's own records. */
 const reservedBytes = 16 * 1024 * 1024;
 const fullnessAgeMsMax = 200;
 

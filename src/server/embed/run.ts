@@ -203,8 +203,8 @@ interface Ending {
 }
 
 /**
- * Stops cleanly what runs, then dies of the same signal, so that whoever waits sees why (osutil). To be
- * called before the lines that say it runs: whoever reads those may send a signal at once.
+ * On a signal, stops cleanly and then dies of that signal, so the parent sees the cause (osutil). Call
+ * this before logging readiness, because a signal may follow at once.
  */
 function endOnSignal(log: Log): Ending {
   const ending: Ending = { running: undefined };
@@ -223,7 +223,7 @@ function endOnSignal(log: Log): Ending {
 }
 
 function endBy(signal: NodeJS.Signals): void {
-  // As pid 1 a default handler does nothing: there is only exit.
+  // Process 1 has no default signal handlers, so it must exit.
   if (process.pid === 1) process.exit(0);
   process.removeAllListeners(signal);
   process.kill(process.pid, signal);

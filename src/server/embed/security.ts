@@ -47,7 +47,7 @@ export async function prepareSecurity(config: Config, log: Log): Promise<Securit
   return { client, peer };
 }
 
-/** What a listener of this URL speaks; undefined in clear. */
+/** The TLS settings for this URL's listener; undefined without TLS. */
 export async function tlsOf(
   { scheme, host, port }: ListenUrl,
   info: TlsInfo,

@@ -35,7 +35,7 @@ export function logStarting(config: Config, log: Log, disk: Disk): void {
   log.info("starting an etcd server", shownFields(startFields(config, disk)));
 }
 
-/** Without what a flag's value must not tell. */
+/** Redacts secret flag values. */
 const shownFields = (fields: Record<string, unknown>): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(fields).map(([name, value]) => [
@@ -103,7 +103,7 @@ function startFields(config: Config, disk: Disk): Record<string, unknown> {
   };
 }
 
-/** Name and URL of each first member, sorted; who is to be discovered is not known yet. */
+/** Name and URL of each first member, sorted. Discovered members are not known yet. */
 function foundersText({ discovery, name, advertisePeerUrls, initialCluster }: Config): string {
   const founders = discovers(discovery)
     ? [[name, texts(advertisePeerUrls)] as const]

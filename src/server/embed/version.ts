@@ -1,4 +1,4 @@
-// What we answer when asked who we are.
+// The versions that the server reports.
 import { readFileSync } from "node:fs";
 import { etcdVersion } from "../../release/index.ts";
 

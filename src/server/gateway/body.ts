@@ -35,7 +35,7 @@ export class Body {
   }
 
   /**
-   * Its first value: etcd passes over the rest; none at all is an empty message.
+   * The body's first JSON value; etcd ignores the rest. An empty body is an empty message.
    * @throws JsonError
    */
   firstValue(): Uint8Array {
@@ -45,7 +45,7 @@ export class Body {
     return this.#value ?? values.finish() ?? noValue;
   }
 
-  /** What is wrong is told at the end: a body that is too long is refused for that. */
+  /** Syntax errors wait for the end of the body, because "too long" takes precedence. */
   #look(values: JsonValues, chunk: Uint8Array): void {
     if (this.#value !== undefined || this.#error !== undefined) return;
     values.push(chunk);

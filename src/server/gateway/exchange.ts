@@ -29,7 +29,7 @@ export interface Exchange {
   part(json: Uint8Array, isLast: boolean): void;
   /** After the lines. */
   finish(): void;
-  /** The answer cannot be made whole: the client is to see that it is cut off. */
+  /** Aborts the answer so that the client sees it is incomplete. */
   abort(): void;
   /** Bytes that wait for the client. */
   readonly waitingBytes: number;

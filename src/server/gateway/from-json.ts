@@ -25,7 +25,7 @@ export function fromJson(type: string, json: Uint8Array): Uint8Array {
   }
 }
 
-/** The same with a pause whenever a long one was read on for a millisecond or two. */
+/** Converts in steps, yielding every 1 to 2 ms. */
 export function* fromJsonInSteps(type: string, json: Uint8Array): Generator<void, Uint8Array> {
   const tokens = new JsonTokens(json);
   tokens.pauseAt = stepBytes;
@@ -183,7 +183,7 @@ function scalarOf(
 
 /**
  * Standard or URL-safe base64, padded or not (protojson's unmarshalBytes with Go's decoder). Node's
- * decoder passes over what is not of the alphabet, so that what it gives is then too short.
+ * decoder skips invalid characters, so its result is then too short.
  */
 function bytesOf(text: string): Uint8Array | undefined {
   const isUrl = text.includes("-") || text.includes("_");

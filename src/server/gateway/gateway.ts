@@ -79,7 +79,7 @@ export class Gateway {
     });
   }
 
-  /** Makes a request of its JSON; a long one goes on in turns to come, one request in each. */
+  /** Parses a request's JSON. Long requests continue in later turns, one per turn. */
   #takeApart(
     exchange: Exchange,
     begin: () => Iterator<void, Uint8Array>,
@@ -243,7 +243,7 @@ export class Gateway {
     return refused !== undefined;
   }
 
-  /** What a handler throws fails its call alone, unless the program contradicts itself. */
+  /** A handler's exception fails only its call, unless it is an InvariantError. */
   #guarded(call: GatewayCall, act: () => void): void {
     try {
       act();

@@ -51,10 +51,10 @@ export class HttpExchange implements Exchange {
     if (response.headersSent || response.destroyed) return;
     const length = Buffer.byteLength(json);
     const head = [...this.#fields, ...fields, "Content-Length", String(length)];
-    // What is left of the body is not wanted: the connection cannot be used again.
+    // The rest of the body is unread, so the connection cannot be reused.
     if (!this.#request.complete) head.push("Connection", "close");
     response.writeHead(status, head);
-    // What is all ASCII needs no conversion.
+    // ASCII needs no conversion.
     response.end(json, length === json.length ? "latin1" : "utf8");
   }
 

@@ -15,7 +15,7 @@ const alphabet = Uint8Array.from(
   Buffer.from("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"),
 );
 
-/** What is written is `buffer[0, at)`. */
+/** A JSON output buffer. Its content is `buffer[0, at)`. */
 export class JsonBytes {
   buffer: Buffer;
   at = 0;
@@ -138,7 +138,7 @@ export class JsonBytes {
     this.at += this.buffer.write(json, this.at);
   }
 
-  /** What was written, as text; writing begins again. */
+  /** Returns the content as text and starts over. */
   takeText(): string {
     const text = this.buffer.toString(this.isAscii ? "latin1" : "utf8", 0, this.at);
     this.at = 0;
@@ -147,7 +147,7 @@ export class JsonBytes {
     return text;
   }
 
-  /** What was written, which is the caller's own; writing goes on elsewhere. */
+  /** Hands the content to the caller and continues in new memory. */
   take(): Buffer {
     const { buffer } = this;
     const taken = buffer.subarray(0, this.at);

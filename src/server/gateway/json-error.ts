@@ -1,4 +1,4 @@
-/** What a client wrote is not the JSON that was asked for; the message is Go's. */
+/** The error for invalid request JSON, with Go's message. */
 export class JsonError extends Error {}
 
 const namedEscapes: Readonly<Record<string, string>> = {

@@ -1,5 +1,4 @@
-// The tokens of one JSON value whose syntax was checked: what protojson's decoder reads of it, and its
-// words for strings that are JSON and no text.
+// Tokenises one syntactically valid JSON value as protojson does, with its errors for invalid strings.
 import { JsonError } from "./json-error.ts";
 import { decodeLongBase64 } from "./long-base64.ts";
 
@@ -31,14 +30,14 @@ export class JsonTokens {
   /** The token read last: its first octet and the one after its last. */
   start = 0;
   end = 0;
-  /** Where whoever reads them pauses next. */
+  /** The offset at which the reader next yields. */
   pauseAt = 0;
 
   constructor({ buffer, byteOffset, byteLength }: Uint8Array) {
     this.#bytes = Buffer.from(buffer, byteOffset, byteLength);
   }
 
-  /** What comes next; nothing is read. */
+  /** The next token's kind, without consuming it. */
   peek(): TokenKind {
     this.#skipSpace();
     const octet = this.#bytes[this.#at]!;
@@ -74,7 +73,7 @@ export class JsonTokens {
     return kind;
   }
 
-  /** As it stands in the text. */
+  /** The token's source text. */
   get raw(): string {
     return loose.decode(this.#bytes.subarray(this.start, this.end));
   }

@@ -6,11 +6,11 @@ import { type FieldShape, type MessageShape, print, shapeOf } from "./message-sh
 
 const wire = { varint: 0, fixed64: 1, length: 2, fixed32: 5 } as const;
 
-/** A tag and a number, or a tag and a length: with so many bytes ahead none is cut. */
+/** The longest tag with its number or length. */
 const headBytesMax = 20;
-/** JSON is about so much longer than the message. */
+/** Estimated size of the JSON relative to the message. */
 const growth = 1.5;
-/** What is written next never needs more than this but for its own bytes. */
+/** The most that one write needs beyond its value's bytes. */
 const spareBytes = 64;
 const exactMax = Number.MAX_SAFE_INTEGER;
 
@@ -179,7 +179,7 @@ export class JsonWriter {
     return this.#goOnWithValue();
   }
 
-  /** Prints, or passes over, what has come of a value; false when that was not all. */
+  /** Prints or skips the received part of a value. Returns false if more must come. */
   #goOnWithValue(): boolean {
     const here = this.#bytes.length - this.#at;
     const isAll = here >= this.#valueLeft;
@@ -195,7 +195,7 @@ export class JsonWriter {
     return isAll;
   }
 
-  /** What stands before a value. */
+  /** Writes the text before a value. */
   #label(level: Level, field: FieldShape): void {
     const { last } = level;
     const { number } = field;

@@ -6,10 +6,7 @@ const longBytesMin = 64 * 1024;
 const pieceBytes = 64 * 1024;
 const equalSign = 0x3d;
 
-/**
- * The bytes that bytes[start, end) stand for. Undefined for what is short, and for anything out of the
- * ordinary, which is to be read, or refused, as the text it is.
- */
+/** Decodes bytes[start, end). Returns undefined for short or unusual input, which takes the normal path. */
 export function decodeLongBase64(bytes: Buffer, start: number, end: number): Buffer | undefined {
   if (end - start < longBytesMin) return undefined;
   let last = end;
@@ -24,7 +21,7 @@ export function decodeLongBase64(bytes: Buffer, start: number, end: number): Buf
     const piece = bytes.toString("latin1", at, Math.min(at + pieceBytes, last));
     isUrl ||= piece.includes("-") || piece.includes("_");
     isPlain ||= piece.includes("+") || piece.includes("/");
-    // What is passed over, as escapes are, leaves fewer bytes than the text is long.
+    // Skipped characters, such as escapes, make the result shorter than expected.
     const expected = Math.floor((piece.length * 3) / 4);
     if (target.write(piece, filled, expected, "base64") !== expected) return undefined;
     filled += expected;

@@ -23,11 +23,14 @@ export const print = {
 export interface FieldShape {
   readonly number: number;
   readonly print: number;
-  /** What stands before its first value: `"create_revision":"`, with the quotation mark of the value. */
+  /**
+   * The text before the field's first value: `"create_revision":"`, with the quotation mark of the
+   * value.
+   */
   readonly label: Uint8Array;
-  /** The same behind another field. */
+  /** The label when another field precedes it. */
   readonly nextLabel: Uint8Array;
-  /** What stands before the next value of a list. */
+  /** The text before the next value of a list. */
   readonly nextItem: Uint8Array;
   readonly repeated: boolean;
   /** A member of a oneof is printed even when it is zero. */

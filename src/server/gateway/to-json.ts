@@ -12,12 +12,12 @@ import { descriptorOf } from "./message-shape.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What is known of a field before any message of its kind is seen. */
+/** Precomputed printing data for one field. */
 interface Printed {
   readonly field: FieldDescriptor;
   /** `"create_revision":`. */
   readonly label: string;
-  /** The same behind a comma. */
+  /** The label with a leading comma. */
   readonly nextLabel: string;
 }
 
@@ -37,7 +37,7 @@ export function toJson(type: string, bytes: Uint8Array, isLine = false): string 
   return isLine ? escapeHtml(decoded) : decoded;
 }
 
-/** The same by way of an object: for messages whose fields are not in order. */
+/** Converts through a decoded object, for messages whose fields are out of order. */
 export function decodedToJson(type: string, bytes: Uint8Array): string {
   const descriptor = descriptorOf(type);
   return messageJson(descriptor, descriptor.decode(bytes) as Fields);

@@ -106,7 +106,7 @@ function upstreamOf(
   return clientTls(upstreamTls, log);
 }
 
-/** As a client of this proxy would call it, for /proxy/health. */
+/** A channel to this proxy itself, for /proxy/health. */
 function selfChannel(
   { advertiseClientUrl }: ProxyFlags,
   info: TlsInfo | undefined,

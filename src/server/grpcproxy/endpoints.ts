@@ -10,7 +10,7 @@ import { callUnary, type GrpcChannel, parseEndpoint } from "../../io/grpc-client
 const memberList = "/etcdserverpb.Cluster/MemberList";
 const syncTimeoutMs = 5_000;
 
-/** Asks the cluster who is in it and calls those from then on (clientv3's Sync). */
+/** Replaces the endpoints with the cluster's current members (clientv3's Sync). */
 export async function syncEndpoints(channel: GrpcChannel, log: Log): Promise<void> {
   const request = encodeMemberListRequest(makeMemberListRequest({ linearizable: true }));
   try {

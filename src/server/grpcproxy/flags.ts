@@ -19,9 +19,9 @@ export interface ProxyFlags {
     readonly timeMs: number;
     readonly timeoutMs: number;
   };
-  /** For our calls to members; undefined in clear. */
+  /** TLS for calls to members, if any. */
   readonly upstreamTls: TlsInfo | undefined;
-  /** For our clients; `isAuto` when it is to be made. */
+  /** TLS for the proxy's clients. With `isAuto` it is self-signed. */
   readonly listenTls: TlsInfo | undefined;
   readonly isAutoTls: boolean;
   readonly selfSignedCertValidityYears: number;

@@ -13,7 +13,7 @@ import { callUnary, type GrpcChannel } from "../../io/grpc-client/index.ts";
 
 export interface ProbeParts {
   readonly cluster: GrpcChannel;
-  /** To this proxy's own address; undefined when it has none to advertise. */
+  /** A channel to this proxy's own address; undefined when it has none to advertise. */
   readonly self: GrpcChannel | undefined;
   /** Asks members over HTTP. */
   readonly dialer: PeerDialer;

@@ -74,7 +74,7 @@ export class AccessController {
     return origin.replace(/^[^/]*\/\//, "") !== host;
   }
 
-  /** Why nobody may ask by this host name, over clear text; undefined when he may. */
+  /** The reason to refuse this host name without TLS, or undefined. */
   refusalOfHost(request: IncomingMessage): string | undefined {
     if (this.#hosts.size === 0 || this.#hosts.has("*")) return undefined;
     if ("encrypted" in request.socket) return undefined;
@@ -102,7 +102,7 @@ export const namedText =
 /** Without port; what cannot be split is taken as it is. */
 const hostName = (host: string): string => /^\[?([^\]]*?)\]?:\d+$/.exec(host)?.[1] ?? host;
 
-/** The words are etcd's: operators find them by the number. */
+/** etcd's text. Operators search for its CVE number. */
 const rebindingText = (host: string): string => `
 etcd received your request, but the Host header was unrecognized.
 

@@ -24,7 +24,7 @@ export const debugVars =
     response.end(`{\n${lines.join(",\n")}\n}\n`);
   };
 
-/** As raft's Status prints itself: ids in hexadecimal (raft/status.go). */
+/** Formats raft's Status as Go does, with ids in hexadecimal (raft/status.go). */
 function raftStatus({ raft }: EtcdMember): string {
   const { id, hardState, softState, applied, progress, leadTransferee } = raft.status();
   const followers = [...progress].map(

@@ -1,4 +1,4 @@
-/** What probes were told; read when somebody scrapes. */
+/** Results of health probes, read at each scrape. */
 export class HealthCounts {
   success = 0;
   failures = 0;

@@ -1,5 +1,5 @@
-// What other members ask a peer port about the cluster (etcdserver/api/etcdhttp/peer.go): who is in it,
-// whether it is being downgraded; and to promote a learner, for only the leader knows how far it is.
+// Peer endpoints for the member list, the downgrade state and promoting a learner
+// (etcdserver/api/etcdhttp/peer.go). Only the leader knows a learner's progress.
 import { id64Hex } from "../../base/index.ts";
 import { EtcdError, errors } from "../../core/errors/index.ts";
 import { type Member, memberJson } from "../../core/membership/index.ts";
@@ -47,7 +47,7 @@ const downgradeEnabled =
       response.setHeader("Content-Type", "text/plain");
       response.end(String(server.downgradeInfo().enabled));
     };
-    // The read may have to wait for a round of others that fails first: nobody is kept that long.
+    // The read may first wait for an earlier round to fail, so limit the total time.
     const { requestTimeoutMs } = server.member.settings;
     const cancel = server.clock.after(requestTimeoutMs, () => end("context deadline exceeded"));
     server.member.readIndex((error) => end(error?.message));
@@ -57,7 +57,7 @@ const downgradeEnabled =
 const tokenOf = ({ headers }: IncomingMessage): string | undefined =>
   headers.authorization?.replace(/^Bearer /, "") || undefined;
 
-/** Why who shows this token may not change the cluster; undefined when he may. */
+/** The error if this token may not change the cluster, or undefined. */
 function adminRefusal({ auth }: EtcdMember, token: string | undefined): EtcdError | undefined {
   if (!auth.isEnabled) return undefined;
   const info = token === undefined ? undefined : auth.tokens.infoOf(token, auth.revision);
@@ -96,7 +96,7 @@ const promote =
     });
   };
 
-/** As membership's own errors read, before they are put into gRPC's words. */
+/** The texts of etcd's membership errors, which differ from their gRPC forms. */
 const refusals = new Map<EtcdError, [number, string]>([
   [errors.memberNotFound(), [404, "membership: ID not found"]],
   [errors.memberNotLearner(), [412, "membership: can only promote a learner member"]],

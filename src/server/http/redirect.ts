@@ -12,7 +12,7 @@ export function cleanPath(path: string): string {
   return path.endsWith("/") && clean !== "/" ? `${clean}/` : clean;
 }
 
-/** As Go's ServeMux sends clients to the clean form of a path: to whom may read it with a page. */
+/** Redirects to the clean form of a path, with the same body as Go's ServeMux. */
 export function redirect(
   { url = "", method }: IncomingMessage,
   response: ServerResponse,

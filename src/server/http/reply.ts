@@ -21,7 +21,7 @@ export function replyJson(response: ServerResponse, body: string): void {
   response.end(body);
 }
 
-/** Lets only GET through; `refused` hears of the path of what is not. */
+/** Allows only GET. `refused` gets the path of any other request. */
 export const onlyGet =
   (handler: Handler, refused: (path: string) => void = () => {}): Handler =>
   (request, response, query) => {
@@ -31,7 +31,10 @@ export const onlyGet =
     refused((request.url ?? "").split("?", 1)[0]!);
   };
 
-/** Dispatches by path, as `routeOf` reads it where given; else 404 as Go words it, or to the clean path. */
+/**
+ * Dispatches by path, or by `routeOf` if given. Other requests get Go's 404 or a redirect to the clean
+ * path.
+ */
 export function router(
   routes: ReadonlyMap<string, Handler>,
   routeOf: (path: string) => string = (path) => path,

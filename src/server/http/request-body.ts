@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "../../io/http/index.ts";
 import { concatBytes } from "../../base/index.ts";
 
-/** Calls back once: with the bytes, or with why there are none. */
+/** Calls back once, with the bytes or an error. */
 export function readBody(
   request: IncomingMessage,
   bytesMax: number,

@@ -9,8 +9,8 @@ export type Flags = Readonly<Record<string, string | number | boolean>>;
 export interface ServerOptions {
   readonly flags?: Flags;
   /**
-   * Called when the member cannot go on: its disk is broken, or its state contradicts itself. Without it the
-   * error is thrown where nobody catches it, which ends the process.
+   * Called when the member stops after a disk failure or a broken invariant. By default the error is
+   * thrown uncaught, which ends the process.
    */
   readonly onFailure?: (error: Error) => void;
 }

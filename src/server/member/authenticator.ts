@@ -94,7 +94,7 @@ export class Authenticator {
     });
   }
 
-  /** To be asked before anything else, as etcd hashes first. @throws passwordTooLong */
+  /** Call this before other checks, because etcd hashes first. @throws passwordTooLong */
   checkLength(password: string): void {
     if (encodeUtf8(password).length > passwordBytesMax) throw errors.passwordTooLong();
   }

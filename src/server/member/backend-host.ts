@@ -41,7 +41,7 @@ export interface CheckpointWriter {
 
 /** Where a checkpoint of the index is kept. */
 export interface CheckpointFile {
-  /** Undefined when there is none that is whole and of this database. */
+  /** Returns undefined unless an intact checkpoint of this database exists. */
   load(): IndexCheckpoint | undefined;
   begin(): CheckpointWriter | undefined;
 }

@@ -1,4 +1,4 @@
-// What a member does for its cluster beside applying its log, and what it has the leader do for it.
+// A member's background work for its cluster: leadership, membership, versions and consistency checks.
 import type { Member as ClusterMember } from "../../core/membership/index.ts";
 import { Checkpoints } from "./snapshot/checkpoints.ts";
 import { CorruptionDuty } from "./upkeep/corruption-duty.ts";

@@ -1,5 +1,4 @@
-// What a member needs to know who somebody is: tokens, and passwords that are hashed and compared
-// somewhere else, since both take a tenth of a second.
+// A member's ports for tokens and passwords. Hashing and comparing take 0.1 s, so they run elsewhere.
 import type { TokenProvider } from "../../core/auth/index.ts";
 import { errors } from "../../core/errors/index.ts";
 
@@ -16,11 +15,11 @@ export interface Passwords {
 export interface Credentials {
   readonly tokens: TokenProvider;
   readonly passwords: Passwords;
-  /** What of a token may stand in a log: twelve characters of its SHA-256. */
+  /** A token's form for logs: twelve characters of its SHA-256. */
   fingerprint(token: string): string;
 }
 
-/** As with an empty --auth-token: nobody logs in, certificates alone say who is who (auth/nop.go). */
+/** The provider for an empty --auth-token. Only certificates identify users (auth/nop.go). */
 export const noTokens: TokenProvider = {
   refusal: errors.authFailed(),
   wantsPrefix: false,

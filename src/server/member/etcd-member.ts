@@ -110,7 +110,7 @@ export class EtcdMember implements MemberState {
     log.info("kvstore restored", { "current-rev": this.store.currentRevision });
     this.alarms.restore(this.#records.alarms());
     this.#restoreCluster();
-    // The log's beginning is older than the state: raft goes on from the members the state knows.
+    // The database is newer than the log's start, so raft starts with its members (ADR 0017).
     if (booted.peers.length === 0 && this.cluster.members().length > 0) {
       booted.storage.setConfState(membersConfState(this.cluster.members()));
     }
@@ -295,7 +295,7 @@ export class EtcdMember implements MemberState {
     endRemoved(this, () => this.#parts.removed?.());
   }
 
-  /** In the order of EtcdServer.applySnapshot; nothing else happens meanwhile. */
+  /** Installs a snapshot atomically, in the order of EtcdServer.applySnapshot. */
   #installSnapshot(snapshot: Snapshot): void {
     const { log } = this;
     const index = snapshotIndex(snapshot);
@@ -375,7 +375,7 @@ export class EtcdMember implements MemberState {
     return quota > 0 && this.backend.sizeBytes() + bytes >= quota;
   }
 
-  /** Alarms now, as Status tells them. */
+  /** The current alarms, as Status reports them. */
   alarmTexts(): string[] {
     return alarmTexts(this.alarms);
   }

@@ -1,4 +1,4 @@
-// What a server is made of and told.
+// The options and ports that an EtcdMember is built from.
 import type { Clock, Failpoint, Log, Random } from "../../io/host/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import type { AskPeer, RaftPort } from "../../io/rafthttp/index.ts";
@@ -71,7 +71,7 @@ export interface ServerParts {
   readonly installDatabase?: ((index: number) => BackendHost) | undefined;
   /** Opens the database received for the snapshot at `index` where it lies, only to read it. */
   readonly openReceived?: ((index: number) => ReceivedReader) | undefined;
-  /** The member is no longer in the cluster: the process is to end, in order. */
+  /** The member was removed from the cluster, so the process should exit cleanly. */
   readonly removed?: (() => void) | undefined;
   /** Hands messages to the other members where there is no transport: in a simulator. */
   readonly send: (messages: readonly Message[]) => void;

@@ -1,4 +1,4 @@
-// What a metric is, and what is read of it when somebody scrapes.
+// Metric families and their samples.
 import { exponentialBounds, type Histogram } from "../../base/index.ts";
 
 export type MetricKind = "counter" | "gauge" | "histogram" | "summary";

@@ -83,7 +83,7 @@ export function authMethods(context: RpcContext): [string, MethodHandler][] {
   ];
 }
 
-/** As `replying`, where what comes before the log may fail in ways of its own. */
+/** Like `replying`, but also handles errors from before the proposal. */
 function settling(context: RpcContext, call: ServerCall): (outcome: Settled | Error) => void {
   const reply = replying(context, call);
   return (outcome) => {

@@ -26,7 +26,7 @@ import { requireAdmin } from "./identity.ts";
 const blobBytes = 128 * 1024;
 /** Field 3 of SnapshotResponse, of bytes. */
 const blobTag = 0x1a;
-/** Clients that watch the health have so long to go elsewhere before a defragmentation begins. */
+/** Time for health watchers to switch members before a defragmentation begins. */
 const leaveTakingMs = 50;
 /** Blobs between two rounds of the event loop while nobody writes; else one. */
 const blobsPerSlice = 2;

@@ -1,4 +1,4 @@
-// etcdserverpb.Cluster: who belongs to the cluster, and who is to.
+// etcdserverpb.Cluster: lists and changes the members.
 import { EtcdError, errors } from "../../core/errors/index.ts";
 import {
   decodeMemberAddRequest,

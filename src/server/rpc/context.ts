@@ -16,7 +16,7 @@ export interface ServerContext {
 }
 
 export interface RpcContext extends ServerContext {
-  /** What is large takes turns here. */
+  /** Schedules large reads and answers. */
   readonly pace: ReadPace;
 }
 
@@ -48,7 +48,7 @@ export function fail(context: ServerContext, call: ServerCall, error: unknown): 
   call.end({ code: Code.Unknown, message: errorText(error) });
 }
 
-/** grpc-go has other words for a message of a stream, of either side, than for a unary request. */
+/** grpc-go's error text differs between streaming and unary methods. */
 const isStreaming = (path: string): boolean =>
   Object.values(serviceDescriptors)
     .flat()

@@ -54,7 +54,7 @@ function targetOf(version: string): string {
 
 function validate({ server }: RpcContext, target: string, done: Done): void {
   if (server.cluster.version === undefined) return done(errors.clusterVersionUnavailable());
-  // What is known here of a downgrade may be old.
+  // The local downgrade state may be stale.
   server.member.readIndex((error) => {
     if (error !== undefined) return done(error);
     const now = minorOf(server.cluster.version ?? "");
@@ -91,7 +91,7 @@ function enable(
   });
 }
 
-/** As etcd's, it says that all went well when there was nothing to cancel; the log knows better. */
+/** Like etcd, reports success even if there was nothing to cancel. Only the log shows the error. */
 function cancel(context: RpcContext, info: AuthInfo | undefined, done: Done): void {
   const { server } = context;
   if (server.cluster.version === undefined) return done(errors.clusterVersionUnavailable());

@@ -59,7 +59,7 @@ export class HealthService {
     });
   }
 
-  /** The status now, and again whenever it changes; an unknown service is told so and kept. */
+  /** Streams the status and its changes. The stream stays open even for an unknown service. */
   #watch(): MethodHandler {
     return serverStream(this.#context, (call, bytes) => {
       const { service } = decodeHealthCheckRequest(bytes);

@@ -117,7 +117,7 @@ function requireCurrent(auth: AuthStore, info: AuthInfo | undefined): void {
   if (info !== undefined && info.revision !== auth.revision) throw errors.authOldRevision();
 }
 
-/** Why the caller may not watch, as a watch is told; undefined when he may (v3rpc/watch.go). */
+/** The cancel reason if the caller may not watch, or undefined (v3rpc/watch.go). */
 export function watchRefusal(
   context: ServerContext,
   call: ServerCall,

@@ -84,7 +84,7 @@ export class KeepAliveStream implements RequestSink {
     if (server.auth.isEnabled) checkLeaseWrite(server, requireUser(this.#context, this.#call), id);
   }
 
-  /** Asked while a renewal waits, for the lease and who may write its keys may have changed. */
+  /** Checked while a renewal waits, because the lease's keys and the permissions may change. */
   #isStillPermitted(turn: Turn, id: Id64): boolean {
     try {
       this.#check(id);

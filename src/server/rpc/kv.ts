@@ -140,12 +140,12 @@ function tellRange(
   member.meters.ranged(request, outcome, nowMs - startedMs, nowMs - readFromMs);
 }
 
-/** What was permitted when a reading began may be so no longer (etcdserver.doSerialize). */
+/** Permissions may have changed since the read began (etcdserver.doSerialize). */
 function checkUnchanged({ isEnabled, revision }: AuthStore, authRevision: number): void {
   if (isEnabled && revision !== authRevision) throw errors.authOldRevision();
 }
 
-/** Others get their turn between the steps of a large read, and it ends when nobody waits for it. */
+/** Runs a large read in steps, and stops if its client leaves. */
 function replySliced(
   context: RpcContext,
   call: ServerCall,

@@ -17,7 +17,7 @@ import { headerOf, type RpcContext } from "./context.ts";
 
 /** An answer that is whole, but for what is written when the client takes it. */
 export interface LargeAnswer extends PiecedResponse {
-  /** What was held for it is not needed any more. */
+  /** Releases what the answer holds. */
   close(): void;
 }
 
@@ -46,7 +46,7 @@ export function replyLarge(context: RpcContext, call: ServerCall, answer: LargeA
   new AnswerInParts(context, call, { answer, total, pieceAt }).goOn();
 }
 
-/** The same of a whole message that is there already. */
+/** Sends an encoded message, in slices if it is long. */
 function replyBytes(context: RpcContext, call: ServerCall, message: Uint8Array): void {
   const { length: total } = message;
   if (call.sendPart === undefined || total <= wholeBytesMax) return call.reply(message);
@@ -121,7 +121,7 @@ class AnswerInParts {
     return takesMore;
   }
 
-  /** What is not held keeps compactions from deleting: not for ever. */
+  /** Unread parts of an answer block compaction, so that wait is limited. */
   #bePatient(): void {
     const { body } = this.#answer;
     if (body.isHeld) return;

@@ -1,7 +1,7 @@
-// A simple token names the log entry before the one that made it. A member that has not applied its own yet
-// lets the call wait for it; etcd does so without end and for any number, which pins calls of people who
-// never logged in (auth/simple_token.go, isValidSimpleToken). Here the entry must be near, the wait is
-// short, and few may wait.
+// A simple token names the log entry before the one that created it. A lagging member makes the call
+// wait for that entry. etcd waits without limit, so unauthenticated clients can pin calls
+// (auth/simple_token.go, isValidSimpleToken). We limit the distance, the time and the number of
+// waiters.
 import { ownBytes } from "../../base/index.ts";
 import { tokenIndex } from "../../core/auth/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";

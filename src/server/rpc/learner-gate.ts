@@ -47,7 +47,7 @@ export class LearnerGate {
     try {
       return !decodeRangeRequest(request).serializable;
     } catch {
-      // What is no message is refused in its own words.
+      // A malformed request gets the decoder's own error.
       return false;
     }
   }

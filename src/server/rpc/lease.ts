@@ -81,7 +81,7 @@ const timeToLive = (context: RpcContext): MethodHandler =>
     if (wantsKeys && auth.isEnabled) checkLeaseRead(server, info, ID);
     const told = (time: LeaseTime | undefined | EtcdError): void => {
       if (time instanceof EtcdError) return fail(context, call, time);
-      // The keys may be others than those that were checked, and so may be who asks.
+      // The keys and the caller's permissions may have changed since the check.
       if (wantsKeys && auth.isEnabled) {
         if (auth.revision !== revision) return fail(context, call, errors.authOldRevision());
         try {

@@ -3,7 +3,7 @@ import type { ServerCall } from "../../io/grpc/index.ts";
 import { fail, type RpcContext } from "./context.ts";
 import { replyLarge } from "./large-answer.ts";
 
-/** One turn makes about so much of a list. */
+/** Bytes of a list encoded in one turn. */
 const turnBytes = 256 * 1024;
 const turnSteps = 4;
 

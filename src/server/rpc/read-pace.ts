@@ -5,7 +5,7 @@ export interface RoundClock {
   later(fn: () => void): void;
 }
 
-/** What large reads may take of one round of the event loop: whoever is last takes longer. */
+/** Time for large reads in one round of the event loop. The last read may overrun it. */
 const roundMs = 3;
 
 /**
@@ -40,7 +40,7 @@ export class ReadPace {
   #do(read: () => void): void {
     const startedMs = this.#clock.nowMs();
     read();
-    // Summed over rounds: a round's end is not worth being told of for a few short reads.
+    // The sum spans rounds, because a few short reads do not justify a callback at each round's end.
     this.#spentMs += this.#clock.nowMs() - startedMs;
     if (this.#spentMs >= roundMs) this.#askForRound();
   }
@@ -57,7 +57,7 @@ export class ReadPace {
     this.#isDue = false;
     this.#spentMs = 0;
     let done = 0;
-    // What a read puts off stands behind those that wait already.
+    // A read's next step queues behind the reads that already wait.
     while (done < waiting.length && this.#spentMs < roundMs) this.#do(waiting[done++]!);
     if (done === waiting.length) return;
     this.#waiting = [...waiting.slice(done), ...this.#waiting];

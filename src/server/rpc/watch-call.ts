@@ -26,7 +26,7 @@ interface WatchOwner {
 const filterNoPut = 0;
 const filterNoDelete = 1;
 const invalidWatchId = -1;
-/** What is sent of a long response before others get their turn. */
+/** Bytes of a long response sent before yielding. */
 const turnBytes = 512 * 1024;
 
 const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
@@ -43,7 +43,7 @@ export class WatchCall implements WatchSink {
   #closed = false;
   /** What waits while a failpoint holds the stream up. */
   #held: Uint8Array[] | undefined;
-  /** What is left of a long response; all else waits for its end, as if held up. */
+  /** The rest of a long response. All other responses wait for it. */
   #long: Iterator<ResponsePiece, void> | undefined;
   /** How much of the service's allowance this stream was last seen to use. */
   #heldBytes = 0;
@@ -196,7 +196,7 @@ export class WatchCall implements WatchSink {
     return belowMark;
   }
 
-  /** Nothing is sent for so long; as where a client does not read, hardly more is asked for. */
+  /** Sends nothing for `ms`, as if the client had stopped reading. */
   #hold(place: WatchPlace, ms: number): void {
     if (this.#held !== undefined) return;
     this.#held = [];

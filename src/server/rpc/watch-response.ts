@@ -54,7 +54,7 @@ function response(
 export class RunResponses {
   readonly #header: Uint8Array;
   readonly #run: EventRun;
-  /** By length of the id field. */
+  /** Encoded responses, by the length of their id field. */
   readonly #byIdLength: (Uint8Array | undefined)[] = [
     undefined,
     undefined,
@@ -108,8 +108,8 @@ export class RunResponses {
   }
 
   /**
-   * The same bytes piece by piece, for a run that is long; `fragments` in one when there is no
-   * `bytesMax`. The first piece of each message comes with the length of all of it.
+   * Yields a long run in pieces. Without `bytesMax` it is one message. The first piece of each message
+   * carries the message's length.
    */
   *pieces(watchId: number, bytesMax = Infinity): Generator<ResponsePiece> {
     const { frames, byteLength } = this.#run;

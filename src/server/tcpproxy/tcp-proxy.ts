@@ -100,7 +100,7 @@ export class TcpProxy {
 
   #keep(socket: Socket): void {
     this.#open.add(socket);
-    // As Go's are: a request in two small parts would wait for the first one's acknowledgement.
+    // As in Go. Otherwise a request in two small parts would wait for the first one's acknowledgement.
     socket.setNoDelay(true);
     // The reason does not matter to the other side: its connection ends too.
     socket.on("error", () => socket.destroy());

@@ -56,7 +56,7 @@ export class CallTracing {
     this.#sender = new SpanSender({ address, resource, clock });
   }
 
-  /** The same methods; those called by a sampled caller are told of. */
+  /** Wraps the methods so that sampled calls produce spans. */
   wrap(methods: ReadonlyMap<string, MethodHandler>): ReadonlyMap<string, MethodHandler> {
     return new Map(
       [...methods].map(([path, handler]) => [

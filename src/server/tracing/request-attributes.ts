@@ -1,4 +1,4 @@
-// What etcd tells of a request in its spans (etcdserver/v3_server.go, tracing.go): keys, never values.
+// etcd's span attributes for a request (etcdserver/v3_server.go, tracing.go): keys, never values.
 import { isReadOnlyTxn } from "../../core/apply/index.ts";
 import {
   decodeCompactionRequest,
@@ -23,7 +23,7 @@ type Describe = (request: Uint8Array) => Attributes;
 const decoder = new TextDecoder();
 const text = (bytes: Uint8Array): string => decoder.decode(bytes);
 
-/** Ids are 64-bit; one that a number does not hold is told as text. */
+/** An id too large for a number is sent as text. */
 function id(value: bigint): number | string {
   const signed = BigInt.asIntN(64, value);
   const near = Number(signed);
@@ -118,7 +118,7 @@ const described: Readonly<Record<string, readonly [name: string, of: Describe]>>
   ],
 };
 
-/** Undefined for methods etcd tells nothing more of, and for what is no request. */
+/** Returns undefined for methods without attributes, and for malformed requests. */
 export function describe(path: string, request: Uint8Array): Described | undefined {
   const entry = described[path];
   if (entry === undefined) return undefined;

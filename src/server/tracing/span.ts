@@ -23,7 +23,7 @@ export interface Span {
   readonly kind: (typeof SpanKind)[keyof typeof SpanKind];
   /** Since 1970. */
   readonly beganMs: number;
-  /** The steady clock at the same moment: how long it takes is told by that. */
+  /** The start on the monotonic clock, for measuring the duration. */
   readonly beganAt: number;
   lastedMs: number;
   attributes: Attributes;

@@ -3,7 +3,7 @@ import { bytesFromHex } from "../../base/index.ts";
 import type { Metadata } from "../../io/grpc/index.ts";
 import type { SpanContext } from "./span.ts";
 
-/** Later versions may add to the end of version 00; ff is none. */
+/** Later versions may add to the end of version 00; ff is invalid. */
 const form = /^(?!ff)([\da-f]{2})-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})(-.*)?$/;
 const nothing = /^0+$/;
 const sampledFlag = 1;

@@ -66,7 +66,7 @@ export class RaftLog {
     return this.term(index) === term;
   }
 
-  /** Whether a log that ends so is at least as good as this one: who asks may be voted for. */
+  /** Whether a log with this end is at least as up to date as ours, so its owner may get our vote. */
   isUpToDate(lastIndex: number, lastTerm: number): boolean {
     const term = this.lastTerm();
     return lastTerm > term || (lastTerm === term && lastIndex >= this.lastIndex());
@@ -116,7 +116,7 @@ export class RaftLog {
     if (index <= this.#committed) return;
     const last = this.lastIndex();
     if (index > last) {
-      // etcd's words: whoever meets them looks for them.
+      // Keep etcd's text, which operators search for.
       throw new LostEntriesError(
         `tocommit(${index}) is out of range [lastIndex(${last})]. ` +
           "Was the raft log corrupted, truncated, or lost?",
@@ -142,7 +142,7 @@ export class RaftLog {
     return this.unstable.snapshot !== undefined;
   }
 
-  /** The snapshot for a follower, or undefined while there is none to be had. */
+  /** The snapshot for a follower, or undefined while none is available. */
   snapshot(): Snapshot | undefined {
     return this.unstable.snapshot ?? this.#storage.snapshot();
   }

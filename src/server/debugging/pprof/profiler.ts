@@ -27,7 +27,7 @@ export class ProcessProfiler {
     this.#nowMs = nowMs;
   }
 
-  /** Where the processor's time goes during so many seconds; one at a time, as in Go. */
+  /** Records a CPU profile. One runs at a time, as in Go. */
   async processor(seconds: number): Promise<Buffer> {
     if (this.#isTaking) throw new Error("cpu profiling already in use");
     this.#isTaking = true;
@@ -53,7 +53,7 @@ export class ProcessProfiler {
     }
   }
 
-  /** What is alive and who allocated it. */
+  /** Profiles live objects by allocation site. */
   async heap(): Promise<Buffer> {
     const { profile } = await this.#session.post("HeapProfiler.getSamplingProfile");
     const head = {

@@ -71,7 +71,7 @@ class Discovery {
     }
   }
 
-  /** How many there are to be and who is there; rejects when there is no place for this member. */
+  /** Reads the cluster's size and registered members. Rejects if the cluster is already full. */
   #standing(): Promise<Standing> {
     return this.#insistently("cluster status check", async () => {
       const { registry, token } = this.#options;

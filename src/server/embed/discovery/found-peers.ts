@@ -26,7 +26,7 @@ export class FoundPeers {
     return this.#peers.length;
   }
 
-  /** Undefined, or why this registration does not count, in etcd's words. */
+  /** Adds a registration, or returns etcd's reason for ignoring it. */
   add(peer: Registration): string | undefined {
     if (!peer.key.startsWith(this.#prefix)) return "invalid peer registry key";
     if (!peer.urls.includes("=")) return "invalid peer info returned from discovery service";
@@ -43,7 +43,7 @@ export class FoundPeers {
     return this.count >= size && !this.#peers.slice(0, size).some((peer) => peer.key === key);
   }
 
-  /** As `--initial-cluster` has it: the first `size`, when more than those have come. */
+  /** The first `size` members, in the form of `--initial-cluster`. */
   initialCluster(size: number): string {
     return this.#peers
       .slice(0, size)

@@ -31,7 +31,7 @@ export function discover(
   return joinThroughDiscovery({ registry, log, token, memberId, ownUrls });
 }
 
-/** As clientv3.newTLSConfig: files or a demand for security make it TLS. */
+/** Uses TLS if files or secure transport are configured, like clientv3.newTLSConfig. */
 function tlsOf(config: DiscoveryConfig, log: Log): ClientTls | undefined {
   const { certFile, keyFile, caFile: trustedCaFile, insecureSkipVerify } = config;
   const hasFiles = certFile !== "" || keyFile !== "" || trustedCaFile !== "";

@@ -26,7 +26,7 @@ export interface RegistryClient {
   /** Everything below the prefix, and the revision at which that is so. */
   list(prefix: string): Promise<{ readonly found: Registration[]; readonly revision: number }>;
   put(key: string, value: string): Promise<void>;
-  /** Tells what is put below the prefix from a revision on, until `onPut` says it is enough. */
+  /** Reports puts below the prefix from a revision on, until `onPut` has enough. */
   watch(prefix: string, revision: number, onPut: (peer: Registration) => boolean): Promise<void>;
   close(): void;
 }

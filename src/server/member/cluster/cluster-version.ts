@@ -13,8 +13,8 @@ export interface VersionPlace {
 }
 
 /**
- * Whether the version is a lower one, which an older etcd goes on from: it need not read what the log
- * holds so far, so that a snapshot is to be made. Throws when this member is too old for the version.
+ * Returns true after a downgrade. A snapshot is then needed, so that an older etcd need not read the
+ * current log. Throws if this member is too old for the version.
  */
 export function clusterVersionChanged(
   place: VersionPlace,
@@ -57,8 +57,8 @@ export function clusterVersionChanged(
 const firstStorageVersion = "3.6.0";
 
 /**
- * The database is of the version that the cluster speaks. While one of its first members was never heard
- * of it speaks 3.0, which no database can be of: etcd refuses to start on one that says so.
+ * Sets the storage version to the cluster version, except for 3.0. A cluster has that version until all
+ * founders have answered, and etcd refuses a database marked with it.
  */
 export function followByStorage(version: string, records: ClusterRecords, log: Log): void {
   if (isLessMinor(version, firstStorageVersion) || records.storageVersion() === version) return;
@@ -95,7 +95,7 @@ export function isLessMinor(version: string, than: string): boolean {
   return a.major < b.major || (a.major === b.major && a.minor < b.minor);
 }
 
-/** A member whose cluster speaks more than it can must not go on (version.mustDetectDowngrade). */
+/** A member older than its cluster's version must stop (version.mustDetectDowngrade). */
 export function invalidDowngrade(
   { log, options }: { log: Log; options: { serverVersion: string } },
   clusterVersion: string,

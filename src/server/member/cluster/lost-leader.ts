@@ -1,7 +1,7 @@
-// A leader whose process ends has its connections shut by the kernel, long before an election timeout
-// tells. A follower that sees this, and cannot connect again shortly after, asks for votes early. Beyond
-// etcd, and at no price: raft's safety knows no clock, and a pre-vote disturbs nobody who hears from a
-// leader. Where only this member lost the leader, the next heartbeat puts all back.
+// When a leader's process ends, the kernel closes its connections long before an election timeout. A
+// follower that cannot reconnect soon then campaigns early; etcd does not. This is safe: raft does not
+// depend on timing, and members that hear from a leader ignore pre-votes. If only this member lost the
+// leader, the next heartbeat restores it.
 import { type Id64, id64Hex, type RandomSource } from "../../../base/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
@@ -20,11 +20,11 @@ export interface LostLeaderParts {
 
 /** Shares of an election timeout. A live leader reconnects within the first. */
 const confirmShare = 0.05;
-/** Followers spread their campaigns over so much, that their votes do not split. */
+/** Followers spread their campaigns over this span, to avoid split votes. */
 const spreadShare = 0.15;
 /**
  * A campaign fails when the others have not missed the leader yet, or when votes split. raft would wait
- * one to two election timeouts then; here the votes have so long to come in before the next one.
+ * one to two election timeouts then; we campaign again after this span.
  */
 const againShare = 0.2;
 const campaignsMax = 4;
@@ -37,7 +37,7 @@ export class LostLeader {
     this.#parts = parts;
   }
 
-  /** As RaftPort.connectionLost. */
+  /** See RaftPort.connectionLost. */
   connectionLost(id: Id64, isReset: boolean): void {
     const { member, preVote } = this.#parts;
     if (!isReset || !preVote || this.#cancel !== undefined) return;

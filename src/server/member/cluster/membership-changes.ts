@@ -1,5 +1,4 @@
-// Changing who belongs to the cluster: the checks before a change is proposed, and where it is proposed
-// (EtcdServer.AddMember and its like).
+// Checks and proposes membership changes (EtcdServer.AddMember and related methods).
 import { encodeUtf8, type Id64, id64Hex } from "../../../base/index.ts";
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import {
@@ -80,10 +79,7 @@ export class MembershipChanges {
     this.#configure(makeConfChange({ type, nodeId: id, context }), done);
   }
 
-  /**
-   * Only the leader knows how far a learner is: others have it decide, and show it the token of who
-   * asks.
-   */
+  /** Only the leader knows a learner's progress, so others forward the request with the caller's token. */
   promote(id: Id64, { token }: { token: string | undefined }, answer: Changed): void {
     const done = (outcome: readonly Member[] | EtcdError): void => {
       if (!(outcome instanceof EtcdError)) this.promotionCounts.succeeded++;
@@ -204,7 +200,7 @@ const countOne = (counts: Map<string, number>, key: string): void => {
 
 const quorumOf = (size: number): number => Math.trunc(size / 2) + 1;
 
-/** It has published its name. */
+/** A member counts as started once it has published its name. */
 const isStarted = ({ name }: Member): boolean => name !== "";
 
 const confChangeName = (type: number): string =>

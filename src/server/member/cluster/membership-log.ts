@@ -1,4 +1,4 @@
-// What an operator reads of a change of the membership, and raft's form of the whole of it.
+// Log lines for membership changes, and the membership as raft's ConfState.
 import { type Id64, id64Hex } from "../../../base/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
 import type { ConfState } from "../../../core/raft/index.ts";
@@ -61,7 +61,7 @@ export function logMemberChange(
 const isPromotion = (previous: Member | undefined, member: Member): boolean =>
   previous?.isLearner === true && !member.isLearner && previous.peerUrls === member.peerUrls;
 
-/** From a member's own removal to its end, so that others hear its last words (etcdserver). */
+/** Delay between a member's removal and its exit, so that its last messages arrive (etcdserver). */
 const removalDelayMs = 1000;
 
 /** The member is no longer in its cluster: says so, and has its process end. */

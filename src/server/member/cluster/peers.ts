@@ -21,7 +21,7 @@ export interface PeersParts {
   /** Another member says that this one is no longer in the cluster. */
   readonly removed: () => void;
   readonly heard?: ((message: Message) => void) | undefined;
-  /** As RaftPort's. */
+  /** See RaftPort.connectionLost. */
   readonly connectionLost: (id: Id64, isReset: boolean) => void;
 }
 
@@ -54,7 +54,7 @@ export class Peers implements RaftPort {
     this.transport = connect(this);
   }
 
-  // What comes ----------------------------------------------------------------------------------
+  // Incoming messages.
 
   process(message: Message, settled: (error: Error | undefined) => void): void {
     const { cluster, memberId, log } = this.#parts;
@@ -146,7 +146,7 @@ export class Peers implements RaftPort {
 
   // Connection state.
 
-  /** Begins with those who are known at the start; `remotes` may be asked for a snapshot by us. */
+  /** Connects to the members known at the start; `remotes` may be asked for a snapshot by us. */
   begin(members: readonly ClusterMember[], remotes: readonly ClusterMember[]): void {
     const { memberId } = this.#parts;
     for (const { id, peerUrls } of remotes) {
@@ -165,7 +165,7 @@ export class Peers implements RaftPort {
     else this.transport.updatePeer(id, member.peerUrls);
   }
 
-  /** A snapshot says who is in the cluster now. */
+  /** Replaces all peers with the members of an installed snapshot. */
   replace(): void {
     const { cluster, log } = this.#parts;
     log.info("removing old peers from network");
@@ -205,7 +205,7 @@ export class Peers implements RaftPort {
     return longest;
   }
 
-  /** What to tell who waited in vain since then (EtcdServer.parseProposeCtxErr). */
+  /** The error for a request that began at `sinceMs` and timed out (EtcdServer.parseProposeCtxErr). */
   timeoutError(sinceMs: number): EtcdError {
     const { electionMs, cluster, memberId } = this.#parts;
     const lostMs = this.#leadElectedMs - 2 * electionMs;

@@ -1,5 +1,4 @@
-// raft tells what happens as facts; here they become the log lines of etcd's raft, which operators and
-// test suites read.
+// Turns raft's events into the log lines of etcd's raft, which operators and test suites read.
 import { type Id64, id64Hex, unreachable } from "../../../base/index.ts";
 import { MessageType, type RaftEvent, type RaftObserver } from "../../../core/raft/index.ts";
 import type { Log } from "../../../io/host/index.ts";

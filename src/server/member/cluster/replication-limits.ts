@@ -1,4 +1,4 @@
-// How much a leader sends to one follower before it hears of it.
+// How much a leader sends to one follower without an acknowledgement.
 
 /** Settings of raft; sizes in bytes. */
 export const replicationLimits = {

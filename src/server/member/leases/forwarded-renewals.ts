@@ -21,7 +21,7 @@ interface Waiting {
 
 export class ForwardedRenewals {
   readonly #forwarding: LeaderForwarding;
-  /** By lease, not yet asked for: a renewal made from now on is one for all who wait for it. */
+  /** Renewals not yet forwarded, by lease. One later renewal serves all its waiters. */
   readonly #waiting = new Map<Id64, Waiting[]>();
   #asked = 0;
 
@@ -29,7 +29,7 @@ export class ForwardedRenewals {
     this.#forwarding = forwarding;
   }
 
-  /** `isOver` tells that nobody waits any more; `done` may then never be called. */
+  /** If `isOver` returns true, the caller has left and `done` may never be called. */
   renew(id: Id64, done: Waiting["done"], isOver: Waiting["isOver"]): void {
     const others = this.#waiting.get(id);
     if (others === undefined) this.#waiting.set(id, [{ done, isOver }]);

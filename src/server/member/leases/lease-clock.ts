@@ -1,6 +1,6 @@
-// The leader's clock for leases: those past their time are proposed for revocation, so many at a time
-// that a put never waits for more than a few milliseconds of them (lessor.runLoop and
-// EtcdServer.revokeExpiredLeases, which end at a thousand a second).
+// The leader proposes the revocation of expired leases, in batches that delay a put by at most a few
+// milliseconds. etcd limits them to a thousand a second (lessor.runLoop,
+// EtcdServer.revokeExpiredLeases).
 import {
   encodeLeaseCheckpointRequest,
   encodeLeaseRevokeRequest,
@@ -76,7 +76,7 @@ export class LeaseClock {
   /** Something was refused since the last tick: the next one tries again. */
   #isRefused = false;
 
-  /** `patience` goes on while a failpoint holds the member up. */
+  /** `patience` is a clock that keeps running while a failpoint holds the member. */
   constructor(
     lessor: Lessor,
     member: RaftLoop,
@@ -130,9 +130,8 @@ export class LeaseClock {
   }
 
   /**
-   * What is proposed in `propose` goes into the log of this term's leader or nowhere. A proposal of
-   * one deposed meanwhile would otherwise be sent to the next leader, who has given every lease its
-   * time again, and end leases that were renewed there (etcd issue 15247).
+   * Runs `propose` only if this member still leads the same term. Otherwise its proposals would be
+   * forwarded to the next leader, and revoke leases that were renewed there (etcd issue 15247).
    */
   #whileLeading(propose: () => void): void {
     const { term } = this.#member;

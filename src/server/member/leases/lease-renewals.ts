@@ -11,19 +11,19 @@ import {
 import type { Cancel, Clock } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
-/** Seconds the lease has now, 0 when there is none such, or why that cannot be said. */
+/** Receives the lease's new TTL in seconds, 0 if it does not exist, or an error. */
 export type Renewed = (outcome: number | EtcdError) => void;
 
-/** A member that missed so many heartbeats may have lost the lead without knowing. */
+/** A member that missed this many heartbeats may have lost the lead without knowing. */
 const missedHeartbeatsMax = 3;
-/** A lease may be granted already and not applied here: it is waited for so long (applyTimeout). */
+/** How long to wait for a lease that may be granted but not yet applied here (applyTimeout). */
 export const applyTimeoutMs = 1000;
 
 interface Waiting {
   readonly id: Id64;
   readonly done: Renewed;
   readonly isOver: () => boolean;
-  /** Its lease was not here: everything up to this index is to be applied, until then at the latest. */
+  /** For an unknown lease: wait until this index is applied, or until `endMs`. */
   readonly index: number;
   readonly endMs: number;
 }
@@ -73,7 +73,7 @@ export class LeaseRenewals {
     });
   }
 
-  /** A member that is held up times no read out: whoever asked it would never ask another. */
+  /** Has its own timeout, because a held member never times out reads and its caller would wait forever. */
   #ensureLeadership(done: (isLeader: boolean) => void): void {
     let isAnswered = false;
     const answer = (isLeader: boolean): void => {
@@ -105,7 +105,7 @@ export class LeaseRenewals {
     }
   }
 
-  /** The next leader must not go on from a time that has been renewed. */
+  /** The next leader must not resume from a checkpoint older than this renewal. */
   #clearCheckpoint(id: Id64, done: Renewed): void {
     const checkpoints = [makeLeaseCheckpoint({ ID: id, remainingTTL: 0 })];
     const request = encodeLeaseCheckpointRequest(makeLeaseCheckpointRequest({ checkpoints }));

@@ -10,11 +10,11 @@ const keysMin = 20_000;
 /** A checkpoint that is behind by less is as good as a new one. */
 const revisionsBehindMax = 1000;
 const intervalMs = 5000;
-/** While writes never pause, one is made so often. */
+/** Interval between checkpoints under continuous writes. */
 const busyIntervalMs = 300_000;
 /** Keys written between two rounds of the event loop: some tenths of a millisecond. */
 const keysPerStep = 500;
-/** Between two writes when nothing else is to be done. */
+/** Keys per step during a stop, when no requests wait. */
 const keysPerStepAtStop = 10_000;
 
 type Place = Pick<MemberState, "store" | "backend" | "clock" | "log">;
@@ -70,7 +70,7 @@ export class Checkpoints {
     );
   }
 
-  /** A copy of everything is made while nobody writes, or when it was not for long. */
+  /** Starts a checkpoint when writes pause, or when the last one is old. */
   #consider(): void {
     const { store, clock } = this.#place;
     const isQuiet = store.currentRevision === this.#seenRevision;

@@ -1,4 +1,5 @@
-// Where a member's database stands: what a copy of it is sent as, and whether the log can go on from it.
+// The log position of a member's database. Snapshots are sent with it, and a start checks it against
+// the log.
 import type { ConfState } from "../../../core/raft/index.ts";
 import { DamageError } from "../damage-error.ts";
 import type { Booted } from "../start/bootstrap.ts";

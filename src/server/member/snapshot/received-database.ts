@@ -1,6 +1,6 @@
-// What a member keeps in memory of its database: of one that came with a snapshot it is made in steps, while
-// the member goes on with what it has. At once it would stand still for a second per million keys, or per
-// hundred thousand with leases, and miss its heartbeats.
+// Builds the key index and leases of a received database in steps, while the member serves its old
+// state. Doing it at once would block heartbeats: one second per million keys, or per 100,000 keys with
+// leases.
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Lessor } from "../../../core/lease/index.ts";
 import { type Backend, IndexRestore } from "../../../core/mvcc/index.ts";
@@ -52,7 +52,7 @@ export class ReceivedDatabase {
       const ready = { index, restore: new IndexRestore(reader.backend), lessor: newLessor() };
       this.#later(reader, this.#read(reader.backend, ready), done);
     } catch {
-      // What is wrong with it is said when it is put in place.
+      // Installing the database will report the error.
       reader?.close();
       done();
     }
@@ -65,7 +65,7 @@ export class ReceivedDatabase {
     return ready?.index === index ? ready : undefined;
   }
 
-  /** Reads no more: who waits for it is not called. */
+  /** Stops reading. A pending `done` is not called. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -76,7 +76,7 @@ export class ReceivedDatabase {
       try {
         isOver = this.#isStopped || steps.next().done === true;
       } catch {
-        // As above.
+        // Installing the database will report the error.
       }
       if (!isOver) return this.#later(reader, steps, done);
       reader.close();

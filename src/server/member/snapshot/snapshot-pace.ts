@@ -1,7 +1,7 @@
 // How long a copy of the database on its way lets others go first.
 import type { Clock } from "../../../io/host/index.ts";
 
-/** For so long after an entry was applied there are writers: theirs come in bursts of one sync each. */
+/** Writes come in bursts, so the member counts as busy this long after applying an entry. */
 const quietAfterMs = 50;
 const pauseBesideWritesMs = 2;
 

@@ -19,9 +19,9 @@ export interface SnapshotSendingParts {
   readonly send: (snapshot: OutgoingSnapshot) => void;
 }
 
-// As etcd: further ones are dropped, and raft asks again.
+// As in etcd, further snapshots are dropped, and raft asks again.
 const waitingMax = 16;
-// For so long after one was sent the log is kept for who must go on from it.
+// How long the log is kept after a snapshot was sent, so that its receiver can catch up.
 const releaseDelayMs = 30_000;
 
 export class SnapshotSending {
@@ -38,7 +38,7 @@ export class SnapshotSending {
     return this.#inFlight === 0 && this.#making === 0;
   }
 
-  /** Answers raft's wish; it hears how it went. */
+  /** Sends the snapshot that raft asked for, and reports the result to raft. */
   send(message: Message): void {
     const durable = this.#parts.durable();
     if (durable === undefined || this.#making >= waitingMax) return this.#failed(message);

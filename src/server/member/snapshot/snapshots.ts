@@ -63,7 +63,7 @@ export class Snapshots {
     this.#cancelPurge = this.#parts.clock.after(purgeIntervalMs, () => this.start());
   }
 
-  /** What is under way is left as a power cut would leave it: the log, closed soon, says nothing of it. */
+  /** Abandons a snapshot in progress, as a power cut would. The log does not record it. */
   stop(): void {
     this.#isStopped = true;
     this.#cancelPurge();
@@ -151,7 +151,7 @@ export class Snapshots {
     this.#isMaking = false;
   }
 
-  /** The log goes on without: only its files stay longer. */
+  /** Retries later. Until then, old log files are kept. */
   #makeLater(): void {
     this.#parts.clock.after(fullDiskRetryMs, () => {
       this.#isMaking = false;

@@ -1,4 +1,4 @@
-// What is on disk decides how a member begins: a log means that it goes on, none that it is new.
+// Starts a member from its log, or as a new member if there is none.
 import { assert, type Id64, id64Hex } from "../../../base/index.ts";
 import { encodeConfChangeContext, type Member } from "../../../core/membership/index.ts";
 import {
@@ -44,8 +44,8 @@ export interface BootstrapOptions {
   /** The cluster that is joined; without it `initialClusterState` must be "new". */
   readonly joined?: JoinedCluster | undefined;
   /**
-   * Sees to it that the database holds everything up to where the log begins, and tells which entry
-   * it stands at: the one that came with a snapshot may not be in place yet.
+   * Brings the database up to the log's start and returns its index. A database received with a
+   * snapshot may not be installed yet.
    */
   readonly recoverDatabase?: (logBegins: number) => number;
   /** --force-new-cluster: everyone else is removed, uncommitted entries are dropped. */
@@ -57,7 +57,7 @@ export interface Booted {
   readonly clusterId: Id64;
   readonly wal: Wal;
   readonly storage: MemoryStorage;
-  /** The first members of a cluster that begins now; empty for a member that goes on. */
+  /** The founders of a new cluster; empty for other members. */
   readonly peers: readonly Peer[];
   /** The members known before the log lists them. */
   readonly members?: readonly Member[];
@@ -115,8 +115,8 @@ function begin(options: BootstrapOptions, walOptions: WalOptions): Booted {
 }
 
 /**
- * The log was made, but its first entries did not get into it before the end: they are made once more, for
- * without them nobody would ever be elected.
+ * The member stopped between creating its log and writing the first entries. They are written again,
+ * because no election works without them.
  */
 function foundAgain(
   options: BootstrapOptions,

@@ -14,12 +14,12 @@ import { ConfChangeType } from "../../../core/raft/index.ts";
 
 export interface Forced {
   readonly hardState: HardState;
-  /** What is kept, and behind it what was added. */
+  /** The kept entries, followed by the added ones. */
   readonly entries: readonly Entry[];
   readonly added: readonly Entry[];
 }
 
-/** What is not committed is dropped; then everybody but this member is removed, as committed. */
+/** Drops uncommitted entries, then adds committed entries that remove all other members. */
 export function forceNewCluster(
   self: Id64,
   base: ConfState | undefined,

@@ -49,7 +49,7 @@ interface InitialOptions {
   readonly token: string;
 }
 
-/** The members of --initial-cluster, of whom one is this; a URL stands there once. */
+/** The members of --initial-cluster. This member must be among them, and URLs must be unique. */
 export function namedMembers(
   options: InitialOptions,
   sha1: Sha1,

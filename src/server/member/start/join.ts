@@ -1,5 +1,5 @@
-// Before its first start a member asks those it was told of: who joins a cluster learns its ids from
-// them, who founds one makes sure that it was not in it before (etcdserver's cluster_util.go).
+// Before its first start, a member queries its configured peers (etcdserver's cluster_util.go). A
+// joining member learns the ids. A founder checks that it was not bootstrapped before.
 import { decodeUtf8, type Id64, id64FromHex, id64Hex, errorText } from "../../../base/index.ts";
 import { type Member, parseMembers } from "../../../core/membership/index.ts";
 import type { Log } from "../../../io/host/index.ts";
@@ -82,7 +82,7 @@ export async function isAlreadyBootstrapped(options: JoinOptions): Promise<Id64 
     const known = remote.members.find(({ id }) => id === local.id);
     return known !== undefined && known.clientUrls.length > 0 ? local.id : undefined;
   } catch {
-    // Nobody has to be there yet.
+    // The other members may not be running yet.
     return undefined;
   }
 }
@@ -123,7 +123,7 @@ async function remoteCluster(
   throw new Error("could not retrieve cluster information from the given URLs");
 }
 
-/** As Go prints a RaftCluster. */
+/** Formats a cluster as Go prints a RaftCluster. */
 function textOf({ clusterId, members }: RemoteCluster): string {
   const list = members.map(
     ({ id, peerUrls, isLearner, name, clientUrls }) =>
@@ -168,7 +168,7 @@ async function memberAt(
   );
 }
 
-/** Somebody must be there, and nobody may speak what this member does not (isCompatibleWithCluster). */
+/** At least one member must answer, and all answers must be compatible (isCompatibleWithCluster). */
 async function isCompatible(options: JoinOptions, others: readonly Member[]): Promise<boolean> {
   const { ask, log, serverVersion, requestTimeoutMs } = options;
   const versions = await Promise.all(

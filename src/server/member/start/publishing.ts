@@ -23,7 +23,7 @@ export interface PublishingParts {
 const retryMs = 500;
 
 export interface Publishing {
-  /** The entry may be in a snapshot from the leader, and then nobody hears of it. */
+  /** The entry may arrive inside a leader's snapshot, and is then never applied here. */
   readonly snapshotInstalled: () => void;
 }
 

@@ -5,7 +5,7 @@ import { errorText } from "../../../base/index.ts";
 /** The address of a URL's host; rejects when there is none. */
 export type ResolveHost = (host: string, url: string) => Promise<string>;
 
-/** Undefined when they do, else why not. Nobody is asked for names while the texts agree. */
+/** Describes the difference, or returns undefined. Names are resolved only if the texts differ. */
 export async function differenceOfUrls(
   left: readonly string[],
   right: readonly string[],

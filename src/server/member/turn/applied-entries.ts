@@ -1,4 +1,4 @@
-// The end of the log's way: committed entries become state, and whoever proposed one here hears of it.
+// Applies committed entries and answers their local proposers.
 import { assert } from "../../../base/index.ts";
 import type { EntryOutcome } from "../../../core/apply/index.ts";
 import { errors } from "../../../core/errors/index.ts";
@@ -38,7 +38,7 @@ export class AppliedEntries {
   #index: number;
   #term = 0;
   #confState: ConfState;
-  /** What is being applied, when it was begun, and what comes behind it. */
+  /** The entry being applied, its start time, and the entries after it. */
   #entries = noEntries;
   #at = 0;
   #startedMs = 0;
@@ -65,7 +65,7 @@ export class AppliedEntries {
     return this.#confState;
   }
 
-  /** False when one of them is applied in steps: `step` goes on with it and those behind it. */
+  /** Returns false if an entry needs several steps. `step` then finishes it and the rest. */
   apply(entries: readonly Entry[]): boolean {
     assert(this.#entries === noEntries, "entries are applied one after another");
     this.#entries = entries;
@@ -105,7 +105,7 @@ export class AppliedEntries {
     this.#confState = snapshotConfState(snapshot);
   }
 
-  /** False when it goes on in steps. */
+  /** Returns false if the entry needs more steps. */
   #applyEntry(entry: Entry): boolean {
     const { applier, raft, clock } = this.#parts;
     switch (entry.type) {
@@ -144,7 +144,7 @@ export class AppliedEntries {
     this.#parts.raiseNoSpace(() => this.#tell(entry, applied));
   }
 
-  /** Tells whoever proposed the entry here. It carries its caller, unless it came from the log. */
+  /** Answers the local proposer. An entry carries its caller, unless it was read from the log. */
   #tell(entry: Entry, { requestId, outcome }: EntryOutcome): void {
     // The caller will time out, as in etcd.
     if (outcome === undefined) return;

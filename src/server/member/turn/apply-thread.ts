@@ -1,5 +1,5 @@
-// What raft would have a thread of its own do: it applies what is committed, message by message. An entry
-// that changes very many keys takes many turns, between which the member goes on with everything else.
+// Raft's apply thread, run on the main thread one message at a time. An entry that changes very many
+// keys takes several turns, and the member does other work between them.
 import { type Message, payloadSize } from "../../../core/raft/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import type { AppliedEntries } from "./applied-entries.ts";
@@ -17,7 +17,7 @@ export interface ApplyThreadParts {
   readonly clock: Pick<Clock, "after" | "nowMs">;
   /** Between two steps of one entry; 0 is the next turn. */
   readonly pauseMs: number;
-  /** Hands raft what it is to hear of a message. */
+  /** Delivers a message's responses to raft. */
   readonly answerNow: (responses: readonly Message[]) => void;
   readonly answerNextTurn: (response: Message) => void;
   /** Asks for a turn. */
@@ -26,9 +26,9 @@ export interface ApplyThreadParts {
 
 export class ApplyThread {
   readonly #parts: ApplyThreadParts;
-  /** Raft hands out more while the first of them is applied, up to the bytes it was told. */
+  /** Queued apply messages. Raft hands out more while one is applied, up to its byte limit. */
   readonly #messages: Message[] = [];
-  /** In this turn. */
+  /** Bytes applied in this turn. */
   #bytes = 0;
   #dueMs = 0;
   #whenIdle: (() => void) | undefined;
@@ -75,7 +75,7 @@ export class ApplyThread {
     reads.applied(index);
     this.#bytes += payloadSize(entries);
     if (this.#bytes < turnBytesMax) answerNow(responses);
-    // Raft hands out no more before it hears that these are applied: other work goes before it.
+    // Raft waits for these responses before it hands out more, so delaying them lets other work run.
     else for (const response of responses) answerNextTurn(response);
     memory.applied(index, confState);
   }

@@ -67,7 +67,7 @@ export class HeldProposals {
     this.#held.push({ message, stepped, sinceMs: nowMs, bytes });
   }
 
-  /** Refuses what waits since `limitMs` or longer: who proposed it was told that it took too long. */
+  /** Refuses proposals held since `limitMs` or earlier. Their callers have already timed out. */
   expire(limitMs: number): void {
     while (this.#held.length > 0 && this.#held[0]!.sinceMs <= limitMs) {
       const { stepped, bytes } = this.#held.shift()!;

@@ -1,4 +1,4 @@
-// What one running member is made of and told.
+// The settings and ports that a RaftLoop is built from.
 import type { Id64 } from "../../../base/index.ts";
 import type { Applier, Outcome } from "../../../core/apply/index.ts";
 import type { EtcdError } from "../../../core/errors/index.ts";
@@ -39,7 +39,7 @@ export interface MemberParts {
   readonly send: (messages: readonly Message[]) => void;
   /** The end of a turn: watches are delivered, connections write. */
   readonly endTurn: () => void;
-  /** The member cannot go on: a disk failed or it contradicts itself. */
+  /** Stops the member after a disk failure or a broken invariant. */
   readonly fail: (error: Error) => void;
   readonly leaderChanged: (isLeader: boolean) => void;
   readonly failpoint?: Failpoint | undefined;
@@ -49,7 +49,7 @@ export interface MemberParts {
   readonly raiseNoSpace: (answer: () => void) => void;
   /** A leader's first entry was applied: everything before it is. */
   readonly termBegan: () => void;
-  /** What to tell who waited in vain since then (EtcdServer.parseProposeCtxErr). */
+  /** The error for a request that began at `sinceMs` and timed out (EtcdServer.parseProposeCtxErr). */
   readonly timeoutError: (sinceMs: number) => EtcdError;
   /** Makes a snapshot that came durable, its record in the log included. */
   readonly saveSnapshot: (snapshot: Snapshot, done: (error: Error | undefined) => void) => void;

@@ -29,7 +29,7 @@ export class MemoryCompaction {
     this.#doneAt = index;
     const upTo = index - settings.snapshotCatchUpEntries;
     if (upTo < storage.firstIndex() || !mayCompact()) return;
-    // What raft sends to who is further behind; its data is made when it is sent.
+    // Raft sends this to followers that lag further. Its data is made at sending.
     storage.createSnapshot(index, confState, emptyBytes);
     storage.compact(upTo);
   }

@@ -1,4 +1,4 @@
-// What a member counts of itself: plain fields and histograms, read when somebody scrapes.
+// A member's counters and histograms, read at each scrape.
 import { exponentialBounds, formatDuration, Histogram } from "../../../base/index.ts";
 import type { EntryOutcome } from "../../../core/apply/index.ts";
 import { errors, EtcdError } from "../../../core/errors/index.ts";
@@ -51,7 +51,7 @@ export class MemberMeters {
   readonly hashSeconds = new Histogram(hashBounds);
   readonly hashRevisionSeconds = new Histogram(hashBounds);
   readonly snapshotSeconds = new Histogram(exponentialBounds(0.01, 2, 17));
-  /** By the name the entry's request has in InternalRaftRequest: `put`. */
+  /** Apply times by the request's name in InternalRaftRequest, such as `put`. */
   readonly applySeconds = new KindSeconds(applyBounds);
   /** From the proposal to the answer; reads under `Range` and `ReadonlyTxn`. */
   readonly requestSeconds = new KindSeconds(requestBounds);

@@ -74,7 +74,7 @@ export class RaftLoop {
   readonly #applying: ApplyThread;
   readonly #memory: MemoryCompaction;
   readonly #terms: TermGuard;
-  /** While a snapshot is put in place: what is to be appended behind it. */
+  /** Appends that wait for a snapshot to be installed. */
   #behindSnapshot: Message[] | undefined;
 
   constructor(parts: MemberParts) {
@@ -162,9 +162,8 @@ export class RaftLoop {
   }
 
   /**
-   * Puts a request into the log. `settle` is called once: when the entry has been applied here, or
-   * with the reason why it was not taken or not heard of in time. `request` is copied before return.
-   * `info` says on whose behalf, while auth is on.
+   * Proposes a request. `settle` is called once: after the entry is applied here, or with a refusal or
+   * timeout. `request` is copied before return. `info` identifies the user while auth is on.
    */
   propose(
     kind: InternalRaftRequestRequestCase,
@@ -244,7 +243,7 @@ export class RaftLoop {
       this.#applying.beginTurn();
       this.#carryOutAll();
       if (this.#isAlone) this.#campaignAlone();
-      // Others hear of a commit before our clients do: who has an answer may ask a follower next.
+      // Followers learn of a commit before clients do, because a client may read from one next.
       this.#sendLate();
       this.current.settle();
       this.#parts.endTurn();
@@ -432,7 +431,7 @@ export class RaftLoop {
     else this.#save(message, undefined);
   }
 
-  /** The snapshot's file and record go before what stands behind it (raft.go `start`). */
+  /** The snapshot's file and record are saved before the entries after it (raft.go `start`). */
   #saveSnapshot(message: Message, snapshot: Snapshot): void {
     this.#behindSnapshot = [];
     this.#parts.saveSnapshot(snapshot, (error) => {
@@ -444,7 +443,7 @@ export class RaftLoop {
     });
   }
 
-  /** Its log is durable: now its state replaces ours, and raft may go on from there. */
+  /** The snapshot is durable. Its state now replaces ours, and raft continues from it. */
   #install(snapshot: Snapshot): void {
     const { storage, installSnapshot } = this.#parts;
     const index = snapshotIndex(snapshot);

@@ -16,7 +16,7 @@ export interface ReadRound {
   onSlow?(what: "asked again" | "given up", context: Uint8Array): void;
 }
 
-/** Rounds that ended without an index: refused, or not heard of in time. */
+/** Rounds that ended without an index: refused, or timed out. */
 export interface ReadCounts {
   failed: number;
   slow: number;

@@ -61,7 +61,7 @@ export function messageText(type: string, message: Uint8Array | object): string 
 const fieldsOf = (type: string, message: Uint8Array | object): Fields =>
   (message instanceof Uint8Array ? messageDescriptors[type]!.decode(message) : message) as Fields;
 
-/** What an entry shows of some requests otherwise than a request by itself. */
+/** Requests that are printed differently inside a log entry. */
 const entryTexts: Readonly<Record<string, (message: Fields) => string>> = {
   "etcdserverpb.LeaseGrantRequest": ({ TTL, ID }) =>
     `ttl:${String(TTL)}-second id:${id64Hex(ID as Id64).padStart(16, "0")}`,

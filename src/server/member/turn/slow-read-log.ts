@@ -1,4 +1,4 @@
-// What an operator reads of linearizable reads that wait for a quorum (etcdserver/read/read.go).
+// Log lines for linearizable reads that wait for a quorum (etcdserver/read/read.go).
 import { formatDuration } from "../../../base/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import { type ReadRound, retryMs } from "./read-index.ts";

@@ -2,9 +2,9 @@
 import type { Cancel, Clock } from "../../../io/host/index.ts";
 
 /**
- * Calls `tick` every `intervalMs`. One that comes late does not delay those after it, or an election
- * timeout would be longer by the lateness of each of its ticks; what is late by more than an interval
- * is not made up for, since a process that stood still has not waited for anybody.
+ * Calls `tick` every `intervalMs`. A late tick does not delay later ones, which would lengthen election
+ * timeouts. Delays over one interval are not made up, because a stalled process could not hear its
+ * peers.
  */
 export class Ticker {
   readonly #clock: Clock;

@@ -56,7 +56,7 @@ export class Wait<Outcome> {
     if (waiting?.suffix === suffix) this.settle(waiting, outcome);
   }
 
-  /** Tells every caller that has waited since `limitMs` or longer, and how many. O(those). */
+  /** Answers all callers waiting since `limitMs` or earlier, and counts them. It visits only those. */
   expire(limitMs: number, outcome: (sinceMs: number) => Outcome): number {
     for (let told = 0; ; told++) {
       this.#forgetTold();

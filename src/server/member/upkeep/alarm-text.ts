@@ -1,4 +1,4 @@
-// Alarms in words: of Status, protobuf's text of each, and of the log.
+// Alarm texts for Status (in protobuf's text format) and for the log.
 import { id64Hex } from "../../../base/index.ts";
 import type { Alarms } from "../../../core/apply/index.ts";
 import { type AlarmMember, AlarmType } from "../../../core/proto/index.ts";

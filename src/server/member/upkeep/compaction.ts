@@ -17,7 +17,7 @@ export interface CompactionOptions {
   readonly failpoint?: Failpoint | undefined;
 }
 
-/** Deletes what compactions left over, a slice at a time, and tells those who wait for it. */
+/** Deletes compacted records in slices, and notifies waiting callers. */
 export class CompactionRunner {
   #store: Store;
   readonly #clock: Clock;
@@ -67,7 +67,7 @@ export class CompactionRunner {
     if (store.pendingCompactions > 0 || this.#waiting.length > 0) this.run();
   }
 
-  /** Leaves the rest to the next start: the backend is about to close. Nobody who waits is told. */
+  /** Leaves the rest to the next start: the backend is about to close. Waiters are not called. */
   stop(): void {
     this.#stopped = true;
     this.#waiting.length = 0;
@@ -127,7 +127,7 @@ const revisionModeIntervalMs = 5 * 60_000;
 const hourMs = 3_600_000;
 const samplesPerInterval = 10;
 
-/** Compacts to the revision of one retention ago, or to so many revisions ago. Leaders only. */
+/** Compacts history older than the retention, by time or by revisions. Only the leader does. */
 export function startAutoCompaction(
   clock: Clock,
   log: Log,

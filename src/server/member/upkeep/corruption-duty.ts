@@ -46,7 +46,7 @@ export class CorruptionDuty {
     });
   }
 
-  /** To be called before `start`, by a member that is not new; tells of peers that hold other data. */
+  /** Compares hashes with the peers. A restarting member calls this before `start`. */
   initialCheck(done: (error: Error | undefined) => void): void {
     this.#checker.initialCheck(done);
   }

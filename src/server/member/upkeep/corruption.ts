@@ -113,7 +113,7 @@ export class CorruptionChecker {
     return true;
   }
 
-  /** By a leader, every `--corrupt-check-time`: CORRUPT for the first member that cannot be right. */
+  /** The leader's check at `--corrupt-check-time`. Raises CORRUPT for the first inconsistent member. */
   periodicCheck(done: Done): void {
     const { hash, askPeers, readIndex, currentRevision } = this.#parts;
     hash((before) => {
@@ -200,7 +200,10 @@ export class CorruptionChecker {
     return isWrong;
   }
 
-  /** By a leader, every `--compact-hash-check-time`: newest compaction first, until one says enough. */
+  /**
+   * The leader's check at `--compact-hash-check-time`. Compares compactions, newest first, until one is
+   * conclusive.
+   */
   compactHashCheck(done: () => void): void {
     const { log, timeoutMs, compactionHashes } = this.#parts;
     log.info("starting compact hash check", {

@@ -14,11 +14,11 @@ type Place = Pick<
   readonly peers: Pick<NonNullable<MemberState["peers"]>, "isConnectedSince"> | undefined;
 };
 
-/** Room may come: a log is rotated, somebody tidies up. */
+/** Time for space to be freed, by log rotation or by an operator. */
 const patienceMs = 10_000;
 /** Members end in turns: on disks that fill together the last ones see that they are needed. */
 const turnMs = 1000;
-/** Connections that broke come back within it, and others have told what they committed. */
+/** Time for broken connections to return and for peers to report their commit index. */
 const graceMs = 2000;
 
 export class DiskRoom {
@@ -31,12 +31,12 @@ export class DiskRoom {
     this.#parts = parts;
   }
 
-  /** A log without room stops this member, whoever writes. */
+  /** A full log blocks this member even if no local client writes. */
   look(): void {
     if (this.#parts.booted.wal.isFull) this.refusesWrites();
   }
 
-  /** Whether writes are to be refused for want of room. Ends the member where the others are enough. */
+  /** Whether to refuse writes for lack of space. Stops the member if the others form a quorum. */
   refusesWrites(): boolean {
     const { cluster, memberId, alarms, clock, backend, member } = this.#place;
     const { booted, fail } = this.#parts;
@@ -46,7 +46,7 @@ export class DiskRoom {
     }
     const members = cluster.members();
     if (members.length <= 1 || alarms.isRaised(AlarmType.NOSPACE)) return true;
-    // Nobody writes then, and a member that has just started knows nobody.
+    // Without a leader nothing is written, and a freshly started member has no connections yet.
     if (member.lead === 0n) {
       this.#fullSinceMs = undefined;
       return false;

@@ -77,7 +77,7 @@ function readAnswer({ status, body }: PeerAnswer): HashAnswer | Error {
   return refusal?.error ?? new Error(`unknown error: ${text.slice(0, 1024)}`);
 }
 
-/** What is zero is not in the JSON. */
+/** The JSON omits zero fields. */
 function hashOf(text: string): HashAnswer | Error {
   try {
     const read = JSON.parse(text) as {

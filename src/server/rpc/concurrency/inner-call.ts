@@ -75,7 +75,7 @@ export class InnerCall implements ServerCall {
     this.#onEnd(code === Code.OK ? undefined : new EtcdError(code as Code, message));
   }
 
-  // Only who asks without reading is paused, and scripts ask once.
+  // Only callers that send without reading are paused, and scripts send once.
   pause(): void {}
   resume(): void {}
 

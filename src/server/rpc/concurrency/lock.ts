@@ -80,9 +80,9 @@ function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<Place> 
 }
 
 /**
- * Waits for all who came before. Then the key must still be the one that queued: its lease may have
- * expired while it waited, and who is no longer in the queue does not get the lock (what Jepsen found
- * in etcd 3.4; etcd since looks whether the key exists, here it must also be the same key).
+ * Waits for all earlier keys, then checks that our key is still there: its lease may have expired
+ * meanwhile. Jepsen found that bug in etcd 3.4. etcd now checks that the key exists; we also check that
+ * it was not recreated.
  */
 function* waitForLock(
   caller: Caller,

@@ -1,5 +1,5 @@
-// Election.Observe: who leads now, then every change of leader or of what the leader proclaims. A
-// leader that came and went between two looks may be missed; the newest is always told.
+// Election.Observe reports the current leader, then each change of leader or value. A short-lived
+// leader may be missed, but the newest is always reported.
 import { emptyBytes, ownBytes } from "../../../base/index.ts";
 import {
   decodeEvent,
@@ -64,7 +64,7 @@ function* firstLeader(caller: Caller, prefix: Uint8Array, from: number): Script<
       if (type === EventType.DELETE || kv === undefined) continue;
       const { key, modRevision: revision } = decodeKeyValue(kv);
       seen = { key: ownBytes(key), revision };
-      // The response may go on beyond this event, and the header speaks of this one.
+      // The response may hold later events, but the header must name this one's revision.
       const header = response.header && { ...response.header, revision };
       tell(caller, header, kv);
       return "done";

@@ -34,7 +34,7 @@ export function runScript<Result>(
 class ScriptRun<Result> {
   readonly #script: Script<Result>;
   readonly #finish: (outcome: { readonly result: Result } | { readonly error: unknown }) => void;
-  /** Why the caller is gone, once he is and until the script was told. */
+  /** The reason for a cancellation that the script has not yet seen. */
   #cancelled: EtcdError | undefined;
   #isTold = false;
   #giveUp: GiveUp;
@@ -60,7 +60,7 @@ class ScriptRun<Result> {
     this.resume(why);
   }
 
-  /** Goes on with the answer to the step under way; without one, from the beginning. */
+  /** Resumes the script with the current step's answer, or starts it if there is none. */
   resume(first: Uint8Array | EtcdError | undefined): void {
     let answer = first;
     for (;;) {

@@ -149,7 +149,7 @@ export function* withdraw(
   return yield* txnIfCreatedAt(caller, key, revision, { success: [deleteOp(key)], ...options });
 }
 
-/** Leaves the queue when `script` fails: nobody is to wait for one who does not wait himself. */
+/** Leaves the queue if `script` fails, so that others do not wait behind an abandoned key. */
 export function* orWithdraw<Result>(
   caller: Caller,
   { key, revision }: { readonly key: Uint8Array; readonly revision: number },
@@ -189,7 +189,7 @@ export function* deleteKey(caller: Caller, key: Uint8Array): Script<ResponseHead
 /** Seconds of the lease that a call without one is given (concurrency.defaultSessionTTL). */
 const sessionTtl = 60;
 
-/** The lease of a session: the caller's, or one of 60 seconds that nobody but he keeps alive. */
+/** A session's lease: the caller's, or a new one of 60 seconds that the caller must keep alive. */
 export function* sessionLease(caller: Caller, lease: Id64): Script<Id64> {
   if (lease !== 0n) return lease;
   const request = encodeLeaseGrantRequest(makeLeaseGrantRequest({ TTL: sessionTtl }));
