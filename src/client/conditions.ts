@@ -57,7 +57,7 @@ const modRevision = numeric("modRevision");
 export const when = {
   absent: (target: Target): Condition => createRevision(target, "=", 0),
   present: (target: Target): Condition => createRevision(target, ">", 0),
-  /** Nobody has written the key, or deleted it, since it was read. */
+  /** True if the key was neither written nor deleted since it was read. */
   unchanged: (pair: Pair): Condition => modRevision(pair.keyBytes, "=", pair.modRevision),
   value: (target: Target, operator: Operator, value: Bytes): Condition => ({
     target,

@@ -1,4 +1,4 @@
-// How to tell errors apart. There is one class; what is special about some has a guard.
+// Guards that distinguish errors. All errors have the same class.
 import { errors } from "../core/errors/index.ts";
 import { CallError } from "./wire/index.ts";
 
@@ -7,7 +7,7 @@ const says =
   (error: unknown): error is CallError =>
     error instanceof CallError && messages.includes(error.message);
 
-/** History before the asked revision is gone; a watch tells the oldest there is: `compactRevision`. */
+/** The requested revision was compacted. For a watch, `compactRevision` is the oldest one left. */
 export const isCompacted = says(errors.compacted().message);
 export const isLeaseNotFound = says(errors.leaseNotFound().message);
 export const isPermissionDenied = says(errors.permissionDenied().message);

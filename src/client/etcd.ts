@@ -21,7 +21,7 @@ export interface ConnectOptions {
   readonly tls?: TlsOptions | undefined;
   /** Timeout of calls that set none. Default: 10 s. Infinity disables it. */
   readonly timeoutMs?: number | undefined;
-  /** To a connection: 5 s. */
+  /** Time limit for connecting. Default: 5 s. */
   readonly dialTimeoutMs?: number | undefined;
   /** Largest request. Default: 2 MiB, slightly above the servers' default. */
   readonly sendBytesMax?: number | undefined;
@@ -29,7 +29,7 @@ export interface ConnectOptions {
   readonly keepalive?: { readonly timeMs: number; readonly timeoutMs: number } | undefined;
   /** Called for every failed attempt, including those that are retried. */
   readonly onAttemptFailed?: ((failure: AttemptFailure) => void) | undefined;
-  /** Time, chance and connections, for simulations. */
+  /** Time, randomness and connections, for simulations. */
   readonly host?: ClientHost | undefined;
 }
 
@@ -66,7 +66,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
     await this.session.call(methods.compact, { revision, physical }, limits);
   }
 
-  /** Ends every call, watch and connection. Leases that were not given back end in their own time. */
+  /** Ends every call, watch and connection. Leases that were not revoked expire by their TTL. */
   close(): void {
     this.session.close();
   }
@@ -93,7 +93,7 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
   return new Etcd(new Session(wire, timeoutMs));
 }
 
-/** As people write lists: with blanks, and a comma too many. */
+/** Tolerates blanks and extra commas. */
 const listOf = (endpoints: string | readonly string[]): string[] =>
   (typeof endpoints === "string" ? endpoints.split(",") : endpoints)
     .map((endpoint) => endpoint.trim())

@@ -19,7 +19,7 @@ interface Asked extends KeyRange {
   readonly prevKv: boolean;
 }
 
-/** A member answers how far it has told a watch only when it has told all; it is asked again until then. */
+/** A member ignores progress requests until the watch has caught up, so they are repeated. */
 const askAgainMs = 50;
 
 export async function* history(

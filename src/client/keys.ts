@@ -11,7 +11,7 @@ export type Range = { readonly prefix: Bytes } | { readonly from: Bytes; readonl
 /** One key, or a range of them. */
 export type Target = Bytes | Range;
 
-/** As etcd's requests name it. */
+/** A key range in the form of etcd's requests. */
 export interface KeyRange {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;

@@ -83,7 +83,7 @@ function after(kvs: readonly Uint8Array[], asked: Uint8Array, scope: Scope): Uin
   return equalBytes(key, asked) ? asked : key;
 }
 
-/** As many as make a page of the size that is good for both sides. */
+/** Estimates how many keys fill a page of the target size. */
 function nextSize(kvs: readonly Uint8Array[]): number {
   const bytes = kvs.reduce((sum, { length }) => sum + length, 0);
   const each = Math.max(1, bytes / Math.max(1, kvs.length));

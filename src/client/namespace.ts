@@ -33,13 +33,13 @@ import { methods } from "./wire/index.ts";
 export type Guard =
   | { readonly ifAbsent: true }
   | { readonly ifPresent: true }
-  /** Nobody has written the key since it was read: as this pair, at this modRevision, or as absent. */
+  /** Write only if the key still matches this pair or modRevision, or is still absent. */
   | { readonly ifUnchanged: Pair | number | undefined };
 
 export interface Written {
   readonly written: true;
   readonly revision: number;
-  /** What was there before, where `previous` asks for it. */
+  /** The replaced pair, if the option `previous` was set. */
   readonly previous: Pair | undefined;
 }
 
@@ -47,12 +47,12 @@ export interface Written {
 export interface NotWritten {
   readonly written: false;
   readonly revision: number;
-  /** What is there instead. */
+  /** The key's actual pair, which failed the guard. */
   readonly current: Pair | undefined;
 }
 
 export interface GetOptions extends Limits {
-  /** As it was then. */
+  /** Read at this revision. */
   readonly revision?: number | undefined;
   /** Any member may answer from what it has: faster, and maybe a little old. */
   readonly serializable?: boolean | undefined;
@@ -84,7 +84,7 @@ export class Namespace {
     return new Namespace(this.session, this.scope.within(prefix));
   }
 
-  /** With a guard, look at `written`. */
+  /** Writes a key. With a guard, `written` says whether the write happened. */
   put(
     key: Bytes,
     value: Bytes,
@@ -111,7 +111,7 @@ export class Namespace {
     return pairOf(kvs[0], this.scope);
   }
 
-  /** In the order of keys, page by page at one revision; `all()` gives an array. */
+  /** Lists pairs in key order, page by page at one revision; `all()` gives an array. */
   list(target: Target, options: RangeOptions & Limits = {}): Listing {
     return new Listing(this.session, this.scope, target, options);
   }
@@ -131,7 +131,7 @@ export class Namespace {
     return { deleted, revision: header?.revision ?? 0, previous };
   }
 
-  /** Reads, lets `change` make the new value, and writes; again when somebody else wrote meanwhile. */
+  /** Reads a key and writes the result of `change`. Retries after a concurrent write. */
   async update(
     key: Bytes,
     change: (before: Pair | undefined) => Bytes | Promise<Bytes>,
@@ -170,17 +170,17 @@ export class Namespace {
     return new Keyspace(this, template, codecOf(codec));
   }
 
-  /** Kept alive until it is given back. */
+  /** Grants a lease and keeps it alive until it is revoked or released. */
   lease(options: LeaseOptions): Promise<Lease> {
     return Lease.grant(this.session, options);
   }
 
-  /** Waits until nobody else has the lock of this name. */
+  /** Acquires the named lock, waiting as long as another client holds it. */
   async lock(name: string, options: LineOptions = {}): Promise<Lock> {
     return new Lock(this, await this.#line(name).join("", options));
   }
 
-  /** Undefined when somebody else has it. */
+  /** Acquires the lock, or returns undefined if another client holds it. */
   async tryLock(name: string, options: LineOptions = {}): Promise<Lock | undefined> {
     const place = await this.#line(name).joinIfFree("", options);
     return place === undefined ? undefined : new Lock(this, place);
@@ -209,8 +209,8 @@ export class Namespace {
   }
 
   /**
-   * Reads, decides and writes as if nobody else did anything meanwhile: `work` is done again when
-   * somebody did, and so must do nothing else.
+   * Runs reads and writes as one serializable transaction. `work` runs again after a conflict, so it
+   * must have no other side effects.
    */
   transact<Result>(
     work: (draft: Draft) => Promise<Result> | Result,

@@ -1,4 +1,4 @@
-// What a transaction does: each operation knows its request and what its answer says.
+// The operations of a transaction. Each builds its request and decodes its answer.
 import { Code } from "../core/errors/index.ts";
 import {
   makeDeleteRangeRequest,
@@ -34,7 +34,7 @@ export interface WriteOptions {
   readonly lease?: LeaseLike | undefined;
   /** The lease that the key has stays; it must exist. */
   readonly keepLease?: boolean | undefined;
-  /** Also tell what was there before. */
+  /** Also return the previous value. */
   readonly previous?: boolean | undefined;
 }
 
@@ -113,7 +113,7 @@ function answered<Case extends keyof Answers>(
   return response.value as Answers[Case];
 }
 
-/** What a transaction may do. */
+/** Builders for a transaction's operations. */
 export const op = {
   /** Gives what was there before, where `previous` asks for it. */
   put: (key: Bytes, value: Bytes, options?: WriteOptions): Operation<Pair | undefined> => ({

@@ -1,8 +1,8 @@
-// A key with its value, and where it stands in history.
+// A key with its value and revisions.
 import { decodeKeyValue, type KeyValue } from "../core/proto/codecs/index.ts";
 import type { Scope } from "./keys.ts";
 
-/** Text that is none is an error, not a replacement character; a byte order mark stays. */
+/** Invalid UTF-8 throws. A byte order mark is kept. */
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 export function textOf(bytes: Uint8Array, what: string): string {
@@ -23,7 +23,7 @@ export class Pair {
     this.#scope = scope;
   }
 
-  /** As text; throws where it is none. */
+  /** The key as text. Throws if it is not UTF-8. */
   get key(): string {
     return textOf(this.keyBytes, "the key");
   }
@@ -40,7 +40,7 @@ export class Pair {
     return this.#stored.value;
   }
 
-  /** What the value says as JSON; nobody has checked that it is what you expect. */
+  /** Parses the value as JSON, without validating its shape. */
   json(): unknown {
     return JSON.parse(this.text);
   }

@@ -10,13 +10,13 @@ export interface Limits {
   /** Default: the client's timeout. Infinity disables it. */
   readonly timeoutMs?: number | undefined;
   /**
-   * A write that does no harm when it is done twice: it is made again when nobody knows what became of
-   * it. Reads always are.
+   * Marks a write as safe to repeat, so it is retried when its outcome is unknown. Reads are always
+   * retried.
    */
   readonly idempotent?: boolean | undefined;
 }
 
-/** For what goes on until it is done, or not wanted any more. */
+/** Limits for a call that runs until it succeeds or is aborted. */
 export const patiently = (signal: AbortSignal | undefined): Limits => ({
   signal,
   timeoutMs: Infinity,
@@ -58,7 +58,7 @@ export class Session {
     this.wire.close();
   }
 
-  /** One signal for what any of these ends, or time; `end` lets go of the time. */
+  /** Combines signals and a timeout into one signal. `end` clears the timer. */
   limit(
     signals: readonly (AbortSignal | undefined)[],
     timeoutMs: number | undefined,

@@ -39,7 +39,7 @@ export function connectionTls(tls: TlsOptions): () => ConnectionOptions {
       rejectUnauthorized: tls.insecureSkipVerify !== true,
     };
   };
-  // A file that is not there is told at once, not at the first call.
+  // Report a missing file now, not at the first call.
   options();
   return options;
 }

@@ -1,5 +1,5 @@
-// Reads and writes that happen as if nobody else did anything between them: the reads are true of one
-// revision, and the writes are made only if none of what was read has changed.
+// Optimistic transactions. All reads see one revision, and the writes happen only if nothing that was
+// read has changed.
 import { type Condition, when } from "./conditions.ts";
 import { isCompacted } from "./error.ts";
 import type { Bytes, Target } from "./keys.ts";
@@ -21,7 +21,7 @@ export class Draft {
     this.#limits = limits;
   }
 
-  /** As it was before this transaction: its own writes are not there yet. */
+  /** Reads the state before this transaction, without its own writes. */
   async get(key: Bytes): Promise<Pair | undefined> {
     const options = { revision: this.#revision, ...this.#limits };
     const { pairs, revision } = await this.#space.list(key, options).first();

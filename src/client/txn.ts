@@ -52,7 +52,7 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
   // oxlint-disable-next-line unicorn/no-thenable
   then<const More extends Operations>(...operations: More): Txn<More, Else> {
     if (typeof operations[0] === "function") {
-      throw new TypeError("a transaction is no promise: await what its commit() gives");
+      throw new TypeError("a transaction is not a promise: await its commit()");
     }
     return new Txn(this.#session, this.#scope, this.#conditions, [operations, this.#else]);
   }

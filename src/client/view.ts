@@ -18,7 +18,7 @@ export class Change {
     this.pair = pair;
   }
 
-  /** As text; throws where it is none. */
+  /** The key as text. Throws if it is not UTF-8. */
   get key(): string {
     return textOf(this.keyBytes, "the key");
   }
@@ -59,7 +59,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   static async open(space: Namespace, target: Target, options: ViewOptions): Promise<View> {
     const view = new View(space, target, options);
     await view.#load();
-    // It keeps its failure for whoever reads next, and never rejects.
+    // This never rejects. A failure is thrown at the next read.
     void view.#follow();
     return view;
   }
@@ -186,7 +186,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     }
   }
 
-  /** Reads everything, and tells of what is different. */
+  /** Reads everything, and reports what is different. */
   async #load(): Promise<void> {
     for (;;) {
       try {

@@ -46,7 +46,7 @@ export function named<Result>(path: string, read: () => Result): Result {
     return read();
   } catch (error) {
     if (error instanceof InvalidDatabaseError) {
-      throw new UnusableFileError(`${problemOf(error)}: ${path} is no database of etcd`);
+      throw new UnusableFileError(`${problemOf(error)}: ${path} is not an etcd database`);
     }
     // What we know to be true of records is not true of damaged ones.
     if (error instanceof CorruptFileError || error instanceof InvariantError) {

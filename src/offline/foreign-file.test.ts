@@ -21,7 +21,7 @@ const cases: readonly [name: string, content: Uint8Array | "directory", reason: 
   ["packed.tar", tar, /packed\.tar is a tar archive; unpack it first \(tar -xf /],
   ["nothing", Buffer.alloc(0), /^invalid database: \S*nothing is empty$/],
   ["folder", "directory", /folder is a directory, not a snapshot file$/],
-  ["words", bytes, /^invalid database: \S*words is no database of etcd$/],
+  ["words", bytes, /^invalid database: \S*words is not an etcd database$/],
 ];
 
 for (const [name, content, reason] of cases) {

@@ -3,8 +3,8 @@ import { Code, errorByMessage } from "../core/errors/index.ts";
 import type { ServerCall, Status } from "../io/grpc/index.ts";
 
 /**
- * What the next call of a method fails with, by the method's name: `{ nextPut: "leader changed" }`. etcd's
- * own words get etcd's own status; others are Unavailable.
+ * The error for each method's next call: `{ nextPut: "leader changed" }`. One of etcd's texts gets
+ * etcd's status code. Any other is Unavailable.
  */
 export type Failures = Readonly<Record<`next${string}`, string>>;
 

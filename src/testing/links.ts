@@ -17,7 +17,7 @@ export class Links {
     this.#urls = urls;
   }
 
-  /** Only members of one group reach each other; who is in none is alone. */
+  /** Only members of one group reach each other. An unlisted member is isolated. */
   partition(groups: readonly (readonly number[])[]): void {
     const groupOf = (member: number): number => groups.findIndex((group) => group.includes(member));
     this.#isCut = (from, to) => groupOf(from) === -1 || groupOf(from) !== groupOf(to);

@@ -1,4 +1,4 @@
-// What a test has done to the store itself, past clients, users and alarms.
+// Changes that a test makes directly, bypassing clients, auth and alarms.
 import { EtcdError } from "../core/errors/index.ts";
 import {
   AlarmAction,
@@ -55,7 +55,7 @@ export async function disarmAlarms(server: Server): Promise<void> {
 
 const everyKey = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };
 
-/** No alarm, user, role, lease or key is left. Revisions go on. */
+/** Removes all alarms, users, roles, leases and keys. The revision is not reset. */
 export async function removeEverything(server: Server): Promise<void> {
   await disarmAlarms(server);
   const { auth, lessor, store } = server;

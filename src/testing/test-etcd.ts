@@ -14,7 +14,7 @@ export interface TestEtcdOptions {
   readonly port?: number;
 }
 
-/** How long a member believes what it knew of its disk. */
+/** How long a member caches its free disk space. */
 const diskLookMs = 250;
 
 /** One etcd in this process. */
@@ -41,7 +41,7 @@ export class TestEtcd implements AsyncDisposable {
     });
   }
 
-  /** As clients take it: `http://127.0.0.1:40123`. */
+  /** The client URL, such as `http://127.0.0.1:40123`. */
   get endpoint(): string {
     return this.#member.place.clientUrl;
   }
@@ -95,7 +95,7 @@ export class TestEtcd implements AsyncDisposable {
     await this.start();
   }
 
-  /** For the next test: no key, lease, user, role or alarm is left, and nothing fails. Revisions go on. */
+  /** Removes all keys, leases, users, roles, alarms and injected failures. The revision is not reset. */
   async reset(): Promise<void> {
     this.#member.failures.clear();
     this.#member.setFull(false);

@@ -1,4 +1,4 @@
-// Time that goes on by itself and can be moved on: a lease of a minute ends in a test of a millisecond.
+// A clock that runs normally and can be advanced, so a test need not wait for a lease to expire.
 import { MinHeap } from "../base/index.ts";
 import type { Cancel, Clock } from "../io/host/index.ts";
 import { nodeClock } from "../io/host/node/index.ts";
@@ -9,10 +9,7 @@ interface Timer {
   fn: (() => void) | undefined;
 }
 
-/**
- * How far time moves at once. A leader that was half a second late thinks that it stood still, and gives its
- * leases more time.
- */
+/** The largest single jump. A leader treats half a second as a stall and would extend its leases. */
 const stepMs = 250;
 
 export class VirtualClock implements Clock {

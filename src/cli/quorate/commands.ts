@@ -2,10 +2,10 @@
 
 export interface Command {
   readonly name: string;
-  /** What stands behind the name in the help. */
+  /** The text after the name in the help. */
   readonly arguments?: string;
   readonly summary: string;
-  /** Answers with the exit code, or nothing when that is set or the process goes on. */
+  /** Returns the exit code, or nothing if it is already set or the process keeps running. */
   readonly run: (argv: readonly string[]) => Promise<number | void>;
   /** What `quorate help NAME` says more than this row. */
   readonly help?: () => Promise<string>;

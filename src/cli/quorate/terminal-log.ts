@@ -6,8 +6,8 @@ const news: Readonly<Record<string, string>> = {
 };
 
 /**
- * A log for a person: what is wrong, in a line each. What etcd warns of at each start (its default name, its
- * default folder) is told only when the start fails.
+ * A log for a terminal, with one line per problem. etcd's routine start-up warnings, such as the
+ * default name, appear only if the start fails.
  */
 export class TerminalLog {
   readonly #write: (text: string) => void;

@@ -86,12 +86,12 @@ export class Maintenance {
     await this.#session.call(methods.alarm, request, limits);
   }
 
-  /** Gives the room of deleted keys back to the disk. The member may answer nobody meanwhile. */
+  /** Returns the space of deleted keys to the disk. The member may block meanwhile. */
   async defragment(options: AtMember = {}): Promise<void> {
     await this.#session.call(methods.defragment, {}, { timeoutMs: Infinity, ...options });
   }
 
-  /** The same on all members that hold the same at this revision; 0 for the newest. */
+  /** A hash that is equal on members with equal data at this revision. 0 means the newest. */
   async hash(revision = 0, options?: AtMember): Promise<{ hash: number; revision: number }> {
     const answer = await this.#session.call(methods.hashKV, { revision }, options);
     return { hash: answer.hash, revision: answer.hashRevision };

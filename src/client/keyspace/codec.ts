@@ -17,7 +17,7 @@ export const text: Codec<string> = {
 
 export const bytes: Codec<Uint8Array> = { encode: (value) => value, decode: (value) => value };
 
-/** JSON without a check: `json<Config>()` believes what is stored. */
+/** JSON without a check: `json<Config>()` trusts what is stored. */
 export const json = <Value>(): Codec<Value> => ({
   encode: (value) => JSON.stringify(value),
   decode: (stored) => JSON.parse(textOf(stored, "the value")) as Value,
@@ -29,7 +29,7 @@ export const validated = <Input, Output>(
 ): Codec<Output, Input> => ({
   encode: async (value) => {
     await validate(schema, value);
-    // What was put in is stored, so that it is valid again when it is read.
+    // Store the schema's input, so that it validates again when read.
     return JSON.stringify(value);
   },
   decode: (stored) => validate(schema, JSON.parse(textOf(stored, "the value"))),

@@ -32,7 +32,7 @@ export class Keyspace<Text extends string, Value, Input> {
     return this.#template.key(parameters);
   }
 
-  /** With a guard, look at `written`. */
+  /** Writes an entry. With a guard, `written` says whether the write happened. */
   put(
     parameters: Parameters<Text>,
     value: Input,
@@ -77,7 +77,7 @@ export class Keyspace<Text extends string, Value, Input> {
     }
   }
 
-  /** As `list`: what happens to entries with these parameters from now on. */
+  /** Watches the entries that `list` would return for these parameters. */
   async *watch(
     parameters: Partial<Parameters<Text>> = {},
     options: WatchOptions = {},

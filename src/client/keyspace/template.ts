@@ -33,7 +33,7 @@ export class Template<Text extends string> {
       return { name, literal };
     });
     const names = new Set(this.#parts.map(({ name }) => name));
-    if (names.size < this.#parts.length) throw invalid(`a name stands twice in ${text}`);
+    if (names.size < this.#parts.length) throw invalid(`a name appears twice in ${text}`);
     if (this.#parts.slice(0, -1).some(({ literal }) => literal === "")) {
       throw invalid(`nothing stands between two parameters of ${text}`);
     }

@@ -10,7 +10,7 @@ import { type Cancel, CallError, closedError, methods, type WireStream } from ".
 export interface KeptLease {
   readonly id: bigint;
   readonly ttlMs: number;
-  /** By then, at the earliest, the cluster may have ended it. */
+  /** The earliest time at which the cluster may expire the lease. */
   endsMs: number;
   /** Called once; the keeper has forgotten the lease by then. */
   onLost(error: CallError): void;
@@ -110,7 +110,7 @@ export class LeaseKeeper {
 
   #open(): Stream {
     const stream = this.#session.wire.stream(methods.leaseKeepAlive, { metadata });
-    // It ends quietly: whatever breaks the stream, the leases decide what follows.
+    // This never rejects. If the stream breaks, the leases' deadlines decide what follows.
     void this.#listen(stream);
     return stream;
   }
@@ -136,7 +136,7 @@ export class LeaseKeeper {
       care.lease.onLost(new CallError(code, message));
       return this.#schedule();
     }
-    // Its time runs from when the cluster heard, which was not before it was asked.
+    // Count the TTL from the request, because the cluster cannot have started it earlier.
     if (care.askedMs !== undefined) care.lease.endsMs = care.askedMs + TTL * 1000;
     care.askedMs = undefined;
     this.#schedule();

@@ -1,4 +1,4 @@
-// A lease: keys that are bound to it go when it ends. It is kept alive until it is given back.
+// A lease is kept alive until it is revoked or released. Its keys are deleted when it ends.
 import { errors } from "../../core/errors/index.ts";
 import type { Limits, Session } from "../session.ts";
 import { CallError, methods } from "../wire/index.ts";
@@ -11,7 +11,7 @@ export interface LeaseOptions extends Limits {
   readonly id?: bigint | undefined;
 }
 
-/** Nobody waits longer at the end of a block. */
+/** The longest wait for the revocation when the lease is disposed of. */
 const goodbyeMsMax = 5000;
 
 export class Lease implements AsyncDisposable {

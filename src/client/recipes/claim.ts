@@ -1,4 +1,4 @@
-// What somebody has whose turn it is: a lock, a permit, an office.
+// A held lock, permit or leadership.
 import { type Condition, when } from "../conditions.ts";
 import type { Lease } from "../lease/lease.ts";
 import type { Namespace } from "../namespace.ts";
@@ -8,9 +8,9 @@ import type { Place } from "./line.ts";
 
 export class Claim implements AsyncDisposable {
   readonly key: string;
-  /** Grows from owner to owner: what is protected can refuse those who come late. */
+  /** Increases with each owner, so a protected resource can refuse earlier owners. */
   readonly fencingToken: number;
-  /** Aborts when the claim has ended, or may have, and when it is given back. */
+  /** Aborts when the claim has ended, or may have, and when it is released. */
   readonly lost: AbortSignal;
   readonly lease: Lease;
   protected readonly space: Namespace;
@@ -37,7 +37,7 @@ export class Claim implements AsyncDisposable {
     await txn.commit({ idempotent: true, ...limits });
   }
 
-  /** As `release`; where the cluster cannot be reached the lease's end does it. */
+  /** Like `release`. If the cluster is unreachable, the claim ends when its lease expires. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#ownsLease) return this.lease[Symbol.asyncDispose]();
     await this.release().catch(() => {});

@@ -8,9 +8,9 @@ import { CallError } from "../wire/index.ts";
 import { Claim } from "./claim.ts";
 import type { Line, LineOptions } from "./line.ts";
 
-/** Having been elected: nobody else leads as long as `lost` is not aborted. */
+/** A won election. No other candidate leads until `lost` aborts. */
 export class Leadership extends Claim {
-  /** Tells those who observe something new, and stays the leader. */
+  /** Publishes a new value to observers, and keeps the leadership. */
   async proclaim(value: Bytes, limits: Limits = {}): Promise<void> {
     const { key, lease } = this;
     const txn = this.space

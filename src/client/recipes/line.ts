@@ -1,6 +1,6 @@
-// The line of those who want the same thing. Each has a key below the thing's name, bound to a lease;
-// the oldest keys have their turn. Go's concurrency package lines up in the same way, so that programs
-// of both keep each other out.
+// The queue behind locks, semaphores and elections. Each waiter has a leased key below the name, and
+// the oldest keys have their turn. Go's concurrency package uses the same keys, so both kinds of
+// program exclude each other.
 import { id64Hex } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import { when } from "../conditions.ts";
@@ -99,7 +99,7 @@ export class Line {
       const { older, revision } = await this.#olderThan(place, signal);
       if (older.length < this.#turns) break;
       if (!waits) return false;
-      // With one turn only the next one before is waited for, so that an end wakes one and not all.
+      // With one turn, watch only the predecessor, so that a release wakes only one waiter.
       const target = this.#turns === 1 ? older[0]!.keyBytes : { prefix: `${this.#name}/` };
       await this.#deletion(target, revision, signal);
     }
@@ -114,14 +114,14 @@ export class Line {
       const from = { revision: revision + 1, only: "delete", signal } as const;
       for await (const _ of this.space.watch(target, from)) return;
     } catch (error) {
-      // What happened meanwhile is forgotten; who is there now is not.
+      // The history is gone, but the caller can read the current queue.
       if (isCompacted(error)) return;
       throw error;
     }
     throw abortedError(signal);
   }
 
-  /** As many as matter, the youngest first. */
+  /** The older keys that matter, newest first. */
   async #olderThan(
     { createRevision }: Place,
     signal: AbortSignal,

@@ -1,4 +1,4 @@
 import { Claim } from "./claim.ts";
 
-/** A lock that is held: by nobody else, as long as `lost` is not aborted. */
+/** A held lock. No other client holds it until `lost` aborts. */
 export class Lock extends Claim {}

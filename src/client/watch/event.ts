@@ -1,4 +1,4 @@
-// What a watch tells of: a key that was written, or deleted.
+// Watch events: a key was written or deleted.
 import { decodeEvent, decodeKeyValue, EventType } from "../../core/proto/codecs/index.ts";
 import type { Scope } from "../keys.ts";
 import { Pair, pairOf, textOf } from "../pair.ts";
@@ -6,7 +6,7 @@ import { Pair, pairOf, textOf } from "../pair.ts";
 /** The key with its new value. */
 export class PutEvent extends Pair {
   readonly type = "put";
-  /** What was there before, where `previous` asks for it and history still has it. */
+  /** The replaced pair, if the option `previous` was set and it is not compacted. */
   readonly previous: Pair | undefined;
 
   constructor(encoded: Uint8Array, previous: Pair | undefined, scope: Scope) {
@@ -25,7 +25,7 @@ export class DeleteEvent {
   readonly keyBytes: Uint8Array;
   /** The revision that deleted the key. */
   readonly modRevision: number;
-  /** What was there before, where `previous` asks for it and history still has it. */
+  /** The deleted pair, if the option `previous` was set and it is not compacted. */
   readonly previous: Pair | undefined;
 
   constructor(encoded: Uint8Array, previous: Pair | undefined, scope: Scope) {
@@ -35,7 +35,7 @@ export class DeleteEvent {
     this.previous = previous;
   }
 
-  /** As text; throws where it is none. */
+  /** The key as text. Throws if it is not UTF-8. */
   get key(): string {
     return textOf(this.keyBytes, "the key");
   }
@@ -51,6 +51,6 @@ export function eventOf(encoded: Uint8Array, scope: Scope): WatchEvent {
   return new Kind(kv, pairOf(prevKv, scope), scope);
 }
 
-/** The revision of an event that nobody has looked at yet. */
+/** The revision of an event that is still encoded. */
 export const revisionOf = (encoded: Uint8Array): number =>
   decodeKeyValue(decodeEvent(encoded).kv ?? nothing).modRevision;

@@ -1,11 +1,11 @@
-// What one watch has brought and nobody has read yet.
+// The unread events of one watch.
 import type { EtcdError } from "../../core/errors/index.ts";
 import type { WatchCreateRequest } from "../../core/proto/codecs/index.ts";
 import { isClosed } from "../wire/index.ts";
 import { revisionOf } from "./event.ts";
 import type { Watcher, WatchHub } from "./hub.ts";
 
-/** Above it the watch is ended, and goes on from history when the events have been read. */
+/** Above this the watch stops. It resumes from history once the events are read. */
 const waitingBytesMax = 4 << 20;
 
 interface Reader {
@@ -22,7 +22,7 @@ export class Feed implements Watcher {
   #onReady!: { resolve: (revision: number) => void; reject: (error: EtcdError) => void };
   #waiting: (readonly Uint8Array[])[] = [];
   #waitingBytes = 0;
-  /** The hub has let go of it until there is room again. */
+  /** The hub has released it until there is room again. */
   #isParked = false;
   #reader: Reader | undefined;
   #error: EtcdError | undefined;
@@ -77,7 +77,7 @@ export class Feed implements Watcher {
   }
 
   onEvents(events: readonly Uint8Array[]): boolean {
-    // All of a revision come together, so that the next one is where to go on.
+    // A revision's events arrive together, so resume at the next revision.
     this.nextRevision = revisionOf(events.at(-1)!) + 1;
     const reader = this.#reader;
     if (reader !== undefined) {

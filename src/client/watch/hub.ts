@@ -19,7 +19,7 @@ export interface Watcher {
   onCreated(revision: number): void;
   /** Moves `nextRevision` on. False: it holds enough, and will be added again. */
   onEvents(events: readonly Uint8Array[]): boolean;
-  /** The last thing it hears. */
+  /** The final callback. */
   onFailed(error: EtcdError): void;
 }
 
@@ -58,7 +58,7 @@ export class WatchHub {
     this.#session = session;
   }
 
-  /** Begins a watch, or goes on with one that held enough. */
+  /** Starts a watch, or resumes a parked one. */
   add(watcher: Watcher): void {
     this.#ids.set(watcher, 0);
     if (this.#stream !== undefined) this.#create(this.#stream, watcher);
@@ -128,7 +128,7 @@ export class WatchHub {
   }
 
   #create(stream: Stream, watcher: Watcher): void {
-    // An id is never used again: what a cancelled watch still sends belongs to nobody.
+    // Ids are never reused, so late events of a cancelled watch are dropped.
     const watchId = ++this.#lastId;
     this.#ids.set(watcher, watchId);
     this.#watchers.set(watchId, watcher);
@@ -178,7 +178,7 @@ export class WatchHub {
     if (this.#ids.size === 0) this.#release();
   }
 
-  /** Nobody watches: a stream would keep the process alive. */
+  /** Closes the unused stream, which would keep the process alive. */
   #release(): void {
     const stream = this.#stream;
     this.#stream = undefined;

@@ -9,7 +9,7 @@ import type { WatchHub } from "./hub.ts";
 export interface WatchOptions {
   /** The first revision to report. Default: the next one. */
   readonly revision?: number | undefined;
-  /** Also tell what was there before. */
+  /** Include the previous value in each event. */
   readonly previous?: boolean | undefined;
   /** Nothing else. */
   readonly only?: "put" | "delete" | undefined;
@@ -48,8 +48,8 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   }
 
   /**
-   * Resolves once the server has the watch, with the revision it stands at: whatever is written from
-   * then on will be told. Rejects when it cannot be had.
+   * Resolves with the current revision once the server has created the watch. All later writes will be
+   * reported. Rejects if the watch cannot be created.
    */
   get ready(): Promise<number> {
     return this.#feed.ready;
@@ -61,7 +61,7 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
     }
   }
 
-  /** The same events, those of one revision together. */
+  /** Yields the events grouped by revision. */
   async *batches(): AsyncGenerator<Batch, void, undefined> {
     for await (const encoded of this.#answers()) {
       let events: WatchEvent[] = [];

@@ -1,5 +1,5 @@
-// What all calls share: the way to a connection with a token, again after a failure where that is
-// safe, until the call's time is over or nobody wants it any more.
+// The base of all calls. It gets a connection and a token, and retries where that is safe, until the
+// deadline or an abort.
 import { Code } from "../../core/errors/index.ts";
 import type {
   CallEvents,
@@ -91,7 +91,7 @@ export abstract class Attempts {
     return this.#isOver;
   }
 
-  /** To be called once. */
+  /** Call this once. */
   start(): void {
     this.#line.open.add(this);
     const { signal } = this.#options;
@@ -146,7 +146,7 @@ export abstract class Attempts {
     const isLast = this.isCommitted || ++this.#attempt >= attemptsMax;
     if (!isLast && wantsNewToken(status)) {
       if (this.#line.credentials.canRenew) return this.#renewToken();
-      // With a certificate for a name there is no token; only the revision has to be a new one.
+      // A user identified by certificate has no token. A retry picks up the new auth revision.
       if (status.message.endsWith("is old")) return this.#again();
     }
     if (!isLast && this.#mayRepeat(status)) return this.#again();

@@ -3,7 +3,7 @@
 import { dialErrorText, type Endpoint } from "../../io/grpc-client/index.ts";
 import type { Cancel, ClientHost, Connection } from "./host.ts";
 
-/** Between attempts to reach one endpoint: growing, each by chance a fifth longer or shorter. */
+/** Backoff between dials of one endpoint. It grows, with 20 % jitter. */
 const redialMsMin = 100;
 const redialMsMax = 5000;
 const redialGrowth = 1.6;
@@ -53,7 +53,7 @@ export class Balancer {
     return this.#places.map(({ endpoint }) => endpoint);
   }
 
-  /** Nobody talks to an endpoint, or waits for one. */
+  /** True if no call is running or waiting. */
   get isIdle(): boolean {
     const isBusy = this.#places.some(({ connection }) => (connection?.openCalls ?? 0) > 0);
     return !isBusy && this.#waiting.size === 0;
@@ -92,7 +92,7 @@ export class Balancer {
     return () => this.#waiting.delete(ready);
   }
 
-  /** Its member answers, but cannot serve at the moment. */
+  /** Marks an endpoint whose member answers but cannot serve at the moment. */
   rest({ endpoint }: Connection): void {
     const place = this.#places.find((one) => one.endpoint.text === endpoint.text);
     if (place !== undefined) place.restsUntilMs = this.#host.nowMs() + restMs;

@@ -36,7 +36,7 @@ export class CallError extends EtcdError {
   }
 }
 
-/** The same error, with the stack of whoever asks. */
+/** Copies an error with the caller's stack. */
 export function located(error: CallError): CallError {
   Error.captureStackTrace(error, located);
   return error;

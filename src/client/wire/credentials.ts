@@ -56,7 +56,7 @@ export class Credentials {
     return this.#login !== undefined;
   }
 
-  /** Gets a new token, unless somebody else got one after `used`; many who ask make one login. */
+  /** Gets a new token, unless `used` was already replaced. Concurrent callers share one login. */
   renew(used: string | undefined): Promise<void> {
     if (this.#login === undefined || this.#token !== used) return Promise.resolve();
     this.#pending ??= this.#login()

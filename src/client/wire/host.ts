@@ -1,4 +1,4 @@
-// What a client takes from outside: time, chance and connections. A simulator gives its own.
+// The client's port for time, randomness and connections. A simulator supplies its own.
 import type { CallEvents, CallRequest, ClientCall, Endpoint } from "../../io/grpc-client/index.ts";
 
 /** Ends a wait; harmless when it already ended. */
@@ -25,7 +25,7 @@ export interface Connection {
   onLeave: () => void;
   /** Events come later, never before this returns. */
   open(request: CallRequest, events: CallEvents): ClientCall;
-  /** Takes no more calls; those under way go on to their ends. */
+  /** Accepts no more calls. Running ones finish. */
   retire(): void;
   /** Ends the calls under way, too. */
   close(): void;

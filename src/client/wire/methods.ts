@@ -7,7 +7,7 @@ export interface Method<Request, Response> {
   readonly make: (init: Partial<Request>) => Request;
   readonly encode: (request: Request) => Uint8Array;
   readonly decode: (bytes: Uint8Array) => Response;
-  /** A call that may have been carried out is made again all the same (client/v3/retry.go). */
+  /** Whether to retry even if the call may have been carried out (client/v3/retry.go). */
   readonly isRepeatable: boolean;
 }
 

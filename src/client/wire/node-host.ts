@@ -17,7 +17,7 @@ export function nodeHost(options: ConnectionOptions): ClientHost {
       GrpcConnection.open(endpoint, {
         ...options,
         keepalive,
-        // What stands between us and the cluster may bear fewer pings than etcd does (grpc-go does the same).
+        // A proxy on the way may tolerate fewer pings than etcd. grpc-go backs off too.
         onTooManyPings: () => {
           if (keepalive !== undefined) keepalive = { ...keepalive, timeMs: 2 * keepalive.timeMs };
         },

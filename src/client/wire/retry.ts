@@ -1,4 +1,4 @@
-// What is made again after a failure (client/v3/retry.go, retry_interceptor.go).
+// Decides which failures are retried (client/v3/retry.go, retry_interceptor.go).
 import { Code, errors } from "../../core/errors/index.ts";
 import type { CallStatus } from "../../io/grpc-client/index.ts";
 

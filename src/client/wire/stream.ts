@@ -5,15 +5,15 @@ import { Attempts, type CallOptions, type Line } from "./attempts.ts";
 import type { CallError } from "./call-error.ts";
 import type { StreamMethod } from "./methods.ts";
 
-/** Answers that nobody has taken yet: above it the server is asked to wait. */
+/** With this many unread bytes, the server is made to wait. */
 const waitingBytesMax = 1 << 20;
-/** Requests kept until the first answer, for another attempt; with more there is none. */
+/** Requests are kept for a retry until the first answer. Beyond this size there is no retry. */
 const keptBytesMax = 1 << 20;
 
 export interface WireStream<Request, Response> extends AsyncIterable<Response>, AsyncDisposable {
   /** False: much waits to be sent. What is sent after the end of the call is dropped. */
   send(request: Partial<Request>): boolean;
-  /** No more requests. Answers go on coming. */
+  /** No more requests. Answers continue coming. */
   halfClose(): void;
   /** Ends the call at once; the iteration ends without an error. */
   cancel(): void;

@@ -23,7 +23,7 @@ export class UnaryCall extends Attempts {
     this.events = { onMessage: (bytes) => (this.#answer = Buffer.from(bytes)) };
   }
 
-  /** An answer without a good status is none: the call may be made again. */
+  /** An answer counts only with an OK status, so the call can still be retried. */
   protected override get isCommitted(): boolean {
     return false;
   }

@@ -47,7 +47,7 @@ export class Wire implements AsyncDisposable {
 
   #isClosed = false;
 
-  /** Connects with the first call. Throws on an endpoint that is none. */
+  /** Connects with the first call. Throws on an invalid endpoint. */
   constructor(options: WireOptions) {
     const { tls, dialTimeoutMs, keepalive, receiveBytesMax, onAttemptFailed } = options;
     const connection = {
@@ -78,12 +78,12 @@ export class Wire implements AsyncDisposable {
     return this.#balancer.endpoints.map(({ text }) => text);
   }
 
-  /** Calls under way on an endpoint that is not named any more go on to their ends. */
+  /** Replaces the endpoints. Running calls on a removed one finish. */
   setEndpoints(endpoints: readonly string[]): void {
     this.#balancer.setEndpoints(parseAll(endpoints));
   }
 
-  /** Rejects with a CallError: the server's code and words, or how far the call came. */
+  /** Rejects with a CallError: the server's code and texts, or how far the call came. */
   async call<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
@@ -102,7 +102,7 @@ export class Wire implements AsyncDisposable {
     return stream;
   }
 
-  /** For streams that are told in a message that their token is no good. False: there is no login. */
+  /** Logs in again after a stream's message reported a bad token. Returns false without a login. */
   async renewToken(): Promise<boolean> {
     const { credentials } = this.#line;
     await credentials.renew(credentials.token);
@@ -161,7 +161,7 @@ async function unary<Request, Response>(
   return method.decode(outcome);
 }
 
-/** In grpc-go's words. */
+/** The error has grpc-go's text. */
 function tooLarge(path: string, bytes: number, max: number): CallError {
   const message = `trying to send message larger than max (${bytes} vs. ${max})`;
   return new CallError(Code.ResourceExhausted, message, { path });

@@ -1,4 +1,4 @@
-// How many arguments a command takes, and which: each rule answers with the error, as cobra words it.
+// Rules for a command's arguments. Each returns cobra's error text.
 import { quoteText } from "../../base/index.ts";
 import type { ArgumentRule } from "./command.ts";
 

@@ -1,6 +1,6 @@
-// What a shell may offer at the end of a command line: cobra's protocol, so that scripts made for Go's
-// tools work with these too. `__complete WORD… LAST` prints a choice a line, each with its description
-// behind a tab, then `:` and a number that says how the shell goes on.
+// Shell completion by cobra's protocol, so scripts made for Go's tools also work. `__complete WORD…
+// LAST` prints one choice per line, with a tab and its description. The last line is `:` and a numeric
+// directive for the shell.
 import type { Command, Surroundings } from "./command.ts";
 import { UsageError } from "./exit-error.ts";
 import { findCommand } from "./find-command.ts";

@@ -7,7 +7,7 @@ export interface VariableFindings {
   readonly shadowed?: string;
   /** `NAME=value` of variables with the prefix that belong to no flag. */
   readonly unknown: readonly string[];
-  /** Values that their flags do not take. Go's tools go on with what they could read, or nothing. */
+  /** Variables with invalid values. Go's tools silently continue with a partial or zero value. */
   readonly unreadable: readonly { readonly variable: string; readonly error: string }[];
 }
 

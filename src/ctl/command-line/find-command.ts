@@ -1,12 +1,12 @@
-// Which command a command line names. Flags may stand before, between and after the names; a name may
-// be shortened to what only one command begins with.
+// Finds the command on a command line. Flags may come before, between and after the names. A name may
+// be any unique prefix.
 import { quoteText } from "../../base/index.ts";
 import type { Command } from "./command.ts";
 import type { FlagSet } from "./flag-set.ts";
 
 export interface Found {
   readonly command: Command;
-  /** What was given, without the names of commands. */
+  /** The arguments without the command names. */
   readonly rest: readonly string[];
   /** No command has the name given; Go's tools say so only at the root. */
   readonly error?: string;
@@ -32,7 +32,7 @@ export function findCommand(root: Command, given: readonly string[]): Found {
   return { command, rest, error: error + suggestions(command, unknown) };
 }
 
-/** What was given beside the name, when the first name is one of these. */
+/** The remaining arguments, if the first command name is one of these. */
 export function restBehind(
   root: Command,
   given: readonly string[],

@@ -1,12 +1,12 @@
-// The kinds of values flags have: how each reads its text, with the words of Go's strconv and time,
-// and how it prints a value.
+// The kinds of values flags have: how each reads its text, with the texts of Go's strconv and time, and
+// how it prints a value.
 import { formatDuration, parseDuration, quoteText } from "../../base/index.ts";
 import { readCsvRecord, writeCsvRecord } from "./csv-record.ts";
 
 export type FlagKind = "bool" | "string" | "int" | "int64" | "uint64" | "duration" | "stringSlice";
 export type FlagValue = boolean | string | bigint | number | readonly string[];
 
-/** What a text says. Go sets a flag to `value` even where it reports an error. */
+/** A parse result. Go sets a flag to `value` even where it reports an error. */
 export interface Reading {
   readonly value: FlagValue;
   readonly error?: string;

@@ -31,6 +31,6 @@ export function addHelpCommand(root: Command, options: HelpOptions): void {
   root.helpCommand = help;
 }
 
-/** As `%#q` prints: in back quotes where nothing forbids it. */
+/** Quotes like Go's `%#q`: in backquotes where possible. */
 const plainlyQuoted = (text: string): string =>
   /^[^`\p{Cc}\ufeff]*$/u.test(text.replaceAll("\t", " ")) ? `\`${text}\`` : quoteText(text);

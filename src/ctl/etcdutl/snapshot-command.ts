@@ -3,7 +3,7 @@ import { type CommandSpec, flags } from "../command-line/index.ts";
 const { bool, string } = flags;
 const directory = { completions: "directories" } as const;
 
-/** What bbolt maps at first; here it is only told in the log. */
+/** bbolt's initial mmap size. We only log it. */
 const mappedBytesDefault = 10n * 1024n ** 3n;
 
 const restore: CommandSpec = {

@@ -1,4 +1,4 @@
-// Where the program reads and writes when nobody says otherwise.
+// The program's default input and output.
 import type { Surroundings } from "../command-line/index.ts";
 
 /** A reader that has gone ends a program in Unix: the shell sees SIGPIPE, not an error of ours. */

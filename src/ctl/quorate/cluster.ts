@@ -5,7 +5,7 @@ import { readSettings, type Settings } from "../etcdctl/cluster/index.ts";
 import { shownText } from "./shown.ts";
 import { oldestRevision } from "./versions.ts";
 
-/** Runs `work` with a client; its failures are told in a line that says what to do where that is known. */
+/** Runs `work` with a client. A failure prints one line, with advice where possible. */
 export async function withEtcd(
   call: Call,
   work: (etcd: Etcd, settings: Settings) => Promise<number | void>,

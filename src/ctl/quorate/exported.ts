@@ -7,7 +7,7 @@ import { textOf } from "./shown.ts";
 export interface ExportedPair {
   readonly key: string;
   readonly value: string;
-  /** What is not text: "key", "value" or both. */
+  /** The fields that are base64 because they are not text. */
   readonly base64?: readonly ("key" | "value")[];
 }
 
@@ -31,7 +31,7 @@ export function exportedPair(keyBytes: Uint8Array, valueBytes: Uint8Array): Expo
 
 const nameOf = (name: unknown): string => String(name).trim().toLowerCase();
 
-/** Throws what is wrong with it; `place` is where it stands in its file. */
+/** Validates a pair or throws. `place` is its position in the file. */
 export function importedPair(pair: unknown, place: string): ImportedPair {
   const fields = new Map(
     Object.entries(pair ?? {}).map(([name, field]) => [nameOf(name), field as unknown]),
@@ -40,8 +40,8 @@ export function importedPair(pair: unknown, place: string): ImportedPair {
     throw new ExitError(1, `${place}: ${why}`);
   };
   const [key, value] = [fields.get("key"), fields.get("value")];
-  if (typeof key !== "string" || key === "") return refuse("there is no key, or it is no text");
-  if (typeof value !== "string") return refuse(`the value of ${shownJson(key)} is no text`);
+  if (typeof key !== "string" || key === "") return refuse("the key is missing or not a string");
+  if (typeof value !== "string") return refuse(`the value of ${shownJson(key)} is not a string`);
   const encoded = [fields.get("base64") ?? []].flat().map(nameOf);
   if (encoded.some((name) => name !== "key" && name !== "value")) {
     return refuse('base64 names "key", "value" or both in a list');

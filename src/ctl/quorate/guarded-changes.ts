@@ -11,7 +11,7 @@ import { type Call, ExitError } from "../command-line/index.ts";
 import { batchesOf } from "./batches.ts";
 import { shown, shownValue } from "./shown.ts";
 
-/** What a key is to become, and what it was when that was decided. Undefined is no such key. */
+/** A key's new state and its expected old state. Undefined means that the key is absent. */
 export interface GuardedChange {
   readonly key: Uint8Array;
   readonly now: Pair | undefined;

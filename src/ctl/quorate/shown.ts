@@ -1,5 +1,5 @@
-// What users stored, as one line of text for a person: whatever it contains, it moves no cursor, hides
-// nothing and cannot be taken for words of ours.
+// Escapes stored data as one line of text. It cannot move the cursor, hide anything or pass for our own
+// output.
 import { hexOf } from "../../base/index.ts";
 import type { Call } from "../command-line/index.ts";
 

@@ -14,7 +14,7 @@ export interface ConnectionOptions {
   readonly tls?: ClientTls | undefined;
   /** Used without `tls` where an endpoint demands TLS. Without both, Node's own roots are trusted. */
   readonly loadDefaultTls?: (() => Promise<ClientTls>) | undefined;
-  /** To the server's first frame. */
+  /** Time limit for the server's first frame. */
   readonly dialTimeoutMs: number;
   readonly keepalive?: KeepaliveTimes | undefined;
   /** The server ended the connection because of them. */
@@ -23,7 +23,7 @@ export interface ConnectionOptions {
   readonly receiveBytesMax: number;
 }
 
-/** What a server says that gets more pings than it bears. */
+/** The GOAWAY text of a server that gets too many pings. */
 const tooManyPings = "too_many_pings";
 
 export class GrpcConnection {
@@ -102,7 +102,7 @@ export class GrpcConnection {
     return call;
   }
 
-  /** Takes no more calls; those under way go on to their ends. */
+  /** Accepts no more calls. Running ones finish. */
   retire(): void {
     this.#http2.leave("retired");
   }

@@ -1,5 +1,4 @@
-// Why an endpoint cannot be reached, in the words of Go's net package and grpc-go: people and scripts
-// know etcd's clients by them.
+// Dial errors with the texts of Go's net package and grpc-go, which users and scripts expect.
 
 const reasons: Readonly<Record<string, string>> = {
   EACCES: "permission denied",
@@ -19,7 +18,7 @@ interface SystemError extends Error {
   readonly hostname?: string;
 }
 
-/** As grpc-go wraps what a dialler says. */
+/** Wraps a dial error as grpc-go does. */
 export const dialErrorText = (error: unknown): string =>
   `connection error: desc = "transport: Error while dialing: ${reasonOf(error)}"`;
 

@@ -7,7 +7,7 @@ import { after } from "./timers.ts";
 /** Receives bytes[0, length), borrowed until it returns. */
 export type OnBytes = (bytes: Uint8Array, length: number) => void;
 
-/** What is read is used before the next read: one buffer serves every socket in clear. */
+/** Data is consumed before the next read, so all sockets without TLS share one buffer. */
 const sharedBytes = 64 * 1024;
 let shared: Buffer | undefined;
 

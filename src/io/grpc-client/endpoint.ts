@@ -10,7 +10,7 @@ export interface Endpoint {
   readonly authority: string;
 }
 
-/** Throws on what is no endpoint. */
+/** Throws on an invalid endpoint. */
 export function parseEndpoint(text: string): Endpoint {
   const [, scheme, path] = /^(unixs?):(?:\/\/)?(.+)$/i.exec(text) ?? [];
   if (path !== undefined) {

@@ -1,5 +1,5 @@
 // Pings as grpc-go's client sends them (internal/transport/http2_client.go): only while calls are open,
-// only after silence, and never more often than servers bear.
+// only after silence, and never more often than servers allow.
 import type { After, Cancel } from "./timers.ts";
 
 export interface KeepaliveTimes {

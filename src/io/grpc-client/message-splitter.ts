@@ -16,8 +16,8 @@ export class MessageSplitter {
   }
 
   /**
-   * Hands on each message that is whole, borrowed; tells why the call must end, if it must. What lies
-   * whole in bytes[start, end) is handed on where it lies.
+   * Passes on each complete message as borrowed bytes, without a copy if it lies within bytes[start,
+   * end). Returns the reason if the call must end.
    */
   push(
     bytes: Uint8Array,

@@ -15,7 +15,7 @@ export interface CallRequest {
   readonly path: string;
   /** Under lower-case names; one value or several. The same object for many calls costs least. */
   readonly metadata?: Readonly<Record<string, string | string[]>> | undefined;
-  /** The server is told. */
+  /** The timeout is also sent to the server. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface CallEvents {
 }
 
 export interface ClientCall {
-  /** False: much waits to be sent, `onDrain` will say when to go on. The bytes are copied. */
+  /** Copies and sends a message. Returns false if the caller should wait for `onDrain`. */
   send(message: Uint8Array): boolean;
   /** The only request, or the last one. */
   sendLast(message: Uint8Array): void;

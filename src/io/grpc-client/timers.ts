@@ -23,7 +23,7 @@ export const after: After = (ms, fn) => {
   return () => clearTimeout(timer);
 };
 
-/** As `after`, for what is not worth a process. */
+/** Like `after`, but does not keep the process alive. */
 export const afterUnowned: After = (ms, fn) => {
   const timer = setTimeout(fn, Math.min(Math.max(0, ms), timerMsMax));
   timer.unref();

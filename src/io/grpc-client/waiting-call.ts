@@ -10,7 +10,7 @@ export class WaitingCall implements ClientCall {
   readonly #request: CallRequest;
   readonly #events: CallEvents;
   #call: ClientCall | undefined;
-  /** What was asked of the call before there was one. */
+  /** Actions queued before the call had a connection. */
   #early: ((call: ClientCall) => void)[] = [];
   #cancelDeadline: Cancel | undefined;
   #hasEnded = false;
@@ -21,7 +21,7 @@ export class WaitingCall implements ClientCall {
     const { timeoutMs } = request;
     if (timeoutMs === undefined) return;
     this.#cancelDeadline = after(timeoutMs, () => {
-      // As grpc-go tells the two apart.
+      // grpc-go has a different text for each case.
       const where =
         this.#call === undefined ? " while waiting for connections to become ready" : "";
       this.fail({ code: Code.DeadlineExceeded, message: `context deadline exceeded${where}` });

@@ -1,6 +1,6 @@
-// What the header section of a call says, worked out once for all calls whose blocks are alike.
-// The refusals, their order and words are grpc-go's (internal/transport/http2_server.go,
-// operateHeaders; server.go, handleStream).
+// What the header section of a call says, worked out once for all calls whose blocks are alike. The
+// refusals, their order and texts are grpc-go's (internal/transport/http2_server.go, operateHeaders;
+// server.go, handleStream).
 import { Code } from "../../core/errors/index.ts";
 import type { FieldList, FieldToSend, RequestHead } from "../http2/index.ts";
 import { quoted, textOfOctets } from "./go-text.ts";
@@ -90,7 +90,7 @@ function look(head: RequestHead): Seen {
   return seen;
 }
 
-/** As etcd tells calls from other requests on one connection (embed/serve.go, grpcHandlerFunc). */
+/** Distinguishes gRPC from other requests, as etcd does (embed/serve.go, grpcHandlerFunc). */
 export const isCall = ({ fields }: RequestHead): boolean =>
   fields.find(({ name }) => name === "content-type")?.value.includes(base) === true;
 

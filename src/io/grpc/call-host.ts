@@ -6,7 +6,7 @@ import type { MethodCounts } from "./method-counts.ts";
 import type { GrpcCall } from "./server-call.ts";
 import type { Status } from "./status.ts";
 
-/** Plain counters; read when somebody scrapes. */
+/** Plain counters; read at each scrape. */
 export interface CallCounts {
   callsStarted: number;
   callsCancelled: number;
@@ -15,7 +15,7 @@ export interface CallCounts {
   messageBytesSent: number;
 }
 
-/** Hears of unary calls that took long. */
+/** Receives reports of slow unary calls. */
 export interface SlowCalls {
   /** From here on a call is slow. */
   readonly thresholdMs: number;
@@ -64,6 +64,6 @@ export interface CallHost {
   /** Whether the connection has so many answers waiting that its next request must wait too. */
   mustPark(call: GrpcCall): boolean;
   park(state: ConnectionState, call: GrpcCall, message: Uint8Array): void;
-  /** Answers have left: requests that waited may go on. */
+  /** Answers have left: requests that waited may continue. */
   unpark(state: ConnectionState): void;
 }

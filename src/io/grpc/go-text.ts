@@ -12,7 +12,7 @@ const named: Readonly<Record<number, string>> = {
   92: "\\\\",
 };
 
-/** As `%q` prints a string, given one character per octet. Octets above ASCII print as `\xNN`. */
+/** Quotes like Go's `%q`, given one character per octet. Octets above ASCII print as `\xNN`. */
 export function quoted(octets: string): string {
   let text = '"';
   for (let at = 0; at < octets.length; at++) {

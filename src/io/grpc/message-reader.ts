@@ -19,7 +19,7 @@ export interface MessageSink {
 
 export class MessageReader {
   readonly #sink: MessageSink;
-  /** The message in arrival with its prefix, or all that came while nobody wanted it. */
+  /** The incomplete message with its prefix, or all bytes received while paused. */
   #buffer: Uint8Array = new Uint8Array(0);
   #length = 0;
 
@@ -91,9 +91,8 @@ export class MessageReader {
   }
 
   /**
-   * Doubles up to the size of the message, from what came first: neither a length alone nor many
-   * beginnings make us hold much more than was sent. What goes on behind a first window was granted
-   * its whole length (io/http2), and gets it at once.
+   * Doubles the buffer up to the message's size, so an announced length alone allocates little. A
+   * message past its first window was granted its whole length (io/http2), and gets it at once.
    */
   #grow(needed: number, bytes: Uint8Array, start: number): void {
     const known = this.#length >= prefixBytes;

@@ -4,7 +4,7 @@ const codesMax = 17;
 /** prometheus.DefBuckets: seconds. */
 const secondsBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-/** What became of the calls of one method: plain fields, read when somebody scrapes. */
+/** Call counts of one method, read at each scrape. */
 export class MethodCounts {
   started = 0;
   /** Request and response messages. */
@@ -12,7 +12,7 @@ export class MethodCounts {
   sent = 0;
   /** Calls that ended, by gRPC code. */
   readonly handled: number[] = Array.from({ length: codesMax }, () => 0);
-  /** How long calls took; measured only where somebody wants to know. */
+  /** Call durations, measured only if enabled. */
   readonly seconds: Histogram | undefined;
 
   readonly #kind: "unary" | "bidi" | "other";

@@ -31,8 +31,8 @@ export interface ServerCall {
    */
   sendPart?(part: Uint8Array, total?: number): boolean;
   /**
-   * One message of a stream; the bytes are copied. False: more than `sendBufferBytesHigh` waits for
-   * the client, or did and half of it has not gone yet; `onDrain` will say when to go on.
+   * Copies and sends one message of a stream. Returns false once more than `sendBufferBytesHigh` is
+   * unread, until half of it has left. `onDrain` follows then.
    */
   send(message: Uint8Array): boolean;
   /** Message bytes that wait for the client. */

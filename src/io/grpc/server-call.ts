@@ -14,7 +14,7 @@ import { okTrailers, type Status, trailersOf, trailersOnly } from "./status.ts";
 /** What `send` lets wait for one client before it says false; below half of it `onDrain` comes. */
 export const sendBufferBytesHigh = 1024 * 1024;
 
-/** What is looked at of the beginning and of the end of an answer in parts. */
+/** Bytes kept from each end of an answer that is sent in parts. */
 const shownBytes = 64;
 
 interface AnswerParts {
@@ -29,7 +29,7 @@ const shortTimeoutMs = 20;
 // The prefix of the message being sent; copied before the call that uses it returns.
 const prefix = new Uint8Array(prefixBytes);
 
-// The words of grpc-go's rpc_util.go for what gzip made of a message.
+// grpc-go's error for a message that is too large after decompression (rpc_util.go).
 const tooLargeUnpacked = (max: number): Status => ({
   code: Code.ResourceExhausted,
   message: `grpc: received message after decompression larger than max ${max}`,
@@ -44,12 +44,12 @@ const notUnpacked = (why: keyof typeof unpackFailures): Status => ({
   message: unpackFailures[why],
 });
 
-/** A line that cannot be written is missing; the call has its answer all the same. */
+/** A failure to log a slow call must not affect the call. */
 function tellSafely(slowCalls: SlowCalls, call: ServerCall, stats: CallStats): void {
   try {
     slowCalls.report(call, stats);
   } catch {
-    // It would end the connection's turn, and with it the member.
+    // An exception would end the connection's turn, and with it the member.
   }
 }
 
@@ -79,7 +79,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   #parkedBytes = 0;
   /** Size of a unary request; -1 before it was whole. */
   #requestBytes = -1;
-  /** It, while it waits for its answer, for those who want to hear of slow ones. */
+  /** The request, kept until its answer for the slow-call log. */
   #kept: Uint8Array | undefined = undefined;
   #keptAt = 0;
   /** State of an answer that is sent in parts. */
@@ -409,7 +409,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     const isCut = this.#reader?.endsInMessage === true;
     const method = this.#call.method!;
     if (method.kind === "unary") {
-      // grpc-go's words for a request that never came, or came in part.
+      // grpc-go's text for a request that never came, or came in part.
       this.end({ code: Code.Unknown, message: isCut ? "unexpected EOF" : "EOF" });
     } else if (isCut) {
       this.end({ code: Code.Internal, message: "unexpected EOF" });

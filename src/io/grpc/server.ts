@@ -21,7 +21,7 @@ import type { Status } from "./status.ts";
 export interface GrpcServerOptions {
   /** By path, `/package.Service/Method`. */
   readonly methods: ReadonlyMap<string, MethodHandler>;
-  /** By the same paths; what is there is counted. */
+  /** Counters by path. Only listed methods are counted. */
   readonly methodCounts?: ReadonlyMap<string, MethodCounts>;
   /** The largest request message; etcd: --max-request-bytes and 512 KiB more. */
   readonly maxReceiveBytes: number;
@@ -46,7 +46,7 @@ export interface GrpcStats extends Http2Stats, Readonly<CallCounts> {}
 /** Served while one client has this much of its answers still to take. */
 export const waitingAnswerBytesMax = 128 * 1024 * 1024;
 
-/** gRPC over HTTP/2 on any duplex streams, with grpc-go's behaviour and words. */
+/** gRPC over HTTP/2 on any duplex streams, with grpc-go's behaviour and texts. */
 export class GrpcServer {
   readonly #http2: Http2Server;
   readonly #counts: CallCounts = {
@@ -67,7 +67,7 @@ export class GrpcServer {
     this.#http2 = new Http2Server(
       (from, id, head, isEnd) => {
         const { openOther } = from.owner as ConnectionState;
-        // What has a memo was a call before.
+        // A head with a memo is known to be a gRPC call.
         if (openOther !== undefined && head.memo === undefined && !isCall(head)) {
           return openOther(from, id, head, isEnd);
         }

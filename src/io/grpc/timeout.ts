@@ -10,7 +10,7 @@ const unitMs: Readonly<Record<string, number>> = {
   n: 1e-6,
 };
 
-/** Milliseconds, or grpc-go's words for what is wrong. */
+/** Milliseconds, or grpc-go's text for what is wrong. */
 export function parseTimeout(value: string): number | { readonly error: string } {
   if (value.length < 2) {
     return { error: `transport: timeout string is too short: ${quoted(value)}` };

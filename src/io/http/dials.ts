@@ -20,7 +20,7 @@ export interface Dial {
 
 export class Dials {
   #open = 0;
-  /** With a connection of their own for now. */
+  /** Callers that currently have a connection. */
   readonly #served = new Set<Caller>();
   readonly #dialling = new Set<Dial>();
   readonly #waiting = new Set<Caller>();

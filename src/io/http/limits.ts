@@ -1,12 +1,12 @@
-// What one listener lets strangers hold, before anything knows who they are.
+// Limits on what unauthenticated clients can hold on one listener.
 
 export interface ListenerLimits {
   /** Connections at once; further ones are closed as they are accepted. */
   readonly connectionsMax: number;
-  /** From accept (with TLS: from the handshake's end) to the bytes that tell the protocol. */
+  /** Time limit for the bytes that identify the protocol, from accept or from the TLS handshake's end. */
   readonly sniffTimeoutMs: number;
   readonly tlsHandshakeTimeoutMs: number;
-  /** Handshakes under way at once; one more lets go of the one that is at it the longest. */
+  /** Concurrent handshakes. One more closes the oldest. */
   readonly tlsHandshakesMax: number;
   /** Handshakes begun a second, and at once after a quiet time; others wait, by address. */
   readonly tlsHandshakesPerSecond: number;

@@ -15,7 +15,7 @@ const words: Readonly<Record<string, string>> = {
   ENOENT: "no such file or directory",
 };
 
-/** Why an address cannot be had, in Go's words; the code is Node's. */
+/** A listen error with Go's text and Node's code. */
 export function listenError(address: ListenAddress, error: NodeJS.ErrnoException): Error {
   const isUnix = "path" in address;
   // libuv says of a socket in a folder that is not there that it may not be made.

@@ -32,7 +32,7 @@ export interface MuxOptions {
   readonly upgrades?: (request: IncomingMessage) => boolean;
   /** Speaks TLS; ALPN is this listener's own affair. */
   readonly tls?: ServerTls;
-  /** With `tls`: who does not begin with a handshake is served in clear. */
+  /** With `tls`: also serve clients that do not begin with a handshake. */
   readonly alsoInClear?: boolean;
   /** A TLS handshake failed, or its certificate was refused. */
   readonly onRejected?: (rejection: Rejection) => void;
@@ -82,8 +82,8 @@ export class Mux {
   }
 
   /**
-   * Begins to accept. Rejects in Go's words when the address cannot be had. As Go's, a listener on all IPv4
-   * addresses takes IPv6 too where the machine has it.
+   * Starts accepting, or rejects with Go's text. As in Go, a listener on all IPv4 addresses also
+   * accepts IPv6 where available.
    */
   async listen(address: ListenAddress): Promise<AddressInfo | string> {
     if ("path" in address) removeStaleSocket(address.path);
@@ -151,7 +151,7 @@ export class Mux {
     });
   }
 
-  /** As Go's: HTTP/2 to whoever offers it, in whatever order. Many gRPC clients offer both. */
+  /** As in Go, HTTP/2 wins whenever it is offered. Many gRPC clients offer both. */
   #chooseProtocol(offered: readonly string[]): string | undefined {
     const { onHttp1, onHttp2 } = this.#options;
     if (onHttp2 !== undefined && offered.includes("h2")) return "h2";
@@ -227,7 +227,7 @@ const hasNoIpv6 = (error: unknown): boolean =>
     String((error as NodeJS.ErrnoException).code),
   );
 
-/** As etcd's unix listener: the name is ours, whoever left a socket there. */
+/** Removes any existing socket file, as etcd's unix listener does. */
 function removeStaleSocket(path: string): void {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   if (stat?.isSocket() === true) unlinkSync(path);

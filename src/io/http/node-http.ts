@@ -1,4 +1,4 @@
-// What is used of node:http. An import of it reads every name it exports, WebSocket among them, and that
-// loads a whole client of 15 MB. This way nothing is read but what is asked for.
+// The parts of node:http that we use. A normal import reads every export, and WebSocket alone loads 15
+// MB.
 export const { Agent, createServer, IncomingMessage, request } =
   process.getBuiltinModule("node:http");

@@ -1,5 +1,5 @@
 // node:tls and node:https when they are first needed: loading them is a tenth of a start, and a member
-// that speaks in clear needs neither.
+// that speaks without TLS needs neither.
 import type * as https from "node:https";
 import type * as tls from "node:tls";
 

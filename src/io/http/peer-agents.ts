@@ -11,7 +11,7 @@ import type { ClientTls } from "./tls/client-tls.ts";
 import { RefusalAlert } from "./tls/refusal-alert.ts";
 
 export interface DialLimits {
-  /** From the call to the connection, without TLS. */
+  /** Time limit for connecting, excluding TLS. */
   readonly dialTimeoutMs: number;
   readonly handshakeTimeoutMs: number;
 }

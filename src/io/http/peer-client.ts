@@ -17,11 +17,11 @@ import type { ClientTls } from "./tls/client-tls.ts";
 import { dialError } from "./tls/handshake-error.ts";
 
 export interface PeerClientOptions {
-  /** From the call to the connection, without TLS. etcd: 1 s and the election timeout. */
+  /** Time limit for connecting, excluding TLS. etcd uses 1 s plus the election timeout. */
   readonly dialTimeoutMs: number;
-  /** As etcd's. */
+  /** Time limit for the TLS handshake. Default: etcd's. */
   readonly handshakeTimeoutMs?: number;
-  /** A kept connection is closed after so long without use; below the server's own patience. */
+  /** Idle time before a pooled connection is closed. It must be below the server's. */
   readonly idleTimeoutMs?: number;
   /** Connections kept to one host. */
   readonly idleConnectionsMax?: number;

@@ -38,7 +38,7 @@ export interface PeerCallEvents {
 export interface PeerCall {
   /**
    * Sends a piece of the body, whose bytes must not change before the next `onDrain`. False asks to
-   * wait for that; the piece is taken all the same.
+   * wait for that; the piece is taken anyway.
    */
   write(bytes: Uint8Array): boolean;
   /** The body is whole. */
@@ -48,7 +48,7 @@ export interface PeerCall {
 }
 
 export interface PeerDialer {
-  /** Never throws: whatever is wrong with the URL or the way there is told by `onError`. */
+  /** Never throws. URL and network errors go to `onError`. */
   open(request: PeerCallRequest, events: PeerCallEvents): PeerCall;
   /** Ends connections that are kept for later. */
   close(): void;
@@ -81,7 +81,7 @@ export interface PeerBodyEvents {
 export interface PeerResponse {
   /** Sends status and fields now. */
   head(status: number, headers: HeaderFields): void;
-  /** False asks to wait for `onDrain`; the bytes are taken all the same, and must not change. */
+  /** False asks to wait for `onDrain`; the bytes are taken anyway, and must not change. */
   write(bytes: Uint8Array): boolean;
   /** The answer is whole. */
   end(): void;

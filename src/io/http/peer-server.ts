@@ -111,7 +111,7 @@ class NodePeerResponse implements PeerResponse {
   }
 
   watch(events: { onDrain(): void; onClose(): void }): void {
-    // Node tells the answer of it only where the answer was written to.
+    // Node emits "drain" on the response only after a write to the response itself.
     this.#answer.on("drain", () => events.onDrain());
     this.#answer.socket?.on("drain", () => events.onDrain());
     this.#answer.on("close", () => events.onClose());

@@ -9,8 +9,8 @@ const noHostOctet = /[^A-Za-z0-9!$%&()*+,\-.:;=[\]'_~]/;
 const wholeUrl = /^[a-z][a-z0-9+.-]*:\/\/([^/?#]*)(.*)$/i;
 
 /**
- * Brings the request into the form that handlers read: a path with nothing escaped that needs it not, and in
- * `Host` whom it is for. Undefined when it may go on, else what follows `Bad Request` in Go's answer.
+ * Normalises a request: a path without needless escapes, and the target host in `Host`. Returns
+ * undefined if it is valid, or else the text after `Bad Request` in Go's answer.
  */
 export function enter(request: IncomingMessage): string | undefined {
   const { headers, httpVersion, rawHeaders } = request;
@@ -26,7 +26,7 @@ export function enter(request: IncomingMessage): string | undefined {
   return takeTarget(request, url);
 }
 
-/** Somebody in front may have gone by the other one (RFC 9112 §3.2). */
+/** A proxy may have routed by the other Host header (RFC 9112 §3.2). */
 function hasTwoHosts(rawHeaders: readonly string[]): boolean {
   let hosts = 0;
   for (let at = 0; at < rawHeaders.length; at += 2) {
@@ -56,7 +56,7 @@ const unescaped = (path: string): string =>
     String.fromCharCode(Number.parseInt(escape.slice(1), 16)),
   );
 
-/** Go's answer to a request that gets no further: its words stand in the status line, too. */
+/** Refuses a request as Go does, with the reason in the status line too. */
 function refuse(response: ServerResponse, reason: string): void {
   response.statusCode = 400;
   response.statusMessage = `Bad Request${reason}`;
@@ -65,7 +65,7 @@ function refuse(response: ServerResponse, reason: string): void {
   response.end(`400 Bad Request${reason}`);
 }
 
-/** The same listener, for requests that have come in. */
+/** Wraps a listener so that it gets only normalised requests. */
 export const behindDoor =
   (listener: RequestListener): RequestListener =>
   (request, response) => {

@@ -20,7 +20,7 @@ const handshakeRecord = 0x16;
 
 /**
  * Reads until the protocol is known and hands over the bytes read, or destroys a stream that says
- * nothing for `timeoutMs`. Afterwards the stream is as nobody had touched it, paused.
+ * nothing for `timeoutMs`. Afterwards the stream is paused and otherwise untouched.
  */
 export function sniff(
   stream: Duplex,

@@ -1,5 +1,5 @@
-// Where a URL leads, as Go's net/http takes it apart. WHATWG's parser is stricter: it refuses hosts and
-// ports that nobody could call, but that stand in memberships all the same, where they must do no harm.
+// Splits a URL as Go's net/http does. WHATWG's parser refuses some unreachable hosts and ports, but a
+// membership can contain them and they must do no harm.
 import type { RequestOptions } from "node:http";
 import { domainToASCII } from "node:url";
 import { splitHostPort } from "../../base/index.ts";
@@ -33,7 +33,7 @@ function unescaped(host: string): string {
   try {
     text = decodeURIComponent(host);
   } catch {
-    // No UTF-8: nobody has such a name.
+    // A name with invalid UTF-8 will fail when it is dialled.
   }
   return /[^ -~]/.test(text) ? domainToASCII(text) || text : text;
 }

@@ -17,7 +17,7 @@ export interface WebSocketOptions {
 export interface WebSocketEvents {
   message(bytes: Uint8Array): void;
   drain(): void;
-  /** Once, whoever closes. */
+  /** Called once, whichever side closes. */
   close(): void;
 }
 
@@ -31,7 +31,7 @@ export class WebSocketConnection {
     this.#stream = stream;
   }
 
-  /** Shakes hands; what is no WebSocket request is refused as gorilla's upgrader does. */
+  /** Performs the handshake. Invalid requests are refused as by gorilla's upgrader. */
   static accept(
     request: IncomingMessage,
     stream: Duplex,
@@ -114,7 +114,7 @@ export class WebSocketConnection {
     this.#stream.end();
   }
 
-  /** Ends it without a word, so that nobody takes what was sent for whole. */
+  /** Closes without a close frame, so the client knows that the data is incomplete. */
   destroy(): void {
     this.#end();
     this.#stream.destroy();

@@ -19,11 +19,11 @@ export interface ConnectionOptions {
   readonly maxConcurrentStreams: number;
   /** SETTINGS_MAX_HEADER_LIST_SIZE, and the limit of a compressed header block. */
   readonly headerListBytesMax: number;
-  /** From accept to the client's SETTINGS, from HEADERS to END_HEADERS, and to each SETTINGS ack. */
+  /** Time limit for the client's SETTINGS, for finishing a header block, and for each SETTINGS ack. */
   readonly handshakeTimeoutMs: number;
   /** Silence of a peer that owes the rest of a message. */
   readonly bodyTimeoutMs: number;
-  /** A complete answer that nobody takes, or a socket. */
+  /** Time limit for a complete answer or a socket that the client does not read. */
   readonly stallTimeoutMs: number;
   readonly keepalive: KeepalivePolicy;
   readonly receive: ReceiveLimits;
@@ -79,7 +79,7 @@ export class Http2Connection {
   /** A slot for the layer above. */
   owner: unknown = undefined;
   bytesReceived = 0;
-  /** Why the peer was told to go, when it was. */
+  /** The error that ended the connection, if any. */
   failure: ConnectionError | undefined = undefined;
   readonly #host: ConnectionHost;
   readonly #pings: Pings;
@@ -262,7 +262,7 @@ export class Http2Connection {
   #onLocalEnd(stream: Http2Stream): void {
     stream.moveTo(streamEvent.sendEnd);
     if (stream.state === streamState.closed) this.remove(stream, false);
-    // As grpc-go: the rest of the request is not wanted (RFC 9113 §8.1).
+    // Like grpc-go: the rest of the request is not wanted (RFC 9113 §8.1).
     else this.resetStream(stream, errorCode.noError);
   }
 
@@ -285,7 +285,7 @@ export class Http2Connection {
       const isSilent = stream.awaitsBody && nowMs - stream.receivedMs > bodyTimeoutMs;
       const waits = stream.finishing && stream.queuedBytes > 0;
       if (!isSilent && !(waits && nowMs - stream.sentMs > stallTimeoutMs)) continue;
-      // What the answer speaks of is done. CANCEL would tell clientv3 that it may ask once more.
+      // An answered request has taken effect. CANCEL would let clientv3 retry it.
       this.#abort(stream, isSilent ? errorCode.cancel : errorCode.enhanceYourCalm);
     }
   }

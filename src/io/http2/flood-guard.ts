@@ -58,7 +58,7 @@ export class FloodGuard {
   #windowUpdateCredit = 100;
   #requests = 0;
   #resetsReceived = 0;
-  /** As many streams open at once have had their resets allowed. */
+  /** The largest number of open streams for which free resets were granted. */
   #openAllowed = 1;
 
   constructor(limits: FloodLimits) {
@@ -78,8 +78,8 @@ export class FloodGuard {
   }
 
   /**
-   * A stream was reset young, of so many that were open. A client that gives up all its calls at once does so
-   * once with each; who opens and resets in turn has few open.
+   * Counts an early reset. A client may cancel all its open calls once. A flood of alternating opens
+   * and resets keeps few streams open, so it earns no such credit.
    */
   onYoungReset(nowMs: number, openStreams: number): void {
     this.#resetsReceived++;

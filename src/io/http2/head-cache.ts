@@ -1,6 +1,6 @@
-// From the bytes of a header block to its decoded head, without HPACK. A block that adds nothing to
-// the dynamic table means the same as long as the table stands still, and a client that repeats a
-// call repeats the block to the byte.
+// Maps the bytes of a header block to its decoded head, without HPACK. A block that adds nothing to the
+// dynamic table means the same as long as the table is unchanged, and a client that repeats a call
+// repeats the block to the byte.
 import type { RequestHead } from "./request-head.ts";
 
 interface Entry {

@@ -131,7 +131,7 @@ export class HeaderReader {
     return head;
   }
 
-  /** Fields of any other section; read even when nobody wants them, for the table's sake. */
+  /** Decodes any other section. Even unwanted ones must be read, to keep the HPACK table in step. */
   fields(section: HeaderSection): readonly HeaderField[] {
     return this.#decoder.decode(section.block, section.start, section.end);
   }

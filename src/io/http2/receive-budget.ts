@@ -1,14 +1,13 @@
-// What all connections of one server together may hold of messages that are not whole yet.
+// Limits the incomplete messages of all connections together.
 //
-// - `granted`: what messages past their first window were promised. A connection that asks for more
-//   than is left waits for its turn, one message at a time. While somebody waits, a message that was
-//   promised its room may be silent for `silentTicksMax` seconds and take `grantTimeoutMs`, and as
-//   long as its bytes take at `slowestBytesPerMs`, in all; then it is refused. Next is whoever was
-//   refused least, then whoever holds least, then whoever waits longest.
-// - `loose`: what came within first windows. Above `scarceBytes` each connection is held to
-//   `scarceHeldBytes`; above `looseBytesMax` the connection with the most loses its newest messages,
-//   but not its last `sparedBytes`: a thousand clients that each begin one large message must not
-//   lose it. Above `looseBytesEver` nobody is spared.
+// - `granted` is window promised to messages past their first one. Connections queue for it, one
+//   message at a time. While any wait, a granted message is refused after `silentTicksMax` silent
+//   seconds, or after `grantTimeoutMs` plus its transfer time at `slowestBytesPerMs`. The queue prefers
+//   the fewest refusals, then the fewest held bytes, then the longest wait.
+// - `loose` is data within first windows. Above `scarceBytes`, each connection is limited to
+//   `scarceHeldBytes`. Above `looseBytesMax`, the largest holder loses its newest messages, down to
+//   `sparedBytes`. That protects a thousand clients that each begin one large message. Above
+//   `looseBytesEver`, nothing is spared.
 import { assert } from "../../base/index.ts";
 
 export interface BudgetLimits {
@@ -39,7 +38,7 @@ export const defaultBudgetLimits: BudgetLimits = {
   sparedBytes: 128 * KiB,
   longHeadBytesMax: 16 * MiB,
 };
-/** Another look at all connections, after one that found nobody to blame. */
+/** Growth before scanning all connections again, after a scan that freed nothing. */
 const lookAgainBytes = MiB;
 
 /** What the budget asks of the windows of a connection. */
@@ -50,7 +49,7 @@ export interface BudgetUser {
   readonly refusals: number;
   /** Ends its newest messages until it holds no more than this of them. */
   giveUp(looseBytesMax: number): void;
-  /** It may be its turn to be granted something. */
+  /** Called when this connection may be next for a grant. */
   grantNext(): void;
 }
 
@@ -86,7 +85,7 @@ export class ReceiveBudget {
     return this.loose >= this.limits.scarceBytes;
   }
 
-  /** Somebody waits for what others were granted. */
+  /** Whether any connection waits for a grant. */
   get isAwaited(): boolean {
     return this.#queue.size > 0;
   }
@@ -102,7 +101,7 @@ export class ReceiveBudget {
     return true;
   }
 
-  /** It waits for nothing any more. */
+  /** Removes a connection from the queue. */
   withdraw(user: BudgetUser): void {
     this.#queue.delete(user);
   }
@@ -117,7 +116,7 @@ export class ReceiveBudget {
     this.loose += bytes;
   }
 
-  /** Ends messages of who holds the most, if all together hold too much. */
+  /** Ends messages of the largest holder if the total is over the limit. */
   relieve(): void {
     const { looseBytesMax, looseBytesEver, sparedBytes } = this.limits;
     if (this.loose <= looseBytesMax) this.#lookAt = looseBytesMax;
@@ -130,7 +129,7 @@ export class ReceiveBudget {
       }
       const { loose } = worst;
       worst.giveUp(Math.max(kept, loose - (this.loose - looseBytesMax)));
-      // What is whole and waits for its reader cannot be ended.
+      // Complete messages that wait for their handler cannot be dropped.
       if (worst.loose === loose) this.#lookAt = this.loose + lookAgainBytes;
     }
   }

@@ -35,7 +35,7 @@ type Pressure = "none" | "wanted" | "announced" | "applied" | "lifting";
 /** What the windows ask of their connection. */
 export interface WindowsHost {
   readonly all: () => readonly Http2Stream[];
-  /** Ends the stream: its message may not go on. */
+  /** Ends the stream: its message may not continue. */
   readonly refuse: (stream: Http2Stream) => void;
 }
 
@@ -51,7 +51,7 @@ export class ReceiveWindows implements BudgetUser {
   readonly #waiting = new Set<Http2Stream>();
   #pressure: Pressure = "none";
   #settingsUnacked = 0;
-  /** What a stream that opens now may send. */
+  /** The window of a newly opened stream. */
   initialStreamWindow = defaultWindowBytes;
   /** Bytes received and held for the layer above, of all streams. */
   held = 0;
@@ -161,7 +161,7 @@ export class ReceiveWindows implements BudgetUser {
     const { grantTimeoutMs, slowestBytesPerMs, silentTicksMax } = this.budget.limits;
     for (const stream of this.#host.all()) {
       if (stream.granted === 0) continue;
-      // Seconds are counted, not taken from the clock: while we stood still nobody could be heard.
+      // Count ticks instead of reading the clock, so that our own stall is not the client's silence.
       stream.silentTicks = stream.receivedMs > sweptMs ? 0 : stream.silentTicks + 1;
       const patienceMs = grantTimeoutMs + stream.granted / slowestBytesPerMs;
       const isSlow = nowMs - stream.grantedMs > patienceMs || stream.silentTicks > silentTicksMax;

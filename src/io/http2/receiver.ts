@@ -152,7 +152,7 @@ export class Receiver implements FrameSink {
     if (typeof head === "string" || section.dependsOnItself || (isEnd && head.contentLength > 0)) {
       this.#refuse(streamId, protocolError);
     } else if (head.truncated) {
-      // As grpc-go, which finds the list too large only after reading it.
+      // Like grpc-go, which finds the list too large only after reading it.
       this.#refuse(streamId, frameSizeError);
     } else if (refusal === "busy") {
       this.#refuse(streamId, errorCode.refusedStream);

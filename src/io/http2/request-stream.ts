@@ -12,13 +12,13 @@ import { streamState } from "./stream-state.ts";
 export type { RequestListener } from "node:http";
 
 /**
- * A body up to here that tells its length is held to the limits of a message (see ReceiveWindows) until it is
- * whole. Others go on as they are read, and what becomes of them is their handler's affair.
+ * A body with a declared length up to this is buffered like a message (see ReceiveWindows). Others are
+ * streamed, and their handlers must limit them.
  */
 const wholeBodyBytesMax = 4 * 1024 * 1024;
 /** Streamed bodies per connection. A further one waits after its first window until another ends. */
 export const openBodiesMax = 100;
-/** What a body without a length may bring before it is one of them. */
+/** Bytes that a body without a length may send before it counts as streamed. */
 const freeBytes = defaultWindowBytes / 2;
 
 interface Requests {
@@ -65,7 +65,7 @@ class StreamRequest extends Readable {
   }
 }
 
-/** As Node's server gives them: one value of each name, and `host` for `:authority`. */
+/** Headers as Node's server gives them: one value of each name, and `host` for `:authority`. */
 function headersOf({ fields, authority }: RequestHead): Record<string, string> {
   const headers: Record<string, string> = {};
   for (const { name, value } of fields) {
@@ -146,7 +146,7 @@ class RequestStream extends Http2Stream {
     this.#taken(this.#request.readableLength);
   }
 
-  /** Whether a body without a length may go on. */
+  /** Whether a body without a length may continue. */
   #mayGoOn(): boolean {
     const requests = this.#requests;
     if (this.#isOpenBody) return true;
@@ -172,7 +172,7 @@ class RequestStream extends Http2Stream {
     next.#taken(next.#request.readableLength);
   }
 
-  /** Its handler has read all but so many bytes: the client may send as many more. */
+  /** Returns window for the bytes that the handler has read. */
   #taken(unread: number): void {
     if (this.state === streamState.closed || this.retained <= unread) return;
     const isHeld = !this.#request.complete && (this.#length !== undefined || !this.#mayGoOn());

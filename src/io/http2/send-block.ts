@@ -20,7 +20,7 @@ export class SendBlock {
   readonly #lastEnd: number;
   #index = 0;
   #at = 0;
-  // What is left of a frame whose header went out for a part of it; 0 at a frame's start.
+  // Remaining bytes of a partly sent frame; 0 at a frame's start.
   #frameLeft = 0;
   /** Payload bytes not yet written. */
   left: number;

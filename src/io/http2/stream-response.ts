@@ -8,7 +8,7 @@ import type { Http2Stream } from "./stream.ts";
 /** What may wait for the client before a write is not done. */
 const waitingBytesMax = 64 * 1024;
 const nothing = new Uint8Array(0);
-/** What is about an HTTP/1.1 connection (RFC 9113 §8.2.2). */
+/** Connection-specific HTTP/1.1 fields (RFC 9113 §8.2.2). */
 const connectionFields: ReadonlySet<string> = new Set([
   "connection",
   "keep-alive",
@@ -82,7 +82,7 @@ export class StreamResponse extends Writable {
     this.#stream.sendHead([status, ...fields], false);
   }
 
-  /** A body that is whole at once has its length told. */
+  /** A body given in one piece gets a content length. */
   override end(...args: readonly unknown[]): this {
     const [chunk, encoding] = args;
     if (!this.headersSent && !this.hasHeader("content-length")) {

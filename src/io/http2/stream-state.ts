@@ -31,7 +31,7 @@ export const isRemoteClosed = (state: number): boolean =>
 export const isLocalClosed = (state: number): boolean =>
   state === halfClosedLocal || state === closed;
 
-/** What a received frame is to a stream in some state. */
+/** How a stream in a given state treats a received frame. */
 export type Verdict =
   | { readonly act: "accept" | "ignore" }
   | { readonly act: "reset" | "fail"; readonly code: number };

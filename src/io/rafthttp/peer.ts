@@ -63,7 +63,7 @@ export class Peer {
     log.info("started remote peer", { "remote-peer-id": id64Hex(id) });
   }
 
-  /** On the monotonic clock; undefined while nothing is heard of it. */
+  /** When the peer became active, on the monotonic clock; undefined while it is inactive. */
   get activeSinceMs(): number | undefined {
     return this.#status.activeSinceMs;
   }

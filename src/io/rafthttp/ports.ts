@@ -1,4 +1,4 @@
-// What the transport needs from whom it serves, and how it is set up.
+// The transport's ports and options.
 import type { Id64 } from "../../base/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import type { Clock, Log } from "../host/index.ts";
@@ -24,8 +24,8 @@ export interface RaftPort {
   /** Another member says that this one was removed: the server is to stop. */
   localMemberRemoved(): void;
   /**
-   * A stream to or from a member ended from over there, `isReset` when its process or machine shut
-   * the door: a hint that it is gone, sooner than any timeout tells.
+   * The other side ended a stream. `isReset` means that its process or machine closed it, which hints
+   * at its death sooner than any timeout.
    */
   connectionLost?(id: Id64, isReset: boolean): void;
 }
@@ -33,7 +33,7 @@ export interface RaftPort {
 /** Where databases of others are kept: `Snapshotter` of io/snap is one. */
 export interface SnapshotStore {
   receiveDatabase(index: number): DatabaseReceiver;
-  /** Bytes that may still be written there; without it nobody asks. */
+  /** Free disk space. Without this method, space is not checked. */
   freeBytes?(): number;
 }
 
@@ -48,38 +48,38 @@ export interface TransportObserver {
 export interface TransportOptions {
   readonly id: Id64;
   readonly clusterId: Id64;
-  /** Own peer URLs, told to others. */
+  /** This member's peer URLs, sent to others. */
   readonly urls: readonly string[];
   readonly raft: RaftPort;
   readonly dialer: PeerDialer;
   readonly clock: Clock;
   readonly log: Log;
   readonly snapshots: SnapshotStore;
-  /** As `3.7.3`, told to others and compared with theirs. */
+  /** A version such as `3.7.3`. It is sent to peers and compared with theirs. */
   readonly serverVersion: string;
   readonly limits?: Partial<TransportLimits>;
   readonly observer?: TransportObserver;
 }
 
 export interface TransportLimits {
-  /** Without a byte for so long a stream is dead. Link heartbeats come every third of it. */
+  /** A stream that is silent this long is dead. Link heartbeats come every third of it. */
   readonly readTimeoutMs: number;
-  /** Without progress in sending for so long a stream is dead. */
+  /** A stream that cannot send for this long is dead. */
   readonly writeTimeoutMs: number;
-  /** From dialling a stream to its answer, without TLS. */
+  /** Time limit from dialling a stream to its answer, without TLS. */
   readonly dialTimeoutMs: number;
   /** Extra time allowed for an answer over TLS. */
   readonly handshakeTimeoutMs: number;
   /** One dial of a stream in such a time, as an average; a burst of one. */
   readonly dialIntervalMs: number;
-  /** From a pipeline post to its answer. */
+  /** Time limit from a pipeline post to its answer. */
   readonly postTimeoutMs: number;
   readonly probeIntervalMs: number;
   /** Bytes a second of one snapshot. */
   readonly snapshotBytesPerSecond: number;
-  /** Without progress in sending or receiving for so long a snapshot has failed. */
+  /** A snapshot that makes no progress for this long has failed. */
   readonly snapshotStallMs: number;
-  /** From a snapshot's last byte to its answer: the receiver syncs its disk in this time. */
+  /** Time limit from a snapshot's last byte to its answer: the receiver syncs its disk in this time. */
   readonly snapshotAnswerMs: number;
   readonly snapshotReceptionsMax: number;
   /** Left free on the disk by the reception of snapshots. */

@@ -40,7 +40,7 @@ export class Probe {
     this.#kind = kind;
     this.#urls = urls;
     this.#probeLater();
-    // Soon at first, so that what is wrong is told early.
+    // The first report comes early, to show problems soon.
     this.#reportLater(errorIntervalMs);
   }
 
@@ -139,7 +139,7 @@ function remoteTimeOf(body: string): number | undefined {
   }
 }
 
-/** As Go prints a time.Duration, about: `1.5s`, `820.1µs`, `0s`. */
+/** Approximates Go's time.Duration format: `1.5s`, `820.1µs`, `0s`. */
 function goDuration(ms: number): string {
   if (ms === 0) return "0s";
   const round = (value: number): string => String(Number(value.toPrecision(9)));

@@ -13,7 +13,7 @@ export const memberRemovedText = "the member has been permanently removed from t
 export const incompatibleText = "incompatible version";
 export const clusterMismatchText = "cluster ID mismatch";
 
-/** Says who asks. */
+/** Headers that identify this member. */
 export function identityHeaders(context: TransportContext): Record<string, string> {
   const { options, localHex, clusterHex } = context;
   return {

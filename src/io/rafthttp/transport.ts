@@ -47,8 +47,8 @@ export class Transport {
   }
 
   /**
-   * Sends the messages, in this order where they take the same way; those to nobody or to someone
-   * unknown are dropped. They are read at once or later and must not change.
+   * Sends messages, in order within each channel. Those without a known receiver are dropped. They may
+   * be read later, so they must not change.
    */
   send(messages: readonly Message[]): void {
     for (const message of messages) {
@@ -81,7 +81,7 @@ export class Transport {
     assert(!this.#isStopped, "transport stopped");
     if (this.#peers.has(id)) return;
     const checked = checkedUrls(urls);
-    // Its place is for the next stranger.
+    // Free the remote's slot.
     this.#remotes.get(id)?.stop();
     this.#remotes.delete(id);
     this.#peers.set(id, new Peer(this.#context, id, checked));

@@ -27,7 +27,7 @@ export interface VersionPair {
   readonly minCluster: MajorMinor | undefined;
 }
 
-/** Undefined when they may talk, else why not; a version that is none is not talked to. */
+/** Returns why two members are incompatible, or undefined. An invalid version is incompatible. */
 export function incompatibility(
   name: string,
   remote: VersionPair,

@@ -33,7 +33,7 @@ const roomRetryMs = 500;
 const zeroAheadBytesDefault = 1024 * 1024;
 /** The page cache takes it in a tenth of a millisecond, or in four where it must find memory first. */
 const largeWriteBytesDefault = 1024 * 1024;
-/** Syncs of so many bytes and more are given no zeros: of what a journal commit writes about half. */
+/** Syncs of this size or more get no zeros ahead. It is about half of what a journal commit writes. */
 const zeroAheadSyncBytesMax = 8 * 1024;
 /** Weight of the newest write in the moving average. */
 const averageShare = 1 / 16;
@@ -207,7 +207,7 @@ export class LogWriter {
     this.#sync((error) => this.#synced(error, waiting, sealed));
   }
 
-  /** What was written in part is written over by the same bytes: only a sync must not be repeated. */
+  /** A partial write can be repeated with the same bytes. Only a sync must never be retried. */
   #mayWait(error: unknown): boolean {
     if (this.#options.waitsForRoom !== true || this.#closing !== undefined) return false;
     return hasNoRoom(error);
@@ -227,11 +227,11 @@ export class LogWriter {
     });
   }
 
-  /** Off this thread, while the log goes on to gather records. */
+  /** Writes off this thread, while the log gathers more records. */
   #writeLarge(sealed: SealedBatch): void {
     const before = this.#options.clock.nowMs();
     const start = this.#offset;
-    // From now on, so that no zeros are written there.
+    // Advance now, so that no zeros are written over this range.
     this.#offset += sealed.bytes;
     this.#isAway = true;
     writePiecesInBackground(this.#file, sealed.pieces, start, (error) => {
@@ -339,7 +339,7 @@ export class LogWriter {
       try {
         this.#openNext(next);
       } catch (error) {
-        // What ended the old segment is durable all the same.
+        // The records that ended the old segment are still durable.
         this.answer(waiting, undefined);
         this.#fail(error, nobody);
         return;

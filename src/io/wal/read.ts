@@ -88,7 +88,7 @@ function nextOrEnd(decoder: RecordDecoder, lenient: boolean): boolean {
   }
 }
 
-/** An entry replaces what stands at its index and ends what stood behind. */
+/** An entry replaces the one at its index and discards all later ones. */
 function keepEntry(entries: Entry[], entry: Entry, start: WalStart): void {
   if (entry.index <= start.index) return;
   const at = entry.index - start.index - 1;
@@ -137,7 +137,7 @@ function reading<Result>(
   }
 }
 
-/** Reads a log without locking or changing it; a torn end is passed over. */
+/** Reads a log without locking or changing it; a torn end is skipped. */
 export function readWal(place: WalPlace, start: WalStart): WalContent {
   const segments = listSegments(place.disk, place.directory, place.log ?? silentLog);
   const chosen = segmentsFrom(segments, start.index);
@@ -168,9 +168,9 @@ export function validSnapshotEntries(place: WalPlace): WalSnapshot[] {
 }
 
 /**
- * The newest of `validSnapshotEntries`; undefined when there is none. It is looked for from the end, and
- * entries known to be durable are passed over unread, so damage in what nobody needs any more goes
- * unseen. Opening the log there reads the rest with all its sums.
+ * The newest of `validSnapshotEntries`, or undefined. The search starts at the end and skips entries
+ * known to be durable, so it misses damage in obsolete records. Opening the log there verifies the
+ * rest.
  */
 export function newestSnapshotEntry(place: WalPlace): WalSnapshot | undefined {
   try {

@@ -28,7 +28,7 @@ export class RecordDecoder {
   start = 0;
   end = 0;
 
-  /** `skims` takes the sum of an entry below the mark for granted; whoever needs the entry does not. */
+  /** With `skims`, checksums of entries below the mark are not verified. Do not use it to read entries. */
   constructor(files: readonly DiskFile[], mark?: SyncedPlace, skims = false) {
     this.#readers = files.map((file) => new SegmentReader(file));
     this.#mark = mark;
@@ -76,8 +76,8 @@ export class RecordDecoder {
   }
 
   /**
-   * To be called after a crc record: it must continue the chain, and starts one where reading began
-   * in the middle of the log.
+   * Call this after a crc record: it must continue the chain, and starts one where reading began in the
+   * middle of the log.
    */
   acceptCrc(): void {
     if (this.#crc !== 0 && this.recordCrc !== this.#crc) throw walErrors.crcMismatch();
@@ -159,7 +159,7 @@ export class RecordDecoder {
       "lost",
       `wal: ${what} in file '${reader.file.path}' at offset ${this.#offset}, though all up to ` +
         `${segment}:${offset} was synced: the disk lost what was acknowledged. Restore this member ` +
-        "from a snapshot, or remove it from its cluster and add it anew; to go on with what is left, " +
+        "from a snapshot, or remove it from its cluster and add it again; to go on with what is left, " +
         "remove *.mark.tmp beside the file",
     );
   }

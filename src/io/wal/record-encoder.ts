@@ -5,7 +5,7 @@ import { type Entry, type HardState, writeHardState } from "../../core/proto/ind
 import { frameHeaderBytes, paddingOf, recordBytesMax, RecordType, sectorBytes } from "./record.ts";
 
 const startBytes = 64 * 1024;
-/** A buffer that grew beyond this is given back after its write. */
+/** A buffer that grew beyond this is released after its write. */
 const keptBytesMax = 4 * 1024 * 1024;
 /** Room for everything of a record but an entry's data. */
 const overheadMax = 80;
@@ -14,7 +14,7 @@ const prefixMax = frameHeaderBytes + 2 + (1 + 5) + (1 + 5);
 
 export class RecordEncoder {
   #bytes = new Uint8Array(startBytes);
-  /** What is used of `#bytes`. */
+  /** The used length of `#bytes`. */
   #length = 0;
   /** What waits in front of `#bytes` from `#start` on. */
   #pieces: Uint8Array[] = [];
@@ -56,7 +56,7 @@ export class RecordEncoder {
     return this.#pieces.length === 0 ? [last] : [...this.#pieces, last];
   }
 
-  /** They are written, or somebody else's to write: what comes next goes behind them. */
+  /** Drops the bytes that were written or handed off. Later records follow them in the file. */
   clear(): void {
     this.#firstAt = this.position;
     this.#length = 0;

@@ -38,7 +38,7 @@ export class SpareSegment {
     return path;
   }
 
-  /** Removes what nobody took. */
+  /** Removes the spare segment if it is unused. */
   remove(): void {
     if (this.#ready !== undefined) unlinkIfThere(this.#disk, this.#ready);
     this.#ready = undefined;

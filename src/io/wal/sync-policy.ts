@@ -2,7 +2,7 @@
 const quickMs = 0.25;
 /** Consecutive fast syncs needed before syncing on the calling thread. */
 const quickStreak = 64;
-/** What an answer that is neither quick nor slow takes away: one among some quick ones changes nothing. */
+/** Penalty for a sync that is neither fast nor slow. One among many fast ones changes nothing. */
 const hesitation = 8;
 /** An answer that would hold up a member's turn. */
 const slowMs = 4;

@@ -1,5 +1,5 @@
-// How far the log is known to be durable, in a file beside it that etcd passes over (it ignores *.tmp).
-// Damage below the mark is no torn write: what was acknowledged is gone, and nothing is cut off.
+// Records how far the log is durable, in a *.tmp file that etcd ignores. Damage below the mark cannot
+// be a torn write, so it is never cut off.
 import { crc32c } from "../../base/index.ts";
 import {
   type Cancel,
@@ -23,7 +23,7 @@ const fileName = "synced.mark.tmp";
 const slotBytes = 512;
 /** A mark lost in a power cut protects less; one sync a second bounds how much. */
 const syncIntervalMs = 1000;
-/** While the log is written the mark follows this far behind: nobody who waits for it pays for it. */
+/** The mark lags the log by this much, so that no write waits for it. */
 const writeIntervalMs = 100;
 
 export const markPath = (directory: string): string => `${directory}/${fileName}`;
@@ -130,7 +130,7 @@ function decodeMark(bytes: Uint8Array): SyncedPlace | undefined {
   return sum === expected ? { segment, offset: Number(offset) } : undefined;
 }
 
-/** The furthest place that either slot tells of; undefined when neither can be read. */
+/** The furthest place that either slot reports; undefined when neither can be read. */
 export function readSyncedMark(disk: Disk, directory: string): SyncedPlace | undefined {
   const path = markPath(directory);
   if (disk.stat(path) === undefined) return undefined;

@@ -8,7 +8,7 @@ export type WalErrorCode =
   /** The file ends inside a record, or its last record was torn: `repairWal` may help. */
   | "unexpectedEof"
   | "crcMismatch"
-  /** What was synced once is damaged or gone: nothing is cut off, nobody is served. */
+  /** Synced records are damaged or missing. The log is refused, not cut. */
   | "lost"
   | "metadataConflict"
   | "snapshotMismatch"

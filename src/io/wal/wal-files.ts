@@ -84,7 +84,7 @@ function persistRename({ disk, directory, clock, unsafeNoFsync }: WalOptions): v
   }
 }
 
-/** As Go's layout 20060102.150405.999999 prints it. */
+/** Formats a time with Go's layout 20060102.150405.999999. */
 function stampOf(wallMs: number): string {
   const digits = new Date(wallMs).toISOString().replaceAll(/[-:TZ]/g, "");
   const stamp = `${digits.slice(0, 8)}.${digits.slice(8)}`;
@@ -137,8 +137,8 @@ export function openWal(options: WalOptions, start: WalStart): { wal: Wal; conte
 }
 
 /**
- * Writes what no sync is known to have covered once more. After a failed sync a kernel shows from
- * memory what the disk never took; now it is dirty again, and the sync that follows tells.
+ * Rewrites the bytes that may not be synced. After a failed sync, the page cache shows data that never
+ * reached the disk. Rewriting makes it dirty, so the next sync stores it or fails.
  */
 function rewriteTail(file: DiskFile, mark: SyncedPlace | undefined, end: number): void {
   if (mark === undefined || !file.path.endsWith(mark.segment)) return;
@@ -170,7 +170,7 @@ function hasBytes(file: DiskFile, from: number, to: number): boolean {
   return false;
 }
 
-/** As `openWal`, with one repair where the log ends torn, which is what a member does at start. */
+/** Like `openWal`, but repairs a torn end once. Members use this at a start. */
 export function openOrRepairWal(
   options: WalOptions,
   start: WalStart,

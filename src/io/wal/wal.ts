@@ -122,8 +122,8 @@ export class Wal {
   }
 
   /**
-   * Lets go of the segments that are not needed to read from `index` on: all before the newest one
-   * that begins below it (ReleaseLockTo).
+   * Releases the segments that are not needed to read from `index` on: all before the newest one that
+   * begins below it (ReleaseLockTo).
    */
   releaseLockTo(index: number): void {
     const at = this.#segments.findIndex((segment) => segment.index >= index);
@@ -132,8 +132,8 @@ export class Wal {
   }
 
   /**
-   * Removes the oldest segments, as long as there are more than `max` and this log has let go of
-   * them; 0 keeps all. Returns the names removed.
+   * Removes the oldest segments, as long as there are more than `max` and this log has released them; 0
+   * keeps all. Returns the names removed.
    */
   purge(max: number): string[] {
     if (max === 0 || this.#closed) return [];

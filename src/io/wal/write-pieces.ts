@@ -9,7 +9,7 @@ export function writePieces(file: DiskFile, pieces: readonly Uint8Array[], posit
   }
 }
 
-/** As `writePieces`, off the calling thread. The bytes are not to change before `done`. */
+/** Like `writePieces`, off the calling thread. The bytes are not to change before `done`. */
 export function writePiecesInBackground(
   file: DiskFile,
   pieces: readonly Uint8Array[],

@@ -2,7 +2,7 @@
 // its sync then needs no journal commit (docs/adr/0007-fsync-and-preallocation.md).
 import type { Disk, DiskFile } from "../host/index.ts";
 
-/** What is written before a sync. */
+/** Zeros written per sync. */
 const pieceBytes = 64 * 1024;
 /**
  * What one call writes. The page cache keeps what a write brought as one folio and writes the folio
@@ -51,7 +51,7 @@ export class ZeroAhead {
     this.#onError = options.onError;
   }
 
-  /** To be called when nothing waits to be written. */
+  /** Call this when nothing waits to be written. */
   advance(): void {
     if (this.#busy || this.#stopped || !this.#isWorthIt()) return;
     if (this.#frontier - this.#position() < this.#aheadBytes / 2) this.#writePiece();

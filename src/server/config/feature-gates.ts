@@ -41,7 +41,7 @@ export const gateStage = (name: GateName): Stage => gateSpecs[name].stage;
 /**
  * Pairs `name=true` with commas between them; the last one of a name counts. AllAlpha and AllBeta set
  * what is not named itself.
- * @throws with the words of featuregate.Set
+ * @throws with the texts of featuregate.Set
  */
 export function parseFeatureGates(text: string): FeatureGates {
   const set = setGates(text);

@@ -176,7 +176,7 @@ function checked(spec: FlagSpec, value: string, fail: (why: string) => UsageErro
   }
 }
 
-/** The one flag with a type of etcd's own, which tells of strconv's error as it is. */
+/** The one flag with a type of etcd's own, which reports strconv's error as it is. */
 const is32Bit = (spec: FlagSpec): boolean => spec.name === "max-concurrent-streams";
 const parsing = (value: string): string => `strconv.ParseUint: parsing "${value}"`;
 

@@ -74,7 +74,7 @@ export function taggedScalar(tag: string, text: string): YamlScalar {
 }
 
 function binaryText(text: string): string {
-  // Go's decoder passes over line ends, and wants the padding.
+  // Go's decoder skips line ends, and wants the padding.
   const base64 = text.replaceAll(/[\r\n]/g, "");
   const isWhole = base64.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(base64);
   if (!isWhole) throw new Error("yaml: !!binary value contains invalid base64 data");

@@ -1,5 +1,5 @@
-// The feature gate InitialCorruptCheck: a member that goes on from its data directory compares its data
-// with its peers' before it serves anyone (embed/etcd.go StartEtcd).
+// The feature gate InitialCorruptCheck: a member that continues from its data directory compares its
+// data with its peers' before it serves anyone (embed/etcd.go StartEtcd).
 import type { Log } from "../../io/host/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 

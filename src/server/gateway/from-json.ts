@@ -189,7 +189,7 @@ function bytesOf(text: string): Uint8Array | undefined {
   const isUrl = text.includes("-") || text.includes("_");
   if (isUrl && (text.includes("+") || text.includes("/"))) return undefined;
   const isPadded = text.length % 4 === 0;
-  // Go's decoder passes over line breaks.
+  // Go's decoder skips line breaks.
   const isBroken = text.includes("\n") || text.includes("\r");
   const plain = isBroken ? text.replaceAll(/[\r\n]/g, "") : text;
   if (isPadded && plain.length % 4 !== 0) return undefined;

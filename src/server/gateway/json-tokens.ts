@@ -62,7 +62,7 @@ export class JsonTokens {
     }
   }
 
-  /** Reads the next token; commas and colons are passed over. */
+  /** Reads the next token; commas and colons are skipped. */
   read(): TokenKind {
     const kind = this.peek();
     this.start = this.#at;

@@ -48,7 +48,7 @@ export class JsonWriter {
   #at = 0;
   #total = 0;
   #escapesHtml = false;
-  /** What is left of a value that goes on in the next part; `#isPrinted` when it is base64. */
+  /** What is left of a value that continues in the next part; `#isPrinted` when it is base64. */
   #valueLeft = 0;
   #isPrinted = false;
 

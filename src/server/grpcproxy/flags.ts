@@ -62,7 +62,7 @@ const flags: readonly ProxyFlag[] = [
   flag("dial-keepalive-time", "duration", "0s", "time between pings to a member; 0 is never"),
   flag("dial-keepalive-timeout", "duration", "20s", "wait for the answer to such a ping"),
   unbuilt("permit-without-stream", "bool", "false", "ping without calls under way"),
-  flag("advertise-client-url", "string", "127.0.0.1:23790", "address that clients are told"),
+  flag("advertise-client-url", "string", "127.0.0.1:23790", "address advertised to clients"),
   unbuilt("resolver-prefix", "string", "", "prefix to register this proxy under"),
   unbuilt("resolver-ttl", "int", "0", "seconds such a registration lives"),
   unbuilt("namespace", "string", "", "prefix to all keys"),

@@ -46,7 +46,7 @@ export class GrpcProxy {
     const { channel, clock, advertiseClientUrl, sendBytesMax } = options;
     const nowMs = (): number => clock.nowMs();
     const methods = forwardingMethods({ channel, nowMs, sendBytesMax });
-    // Clients that ask who the members are must go on talking to the proxy.
+    // Clients that ask who the members are must continue talking to the proxy.
     if (advertiseClientUrl !== "") methods.set(memberList, itself(advertiseClientUrl));
     this.#grpc = new GrpcServer({
       methods,

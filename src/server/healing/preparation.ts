@@ -25,7 +25,7 @@ export function prepareRefill(preparation: Preparation, repair: Repair): void {
   if (repair.stage === "clearing") return clear(preparation, () => repair);
   inquire(preparation, repair, (outcome) => {
     if (outcome === "removed") {
-      const advice = "add it anew and start it on an empty data directory";
+      const advice = "add it again and start it on an empty data directory";
       return done(new Error(`this member is damaged and was removed from its cluster: ${advice}`));
     }
     clear(preparation, () => {

@@ -95,7 +95,7 @@ export class AccessController {
   }
 }
 
-/** etcd's words, for `curl` users to find. */
+/** etcd's text, for `curl` users to find. */
 export const namedText =
   "CommonName of client sending a request against gateway will be ignored and not used as expected";
 

@@ -3,7 +3,7 @@ import { type Backend, type IndexCheckpoint, MemoryBackend } from "../../core/mv
 
 export type BackendDone = (error: Error | undefined) => void;
 
-/** A copy of the database as it was at one commit; closing it lets go of the pages it holds. */
+/** A copy of the database as it was at one commit; closing it releases the pages it holds. */
 export interface BackendCopy {
   readonly size: number;
   readonly remaining: number;
@@ -24,7 +24,7 @@ export interface Digest {
 export interface DurableBackend {
   /** Writes come faster than the disk takes them. */
   readonly isOverloaded: boolean;
-  /** To be called once a turn; true when it has more to do at once. */
+  /** Call this once a turn; true when it has more to do at once. */
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;
   snapshot(done: (copy: BackendCopy | Error) => void): void;

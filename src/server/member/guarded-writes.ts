@@ -65,7 +65,7 @@ export class GuardedWrites {
     this.raiseNoSpace(() => settle(errors.noSpace()));
   }
 
-  /** Raises the alarm through the log, and goes on when that is done or has failed. */
+  /** Raises the alarm through the log, and continues when that is done or has failed. */
   raiseNoSpace(then: () => void): void {
     this.#server.log.warn("message exceeded backend quota; raising alarm", {
       "quota-size-bytes": this.#server.options.quotaBackendBytes,

@@ -44,8 +44,8 @@ export function userNameOf(context: ServerContext, call: ServerCall): string | u
 }
 
 /**
- * With --client-cert-auth the common name of a verified certificate is a user's name. A certificate without
- * one makes a user all the same, of the empty name and without any role.
+ * With --client-cert-auth the common name of a verified certificate is a user's name. A certificate
+ * without one makes a user anyway, of the empty name and without any role.
  */
 function certified(
   { server }: ServerContext,

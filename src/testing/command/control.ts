@@ -8,7 +8,7 @@ import type { TestEtcd } from "../test-etcd.ts";
 
 export type Target = TestEtcd | TestCluster;
 
-/** What is wrong with a request, for whoever made it. */
+/** An invalid control request. Its message goes to the caller. */
 class BadRequest extends Error {}
 
 type Query = URLSearchParams;

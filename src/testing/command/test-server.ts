@@ -100,7 +100,7 @@ function run(command: readonly string[], variables: Record<string, string>): Pro
   return new Promise((resolve) => {
     child.once("error", (error: NodeJS.ErrnoException) => {
       process.stderr.write(`quorate test-server: ${program}: ${error.message}\n`);
-      // As shells have it: not found, and found but no program.
+      // The shell's exit codes for "not found" and "not executable".
       resolve(error.code === "ENOENT" ? 127 : 126);
     });
     child.once("exit", (code, signal) => {

@@ -1,5 +1,5 @@
-// A command's line to the cluster: calls with the limits the flags set, failures told in etcdctl's
-// words, answers printed in the format asked for.
+// A command's connection to the cluster. It applies the flags' limits, reports failures with etcdctl's
+// texts and prints answers in the chosen format.
 import { errorText } from "../../../base/index.ts";
 import { Code, codeName, errorByMessage } from "../../../core/errors/index.ts";
 import {
@@ -35,7 +35,7 @@ export class Client implements Disposable {
   style: Style;
   /** The logger's name. Go's client uses another in some commands. */
   logger = "etcd-client";
-  /** Nobody is to hear of what ends with it. */
+  /** Once closed, failures of remaining calls are not reported. */
   isClosed = false;
   /** A login that reaches nobody ends the program before any other call is made. */
   readonly #loginFailed = new AbortController();
@@ -130,7 +130,7 @@ const unaryPaths: ReadonlySet<string> = new Set(
   Object.values(methods).flatMap(({ kind, path }) => (kind === "unary" ? [path] : [])),
 );
 
-/** etcd's own errors are told in their words alone, others with their code. */
+/** etcd's own errors print only their text. Others include their code. */
 export function failureText(error: unknown): string {
   if (!(error instanceof Error) || !("code" in error)) return String(error);
   const code = error.code as Code;

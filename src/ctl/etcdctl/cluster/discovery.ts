@@ -29,7 +29,7 @@ export async function discoverEndpoints({ domain, serviceName }: Asked): Promise
   return found.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
 }
 
-/** As Go's resolver words it. */
+/** Builds the error text of Go's resolver. */
 function lookupError(reason: unknown, service: string, domain: string): string {
   const { code = "" } = reason as NodeJS.ErrnoException;
   const why = ["ENOTFOUND", "ENODATA"].includes(code) ? "no such host" : code;

@@ -1,4 +1,4 @@
-// Waiting in a command: the program goes on living meanwhile, which timers of connections do not ask for.
+// A wait that keeps the process alive, unlike the timers of connections.
 
 /** Node fires a longer timer at once. */
 const stepMsMax = 2 ** 31 - 1;

@@ -1,5 +1,5 @@
-// A place in a queue of keys below a prefix, as etcd's locks and elections are made: each who wants to
-// own the prefix puts a key of its own there, and does when no older one is left (client/v3/concurrency).
+// A place in the key queue of a lock or election (client/v3/concurrency). Each contender puts a key
+// below the prefix, and wins when no older key is left.
 import {
   decodeEvent,
   decodeKeyValue,
@@ -81,7 +81,7 @@ const createdAt = (key: Uint8Array, revision: number): ReturnType<typeof makeCom
 
 type Claim = Partial<Parameters<(typeof methods.txn)["encode"]>[0]>;
 
-/** A session that holds its key already goes on with it. */
+/** A session that holds its key already continues with it. */
 const claimOf = (key: Uint8Array, { value, lease }: Wish): Claim => ({
   compare: [createdAt(key, 0)],
   success: [{ request: { case: "requestPut", value: makePutRequest({ key, value, lease }) } }],

@@ -4,7 +4,7 @@ import type { LeaseKeepAliveResponse } from "../../../core/proto/index.ts";
 import type { Client } from "./client.ts";
 import { pause } from "./pause.ts";
 
-/** How long a lease is believed in before the server has answered once. */
+/** How long a lease is assumed alive before the server has answered once. */
 const firstAnswerMs = 5000;
 const againMs = 500;
 
@@ -20,7 +20,7 @@ export async function renewOnce(
   throw new Error("the stream ended without an answer");
 }
 
-/** Each renewal; ends when the lease is gone, or nobody has answered for as long as it lives. */
+/** Yields each renewal. Ends when the lease is gone, or after one TTL without an answer. */
 export async function* renewals(
   client: Client,
   id: bigint,

@@ -1,5 +1,5 @@
-// What flags and ETCDCTL_* variables say about reaching a cluster, read in etcdctl's order, so that of
-// several mistakes the same one is told.
+// Reads the connection flags and ETCDCTL_* variables in etcdctl's order, so the first error is the
+// same.
 import {
   type Call,
   ExitError,

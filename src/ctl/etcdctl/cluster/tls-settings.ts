@@ -24,7 +24,7 @@ export function tlsOf({ cert, key, cacert, serverName, skipsVerification }: TlsF
   };
   try {
     const tls = clientTls(info, silentLog);
-    // Files that cannot be used are told now, not with the first call.
+    // Report unusable files now, not at the first call.
     tls();
     return tls;
   } catch (error) {

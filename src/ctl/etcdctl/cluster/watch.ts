@@ -13,7 +13,7 @@ import {
 import { type Client, failureText } from "./client.ts";
 import { pause } from "./pause.ts";
 
-/** What a watch tells; after one that is canceled nothing follows. */
+/** One watch response. Nothing follows a cancelled one. */
 export type WatchNews = Pick<
   WatchResponse,
   "header" | "events" | "compactRevision" | "canceled" | "created" | "cancelReason"
@@ -37,7 +37,7 @@ export class Watch {
     this.#next = request.startRevision ?? 0;
   }
 
-  /** Asks how far the server has told everything; the answer comes as news without events. */
+  /** Requests a progress notification, which arrives as a response without events. */
   requestProgress(): void {
     const value = makeWatchProgressRequest();
     this.#stream?.send({ requestUnion: { case: "progressRequest", value } });
@@ -68,7 +68,7 @@ export class Watch {
   #open(): WireStream<WatchRequest, WatchResponse> {
     const stream = this.#client.wire.stream(methods.watch, {
       signal: this.#signal,
-      // A member that has lost its leader ends the watch, which then goes on at another.
+      // A member that has lost its leader ends the watch, which then continues at another.
       metadata: { hasleader: "true" },
     });
     const value = makeWatchCreateRequest({ ...this.#request, startRevision: this.#next });

@@ -1,4 +1,4 @@
-// Identities and revisions as arguments, refused in the words of Go's strconv.
+// Identities and revisions as arguments, refused with the texts of Go's strconv.
 import { quoteText } from "../../../base/index.ts";
 import { ExitError } from "../../command-line/index.ts";
 

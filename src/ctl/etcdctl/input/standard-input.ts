@@ -70,7 +70,7 @@ class StandardInput {
 const nothing: Source = async function* () {};
 const inputs = new WeakMap<Source, StandardInput>();
 
-/** One for all who read from the same source. */
+/** Returns the same instance for the same source. */
 export function inputOf({ input = nothing }: Surroundings): StandardInput {
   const known = inputs.get(input) ?? new StandardInput(input);
   inputs.set(input, known);

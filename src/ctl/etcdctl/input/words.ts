@@ -26,5 +26,5 @@ export function curlyQuoteHint(line: string): string | undefined {
     : `the line has the typographic quote ${found}, which delimits nothing; write "`;
 }
 
-/** A word that such a quote opens was meant to go on to the closing one. */
+/** A word that such a quote opens was meant to continue to the closing one. */
 export const opensWithCurlyQuote = (text: string): boolean => /^[\u201c\u201e\u2018]/.test(text);

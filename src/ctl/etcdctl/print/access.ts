@@ -31,7 +31,7 @@ export const authStatusView: View<AuthStatusResponse> = messageView(
   },
 );
 
-/** What stands behind the bracket: `a`, `a, b)`, `a, <open ended>`. */
+/** The text after the bracket: `a`, `a, b)`, `a, <open ended>`. */
 function rangeText(page: Page, key: Uint8Array, rangeEnd: Uint8Array): void {
   page.octets(key);
   if (isOpenEnd(rangeEnd)) page.text(", <open ended>");

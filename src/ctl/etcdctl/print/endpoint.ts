@@ -20,7 +20,7 @@ export interface Answered<Answer> {
 }
 
 export const healthView: View<readonly Health[]> = {
-  // The unhealthy ones are told on standard error, by the command.
+  // The command itself prints unhealthy endpoints on standard error.
   simple: (page, list) => {
     for (const { endpoint, error, took } of list) {
       if (error !== "") continue;

@@ -29,7 +29,7 @@ export interface View<Answer> {
   readonly protobuf?: (answer: Answer) => Uint8Array;
 }
 
-/** The formats that a message of the API has without being told. */
+/** The output formats that every API message has by default. */
 export const messageView = <Answer extends object>(
   fullName: string,
   rest: Pick<View<Answer>, "simple"> & Partial<View<Answer>>,

@@ -32,7 +32,7 @@ export const belowPrefix = (prefix: string): { key: Uint8Array; rangeEnd: Uint8A
   rangeEnd: prefixEnd(bytesOf(prefix)),
 });
 
-/** Nobody's keys are deleted afterwards. */
+/** The prefix is deleted afterwards, so it must hold no user's keys. */
 export async function mustBeEmpty(client: Client, prefix: string, advice: string): Promise<void> {
   const { kvs } = await client.ask(methods.range, { ...belowPrefix(prefix), limit: 1 });
   if (kvs.length > 0) throw new ExitError(3, `prefix ${quoteText(prefix)} has keys. ${advice}`);

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 
 export interface ChildEnd {
   readonly status: number;
-  /** In Go's words; undefined after a good end. */
+  /** Go's error text; undefined on success. */
   readonly failure: string | undefined;
 }
 

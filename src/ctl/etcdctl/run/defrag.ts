@@ -3,7 +3,7 @@ import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { eachEndpoint } from "../cluster/each-endpoint.ts";
 
-/** One member after another: each may stand still meanwhile. */
+/** Defragments one member at a time, because each may block meanwhile. */
 export async function defrag(call: Call): Promise<number> {
   let status = 0;
   for (const { endpoint, connect } of await eachEndpoint(call)) {

@@ -48,7 +48,7 @@ function ttlOf({ flags, err }: Call): number {
   return defaultTtl;
 }
 
-/** The lock is given back however the command ends; its status becomes ours. */
+/** The lock is released however the command ends; its status becomes ours. */
 async function runLocked(
   client: Client,
   own: QueueKey,

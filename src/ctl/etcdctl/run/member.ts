@@ -56,7 +56,7 @@ export async function add(call: Call): Promise<void> {
   const cluster = answer.members.flatMap((member) =>
     member.peerURLs.map((url) => `${member.ID === answer.member?.ID ? name : member.name}=${url}`),
   );
-  // What the new member is to be started with.
+  // Print the settings for starting the new member.
   call.out(
     `\nETCD_NAME=${quoteText(name)}\n` +
       `ETCD_INITIAL_CLUSTER=${quoteText(cluster.join(","))}\n` +

@@ -40,7 +40,7 @@ export async function follow(client: Client, watch: Watch, { command }: WatchOrd
 function cancelText({ header, created, compactRevision, cancelReason }: WatchNews): string {
   if (compactRevision !== 0) return errors.compacted().message;
   if (cancelReason === "") return errors.futureRev().message;
-  // What was refused at once, or ended with its stream, is told in words that are complete.
+  // The reason is already complete if the watch was refused at once or ended with its stream.
   if (created || header === undefined || errorByMessage(cancelReason) !== undefined)
     return cancelReason;
   return `rpc error: code = FailedPrecondition desc = ${cancelReason}`;

@@ -12,7 +12,7 @@ export async function status(call: Call): Promise<void> {
     throw new ExitError(exitBadArguments, "snapshot status requires exactly one argument");
   }
   await ending(async () => {
-    // A file that is not there comes before a format that is none.
+    // A missing file is reported before an invalid format.
     if (nodeDisk.stat(path) === undefined) throw new DiskError("stat", path, "ENOENT");
     const print = printerOf(call);
     const lockTimeoutMs = call.flags.durationMs("timeout");

@@ -8,7 +8,7 @@ import { PageWriter } from "./page-writer.ts";
 
 const adviceOnDamage =
   "the disk does not give back what was written. Restore this member from a snapshot, or remove it " +
-  "from its cluster and add it anew with an empty data directory";
+  "from its cluster and add it again with an empty data directory";
 
 /** Bytes a file grows by at once; etcd's files grow alike (bbolt/db.go, `AllocSize`). */
 const growBytes = 16 * 1024 * 1024;

@@ -1,7 +1,6 @@
-// The alert `bad certificate` after a handshake. node:tls knows no way to refuse a client's certificate by
-// rules of our own before the handshake's end, and none to send an alert after it; a client that is told
-// nothing but "closed" does not know what to mend. TLS 1.3 takes an alert at any time (RFC 8446 §6), so the
-// record is made here, with the key that the handshake's key log tells.
+// Sends the alert `bad certificate` after a handshake, so a refused client learns the cause. node:tls
+// can neither apply our rules during the handshake nor send an alert afterwards. TLS 1.3 allows an
+// alert at any time (RFC 8446 §6), so we encrypt one with the secret from the key log.
 import { createCipheriv, createHmac } from "node:crypto";
 import type { Server, TLSSocket } from "node:tls";
 

@@ -11,10 +11,10 @@ import { protocolOptions, WatchedFiles } from "./secure-context.ts";
 import { isAllowed } from "./server-tls.ts";
 import { checkTlsInfo, isEmptyTls, type TlsInfo } from "./tls-info.ts";
 
-/** What a connection that begins now is to use; asked for each, so that renewed files count at once. */
+/** Returns the options for a new connection. It is called each time, so renewed files apply at once. */
 export type ClientTls = () => ConnectionOptions;
 
-/** Reads and checks what was configured; throws in etcd's words. */
+/** Reads and checks what was configured; throws with etcd's text. */
 export function clientTls(info: TlsInfo, log: Log): ClientTls {
   if (!isEmptyTls(info)) {
     checkTlsInfo(info);

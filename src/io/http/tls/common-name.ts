@@ -5,8 +5,8 @@ import type { TLSSocket } from "node:tls";
 import { namesOf } from "./host-names.ts";
 
 /**
- * Common name of the verified client certificate; undefined without one. Empty when it has none: its bearer
- * is somebody all the same.
+ * Common name of the verified client certificate; undefined without one. Empty when it has none: that
+ * still counts as an identity.
  */
 export function commonNameOf(socket: Socket): string | undefined {
   if (!isTls(socket) || !socket.authorized) return undefined;
@@ -18,6 +18,6 @@ export function commonNameOf(socket: Socket): string | undefined {
 const isTls = (socket: Socket): socket is TLSSocket =>
   (socket as Partial<TLSSocket>).encrypted === true;
 
-/** The same for whoever sent an HTTP/1 request. */
+/** The common name of an HTTP/1 request's client. */
 export const clientCommonName = (request: IncomingMessage): string | undefined =>
   commonNameOf(request.socket);

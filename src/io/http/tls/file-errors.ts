@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-/** Reads a file; a failure reads as Go's os.ReadFile words it, with Node's code kept. */
+/** Reads a file. Errors have the text of Go's os.ReadFile and Node's code. */
 export function readFile(path: string): Buffer {
   try {
     return readFileSync(path);

@@ -1,4 +1,4 @@
-// OpenSSL's reasons in the words of Go's crypto/tls and crypto/x509: operators and suites know those.
+// OpenSSL's reasons with the texts of Go's crypto/tls and crypto/x509: operators and suites know those.
 import type { TLSSocket } from "node:tls";
 
 /** What verifying a certificate found wrong, by Node's code for it. */

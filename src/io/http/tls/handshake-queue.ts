@@ -1,5 +1,5 @@
-// A handshake costs the thread that serves everybody nearly a millisecond. A listener begins so many a
-// second; what comes beyond waits, each address in its own line, so that who floods waits for himself.
+// A handshake takes the main thread nearly a millisecond, so each listener limits their rate. Each
+// address has its own queue, so a flooding client mostly delays itself.
 import { assert } from "../../../base/index.ts";
 
 export interface HandshakePace {
@@ -18,7 +18,7 @@ interface Waiting<T> {
 /** Rate-limits handshakes. Time is an argument, in milliseconds. */
 export class HandshakeQueue<T> {
   readonly #pace: HandshakePace;
-  /** By address; the line whose turn it is stands first. */
+  /** Queues by address. The first one is served next. */
   readonly #lines = new Map<string, Waiting<T>[]>();
   #waiting = 0;
   #tokens: number;
@@ -34,7 +34,7 @@ export class HandshakeQueue<T> {
     return this.#waiting;
   }
 
-  /** True when it may begin now; otherwise it waits. `dropped` is who must go for it. */
+  /** Admits a handshake now or queues it. `dropped` is the one evicted to make room. */
   offer(item: T, address: string, nowMs: number): { isNow: boolean; dropped?: T } {
     this.#refill(nowMs);
     if (this.#waiting === 0 && this.#tokens >= 1) {

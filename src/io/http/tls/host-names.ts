@@ -1,4 +1,4 @@
-// Whether a certificate is valid for a name, by the rules and in the words of Go's crypto/x509
+// Whether a certificate is valid for a name, by the rules and with the texts of Go's crypto/x509
 // (verify.go, VerifyHostname): subject alternative names alone count, never the common name.
 import { isIP, isIPv6 } from "node:net";
 import { commonNameIn } from "./subject-name.ts";

@@ -1,4 +1,4 @@
-// Certificates, keys and pools from files, refused in Go's words (crypto/tls, X509KeyPair; etcd's
+// Certificates, keys and pools from files, refused with Go's text (crypto/tls, X509KeyPair; etcd's
 // tlsutil.NewCertPool).
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFile } from "./file-errors.ts";

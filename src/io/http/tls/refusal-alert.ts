@@ -20,7 +20,7 @@ export class RefusalAlert {
   #socket: TLSSocket | undefined;
   #secret: Uint8Array | undefined;
 
-  /** What a connection begins with: the same, and a refusal is told. */
+  /** Wraps connection options so that a refusal sends the alert. */
   optionsFor<Options extends Checked>(options: Options): Options {
     const { checkServerIdentity: check, rejectUnauthorized } = options;
     if (check === undefined || rejectUnauthorized === false) return options;
@@ -34,7 +34,7 @@ export class RefusalAlert {
     };
   }
 
-  /** To be called with the connection before its handshake. */
+  /** Call this with the connection before its handshake. */
   watch(socket: TLSSocket, options: Checked): void {
     if (options.rejectUnauthorized === false) return;
     this.#socket = socket;

@@ -16,7 +16,7 @@ export const systemResolver: Resolver = {
   lookup: async (name) => (await dns.lookup(name, { all: true })).map(({ address }) => address),
 };
 
-/** Undefined when the certificate may come from `address`, else why not, in etcd's words. */
+/** Undefined when the certificate may come from `address`, else why not, with etcd's text. */
 export async function whyNotFrom(
   names: CertificateNames,
   address: string | undefined,
@@ -37,7 +37,7 @@ export async function whyNotFrom(
   return `tls: ${JSON.stringify(host)} does not match any of DNSNames [${list}]${reason}`;
 }
 
-/** Undefined: the host bears one of the names. Else the last failure to ask, or "". */
+/** Returns undefined if the host has one of the names. Otherwise the last lookup error, or "". */
 async function whyNotInDns(
   host: string,
   dnsNames: readonly string[],

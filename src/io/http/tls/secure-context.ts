@@ -39,7 +39,7 @@ export class WatchedFiles {
   #pool: readonly string[] | undefined;
   #poolBytes: Buffer | undefined;
 
-  /** Reads them for the first time; throws in Go's words. Empty names are left out. */
+  /** Reads them for the first time; throws with Go's text. Empty names are left out. */
   constructor(
     files: { readonly certFile: string; readonly keyFile: string; readonly trustedCaFile: string },
     log: Log,

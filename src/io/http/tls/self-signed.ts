@@ -18,7 +18,7 @@ export interface SelfSignedOptions {
 
 const yearMs = 365 * 24 * 60 * 60 * 1000;
 
-/** Makes the files unless both are there. Throws with etcd's words. */
+/** Makes the files unless both are there. Throws with etcd's text. */
 export async function selfSignedTls(options: SelfSignedOptions): Promise<TlsInfo> {
   const { directory, log } = options;
   if (options.validityYears === 0) {

@@ -17,7 +17,7 @@ export interface ServerTlsOptions {
   readonly resolver?: Resolver;
 }
 
-/** A certificate that no list names. The client is told, as by Go's VerifyPeerCertificate. */
+/** A certificate on no allow list. The client gets an alert, as from Go's VerifyPeerCertificate. */
 export class NotAllowed extends Error {}
 
 /**
@@ -50,7 +50,7 @@ export class ServerTls {
     this.#resolver = options.resolver ?? systemResolver;
   }
 
-  /** Reads and checks what was configured; throws in etcd's words what a start is refused with. */
+  /** Reads and checks the configuration. Throws with etcd's text. */
   static async load(info: TlsInfo, options: ServerTlsOptions): Promise<ServerTls> {
     checkTlsInfo(info);
     checkCipherSuites(info.cipherSuites);
@@ -72,7 +72,7 @@ export class ServerTls {
     return this.#info.trustedCaFile !== "" || this.#info.clientCertAuth;
   }
 
-  /** Whether there is a list of those who may come in. */
+  /** Whether an allow list is configured. */
   get hasAllowedNames(): boolean {
     return this.#info.allowedCommonNames.length + this.#info.allowedHostnames.length > 0;
   }
@@ -90,7 +90,7 @@ export class ServerTls {
     };
   }
 
-  /** To be called before each handshake; true when `options` are others now. */
+  /** Call this before each handshake. Returns true if `options` changed. */
   refresh(): boolean {
     return this.#files.refresh();
   }

@@ -25,7 +25,7 @@ export interface Rejection {
 /** How handshakes ended, since the process started. */
 export interface HandshakeCounts {
   completed: number;
-  /** By what the client said or showed, its silence, or its leaving. */
+  /** Handshakes that failed by bad data, a bad certificate, a timeout or a disconnect. */
   failed: number;
   /** Ended by us, because too many were under way or waited. */
   crowdedOut: number;
@@ -34,7 +34,7 @@ export interface HandshakeCounts {
 export interface TlsAcceptorOptions {
   readonly tls: ServerTls;
   readonly handshakeTimeoutMs: number;
-  /** At once. One more ends the oldest: who means it is done in a moment, who stalls is not. */
+  /** Concurrent handshakes. One more ends the oldest, which is the most likely to have stalled. */
   readonly handshakesMax: number;
   readonly pace: HandshakePace;
   readonly counts: HandshakeCounts;
@@ -43,7 +43,7 @@ export interface TlsAcceptorOptions {
   readonly onRejected: (rejection: Rejection) => void;
 }
 
-/** How often those who wait are looked at. */
+/** Interval at which queued handshakes are started. */
 const turnMs = 20;
 
 export class TlsAcceptor {

@@ -1,6 +1,6 @@
 // What an operator says about one side's TLS: etcd's transport.TLSInfo (client/pkg/transport).
 
-/** As `--tls-min-version` and `--tls-max-version` write it; empty leaves it to the library. */
+/** A value of `--tls-min-version` or `--tls-max-version`. Empty means the library's default. */
 export type TlsVersion = "" | "TLS1.2" | "TLS1.3";
 
 export interface TlsInfo {
@@ -14,7 +14,7 @@ export interface TlsInfo {
   readonly clientCertAuth: boolean;
   /** Revoked serial numbers (DER); read again at each handshake. */
   readonly crlFile: string;
-  /** Common names one of which the other end must bear; excludes `allowedHostnames`. */
+  /** The other end must have one of these common names. Excludes `allowedHostnames`. */
   readonly allowedCommonNames: readonly string[];
   /** Names or addresses one of which the other end's certificate must be valid for. */
   readonly allowedHostnames: readonly string[];
@@ -54,7 +54,7 @@ export const noTls: TlsInfo = {
 /** Neither certificate nor key: nothing to serve with. */
 export const isEmptyTls = (info: TlsInfo): boolean => info.certFile === "" && info.keyFile === "";
 
-/** As etcd logs it (TLSInfo.String). */
+/** Formats the settings as etcd logs them (TLSInfo.String). */
 export const tlsInfoText = (info: TlsInfo): string =>
   `cert = ${info.certFile}, key = ${info.keyFile}, client-cert=${info.clientCertFile}, ` +
   `client-key=${info.clientKeyFile}, trusted-ca = ${info.trustedCaFile}, ` +
@@ -63,7 +63,7 @@ export const tlsInfoText = (info: TlsInfo): string =>
 const quotedList = (names: readonly string[]): string =>
   `[${names.map((name) => JSON.stringify(name)).join(" ")}]`;
 
-/** What must hold before any file is read (TLSInfo.baseConfig); throws with etcd's words. */
+/** What must hold before any file is read (TLSInfo.baseConfig); throws with etcd's text. */
 export function checkTlsInfo(info: TlsInfo): void {
   if (info.certFile === "" || info.keyFile === "") {
     throw new Error(

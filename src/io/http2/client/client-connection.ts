@@ -10,7 +10,7 @@ import { readSettings } from "../settings.ts";
 import type { ClientStream } from "./client-stream.ts";
 import { type RequestFields, RequestSender } from "./request-sender.ts";
 
-/** What a server may have under way to us: for one answer, and for all. */
+/** Receive windows, per stream and per connection. */
 const streamWindowBytes = 1 << 20;
 const connectionWindowBytes = 16 << 20;
 const headerListBytesMax = 64 * 1024;
@@ -42,7 +42,7 @@ export class ClientConnection implements FrameSink {
   readonly #frames = new FrameReader(this, "server");
   readonly #headers = new HeaderReader(headerListBytesMax);
   readonly #streams = new Map<number, ClientStream>();
-  /** They wait until the server takes another stream. */
+  /** Streams that wait for the server's concurrency limit. */
   #opening: Opening[] = [];
   #streamsMax = Infinity;
   #nextId = 1;
@@ -81,7 +81,7 @@ export class ClientConnection implements FrameSink {
     this.#begin({ stream, fields, last });
   }
 
-  /** Sends a part of the request's body. False: much waits, `onSent` will tell when it has left. */
+  /** Sends a part of the request's body. Returns false if the caller should wait for `onSent`. */
   send(stream: ClientStream, prefix: Uint8Array, payload: Uint8Array, isEnd: boolean): boolean {
     if (stream.isOver || stream.isSendEnded) return true;
     if (stream.early !== undefined) {
@@ -93,7 +93,7 @@ export class ClientConnection implements FrameSink {
     return stream.blocks === undefined;
   }
 
-  /** Gives a stream up; it hears nothing more. */
+  /** Cancels a stream. It gets no more callbacks. */
   cancel(stream: ClientStream): void {
     if (stream.isOver) return;
     this.#reset(stream, errorCode.cancel);
@@ -135,7 +135,7 @@ export class ClientConnection implements FrameSink {
     }
   }
 
-  /** What is to be written now; undefined when there is nothing. `wake` tells of the rest. */
+  /** Returns the bytes to write now, if any. `wake` announces more. */
   take(): Outgoing | undefined {
     const sender = this.#sender;
     sender.pump();

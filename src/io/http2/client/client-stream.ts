@@ -27,7 +27,7 @@ export abstract class ClientStream {
 
   // Receiving.
   receiveWindow = 0;
-  /** Taken in, and not yet given back as window. */
+  /** Bytes received but not yet returned as window. */
   uncredited = 0;
   isPaused = false;
 

@@ -131,7 +131,7 @@ export class RequestSender {
       const block = blocks[0]!;
       const allowed = Math.min(this.#window, stream.sendWindow, turnBytes);
       if (allowed <= 0 && block.left > 0) {
-        // Its own window will call it back; that of the connection is everybody's.
+        // A stream's own WINDOW_UPDATE requeues it. Only streams blocked by the connection stay queued.
         if (stream.sendWindow <= 0) this.#waiting.delete(stream);
         continue;
       }

@@ -60,7 +60,7 @@ export class MessageDecoder implements StreamDecoder {
     return decodeMessage(input.bytes, input.start, end);
   }
 
-  /** What was fed and is not part of a message returned; asked for when other bytes follow. */
+  /** The fed bytes after the last returned message, for bodies in which other data follows. */
   rest(): Uint8Array {
     assert(this.#length < 0, "what follows a message begins where it ends");
     return this.#input.rest();

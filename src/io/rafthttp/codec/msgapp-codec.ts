@@ -99,7 +99,7 @@ export class MsgAppDecoder implements StreamDecoder {
   #term = 0;
   #index = 0;
 
-  /** Linked entries do not say from whom and to whom they are. */
+  /** Linked entries carry no sender or receiver, so the codec needs both ids. */
   constructor(local: Id64, remote: Id64) {
     this.#local = local;
     this.#remote = remote;

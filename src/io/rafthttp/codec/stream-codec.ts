@@ -29,8 +29,8 @@ export const limitExceeded = (): StreamError => new StreamError("rafthttp: error
 export const streamMessageBytesMax = 512 * 1024 * 1024;
 
 /**
- * Says that a connection is alive, and nothing to raft, whose messages are never from nobody
- * (stream.go linkHeartbeatMessage).
+ * Shows that a connection is alive. It has no sender, unlike every raft message (stream.go
+ * linkHeartbeatMessage).
  */
 export const linkHeartbeat: Message = newMessage(MessageType.MsgHeartbeat, zeroId);
 

@@ -1,4 +1,4 @@
-// The peer port's part that belongs to raft: who may ask what (Handler of transport.go, http.go).
+// Routes and checks raft's requests on the peer port (Handler in transport.go, http.go).
 import { encodeUtf8 } from "../../../base/index.ts";
 import type { HeaderFields, PeerRequest, PeerResponse } from "../../http/index.ts";
 import type { TransportContext } from "../ports.ts";

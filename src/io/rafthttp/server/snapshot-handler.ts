@@ -256,7 +256,7 @@ class Reception {
     else this.#request.resume();
   }
 
-  /** A sender that stands still must not keep its place; our own slow disk is no fault of its. */
+  /** A stalled sender loses its slot. Time spent waiting for our own disk does not count. */
   #watchStall(): void {
     const { clock } = this.#context.options;
     const { snapshotStallMs } = this.#context.limits;

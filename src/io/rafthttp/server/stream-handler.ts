@@ -12,7 +12,7 @@ export interface PeerTable {
   hasPeer(id: Id64): boolean;
   /** Gives a peer the connection it dialled. */
   attach(id: Id64, type: StreamType, response: PeerResponse): void;
-  /** Someone unknown says who it is; URLs that are none are ignored. */
+  /** Registers an unknown member's URLs. Invalid URLs are ignored. */
   introduce(id: Id64, urls: readonly string[]): void;
 }
 

@@ -2,7 +2,7 @@
 // and the sender is held back meanwhile.
 import type { DatabaseReceiver } from "../../snap/index.ts";
 
-/** What waits for the disk before the sender is told to wait; one write takes as much. */
+/** Bytes that may wait for the disk before the sender is paused. Also the size of one write. */
 const waitingBytesMax = 1024 * 1024;
 
 export interface IntakeEvents {
@@ -58,7 +58,7 @@ export class DatabaseIntake {
     if (!this.#isWriting) this.#whenDrained();
   }
 
-  /** Gives up; the file goes once the disk has let go of it. */
+  /** Gives up; the file goes once the disk has released it. */
   abort(): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -70,7 +70,7 @@ export class DatabaseIntake {
     try {
       this.#receiver.abort();
     } catch {
-      // Why it failed is told already; the next start removes the file.
+      // The failure is already reported. The next start removes the file.
     }
   }
 

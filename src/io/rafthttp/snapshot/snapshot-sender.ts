@@ -27,7 +27,7 @@ export interface SnapshotSource {
   readInto(target: Uint8Array, targetStart: number, length: number, position: number): number;
   /** How long to wait before the next piece is read, because others have work to do. */
   pauseMs?(): number;
-  /** Lets go of it. Called once, with why it was not sent or with nothing. */
+  /** Releases the source. Called once, with the error if sending failed. */
   close(error: Error | undefined): void;
 }
 
@@ -197,7 +197,7 @@ class Sending {
     this.#end(error);
   }
 
-  /** It is given up unless something moves soon: waiting it out would hold the member back. */
+  /** Aborts the transfer unless it progresses soon, because the full timeout would delay the member. */
   memberIsBack(): void {
     this.#cancelDoubt?.();
     const { clock } = this.#context.options;
@@ -244,7 +244,7 @@ class Sending {
 
   #sentPiece(hasRoom: boolean): void {
     this.#awaitsDrain = !hasRoom;
-    // Nobody tells when a piece is gone that found room, so its bytes are not used again.
+    // Without back-pressure no event says when the piece has left, so its buffer cannot be reused.
     if (hasRoom) this.#buffer = undefined;
     if (hasRoom) this.#context.options.clock.later(() => this.#next());
     else this.#stallAfter(this.#context.limits.snapshotStallMs);

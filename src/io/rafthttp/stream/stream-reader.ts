@@ -124,7 +124,7 @@ export class StreamReader {
     const local = parseVersion(context.options.serverVersion)!;
     if (remote === undefined || (compareVersions(remote, local) < 0 && !hasStreams(remote))) {
       this.#close();
-      // As etcd: whoever has no streams is not inactive for that.
+      // As in etcd, a peer that does not support streams is not marked inactive.
       this.#parts.picker.unreachable(dial.url);
       this.#openLater();
       return;
@@ -221,7 +221,7 @@ export class StreamReader {
     context.options.raft.connectionLost?.(peer, how !== "broken");
   }
 
-  /** One timer a stream, however much comes: it looks when something was heard last. */
+  /** One timer per stream checks when bytes last arrived. */
   #watchSilence(dial: Dial, patienceMs: number): void {
     const { clock } = this.#context.options;
     const left = dial.heardMs + patienceMs - clock.nowMs();

@@ -7,7 +7,7 @@ import type { StreamDecoder, StreamEncoder } from "../codec/stream-codec.ts";
 /** "msgapp" carries the appends of a leader, "message" everything else; as in their URLs. */
 export type StreamType = "msgapp" | "message";
 
-/** As they stand in the log. */
+/** Stream names for the log. */
 export const streamName: Readonly<Record<StreamType, string>> = {
   msgapp: "stream MsgApp v2",
   message: "stream Message",

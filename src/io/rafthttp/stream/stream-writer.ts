@@ -12,7 +12,7 @@ import type { TransportContext } from "../ports.ts";
 import { newEncoder, streamName, type StreamType } from "./stream-type.ts";
 
 const streamQueueMax = 4_096;
-/** Frames are handed to the connection when so many bytes are together. */
+/** Frames are flushed to the connection at this size. */
 const batchBytes = 256 * 1024;
 
 /** One connection and what belongs to it. */
@@ -123,7 +123,7 @@ export class StreamWriter {
     this.#context.options.raft.connectionLost?.(this.#peer, false);
   }
 
-  /** Also while other messages flow, as etcd does: whoever listens counts on it. */
+  /** Heartbeats are sent even while other messages flow, as etcd's readers expect. */
   #heartbeatLater(): void {
     const { clock } = this.#context.options;
     this.#cancelHeartbeat = clock.after(this.#context.limits.readTimeoutMs / 3, () => {

@@ -17,7 +17,7 @@ import { LeaseRenewals } from "./lease-renewals.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 
 const intervalMs = 500;
-/** A tick this much late means that the member stood still, and nobody could renew. */
+/** A tick this much late means that the member stalled, and nobody could renew. */
 const lateMs = 500;
 /** Revocations proposed and not applied. More follow when half of them are. */
 const pendingMax = 500;
@@ -181,7 +181,7 @@ export class LeaseClock {
     });
   }
 
-  /** Makes the remaining time of long leases known, so that the next leader goes on from there. */
+  /** Makes the remaining time of long leases known, so that the next leader continues from there. */
   #checkpoint(): void {
     for (let count = 0; count < checkpointsPerInterval; count++) {
       const due = this.#lessor.checkpointsDue(this.#clock.nowMs(), checkpointLeasesMax);

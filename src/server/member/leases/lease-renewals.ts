@@ -35,7 +35,7 @@ export class LeaseRenewals {
   readonly #patience: Clock;
   #cancel: Cancel = () => {};
   #lastMs = 0;
-  /** The member stood still, and no read has shown since that it leads. */
+  /** The member stalled, and no read has shown since that it leads. */
   #isDoubtful = false;
   #waiting: Waiting[] = [];
 
@@ -125,7 +125,7 @@ export class LeaseRenewals {
     });
   }
 
-  /** Notes that the member stood still, whether a timer or a request wakes it. */
+  /** Notes that the member stalled, whether a timer or a request wakes it. */
   #look(): void {
     const missed = (this.#clock.nowMs() - this.#lastMs) / this.#member.settings.heartbeatMs;
     if (missed > missedHeartbeatsMax) this.#isDoubtful = true;

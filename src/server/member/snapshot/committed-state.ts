@@ -54,7 +54,7 @@ export function checkLogReaches(
   throw new DamageError(
     "log",
     `the database is ahead of the log: it holds all up to entry ${consistentIndex}, ` +
-      `the log ends at ${logIndex}. Put the log back that belongs to it, or begin anew from the ` +
+      `the log ends at ${logIndex}. Restore the matching log, or start over from the ` +
       "database with `etcdutl snapshot restore --skip-hash-check`",
   );
 }

@@ -1,4 +1,5 @@
-// --force-new-cluster: a member goes on alone with what was committed (bootstrap.go and storage/util.go).
+// --force-new-cluster: a member continues alone with what was committed (bootstrap.go and
+// storage/util.go).
 import { compareId64, type Id64 } from "../../../base/index.ts";
 import { encodeConfChangeContext } from "../../../core/membership/index.ts";
 import { encodeConfChange, makeConfChange } from "../../../core/proto/index.ts";

@@ -43,7 +43,7 @@ const asking = (ask: AskPeer, question: PeerQuestion): Promise<PeerAnswer | Erro
     ask(question, resolve);
   });
 
-/** Asks the cluster for its members and takes over their ids; throws with etcd's words. */
+/** Asks the cluster for its members and takes over their ids; throws with etcd's text. */
 export async function joinCluster(options: JoinOptions): Promise<JoinedCluster> {
   const named = namedMembers(options, options.sha1);
   const remote = await remoteCluster(options, urlsOfOthers(named.members, options.name), {

@@ -1,6 +1,6 @@
-import { errorText } from "../../../base/index.ts";
 // Whether two lists of URLs name the same places, though one may say names where the other says
 // addresses (pkg/netutil's URLStringsEqual).
+import { errorText } from "../../../base/index.ts";
 
 /** The address of a URL's host; rejects when there is none. */
 export type ResolveHost = (host: string, url: string) => Promise<string>;

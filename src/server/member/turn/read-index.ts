@@ -83,7 +83,7 @@ export class ReadIndex {
     this.#round.ask(context);
   }
 
-  /** Raft confirmed an index for a context; a context of an earlier, settled round is passed over. */
+  /** Raft confirmed an index for a context; a context of an earlier, settled round is skipped. */
   confirm(index: number, context: Uint8Array): void {
     const batch = this.#flying;
     if (batch === undefined || !batch.contexts.some((own) => equalBytes(own, context))) return;

@@ -41,7 +41,7 @@ export class CompactionRunner {
     this.#options = options;
   }
 
-  /** Goes on until nothing is left to delete. */
+  /** Continues until nothing is left to delete. */
   run(): void {
     if (this.#running || this.#stopped) return;
     this.#running = true;

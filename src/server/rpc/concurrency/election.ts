@@ -83,7 +83,7 @@ function* campaign(caller: Caller, request: CampaignRequest): Script<Uint8Array>
 
 /**
  * Waits until all who came before are gone. The candidate may be gone, too, if its lease expired
- * meanwhile; etcd calls it elected all the same.
+ * meanwhile; etcd calls it elected anyway.
  */
 function* untilElected(caller: Caller, prefix: Uint8Array, candidacy: Candidacy): Script<void> {
   const { key, revision, isNew } = candidacy;

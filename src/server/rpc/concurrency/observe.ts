@@ -54,7 +54,7 @@ function* follow(caller: Caller, prefix: Uint8Array): Script<void> {
 const tell = ({ call }: Caller, header: ResponseHeader | undefined, kv: Uint8Array): boolean =>
   call.send(encodeLeaderResponse(makeLeaderResponse({ header, kv })));
 
-/** Waits for the first key under the prefix and tells of it; undefined when the watch is lost. */
+/** Waits for the first key under the prefix and reports it; undefined when the watch is lost. */
 function* firstLeader(caller: Caller, prefix: Uint8Array, from: number): Script<Seen | undefined> {
   let seen: Seen | undefined;
   const range = { key: prefix, rangeEnd: prefixEnd(prefix), startRevision: from };
@@ -74,7 +74,7 @@ function* firstLeader(caller: Caller, prefix: Uint8Array, from: number): Script<
   return seen;
 }
 
-/** Tells of every value of a leader until its key is gone; false when the watch is lost. */
+/** Reports every value of a leader until its key is gone; false when the watch is lost. */
 function* untilDeleted(caller: Caller, { key, revision }: Seen): Script<boolean> {
   let isDeleted = false;
   yield watching(caller, { key, startRevision: revision + 1 }, (response) => {
