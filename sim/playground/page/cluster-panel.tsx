@@ -58,6 +58,7 @@ export function ClusterPanel({ player }: Props) {
       title="Cluster"
       aside={`${led} · quorum ${(count + 1) / 2} of ${count}`}
     >
+      <Faults player={player} />
       <svg class="stage" viewBox={viewBoxOf(count)} role="group" aria-label="Members">
         <FarSide members={members} />
         {members.map((_view, a) =>
@@ -75,7 +76,6 @@ export function ClusterPanel({ player }: Props) {
       </svg>
       <LatestNote player={player} />
       <Legend items={legend} />
-      <Faults player={player} />
     </Card>
   );
 }
