@@ -3,11 +3,9 @@ import { parseArgs } from "node:util";
 import type { TimedAction } from "../sim/playground/engine/actions.ts";
 import { planText } from "../sim/playground/engine/plan-text.ts";
 import { launchBrowser, openPage } from "../test/browser.ts";
-import { median } from "./report.ts";
 
-const { values } = parseArgs({ options: { seconds: { type: "string", default: "120" } } });
+const { values } = parseArgs({ options: { seconds: { type: "string", default: "300" } } });
 const seconds = Number(values.seconds);
-const rounds = 3;
 
 /** One put a second. Each member in turn is down for five seconds. */
 function actionsAt(second: number): TimedAction[] {
@@ -28,16 +26,17 @@ const plan = planText({ members: 5, seed: 1, atMs: seconds * 1000, actions });
 const url = new URL(`../dist/console/playground/index.html#plan=${plan}`, import.meta.url);
 const browser = await launchBrowser();
 try {
-  const factors: number[] = [];
-  for (let round = 0; round < rounds; round++) {
-    const { page } = await openPage(browser, url.href);
-    await page.locator(`[aria-valuetext="${seconds}.000 s"]`).waitFor();
-    factors.push((seconds * 1000) / (await page.evaluate<number>("performance.now()")));
-    await page.close();
-  }
-  console.log(
-    `five members, ${seconds} s, page load included: ${median(factors).toFixed(1)}× real time`,
-  );
+  const { page } = await openPage(browser, url.href);
+  await page.locator(`[aria-valuetext="${seconds}.000 s"]`).waitFor();
+  const wallSeconds = (await page.evaluate<number>("performance.now()")) / 1000;
+  const session = await page.context().newCDPSession(page);
+  await session.send("Performance.enable");
+  const { metrics } = await session.send("Performance.getMetrics");
+  const processorSeconds = metrics.find(({ name }) => name === "ProcessTime")!.value;
+  const factor = (spent: number): string => `${(seconds / spent).toFixed(1)}× real time`;
+  console.log(`Five members for ${seconds} simulated seconds, page load included:`);
+  console.log(`${factor(wallSeconds)} by the clock`);
+  console.log(`${factor(processorSeconds)} by the processor time of all the tab's threads`);
 } finally {
   await browser.close();
 }

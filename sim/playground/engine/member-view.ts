@@ -48,7 +48,10 @@ export function viewOf(
     role,
     term,
     faults,
-    timeoutShare: role === "leader" ? 0 : raft.electionElapsed / electionTimeoutTicks(raft),
+    timeoutShare:
+      role === "leader" || raft.electionElapsed === 0
+        ? 0
+        : raft.electionElapsed / electionTimeoutTicks(raft),
     streams,
     log: entriesOf(log, before),
     firstIndex: log.firstIndex(),
@@ -105,20 +108,24 @@ function describe(entry: Entry): Pick<LogEntry, "label" | "text"> {
   return { label: "", text: "a member's name and URLs, or the cluster's version" };
 }
 
-const readVersions = new WeakMap<Store, { changes: number; versions: readonly KeyVersion[] }>();
+const readVersions = new WeakMap<
+  Store,
+  { revision: number; removed: number; versions: readonly KeyVersion[] }
+>();
 
-/** Every record in the database's `key` bucket. It is read again only after a change. */
+/** Every record in the database's `key` bucket. Only a compaction makes it read old records again. */
 function versionsOf(store: Store): readonly KeyVersion[] {
-  const changes = store.currentRevision + store.compactedRecords;
-  const known = readVersions.get(store);
-  if (known?.changes === changes) return known.versions;
-  const versions: KeyVersion[] = [];
+  const { currentRevision: revision, compactedRecords: removed } = store;
+  const read = readVersions.get(store);
+  const known = read?.removed === removed ? read : { revision: 0, versions: [] };
+  if (known.revision === revision) return known.versions;
+  const versions = [...known.versions];
   const cursor = store.backend.records.cursor();
-  for (let isFound = cursor.seekFrom(0, 0); isFound; isFound = cursor.next()) {
+  for (let isFound = cursor.seekFrom(known.revision + 1, 0); isFound; isFound = cursor.next()) {
     const record = cursor.buffer.subarray(cursor.start, cursor.end);
     versions.push({ ...keyVersionOf(record), revision: cursor.main });
   }
-  readVersions.set(store, { changes, versions });
+  readVersions.set(store, { revision, removed, versions });
   return versions;
 }
 

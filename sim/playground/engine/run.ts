@@ -14,6 +14,8 @@ import { simulatorPlan } from "./settings.ts";
 import { Watcher } from "./watcher.ts";
 
 const patienceMs = 30_000;
+/** These events only move bytes. The member changes in the turn that follows them. */
+const byteEvents = new Set(["flush", "readable"]);
 
 export class Run {
   readonly recording = new Recording();
@@ -105,7 +107,8 @@ export class Run {
     const untilUs = untilMs * 1000;
     for (let event; (event = this.#loop.next(untilUs));) {
       runEvent(event);
-      const { owner } = event;
+      const { owner, kind } = event;
+      if (byteEvents.has(kind)) continue;
       const member = owner && this.#members.find(({ process }) => process === owner);
       if (member !== undefined) this.#observe(member);
     }
