@@ -83,9 +83,9 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
   const given = (isPlain ? { endpoints: options } : options) as ConnectOptions;
   const { endpoints, tls, timeoutMs = timeoutMsDefault, ...rest } = given;
   const wire = new Wire({
-    dialTimeoutMs: dialTimeoutMsDefault,
-    keepalive: keepaliveDefault,
     ...rest,
+    dialTimeoutMs: rest.dialTimeoutMs ?? dialTimeoutMsDefault,
+    keepalive: rest.keepalive ?? keepaliveDefault,
     endpoints: listOf(endpoints),
     // https without more is checked against Node's own roots.
     tls: tls === undefined ? undefined : connectionTls(tls),

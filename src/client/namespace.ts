@@ -159,7 +159,7 @@ export class Namespace {
   /** A map of all keys with this prefix, or of a range, that follows the cluster. */
   view(target: Bytes | Range, options: ViewOptions = {}): Promise<View> {
     const isPrefix = typeof target === "string" || target instanceof Uint8Array;
-    return View.open(this, isPrefix ? { prefix: target } : target, options);
+    return View.open(this.session, this, isPrefix ? { prefix: target } : target, options);
   }
 
   /** Entries with typed keys and values: `keyspace("/svc/{env}/{name}", json<Service>())`. */

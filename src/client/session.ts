@@ -28,14 +28,15 @@ export class Session {
   readonly host: ClientHost;
   readonly watches: WatchHub;
   readonly leases: LeaseKeeper;
-  readonly #timeoutMs: number;
+  /** For calls that name no limit. */
+  readonly timeoutMs: number;
 
   constructor(wire: Wire, timeoutMs: number) {
     this.wire = wire;
     this.host = wire.host;
     this.watches = new WatchHub(this);
     this.leases = new LeaseKeeper(this);
-    this.#timeoutMs = timeoutMs;
+    this.timeoutMs = timeoutMs;
   }
 
   call<Request, Response>(
@@ -43,7 +44,7 @@ export class Session {
     request: Partial<Request>,
     limits: Limits & CallOptions = {},
   ): Promise<Response> {
-    const { signal, endpoint, metadata, timeoutMs = this.#timeoutMs } = limits;
+    const { signal, endpoint, metadata, timeoutMs = this.timeoutMs } = limits;
     const wanted = limits.idempotent === true ? { ...method, isRepeatable: true } : method;
     return this.wire.call(wanted, request, {
       signal,

@@ -5,8 +5,8 @@ import { isCompacted } from "./error.ts";
 import { type Bytes, type Target, toBytes } from "./keys.ts";
 import type { Namespace } from "./namespace.ts";
 import { type Pair, textOf } from "./pair.ts";
-import { patiently } from "./session.ts";
-import { abortedError, closedError } from "./wire/index.ts";
+import { patiently, type Session } from "./session.ts";
+import { abortedError, closedError, isClosed } from "./wire/index.ts";
 
 export class Change {
   readonly keyBytes: Uint8Array;
@@ -27,6 +27,8 @@ export class Change {
 export interface ViewOptions {
   /** Ends the view. */
   readonly signal?: AbortSignal | undefined;
+  /** Limits the wait for the first contents, or for the condition of `until`. No limit by default. */
+  readonly timeoutMs?: number | undefined;
 }
 
 interface Listener {
@@ -39,6 +41,7 @@ interface Listener {
 const idOf = (key: Bytes): string => latin1FromBytes(toBytes(key));
 
 export class View implements Iterable<[string, Pair]>, AsyncDisposable {
+  readonly #session: Session;
   readonly #space: Namespace;
   readonly #target: Target;
   readonly #abort = new AbortController();
@@ -48,7 +51,8 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   #revision = 0;
   #failure: unknown;
 
-  private constructor(space: Namespace, target: Target, { signal }: ViewOptions) {
+  private constructor(session: Session, space: Namespace, target: Target, { signal }: ViewOptions) {
+    this.#session = session;
     this.#space = space;
     this.#target = target;
     const own = this.#abort.signal;
@@ -56,9 +60,15 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 
   /** Resolves when everything is there. */
-  static async open(space: Namespace, target: Target, options: ViewOptions): Promise<View> {
-    const view = new View(space, target, options);
-    await view.#load();
+  static async open(
+    session: Session,
+    space: Namespace,
+    target: Target,
+    options: ViewOptions,
+  ): Promise<View> {
+    const view = new View(session, space, target, options);
+    const { signal, end } = session.limit([view.#signal], options.timeoutMs);
+    await view.#load(signal).finally(end);
     // This never rejects. A failure is thrown at the next read.
     void view.#follow();
     return view;
@@ -94,7 +104,11 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 
   /** What changes from now on; a loop that takes its time gets the last state of each key only. */
-  async *changes({ signal }: ViewOptions = {}): AsyncGenerator<Change, void, undefined> {
+  async *changes({ signal }: Pick<ViewOptions, "signal"> = {}): AsyncGenerator<
+    Change,
+    void,
+    undefined
+  > {
     const waiting = new Map<string, Change>();
     let wake = (): void => {};
     const listener: Listener = {
@@ -108,7 +122,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
           waiting.delete(id);
           yield change;
         }
-        if (signal?.aborted === true || this.#signal.aborted) return;
+        if (signal?.aborted === true || this.#signal.aborted || isClosed(this.#failure)) return;
         if (this.#failure !== undefined) throw this.#failure;
         await new Promise<void>((resolve) => (wake = resolve));
       }
@@ -118,14 +132,15 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 
   /** Resolves as soon as `holds` is true of the view. */
-  until(holds: (view: this) => boolean, { signal }: ViewOptions = {}): Promise<void> {
-    return new Promise((resolve, reject) => {
+  until(holds: (view: this) => boolean, options: ViewOptions = {}): Promise<void> {
+    const { signal, end } = this.#session.limit([options.signal], options.timeoutMs);
+    return new Promise<void>((resolve, reject) => {
       const look = (): void => {
         try {
           if (this.#failure !== undefined) throw this.#failure;
-          const isOver = signal?.aborted === true || this.#signal.aborted;
+          const isOver = signal.aborted || this.#signal.aborted;
           if (holds(this)) resolve();
-          else if (isOver) reject(signal?.aborted === true ? abortedError(signal) : closedError());
+          else if (isOver) reject(signal.aborted ? abortedError(signal) : closedError());
           else return;
         } catch (error) {
           reject(error);
@@ -134,7 +149,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
       };
       const leave = this.#listen({ onChange: () => {}, onRevision: look }, signal);
       look();
-    });
+    }).finally(end);
   }
 
   close(): void {
@@ -179,7 +194,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
         if (!isCompacted(error)) return this.#fail(error);
       }
       try {
-        await this.#load();
+        await this.#load(this.#signal);
       } catch (error) {
         return this.#fail(error);
       }
@@ -187,12 +202,12 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 
   /** Reads everything, and reports what is different. */
-  async #load(): Promise<void> {
+  async #load(signal: AbortSignal): Promise<void> {
     for (;;) {
       try {
         const found = new Map<string, Pair>();
         let at = 0;
-        const listing = this.#space.list(this.#target, patiently(this.#signal));
+        const listing = this.#space.list(this.#target, patiently(signal));
         for await (const { pairs, revision } of listing.pages()) {
           for (const pair of pairs) found.set(idOf(pair.keyBytes), pair);
           at = revision;

@@ -158,3 +158,30 @@ onEach("a service is listed while it lives, and again when its lease was lost", 
   }
   await instances.until((now) => now.size === 0);
 });
+
+onEach("a lease without keep-alive ends, and cannot be renewed after that", async (stage) => {
+  const etcd = stage.connect();
+  const lease = await etcd.lease({ ttlSeconds: 1, keepAlive: false });
+  await aborted(lease.lost);
+  await etcd.leases.revoke(lease.id).catch((error: unknown) => assert.ok(isLeaseNotFound(error)));
+  await assert.rejects(etcd.leases.renew(lease.id), isLeaseNotFound);
+});
+
+onEach("a released lock is lost, and the lease that it was given lives on", async (stage) => {
+  const etcd = stage.connect();
+  await using lease = await etcd.lease({ ttlSeconds: 600 });
+  const lock = await etcd.lock("lock/shared", { lease });
+  await lock.release();
+  assert.deepEqual([lock.lost.aborted, lease.lost.aborted], [true, false]);
+});
+
+onEach("observing an election ends quietly on an abort, and with the client", async (stage) => {
+  const etcd = stage.connect();
+  const stop = new AbortController();
+  const steps = [{ signal: stop.signal }, {}].map((how) =>
+    etcd.election("quiet").observe(how).next(),
+  );
+  stop.abort();
+  etcd.close();
+  for (const step of steps) assert.equal((await step).done, true);
+});

@@ -164,3 +164,19 @@ onEach(
     await assert.rejects(etcd.get("a"), /closing/);
   },
 );
+
+onEach("a view's waits take a time limit, and its changes end with the client", async (stage) => {
+  const etcd = stage.connect();
+  const view = await etcd.view("view/limits/");
+  await assert.rejects(
+    view.until(() => false, { timeoutMs: 1 }),
+    /deadline exceeded/,
+  );
+  const change = view.changes().next();
+  etcd.close();
+  assert.equal((await change).done, true);
+  await using cable = await Cable.to(stage.server.endpoint);
+  cable.silence();
+  const far = stage.connect({ endpoints: cable.endpoint });
+  await assert.rejects(far.view("a", { timeoutMs: 1 }), /deadline exceeded/);
+});

@@ -1,8 +1,7 @@
 // Leases of others, by their ids.
 import type { Scope } from "../keys.ts";
 import type { Limits, Session } from "../session.ts";
-import { CallError, methods } from "../wire/index.ts";
-import { errors } from "../../core/errors/index.ts";
+import { methods } from "../wire/index.ts";
 
 export interface LeaseInfo {
   readonly id: bigint;
@@ -41,11 +40,7 @@ export class Leases {
   }
 
   /** Renews it once, and gives the seconds it has now. */
-  async renew(id: bigint, { signal, timeoutMs }: Limits = {}): Promise<number> {
-    await using stream = this.#session.wire.stream(methods.leaseKeepAlive, { signal, timeoutMs });
-    stream.send({ ID: id });
-    for await (const { TTL } of stream) if (TTL > 0) return TTL;
-    const { code, message } = errors.leaseNotFound();
-    throw new CallError(code, message);
+  renew(id: bigint, limits: Limits = {}): Promise<number> {
+    return this.#session.leases.renewOnce(id, limits);
   }
 }

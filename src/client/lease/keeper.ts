@@ -4,12 +4,14 @@ import type {
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
 } from "../../core/proto/codecs/index.ts";
-import type { Session } from "../session.ts";
+import type { Limits, Session } from "../session.ts";
 import { type Cancel, CallError, closedError, methods, type WireStream } from "../wire/index.ts";
 
 export interface KeptLease {
   readonly id: bigint;
   readonly ttlMs: number;
+  /** False: the keeper only reports the end of the lease. */
+  readonly keepAlive: boolean;
   /** The earliest time at which the cluster may expire the lease. */
   endsMs: number;
   /** Called once; the keeper has forgotten the lease by then. */
@@ -44,9 +46,29 @@ export class LeaseKeeper {
   }
 
   keep(lease: KeptLease): void {
-    const nextMs = this.#nowMs + lease.ttlMs / renewals;
+    const { endsMs, ttlMs, keepAlive } = lease;
+    const nextMs = keepAlive ? endsMs - ttlMs + ttlMs / renewals : Infinity;
     this.#cares.set(lease.id, { lease, askedMs: undefined, nextMs });
     this.#schedule();
+  }
+
+  /** Renews any lease once, and answers with the seconds that it has now. */
+  async renewOnce(
+    id: bigint,
+    { signal, timeoutMs = this.#session.timeoutMs }: Limits,
+  ): Promise<number> {
+    const askedMs = this.#nowMs;
+    const limits = { signal, timeoutMs: timeoutMs === Infinity ? undefined : timeoutMs };
+    await using stream = this.#session.wire.stream(methods.leaseKeepAlive, limits);
+    stream.send({ ID: id });
+    for await (const { TTL } of stream) {
+      if (TTL <= 0) break;
+      const lease = this.#cares.get(id)?.lease;
+      if (lease !== undefined) lease.endsMs = Math.max(lease.endsMs, askedMs + TTL * 1000);
+      return TTL;
+    }
+    const { code, message } = errors.leaseNotFound();
+    throw new CallError(code, message);
   }
 
   forget(id: bigint): void {
@@ -133,6 +155,7 @@ export class LeaseKeeper {
     if (TTL <= 0) {
       this.#cares.delete(ID);
       const { code, message } = errors.leaseNotFound();
+      if (this.#cares.size === 0) this.#drop();
       care.lease.onLost(new CallError(code, message));
       return this.#schedule();
     }

@@ -7,6 +7,8 @@ import type { KeptLease } from "./keeper.ts";
 export interface LeaseOptions extends Limits {
   /** How long the keys stay after this process has fallen silent. */
   readonly ttlSeconds: number;
+  /** With false the client does not renew the lease, so it ends after `ttlSeconds`. */
+  readonly keepAlive?: boolean | undefined;
   /** The lease's id. By default the cluster chooses it. */
   readonly id?: bigint | undefined;
 }
@@ -36,13 +38,25 @@ export class Lease implements AsyncDisposable {
 
   static async grant(
     session: Session,
-    { ttlSeconds, id = 0n, ...limits }: LeaseOptions,
+    { ttlSeconds, id = 0n, keepAlive = true, ...limits }: LeaseOptions,
   ): Promise<Lease> {
-    const sinceMs = session.host.nowMs();
+    let sinceMs = session.host.nowMs();
     const request = { TTL: Math.ceil(ttlSeconds), ID: id };
     const granted = await session.call(methods.leaseGrant, request, limits);
     const ttlMs = granted.TTL * 1000;
-    return new Lease(session, { id: granted.ID, ttlMs, endsMs: sinceMs + ttlMs });
+    const nowMs = session.host.nowMs();
+    // A grant that waited for an election would count as nearly over. A renewal starts the count again.
+    if (keepAlive && nowMs - sinceMs > ttlMs / 2) {
+      const renewal = session.leases.renewOnce(granted.ID, {
+        signal: limits.signal,
+        timeoutMs: ttlMs / 3,
+      });
+      sinceMs = await renewal.then(
+        () => nowMs,
+        () => sinceMs,
+      );
+    }
+    return new Lease(session, { id: granted.ID, ttlMs, keepAlive, endsMs: sinceMs + ttlMs });
   }
 
   /** Ends the lease now, and deletes its keys. */

@@ -1,9 +1,11 @@
 // A held lock, permit or leadership.
+import { Code } from "../../core/errors/index.ts";
 import { type Condition, when } from "../conditions.ts";
 import type { Lease } from "../lease/lease.ts";
 import type { Namespace } from "../namespace.ts";
 import { op } from "../operations.ts";
 import type { Limits } from "../session.ts";
+import { CallError } from "../wire/index.ts";
 import type { Place } from "./line.ts";
 
 export class Claim implements AsyncDisposable {
@@ -15,13 +17,16 @@ export class Claim implements AsyncDisposable {
   readonly lease: Lease;
   protected readonly space: Namespace;
   readonly #ownsLease: boolean;
+  readonly #released = new AbortController();
 
   constructor(space: Namespace, place: Place) {
     this.space = space;
     this.key = place.key;
     this.fencingToken = place.createRevision;
     this.lease = place.lease;
-    this.lost = place.lease.lost;
+    this.lost = place.ownsLease
+      ? place.lease.lost
+      : AbortSignal.any([place.lease.lost, this.#released.signal]);
     this.#ownsLease = place.ownsLease;
   }
 
@@ -33,6 +38,7 @@ export class Claim implements AsyncDisposable {
   /** Lets the next one have its turn. */
   async release(limits: Limits = {}): Promise<void> {
     if (this.#ownsLease) return this.lease.revoke(limits);
+    this.#released.abort(new CallError(Code.Canceled, "the claim was released"));
     const txn = this.space.txn().if(this.held).then(op.delete(this.key));
     await txn.commit({ idempotent: true, ...limits });
   }

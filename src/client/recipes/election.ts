@@ -4,7 +4,7 @@ import type { Bytes } from "../keys.ts";
 import { op } from "../operations.ts";
 import type { Pair } from "../pair.ts";
 import type { Limits } from "../session.ts";
-import { CallError } from "../wire/index.ts";
+import { CallError, isClosed } from "../wire/index.ts";
 import { Claim } from "./claim.ts";
 import type { Line, LineOptions } from "./line.ts";
 
@@ -45,15 +45,17 @@ export class Election {
   async *observe({ signal }: Pick<Limits, "signal"> = {}): AsyncGenerator<Pair, void, undefined> {
     const range = { prefix: `${this.name}/` };
     let told: number | undefined;
-    while (signal?.aborted !== true) {
-      const { pairs, revision } = await this.#first({ signal, timeoutMs: Infinity });
-      const [leader] = pairs;
-      if (leader !== undefined && leader.modRevision !== told) yield leader;
-      told = leader?.modRevision;
+    const isAborted = (): boolean => signal?.aborted === true;
+    while (!isAborted()) {
       try {
+        const { pairs, revision } = await this.#first({ signal, timeoutMs: Infinity });
+        const [leader] = pairs;
+        if (leader !== undefined && leader.modRevision !== told) yield leader;
+        told = leader?.modRevision;
         const from = { revision: revision + 1, signal };
         for await (const _ of this.#line.space.watch(range, from).batches()) break;
       } catch (error) {
+        if (isAborted() || isClosed(error)) return;
         if (!isCompacted(error)) throw error;
       }
     }

@@ -33,6 +33,10 @@ export interface Place {
 
 const ttlSecondsDefault = 30;
 
+const isOutage = (error: unknown): boolean =>
+  error instanceof CallError &&
+  (error.code === Code.DeadlineExceeded || error.code === Code.Unavailable);
+
 export class Line {
   readonly space: Namespace;
   readonly #session: Session;
@@ -47,24 +51,47 @@ export class Line {
     this.#turns = turns;
   }
 
-  /** Resolves when it is this caller's turn. A failed attempt leaves nothing behind. */
+  /**
+   * Resolves when it is this one's turn, and leaves nothing behind when it fails. If an outage ends the
+   * waiter's own lease, it lines up again with a new one.
+   */
   async join(value: Bytes, options: LineOptions): Promise<Place> {
-    const place = await this.#join(value, options, true);
-    if (place === undefined) throw new CallError(Code.Aborted, "the line was left");
-    return place;
+    const { signal, end } = this.#session.limit([options.signal], options.timeoutMs);
+    try {
+      // The first grant has a call's time limit, so a wrong endpoint does not look like a long line.
+      let lease = await this.#leaseFor(options);
+      for (;;) {
+        try {
+          return (await this.#lineUp(value, lease, { lease: options.lease, signal }, true))!;
+        } catch (error) {
+          if (options.lease !== undefined || signal.aborted || !isOutage(error)) throw error;
+        }
+        lease = await this.#leaseFor({ ...options, ...patiently(signal) });
+      }
+    } finally {
+      end();
+    }
   }
 
   /** Undefined when others are first. */
-  joinIfFree(value: Bytes, options: LineOptions): Promise<Place | undefined> {
-    return this.#join(value, options, false);
+  async joinIfFree(value: Bytes, options: LineOptions): Promise<Place | undefined> {
+    return this.#lineUp(value, await this.#leaseFor(options), options, false);
   }
 
-  async #join(value: Bytes, options: LineOptions, waits: boolean): Promise<Place | undefined> {
-    const { ttlSeconds = ttlSecondsDefault, signal, timeoutMs } = options;
+  async #leaseFor(options: LineOptions): Promise<Lease> {
+    const { lease, ttlSeconds = ttlSecondsDefault, signal, timeoutMs } = options;
+    return lease ?? (await this.space.lease({ ttlSeconds, signal, timeoutMs }));
+  }
+
+  async #lineUp(
+    value: Bytes,
+    lease: Lease,
+    options: LineOptions,
+    waits: boolean,
+  ): Promise<Place | undefined> {
     const ownsLease = options.lease === undefined;
-    const lease = options.lease ?? (await this.space.lease({ ttlSeconds, signal, timeoutMs }));
     const key = `${this.#name}/${id64Hex(lease.id)}`;
-    const limit = this.#session.limit([lease.lost, signal], timeoutMs);
+    const limit = this.#session.limit([lease.lost, options.signal], options.timeoutMs);
     let hasTurn = false;
     try {
       const createRevision = await this.#enter(key, value, lease, limit.signal);

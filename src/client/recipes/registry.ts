@@ -53,9 +53,13 @@ export class Registration implements AsyncDisposable {
   }
 
   /** Takes the instance off the list. */
-  async [Symbol.asyncDispose](): Promise<void> {
+  async close(): Promise<void> {
     this.#closed.abort();
     await this.#lease?.[Symbol.asyncDispose]();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async #list(limits: Limits): Promise<void> {

@@ -161,8 +161,10 @@ export class WatchHub {
   /** An answer without events says that there were none up to its revision. */
   #progressed(watcher: Watcher | undefined, watchId: number, revision: number): void {
     const told = watchId < 0 ? this.#watchers.values() : watcher === undefined ? [] : [watcher];
+    // The server wrote this before it knew the watches that it has not confirmed yet.
+    const unconfirmed = new Set(this.#creating);
     for (const one of told) {
-      if (one.nextRevision !== 0) one.nextRevision = Math.max(one.nextRevision, revision + 1);
+      if (!unconfirmed.has(one)) one.nextRevision = Math.max(one.nextRevision, revision + 1);
     }
   }
 
