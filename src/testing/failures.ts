@@ -1,5 +1,6 @@
 // Calls that fail because a test asked for it.
 import { Code, errorByMessage } from "../core/errors/index.ts";
+import { serviceDescriptors } from "../core/proto/index.ts";
 import type { ServerCall, Status } from "../io/grpc/index.ts";
 
 /**
@@ -8,12 +9,26 @@ import type { ServerCall, Status } from "../io/grpc/index.ts";
  */
 export type Failures = Readonly<Record<`next${string}`, string>>;
 
+/** The client's names for two methods. */
+const aliases: Readonly<Record<string, string>> = { Get: "Range", Delete: "DeleteRange" };
+
+/** A misspelt name would let a test pass without its failure. */
+function methodOf(name: string): string {
+  const given = name.replace(/^next/, "");
+  const method = aliases[given] ?? given;
+  const known = Object.values(serviceDescriptors).flat();
+  if (known.some((one) => one.name === method)) return method;
+  throw new RangeError(
+    `etcd has no method ${given}; try Put, Range, DeleteRange, Txn or LeaseGrant`,
+  );
+}
+
 export class PlannedFailures {
   readonly #next = new Map<string, string[]>();
 
   plan(failures: Failures): void {
     for (const [name, message] of Object.entries(failures)) {
-      const method = name.replace(/^next/, "");
+      const method = methodOf(name);
       const waiting = this.#next.get(method) ?? [];
       waiting.push(message);
       this.#next.set(method, waiting);

@@ -1,34 +1,44 @@
-import { type AddressInfo, createServer } from "node:net";
+// Ports for test servers. A port stays reserved while its server is stopped, so that a parallel test
+// cannot get it. The reservation is one idle connection: the kernel hands out no port that a socket
+// uses, but it lets a server listen there.
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 
-/** Ports of the loopback that were free a moment ago. */
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(
-    servers.map(
-      (server) =>
-        new Promise<number>((resolve, reject) => {
-          server.once("error", reject);
-          server.listen(0, "127.0.0.1", () => resolve((server.address() as AddressInfo).port));
-        }),
-    ),
-  );
-  await Promise.all(servers.map((server) => new Promise((done) => server.close(done))));
-  return ports;
+export interface ReservedPorts {
+  readonly ports: readonly number[];
+  readonly release: () => void;
 }
 
-const triesMax = 10;
+async function reservePort(hold: (socket: Socket) => void): Promise<number> {
+  const server = createServer(hold).listen(0, "127.0.0.1");
+  try {
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    const socket = connect(port, "127.0.0.1");
+    hold(socket);
+    await Promise.all([once(socket, "connect"), once(server, "connection")]);
+    return port;
+  } finally {
+    server.close();
+  }
+}
 
-/** Another process may take a port before it is used here: then all is tried again with others. */
+/** What `start` makes releases the ports when it closes. They are released here if it fails. */
 export async function withFreePorts<Started>(
   count: number,
-  start: (ports: readonly number[]) => Promise<Started>,
+  start: (reserved: ReservedPorts) => Promise<Started>,
 ): Promise<Started> {
-  for (let tries = 1; ; tries++) {
-    try {
-      return await start(await freePorts(count));
-    } catch (error) {
-      const isTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
-      if (!isTaken || tries === triesMax) throw error;
-    }
+  const sockets: Socket[] = [];
+  const hold = (socket: Socket): void => void sockets.push(socket.on("error", () => {}).unref());
+  const release = (): void => {
+    for (const socket of sockets) socket.destroy();
+  };
+  try {
+    const ports: number[] = [];
+    while (ports.length < count) ports.push(await reservePort(hold));
+    return await start({ ports, release });
+  } catch (error) {
+    release();
+    throw error;
   }
 }

@@ -21,15 +21,22 @@ export class TestCluster implements AsyncDisposable {
   readonly #members: readonly TestMember[];
   readonly #clock: VirtualClock;
   readonly #links: Links;
+  readonly #releasePorts: () => void;
 
-  private constructor(members: readonly TestMember[], clock: VirtualClock, links: Links) {
+  private constructor(
+    members: readonly TestMember[],
+    clock: VirtualClock,
+    links: Links,
+    releasePorts: () => void,
+  ) {
+    this.#releasePorts = releasePorts;
     this.#members = members;
     this.#clock = clock;
     this.#links = links;
   }
 
   static open(count: number, { flags = {} }: TestClusterOptions): Promise<TestCluster> {
-    return withFreePorts(2 * count, async (ports) => {
+    return withFreePorts(2 * count, async ({ ports, release }) => {
       const clock = new VirtualClock();
       const urls = ports.map((port) => `http://127.0.0.1:${port}`);
       const peerUrls = urls.slice(count);
@@ -47,7 +54,7 @@ export class TestCluster implements AsyncDisposable {
             dialer: (dialer) => links.between(at, dialer),
           }),
       );
-      const cluster = new TestCluster(members, clock, links);
+      const cluster = new TestCluster(members, clock, links, release);
       await startAll(members);
       await cluster.newLeader();
       return cluster;
@@ -92,6 +99,7 @@ export class TestCluster implements AsyncDisposable {
     await this.#at(member).stop();
   }
 
+  /** Resolves when the member serves clients, which takes a majority of running members. */
   async start(member: number): Promise<void> {
     await this.#at(member).start();
   }
@@ -126,7 +134,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#members.map((member) => member.stop("at once")));
+    const stopped = this.#members.map((member) => member.stop("at once"));
+    await Promise.all(stopped).finally(this.#releasePorts);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

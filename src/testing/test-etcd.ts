@@ -21,23 +21,27 @@ const diskLookMs = 250;
 export class TestEtcd implements AsyncDisposable {
   readonly #member: TestMember;
   readonly #clock: VirtualClock;
+  readonly #releasePorts: () => void;
 
-  private constructor(member: TestMember, clock: VirtualClock) {
+  private constructor(member: TestMember, clock: VirtualClock, releasePorts: () => void) {
+    this.#releasePorts = releasePorts;
     this.#member = member;
     this.#clock = clock;
   }
 
   static open({ flags = {}, socket, port }: TestEtcdOptions): Promise<TestEtcd> {
-    return withFreePorts(2, async ([clientPort = 0, peerPort = 0]) => {
+    return withFreePorts(socket === undefined ? 2 : 0, async ({ ports, release }) => {
+      const [clientPort = 0, peerPort = 0] = ports;
       const clock = new VirtualClock();
       const clientUrl =
         socket === undefined ? `http://127.0.0.1:${port ?? clientPort}` : `unix://${socket}`;
-      const peerUrl = `http://127.0.0.1:${peerPort}`;
+      const peerUrl =
+        socket === undefined ? `http://127.0.0.1:${peerPort}` : `unix://${socket}.peer`;
       const initialCluster = `default=${peerUrl}`;
       const place = { name: "default", clientUrl, peerUrl, initialCluster, clock, flags };
       const member = new TestMember(place);
       await member.start();
-      return new TestEtcd(member, clock);
+      return new TestEtcd(member, clock, release);
     });
   }
 
@@ -71,14 +75,17 @@ export class TestEtcd implements AsyncDisposable {
 
   /** The disk is full: writes are refused with NOSPACE until `makeRoom`. */
   fill(): void {
-    this.#member.setFull(true);
-    this.#clock.skip(diskLookMs);
+    this.#setFull(true);
   }
 
   async makeRoom(): Promise<void> {
-    this.#member.setFull(false);
-    this.#clock.skip(diskLookMs);
+    this.#setFull(false);
     await disarmAlarms(this.#member.server);
+  }
+
+  #setFull(isFull: boolean): void {
+    this.#member.setFull(isFull);
+    this.#clock.skip(diskLookMs);
   }
 
   /** Closes all connections; the data stays. */
@@ -98,12 +105,13 @@ export class TestEtcd implements AsyncDisposable {
   /** Removes all keys, leases, users, roles, alarms and injected failures. The revision is not reset. */
   async reset(): Promise<void> {
     this.#member.failures.clear();
-    this.#member.setFull(false);
+    if (this.#member.isFull) this.#setFull(false);
+    await this.start();
     await removeEverything(this.#member.server);
   }
 
   close(): Promise<void> {
-    return this.#member.stop("at once");
+    return this.#member.stop("at once").finally(this.#releasePorts);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -90,6 +90,10 @@ export class TestMember {
     return this.#running === undefined || this.#running.server.member.pendingProposals === 0;
   }
 
+  get isFull(): boolean {
+    return this.#disk.room <= littleRoomBytes;
+  }
+
   /** The disk has no room, or has it again. */
   setFull(isFull: boolean): void {
     this.#disk.room = isFull ? littleRoomBytes : 2 ** 40;

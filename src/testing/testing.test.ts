@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { methods, Wire } from "../client/wire/index.ts";
 import { decodeKeyValue } from "../core/proto/index.ts";
@@ -34,6 +37,9 @@ test("the next call fails as it was told to, with etcd's own status", async () =
   await assert.rejects(put(wire, "a"), { message: "etcdserver: leader changed", code: 14 });
   await put(wire, "a");
   await assert.rejects(wire.call(methods.txn, {}), { message: "the network is on fire" });
+  etcd.fail({ nextGet: "permission denied" });
+  await assert.rejects(get(wire, "a"), /permission denied/);
+  assert.throws(() => etcd.fail({ nextPutt: "no leader" }), /no method Putt/);
 });
 
 test("a full disk refuses writes until there is room", async () => {
@@ -101,4 +107,24 @@ test("a member that is stopped is not missed by the others", async () => {
   await cluster.start(0);
   await using back = new Wire({ endpoints: [cluster.endpoints[0]!] });
   assert.equal(await get(back, "a"), "2");
+});
+
+test("a server at a unix socket has no port, and a reset starts it again", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  await using etcd = await startTestEtcd({ socket: join(folder, "etcd.sock") });
+  await etcd.stop();
+  await etcd.reset();
+  await using wire = new Wire({ endpoints: etcd.endpoints });
+  const { members } = await wire.call(methods.memberList, {});
+  assert.match(String(members[0]?.peerURLs), /^unix:/);
+});
+
+test("a reset makes room on a disk that has refused a write", async () => {
+  await using etcd = await startTestEtcd();
+  await using wire = new Wire({ endpoints: etcd.endpoints });
+  etcd.fill();
+  await assert.rejects(put(wire, "a"), /database space exceeded/);
+  await etcd.reset();
+  await put(wire, "a");
 });

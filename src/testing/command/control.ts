@@ -52,8 +52,10 @@ const actions: Readonly<Record<string, Action>> = {
   "/make-room": (target) => single(target).makeRoom(),
   "/restart": (target, query) =>
     "partition" in target ? target.restart(memberOf(query)) : target.restart(),
-  "/stop": (target, query) => clusterOf(target).stop(memberOf(query)),
-  "/start": (target, query) => clusterOf(target).start(memberOf(query)),
+  "/stop": (target, query) =>
+    "partition" in target ? target.stop(memberOf(query)) : target.stop(),
+  "/start": (target, query) =>
+    "partition" in target ? target.start(memberOf(query)) : target.start(),
   "/partition": (target, query) => clusterOf(target).partition(...groupsOf(query)),
   "/heal": (target) => clusterOf(target).heal(),
 };
