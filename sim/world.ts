@@ -139,9 +139,9 @@ export class World implements Stage {
     this.faults.schedule();
     this.#scheduleWatchers();
     this.#scheduleHashes();
-    this.#runUntil(healAtMs * 1000);
+    this.runUntil(healAtMs * 1000);
     this.heal();
-    checkLiveness(this, endMs * 1000, (untilUs) => this.#runUntil(untilUs));
+    checkLiveness(this, endMs * 1000, (untilUs) => this.runUntil(untilUs));
     this.hashesCompared += checkHashes(this.members);
     this.unanswered = this.history?.close((call) => this.oracle.effectOf(call)) ?? 0;
   }
@@ -194,7 +194,7 @@ export class World implements Stage {
     }
   }
 
-  #runUntil(untilUs: number): void {
+  runUntil(untilUs: number): void {
     for (;;) {
       const event = this.loop.next(untilUs);
       if (event === undefined) break;

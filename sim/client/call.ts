@@ -1,0 +1,115 @@
+// One gRPC call between the TypeScript client and a member's real handler. It has no flow control.
+import { ownBytes } from "../../src/base/index.ts";
+import { Code } from "../../src/core/errors/index.ts";
+import type {
+  CallEvents,
+  CallRequest,
+  CallStatus,
+  ClientCall,
+} from "../../src/io/grpc-client/index.ts";
+import type { MethodHandler, RequestSink, ServerCall } from "../../src/io/grpc/index.ts";
+
+export interface Route {
+  readonly handler: MethodHandler;
+  readonly toServer: (run: () => void) => void;
+  readonly toClient: (run: () => void) => void;
+  readonly ended: () => void;
+}
+
+type ServerEnd = Omit<ServerCall, "ended"> & { ended: boolean };
+
+export class SimCall implements ClientCall {
+  readonly #events: CallEvents;
+  readonly #route: Route;
+  readonly #server: ServerEnd;
+  #sink: RequestSink | undefined;
+  #hasEnded = false;
+
+  constructor(request: CallRequest, events: CallEvents, route: Route) {
+    this.#events = events;
+    this.#route = route;
+    this.#server = this.#serverEnd(request);
+    const { handler } = route;
+    if (handler.kind === "stream") this.#atServer(() => (this.#sink = handler.open(this.#server)));
+  }
+
+  send(message: Uint8Array): boolean {
+    const bytes = ownBytes(message);
+    const { handler } = this.#route;
+    this.#atServer(() =>
+      handler.kind === "unary" ? handler.handle(this.#server, bytes) : this.#sink?.message(bytes),
+    );
+    return true;
+  }
+
+  sendLast(message: Uint8Array): void {
+    this.send(message);
+    this.halfClose();
+  }
+
+  halfClose(): void {
+    this.#atServer(() => this.#sink?.halfClose());
+  }
+
+  cancel(): void {
+    this.fail({ code: Code.Canceled, message: "context canceled" });
+  }
+
+  pause(): void {}
+  resume(): void {}
+
+  /** Ends the call for the client now. The member still gets the requests that were sent. */
+  fail(status: CallStatus): void {
+    this.#atServer(() => {
+      this.#server.ended = true;
+      this.#server.onCancel?.("reset");
+    });
+    this.#end(status);
+  }
+
+  #atServer(run: () => unknown): void {
+    this.#route.toServer(() => {
+      if (!this.#server.ended) run();
+    });
+  }
+
+  #end({ code, message }: CallStatus): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#route.ended();
+    this.#events.onEnd({ code, message });
+  }
+
+  #serverEnd({ path, metadata = {} }: CallRequest): ServerEnd {
+    const getAll = (name: string): string[] => [metadata[name] ?? []].flat();
+    const call: ServerEnd = {
+      path,
+      metadata: { getAll, get: (name) => getAll(name)[0], getBinary: () => undefined },
+      deadlineMs: undefined,
+      peer: { address: "client", commonName: undefined },
+      ended: false,
+      bufferedBytes: 0,
+      onCancel: undefined,
+      onDrain: undefined,
+      context: undefined,
+      pause: () => {},
+      resume: () => {},
+      reply: (message) => {
+        call.send(message);
+        call.end({ code: Code.OK, message: "" });
+      },
+      send: (message) => {
+        const bytes = ownBytes(message);
+        this.#route.toClient(() => {
+          if (!this.#hasEnded) this.#events.onMessage(bytes);
+        });
+        return true;
+      },
+      end: (status) => {
+        call.ended = true;
+        this.#route.toClient(() => this.#end(status));
+      },
+    };
+    return call;
+  }
+}
