@@ -1,0 +1,20 @@
+// Large tools that few tests need. They are kept below .cache, because an install from git would
+// download every devDependency.
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { projectRoot } from "./peers/peers.ts";
+
+/** Installs one version of a package unless it is there, and returns the package's folder. */
+export function npmTool(name: string, version: string): string {
+  const cwd = join(projectRoot, ".cache/tools", `${name.replace("/", "-")}-${version}`);
+  const stamp = join(cwd, "installed");
+  if (!existsSync(stamp)) {
+    mkdirSync(cwd, { recursive: true });
+    writeFileSync(join(cwd, "package.json"), '{"private":true}');
+    const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"];
+    execFileSync("npm", ["install", ...flags, `${name}@${version}`], { cwd, stdio: "pipe" });
+    writeFileSync(stamp, "");
+  }
+  return join(cwd, "node_modules", name);
+}
