@@ -18,7 +18,10 @@ function planOf(seed: number): Plan {
   const plan = planFrom({ seed, seconds: 60 });
   // No client can know when its lease ends on a server whose clock runs fast.
   // A full disk raises an alarm that only an operator ends.
-  const faults = plan.faults.filter((fault) => fault.kind !== "clock rate" && !(fault.kind === "disk error" && fault.code === "ENOSPC"));
+  const faults = plan.faults.filter(
+    (fault) =>
+      fault.kind !== "clock rate" && !(fault.kind === "disk error" && fault.code === "ENOSPC"),
+  );
   return { ...plan, faults, ops: [], streams: [] };
 }
 
