@@ -21,6 +21,10 @@ const timerFiles: Readonly<Record<string, string>> = {
   "src/server/tracing/call-tracing.ts": "a constant",
 };
 
+/** A comment that starts with one of these words does not name its subject. */
+const vagueOpening =
+  /(?:\/\*\*[\s*]+|(?<!\/\/.*\n)^ *\/\/ )(Of|Who|Whoever|Whom|So|Told|Those|As(?! i[nf] )) /gm;
+
 for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
   if (generated.test(file) || file.includes("node_modules")) continue;
   const text = readFileSync(file, "utf8");
@@ -31,6 +35,10 @@ for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
     const code = text.replaceAll(/\/\*[\s\S]*?\*\/|\/\/.*$/gm, "");
     const waits = /\b(async|await|Promise)\b/.exec(code);
     if (waits) found.push(`${file}: the core never waits (${waits[1]})`);
+  }
+  for (const { index, 1: word } of file.startsWith("src/") ? text.matchAll(vagueOpening) : []) {
+    const line = text.slice(0, index).split("\n").length;
+    found.push(`${file}:${line}: start the comment with its subject, not with "${word}"`);
   }
   const isTimerFile = isTest || Object.keys(timerFiles).some((known) => file.startsWith(known));
   for (const [at, line] of lines.entries()) {

@@ -218,7 +218,7 @@ test("an entry that is refused still moves the consistent index", () => {
   assert.equal(machine.store.currentRevision, 1);
 });
 
-/** As 3.5 wrote it: each field, also where it says nothing. */
+/** Encodes a request as etcd 3.5 did, with every field even if it is empty. */
 const legacy = (method: string, path: string): Uint8Array => {
   const text = (tag: number, value: string): number[] => [tag, value.length, ...encodeUtf8(value)];
   const empty = [text(50, ""), ...[56, 72, 80, 88, 96, 104, 112, 120].map((tag) => [tag, 0])];

@@ -4,7 +4,7 @@ import { shown } from "./shown.ts";
 import { oldestRevision, survivors } from "./versions.ts";
 
 export interface StoredSize {
-  /** As it is shown. */
+  /** The prefix, escaped for display. */
   readonly prefix: string;
   keys: number;
   /** Live values and tombstones among them. */

@@ -62,7 +62,7 @@ function recordsOf(backend: Backend, main: number, sub: number): string[] {
   return rows;
 }
 
-/** As `recordsOf` without the tombstones' marks, taken run by run. */
+/** Like `recordsOf` without the tombstones' marks, taken run by run. */
 function runsOf(backend: Backend, main: number, sub: number): string[] {
   const cursor = backend.records.borrowingCursor();
   const run = new RecordRun();

@@ -119,7 +119,7 @@ export class WireCursor {
       if (this.broken) return;
       if ((tag & 7) === 3) {
         open.push(tag);
-        // As deep as Go's runtime goes.
+        // Go's runtime has the same depth limit.
         if (open.length > groupDepthMax) this.broken = true;
       } else if ((tag & 7) === 4) {
         if (open.pop() !== tag - 1) this.broken = true;

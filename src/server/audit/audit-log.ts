@@ -146,7 +146,10 @@ function keepAnswer(call: ServerCall): KeptAnswer {
   return kept;
 }
 
-/** Of a long answer: the header, which is under 128 bytes, and field 2 if it is `succeeded` or `deleted`. */
+/**
+ * The leading fields of a long answer: the header, which is under 128 bytes, and field 2 if it is
+ * `succeeded` or `deleted`.
+ */
 function leadingFields(part: Uint8Array): Uint8Array {
   const secondVarintTag = 0x10;
   let end = 2 + part[1]!;

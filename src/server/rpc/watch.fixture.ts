@@ -34,7 +34,7 @@ class FakeCall {
   #sent: Uint8Array[] = [];
 
   send(message: Uint8Array): boolean {
-    // As io/grpc does: a message is borrowed until `send` returns.
+    // As in io/grpc: a message is borrowed until `send` returns.
     this.#sent.push(ownBytes(message));
     if (!this.reading) this.bufferedBytes += message.length;
     return this.bufferedBytes <= this.markBytes;

@@ -10,7 +10,7 @@ const piecesOf = (body: PiecedWriter): ByteWriter[] =>
 const bytesOf = (body: PiecedWriter): Uint8Array =>
   concatBytes(piecesOf(body).map(({ buffer, start, at }) => buffer.subarray(start, at)));
 
-/** As many bytes of one value, written some kilobytes at a time. */
+/** `count` bytes of one value, written some kilobytes at a time. */
 function written(count: number, value: number): PiecedWriter {
   const body = new PiecedWriter();
   const part = new Uint8Array(7001).fill(value);

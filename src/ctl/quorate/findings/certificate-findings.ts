@@ -6,7 +6,7 @@ import type { Finding } from "./finding.ts";
 
 const dayMs = 86_400_000;
 
-/** Of the certificate that an https URL shows. */
+/** Findings for the certificate that an https URL shows. */
 export async function servedCertificateFindings(
   url: string,
   patienceMs: number,
@@ -18,7 +18,7 @@ export async function servedCertificateFindings(
   return [{ severity: "note", what, advice: "run the doctor on a member's machine" }];
 }
 
-/** Of a file of --cert or --cacert. A bundle of authorities is good until its last one ends. */
+/** Findings for a file of --cert or --cacert. A bundle of authorities is good until its last one ends. */
 export function fileCertificateFindings(path: string, kind: "chain" | "authorities"): Finding[] {
   if (path === "") return [];
   const blocks = readFileSync(path, "utf8").match(

@@ -14,7 +14,7 @@ import { memberFindings } from "../findings/member-findings.ts";
 import { nameOf, type SeenMember, seenMembers } from "../members.ts";
 import { shownText } from "../shown.ts";
 
-/** As Nagios and its successors read them. */
+/** The exit codes that Nagios and its successors expect. */
 const exitCodes = { critical: 2, warning: 1, note: 0 } as const;
 
 export const doctor = (call: Call): Promise<number | void> =>

@@ -161,7 +161,7 @@ export class Pager {
     throw this.damaged(id, `page ${id}: the file ends after ${got} of ${length} bytes`);
   }
 
-  /** As the file's `readInto`, but a sector that the disk cannot read is told as damage. */
+  /** Like the file's `readInto`, but a sector that the disk cannot read is reported as damage. */
   read(target: Uint8Array, start: number, length: number, position: number): number {
     try {
       return this.file.readInto(target, start, length, position);
@@ -239,7 +239,7 @@ export class Pager {
     return true;
   }
 
-  /** As `corrupt`, and tells `onDamage` where the file is guarded by checksums. */
+  /** Like `corrupt`, and calls `onDamage` where the file is guarded by checksums. */
   damaged(id: number, what: string): CorruptFileError {
     const error = this.corrupt(id, what);
     if (this.#sums !== undefined) this.#onDamage?.(error);

@@ -29,7 +29,7 @@ const der = (tag: number, ...parts: readonly Uint8Array[]): Uint8Array => {
 
 type Attribute = readonly [id: string, value: string, tag?: number];
 
-/** As much of a certificate as names are read from; each part of its subject may have several values. */
+/** The part of a certificate that names are read from; each part of its subject may have several values. */
 function certificateOf(...parts: readonly (readonly Attribute[])[]): Uint8Array {
   const sets = parts.map((attributes) => {
     const values = attributes.map(([id, value, tag = 0x0c]) => {

@@ -33,7 +33,7 @@ for (const [at, field] of staticFields.entries()) {
 /** What RFC 9113 §6.5.2 gives both sides until SETTINGS say otherwise. */
 export const defaultTableBytes = 4096;
 
-// As many fields as fit at 32 bytes each.
+// The most fields that fit, at 32 bytes each.
 const slots = defaultTableBytes >>> 5;
 const emptyRing: readonly undefined[] = Array.from({ length: slots }, () => undefined);
 
