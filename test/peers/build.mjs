@@ -18,6 +18,7 @@ const buildMinutesMax = 15;
 const modules = [
   { name: "peers", directory: "test/peers", packages: ["tool", "./..."] },
   { name: "benchmark", directory: "test/peers/benchmark", packages: ["tool"] },
+  { name: "versitygw", directory: "test/peers/versitygw", packages: ["tool"] },
 ];
 /** Go names a program after its folder; etcd's server lives in one called `server`. */
 const renamed = { server: "etcd" };
