@@ -6,3 +6,4 @@ export { encodeBase64 } from "./base64.ts";
 export type { AuthBackend, AuthBucket, AuthInfo, AuthLog, TokenProvider } from "./ports.ts";
 export { SimpleTokens, tokenIndex, tokenPrefix } from "./simple-tokens.ts";
 export { AuthStore, type StoredPassword } from "./store.ts";
+export { AuthRecords } from "./records.ts";

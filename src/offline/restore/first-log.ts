@@ -40,7 +40,8 @@ export async function writeFirstLog(options: FirstLogOptions): Promise<void> {
   await settled((done) => snapshotter.saveSnap({ data, metadata }, done));
 
   const ids = encodeMetadata(makeMetadata({ nodeID: local.id, clusterID: clusterId }));
-  const wal = createWal({ disk, clock, directory: walDirectory }, ids);
+  // The log is closed at once, so zeros ahead of it would speed nothing up.
+  const wal = createWal({ disk, clock, directory: walDirectory, zeroAheadBytes: 0 }, ids);
   const hardState = { term: firstTerm, vote: members[0]!.id, commit: index };
   const saved = [
     settled((done) => wal.save(hardState, members.map(entryOf), done)),

@@ -67,6 +67,15 @@ export async function restoreSnapshot(options: RestoreOptions): Promise<void> {
   log.info("restored snapshot", fields);
 }
 
+/** Throws as `restoreSnapshot` would about the flags and the directories, before there is a snapshot. */
+export async function checkRestore(
+  options: FounderOptions & Pick<RestoreOptions, "disk" | "dataDirectory" | "walDirectory">,
+): Promise<void> {
+  const { disk, dataDirectory, walDirectory = `${dataDirectory}/member/wal` } = options;
+  await foundersOf(options);
+  new Staging({ disk, dataDirectory, walDirectory }).discard();
+}
+
 async function restoreInto(
   { snapDirectory, walDirectory }: Staging,
   options: RestoreOptions,

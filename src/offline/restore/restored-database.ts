@@ -1,11 +1,12 @@
 // Rewrites a database's cluster records, so that a new cluster can start from it.
-import { emptyBytes, ownBytes } from "../../base/index.ts";
+import { emptyBytes } from "../../base/index.ts";
 import { ClusterRecords } from "../../core/apply/index.ts";
-import { mainOfKey, revisionKey, setScheduledCompaction } from "../../core/mvcc/index.ts";
+import { revisionKey, setScheduledCompaction } from "../../core/mvcc/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
 import type { InitialMembers } from "../../server/member/start/index.ts";
-import { openBackend, openDatabase } from "../database-file.ts";
+import { clearBucket, newestRevision } from "../buckets.ts";
+import { openBackend } from "../database-file.ts";
 import { commitAll } from "../settled.ts";
 import { firstTerm } from "./first-log.ts";
 
@@ -25,7 +26,7 @@ export async function foundCluster(options: FoundingOptions): Promise<void> {
   const backend = await openBackend({ disk, path, onlyGrows: true });
   try {
     log.info("Trimming membership information from the backend...");
-    for (const bucket of ["members", "members_removed"] as const) clear(backend, bucket);
+    for (const bucket of ["members", "members_removed"] as const) clearBucket(backend, bucket);
     if (revisionBump > 0) bump(backend, newest, revisionBump, log);
     const records = new ClusterRecords(backend);
     for (const member of founders.members) records.saveMember(member);
@@ -33,25 +34,6 @@ export async function foundCluster(options: FoundingOptions): Promise<void> {
     await commitAll(backend);
   } finally {
     backend.close();
-  }
-}
-
-function clear(backend: FileBackend, bucket: "members" | "members_removed"): void {
-  const keys: Uint8Array[] = [];
-  backend.visit(bucket, emptyBytes, undefined, (key) => keys.push(ownBytes(key)) > 0);
-  for (const key of keys) backend.delete(bucket, key);
-}
-
-async function newestRevision(disk: Disk, path: string): Promise<number> {
-  const database = await openDatabase({ disk, path, readOnly: true });
-  try {
-    const { view } = database;
-    const records = view.bucket("key");
-    if (records === undefined) return 0;
-    const cursor = view.cursor(records);
-    return cursor.last() ? mainOfKey(cursor.key) : 0;
-  } finally {
-    database.close();
   }
 }
 
