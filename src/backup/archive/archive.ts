@@ -1,0 +1,123 @@
+// A store of backups, read and written through envelopes.
+import type { Host } from "../../io/host/index.ts";
+import { type ObjectStore, retrying, type RetryPolicy } from "../store/object-store.ts";
+import { forAll } from "../waiting.ts";
+import { type Batch, batchesOf, type Mark } from "./batch.ts";
+import { DamageError, sealer, unseal } from "./envelope.ts";
+import { type Changes, changesName, type Snapshot, snapshotName } from "./names.ts";
+import { type Stored, type Timeline, timelinesOf } from "./timeline.ts";
+
+/** After so many bytes of hashing or encryption, other work gets its turn. */
+const sliceBytes = 128 * 1024;
+export const parallelRequests = 8;
+
+export class Archive {
+  readonly #store: ObjectStore;
+  readonly #keys: readonly Uint8Array[];
+  readonly #host: Pick<Host, "clock" | "random">;
+  /** The neighbours of a merged batch are usually asked for next. */
+  #lastMerged: { changes: Changes; content: Buffer } | undefined;
+
+  /** The first key encrypts, and every key decrypts. Without keys, objects are stored in plain. */
+  constructor(
+    store: ObjectStore,
+    keys: readonly Uint8Array[],
+    host: Pick<Host, "clock" | "random">,
+  ) {
+    this.#store = store;
+    this.#keys = keys;
+    this.#host = host;
+  }
+
+  get location(): string {
+    return this.#store.location;
+  }
+
+  get isEncrypted(): boolean {
+    return this.#keys.length > 0;
+  }
+
+  retrying(policy: Omit<RetryPolicy, "clock">): Archive {
+    return new Archive(
+      retrying(this.#store, { ...policy, clock: this.#host.clock }),
+      this.#keys,
+      this.#host,
+    );
+  }
+
+  async timelines(): Promise<Timeline[]> {
+    return timelinesOf(await this.#store.list());
+  }
+
+  async timeline(id: string): Promise<Timeline | undefined> {
+    return (await this.timelines()).find((timeline) => timeline.id === id);
+  }
+
+  /** Returns the length of the content. */
+  async write(
+    name: string,
+    content: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  ): Promise<number> {
+    const { clock, random } = this.#host;
+    const seal = sealer(name, this.#keys[0], random);
+    const pieces = [seal.head];
+    let [bytes, sliceEnd] = [0, sliceBytes];
+    for await (const piece of content) {
+      pieces.push(seal.update(piece));
+      bytes += piece.length;
+      if (bytes < sliceEnd) continue;
+      sliceEnd = bytes + sliceBytes;
+      await new Promise<void>((resolve) => clock.later(resolve));
+    }
+    pieces.push(seal.end());
+    await this.#store.put(name, bytes < sliceBytes ? [Buffer.concat(pieces)] : pieces);
+    return bytes;
+  }
+
+  /** Undefined when the object is gone. @throws DamageError, KeyError */
+  async find(name: string): Promise<Buffer | undefined> {
+    const stored = await this.#store.get(name);
+    return stored && unseal(name, stored, this.#keys);
+  }
+
+  async read(name: string): Promise<Buffer> {
+    const content = await this.find(name);
+    if (content === undefined) throw new DamageError(`${name} is missing`);
+    return content;
+  }
+
+  async readMark(snapshot: Snapshot): Promise<Mark> {
+    return JSON.parse((await this.read(snapshotName(snapshot))).toString()) as Mark;
+  }
+
+  /** Also finds batches that their writer has merged into a larger object since the listing. */
+  async readBatches(changes: Changes): Promise<Batch[]> {
+    const content = (await this.find(changesName(changes))) ?? (await this.#readMerged(changes));
+    return [...batchesOf(content)].filter(
+      ({ head }) => head.sequence >= changes.first && head.sequence <= changes.last,
+    );
+  }
+
+  remove(name: string): Promise<void> {
+    return this.#store.remove(name);
+  }
+
+  /** Snapshots go first, so that an interrupted removal leaves none that looks whole and is not. */
+  async removeAll(objects: readonly Stored[]): Promise<void> {
+    const isMark = ({ kind, ending }: Stored): boolean => kind === "snapshot" && ending === "";
+    for (const group of [objects.filter(isMark), objects.filter((object) => !isMark(object))]) {
+      await forAll(group, parallelRequests, ({ name }) => this.remove(name));
+    }
+  }
+
+  async #readMerged(wanted: Changes): Promise<Buffer> {
+    const covers = ({ run, first, last }: Changes): boolean =>
+      run.id === wanted.run.id && first <= wanted.first && last >= wanted.last;
+    if (this.#lastMerged !== undefined && covers(this.#lastMerged.changes))
+      return this.#lastMerged.content;
+    const changes = (await this.timeline(wanted.run.timeline))?.changes.find(covers) ?? wanted;
+    const content = await this.read(changesName(changes));
+    this.#lastMerged = { changes, content };
+    return content;
+  }
+}

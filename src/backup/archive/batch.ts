@@ -1,0 +1,101 @@
+// A batch: what happened in a cluster between two uploads. An object of changes is one or more batches.
+//
+//   batch:  length of the head (4)  length of the events (4)  head as JSON  events
+//   event:  length (4)  time of arrival in ms (6)  mvccpb.Event
+import type { KeyValueHash } from "../../core/mvcc/index.ts";
+import type { AuthImage } from "./auth-image.ts";
+
+/** Which cluster an object is from, and how far that cluster had come. */
+export interface Mark {
+  /** In hex. */
+  readonly clusterId: string;
+  readonly term: number;
+  readonly revision: number;
+  /** The version of users and roles that the backup holds at this point. */
+  readonly authVersion: number;
+  /** What the cluster answered to HashKV, for this revision or an earlier one. */
+  readonly hash?: KeyValueHash | undefined;
+}
+
+/** Changes that a watch does not report. They take effect at the end of their batch. */
+export interface Facts {
+  /** Granted TTL in seconds, by lease id in hex; 0 for a lease that has ended. */
+  readonly leases: Record<string, number>;
+  auth?: AuthImage | undefined;
+  compacted?: number;
+  hash?: KeyValueHash | undefined;
+}
+
+export interface BatchHead extends Mark, Readonly<Facts> {
+  readonly sequence: number;
+  readonly timeMs: number;
+}
+
+export interface Batch {
+  readonly head: BatchHead;
+  /** Whole revisions, without a gap, up to `head.revision`. */
+  readonly events: Buffer;
+}
+
+const eventHeadBytes = 10;
+const chunkBytes = 64 * 1024;
+
+/** Collects the events of one batch after the other. */
+export class BatchWriter {
+  /** Of the events since the last `close`. */
+  bytes = 0;
+  #pieces: Uint8Array[] = [];
+  #chunk = Buffer.alloc(0);
+  #used = 0;
+
+  add(event: Uint8Array, timeMs: number): void {
+    const bytes = eventHeadBytes + event.length;
+    if (this.#used + bytes > this.#chunk.length) {
+      this.#cut();
+      this.#chunk = Buffer.allocUnsafe(Math.max(chunkBytes, bytes));
+    }
+    this.#chunk.writeUInt32BE(event.length, this.#used);
+    this.#chunk.writeUIntBE(timeMs, this.#used + 4, 6);
+    this.#chunk.set(event, this.#used + eventHeadBytes);
+    this.#used += bytes;
+    this.bytes += bytes;
+  }
+
+  /** Returns the encoded batch, and begins the next. */
+  close(head: BatchHead): Uint8Array[] {
+    this.#cut();
+    const json = Buffer.from(JSON.stringify(head));
+    const lengths = Buffer.alloc(8);
+    lengths.writeUInt32BE(json.length, 0);
+    lengths.writeUInt32BE(this.bytes, 4);
+    this.bytes = 0;
+    return [Buffer.concat([lengths, json]), ...this.#pieces.splice(0)];
+  }
+
+  #cut(): void {
+    if (this.#used > 0) this.#pieces.push(this.#chunk.subarray(0, this.#used));
+    this.#chunk = this.#chunk.subarray(this.#used);
+    this.#used = 0;
+  }
+}
+
+export function* batchesOf(content: Buffer): Generator<Batch, void> {
+  for (let at = 0; at < content.length;) {
+    const start = at + 8 + content.readUInt32BE(at);
+    const end = start + content.readUInt32BE(at + 4);
+    const head = JSON.parse(content.toString("utf8", at + 8, start)) as BatchHead;
+    yield { head, events: content.subarray(start, end) };
+    at = end;
+  }
+}
+
+export function* eventsOf({ events }: Batch): Generator<{ event: Buffer; timeMs: number }, void> {
+  for (let at = 0; at < events.length;) {
+    const end = at + eventHeadBytes + events.readUInt32BE(at);
+    yield {
+      event: events.subarray(at + eventHeadBytes, end),
+      timeMs: events.readUIntBE(at + 4, 6),
+    };
+    at = end;
+  }
+}

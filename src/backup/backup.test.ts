@@ -1,0 +1,184 @@
+// The parts of a backup that need neither a cluster nor a real store.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ClusterRecords } from "../core/apply/index.ts";
+import { MemoryBackend } from "../core/mvcc/index.ts";
+import { encodeEvent, encodeKeyValue, makeEvent, makeKeyValue } from "../core/proto/index.ts";
+import { nodeHost } from "../io/host/node/index.ts";
+import { Archive } from "./archive/archive.ts";
+import { batchesOf, BatchWriter } from "./archive/batch.ts";
+import { DamageError, KeyError, parseKeys, sealer, unseal } from "./archive/envelope.ts";
+import { changesName, partNames, type Run, snapshotName } from "./archive/names.ts";
+import { expiredOnDemand, expiredScheduled } from "./archive/retention.ts";
+import { stepsOf, type Timeline, timelinesOf } from "./archive/timeline.ts";
+import { parseSchedule } from "./record/schedule.ts";
+import { planRestore } from "./restore/plan.ts";
+import { Replay } from "./restore/replay.ts";
+import type { ObjectStore } from "./store/object-store.ts";
+
+const [oldKey, newKey] = parseKeys(["AB".repeat(32), `${"A".repeat(43)}=`], "keys") as [
+  Buffer,
+  Buffer,
+];
+
+function sealed(key: Uint8Array | undefined): Buffer {
+  const seal = sealer("name", key, nodeHost.random);
+  return Buffer.concat([seal.head, seal.update(Buffer.from("content")), seal.end()]);
+}
+
+test("an object with a changed byte, a missing end or another name is refused", () => {
+  const isRefusal = (error: unknown): boolean =>
+    error instanceof DamageError || error instanceof KeyError;
+  for (const keys of [[], [oldKey]]) {
+    const bytes = sealed(keys[0]);
+    assert.equal(unseal("name", bytes, keys).toString(), "content");
+    assert.throws(() => unseal("other", bytes, keys), DamageError);
+    for (const [at, byte] of bytes.entries()) {
+      assert.throws(() => unseal("name", bytes.with(at, byte ^ 1), keys), isRefusal);
+      assert.throws(() => unseal("name", bytes.subarray(0, at), keys), DamageError);
+    }
+  }
+});
+
+test("every key of the file decrypts, and a key that does not fit is named as the cause", () => {
+  assert.equal(unseal("name", sealed(oldKey), [newKey, oldKey]).toString(), "content");
+  assert.throws(() => unseal("name", sealed(oldKey), [newKey]), /not in the key file/);
+  assert.throws(() => unseal("name", sealed(oldKey), []), /is encrypted: name/);
+  assert.throws(() => unseal("name", sealed(undefined), [oldKey]), /is not encrypted/);
+});
+
+test("schedules are cron in UTC, or periods", () => {
+  const nowMs = Date.parse("2026-03-04T12:00:00Z");
+  const due = {
+    "0 */12 * * *": "05T00:00",
+    " @Daily": "05T00:00",
+    "30 2 * * SUN": "08T02:30",
+    "@every 90m": "04T13:30",
+  };
+  for (const [text, time] of Object.entries(due))
+    assert.equal(parseSchedule(text, nowMs)?.(nowMs), Date.parse(`2026-03-${time}Z`), text);
+  for (const text of ["", "61 * * * *", "0 0 30 2 *", "@every 0s", "2030-01-01T00:00:00"])
+    assert.equal(parseSchedule(text, nowMs), undefined, text);
+});
+
+// In these timelines, batch N holds revision N + 1 and is written in second N + 1.
+const runOf = (id: string, parent = "0", sequence = 0): Run => ({
+  timeline: "20260101T000000Z-abcdef",
+  id,
+  parent,
+  sequence,
+  revision: sequence,
+});
+const changesOf = (run: Run, first: number, last = first) => ({
+  run,
+  first,
+  last,
+  revision: last + 1,
+  timeMs: (last + 1) * 1000,
+});
+const changes = (run: Run, first: number, last = first): string =>
+  changesName(changesOf(run, first, last));
+
+function snapshot(run: Run, revision: number, period: number): string[] {
+  const made = { run, revision, period, sequence: revision, timeMs: revision * 1000 + 1, parts: 1 };
+  return [snapshotName(made), ...partNames(made)];
+}
+
+const timelineOf = (...names: (string | string[])[]): Timeline =>
+  timelinesOf(names.flat().map((name) => ({ name, bytes: 1 })))[0]!;
+const namesOf = (objects: Timeline["objects"]): Set<string> =>
+  new Set(objects.map(({ name }) => name));
+const [a, b] = [runOf("a"), runOf("b", "a", 2)];
+
+test("a restore leaves the old writer's run where the new writer took over", () => {
+  const timeline = timelineOf(
+    snapshot(a, 0, 1),
+    changes(a, 0, 3),
+    changes(a, 1),
+    snapshot(a, 3, 2),
+    changes(b, 2, 5),
+  );
+  const steps = stepsOf(planRestore([timeline], {}).spans[0]!);
+  assert.deepEqual(
+    steps.map(({ changes: { run }, from, to }) => [run.id, from, to]),
+    [
+      ["a", 0, 1],
+      ["b", 2, 5],
+    ],
+  );
+  assert.deepEqual(
+    expiredScheduled(timeline, { count: 1, nowMs: 7000 }),
+    [],
+    "b needs the older snapshot",
+  );
+});
+
+test("retention counts periods, and keeps snapshots on demand apart", () => {
+  const expired = [...snapshot(a, 0, 1), changes(a, 0, 1)];
+  const kept = [
+    snapshot(a, 2, 2),
+    changes(a, 2, 6),
+    snapshot(a, 4, 3),
+    snapshot(a, 5, 3),
+    snapshot(a, 6, 4)[1]!,
+  ];
+  const saved = [snapshot(runOf("c"), 1, 0), snapshot(runOf("d"), 7, 0)];
+  const timeline = timelineOf(expired, ...kept, ...saved, "notes.txt");
+  assert.deepEqual(
+    namesOf(expiredScheduled(timeline, { count: 2, nowMs: 7000 })),
+    new Set(expired),
+  );
+  assert.deepEqual(expiredScheduled(timeline, { count: 0, nowMs: 7000 }), []);
+  assert.deepEqual(namesOf(expiredOnDemand(timeline, 1)), new Set(saved[0]));
+});
+
+function batch(sequence: number, lease = 0n, leases: Record<string, number> = {}): Buffer {
+  const [writer, revision] = [new BatchWriter(), sequence + 1];
+  const kv = encodeKeyValue(
+    makeKeyValue({ key: Uint8Array.of(revision), modRevision: revision, lease }),
+  );
+  writer.add(encodeEvent(makeEvent({ kv })), 0);
+  return Buffer.concat(
+    writer.close({
+      clusterId: "1",
+      term: 1,
+      authVersion: 2,
+      timeMs: 0,
+      sequence,
+      revision,
+      leases,
+    }),
+  );
+}
+
+test("a key's lease gets a TTL that was recorded after the restored moment", () => {
+  const batches = [
+    ...batchesOf(Buffer.concat([batch(1, 1n), batch(2, 2n), batch(3, 0n, { 1: 900, 2: 0, 3: 5 })])),
+  ];
+  const leasesAt = (revision: number): string[] => {
+    const backend = new MemoryBackend();
+    const replay = new Replay(backend, { revision: 1, timeMs: 0 }, { revision });
+    for (const each of batches) replay.apply(each);
+    return new ClusterRecords(backend).leases().map(({ id, ttl }) => `${id}: ${ttl}`);
+  };
+  assert.deepEqual(leasesAt(3), ["1: 900", "2: 60"]);
+  assert.deepEqual(leasesAt(4), ["1: 900", "3: 5"]);
+});
+
+test("a batch is found after its writer has merged it", async () => {
+  const objects = new Map<string, Uint8Array>();
+  const store: ObjectStore = {
+    location: "memory",
+    put: async (name, pieces) => void objects.set(name, Buffer.concat(pieces)),
+    get: async (name) => objects.get(name),
+    list: async () => [...objects.keys()].map((name) => ({ name, bytes: 1 })),
+    remove: async (name) => void objects.delete(name),
+  };
+  const archive = new Archive(store, [], nodeHost);
+  await archive.write(changes(a, 0, 2), [batch(0), batch(1), batch(2)]);
+  assert.deepEqual(
+    (await archive.readBatches(changesOf(a, 1))).map(({ head }) => head.sequence),
+    [1],
+  );
+  await assert.rejects(archive.readBatches(changesOf(a, 3)), /changes-3-3-.* is missing/);
+});

@@ -1,0 +1,65 @@
+// backup/flags: the settings of a backup as a table. `quorate backup` takes these names as they are, and a
+// member takes them with the prefix `quorate-backup-`. This door loads nothing else.
+
+export interface BackupFlag {
+  readonly name: string;
+  readonly kind: "string" | "bool";
+  readonly initial: string;
+  readonly usage: string;
+}
+
+/** Returns the value of a flag of this table as text. */
+export type FlagText = (name: string) => string;
+
+const text = (name: string, usage: string, initial = ""): BackupFlag => ({
+  name,
+  kind: "string",
+  initial,
+  usage,
+});
+const bool = (name: string, usage: string): BackupFlag => ({
+  name,
+  kind: "bool",
+  initial: "false",
+  usage,
+});
+
+/** Where backups are kept. */
+export const placeFlags: readonly BackupFlag[] = [
+  text("dir", "Folder that holds the backups."),
+  bool("s3", "Keep backups in an S3-compatible store; a bucket implies it."),
+  text("s3-endpoint", "Host or URL of the store, such as s3.eu-west-1.amazonaws.com."),
+  text("s3-bucket", "Bucket that holds the backups; it must exist."),
+  text("s3-folder", "Folder in the bucket."),
+  text("s3-region", "Region of the bucket.", "us-east-1"),
+  text("s3-bucket-lookup-type", "How the bucket is addressed: auto, dns or path.", "auto"),
+  text("s3-access-key", "Access key; AWS_ACCESS_KEY_ID by default."),
+  text("s3-secret-key", "Secret key; AWS_SECRET_ACCESS_KEY by default."),
+  text("s3-session-token", "Session token; AWS_SESSION_TOKEN by default."),
+  text("s3-credentials-file", "AWS credentials file; it is read for every request."),
+  text("s3-endpoint-ca", "File with the certificate authority of the store."),
+  bool("s3-skip-ssl-verify", "Do not verify the certificate of the store."),
+  bool("s3-insecure", "Use HTTP for an endpoint that names no scheme."),
+  text("s3-timeout", "How long a request to the store may make no progress.", "30s"),
+  text("encryption-key-file", "File with keys of 32 bytes, one a line; the first encrypts."),
+  text("scratch-dir", "Folder with room for one copy of the database."),
+];
+
+export const retentionFlag = text(
+  "snapshot-retention",
+  "How many snapshots are kept; 0 keeps all.",
+  "5",
+);
+
+/** When backups are written, and how long they are kept. */
+export const policyFlags: readonly BackupFlag[] = [
+  text(
+    "snapshot-schedule-cron",
+    "When snapshots are taken: cron in UTC, or @every 6h.",
+    "0 */12 * * *",
+  ),
+  retentionFlag,
+  text("interval", "How often changes are uploaded.", "500ms"),
+];
+
+export const memberFlagPrefix = "quorate-backup-";

@@ -1,0 +1,18 @@
+// backup: snapshots of any etcd and all changes between them, kept in a folder or an S3-compatible store.
+// A restore gives exactly the keys of the chosen revision, or fails and names the cause. Writers need
+// no lock, and may be killed at any moment. docs/adr/0025-backups.md explains the design.
+export { Archive } from "./archive/archive.ts";
+export { onDemand, pointText, snapshotName, timeText } from "./archive/names.ts";
+export type { Timeline } from "./archive/timeline.ts";
+export type { BackupOptions, Policy } from "./record/context.ts";
+export { Recorder } from "./record/recorder.ts";
+export { saveSnapshot } from "./record/save.ts";
+export { Source } from "./record/source.ts";
+export { addBackupMetrics, BackupStatus } from "./record/status.ts";
+export { type Moment, planRestore, usableTimelines } from "./restore/plan.ts";
+export type { RestoreContext } from "./restore/rebuild.ts";
+export { type NewMember, restoreCluster } from "./restore/restore.ts";
+export { findDamage, verifyBackup } from "./restore/verify.ts";
+export { openPlace, readPolicy, readRetention, type Settings } from "./settings.ts";
+export { TransientError } from "./store/object-store.ts";
+export { sleep } from "./waiting.ts";

@@ -1,0 +1,53 @@
+// What the parts of a running backup are given.
+import type { Wire } from "../../client/wire/index.ts";
+import type { Backend } from "../../core/mvcc/index.ts";
+import type { Host, Log } from "../../io/host/index.ts";
+import type { Archive } from "../archive/archive.ts";
+import type { Scratch } from "../scratch.ts";
+import type { Schedule } from "./schedule.ts";
+import type { Source } from "./source.ts";
+import type { BackupStatus } from "./status.ts";
+
+export interface Policy {
+  readonly schedule: Schedule;
+  /** 0 keeps everything. */
+  readonly retention: number;
+  readonly intervalMs: number;
+}
+
+export const defaultSizes = {
+  /** A snapshot is uploaded in parts of this size. */
+  partBytes: 8 << 20,
+  /** A batch of this size is uploaded at once, and the watch waits meanwhile. */
+  batchBytesMax: 8 << 20,
+  /** So many small objects of changes are replaced by one. */
+  mergedBatchesMax: 256,
+  /** So many bytes of changes, or the size of the last snapshot if that is more, cause an extra snapshot. */
+  replayBytesMax: 1 << 30,
+};
+
+export interface BackupOptions {
+  readonly host: Host;
+  readonly log: Log;
+  readonly archive: Archive;
+  readonly status: BackupStatus;
+  /** The path of the scratch folder, without its number. */
+  readonly scratchStem: string;
+  /** Returns a new connection to the cluster; the backup closes it. */
+  readonly connect: () => Wire;
+  /** Of one short call to the cluster. */
+  readonly timeoutMs: number;
+  /** Inside a member: its database, which gives users and roles without a snapshot. */
+  readonly localBackend?: () => Backend;
+  /** Inside a member: how long bulk work pauses after each slice, so that clients go first. */
+  readonly pauseMs?: () => number;
+  /** Tests use small ones. */
+  readonly sizes?: typeof defaultSizes;
+}
+
+/** The options, with a connection to one member. */
+export interface Context extends BackupOptions {
+  readonly source: Source;
+  readonly scratch: Scratch;
+  readonly sizes: typeof defaultSizes;
+}

@@ -1,0 +1,117 @@
+// A continuous backup: one session after the other, until it is stopped.
+import { setMaxListeners } from "node:events";
+import type { Archive } from "../archive/archive.ts";
+import { noParent } from "../archive/names.ts";
+import { Scratch } from "../scratch.ts";
+import { backoffMs, sleep } from "../waiting.ts";
+import { type BackupOptions, defaultSizes, type Policy } from "./context.ts";
+import { Journal } from "./journal.ts";
+import { type Beginning, findBeginning } from "./lineage.ts";
+import { reportFailure, Session } from "./session.ts";
+import { Source } from "./source.ts";
+
+export class Recorder {
+  readonly #options: BackupOptions;
+  readonly #policy: Policy;
+  /** No further session begins. */
+  readonly #stopping = new AbortController();
+  /** No further request goes to the store. */
+  readonly #stopped = new AbortController();
+  #sessionEnd = new AbortController();
+  #session: Session | undefined;
+  readonly #running: Promise<void>;
+
+  /** Starts at once. Failures are logged, counted and retried without end. */
+  constructor(options: BackupOptions, policy: Policy) {
+    this.#options = options;
+    this.#policy = policy;
+    options.status.isActive = true;
+    this.#running = this.#run();
+  }
+
+  /** Stores what the cluster has acknowledged, as far as that is possible in `graceMs`, and ends. */
+  async stop(graceMs: number): Promise<void> {
+    const { host, status } = this.#options;
+    const halfGrace = (): Promise<void> => sleep(host.clock, graceMs / 2, this.#stopped.signal);
+    this.#stopping.abort();
+    await Promise.race([this.#session?.drain().catch(() => {}), halfGrace()]);
+    this.#sessionEnd.abort();
+    await Promise.race([this.#running, halfGrace()]);
+    this.#stopped.abort();
+    status.isActive = false;
+  }
+
+  async #run(): Promise<void> {
+    const { host, status } = this.#options;
+    const { signal } = this.#stopping;
+    for (let failures = 0; !signal.aborted;) {
+      const { safeUntilMs } = status;
+      await this.#runSession().catch((error: unknown) => {
+        if (!signal.aborted) reportFailure(this.#options, error);
+      });
+      failures = status.safeUntilMs === safeUntilMs ? failures + 1 : 0;
+      await sleep(host.clock, backoffMs(failures), signal);
+    }
+  }
+
+  async #runSession(): Promise<void> {
+    const options = this.#options;
+    using scratch = new Scratch(options.host.disk, options.scratchStem);
+    const wire = options.connect();
+    const end = (this.#sessionEnd = new AbortController());
+    end.signal.addEventListener("abort", () => wire.close());
+    try {
+      const source = await Source.open(wire, options.timeoutMs);
+      const context = {
+        sizes: defaultSizes,
+        ...options,
+        source,
+        scratch,
+        archive: this.#archiveUntil(end.signal),
+      };
+      const beginning = await findBeginning(context);
+      end.signal.throwIfAborted();
+      this.#announce(beginning, source);
+      // Changes that were received are still stored after the connection has ended.
+      const journal = new Journal(
+        { ...context, archive: this.#archiveUntil(this.#stopped.signal) },
+        beginning,
+      );
+      this.#session = new Session(context, this.#policy, { journal, base: beginning.base }, end);
+      await this.#session.run();
+      end.signal.throwIfAborted();
+    } finally {
+      this.#session = undefined;
+      end.abort();
+    }
+  }
+
+  #archiveUntil(signal: AbortSignal): Archive {
+    setMaxListeners(0, signal);
+    const shouldRetry = (error: unknown): boolean => {
+      if (!signal.aborted) reportFailure(this.#options, error);
+      return true;
+    };
+    return this.#options.archive.retrying({ signal, shouldRetry });
+  }
+
+  #announce({ run, gapAfter }: Beginning, { endpoint }: Source): void {
+    const { log, status, archive } = this.#options;
+    const fields = {
+      location: archive.location,
+      timeline: run.timeline,
+      revision: run.revision,
+      endpoint,
+    };
+    log.info(
+      run.parent === noParent ? "backup begins with a snapshot" : "backup continues",
+      fields,
+    );
+    if (gapAfter === undefined) return;
+    status.gaps++;
+    log.warn("backup has a gap: the cluster no longer has the last stored revision", {
+      "after-revision": gapAfter,
+      "before-revision": run.revision,
+    });
+  }
+}

@@ -1,0 +1,123 @@
+// Taking a snapshot and uploading it in parts. A note beside the local copy lets the next process finish an
+// interrupted upload.
+import { humanSize } from "../../base/index.ts";
+import {
+  type DiskFile,
+  existsOn,
+  readWholeFile,
+  unlinkIfThere,
+  writeWholeFile,
+} from "../../io/host/index.ts";
+import type { Mark } from "../archive/batch.ts";
+import { partNames, type Run, type Snapshot, snapshotName } from "../archive/names.ts";
+import { forAll } from "../waiting.ts";
+import type { Context } from "./context.ts";
+import { discard, download, giveWay } from "./download.ts";
+
+const pieceBytes = 128 * 1024;
+const parallelParts = 2;
+
+export interface Upload {
+  readonly snapshot: Snapshot;
+  readonly mark: Mark;
+  readonly bytes: number;
+  readonly partBytes: number;
+}
+
+const copyPath = ({ scratch }: Context): string => `${scratch.folder}/snapshot.db`;
+const notePath = ({ scratch }: Context): string => `${scratch.folder}/upload.json`;
+
+/** Copies the database into the scratch folder. */
+export async function prepareUpload(
+  context: Context,
+  { run, sequence, periodOf }: { run: Run; sequence: number; periodOf: (timeMs: number) => number },
+): Promise<Upload> {
+  const { source, host, scratch } = context;
+  const { partBytes } = context.sizes;
+  await forget(context);
+  const position = await source.position();
+  const { revision, timeMs, bytes, auth } = await download(context, copyPath(context));
+  const parts = Math.ceil(bytes / partBytes);
+  const snapshot = { run, sequence, revision, timeMs, period: periodOf(timeMs), parts };
+  const mark = {
+    ...position,
+    revision,
+    authVersion: auth.version,
+    hash: await source.hash(revision),
+  };
+  const upload = { snapshot, mark, bytes, partBytes };
+  writeWholeFile(host.disk, `${notePath(context)}.new`, Buffer.from(JSON.stringify(upload)));
+  host.disk.rename(`${notePath(context)}.new`, notePath(context));
+  host.disk.syncDirectoryNow(scratch.folder);
+  return upload;
+}
+
+/** Uploads the parts that are not `stored` yet, and then the mark that makes the snapshot count. */
+export async function finishUpload(
+  context: Context,
+  { snapshot, mark, bytes, partBytes }: Upload,
+  stored: ReadonlySet<string> = new Set(),
+): Promise<void> {
+  const { archive, status, host, log } = context;
+  const missing = [...partNames(snapshot).entries()].filter(([, name]) => !stored.has(name));
+  const file = host.disk.open(copyPath(context), { readOnly: true });
+  await forAll(missing, parallelParts, async ([part, name]) => {
+    const range = { start: part * partBytes, end: Math.min(bytes, (part + 1) * partBytes) };
+    const written = await archive.write(name, piecesOf(context, file, range));
+    status.uploadedBytes += written;
+  }).finally(() => file.close());
+  await archive.write(snapshotName(snapshot), [Buffer.from(JSON.stringify(mark))]);
+  await forget(context);
+  log.info("backup stored a snapshot", {
+    revision: snapshot.revision,
+    size: humanSize(bytes),
+    "resumed-parts": snapshot.parts - missing.length,
+  });
+}
+
+/** Finishes the upload that an earlier run left, unless a newer snapshot has made it useless. */
+export async function resumeUpload(context: Context): Promise<void> {
+  const upload = readNote(context);
+  if (upload === undefined) return await forget(context);
+  const { run, timeMs } = upload.snapshot;
+  const timeline = await context.archive.timeline(run.timeline);
+  if (timeline === undefined || timeline.snapshots.some((snapshot) => snapshot.timeMs >= timeMs))
+    return await forget(context);
+  await finishUpload(context, upload, new Set(timeline.objects.map(({ name }) => name)));
+}
+
+/** Undefined when there is no note, or it does not fit the copy. */
+export function readNote(context: Context): Upload | undefined {
+  const { disk } = context.host;
+  try {
+    const upload = JSON.parse(
+      Buffer.from(readWholeFile(disk, notePath(context))).toString(),
+    ) as Upload;
+    return disk.stat(copyPath(context))!.size === upload.bytes ? upload : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The note goes first, and durably: it must never describe another copy. */
+async function forget(context: Context): Promise<void> {
+  const { disk } = context.host;
+  if (!existsOn(disk, notePath(context)) && !existsOn(disk, copyPath(context))) return;
+  unlinkIfThere(disk, notePath(context));
+  disk.syncDirectoryNow(context.scratch.folder);
+  await discard(disk, copyPath(context));
+}
+
+async function* piecesOf(
+  context: Context,
+  file: DiskFile,
+  { start, end }: { start: number; end: number },
+): AsyncGenerator<Uint8Array, void> {
+  for (let at = start; at < end; at += pieceBytes) {
+    const piece = Buffer.allocUnsafe(Math.min(pieceBytes, end - at));
+    if (file.readInto(piece, 0, piece.length, at) < piece.length)
+      throw new Error(`${file.path} was cut short`);
+    yield piece;
+    await giveWay(context);
+  }
+}

@@ -1,0 +1,153 @@
+// What a backup asks of a cluster. All calls go to one member, so that their answers fit together.
+import { type Id64, id64Hex } from "../../base/index.ts";
+import { CallError, methods, type UnaryMethod, type Wire } from "../../client/wire/index.ts";
+import { errors } from "../../core/errors/index.ts";
+import type { KeyValueHash } from "../../core/mvcc/index.ts";
+import { makeWatchCreateRequest, type SnapshotResponse } from "../../core/proto/index.ts";
+import { authVersionOf } from "../archive/auth-image.ts";
+import { type Change, changeOf } from "../archive/change.ts";
+
+/** As a key it is the least; as the end of a range it means all keys. */
+const zero = Uint8Array.of(0);
+const hashTimeoutMs = 300_000;
+
+export interface Position {
+  readonly clusterId: string;
+  readonly term: number;
+  readonly revision: number;
+}
+
+export class CompactedError extends Error {
+  readonly revision: number;
+
+  constructor(revision: number) {
+    super(
+      `the cluster compacted its history up to revision ${revision} before the backup had read it`,
+    );
+    this.revision = revision;
+  }
+}
+
+const isCompacted = (error: unknown): boolean =>
+  error instanceof CallError && error.message === errors.compacted().message;
+
+export class Source {
+  readonly endpoint: string;
+  readonly #wire: Wire;
+  readonly #timeoutMs: number;
+
+  private constructor(wire: Wire, endpoint: string, timeoutMs: number) {
+    this.#wire = wire;
+    this.endpoint = endpoint;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Chooses the member that first answers a linearizable read. Closing the wire ends all calls. */
+  static async open(wire: Wire, timeoutMs: number): Promise<Source> {
+    const attempts = wire.endpoints.map(async (endpoint) => {
+      const source = new Source(wire, endpoint, timeoutMs);
+      await source.position();
+      return source;
+    });
+    return await Promise.any(attempts).catch(({ errors: [first] }: { errors: Error[] }) => {
+      const isRefused = /user name is empty|permission denied/.test(first!.message);
+      const advice = isRefused ? "; a backup needs a user with the root role" : "";
+      throw new Error(`cannot read from ${wire.endpoints.join(",")}: ${first!.message}${advice}`);
+    });
+  }
+
+  /** Every write that was acknowledged before this call is at or below the returned revision. */
+  async position(): Promise<Position> {
+    const { header } = await this.#call(methods.range, { key: zero, countOnly: true });
+    return {
+      clusterId: id64Hex(header!.clusterId),
+      term: header!.raftTerm,
+      revision: header!.revision,
+    };
+  }
+
+  /** The revision of the last compaction, if it is above `known`; else `known`. */
+  async compacted(known: number): Promise<number> {
+    const revision = Math.max(known, 1);
+    try {
+      await this.#call(methods.range, { key: zero, countOnly: true, serializable: true, revision });
+      return known;
+    } catch (error) {
+      if (!isCompacted(error)) throw error;
+    }
+    // Only a refused watch names the revision.
+    try {
+      for await (const _ of this.changes(revision)) break;
+      return known;
+    } catch (error) {
+      if (error instanceof CompactedError) return error.revision;
+      throw error;
+    }
+  }
+
+  /** Yields all changes from a revision on, in whole revisions. It ends only by throwing. */
+  async *changes(startRevision: number): AsyncGenerator<Change[], never> {
+    const stream = this.#wire.stream(methods.watch, { endpoint: this.endpoint });
+    const value = makeWatchCreateRequest({
+      key: zero,
+      rangeEnd: zero,
+      startRevision,
+      fragment: true,
+    });
+    stream.send({ requestUnion: { case: "createRequest", value } });
+    const held: Change[] = [];
+    for await (const { compactRevision, canceled, cancelReason, events, fragment } of stream) {
+      if (compactRevision > 0) throw new CompactedError(compactRevision);
+      if (canceled) throw new Error(`${this.endpoint} cancelled the watch: ${cancelReason}`);
+      for (const event of events) held.push(changeOf(event));
+      const last = held.at(-1)?.revision;
+      const whole = fragment ? held.findIndex(({ revision }) => revision === last) : held.length;
+      if (whole > 0) yield held.splice(0, whole);
+    }
+    throw new Error(`${this.endpoint} ended the watch`);
+  }
+
+  snapshot(): AsyncIterable<SnapshotResponse> {
+    const stream = this.#wire.stream(methods.snapshot, { endpoint: this.endpoint });
+    stream.send({});
+    return stream;
+  }
+
+  /** Undefined when the revision is compacted. */
+  async hash(revision: number): Promise<KeyValueHash | undefined> {
+    try {
+      const { hash, compactRevision } = await this.#call(
+        methods.hashKV,
+        { revision },
+        hashTimeoutMs,
+      );
+      return { hash, compactRevision, revision };
+    } catch (error) {
+      if (isCompacted(error)) return undefined;
+      throw error;
+    }
+  }
+
+  async leases(): Promise<Set<Id64>> {
+    const { leases } = await this.#call(methods.leaseLeases, {});
+    return new Set(leases.map(({ ID }) => BigInt.asUintN(64, ID)));
+  }
+
+  /** In seconds; 0 when the lease has ended. */
+  async grantedTtl(ID: Id64): Promise<number> {
+    return (await this.#call(methods.leaseTimeToLive, { ID })).grantedTTL;
+  }
+
+  async authVersion(): Promise<number> {
+    const { authRevision, enabled } = await this.#call(methods.authStatus, {});
+    return authVersionOf({ revision: authRevision, isEnabled: enabled });
+  }
+
+  #call<Request, Response>(
+    method: UnaryMethod<Request, Response>,
+    request: Partial<Request>,
+    timeoutMs = this.#timeoutMs,
+  ): Promise<Response> {
+    return this.#wire.call(method, request, { endpoint: this.endpoint, timeoutMs });
+  }
+}

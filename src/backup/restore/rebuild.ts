@@ -1,0 +1,151 @@
+// Builds the database file of a moment from a snapshot and the changes since.
+import { createHash } from "node:crypto";
+import { emptyBytes } from "../../base/index.ts";
+import { type KeyValueHash, scheduledCompaction } from "../../core/mvcc/index.ts";
+import type { FileBackend } from "../../io/backend/index.ts";
+import type { Host, Log } from "../../io/host/index.ts";
+import { clearBucket, commitAll, openBackend } from "../../offline/index.ts";
+import { type Archive, parallelRequests } from "../archive/archive.ts";
+import { storedAuthVersion } from "../archive/auth-image.ts";
+import type { Batch } from "../archive/batch.ts";
+import { DamageError } from "../archive/envelope.ts";
+import { partNames, type Point, pointText, type Snapshot } from "../archive/names.ts";
+import { type Span, type Step, stepsOf } from "../archive/timeline.ts";
+import { ahead } from "../waiting.ts";
+import type { Plan } from "./plan.ts";
+import { Replay } from "./replay.ts";
+
+const uncommittedBytesMax = 16 << 20;
+
+export interface RestoreContext {
+  readonly host: Host;
+  readonly log: Log;
+  readonly archive: Archive;
+  /** The path of the scratch folder, without its number. */
+  readonly scratchStem: string;
+  readonly progress?: (text: string) => void;
+}
+
+export interface Rebuilt extends Point {
+  readonly snapshot: Snapshot;
+  readonly changes: number;
+  readonly clusterId: string;
+  /** A compaction that the cluster had made, and the file still lacks. */
+  readonly compaction: number | undefined;
+  /** What the cluster answered to HashKV while it was backed up. */
+  readonly hashes: readonly KeyValueHash[];
+  /** Two rebuilds have the same fingerprint if they hold the same state. */
+  readonly fingerprint: string;
+}
+
+/** Falls back to older snapshots when an object is damaged. The file is not synced. */
+export async function rebuild(context: RestoreContext, plan: Plan, path: string): Promise<Rebuilt> {
+  const [span, ...older] = plan.spans;
+  try {
+    return await rebuildFrom(context, plan, span!, path);
+  } catch (error) {
+    if (!(error instanceof DamageError) || older.length === 0) throw error;
+    context.log.warn("restore tries an older snapshot", { error });
+    return await rebuild(context, { ...plan, spans: older }, path);
+  }
+}
+
+async function rebuildFrom(
+  context: RestoreContext,
+  plan: Plan,
+  span: Span,
+  path: string,
+): Promise<Rebuilt> {
+  const { snapshot } = span;
+  const mark = await context.archive.readMark(snapshot);
+  await fetchSnapshot(context, snapshot, path);
+  const backend = await openBackend({ disk: context.host.disk, path, noSync: true });
+  try {
+    const replay = new Replay(backend, snapshot, plan.at);
+    await replayAll(context, span, replay, backend).catch((error: unknown) => {
+      if (!(error instanceof DamageError)) throw error;
+      // Damage behind the wanted revision does not matter.
+      if (replay.revision === plan.at.revision) return;
+      throw new DamageError(`${error.message}; the backup is whole up to ${pointText(replay)}`);
+    });
+    // Alarms name members of the old cluster.
+    clearBucket(backend, "alarm");
+    await commitAll(backend);
+    const { revision, timeMs, changes, compacted } = replay;
+    return {
+      snapshot,
+      revision,
+      timeMs,
+      changes,
+      clusterId: mark.clusterId,
+      compaction: compacted > Math.max(0, scheduledCompaction(backend)) ? compacted : undefined,
+      hashes: [mark.hash, replay.hash].filter((hash) => hash !== undefined),
+      fingerprint: fingerprintOf(plan, replay, backend),
+    };
+  } finally {
+    backend.close();
+  }
+}
+
+async function fetchSnapshot(
+  { archive, host, progress }: RestoreContext,
+  snapshot: Snapshot,
+  path: string,
+): Promise<void> {
+  const file = host.disk.open(path, { create: true, truncate: true });
+  try {
+    let [position, count] = [0, 0];
+    for await (const part of ahead(partNames(snapshot), parallelRequests, (name) =>
+      archive.read(name),
+    )) {
+      file.write(part, position);
+      position += part.length;
+      progress?.(`reading the snapshot: part ${++count} of ${snapshot.parts}`);
+    }
+  } finally {
+    file.close();
+  }
+}
+
+async function replayAll(
+  { archive, progress }: RestoreContext,
+  span: Span,
+  replay: Replay,
+  backend: FileBackend,
+): Promise<void> {
+  const read = async ({ changes, from, to }: Step): Promise<Batch[]> =>
+    (await archive.readBatches(changes)).filter(
+      ({ head }) => head.sequence >= from && head.sequence <= to,
+    );
+  let bytes = 0;
+  for await (const batches of ahead(stepsOf(span), parallelRequests, read)) {
+    for (const batch of batches) {
+      replay.apply(batch);
+      if (replay.isDone) return;
+      bytes += batch.events.length;
+    }
+    progress?.(`replaying changes: revision ${replay.revision}`);
+    if (bytes < uncommittedBytesMax) continue;
+    await commitAll(backend);
+    bytes = 0;
+  }
+}
+
+function fingerprintOf(
+  { timeline }: Plan,
+  { revision, compacted }: Replay,
+  backend: FileBackend,
+): string {
+  const state = [
+    timeline.id,
+    revision,
+    Math.max(compacted, scheduledCompaction(backend)),
+    storedAuthVersion(backend),
+  ];
+  const hash = createHash("sha256").update(state.join());
+  backend.visit("lease", emptyBytes, undefined, (key) => {
+    hash.update(key);
+    return true;
+  });
+  return hash.digest("hex").slice(0, 16);
+}

@@ -1,0 +1,77 @@
+// The Files port on Node.
+import * as fs from "node:fs/promises";
+import { dirname } from "node:path";
+import { DiskError } from "../../io/host/index.ts";
+import type { FileEntry, Files } from "./files.ts";
+
+const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? "EIO";
+
+/**
+ * Calls run one at a time. A mount that hangs then holds one thread of Node's pool, and the member's log
+ * keeps the others for its syncs.
+ */
+export function nodeFiles(): Files {
+  let last: Promise<unknown> = Promise.resolve();
+  function queued<Result>(
+    operation: string,
+    path: string,
+    call: () => Promise<Result>,
+  ): Promise<Result> {
+    const result = last.then(call).catch((error: unknown) => {
+      throw new DiskError(operation, path, codeOf(error), error);
+    });
+    last = result.catch(() => {});
+    return result;
+  }
+  return {
+    read: (path) => queued("read", path, () => fs.readFile(path)),
+    write: (path, pieces) => queued("write", path, () => write(path, pieces)),
+    rename: (from, to) => queued("rename", from, () => fs.rename(from, to)),
+    unlink: (path) => queued("remove", path, () => fs.unlink(path)),
+    list: (path) => queued("open", path, () => list(path)),
+    mkdir: (path) => queued("mkdir", path, () => mkdir(path)),
+    removeIfEmpty: (path) =>
+      queued("remove", path, () => fs.rmdir(path)).then(
+        () => true,
+        () => false,
+      ),
+    syncDirectory: (path) => queued("sync", path, () => syncDirectory(path)),
+  };
+}
+
+async function write(path: string, pieces: readonly Uint8Array[]): Promise<void> {
+  const file = await fs.open(path, "w", 0o600);
+  try {
+    await fs.writeFile(file, pieces);
+    await file.datasync();
+  } finally {
+    await file.close();
+  }
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await fs.open(path, "r");
+  await directory.sync().finally(() => directory.close());
+}
+
+/** Node's recursive mkdir never returns on some file systems that refuse new names. */
+async function mkdir(path: string): Promise<void> {
+  if ((await fs.stat(path).catch(() => undefined)) !== undefined) return;
+  await mkdir(dirname(path));
+  await fs.mkdir(path, 0o700).catch((error: unknown) => {
+    if (codeOf(error) !== "EEXIST") throw error;
+  });
+}
+
+async function list(directory: string): Promise<FileEntry[]> {
+  const entries: FileEntry[] = [];
+  for (const name of await fs.readdir(directory)) {
+    try {
+      const stat = await fs.stat(`${directory}/${name}`);
+      entries.push({ name, size: stat.size, isDirectory: stat.isDirectory() });
+    } catch (error) {
+      if (codeOf(error) !== "ENOENT") throw error;
+    }
+  }
+  return entries;
+}

@@ -1,0 +1,62 @@
+// The port to the place where backups are kept.
+import type { Clock } from "../../io/host/index.ts";
+import { backoffMs, sleep } from "../waiting.ts";
+
+export interface Listed {
+  /** A path with slashes, relative to the store. */
+  readonly name: string;
+  readonly bytes: number;
+}
+
+/** Every call may be repeated without harm. */
+export interface ObjectStore {
+  /** For messages; it holds no secret. */
+  readonly location: string;
+  /** Resolves when the object is durable. A reader sees all of it or nothing. */
+  put(name: string, pieces: readonly Uint8Array[]): Promise<void>;
+  /** Undefined when there is no such object. */
+  get(name: string): Promise<Uint8Array | undefined>;
+  list(): Promise<Listed[]>;
+  remove(name: string): Promise<void>;
+}
+
+/** A failure that usually passes by itself, such as a cut connection or a busy server. */
+export class TransientError extends Error {}
+
+const removalAttemptsMax = 3;
+
+export interface RetryPolicy {
+  readonly clock: Clock;
+  /** No attempt begins after it has aborted. */
+  readonly signal?: AbortSignal;
+  readonly shouldRetry: (error: unknown, failures: number) => boolean;
+}
+
+/** The same store, with failed calls repeated after growing pauses. */
+export function retrying(
+  store: ObjectStore,
+  { clock, signal, shouldRetry }: RetryPolicy,
+): ObjectStore {
+  async function repeat<Result>(
+    call: () => Promise<Result>,
+    attemptsMax = Infinity,
+  ): Promise<Result> {
+    for (let failures = 1; ; failures++) {
+      signal?.throwIfAborted();
+      try {
+        return await call();
+      } catch (error) {
+        if (failures === attemptsMax || !shouldRetry(error, failures)) throw error;
+      }
+      await sleep(clock, backoffMs(failures), signal);
+    }
+  }
+  return {
+    location: store.location,
+    put: (name, pieces) => repeat(() => store.put(name, pieces)),
+    get: (name) => repeat(() => store.get(name)),
+    list: () => repeat(() => store.list()),
+    // A store may forbid removal for good. That must not hold up the next snapshot.
+    remove: (name) => repeat(() => store.remove(name), removalAttemptsMax),
+  };
+}
