@@ -20,6 +20,16 @@ const own = (name: string, args: string, summary: string): Command => ({
   help: async () => (await import("../../ctl/quorate/index.ts")).helpOf(name),
 });
 
+/** Those of src/ctl/backup, for any etcd. */
+const backup = (name: string, args: string, summary: string): Command => ({
+  name,
+  arguments: args,
+  summary,
+  run: async (argv) =>
+    (await import("../../ctl/backup/index.ts")).runBackupCommand([name, ...argv]),
+  help: () => Promise.resolve(`Its flags: quorate ${name} --help\n`),
+});
+
 export const commands: readonly Command[] = [
   {
     name: "serve",
@@ -45,6 +55,8 @@ export const commands: readonly Command[] = [
   own("doctor", "", "Look at the whole cluster and say what to do."),
   own("export", "[PREFIX]", "Write keys and values as lines of JSON, or as YAML."),
   own("import", "FILE", "Put the keys of an exported file."),
+  backup("backup", "[save|list|verify|delete]", "Back up continuously to a folder or to S3."),
+  backup("restore", "[--at TIME|REVISION]", "Make data directories from a backup."),
   {
     name: "playground",
     arguments: "FOLDER",

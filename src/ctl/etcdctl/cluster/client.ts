@@ -14,7 +14,7 @@ import { logText } from "../client-log.ts";
 import { loadDescriptions } from "../print/descriptions.ts";
 import { render, type Style, type View } from "../print/view.ts";
 import { hintFor } from "./hints.ts";
-import { readSettings, type Settings } from "./settings.ts";
+import { loadTls, readSettings, type Settings } from "./settings.ts";
 
 export interface AskOptions {
   /** Default: `--command-timeout`. An explicit undefined means no limit. */
@@ -154,7 +154,7 @@ export async function clientFor(call: Call, settings: Settings): Promise<Client>
   const { endpoints, login, requestBytesMax, receiveBytesMax } = settings;
   const { format } = settings.style;
   if (format === "json" || format === "protobuf") await loadDescriptions();
-  const tls = settings.tls && (await import("./tls-settings.ts")).tlsOf(settings.tls);
+  const tls = await loadTls(settings);
   if (receiveBytesMax > 0 && requestBytesMax > receiveBytesMax) {
     const limits = `(${receiveBytesMax} bytes) must be greater than send limit (${requestBytesMax} bytes)`;
     throw new ExitError(2, `gRPC message recv limit ${limits}`);

@@ -1,5 +1,6 @@
 // Reads the connection flags and ETCDCTL_* variables in etcdctl's order, so the first error is the
 // same.
+import type { ClientTls } from "../../../io/http/index.ts";
 import {
   type Call,
   ExitError,
@@ -56,6 +57,10 @@ export async function readSettings(call: Call): Promise<Settings> {
     commandTimeoutMs: flags.durationMs("command-timeout"),
   };
 }
+
+/** The code for TLS is loaded only when the flags ask for it. */
+export const loadTls = async ({ tls }: Settings): Promise<ClientTls | undefined> =>
+  tls && (await import("./tls-settings.ts")).tlsOf(tls);
 
 function readVariables({ command, environment, err, flags }: Call): void {
   const known = command.name === "watch" ? watchVariables : [];

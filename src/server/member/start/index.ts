@@ -1,4 +1,9 @@
 // server/member/start: derives a cluster's first members from flags, for offline tools. Ids and error
 // texts match those of a starting member. Servers use the door of server/member.
-export { checkAdvertised, type InitialMembers, initialMembers } from "./initial-cluster.ts";
+export {
+  checkAdvertised,
+  type InitialMembers,
+  initialMembers,
+  parseInitialCluster,
+} from "./initial-cluster.ts";
 export type { ResolveHost } from "./same-urls.ts";

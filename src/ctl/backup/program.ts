@@ -1,0 +1,118 @@
+// The commands as data.
+import {
+  type BackupFlag,
+  placeFlags,
+  policyFlags,
+  retentionFlag,
+} from "../../backup/flags/index.ts";
+import {
+  type CommandSpec,
+  exactly,
+  flags,
+  type FlagSpec,
+  type Program,
+} from "../command-line/index.ts";
+import { connectionFlags } from "../etcdctl/cluster/index.ts";
+
+const { bool, int64, string } = flags;
+
+const specOf = ({ name, kind, usage, initial }: BackupFlag): FlagSpec =>
+  kind === "bool" ? bool(name, usage) : string(name, usage, { default: initial });
+
+const place = placeFlags.map(specOf);
+const json = bool("json", "Print the result as JSON.");
+const moment = [
+  string("at", 'A revision, or a time such as "10m ago"; the newest moment by default.'),
+  string("timeline", "The timeline to use, as the list of backups names it."),
+];
+
+const save: CommandSpec = {
+  use: "save [options]",
+  short: "Store one snapshot and exit",
+  flags: [...place, specOf(retentionFlag)],
+  arguments: exactly(0),
+  run: async (call) => (await import("./run/record.ts")).save(call),
+};
+
+const list: CommandSpec = {
+  use: "list [options]",
+  aliases: ["ls"],
+  short: "Show which moments can be restored",
+  flags: [...place, json],
+  arguments: exactly(0),
+  run: async (call) => (await import("./run/timelines.ts")).list(call),
+};
+
+const verify: CommandSpec = {
+  use: "verify [options]",
+  short: "Restore into a scratch folder and compare HashKV",
+  flags: [
+    ...place,
+    ...moment,
+    bool("live", "Also compare with the cluster at --endpoints."),
+    bool("all", "Also check the checksum of every object of the timeline."),
+    json,
+  ],
+  arguments: exactly(0),
+  run: async (call) => (await import("./run/verify.ts")).verify(call),
+};
+
+const remove: CommandSpec = {
+  use: "delete [options] <timeline>",
+  short: "Delete all backups of a timeline",
+  flags: [...place, bool("force", "Delete it even if it is the newest timeline.")],
+  arguments: exactly(1),
+  run: async (call) => (await import("./run/timelines.ts")).remove(call),
+};
+
+const backup: CommandSpec = {
+  use: "backup [options]",
+  short: "Store snapshots and every change, until stopped",
+  long:
+    "Stores snapshots and every change of a cluster, until it is stopped.\n" +
+    "etcdctl's flags name the cluster: --endpoints, --user, --cacert, --cert, --key.\n" +
+    "Variables can replace flags: QUORATE_BACKUP_S3_BUCKET stands for --s3-bucket.",
+  flags: [
+    ...place,
+    ...policyFlags.map(specOf),
+    string("listen-metrics-url", "Serve /metrics at this URL, such as http://127.0.0.1:2382."),
+  ],
+  arguments: exactly(0),
+  commands: [save, list, verify, remove],
+  run: async (call) => (await import("./run/record.ts")).record(call),
+};
+
+const restore: CommandSpec = {
+  use: "restore [options]",
+  short: "Make the data directories of a new cluster from a backup",
+  flags: [
+    ...place,
+    ...moment,
+    string("initial-cluster", "The new members as NAME=PEER_URL,…; one member by default."),
+    string(
+      "name",
+      "The members whose directories are made here, separated by commas; all by default.",
+    ),
+    string("data-dir", "The directory of one member, or the folder for each NAME.etcd of several."),
+    string("wal-dir", "A separate directory for the log of one member."),
+    string(
+      "initial-advertise-peer-urls",
+      "The peer URLs of one member; those in --initial-cluster by default.",
+    ),
+    string(
+      "initial-cluster-token",
+      "Decides the cluster's id; derived from the restored state by default.",
+    ),
+    int64("bump-revision", "Raise the revision by so much, and mark all before it as compacted."),
+    bool("mark-compacted", "Accepted as by etcdutl; --bump-revision implies it."),
+  ],
+  arguments: exactly(0),
+  run: async (call) => (await import("./run/restore.ts")).restore(call),
+};
+
+export const program: Program = {
+  use: "quorate",
+  short: "Backups of any etcd.",
+  sharedFlags: connectionFlags.map((flag) => ({ ...flag, hidden: true })),
+  commands: [backup, restore],
+};

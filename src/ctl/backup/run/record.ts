@@ -1,0 +1,64 @@
+// `quorate backup` and `quorate backup save`.
+import { once } from "node:events";
+import { createServer, type Server } from "node:http";
+import {
+  addBackupMetrics,
+  BackupStatus,
+  pointText,
+  readPolicy,
+  readRetention,
+  Recorder,
+  saveSnapshot,
+} from "../../../backup/index.ts";
+import type { Log } from "../../../io/host/index.ts";
+import { metricsListener, MetricsRegistry } from "../../../server/metrics/index.ts";
+import type { Call } from "../../command-line/index.ts";
+import { interruption } from "../../etcdctl/cluster/index.ts";
+import { clusterOf, withWorkspace } from "../workspace.ts";
+
+/** Kubernetes kills a process 30 seconds after SIGTERM. */
+const stopGraceMs = 20_000;
+const metricsConnectionsMax = 64;
+
+export const record = (call: Call): Promise<void> =>
+  withWorkspace(call, "backup", async (workspace) => {
+    const { settings, log, bareArchive } = workspace;
+    const [policy, cluster, status] = [
+      readPolicy(settings),
+      await clusterOf(call),
+      new BackupStatus(),
+    ];
+    // A wrong bucket or wrong credentials end the command. Later failures are retried.
+    await workspace.archive.timelines();
+    const metricsUrl = settings.text("listen-metrics-url");
+    const metrics = metricsUrl === "" ? undefined : await serveMetrics(metricsUrl, status, log);
+    const recorder = new Recorder(
+      { ...workspace, ...cluster, status, archive: bareArchive },
+      policy,
+    );
+    await once(interruption(), "abort");
+    await recorder.stop(stopGraceMs);
+    metrics?.close().closeAllConnections();
+    if (status.revision === 0)
+      throw new Error("the backup was stopped before it had stored a snapshot");
+    call.out(`backed up to revision ${status.revision}\n`);
+  });
+
+export const save = (call: Call): Promise<void> =>
+  withWorkspace(call, "backup", async (workspace) => {
+    const options = { ...workspace, ...(await clusterOf(call)), status: new BackupStatus() };
+    const snapshot = await saveSnapshot(options, readRetention(workspace.settings));
+    call.out(`saved ${pointText(snapshot)} in timeline ${snapshot.run.timeline}\n`);
+  });
+
+async function serveMetrics(url: string, status: BackupStatus, log: Log): Promise<Server> {
+  const [, host, port] = /^http:\/\/\[?([^/\]]+)\]?:(\d+)\/?$/i.exec(url) ?? [];
+  if (host === undefined) throw new Error("--listen-metrics-url takes http://HOST:PORT");
+
+  const registry = new MetricsRegistry();
+  addBackupMetrics(registry, status);
+  const server = createServer(metricsListener(registry, { ok: 0, failed: 0 }, log));
+  server.maxConnections = metricsConnectionsMax;
+  await once(server.listen(Number(port), host), "listening");
+  return server;
+}

@@ -1,0 +1,73 @@
+// `quorate restore`.
+import { join } from "node:path";
+import {
+  type NewMember,
+  planRestore,
+  pointText,
+  restoreCluster,
+  usableTimelines,
+} from "../../../backup/index.ts";
+import { parseInitialCluster } from "../../../server/member/start/index.ts";
+import type { Call } from "../../command-line/index.ts";
+import { Progress } from "../../printing/index.ts";
+import { momentOf, withWorkspace } from "../workspace.ts";
+
+const defaultPeerUrl = "http://localhost:2380";
+
+export const restore = (call: Call): Promise<void> =>
+  withWorkspace(call, "restore", async (workspace) => {
+    const { flags } = call;
+    const revisionBump = flags.integer("bump-revision");
+    if (revisionBump < Number(flags.bool("mark-compacted")))
+      throw new Error("--bump-revision must be above 0");
+    const token = flags.string("initial-cluster-token") || undefined;
+    const [cluster, at] = [{ ...membersOf(call), token, revisionBump }, momentOf(call)];
+    const plan = planRestore(
+      await usableTimelines(workspace.archive, flags.string("timeline")),
+      at,
+    );
+    const progress = new Progress();
+    const context = { ...workspace, progress: (text: string) => progress.show(text) };
+    const restored = await restoreCluster(context, plan, cluster).finally(() =>
+      progress[Symbol.dispose](),
+    );
+    call.out(`restored ${pointText(restored)} of timeline ${plan.timeline.id}\n`);
+    for (const { name, dataDirectory } of cluster.members)
+      call.out(`member ${name}: ${dataDirectory}\n`);
+  });
+
+function membersOf({ flags }: Call): { initialCluster: string; members: NewMember[] } {
+  const listOf = (name: string): string[] => [
+    ...new Set(
+      flags
+        .string(name)
+        .split(",")
+        .map((item) => item.trim())
+        .filter(Boolean),
+    ),
+  ];
+  const [given, urls, directory] = [
+    listOf("name"),
+    listOf("initial-advertise-peer-urls"),
+    flags.string("data-dir"),
+  ];
+  const alone = (urls.length > 0 ? urls : [defaultPeerUrl]).map(
+    (url) => `${given[0] ?? "default"}=${url}`,
+  );
+  const initialCluster = flags.string("initial-cluster") || alone.join(",");
+  const founders = parseInitialCluster(initialCluster);
+  const names = given.length > 0 ? given : [...founders.keys()];
+  const walDirectory = flags.string("wal-dir") || undefined;
+  if (names.length === 0) throw new Error("--initial-cluster names no member");
+  if (names.length > 1 && (walDirectory !== undefined || urls.length > 0)) {
+    throw new Error("--wal-dir and --initial-advertise-peer-urls belong to one member: add --name");
+  }
+  const members = names.map((name) => ({
+    name,
+    walDirectory,
+    peerUrls: urls.length > 0 ? urls : (founders.get(name) ?? []),
+    dataDirectory:
+      (names.length === 1 && directory) || join(directory, `${encodeURIComponent(name)}.etcd`),
+  }));
+  return { initialCluster, members };
+}

@@ -1,0 +1,97 @@
+// What every backup command works with: the store, a scratch folder, a log and the cluster.
+import { createHash } from "node:crypto";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import {
+  type Archive,
+  type BackupOptions,
+  type Moment,
+  openPlace,
+  type RestoreContext,
+  type Settings,
+  TransientError,
+} from "../../backup/index.ts";
+import { errorText } from "../../base/index.ts";
+import { Wire } from "../../client/wire/index.ts";
+import { nodeHost, nodeLog } from "../../io/host/node/index.ts";
+import {
+  type Call,
+  ExitError,
+  momentForms,
+  parseMoment,
+  variableOf,
+} from "../command-line/index.ts";
+import { loadTls, pause, readSettings } from "../etcdctl/cluster/index.ts";
+
+/** A command that ends by itself gives up after so many transient failures of one request. */
+const attemptsMax = 7;
+
+export interface Workspace extends RestoreContext {
+  readonly settings: Settings;
+  /** As `archive`, but a failed request is not repeated. */
+  readonly bareArchive: Archive;
+}
+
+/** Runs `work`, and turns its failure into a message. `purpose` names its scratch folder. */
+export async function withWorkspace(
+  call: Call,
+  purpose: "backup" | "restore",
+  work: (workspace: Workspace) => Promise<void>,
+): Promise<void> {
+  const { environment } = call;
+  const settings = {
+    text: (name: string) => flagText(call, name),
+    prefix: "",
+    environment,
+    host: nodeHost,
+  };
+  const log = nodeLog({ level: "info", format: "console", outputs: ["stderr"] });
+  // The clock's timers do not keep the process alive.
+  const finished = new AbortController();
+  void pause(Infinity, finished.signal);
+  try {
+    using place = openPlace(settings);
+    const shouldRetry = (error: unknown, failures: number): boolean =>
+      error instanceof TransientError && failures < attemptsMax;
+    const archive = place.archive.retrying({ shouldRetry, signal: finished.signal });
+    const folder =
+      settings.text("scratch-dir") ||
+      join(environment["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
+    const id = createHash("sha256").update(archive.location).digest("hex").slice(0, 12);
+    const scratchStem = join(folder, `${purpose}-${id}`);
+    await work({ host: nodeHost, log, archive, bareArchive: place.archive, scratchStem, settings });
+  } catch (error) {
+    throw error instanceof ExitError ? error : new ExitError(1, errorText(error));
+  } finally {
+    finished.abort();
+  }
+}
+
+/** A flag on the command line goes before its variable. */
+function flagText({ flags, environment }: Call, name: string): string {
+  const flag = flags.get(name)!;
+  const variable = variableOf("QUORATE_BACKUP", name);
+  const problem =
+    !flag.isChanged && environment[variable] ? flag.set(environment[variable]) : undefined;
+  if (problem !== undefined) throw new Error(`${variable}: ${problem}`);
+  return flag.text;
+}
+
+/** The cluster that etcdctl's flags and variables name. */
+export async function clusterOf(call: Call): Promise<Pick<BackupOptions, "connect" | "timeoutMs">> {
+  const settings = await readSettings(call);
+  const { endpoints, login, keepalive, dialTimeoutMs, commandTimeoutMs } = settings;
+  const tls = await loadTls(settings);
+  const connect = (): Wire =>
+    new Wire({ ...login, endpoints, tls, keepalive, dialTimeoutMs: dialTimeoutMs || undefined });
+  // An endpoint that is no address is refused now.
+  connect().close();
+  return { connect, timeoutMs: commandTimeoutMs };
+}
+
+export function momentOf({ flags }: Call): Moment {
+  if (!flags.isChanged("at")) return {};
+  const moment = parseMoment(flags.string("at"), nodeHost.clock.wallMs());
+  if (moment === undefined) throw new Error(`--at takes ${momentForms}`);
+  return moment;
+}
