@@ -40,7 +40,15 @@ writeSums();
 /** The programs stand at the top, as in etcd's own release. */
 function unpackedRelease() {
   const staged = join(target, name);
-  for (const path of ["bin", "dist", "LICENSE", "NOTICE", "CHANGELOG.md", "deploy/etcd.service"]) {
+  for (const path of [
+    "bin",
+    "dist",
+    "LICENSE",
+    "NOTICE",
+    "CHANGELOG.md",
+    "deploy/etcd.service",
+    "deploy/backup-alerts.yml",
+  ]) {
     copy(path, staged);
   }
   rmSync(join(staged, "dist/types"), { recursive: true });

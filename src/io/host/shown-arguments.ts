@@ -2,7 +2,7 @@
 
 const blank = "<redacted>";
 /** Also matches misspelt names. `initial-cluster-token` is not a secret. */
-const secret = /pass|pwd|secret|credential|discovery[-_]token/i;
+const secret = /pass|pwd|secret|credential|(discovery|session)[-_]token|access[-_]key/i;
 /** `name:password`. */
 const userAndPassword = /[-_]user$/i;
 

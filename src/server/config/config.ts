@@ -7,6 +7,7 @@ import { type LogConfig, readLog } from "./config-log.ts";
 import type { TracingOptions } from "../tracing/index.ts";
 import type { AuditOptions } from "../audit/index.ts";
 import { readAudit } from "./config-audit.ts";
+import { readBackup } from "./config-backup.ts";
 import { readTracing } from "./config-tracing.ts";
 import {
   checkDiscovery,
@@ -95,6 +96,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly enablePprof: boolean;
   readonly memoryMlock: boolean;
   readonly tracing: TracingOptions | undefined;
+  /** The backup flags by their short names; undefined when none is set. */
+  readonly backup: Readonly<Record<string, string>> | undefined;
   readonly metrics: "basic" | "extensive";
   readonly enableGrpcGateway: boolean;
   readonly cors: readonly string[];
@@ -262,6 +265,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     memoryMlock: bool("memory-mlock"),
     tracing: readTracing(text),
     audit: readAudit(text),
+    backup: readBackup(text),
     metrics: text("metrics") === "extensive" ? "extensive" : "basic",
     enableGrpcGateway: bool("enable-grpc-gateway"),
     cors: corsOf(text("cors"), values),

@@ -1,6 +1,7 @@
 // Every flag of etcd 3.7, once: its spelling is a contract. Flag, environment variable and help all
 // read this table. A flag whose feature is not built yet is known, so that it can be refused by name
 // instead of being taken and ignored.
+import { memberFlagPrefix, placeFlags, policyFlags } from "../../backup/flags/index.ts";
 
 export type FlagKind = "string" | "bool" | "uint" | "int" | "duration" | "urls" | "strings";
 
@@ -215,6 +216,13 @@ const otherGroups: readonly FlagGroup[] = [
       flag("quorate-audit-log-maxsize", "uint", "100", "MiB at which that file is rotated."),
       flag("quorate-audit-log-maxbackup", "uint", "10", "Rotated audit files to keep."),
     ],
+  },
+  {
+    title: "Quorate's backups",
+    flags: [...placeFlags, ...policyFlags].map((spec) => ({
+      ...spec,
+      name: memberFlagPrefix + spec.name,
+    })),
   },
   {
     title: "Unsafe",

@@ -17,6 +17,7 @@ import type { RevisionTimes } from "../revision-times/index.ts";
 import { monitorLeader, type Services, services } from "../rpc/index.ts";
 import { openAudit } from "./audit.ts";
 import { openCredentials } from "./auth-token.ts";
+import { loadBackup } from "./backup.ts";
 import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
 import { bootMember, sha1, type TransportPlace, transportOf } from "./cluster.ts";
@@ -81,6 +82,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const { config, log, removed, dialer, failpoint, hold, watchPlace } = options;
   const { host, healer, fail } = run;
   const { clock } = host;
+  const backup = await loadBackup(config, run, log);
   let server: EtcdMember | undefined = undefined;
   const listening = await listenContext(config, log);
   await prepareRepair(run, listening, dialer);
@@ -120,6 +122,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const probes = run.owned(await listenForMetrics(listening, server, serving.httpOptions));
   await ready;
   clients.logReady();
+  backup?.start(server, served.methods, metrics.registry);
   return { server, stalls: background.stalls, stop };
 
   async function stop(how: "in order" | "at once" = "in order"): Promise<void> {
@@ -128,6 +131,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
     clients.stopAccepting();
     background.stop();
     await serving.grpc.drain(how === "at once" ? 0 : drainGraceMs);
+    await backup?.stop();
     if (how === "in order") {
       await new Promise<void>((done) => server!.duties.leadership.handOver(done));
     }

@@ -4,8 +4,11 @@ import { checkTxnAuth } from "../../core/apply/index.ts";
 import type { AuthInfo, AuthStore } from "../../core/auth/index.ts";
 import { EtcdError, errors, watchCancelReasons } from "../../core/errors/index.ts";
 import type { TxnRequest } from "../../core/proto/index.ts";
-import type { ServerCall } from "../../io/grpc/index.ts";
+import type { Peer, ServerCall } from "../../io/grpc/index.ts";
 import type { ServerContext } from "./context.ts";
+
+/** The member itself, which acts as root. It is compared by identity, so no connection can claim to be it. */
+export const ownPeer: Peer = { address: "in-process", commonName: undefined };
 
 const bearer = "Bearer ";
 /** Metadata of a call that the JSON gateway makes for somebody else. */
@@ -25,6 +28,7 @@ export function tokenOf({ metadata }: ServerCall): string | undefined {
 export function identify(context: ServerContext, call: ServerCall): AuthInfo | undefined {
   const { auth, credentials, log } = context.server;
   if (!auth.isEnabled) return undefined;
+  if (call.peer === ownPeer) return { username: "root", revision: auth.revision };
   const token = tokenOf(call);
   if (token === undefined) return certified(context, call);
   const info = auth.tokens.infoOf(token, auth.revision);

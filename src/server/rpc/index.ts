@@ -20,7 +20,7 @@ import { maintenanceMethods } from "./maintenance.ts";
 import { WatchService } from "./watch.ts";
 import type { WatchPlace } from "./watch-options.ts";
 
-export { userNameOf } from "./identity.ts";
+export { ownPeer, userNameOf } from "./identity.ts";
 export { monitorLeader } from "./leader-monitor.ts";
 export type { WatchPlace } from "./watch-options.ts";
 export { requiresLeader } from "./leader-streams.ts";

@@ -3,6 +3,7 @@ import type { Etcd } from "../../../client/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { fetchMetrics, type Settings } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
+import { backupFindings, type MemberMetrics } from "../findings/backup-findings.ts";
 import {
   fileCertificateFindings,
   servedCertificateFindings,
@@ -75,7 +76,8 @@ async function httpFindings(
 ): Promise<Finding[]> {
   const found: Finding[] = [];
   const configured: ConfiguredMember[] = [];
-  for (const { member, endpoint, status } of members) {
+  const metrics: MemberMetrics[] = [];
+  for (const { member, endpoint, status, isLeader } of members) {
     if (status === undefined || endpoint === undefined) continue;
     const [name, url] = [nameOf(member), urlOf(endpoint, settings)];
     try {
@@ -83,6 +85,7 @@ async function httpFindings(
       const askedMs = Date.now();
       const answer = await fetchMetrics(url, settings.tls);
       found.push(...memberFindings(name, answer, { askedMs, answeredMs: Date.now() }));
+      metrics.push({ member: name, isLeader, text: answer.text, nowMs: answer.clockMs ?? askedMs });
       const variables = await fetchMetrics(url, settings.tls, "/debug/vars");
       const { cmdline = [] } = JSON.parse(variables.text) as { cmdline?: string[] };
       configured.push({ name, commandLine: cmdline, metrics: answer.text });
@@ -96,7 +99,7 @@ async function httpFindings(
       });
     }
   }
-  return [...found, ...flagFindings(configured)];
+  return [...found, ...flagFindings(configured), ...backupFindings(metrics)];
 }
 
 const textOf = ({ severity, member, what, advice }: Finding): string =>

@@ -1,0 +1,58 @@
+// Runs a backup for as long as this member leads.
+import { type BackupOptions, type Policy, Recorder } from "../../backup/index.ts";
+import { type Cancel, every } from "../../io/host/index.ts";
+import { type EtcdMember, SnapshotPace } from "../member/index.ts";
+import { localWire, type Methods } from "./local-wire.ts";
+
+const leadershipPollMs = 100;
+const callTimeoutMs = 10_000;
+/** How long the last upload may delay a member's stop. */
+const stopGraceMs = 4000;
+
+export interface DutyOptions extends Omit<BackupOptions, "connect" | "timeoutMs"> {
+  readonly server: EtcdMember;
+  readonly methods: Methods;
+  readonly policy: Policy;
+}
+
+export class BackupDuty {
+  readonly #options: DutyOptions;
+  readonly #cancel: Cancel;
+  #recorder: Recorder | undefined;
+  #stopping: Promise<void> | undefined;
+
+  constructor(options: DutyOptions) {
+    this.#options = options;
+    this.#cancel = every(options.host.clock, leadershipPollMs, () => this.#followLeadership());
+  }
+
+  /** Stores the last changes first. */
+  async stop(): Promise<void> {
+    this.#cancel();
+    this.#resign();
+    await this.#stopping;
+  }
+
+  #followLeadership(): void {
+    if (!this.#options.server.member.isLeader) this.#resign();
+    else if (this.#stopping === undefined) this.#recorder ??= this.#begin();
+  }
+
+  #begin(): Recorder {
+    const { server, methods, host, policy } = this.#options;
+    const pace = new SnapshotPace(() => server.member, host.clock);
+    const options = {
+      ...this.#options,
+      connect: () => localWire(methods, host),
+      timeoutMs: callTimeoutMs,
+      localBackend: () => server.backend.backend,
+      pauseMs: () => pace.pauseMs(),
+    };
+    return new Recorder(options, policy);
+  }
+
+  #resign(): void {
+    this.#stopping ??= this.#recorder?.stop(stopGraceMs).then(() => (this.#stopping = undefined));
+    this.#recorder = undefined;
+  }
+}

@@ -1,0 +1,51 @@
+// The duty as a member's flags describe it.
+import { memberFlagPrefix } from "../../backup/flags/index.ts";
+import {
+  addBackupMetrics,
+  BackupStatus,
+  openPlace,
+  readPolicy,
+  type Settings,
+} from "../../backup/index.ts";
+import type { Log } from "../../io/host/index.ts";
+import type { EtcdMember } from "../member/index.ts";
+import type { MetricsRegistry } from "../metrics/index.ts";
+import { BackupDuty } from "./duty.ts";
+import type { Methods } from "./local-wire.ts";
+
+export interface MemberBackup {
+  start(server: EtcdMember, methods: Methods, registry: MetricsRegistry): void;
+  /** Stores the last changes, and closes. */
+  stop(): Promise<void>;
+  /** Ends the connections to the store. */
+  close(): void;
+}
+
+/** Throws when a flag is wrong. A store that cannot be reached does not stop the member. */
+export function memberBackup(
+  options: Omit<Settings, "prefix"> & { log: Log; dataDirectory: string },
+): MemberBackup {
+  const { text, host, log, dataDirectory } = options;
+  const settings = { ...options, prefix: memberFlagPrefix };
+  const [policy, place, status] = [readPolicy(settings), openPlace(settings), new BackupStatus()];
+  const scratchStem = `${text("scratch-dir") || `${dataDirectory}/member`}/backup`;
+  const close = (): void => place[Symbol.dispose]();
+  let duty: BackupDuty | undefined;
+  return {
+    start(server, methods, registry) {
+      addBackupMetrics(registry, status);
+      duty = new BackupDuty({
+        server,
+        methods,
+        host,
+        log,
+        policy,
+        status,
+        scratchStem,
+        archive: place.archive,
+      });
+    },
+    stop: async () => await duty?.stop().finally(close),
+    close,
+  };
+}
