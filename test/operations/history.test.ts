@@ -212,7 +212,10 @@ test("an exported file puts every byte back, also as people save it", async (etc
 
 test("import reads all its files, takes YAML as written, and can spare existing keys", async (etcd) => {
   await etcd.put("i/a", "mine");
-  const files = [fileOf('{"key":"i/a","value":"1"}'), fileOf("- Key: i/b\n  Value: 010\n", "more")];
+  const files = [
+    fileOf('# a note\n{"key":"i/a","value":"1"}'),
+    fileOf("- Key: i/b\n  Value: 010\n", "more"),
+  ];
   await outputOf(etcd, "import", "--if-absent", ...files);
   assert.equal(await outputOf(etcd, "show", "i/"), "i/a  mine\ni/b  010\n");
 });

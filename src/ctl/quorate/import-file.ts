@@ -17,7 +17,8 @@ export async function readImportFile(file: string): Promise<ImportedPair[]> {
   }
   // Files that were joined have a byte order mark in the middle.
   const lines = text.replaceAll(/\r\n?/g, "\n").replaceAll("\n\uFEFF", "\n");
-  return /^\s*\{/.test(lines) ? fromJsonLines(lines, name) : fromYaml(lines, name);
+  const first = /^[ \t]*([^\s#/])/m.exec(lines)?.[1];
+  return first === "{" ? fromJsonLines(lines, name) : fromYaml(lines, name);
 }
 
 /** Windows PowerShell redirects output as UTF-16. Other encodings are refused, not guessed. */
@@ -29,7 +30,7 @@ function decode(bytes: Buffer): string {
 
 const fromJsonLines = (text: string, name: string): ImportedPair[] =>
   text.split("\n").flatMap((line, at) => {
-    if (line.trim() === "") return [];
+    if (/^\s*(?:#|\/\/|$)/.test(line)) return [];
     const place = `${name}:${at + 1}`;
     let pair: unknown;
     try {
