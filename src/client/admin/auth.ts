@@ -41,6 +41,11 @@ export class Auth {
     return (await this.#session.call(methods.authStatus, {}, limits)).enabled;
   }
 
+  /** Returns a token for `connect({ token })`. */
+  async authenticate(name: string, password: string, limits?: Limits): Promise<string> {
+    return (await this.#session.call(methods.authenticate, { name, password }, limits)).token;
+  }
+
   /** Without a password the user can only come with a certificate of that name. */
   async addUser(name: string, password?: string, limits?: Limits): Promise<void> {
     const options = { noPassword: password === undefined };

@@ -5,28 +5,32 @@ import { readSettings, type Settings } from "../etcdctl/cluster/index.ts";
 import { shownText } from "./shown.ts";
 import { oldestRevision } from "./versions.ts";
 
+export type ClusterAccess = Pick<Settings, "endpoints" | "tls" | "login" | "commandTimeoutMs">;
+
+export const connectWith = ({ endpoints, login, tls, commandTimeoutMs }: ClusterAccess): Etcd =>
+  connect({
+    endpoints,
+    username: login.username || undefined,
+    password: login.password || undefined,
+    token: login.token || undefined,
+    timeoutMs: commandTimeoutMs,
+    tls: tls && {
+      caFile: tls.cacert || undefined,
+      certFile: tls.cert || undefined,
+      keyFile: tls.key || undefined,
+      serverName: tls.serverName || undefined,
+      insecureSkipVerify: tls.skipsVerification,
+    },
+  });
+
 /** Runs `work` with a client. A failure prints one line, with advice where possible. */
 export async function withEtcd(
   call: Call,
   work: (etcd: Etcd, settings: Settings) => Promise<number | void>,
 ): Promise<number | void> {
   const settings = await readSettings(call);
-  const { endpoints, login, tls, commandTimeoutMs } = settings;
   try {
-    await using etcd = connect({
-      endpoints,
-      username: login.username || undefined,
-      password: login.password || undefined,
-      token: login.token || undefined,
-      timeoutMs: commandTimeoutMs,
-      tls: tls && {
-        caFile: tls.cacert || undefined,
-        certFile: tls.cert || undefined,
-        keyFile: tls.key || undefined,
-        serverName: tls.serverName || undefined,
-        insecureSkipVerify: tls.skipsVerification,
-      },
-    });
+    await using etcd = connectWith(settings);
     return await work(etcd, settings).catch(async (error: unknown) => {
       if (!isCompacted(error)) throw error;
       const oldest = await oldestRevision(etcd, call.arguments[0]);

@@ -34,6 +34,23 @@ function lineOf({ key, now, value, hadLease }: GuardedChange): string {
   return `put    ${shown(key)}  ${shownValue(value, now?.bytes)}${note}`;
 }
 
+/** Yields the number of keys that each transaction changed. */
+export async function* applyGuarded(
+  etcd: Etcd,
+  changes: readonly GuardedChange[],
+): AsyncGenerator<number> {
+  for (const batch of batchesOf(changes)) {
+    const { succeeded } = await etcd
+      .txn()
+      .if(...batch.map(conditionOf))
+      .then(...batch.map(operationOf))
+      .commit();
+    if (!succeeded)
+      throw new ExitError(1, "somebody changed one of these keys meanwhile. Try again");
+    yield batch.length;
+  }
+}
+
 /** Makes the changes, or shows them with `--dry-run`. Many or large ones take several transactions. */
 export async function carryOut(
   call: Call,
@@ -45,16 +62,7 @@ export async function carryOut(
   if (changes.length === 0 || call.flags.bool("dry-run")) return 0;
   let done = 0;
   try {
-    for (const batch of batchesOf(changes)) {
-      const { succeeded } = await etcd
-        .txn()
-        .if(...batch.map(conditionOf))
-        .then(...batch.map(operationOf))
-        .commit();
-      if (!succeeded)
-        throw new ExitError(1, "somebody changed one of these keys meanwhile. Try again");
-      done += batch.length;
-    }
+    for await (const count of applyGuarded(etcd, changes)) done += count;
   } finally {
     call.err(`${done} ${done === 1 ? "key" : "keys"} changed\n`);
   }

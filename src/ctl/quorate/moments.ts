@@ -50,7 +50,7 @@ async function resolve(
   return { revision, isTime: true };
 }
 
-async function revisionAt(etcd: Etcd, timeMs: number): Promise<number> {
+export async function revisionAt(etcd: Etcd, timeMs: number): Promise<number> {
   const answers = await askEach(etcd, (at) => etcd.times.revisionAt(timeMs, at));
   const [best] = answers.toSorted(
     (a, b) => a.revisionMax - a.revision - (b.revisionMax - b.revision),

@@ -1,5 +1,6 @@
 // What is left of history after compactions.
 import {
+  type Bytes,
   type Etcd,
   type EtcdError,
   isCompacted,
@@ -13,7 +14,7 @@ export const targetOf = ({ arguments: [key = ""], flags }: Call): Target =>
   flags.bool("prefix") ? { prefix: key } : key;
 
 /** The oldest revision that can be read. `key` is one that the user may read: only a watch tells. */
-export async function oldestRevision(etcd: Etcd, key = ""): Promise<number> {
+export async function oldestRevision(etcd: Etcd, key: Bytes = ""): Promise<number> {
   const readable = key || "\0";
   try {
     await etcd.get(readable, { revision: 1 });

@@ -69,7 +69,7 @@ function quorumFindings(members: readonly SeenMember[]): Finding[] {
 }
 
 /** From the statuses: the call that lists alarms needs a quorum and writes to the log. */
-function alarmsOf(members: readonly SeenMember[]): RaisedAlarm[] {
+export function alarmsOf(members: readonly SeenMember[]): RaisedAlarm[] {
   const alarms = new Map<string, RaisedAlarm>();
   for (const text of members.flatMap(({ status }) => status?.errors ?? [])) {
     const [, id = "0", alarm] = /(?:memberID:\s*(\d+)\s+)?alarm:\s*(\w+)/.exec(text) ?? [];
