@@ -1,0 +1,110 @@
+// What differs between two values, line by line.
+import { diffArrays } from "diff";
+import { formats, render } from "./formats.ts";
+
+export interface DiffLine {
+  readonly kind: "removed" | "added" | "same" | "gap";
+  /** The text before the part that differs, that part, and the text after it. */
+  readonly parts: readonly [string, string, string];
+}
+
+interface Extent {
+  readonly linesMax: number;
+  /** Unchanged lines on each side of a change. */
+  readonly context: number;
+  readonly partCharactersMax: number;
+}
+
+const extents = {
+  brief: { linesMax: 8, context: 0, partCharactersMax: 120 },
+  full: { linesMax: 2000, context: 3, partCharactersMax: 2000 },
+} satisfies Record<string, Extent>;
+
+/** With more differing lines than this, the whole value counts as replaced. */
+const editLinesMax = 500;
+
+type Side = Uint8Array | undefined;
+
+/** An undefined side is a key that does not exist. Equal values have no lines. */
+export function difference(before: Side, after: Side, size: keyof typeof extents): DiffLine[] {
+  const extent = extents[size];
+  const [older, newer] = comparableLines(before, after);
+  const runs = diffArrays(older, newer, { maxEditLength: editLinesMax }) ?? [
+    { value: older, removed: true, added: false },
+    { value: newer, removed: false, added: true },
+  ];
+  const lines = runs.flatMap(({ value, added, removed }, at) => {
+    if (!added && !removed)
+      return contextLines(value, extent, { isFirst: at === 0, isLast: at === runs.length - 1 });
+    const neighbour = runs[removed ? at + 1 : at - 1];
+    const others = neighbour?.added === true || neighbour?.removed === true ? neighbour.value : [];
+    const kind = added ? "added" : "removed";
+    const kept = value
+      .slice(0, extent.linesMax / 2)
+      .map((text, index) => lineOf(kind, text, others[index], extent));
+    return [...kept, ...gap(value.length - kept.length, `more ${kind}`)];
+  });
+  return lines.length <= extent.linesMax + 2
+    ? lines
+    : [...lines.slice(0, extent.linesMax), { kind: "gap", parts: ["more differences", "", ""] }];
+}
+
+/** Uses the best format that applies to both sides and in which they differ. */
+function comparableLines(before: Side, after: Side): [string[], string[]] {
+  for (const format of formats.filter((each) => each !== "YAML")) {
+    const [older, newer] = [before, after].map((side) =>
+      side === undefined ? null : render(side, format),
+    );
+    if (older !== undefined && newer !== undefined && older !== newer)
+      return [older?.split("\n") ?? [], newer?.split("\n") ?? []];
+  }
+  return [[], []];
+}
+
+const gap = (count: number, what: string): DiffLine[] =>
+  count > 0
+    ? [{ kind: "gap", parts: [`${count} ${what} ${count === 1 ? "line" : "lines"}`, "", ""] }]
+    : [];
+
+function contextLines(
+  run: string[],
+  extent: Extent,
+  { isFirst, isLast }: { isFirst: boolean; isLast: boolean },
+): DiffLine[] {
+  if (extent.context === 0) return [];
+  const head = run.slice(0, isFirst ? 0 : extent.context);
+  const tail = isLast ? [] : run.slice(head.length).slice(-extent.context);
+  const same = (text: string): DiffLine => lineOf("same", text, undefined, extent);
+  return [
+    ...head.map(same),
+    ...gap(run.length - head.length - tail.length, "unchanged"),
+    ...tail.map(same),
+  ];
+}
+
+/** Marks where `text` differs from `other`. A long line is cut around that place. */
+function lineOf(
+  kind: DiffLine["kind"],
+  text: string,
+  other: string | undefined,
+  { partCharactersMax: max }: Extent,
+): DiffLine {
+  const cut = (part: string): string => (part.length > max ? `${part.slice(0, max)}…` : part);
+  if (other === undefined) return { kind, parts: [cut(text), "", ""] };
+  const [start, end] = differingSpan(text, other);
+  const lead = start > max ? `…${text.slice(start - max, start)}` : text.slice(0, start);
+  return { kind, parts: [lead, cut(text.slice(start, end)), cut(text.slice(end))] };
+}
+
+function differingSpan(text: string, other: string): [number, number] {
+  const shortest = Math.min(text.length, other.length);
+  let [start, tail] = [0, 0];
+  while (start < shortest && text[start] === other[start]) start++;
+  while (start + tail < shortest && text.at(-1 - tail) === other.at(-1 - tail)) tail++;
+  const end = text.length - tail;
+  // Whole words read better than single letters, and a surrogate pair must stay together.
+  const before =
+    /(\w{1,20}|[\ud800-\udbff])$/.exec(text.slice(Math.max(0, start - 20), start))?.[0] ?? "";
+  const after = /^(\w{1,20}|[\udc00-\udfff])/.exec(text.slice(end))?.[0] ?? "";
+  return [start - before.length, end + after.length];
+}

@@ -1,0 +1,89 @@
+// The ways to look at a value.
+import { isCollection, parseDocument, stringify, visit } from "yaml";
+import { shownText, textOf } from "../../ctl/quorate/operations/index.ts";
+import { decodeKubernetes } from "./kubernetes.ts";
+
+export type Format = "Kubernetes" | "JSON" | "Text" | "YAML" | "Hex";
+
+const yamlBytesMax = 256 * 1024;
+const indentDepthMax = 16;
+
+/** The best format comes first. Each returns a render function, or undefined where it does not apply. */
+const renderers: Readonly<Record<Format, (bytes: Uint8Array) => (() => string) | undefined>> = {
+  Kubernetes(bytes) {
+    const object = decodeKubernetes(bytes);
+    return object && (() => stringify(object, { lineWidth: 0 }));
+  },
+  JSON(bytes) {
+    const text = textOf(bytes)?.trim() ?? "";
+    return isJsonCollection(text) ? () => indentJson(text) : undefined;
+  },
+  Text(bytes) {
+    const text = textOf(bytes);
+    return text === undefined ? undefined : () => text;
+  },
+  YAML(bytes) {
+    if (bytes.length > yamlBytesMax) return undefined;
+    const document = parseDocument(textOf(bytes) ?? "", { intAsBigInt: true, uniqueKeys: false });
+    if (document.errors.length > 0 || !isCollection(document.contents)) return undefined;
+    visit(document, {
+      Scalar: (_key, node) => void delete node.type,
+      Collection: (_key, node) => void delete node.flow,
+    });
+    const text = document.toString({ lineWidth: 0 });
+    return () => text;
+  },
+  Hex: (bytes) => () => hexDump(Buffer.from(bytes)),
+};
+
+export const formats = Object.keys(renderers) as Format[];
+
+/** Undefined where the format does not apply. Invisible characters are written as escapes. */
+export const render = (bytes: Uint8Array, format: Format): string | undefined =>
+  renderers[format](bytes)?.().replaceAll(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, shownText);
+
+/** The value in the wanted format, or in its best one, and the formats that apply to it. */
+export function formatted(
+  bytes: Uint8Array,
+  wanted?: Format,
+): { formats: Format[]; format: Format; text: string } {
+  const usable = formats.filter((format) => attempt(() => renderers[format](bytes)) !== undefined);
+  const format = usable.find((each) => each === wanted) ?? usable[0]!;
+  return { formats: usable, format, text: render(bytes, format)! };
+}
+
+export const isJson = (bytes: Uint8Array): boolean => renderers.JSON(bytes) !== undefined;
+
+function attempt<Result>(parse: () => Result): Result | undefined {
+  try {
+    return parse();
+  } catch {
+    return undefined;
+  }
+}
+
+const isJsonCollection = (text: string): boolean =>
+  /^[[{]/.test(text) && attempt(() => JSON.parse(text) as unknown) !== undefined;
+
+/** Only moves white space. Parsing would round large numbers, reorder keys and hide duplicates. */
+function indentJson(text: string): string {
+  let depth = 0;
+  const newLine = (step: number): string =>
+    `\n${"  ".repeat(Math.min((depth += step), indentDepthMax))}`;
+  return text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[{}[\],:]|\s+/g, (token) => {
+    if (token === "{" || token === "[") return token + newLine(1);
+    if (token === "}" || token === "]") return newLine(-1) + token;
+    if (token === ",") return token + newLine(0);
+    return token === ":" ? ": " : token.trim();
+  });
+}
+
+function hexDump(bytes: Buffer): string {
+  const lines: string[] = [];
+  for (let at = 0; at < bytes.length; at += 16) {
+    const digits = bytes.toString("hex", at, at + 16).replaceAll(/../g, "$& ");
+    const letters = bytes.toString("latin1", at, at + 16).replaceAll(/[^ -~]/g, ".");
+    lines.push(`${at.toString(16).padStart(8, "0")}  ${digits.padEnd(48)} ${letters}`);
+  }
+  return lines.join("\n");
+}

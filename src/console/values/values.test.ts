@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import fc from "fast-check";
+import { parse } from "yaml";
+import { shown } from "../../ctl/quorate/operations/index.ts";
+import { bytesOfDraft, csvLine, difference, draftOf, formatted, unescaped } from "./index.ts";
+
+const bytes = (text: string): Buffer => Buffer.from(text);
+
+test("any key and any value come back from the page unchanged", () => {
+  const tricky = fc.string({
+    unit: fc.constantFrom("\\", "n", "x41", "u{41}", "\r", "\n", "\ufeff", "\0", "🔑"),
+  });
+  fc.assert(
+    fc.property(fc.oneof(fc.uint8Array(), tricky.map(bytes)), (stored) => {
+      assert.deepEqual([...unescaped(shown(stored))], [...stored]);
+      assert.deepEqual([...bytesOfDraft(draftOf(stored))], [...stored]);
+      assert.doesNotMatch(draftOf(stored).text, /\r/);
+    }),
+  );
+  assert.throws(() => bytesOfDraft({ encoding: "hex", text: "abc" }), /two digits/);
+});
+
+test("JSON keeps its large numbers, its order and its strings", () => {
+  const value = bytes('\ufeff{"b":12345678901234567890,\r\n"1":["true"," {,\\" "]}');
+  assert.equal(
+    formatted(value).text,
+    '{\n  "b": 12345678901234567890,\n  "1": [\n    "true",\n    " {,\\" "\n  ]\n}',
+  );
+  assert.match(formatted(value, "YAML").text, /b: 12345678901234567890\n"1":\n {2}- "true"\n/);
+  assert.deepEqual(formatted(Uint8Array.of(255)).formats, ["Hex"]);
+  assert.equal(formatted(bytes("[".repeat(5000) + "]".repeat(5000))).format, "JSON");
+});
+
+test("a difference shows even where it is invisible", () => {
+  const marks = (before: string, after: string): string[] =>
+    difference(bytes(before), bytes(after), "brief").map(({ parts }) => parts[1]);
+  assert.deepEqual(marks('{"a":1,"b":250}', '{"a":1,"b":200}'), ["250", "200"]);
+  assert.deepEqual(marks("on\n", "on\r\n"), ["on", String.raw`on\r`]);
+  assert.deepEqual(marks("[1,2]", "[1, 2]"), ["2", " 2"]);
+  assert.deepEqual(marks("🔑", "🔒"), ["🔑", "🔒"]);
+  assert.deepEqual(marks("same", "same"), []);
+});
+
+test("a Kubernetes object is shown with the names of its fields", () => {
+  const field = (number: number, ...parts: (string | Buffer)[]): Buffer => {
+    const body = Buffer.concat(parts.map((part) => Buffer.from(part)));
+    return Buffer.concat([Buffer.of(number * 8 + 2, body.length), body]);
+  };
+  const metadata = field(
+    1,
+    field(1, "web"),
+    field(2, ""),
+    field(11, field(1, "app"), field(2, "shop")),
+  );
+  const spec = field(2, Buffer.of(8, 0), field(3, field(2, field(2, field(2, "nginx")))));
+  const stored = Buffer.concat([
+    bytes("k8s\0"),
+    field(1, field(1, "apps/v1"), field(2, "Deployment")),
+    field(2, metadata, spec),
+  ]);
+  assert.deepEqual(parse(formatted(stored).text), {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "web", labels: { app: "shop" } },
+    spec: { replicas: 0, template: { spec: { containers: [{ image: "nginx" }] } } },
+  });
+  assert.notEqual(formatted(stored.subarray(0, -1)).format, "Kubernetes");
+});
+
+test("a CSV cell is never a formula", () => {
+  assert.equal(
+    csvLine(["=1", " +1", "@a", "-1", 'a,"b"']),
+    `"'=1","' +1","'@a","'-1","a,""b"""\r\n`,
+  );
+});

@@ -1,0 +1,19 @@
+// A message for which we have no generated decoder.
+import { id64Signed } from "../../base/index.ts";
+import { cursor, longTag, readBytes, readId64, skipField } from "./wire-read.ts";
+
+/** The values of each field number: a varint as a signed number, anything else as a view of its bytes. */
+export function rawFields(bytes: Uint8Array): Map<number, (bigint | Uint8Array)[]> {
+  const fields = new Map<number, (bigint | Uint8Array)[]>();
+  const end = bytes.length;
+  for (let at = 0; at < end;) {
+    const tag = longTag(bytes, at, end);
+    const start = cursor;
+    at = skipField(bytes, start, end, tag);
+    const values = fields.get(tag >>> 3) ?? [];
+    if ((tag & 7) === 0) values.push(id64Signed(readId64(bytes, start, end)));
+    else values.push((tag & 7) === 2 ? readBytes(bytes, start, end) : bytes.subarray(start, at));
+    fields.set(tag >>> 3, values);
+  }
+  return fields;
+}
