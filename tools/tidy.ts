@@ -5,6 +5,7 @@ const generated = /^src\/core\/proto\/(messages|descriptors)\.ts$/;
 const found: string[] = [];
 /** Node fires timers of more than 24.9 days at once: only these files set any, the others take a Clock. */
 const timerFiles: Readonly<Record<string, string>> = {
+  "src/console/page/loading.ts": "constants, in a browser",
   "src/ctl/etcdctl/cluster/pause.ts": "goes in steps",
   "src/io/host/node/node-clock.ts": "goes in steps",
   "src/io/grpc-client/": "its timers go in steps",

@@ -14,7 +14,11 @@ const pages = [
   {
     folder: "console",
     script: "src/console/page/main.tsx",
-    styles: [theme],
+    styles: [
+      theme,
+      "node_modules/uplot/dist/uPlot.min.css",
+      ...["frame", "parts", "keys"].map((name) => `src/console/page/styles/${name}.css`),
+    ],
     files: ["src/console/page/index.html", "src/console/page/icon.svg"],
   },
   {

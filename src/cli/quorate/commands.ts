@@ -45,6 +45,13 @@ export const commands: readonly Command[] = [
     run: async (argv) => (await import("../../testing/command/index.ts")).runTestServer(argv),
     help: async () => (await import("../../testing/command/index.ts")).testServerHelp,
   },
+  {
+    name: "console",
+    arguments: "[--endpoints …]",
+    summary: "Show any etcd in the browser.",
+    run: async (argv) => (await import("./console.ts")).runConsole(argv),
+    help: () => Promise.resolve("Its flags: quorate console --help\n"),
+  },
   own("history", "KEY", "Show every version of a key that history still has."),
   own("show", "PREFIX --at REVISION", "Show keys as they were at a revision."),
   own("diff", "PREFIX --from REVISION", "Show what changed between two revisions."),

@@ -5,12 +5,13 @@ import { type Config, etcdVersion, quorateVersion } from "../../server/embed/ind
 
 const defaultEndpoint = "http://localhost:2379";
 
-export function greeting(config: Config, client: string): string {
+export function greeting(config: Config, client: string, consoleUrl?: string): string {
+  const consoleLine = consoleUrl === undefined ? "" : `\n  console   ${consoleUrl}`;
   const [endpoint = defaultEndpoint] = config.advertiseClientUrls.map(({ text }) => text);
   const endpoints = endpoint === defaultEndpoint ? "" : ` --endpoints ${endpoint}`;
   return `Quorate ${quorateVersion()}, for etcd ${etcdVersion}, is ready.
 
-  clients   ${config.advertiseClientUrls.map(({ text }) => text).join(", ")}
+  clients   ${config.advertiseClientUrls.map(({ text }) => text).join(", ")}${consoleLine}
   data      ${resolve(config.dataDirectory)}
   try       ${client}${endpoints} put greeting hello
             ${client}${endpoints} get greeting

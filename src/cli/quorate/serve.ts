@@ -6,7 +6,10 @@ import { TerminalLog } from "./terminal-log.ts";
 /** The server under our own name: it greets a person at a terminal, and logs as etcd does elsewhere. */
 export async function serve(argv: readonly string[]): Promise<void> {
   ignoreSignals();
-  await runServer(argv, process.stderr.isTTY ? terminalFront() : undefined);
+  await runServer(argv, {
+    front: process.stderr.isTTY ? terminalFront() : undefined,
+    offersConsole: true,
+  });
 }
 
 function terminalFront(): Front {
@@ -14,8 +17,8 @@ function terminalFront(): Front {
   const log = new TerminalLog(write);
   return {
     log: log.asLog(),
-    ready: (config) => {
-      write(greeting(config, clientCommand(process.env, process.argv[1] ?? "")));
+    ready: (config, consoleUrl) => {
+      write(greeting(config, clientCommand(process.env, process.argv[1] ?? ""), consoleUrl));
       log.started();
     },
   };

@@ -31,7 +31,8 @@ test("the greeting says where clients and data are, and a command that works the
   assert.match(usual, /etcdctl put greeting hello\n/);
   const url = "http://127.0.0.1:7";
   const flags = [`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`];
-  const other = greeting(configFrom(parseFlags(flags, {})), "etcdctl");
+  const other = greeting(configFrom(parseFlags(flags, {})), "etcdctl", "http://127.0.0.1:8/");
+  assert.match(other, /console {3}http:\/\/127\.0\.0\.1:8\/\n/);
   assert.match(other, /etcdctl --endpoints http:\/\/127\.0\.0\.1:7 get greeting\n/);
 });
 

@@ -1,3 +1,6 @@
 import { render } from "preact";
+import { App } from "./app.tsx";
+import { onKeyDown } from "./keyboard.ts";
 
-render(<h1>Quorate console</h1>, document.querySelector("#console")!);
+addEventListener("keydown", onKeyDown);
+render(<App />, document.querySelector("#console")!);

@@ -2,6 +2,7 @@
 import { formatDuration, parseDuration, errorText } from "../../base/index.ts";
 import { type AuthConfig, readAuth } from "./config-auth.ts";
 import { type CompactionConfig, readCompaction } from "./config-compaction.ts";
+import { readConsole } from "./config-console.ts";
 import { checkSecurity, readSecurity, type SecurityConfig } from "./config-security.ts";
 import { type LogConfig, readLog } from "./config-log.ts";
 import type { TracingOptions } from "../tracing/index.ts";
@@ -26,6 +27,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly dataDirectory: string;
   readonly walDirectory: string;
   readonly listenPeerUrls: readonly ListenUrl[];
+  /** Undefined leaves it to the program whether there is a console. */
+  readonly console: ReturnType<typeof readConsole>;
   readonly listenClientUrls: readonly ListenUrl[];
   /** When there are any, HTTP is served here and no longer on `listenClientUrls`. */
   readonly listenClientHttpUrls: readonly ListenUrl[];
@@ -221,6 +224,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     dataDirectory: text("data-dir") || `${text("name")}.etcd`,
     walDirectory: text("wal-dir"),
     listenPeerUrls: urls("listen-peer-urls"),
+    console: readConsole(values.text.get("quorate-console")),
     listenClientUrls: urls("listen-client-urls"),
     listenClientHttpUrls: urls("listen-client-http-urls"),
     listenMetricsUrls: urls("listen-metrics-urls"),

@@ -202,6 +202,7 @@ const otherGroups: readonly FlagGroup[] = [
   {
     title: "Quorate's own",
     flags: [
+      flag("quorate-console", "string", "", "Loopback address of the web console, or off."),
       flag("quorate-page-cache-bytes", "uint", "67108864", "Database pages kept in memory."),
       flag("quorate-heal", "bool", "true", "Repair damaged files from the other members."),
       flag("quorate-disarm-nospace", "bool", "false", "Disarm NOSPACE when there is room again."),

@@ -26,11 +26,20 @@ export interface Front {
   /** Takes the log, unless flags say where and how that is written. */
   readonly log: Log;
   /** Clients are served. */
-  ready(config: Config): void;
+  ready(config: Config, consoleUrl: string | undefined): void;
+}
+
+interface RunOptions {
+  readonly front?: Front | undefined;
+  /** Serves the console even where no flag asks for it. */
+  readonly offersConsole?: boolean;
 }
 
 /** Runs `etcd` with these arguments until a signal ends it. */
-export async function runServer(argv: readonly string[], front?: Front): Promise<void> {
+export async function runServer(
+  argv: readonly string[],
+  { front, offersConsole = false }: RunOptions = {},
+): Promise<void> {
   const early = front?.log ?? nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
   const values = readFlags(argv, early);
   if (values === undefined) return;
@@ -66,7 +75,11 @@ export async function runServer(argv: readonly string[], front?: Front): Promise
     // Removed from its cluster: nothing is wrong with the process.
     end = (): void => void running.stop().then(() => process.exit(0));
     notifyReady(log);
-    front?.ready(config);
+    const hasConsole = config.console === undefined ? offersConsole : config.console !== "off";
+    const consoleUrl = hasConsole
+      ? await (await import("./console.ts")).serveConsole(config, log)
+      : undefined;
+    front?.ready(config, consoleUrl);
   } catch (error) {
     if (error instanceof DiscoveryError) return refuseToken(log, config.discovery, error);
     die(log, "discovery failed", error);

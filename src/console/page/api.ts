@@ -1,0 +1,71 @@
+// Calls to the console's server.
+import type { Calls, Failure } from "../server/index.ts";
+import { askToSignIn, login, scope } from "./session.ts";
+
+export type CallName = keyof Calls;
+export type Arguments<Name extends CallName> =
+  Parameters<Calls[Name]> extends [unknown, infer Given] ? Given : object;
+export type Answer<Name extends CallName> =
+  ReturnType<Calls[Name]> extends AsyncIterable<infer Item>
+    ? Item
+    : Awaited<ReturnType<Calls[Name]>>;
+
+async function post(name: CallName, args: unknown, signal: AbortSignal | null): Promise<Response> {
+  const { user = "", token = "" } = (name === "signIn" ? undefined : login.peek()) ?? {};
+  const body = JSON.stringify({ args, user, scope: scope.peek() });
+  const response = await fetch(`api/${name}`, {
+    method: "POST",
+    headers: { authorization: token },
+    body,
+    signal,
+  }).catch(() => {
+    throw new Error("The console's server does not answer. Is it still running?");
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response;
+}
+
+async function* linesOf(response: Response): AsyncGenerator<string> {
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = "";
+  for (let read = await reader.read(); !read.done; read = await reader.read()) {
+    const lines = read.value.split("\n");
+    lines[0] = rest + lines[0]!;
+    rest = lines.pop()!;
+    yield* lines;
+  }
+}
+
+/** A call that etcd refuses for its token waits for the user to sign in, and is then repeated. */
+export async function* stream<Name extends CallName>(
+  name: Name,
+  args: Arguments<Name>,
+  signal: AbortSignal | null = null,
+): AsyncGenerator<Answer<Name>> {
+  const usedLogin = login.peek();
+  let hasAnswered = false;
+  for await (const line of linesOf(await post(name, args, signal))) {
+    const { answer, failure } = JSON.parse(line) as { answer: Answer<Name>; failure?: Failure };
+    if (failure !== undefined) {
+      if (!failure.needsSignIn || hasAnswered || name === "signIn")
+        throw new Error(failure.message);
+      if (login.peek() === usedLogin) await askToSignIn();
+      return yield* stream(name, args, signal);
+    }
+    hasAnswered = true;
+    yield answer;
+  }
+}
+
+export async function call<Name extends CallName>(
+  name: Name,
+  args: Arguments<Name>,
+  signal?: AbortSignal,
+): Promise<Answer<Name>> {
+  for await (const answer of stream(name, args, signal)) return answer;
+  throw new Error("The console's server gave no answer.");
+}
+
+export function download(link: string): void {
+  Object.assign(document.createElement("a"), { href: link, download: "" }).click();
+}

@@ -1,0 +1,133 @@
+// The frame around the views.
+import { useEffect, useState } from "preact/hooks";
+import type { Scope } from "../server/index.ts";
+import { type Answer } from "./api.ts";
+import { type Loaded, useCall } from "./loading.ts";
+import { ActionDialog } from "./parts/action-dialog.tsx";
+import { counted, Icon, Pending } from "./parts/basics.tsx";
+import { Preferences } from "./parts/preferences.tsx";
+import { SignIn } from "./parts/sign-in.tsx";
+import { Toast } from "./parts/toast.tsx";
+import { viewName } from "./route.ts";
+import { login, scope } from "./session.ts";
+import { Access } from "./views/access.tsx";
+import { Changes, Deleted } from "./views/changes.tsx";
+import { Charts } from "./views/charts.tsx";
+import { Cluster } from "./views/cluster.tsx";
+import { Compare } from "./views/compare.tsx";
+import { Keys } from "./views/keys.tsx";
+import { Leases } from "./views/leases.tsx";
+
+const views = [
+  { name: "changes", title: "Changes", View: Changes },
+  { name: "keys", title: "Keys", View: Keys },
+  { name: "deleted", title: "Deleted keys", View: Deleted },
+  { name: "compare", title: "Compare", View: Compare },
+  { name: "leases", title: "Leases", View: Leases },
+  { name: "access", title: "Access", View: Access },
+  { name: "cluster", title: "Cluster", View: Cluster },
+  { name: "charts", title: "Charts", View: Charts },
+] as const;
+
+export const App = () => (
+  <>
+    <Frame key={login.value?.user} />
+    <ActionDialog />
+    <SignIn />
+    <Toast />
+  </>
+);
+
+function Frame() {
+  const { name, title, View } = views.find((view) => view.name === viewName.value) ?? views[0];
+  const cluster = useCall("cluster", {}, { everyMs: 3000 });
+  const identity = useCall("identity", {}, { version: cluster.error === undefined });
+  const [chosenScope, chooseScope] = useState(0);
+  const { user = "", scopes = [] } = identity.data ?? {};
+  scope.value = scopes[chosenScope];
+  useEffect(() => void (document.title = `${title} · Quorate console`), [title]);
+  return (
+    <div class="frame">
+      <header class="sidebar">
+        <div class="brand">
+          <img src="icon.svg" alt="" width="28" height="28" />
+          Quorate
+        </div>
+        <Navigation current={name} />
+        <Health cluster={cluster} />
+        <Preferences user={user} />
+      </header>
+      <main>
+        {cluster.data?.alarms.some(({ alarm }) => alarm === "NOSPACE") === true &&
+          name !== "cluster" && (
+            <p class="notice bad">
+              The database is full and refuses writes. <a href="#cluster">Recover space</a>
+            </p>
+          )}
+        {scopes.length > 0 && <ScopeChoice scopes={scopes} onChoice={chooseScope} />}
+        {identity.data === undefined ? (
+          <Pending {...identity} />
+        ) : (
+          <View key={chosenScope} cluster={cluster} />
+        )}
+      </main>
+    </div>
+  );
+}
+
+const Navigation = ({ current }: { current: string }) => (
+  <nav aria-label="Views">
+    {views.map(({ name, title }, at) => (
+      <a
+        href={`#${name}`}
+        aria-current={name === current && "page"}
+        aria-keyshortcuts={String(at + 1)}
+      >
+        <Icon name={name} />
+        {title}
+      </a>
+    ))}
+    <a href="playground/" target="_blank">
+      <Icon name="play" />
+      Playground
+    </a>
+  </nav>
+);
+
+function Health({ cluster: { data, error } }: { cluster: Loaded<Answer<"cluster">> }) {
+  if (data === undefined)
+    return <div class="health">{error !== undefined && <b class="dot bad">No answer</b>}</div>;
+  const { members, alarms, revision, endpoints } = data;
+  const downCount = members.filter(({ status }) => status === undefined).length;
+  const trouble = [
+    !members.some(({ isLeader }) => isLeader) && "No leader",
+    alarms[0] && `Alarm ${alarms[0].alarm}`,
+    downCount > 0 && `${counted(downCount, "member")} down`,
+  ].find(Boolean);
+  return (
+    <a class="health" href="#cluster">
+      <b class={trouble === undefined ? "dot good" : "dot bad"}>{trouble ?? "Healthy"}</b>
+      <small>
+        {counted(members.length, "member")} · rev {revision}
+      </small>
+      <small>{endpoints[0]?.replace(/^http:\/\//, "")}</small>
+    </a>
+  );
+}
+
+const ScopeChoice = ({
+  scopes,
+  onChoice,
+}: {
+  scopes: readonly Scope[];
+  onChoice: (at: number) => void;
+}) => (
+  <label class="notice accent row">
+    Your roles let you read
+    <select onChange={({ currentTarget }) => onChoice(currentTarget.selectedIndex)}>
+      {scopes.map(({ label }) => (
+        <option>{label}</option>
+      ))}
+    </select>
+  </label>
+);

@@ -1,0 +1,82 @@
+// Hooks that load what a view shows.
+import { signal } from "@preact/signals";
+import { useLayoutEffect, useState } from "preact/hooks";
+import { errorText } from "../../base/index.ts";
+import { type Answer, type Arguments, call, type CallName } from "./api.ts";
+
+/** Counts up when every view should load again. */
+export const refreshes = signal(0);
+export const refresh = (): void => void refreshes.value++;
+
+/** Hidden tabs neither poll nor watch: a browser has only six connections to one server. */
+export const isVisible = signal(!document.hidden);
+document.addEventListener("visibilitychange", () => (isVisible.value = !document.hidden));
+
+export const sleep = (ms: number): Promise<void> =>
+  new Promise((resolve) => setTimeout(resolve, ms));
+
+/** Runs `task` whenever `inputs` change, and aborts the run before. */
+export function useTask(
+  task: (abort: AbortSignal) => Promise<void>,
+  inputs: readonly unknown[],
+): void {
+  useLayoutEffect(() => {
+    const controller = new AbortController();
+    void task(controller.signal);
+    return () => controller.abort();
+  }, [JSON.stringify(inputs)]);
+}
+
+export interface Loaded<Data> {
+  /** The last answer. It stays while a newer one loads. */
+  readonly data?: Data | undefined;
+  readonly error?: string | undefined;
+  readonly isLoading: boolean;
+}
+
+interface CallOptions<Data> {
+  readonly everyMs?: number;
+  /** Ends the polling at an answer for which it is false. */
+  readonly pollsWhile?: (data: Data) => boolean;
+  readonly version?: unknown;
+}
+
+/** Calls again when the arguments or `version` change, after each action, and every `everyMs`. */
+export function useCall<Name extends CallName>(
+  name: Name,
+  args: Arguments<Name>,
+  { everyMs, pollsWhile, version }: CallOptions<Answer<Name>> = {},
+): Loaded<Answer<Name>> {
+  const [state, setState] = useState<{ data?: Answer<Name>; error?: string; asked?: string }>({});
+  const asked = JSON.stringify([name, args, version, refreshes.value]);
+  useTask(
+    async (abort) => {
+      while (!abort.aborted) {
+        const outcome = await call(name, args, abort).then(
+          (data) => ({ data }),
+          (error: unknown) => ({ error: errorText(error) }),
+        );
+        if (!abort.aborted) setState({ ...outcome, asked });
+        if (everyMs === undefined || ("data" in outcome && pollsWhile?.(outcome.data) === false))
+          return;
+        do await sleep(everyMs);
+        while (!isVisible.peek());
+      }
+    },
+    [asked],
+  );
+  return { ...state, isLoading: state.asked !== asked };
+}
+
+/** The value, once it has stayed the same for a moment. */
+export function useSettled<Value>(value: Value): Value {
+  const [settled, setSettled] = useState(value);
+  useTask(
+    async (abort) => {
+      await sleep(200);
+      if (!abort.aborted) setSettled(value);
+    },
+    [value],
+  );
+  return settled;
+}

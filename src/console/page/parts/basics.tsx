@@ -1,0 +1,136 @@
+// Small parts that every view uses.
+import type { ComponentChildren } from "preact";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { type Loaded, refresh } from "../loading.ts";
+import { linkTo } from "../route.ts";
+
+interface Parent {
+  readonly children?: ComponentChildren;
+}
+
+export const counted = (count: number, noun: string): string =>
+  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
+
+const icons = {
+  changes: "M2 10h4l2-6 4 12 2-6h4",
+  keys: "M9 11a3.5 3.5 0 1 0 .01.01L17 3M14 6l3 3",
+  deleted: "M3 6h14M8 6V3h4v3M5 6l1 11h8l1-11",
+  compare: "M3 4h5v12H3zM12 4h5v12h-5z",
+  leases: "M10 3a7 7 0 1 0 .01 0M10 6v4l3 2",
+  access: "M10 3a3 3 0 1 0 .01 0M4 17c0-7 12-7 12 0",
+  cluster: "M3 3h14v6H3zM3 11h14v6H3zM6 6h1M6 14h1",
+  charts: "M3 3v14h14M6 12l3-4 3 3 4-6",
+  play: "M6 4l10 6-10 6z",
+  pause: "M7 4v12M13 4v12",
+  undo: "M7 4 3 8l4 4M3 8h9a4 4 0 0 1 0 8h-2",
+  chevron: "M8 5l5 5-5 5",
+};
+
+export const Icon = ({ name }: { name: keyof typeof icons }) => (
+  <svg class="icon" viewBox="0 0 20 20" aria-hidden="true">
+    <path d={icons[name]} />
+  </svg>
+);
+
+export const Heading = ({ title, hint, children }: Parent & { title: string; hint: string }) => (
+  <div class="heading row">
+    <div class="grow">
+      <h1>{title}</h1>
+      <p class="muted">{hint}</p>
+    </div>
+    {children}
+  </div>
+);
+
+export const KeyLink = ({ name }: { name: string }) => (
+  <a class="key" href={linkTo("keys", { key: name })}>
+    {name}
+  </a>
+);
+
+/** Stands in for an answer that is not there. */
+export function Pending({ data, error }: Omit<Loaded<unknown>, "isLoading">) {
+  if (error === undefined) return data === undefined ? <p class="empty">Loading…</p> : null;
+  return (
+    <p class="notice bad row" role="alert">
+      <span class="grow">{error}</span>
+      <button type="button" onClick={refresh}>
+        Try again
+      </button>
+    </p>
+  );
+}
+
+/** A button that gives way to the next page of a list. */
+export function More({ label, children }: Parent & { label: string }) {
+  const [isOpen, setOpen] = useState(false);
+  return isOpen ? (
+    <>{children}</>
+  ) : (
+    <button class="more" data-stop onClick={() => setOpen(true)}>
+      {label}
+    </button>
+  );
+}
+
+export const Choice = <Option extends string>(props: {
+  label: string;
+  options: readonly Option[];
+  chosen: Option;
+  onChoice: (option: Option) => void;
+}) => (
+  <div class="choice" role="group" aria-label={props.label}>
+    {props.options.map((option) => (
+      <button
+        type="button"
+        aria-pressed={option === props.chosen}
+        onClick={() => props.onChoice(option)}
+      >
+        {option}
+      </button>
+    ))}
+  </div>
+);
+
+/** A modal form. Escape calls `onCancel`, which decides whether it closes. */
+export function Dialog({
+  title,
+  onCancel,
+  onSubmit,
+  children,
+}: Parent & { title: string; onCancel?: () => void; onSubmit: (form: FormData) => unknown }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const titleId = useId();
+  useLayoutEffect(() => {
+    const element = dialog.current!;
+    element.showModal();
+    return () => element.close();
+  }, []);
+  return (
+    <dialog
+      ref={dialog}
+      aria-labelledby={titleId}
+      onCancel={(event) => {
+        event.preventDefault();
+        onCancel?.();
+      }}
+      // Browsers close a dialog at the second Escape, whatever it says.
+      onClose={({ currentTarget }) => currentTarget.isConnected && currentTarget.showModal()}
+    >
+      <form
+        class="stack"
+        onSubmit={(event) => {
+          event.preventDefault();
+          onSubmit(new FormData(event.currentTarget));
+        }}
+        onKeyDown={({ key, ctrlKey, metaKey, currentTarget }) => {
+          if (key === "Enter" && (ctrlKey || metaKey))
+            currentTarget.querySelector<HTMLElement>(".primary")?.click();
+        }}
+      >
+        <h2 id={titleId}>{title}</h2>
+        {children}
+      </form>
+    </dialog>
+  );
+}

@@ -1,0 +1,80 @@
+// Differences between values.
+import type { Edit } from "../../server/index.ts";
+import type { DiffLine } from "../../values/index.ts";
+import { counted, KeyLink } from "./basics.tsx";
+
+const tones = { created: "good", changed: "accent", deleted: "bad" };
+const plannedWords = { created: "create", changed: "change", deleted: "delete" };
+
+function Line({ line }: { line: DiffLine | undefined }) {
+  if (line === undefined) return <div class="line" />;
+  const [lead, differing, tail] = line.parts;
+  return (
+    <div class={`line ${line.kind}`}>
+      {lead}
+      {differing && <mark>{differing}</mark>}
+      {tail}
+    </div>
+  );
+}
+
+export const EditTitle = ({
+  edit: { kind, key },
+  isPlanned = false,
+}: {
+  edit: Edit;
+  isPlanned?: boolean;
+}) => (
+  <div class="edit-title">
+    <span class={`badge ${tones[kind]}`}>{isPlanned ? plannedWords[kind] : kind}</span>
+    {isPlanned ? <span class="key">{key}</span> : <KeyLink name={key} />}
+  </div>
+);
+
+/** The first of `count` edits. */
+export const Edits = ({
+  edits,
+  count,
+  isPlanned = false,
+}: {
+  edits: readonly Edit[];
+  count: number;
+  isPlanned?: boolean;
+}) => (
+  <div class="edits">
+    {edits.map((edit) => (
+      <>
+        <EditTitle edit={edit} isPlanned={isPlanned} />
+        <div class="diff">
+          {edit.lines.map((line) => (
+            <Line line={line} />
+          ))}
+          {edit.lines.length === 0 && <div class="line gap">same value as before</div>}
+        </div>
+      </>
+    ))}
+    {count > edits.length && <p class="muted">and {counted(count - edits.length, "more key")}</p>}
+  </div>
+);
+
+export function SideBySide({ lines }: { lines: readonly DiffLine[] }) {
+  const left: (DiffLine | undefined)[] = [];
+  const right: (DiffLine | undefined)[] = [];
+  const level = (): void => void (left.length = right.length = Math.max(left.length, right.length));
+  for (const line of lines) {
+    if (line.kind === "same" || line.kind === "gap") level();
+    if (line.kind !== "added") left.push(line);
+    if (line.kind !== "removed") right.push(line);
+  }
+  level();
+  return (
+    <div class="diff halves">
+      {Array.from(left, (line, at) => (
+        <>
+          <Line line={line} />
+          <Line line={right[at]} />
+        </>
+      ))}
+    </div>
+  );
+}

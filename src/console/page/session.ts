@@ -1,0 +1,16 @@
+// Who uses the page. The token lives in this module's memory and nowhere else.
+import { signal } from "@preact/signals";
+import type { Scope } from "../server/index.ts";
+
+export const login = signal<{ readonly user: string; readonly token: string } | undefined>();
+
+/** For a user who may not read every key: the permission that the views show. */
+export const scope = signal<Scope | undefined>();
+
+/** Set while calls wait for the user to sign in. */
+export const signInRequest = signal<PromiseWithResolvers<void> | undefined>();
+
+export function askToSignIn(): Promise<void> {
+  signInRequest.value ??= Promise.withResolvers();
+  return signInRequest.value.promise;
+}

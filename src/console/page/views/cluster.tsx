@@ -1,0 +1,180 @@
+// Members, alarms and space.
+import { humanSize } from "../../../base/index.ts";
+import type { Answer } from "../api.ts";
+import { type Loaded, useCall } from "../loading.ts";
+import { Action } from "../parts/action-dialog.tsx";
+import { Heading, More, Pending } from "../parts/basics.tsx";
+import { linkTo } from "../route.ts";
+
+type Member = Answer<"cluster">["members"][number];
+
+const tones = { critical: "bad", warning: "warn", note: "accent" };
+
+export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
+  const { members = [], alarms = [], findings = [] } = cluster.data ?? {};
+  return (
+    <>
+      <Heading title="Cluster" hint="Members, alarms and space.">
+        <Action
+          action="addLearner"
+          args={{ peerUrl: "" }}
+          title="Add a learner"
+          fields={[{ name: "peerUrl", label: "Peer URL" }]}
+        />
+        <Action action="snapshot" args={{}} title="Download snapshot" />
+      </Heading>
+      <Pending {...cluster} />
+      {findings.map(({ severity, member, what, advice }) => (
+        <div class={`notice finding ${tones[severity]}`}>
+          <b>
+            {member && `Member ${member} `}
+            {what}
+          </b>
+          <p>Advice: {advice}</p>
+        </div>
+      ))}
+      <div class="cards members">
+        {members.map((member) => (
+          <MemberCard key={member.id} {...member} isAlone={members.length === 1} />
+        ))}
+      </div>
+      <section class="card stack">
+        <div class="row">
+          <h2 class="grow">Space and alarms</h2>
+          <Action
+            action="recover"
+            args={{ keep: "0" }}
+            title="Recover space"
+            fields={[{ name: "keep", label: "Revisions of history to keep", input: "number" }]}
+            class={alarms.length > 0 ? "primary" : ""}
+            isDangerous
+          />
+        </div>
+        {cluster.data?.alarms.length === 0 && <p class="muted">No alarm is raised.</p>}
+        {alarms.map(({ id, name, alarm }) => (
+          <p class="notice bad row">
+            <span class="grow">
+              Alarm {alarm} on {name}
+            </span>
+            <Action action="disarm" args={{ id, alarm }} title={`Disarm ${alarm} on ${name}`}>
+              Disarm
+            </Action>
+          </p>
+        ))}
+        <More label="Show what fills the database">
+          <Largest />
+        </More>
+      </section>
+    </>
+  );
+}
+
+function Role({ status, isLeader, isLearner }: Member) {
+  if (status === undefined) return <span class="badge bad">no answer</span>;
+  return isLeader ? (
+    <span class="badge good">leader</span>
+  ) : (
+    <span class="badge accent">{isLearner ? "learner" : "follower"}</span>
+  );
+}
+
+function MemberCard(member: Member & { isAlone: boolean }) {
+  const { id, name, status, isLeader, isLearner, isAlone } = member;
+  const facts = {
+    ID: id,
+    Clients: member.clientUrls.join(" "),
+    Peers: member.peerUrls.join(" "),
+    ...(status && {
+      Version: status.version,
+      Raft: `term ${status.raftTerm}, index ${status.raftIndex}`,
+      Size: `${humanSize(status.databaseBytes)} of ${humanSize(status.databaseBytesMax)}`,
+      "In use": humanSize(status.databaseBytesInUse),
+    }),
+  };
+  return (
+    <article class="card stack" aria-label={`Member ${name}`}>
+      <div class="row spread">
+        <h2>{name}</h2>
+        <Role {...member} />
+      </div>
+      <dl class="pairs">
+        {Object.entries(facts).map(([term, fact]) => (
+          <>
+            <dt>{term}</dt>
+            <dd>{fact}</dd>
+          </>
+        ))}
+      </dl>
+      {status && (
+        <progress
+          aria-label="Quota used"
+          value={status.databaseBytes}
+          max={status.databaseBytesMax}
+        />
+      )}
+      <div class="row foot">
+        {status && !isLeader && !isLearner && (
+          <Action
+            action="moveLeader"
+            args={{ id }}
+            title={`Make ${name} the leader`}
+            verb="Hand over"
+          >
+            Make leader
+          </Action>
+        )}
+        {isLearner && (
+          <Action action="promote" args={{ id }} title={`Promote ${name} to a voter`}>
+            Promote
+          </Action>
+        )}
+        {status && (
+          <Action action="defragment" args={{ id }} title={`Defragment ${name}`}>
+            Defragment
+          </Action>
+        )}
+        {!isAlone && (
+          <Action
+            action="removeMember"
+            args={{ id }}
+            title={`Remove ${name} from the cluster`}
+            isDangerous
+          >
+            Remove
+          </Action>
+        )}
+      </div>
+    </article>
+  );
+}
+
+function Largest() {
+  const loaded = useCall("largest", {});
+  if (loaded.data === undefined) return <Pending {...loaded} />;
+  return (
+    <table class="sizes">
+      <thead>
+        <tr>
+          <th>Prefix</th>
+          <th>Keys</th>
+          <th>Versions</th>
+          <th>Size</th>
+        </tr>
+      </thead>
+      <tbody>
+        {loaded.data.map(({ prefix, keys, versions, bytes }) => (
+          <tr>
+            <td>
+              <a class="key" href={linkTo("changes", { prefix })}>
+                {prefix}
+              </a>
+            </td>
+            <td>{keys.toLocaleString("en")}</td>
+            <td>{versions.toLocaleString("en")}</td>
+            <td>{humanSize(bytes)}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

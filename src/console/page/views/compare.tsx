@@ -1,0 +1,123 @@
+// Two revisions side by side.
+import type { Selection } from "../../server/index.ts";
+import type { Answer } from "../api.ts";
+import { useCall, useSettled } from "../loading.ts";
+import { Action } from "../parts/action-dialog.tsx";
+import { Heading, More, Pending } from "../parts/basics.tsx";
+import { CopyCommand } from "../parts/commands.tsx";
+import { EditTitle, SideBySide } from "../parts/edits.tsx";
+import { bound, setting } from "../route.ts";
+
+export function Compare() {
+  const isOneKey = setting("key") !== "";
+  const asked = useSettled({
+    selection: isOneKey ? { key: setting("key") } : { prefix: setting("prefix") },
+    from: setting("from"),
+    to: setting("to"),
+  });
+  const { selection } = asked;
+  const loaded = useCall("compare", asked);
+  const page = loaded.data;
+  return (
+    <>
+      <Heading
+        title="Compare revisions"
+        hint="Enter revisions, or times such as “10m ago” where the server records them."
+      >
+        {page && !loaded.isLoading && <TakeBack page={page} selection={selection} />}
+      </Heading>
+      <div class="fields">
+        <label class="field">
+          {isOneKey ? "Key" : "Prefix"}
+          <input
+            placeholder="All keys"
+            aria-keyshortcuts="/"
+            {...bound(isOneKey ? "key" : "prefix")}
+          />
+        </label>
+        <label class="field">
+          From
+          <input placeholder={String(page?.from ?? "")} {...bound("from")} />
+        </label>
+        <label class="field">
+          To
+          <input placeholder="now" {...bound("to")} />
+        </label>
+      </div>
+      <Pending {...loaded} />
+      {page && (
+        <div class="stack" aria-busy={loaded.isLoading}>
+          <div class="halves sides">
+            <h2>Revision {page.from}</h2>
+            <h2>Revision {page.to}</h2>
+          </div>
+          {page.items.length === 0 && (
+            <p class="card empty">Nothing differs between these revisions.</p>
+          )}
+          <Differences page={page} selection={selection} />
+          <CopyCommand commands={page.commands} />
+        </div>
+      )}
+    </>
+  );
+}
+
+interface PageProps {
+  readonly page: Answer<"compare">;
+  readonly selection: Selection;
+}
+
+/** A user who looks at one revision means to undo that one, and not everything since. */
+const TakeBack = ({ page: { from, to }, selection }: PageProps) =>
+  to === from + 1 ? (
+    <Action
+      action="undo"
+      args={{ selection, revision: to }}
+      title={`Undo revision ${to}`}
+      class="primary"
+    />
+  ) : (
+    <Action action="revert" args={{ selection, to: from }} title={`Revert to revision ${from}`} />
+  );
+
+const Differences = ({ page, selection }: PageProps) => (
+  <>
+    {page.items.map((edit) => (
+      <article class="card edits" aria-label={edit.key}>
+        <div class="row">
+          <div class="grow">
+            <EditTitle edit={edit} />
+          </div>
+          <Action
+            action="revert"
+            args={{ selection: { key: edit.key }, to: page.from }}
+            title={`Revert ${edit.key} to revision ${page.from}`}
+            isStop
+          >
+            Revert this key
+          </Action>
+        </div>
+        <SideBySide lines={edit.lines} />
+      </article>
+    ))}
+    {page.next !== undefined && (
+      <More key={page.next} label="Show more keys">
+        <NextPage page={page} selection={selection} />
+      </More>
+    )}
+  </>
+);
+
+function NextPage({ page, selection }: PageProps) {
+  const next = useCall("compare", {
+    selection,
+    from: String(page.from),
+    to: String(page.to),
+    cursor: page.next,
+  });
+  return next.data === undefined ? (
+    <Pending {...next} />
+  ) : (
+    <Differences page={next.data} selection={selection} />
+  );
+}

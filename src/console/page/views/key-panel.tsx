@@ -1,0 +1,138 @@
+// One key: its value and its history.
+import { useState } from "preact/hooks";
+import { humanSize } from "../../../base/index.ts";
+import type { Format } from "../../values/index.ts";
+import { type Answer, call, download } from "../api.ts";
+import { useCall } from "../loading.ts";
+import { Action } from "../parts/action-dialog.tsx";
+import { Choice, Icon, More, Pending } from "../parts/basics.tsx";
+import { CopyCommand } from "../parts/commands.tsx";
+import { Feed, PauseButton, useFeed } from "../parts/feed.tsx";
+import type { Field } from "../parts/fields.tsx";
+import { announceError } from "../parts/toast.tsx";
+import { linkTo } from "../route.ts";
+
+export const valueFields: readonly Field[] = [
+  { name: "text", label: "Value", input: "textarea", isOptional: true },
+  { name: "encoding", label: "Written as", input: ["text", "escaped", "hex"] },
+  { name: "lease", label: "Lease ID (optional)", isOptional: true },
+];
+
+/** Laying out megabytes of text at once would freeze the tab. */
+const shownCharactersMax = 50_000;
+
+export function KeyPanel({ name }: { name: string }) {
+  const selection = { key: name };
+  const [format, setFormat] = useState<Format>();
+  const feed = useFeed({ selection });
+  const newest = feed.data?.items[0]?.revision;
+  const loaded = useCall("value", { key: name, format }, { version: newest });
+  const value = loaded.data;
+  return (
+    <div class="stack">
+      <section class="card stack" aria-label="Current value">
+        <div class="row">
+          <h2 class="key grow">{name}</h2>
+          {value && <ValueButtons name={name} value={value} />}
+        </div>
+        <Pending {...loaded} />
+        {value === null && <p class="notice warn">This key does not exist now.</p>}
+        {value && <ValueView name={name} value={value} onFormat={setFormat} />}
+      </section>
+      <div class="row">
+        <h2 class="grow">History</h2>
+        <PauseButton feed={feed} />
+      </div>
+      <Feed
+        feed={feed}
+        empty="History has no change of this key."
+        buttons={({ revision, edits }) =>
+          revision === newest || edits[0]?.kind === "deleted" ? (
+            <Action
+              action="undo"
+              args={{ selection, revision }}
+              title={`Undo revision ${revision}`}
+            >
+              <Icon name="undo" />
+              Undo
+            </Action>
+          ) : (
+            <>
+              <Action
+                action="revert"
+                args={{ selection, to: revision }}
+                title={`Restore the value of revision ${revision}`}
+              >
+                Restore
+              </Action>
+              <a href={linkTo("compare", { key: name, from: revision })}>Compare</a>
+            </>
+          )
+        }
+      />
+    </div>
+  );
+}
+
+interface ValueProps {
+  readonly name: string;
+  readonly value: NonNullable<Answer<"value">>;
+}
+
+const ValueButtons = ({ name: key, value: { draft, lease, modRevision } }: ValueProps) => (
+  <>
+    <Action
+      action="put"
+      args={{ key, ...draft, lease, modRevision }}
+      title={`Edit ${key}`}
+      verb="Save"
+      fields={valueFields}
+      aria-keyshortcuts="e"
+    >
+      Edit
+    </Action>
+    <button onClick={() => call("valueAsFile", { key }).then(download, announceError)}>
+      Download
+    </button>
+    <Action action="remove" args={{ selection: { key } }} title={`Delete ${key}`} isDangerous>
+      Delete
+    </Action>
+  </>
+);
+
+const ValueView = ({
+  name,
+  value,
+  onFormat,
+}: ValueProps & { onFormat: (format: Format) => void }) => (
+  <>
+    <div class="row links muted">
+      <span>{humanSize(value.size)}</span>
+      <span>Version {value.version}</span>
+      <span>Created at rev {value.createRevision}</span>
+      <span>Changed at rev {value.modRevision}</span>
+      {value.lease && <a href={linkTo("leases", { text: value.lease })}>Lease {value.lease}</a>}
+      <a href={linkTo("access", { key: name })}>Who may write?</a>
+    </div>
+    <Choice label="Format" options={value.formats} chosen={value.format} onChoice={onFormat} />
+    <pre
+      key={value.format}
+      class={value.format === "Hex" ? "value unwrapped" : "value"}
+      tabIndex={0}
+    >
+      <LongText text={value.text} />
+    </pre>
+    <CopyCommand commands={value.commands} />
+  </>
+);
+
+const LongText = ({ text, length = shownCharactersMax }: { text: string; length?: number }) => (
+  <>
+    {text.slice(0, length)}
+    {text.length > length && (
+      <More label="Show more of the value">
+        <LongText text={text.slice(length)} length={4 * length} />
+      </More>
+    )}
+  </>
+);

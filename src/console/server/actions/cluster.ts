@@ -1,0 +1,149 @@
+// Changes to members and their space, and the snapshot.
+import { id64FromHex } from "../../../base/index.ts";
+import type { Alarm } from "../../../client/index.ts";
+import {
+  planRecovery,
+  type SeenMember,
+  seenMembers,
+} from "../../../ctl/quorate/operations/index.ts";
+import type { Context } from "../context.ts";
+import type { Plan } from "./plan.ts";
+
+export interface OfMember {
+  readonly id: string;
+}
+
+/** The page names members by id, never by address: the console connects only to what the cluster names. */
+async function endpointOf(
+  { etcd, access }: Context,
+  what: string,
+  matches: (seen: SeenMember) => boolean,
+): Promise<string> {
+  const endpoint = (await seenMembers(etcd, access.commandTimeoutMs)).find(
+    (seen) => seen.status !== undefined && matches(seen),
+  )?.endpoint;
+  if (endpoint === undefined) throw new Error(`The ${what} does not answer.`);
+  return endpoint;
+}
+
+async function moveLeader(context: Context, { id }: OfMember): Promise<Plan> {
+  const endpoint = await endpointOf(context, "leader", ({ isLeader }) => isLeader);
+  return {
+    recipe: {
+      endpoint,
+      etcdctl: ["move-leader", id],
+      gateway: ["maintenance/transfer-leadership", { targetID: id64FromHex(id) }],
+      typescript: `await etcd.maintenance.moveLeader(0x${id}n, ${JSON.stringify({ endpoint })});`,
+    },
+    run: () => context.etcd.maintenance.moveLeader(id64FromHex(id), { endpoint }),
+  };
+}
+
+async function defragment(context: Context, { id }: OfMember): Promise<Plan> {
+  const endpoint = await endpointOf(
+    context,
+    "member",
+    ({ member }) => member.id === id64FromHex(id),
+  );
+  return {
+    warnings: ["A member of Go's etcd answers no requests while it defragments."],
+    recipe: {
+      endpoint,
+      etcdctl: ["defrag"],
+      gateway: ["maintenance/defragment", {}],
+      typescript: `await etcd.maintenance.defragment(${JSON.stringify({ endpoint })});`,
+    },
+    run: () => context.etcd.maintenance.defragment({ endpoint }),
+  };
+}
+
+const addLearner = ({ etcd }: Context, { peerUrl }: { peerUrl: string }): Plan => ({
+  steps: [
+    "add the learner here",
+    "start it with --initial-cluster-state=existing",
+    "promote it when it has caught up",
+  ],
+  recipe: {
+    etcdctl: ["member", "add", "NAME", "--learner", `--peer-urls=${peerUrl}`],
+    gateway: ["cluster/member/add", { peerURLs: [peerUrl], isLearner: true }],
+    typescript: `await etcd.cluster.add(${JSON.stringify([peerUrl])}, { isLearner: true });`,
+  },
+  run: () => etcd.cluster.add([peerUrl], { isLearner: true }),
+});
+
+const memberChange =
+  (verb: "promote" | "remove", ...warnings: string[]) =>
+  ({ etcd }: Context, { id }: OfMember): Plan => ({
+    warnings,
+    recipe: {
+      etcdctl: ["member", verb, id],
+      gateway: [`cluster/member/${verb}`, { ID: id64FromHex(id) }],
+      typescript: `await etcd.cluster.${verb}(0x${id}n);`,
+    },
+    run: () => etcd.cluster[verb](id64FromHex(id)),
+  });
+
+const disarm = ({ etcd }: Context, { id, alarm }: OfMember & { alarm: Alarm }): Plan => ({
+  warnings: ["The alarm comes back unless its cause is gone."],
+  recipe: {
+    etcdctl: ["alarm", "disarm"],
+    gateway: ["maintenance/alarm", { action: "DEACTIVATE", memberID: id64FromHex(id), alarm }],
+    typescript: `await etcd.maintenance.disarm({ memberId: 0x${id}n, alarm: "${alarm}" });`,
+  },
+  run: () => etcd.maintenance.disarm({ memberId: id64FromHex(id), alarm }),
+});
+
+async function recover(context: Context, { keep }: { keep: string }): Promise<Plan> {
+  if (!/^\d+$/.test(keep)) throw new Error("Enter how many revisions to keep: 0 or more.");
+  const steps = await planRecovery(context.etcd, {
+    keep: Number(keep),
+    patienceMs: context.access.commandTimeoutMs,
+  });
+  return {
+    warnings: ["Changes in the forgotten history can no longer be seen or undone."],
+    steps: steps.map(({ what }) => what),
+    recipe: { quorate: ["space", "recover", `--keep=${keep}`] },
+    async *run() {
+      for (const step of steps)
+        yield { stepResult: [step.what, await step.run()].filter(Boolean).join(": ") };
+    },
+  };
+}
+
+async function snapshot(context: Context): Promise<Plan> {
+  const { maintenance } = context.etcd;
+  const endpoint = await endpointOf(context, "cluster", ({ member }) => !member.isLearner);
+  return {
+    warnings: ["The file holds every key and every password hash. Keep it safe."],
+    recipe: {
+      endpoint,
+      etcdctl: ["snapshot", "save", "snapshot.db"],
+      gateway: ["maintenance/snapshot", {}],
+      typescript: 'await pipeline(etcd.maintenance.snapshot(), createWriteStream("snapshot.db"));',
+    },
+    async *run() {
+      // A failed download cannot say why. So a first piece shows whether the user may have it.
+      const trial = maintenance.snapshot({ endpoint });
+      await trial.next();
+      await trial.return();
+      const time = new Date(context.clock.wallMs()).toISOString().replaceAll(/[:-]|\.\d+/g, "");
+      yield {
+        link: context.downloads.offer({
+          fileName: `snapshot-${time}.db`,
+          contents: () => maintenance.snapshot({ endpoint }),
+        }),
+      };
+    },
+  };
+}
+
+export const clusterActions = {
+  addLearner,
+  defragment,
+  disarm,
+  moveLeader,
+  promote: memberChange("promote"),
+  recover,
+  removeMember: memberChange("remove", "The member stops, and cannot rejoin with its data."),
+  snapshot,
+};

@@ -1,0 +1,43 @@
+// Everything the page can change. Each action makes a plan, which the page shows before it asks to run it.
+import type { Context } from "../context.ts";
+import { commandsFor } from "../recipes.ts";
+import { accessActions } from "./access.ts";
+import { clusterActions } from "./cluster.ts";
+import { historyActions } from "./history.ts";
+import { keyActions } from "./keys.ts";
+import { leaseActions } from "./leases.ts";
+import type { Plan, Progress } from "./plan.ts";
+
+const actions = {
+  ...keyActions,
+  ...historyActions,
+  ...leaseActions,
+  ...accessActions,
+  ...clusterActions,
+};
+
+export type ActionName = keyof typeof actions;
+export type ActionArguments<Name extends ActionName> =
+  Parameters<(typeof actions)[Name]> extends [Context, infer Arguments] ? Arguments : object;
+
+interface Request {
+  readonly action: ActionName;
+  readonly args: object;
+}
+
+async function planOf(context: Context, { action, args }: Request): Promise<Plan> {
+  if (!Object.hasOwn(actions, action))
+    throw new Error(`There is no action "${action}". Reload the page.`);
+  return actions[action](context, args as never);
+}
+
+export async function preview(context: Context, request: Request) {
+  const { run: _run, recipe, ...plan } = await planOf(context, request);
+  return { commands: commandsFor(context, recipe), ...plan };
+}
+
+export async function* run(context: Context, request: Request): AsyncGenerator<Progress> {
+  const running = (await planOf(context, request)).run();
+  if (running instanceof Promise) await running;
+  else yield* running;
+}

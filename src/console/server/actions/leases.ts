@@ -1,0 +1,43 @@
+// Granting, renewing and revoking leases.
+import { id64FromHex, id64Signed } from "../../../base/index.ts";
+import type { Context } from "../context.ts";
+import type { Plan } from "./plan.ts";
+
+function grantLease({ etcd }: Context, { seconds }: { seconds: string }): Plan {
+  const ttlSeconds = Number(seconds);
+  return {
+    recipe: {
+      etcdctl: ["lease", "grant", String(ttlSeconds)],
+      gateway: ["lease/grant", { TTL: ttlSeconds }],
+      typescript: `(await etcd.lease({ ttlSeconds: ${ttlSeconds} })).release();`,
+    },
+    run: async () => (await etcd.lease({ ttlSeconds })).release(),
+  };
+}
+
+const renewLease = ({ etcd }: Context, { id }: { id: string }): Plan => ({
+  recipe: {
+    etcdctl: ["lease", "keep-alive", "--once", id],
+    gateway: ["lease/keepalive", { ID: id64Signed(id64FromHex(id)) }],
+    typescript: `await etcd.leases.renew(0x${id}n);`,
+  },
+  run: () => etcd.leases.renew(id64FromHex(id)),
+});
+
+async function revokeLease({ etcd }: Context, { id }: { id: string }): Promise<Plan> {
+  const keyCount = (await etcd.leases.get(id64FromHex(id)))?.keys.length ?? 0;
+  return {
+    warnings:
+      keyCount === 0
+        ? []
+        : [`This deletes the lease's ${keyCount === 1 ? "key" : `${keyCount} keys`}.`],
+    recipe: {
+      etcdctl: ["lease", "revoke", id],
+      gateway: ["lease/revoke", { ID: id64Signed(id64FromHex(id)) }],
+      typescript: `await etcd.leases.revoke(0x${id}n);`,
+    },
+    run: () => etcd.leases.revoke(id64FromHex(id)),
+  };
+}
+
+export const leaseActions = { grantLease, renewLease, revokeLease };

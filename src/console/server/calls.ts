@@ -1,0 +1,52 @@
+// Everything the page can ask. The page takes its types from this table.
+import { preview, run } from "./actions/index.ts";
+import type { Context } from "./context.ts";
+import { failureOf } from "./failure.ts";
+import { accounts, identity, signIn, whoMay } from "./reads/access.ts";
+import { changes, watch } from "./reads/changes.ts";
+import { cluster, largest } from "./reads/cluster.ts";
+import { compare } from "./reads/compare.ts";
+import { keysAsCsv, search, value, valueAsFile } from "./reads/keys.ts";
+import { leases } from "./reads/leases.ts";
+import { metrics } from "./reads/metrics.ts";
+import { tree } from "./reads/tree.ts";
+
+const calls = {
+  accounts,
+  changes,
+  cluster,
+  compare,
+  identity,
+  keysAsCsv,
+  largest,
+  leases,
+  metrics,
+  preview,
+  run,
+  search,
+  signIn,
+  tree,
+  value,
+  valueAsFile,
+  watch,
+  whoMay,
+};
+
+export type Calls = typeof calls;
+
+/** Lines of JSON: `{ answer }` once, or often for a stream, and `{ failure }` last if the call fails. */
+export async function* answerLines(
+  context: Context,
+  name: string,
+  args: object,
+): AsyncGenerator<string> {
+  try {
+    if (!Object.hasOwn(calls, name))
+      throw new Error(`There is no call "${name}". Reload the page.`);
+    const result = calls[name as keyof Calls](context, args as never);
+    for await (const answer of result instanceof Promise ? [result] : result)
+      yield `${JSON.stringify({ answer })}\n`;
+  } catch (error) {
+    yield `${JSON.stringify({ failure: failureOf(error) })}\n`;
+  }
+}

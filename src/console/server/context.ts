@@ -1,0 +1,70 @@
+// What a call of the page works with. The page names keys as `shown` writes them, and ids in hexadecimal.
+import { compareBytes, concatBytes, emptyBytes, equalBytes } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import { openEnd, prefixEnd } from "../../client/wire/index.ts";
+import type { ClusterAccess } from "../../ctl/quorate/operations/index.ts";
+import type { Clock } from "../../io/host/index.ts";
+import { unescaped } from "../values/index.ts";
+import type { Downloads } from "./downloads.ts";
+
+export type Selection = { readonly key: string } | { readonly prefix: string };
+
+/** The keys that one permission covers. etcd refuses a read that reaches beyond a user's permissions. */
+export interface Scope {
+  readonly label: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface KeyRange {
+  readonly from: Uint8Array;
+  readonly to: Uint8Array;
+}
+
+export interface Context {
+  /** Acts as the page's user. */
+  readonly etcd: Etcd;
+  /** Who signed in on the page, by the page's word. It grants nothing. */
+  readonly user: string;
+  readonly scope: Scope | undefined;
+  /** Aborts when the page no longer waits. */
+  readonly signal: AbortSignal;
+  readonly access: ClusterAccess;
+  readonly downloads: Downloads;
+  readonly clock: Clock;
+}
+
+export const keyAfter = (key: Uint8Array): Uint8Array => concatBytes([key, openEnd]);
+
+export const isOpenEnd = (end: Uint8Array): boolean => equalBytes(end, openEnd);
+
+export const contains = ({ from, to }: KeyRange, key: Uint8Array): boolean =>
+  compareBytes(from, key) <= 0 && (isOpenEnd(to) || compareBytes(key, to) < 0);
+
+export const isOneKey = ({ from, to }: KeyRange): boolean => equalBytes(keyAfter(from), to);
+
+/** The prefix that covers exactly this range, if there is one. */
+export function prefixOf({ from, to }: KeyRange): Uint8Array | undefined {
+  if (isOpenEnd(from) && isOpenEnd(to)) return emptyBytes;
+  return equalBytes(prefixEnd(from), to) ? from : undefined;
+}
+
+/** The selected keys. A prefix is narrowed to the scope where the two overlap. */
+export function rangeOf({ scope }: Pick<Context, "scope">, selection: Selection): KeyRange {
+  if ("key" in selection)
+    return { from: unescaped(selection.key), to: keyAfter(unescaped(selection.key)) };
+  const prefix = unescaped(selection.prefix);
+  const whole = { from: prefix.length === 0 ? openEnd : prefix, to: prefixEnd(prefix) };
+  if (scope === undefined) return whole;
+  const [from, to] = [unescaped(scope.from), unescaped(scope.to)];
+  return {
+    from: contains(whole, from) ? from : whole.from,
+    to: contains(whole, to) && !equalBytes(to, whole.from) ? to : whole.to,
+  };
+}
+
+/** Reads one key of the range, because Go's etcd counts every key of a range that it is asked for. */
+export const currentRevision = async (
+  { etcd, signal }: Context,
+  { from }: KeyRange,
+): Promise<number> => (await etcd.list(from, { keysOnly: true, signal }).first()).revision;

@@ -1,0 +1,43 @@
+// Members, alarms and what fills the database.
+import { id64Hex } from "../../../base/index.ts";
+import type { MemberStatus } from "../../../client/index.ts";
+import {
+  alarmsOf,
+  clusterFindings,
+  nameOf,
+  seenMembers,
+  storedSizes,
+} from "../../../ctl/quorate/operations/index.ts";
+import type { Context } from "../context.ts";
+
+const prefixesMax = 20;
+/** etcd's default. A member may report 0 for it. */
+const usualQuotaBytes = 2 * 1024 ** 3;
+
+const statusOf = ({ memberId: _member, leaderId: _leader, ...status }: MemberStatus) => ({
+  ...status,
+  databaseBytesMax: status.databaseBytesMax > 0 ? status.databaseBytesMax : usualQuotaBytes,
+});
+
+/** Needs no quorum. */
+export async function cluster({ etcd }: Context) {
+  const seen = await seenMembers(etcd);
+  const members = seen
+    .map(({ member, status, isLeader }) => ({
+      ...member,
+      id: id64Hex(member.id),
+      name: nameOf(member),
+      isLeader,
+      status: status && statusOf(status),
+    }))
+    .toSorted((a, b) => a.name.localeCompare(b.name));
+  const alarms = alarmsOf(seen).map(({ memberId, alarm }) => {
+    const id = id64Hex(memberId);
+    return { id, alarm, name: members.find((member) => member.id === id)?.name ?? id };
+  });
+  const revision = Math.max(...seen.map(({ status }) => status?.revision ?? 0));
+  return { endpoints: etcd.endpoints, revision, members, alarms, findings: clusterFindings(seen) };
+}
+
+export const largest = async ({ etcd }: Context) =>
+  (await storedSizes(etcd, { prefix: "", separator: "/", depth: 2 })).slice(0, prefixesMax);

@@ -1,0 +1,88 @@
+// Finding keys and reading their values.
+import { id64Hex } from "../../../base/index.ts";
+import { shown } from "../../../ctl/quorate/operations/index.ts";
+import { csvLine, draftOf, type Format, formatted, unescaped } from "../../values/index.ts";
+import { type Context, currentRevision, keyAfter, rangeOf } from "../context.ts";
+import { commandsFor, getRecipe } from "../recipes.ts";
+import type { TreeEntry } from "./tree.ts";
+
+const matchesMax = 100;
+const searchPageMs = 5000;
+
+/** Whether the bytes contain the text, in any letter case. */
+export const mentions = (bytes: Uint8Array | undefined, text: string): boolean =>
+  bytes !== undefined && Buffer.from(bytes).toString().toLowerCase().includes(text.toLowerCase());
+
+export async function search(
+  context: Context,
+  { text, mode, cursor }: { text: string; mode: string; cursor?: string | undefined },
+): Promise<{ items: TreeEntry[]; next?: string }> {
+  const { etcd, signal, clock } = context;
+  const range = rangeOf(context, { prefix: mode === "prefix" ? text : "" });
+  const from = cursor === undefined ? range.from : unescaped(cursor);
+  const untilMs = clock.nowMs() + searchPageMs;
+  const items: TreeEntry[] = [];
+  for await (const { keyBytes, bytes } of etcd.list(
+    { ...range, from },
+    { keysOnly: mode !== "value", signal },
+  )) {
+    if (mode === "prefix" || mentions(mode === "value" ? bytes : keyBytes, text))
+      items.push({ path: shown(keyBytes), name: shown(keyBytes) });
+    if (items.length === matchesMax || clock.nowMs() > untilMs)
+      return { items, next: shown(keyAfter(keyBytes)) };
+  }
+  return { items };
+}
+
+/** Null when the key does not exist. */
+export async function value(
+  context: Context,
+  { key, format }: { key: string; format?: Format | undefined },
+) {
+  const pair = await context.etcd.get(unescaped(key), { signal: context.signal });
+  if (pair === undefined) return null;
+  const { bytes, version, createRevision, modRevision, lease } = pair;
+  return {
+    version,
+    createRevision,
+    modRevision,
+    lease: lease === 0n ? "" : id64Hex(lease),
+    size: bytes.length,
+    ...formatted(bytes, format),
+    draft: draftOf(bytes),
+    commands: commandsFor(context, getRecipe(pair.keyBytes)),
+  };
+}
+
+export async function valueAsFile(
+  { etcd, downloads }: Context,
+  { key }: { key: string },
+): Promise<string> {
+  const pair = await etcd.get(unescaped(key));
+  if (pair === undefined) throw new Error("The key no longer exists.");
+  return downloads.offer({
+    fileName: `value-${pair.modRevision}.bin`,
+    async *contents() {
+      yield pair.bytes;
+    },
+  });
+}
+
+export async function keysAsCsv(context: Context, { prefix }: { prefix: string }): Promise<string> {
+  const range = rangeOf(context, { prefix });
+  const revision = await currentRevision(context, range);
+  return context.downloads.offer({
+    fileName: `keys-${revision}.csv`,
+    async *contents() {
+      // Excel needs the byte order mark to read UTF-8.
+      yield `\ufeff${csvLine(["key", "value", "version", "mod_revision"])}`;
+      for await (const { pairs } of context.etcd.list(range, { revision }).pages()) {
+        yield pairs
+          .map((pair) =>
+            csvLine([shown(pair.keyBytes), shown(pair.bytes), pair.version, pair.modRevision]),
+          )
+          .join("");
+      }
+    },
+  });
+}

@@ -1,0 +1,54 @@
+// The few metrics that the charts need, from every member.
+import { errorText } from "../../../base/index.ts";
+import { fetchMetrics } from "../../../ctl/etcdctl/cluster/index.ts";
+import { nameOf, seenMembers } from "../../../ctl/quorate/operations/index.ts";
+import type { Context } from "../context.ts";
+
+const families = {
+  puts: "etcd_mvcc_put_total",
+  deletes: "etcd_mvcc_delete_total",
+  reads: "etcd_mvcc_range_total",
+  requestSeconds: "etcd_server_request_duration_seconds_sum",
+  requests: "etcd_server_request_duration_seconds_count",
+  syncSeconds: "etcd_disk_wal_fsync_duration_seconds_sum",
+  syncs: "etcd_disk_wal_fsync_duration_seconds_count",
+  databaseBytes: "etcd_mvcc_db_total_size_in_bytes",
+  keys: "etcd_debugging_mvcc_keys_total",
+};
+
+export type Sample = Readonly<Record<keyof typeof families | "timeMs", number>>;
+
+function sampleOf(text: string, timeMs: number): Sample {
+  const sum = (family: string): number =>
+    [...text.matchAll(new RegExp(String.raw`^${family}(?:\{.*\})? (\S+)`, "gm"))].reduce(
+      (total, [, value]) => total + Number(value),
+      0,
+    );
+  return {
+    timeMs,
+    ...Object.fromEntries(Object.entries(families).map(([name, family]) => [name, sum(family)])),
+  } as Sample;
+}
+
+export async function metrics({ etcd, access, clock }: Context) {
+  const readings = (await seenMembers(etcd)).map(
+    async ({
+      member,
+      endpoint,
+      status,
+    }): Promise<{ name: string; sample?: Sample; problem?: string }> => {
+      const name = nameOf(member);
+      if (status === undefined || endpoint === undefined)
+        return { name, problem: "it does not answer" };
+      try {
+        const { text } = await fetchMetrics(endpoint, access.tls);
+        return text.includes(families.puts)
+          ? { name, sample: sampleOf(text, clock.wallMs()) }
+          : { name, problem: `${endpoint} serves no metrics` };
+      } catch (error) {
+        return { name, problem: errorText(error) };
+      }
+    },
+  );
+  return { members: await Promise.all(readings), timeMs: clock.wallMs() };
+}

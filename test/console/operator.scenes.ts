@@ -1,0 +1,115 @@
+// What operators do. The scenes run in order on one server, and the last one turns authentication on.
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { connect, op } from "../../src/client/index.ts";
+import { patienceMs } from "../patience.ts";
+import type { Scene } from "./keys.scenes.ts";
+import { button, card, confirm, dialog, downloaded, field, link, press, sees } from "./stage.ts";
+
+async function space({ page, etcd, go, inspect }: Scene): Promise<void> {
+  const { memberId } = await etcd.maintenance.status();
+  const body = JSON.stringify({ action: "ACTIVATE", alarm: "NOSPACE", memberID: String(memberId) });
+  await fetch(`http://${etcd.endpoints[0]}/v3/maintenance/alarm`, { method: "POST", body });
+  await go("keys");
+  await press(link(page, "Recover space"));
+  await press(button(page, "Show what fills the database"));
+  await link(page.getByRole("row").nth(1), "large").waitFor();
+  await inspect();
+  await press(button(page, "Recover space"));
+  await sees(dialog(page), "forget history before");
+  await press(button(dialog(page), "Recover"));
+  await confirm(page, "Close");
+  assert.deepEqual(await etcd.maintenance.alarms(), []);
+  await press(button(page, "Download snapshot"));
+  const { bytes } = await downloaded(page, button(dialog(page), "Download"));
+  assert.deepEqual(
+    createHash("sha256").update(bytes.subarray(0, -32)).digest(),
+    bytes.subarray(-32),
+  );
+}
+
+async function manyKeys({ page, etcd, go }: Scene): Promise<void> {
+  const count = Number(process.env["QUORATE_CONSOLE_KEYS"] ?? 2000);
+  const name = (number: number): string => String(number).padStart(7, "0");
+  for (let at = 0; at < count; at += 100) {
+    await etcd
+      .txn()
+      .then(...Array.from({ length: 100 }, (_, more) => op.put(`/many/${name(at + more)}`, "")))
+      .commit();
+  }
+  await go("keys");
+  await press(button(page, `/many/ ${count.toLocaleString("en")}`));
+  await press(button(page.locator(".branch"), "Show more keys"));
+  await link(page, name(199)).waitFor();
+  assert.equal(await page.locator(".branch a").count(), 200);
+  await field(page, "Where to look").selectOption("prefix");
+  await field(page, "Search").fill(`/many/${name(count - 1)}`);
+  await link(page, `/many/${name(count - 1)}`).waitFor();
+}
+
+async function charts({ page, go, inspect }: Scene): Promise<void> {
+  await go("charts");
+  const legend = (name: string) => page.getByRole("region", { name }).locator(".u-value").last();
+  await sees(legend("Database size"), /\d [kM]B/);
+  await sees(legend("Writes per second"), /^0$/);
+  await inspect();
+}
+
+async function access({ page, etcd, go, inspect }: Scene): Promise<void> {
+  await etcd.auth.addUser("root", "secret");
+  await etcd.auth.grantRole("root", "root");
+  await go("access", { key: "/mail/sender" });
+  await press(button(page, "Add role"));
+  await confirm(page, "Add", { Name: "mail" });
+  await press(button(card(page, "Role mail"), "Grant permission"));
+  await field(dialog(page), "Access").selectOption("readwrite");
+  await confirm(page, "Grant", { "Prefix or key": "/mail/" });
+  await press(button(page, "Add user"));
+  await confirm(page, "Add", { Name: "mailer", Password: "first" });
+  await press(button(card(page, "User mailer"), "Grant role"));
+  await confirm(page, "Grant");
+  await sees(page, "mailer through role mail (prefix /mail/)");
+  await inspect();
+}
+
+async function signIn({ page, etcd, go }: Scene): Promise<void> {
+  await etcd.auth.enable();
+  await using root = connect({
+    endpoints: etcd.endpoints,
+    username: "root",
+    password: "secret",
+    timeoutMs: patienceMs,
+  });
+  await go("keys", { key: "/mail/sender" });
+  await field(page, "User").fill("mailer");
+  await field(page, "Password").fill("wrong");
+  await press(button(page, "Sign in"));
+  await sees(dialog(page), "invalid user ID or password");
+  await confirm(page, "Sign in", { Password: "first" });
+  await button(page, "/mail/ 1").waitFor();
+  assert.equal(await page.locator("button.entry").count(), 1);
+  await press(button(page, "Edit"));
+  await field(page, "Value").fill("draft");
+  await sees(dialog(page).locator(".added"), "draft");
+  // A new password ends the user's tokens, as their time limit does.
+  await root.auth.changePassword("mailer", "second");
+  await sees(page, "Your session has expired");
+  await field(page, "Password").fill("second");
+  await press(button(page, "Sign in"));
+  await confirm(page, "Save");
+  assert.equal((await root.get("/mail/sender"))!.text, "draft");
+  await press(link(page, "Access"));
+  await sees(page, "Your roles do not allow this");
+  assert.equal(
+    await page.evaluate("localStorage.length + sessionStorage.length + document.cookie.length"),
+    0,
+  );
+}
+
+export const operatorScenes = {
+  "space is recovered, and a snapshot arrives with its checksum": space,
+  "a large folder opens a page at a time": manyKeys,
+  "charts show the member's metrics": charts,
+  "users and roles are made, and the page tells who may write a key": access,
+  "a user sees only their keys, and an expired token loses no draft": signIn,
+};

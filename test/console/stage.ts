@@ -1,0 +1,129 @@
+// A server, its console and a browser tab, for the console's tests.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Browser, Locator, Page } from "playwright-core";
+import { connect, type Etcd } from "../../src/client/index.ts";
+import { startConsole } from "../../src/console/server/index.ts";
+import { nodeClock } from "../../src/io/host/node/index.ts";
+import { openPage } from "../browser.ts";
+import { patienceMs } from "../patience.ts";
+import { projectRoot } from "../peers/peers.ts";
+
+export interface Stage extends Disposable {
+  readonly url: string;
+  readonly etcd: Etcd;
+}
+
+/** A console in this process, and a client that checks what it did. */
+export async function stageFor(...endpoints: string[]): Promise<Stage> {
+  const access = {
+    endpoints,
+    tls: undefined,
+    login: { username: "", password: "", token: "" },
+    commandTimeoutMs: patienceMs,
+  };
+  const running = await startConsole(access, nodeClock, { host: "127.0.0.1", port: 0 });
+  const etcd = connect({ endpoints, timeoutMs: patienceMs });
+  return {
+    url: running.url,
+    etcd,
+    [Symbol.dispose]: () => [running, etcd].forEach((each) => each.close()),
+  };
+}
+
+/** Runs `quorate ARGS` until it prints the console's URL, which is the first group of `pattern`. */
+export async function runQuorate(
+  args: readonly string[],
+  pattern: RegExp,
+): Promise<{ url: string } & AsyncDisposable> {
+  const child = spawn(join(projectRoot, "bin/quorate"), args, { timeout: patienceMs });
+  const ended = once(child, "close");
+  let output = "";
+  const url = await new Promise<string>((resolve, reject) => {
+    const read = (chunk: Buffer): void => {
+      const found = pattern.exec((output += String(chunk)))?.[1];
+      if (found !== undefined) resolve(found);
+    };
+    child.stdout.on("data", read);
+    child.stderr.on("data", read);
+    void ended.then(() => reject(new Error(output)));
+  });
+  return {
+    url,
+    async [Symbol.asyncDispose]() {
+      child.kill();
+      await ended;
+    },
+  };
+}
+
+/** Makes a call as the page does, and returns its last answer. */
+export async function ask<Answer>(url: string, name: string, args: object = {}): Promise<Answer> {
+  const response = await fetch(`${url}api/${name}`, {
+    method: "POST",
+    headers: { origin: new URL(url).origin },
+    body: JSON.stringify({ args }),
+  });
+  const last = (await response.text()).trim().split("\n").at(-1) || "{}";
+  const { answer, failure } = JSON.parse(last) as { answer: Answer; failure?: { message: string } };
+  if (failure !== undefined) throw new Error(failure.message);
+  return answer;
+}
+
+/** Runs `body` in a new tab, which must log no error. A failure names what the page showed. */
+export async function inTab(
+  browser: Browser,
+  url: string,
+  body: (page: Page) => Promise<void>,
+): Promise<void> {
+  const { page, problems } = await openPage(browser, url);
+  try {
+    await body(page);
+    assert.deepEqual(problems, []);
+  } catch (cause) {
+    const shown = (await page.locator("body").innerText()).replaceAll(/\s+/g, " ").slice(-1000);
+    throw new Error(`${problems.join("\n")}The page shows: ${shown}`, { cause });
+  } finally {
+    await page.close();
+  }
+}
+
+type Place = Page | Locator;
+
+export const button = (place: Place, name: string): Locator =>
+  place.getByRole("button", { name, exact: true });
+export const link = (place: Place, name: string): Locator =>
+  place.getByRole("link", { name, exact: true });
+export const card = (place: Place, name: string): Locator =>
+  place.getByRole("article", { name, exact: true });
+export const field = (place: Place, name: string): Locator =>
+  place.getByLabel(name, { exact: true });
+export const dialog = (page: Page): Locator => page.locator("dialog").last();
+export const sees = (place: Place, text: string | RegExp): Promise<void> =>
+  place.getByText(text).first().waitFor();
+
+/** Uses the keyboard, because a click can miss when an answer moves the layout. */
+export const press = (control: Locator): Promise<void> =>
+  control.and(control.page().locator(":not(:disabled)")).press("Enter");
+
+/** Fills the open dialog, confirms it, and waits until it has closed. */
+export async function confirm(
+  page: Page,
+  verb: string,
+  values: Record<string, string> = {},
+): Promise<void> {
+  for (const [name, value] of Object.entries(values)) await field(dialog(page), name).fill(value);
+  await press(button(dialog(page), verb));
+  await dialog(page).waitFor({ state: "detached" });
+}
+
+export async function downloaded(
+  page: Page,
+  trigger: Locator,
+): Promise<{ name: string; bytes: Buffer }> {
+  const [file] = await Promise.all([page.waitForEvent("download"), press(trigger)]);
+  return { name: file.suggestedFilename(), bytes: readFileSync(await file.path()) };
+}
