@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { createFileRegistry, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import fc from "fast-check";
+import { npmTool } from "../../../test/npm-tool.ts";
 import {
   descriptorOf,
   encodeOurs,
@@ -26,7 +27,7 @@ const registry = createFileRegistry(
   fromBinary(
     FileDescriptorSetSchema,
     execFileSync(execPath, [
-      join(project, "node_modules/@bufbuild/buf/bin/buf"),
+      join(npmTool("@bufbuild/buf", "1.75.0"), "bin/buf"),
       "build",
       join(project, "proto"),
       "-o",
