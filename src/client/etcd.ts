@@ -80,7 +80,10 @@ export class Etcd extends Namespace implements AsyncDisposable {
 /** Returns at once; the first call makes the first connection. */
 export function connect(options: ConnectOptions | string | readonly string[]): Etcd {
   const isPlain = typeof options === "string" || Array.isArray(options);
-  const given = (isPlain ? { endpoints: options } : options) as ConnectOptions;
+  const given = (isPlain ? { endpoints: options } : options) as Partial<ConnectOptions> | undefined;
+  if (given?.endpoints === undefined) {
+    throw new TypeError('connect needs endpoints, as in connect({ endpoints: "127.0.0.1:2379" })');
+  }
   const { endpoints, tls, timeoutMs = timeoutMsDefault, ...rest } = given;
   const wire = new Wire({
     ...rest,

@@ -17,11 +17,15 @@ export interface KeyRange {
   readonly rangeEnd: Uint8Array;
 }
 
-export const toBytes = (bytes: Bytes): Uint8Array =>
-  typeof bytes === "string" ? Buffer.from(bytes) : bytes;
+export function toBytes(bytes: Bytes): Uint8Array {
+  if (typeof bytes === "string") return Buffer.from(bytes);
+  // Not instanceof: a test runner's sandbox may have a Uint8Array of its own.
+  if (ArrayBuffer.isView(bytes)) return bytes;
+  throw new TypeError(`keys and values are strings or Uint8Arrays, not ${typeof bytes}`);
+}
 
-const isOneKey = (target: Target): target is Bytes =>
-  typeof target === "string" || target instanceof Uint8Array;
+export const isOneKey = (target: Target): target is Bytes =>
+  typeof target !== "object" || ArrayBuffer.isView(target);
 
 const noBytes = new Uint8Array(0);
 
@@ -52,6 +56,7 @@ export class Scope {
       const prefix = Buffer.concat([this.prefix, toBytes(target.prefix)]);
       return { key: prefix.length === 0 ? openEnd : prefix, rangeEnd: prefixEnd(prefix) };
     }
+    if (!("from" in target)) throw new TypeError("a range is { prefix } or { from, to }");
     const from = Buffer.concat([this.prefix, toBytes(target.from)]);
     const to = toBytes(target.to ?? noBytes);
     const rangeEnd = to.length === 0 ? prefixEnd(this.prefix) : Buffer.concat([this.prefix, to]);

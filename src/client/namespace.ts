@@ -2,7 +2,7 @@
 import { makeDeleteRangeRequest } from "../core/proto/codecs/index.ts";
 import { type Condition, when } from "./conditions.ts";
 import { history, type HistoryOptions } from "./history.ts";
-import type { Bytes, Range, Scope, Target } from "./keys.ts";
+import { isOneKey, type Bytes, type Range, type Scope, type Target } from "./keys.ts";
 import { type Codec, codecOf } from "./keyspace/codec.ts";
 import { Keyspace } from "./keyspace/keyspace.ts";
 import type { StandardSchema } from "./keyspace/standard-schema.ts";
@@ -158,8 +158,7 @@ export class Namespace {
 
   /** A map of all keys with this prefix, or of a range, that follows the cluster. */
   view(target: Bytes | Range, options: ViewOptions = {}): Promise<View> {
-    const isPrefix = typeof target === "string" || target instanceof Uint8Array;
-    return View.open(this.session, this, isPrefix ? { prefix: target } : target, options);
+    return View.open(this.session, this, isOneKey(target) ? { prefix: target } : target, options);
   }
 
   /** Entries with typed keys and values: `keyspace("/svc/{env}/{name}", json<Service>())`. */

@@ -6,7 +6,11 @@ export interface Duration {
   readonly milliseconds?: number;
 }
 
-export const millisecondsOf = (duration: Duration): number => {
+export const units = ["hours", "minutes", "seconds", "milliseconds"] as const;
+
+export function millisecondsOf(duration: Duration): number {
   const { hours = 0, minutes = 0, seconds = 0, milliseconds = 0 } = duration;
-  return ((hours * 60 + minutes) * 60 + seconds) * 1000 + milliseconds;
-};
+  const ms = ((hours * 60 + minutes) * 60 + seconds) * 1000 + milliseconds;
+  if (units.some((unit) => duration[unit] !== undefined) && ms >= 0 && ms < Infinity) return ms;
+  throw new RangeError(`a duration looks like { seconds: 11 }; its units are ${units.join(", ")}`);
+}

@@ -40,6 +40,9 @@ export class Lease implements AsyncDisposable {
     session: Session,
     { ttlSeconds, id = 0n, keepAlive = true, ...limits }: LeaseOptions,
   ): Promise<Lease> {
+    if (!Number.isFinite(Math.ceil(ttlSeconds))) {
+      throw new TypeError("a lease needs a time to live, as in lease({ ttlSeconds: 10 })");
+    }
     let sinceMs = session.host.nowMs();
     const request = { TTL: Math.ceil(ttlSeconds), ID: id };
     const granted = await session.call(methods.leaseGrant, request, limits);

@@ -2,7 +2,7 @@
 import { errorText } from "../../base/index.ts";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { Duration } from "../duration.ts";
+import { type Duration, units } from "../duration.ts";
 import type { TestCluster } from "../test-cluster.ts";
 import type { TestEtcd } from "../test-etcd.ts";
 
@@ -13,8 +13,6 @@ class BadRequest extends Error {}
 
 type Query = URLSearchParams;
 type Action = (target: Target, query: Query) => Promise<void> | void;
-
-const units = ["hours", "minutes", "seconds", "milliseconds"] as const;
 
 function durationOf(query: Query): Duration {
   const given = units.filter((unit) => query.has(unit));
