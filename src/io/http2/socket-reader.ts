@@ -31,6 +31,8 @@ export function beginReading(duplex: Duplex, onBytes: OnBytes): Duplex {
 function adopt(duplex: Duplex, onBytes: OnBytes): Socket | undefined {
   // A TLSSocket is a Socket too, but its bytes come from its own decoder.
   if (Object.getPrototypeOf(duplex) !== Socket.prototype) return undefined;
+  // Bun cannot make a socket from the handle of another.
+  if ("bun" in process.versions) return undefined;
   const owner = duplex as unknown as HandleOwner;
   const handle = owner._handle;
   if (handle === null || handle === undefined || duplex.readableLength > 0) return undefined;
