@@ -48,3 +48,4 @@ export {
 } from "./varint.ts";
 export { isOpenEnd, openEnd, prefixEnd } from "./key-range.ts";
 export { shownJson } from "./shown-json.ts";
+export { parseVersion, type Version } from "./version.ts";

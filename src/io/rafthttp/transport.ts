@@ -12,7 +12,7 @@ import type { PeerTable } from "./server/stream-handler.ts";
 import type { OutgoingSnapshot } from "./snapshot/snapshot-sender.ts";
 import type { StreamType } from "./stream/stream-type.ts";
 import { typeName } from "./type-name.ts";
-import { parseVersion } from "./version.ts";
+import { parsePeerVersion } from "./version.ts";
 
 export class Transport {
   readonly #context: TransportContext;
@@ -25,7 +25,7 @@ export class Transport {
   #isStopped = false;
 
   constructor(options: TransportOptions) {
-    assert(parseVersion(options.serverVersion) !== undefined, "our own version is a version");
+    assert(parsePeerVersion(options.serverVersion) !== undefined, "our own version is a version");
     this.#context = {
       options,
       limits: { ...defaultTransportLimits, ...options.limits },

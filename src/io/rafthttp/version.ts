@@ -1,16 +1,18 @@
 // Which versions of etcd talk to each other (rafthttp util.go). Only major and minor count.
+import { parseVersion } from "../../base/index.ts";
 
 export interface MajorMinor {
   readonly major: number;
   readonly minor: number;
 }
 
-const shape = /^(\d{1,9})\.(\d{1,9})\.(\d{1,9})(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?$/;
+/** A peer's header is checked more strictly than a stored version. */
+const shape = /^\d{1,9}\.\d{1,9}\.\d{1,9}(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?$/;
 
 /** An empty text means etcd 2.0. Returns undefined for an invalid version. */
-export function parseVersion(text: string): MajorMinor | undefined {
-  const found = shape.exec(text === "" ? "2.0.0" : text);
-  return found === null ? undefined : { major: Number(found[1]), minor: Number(found[2]) };
+export function parsePeerVersion(text: string): MajorMinor | undefined {
+  if (text === "") return { major: 2, minor: 0 };
+  return shape.test(text) ? parseVersion(text) : undefined;
 }
 
 /** Negative when `a` is older, 0 when they are alike. */

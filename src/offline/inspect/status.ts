@@ -3,6 +3,7 @@ import {
   bytesFromLatin1,
   crc32c,
   InvariantError,
+  parseVersion,
   quoteBytes,
   quoteCharacter,
 } from "../../base/index.ts";
@@ -20,7 +21,6 @@ import type { Disk } from "../../io/host/index.ts";
 import { type LockPatience, named, openDatabase } from "../database-file.ts";
 import { UnusableFileError } from "../foreign-file.ts";
 import { refuseUnsound } from "../soundness.ts";
-import { parseVersion } from "../upkeep/storage-version.ts";
 
 export interface SnapshotStatus {
   /** CRC-32C over the names of all buckets, their keys and values. */

@@ -8,7 +8,8 @@ import {
   messageDescriptors,
 } from "../../core/proto/index.ts";
 import { validSnapshotEntries, readWal, type WalPlace } from "../../io/wal/index.ts";
-import { isLess, parseVersion, type StorageVersion } from "./storage-version.ts";
+import { parseVersion } from "../../base/index.ts";
+import { isLess, type StorageVersion } from "./storage-version.ts";
 
 const requests = messageDescriptors["etcdserverpb.InternalRaftRequest"]!;
 const sinceByCase = new Map(requests.fields.map(({ property, since }) => [property, since]));

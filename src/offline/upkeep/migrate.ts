@@ -1,5 +1,5 @@
 // Changing a database so that another version of etcd takes it (etcdutl's migrate).
-import { bytesFromLatin1 } from "../../base/index.ts";
+import { bytesFromLatin1, parseVersion } from "../../base/index.ts";
 import { ClusterRecords } from "../../core/apply/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
@@ -8,7 +8,6 @@ import { commitAll } from "../settled.ts";
 import { oldestReaderOf } from "./log-version.ts";
 import {
   isLess,
-  parseVersion,
   saysItsVersion,
   stepsBetween,
   type StorageVersion,

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { messageDescriptors } from "../../core/proto/index.ts";
-import { isLess, parseVersion, stepsBetween, versionText } from "./storage-version.ts";
+import { parseVersion } from "../../base/index.ts";
+import { isLess, stepsBetween, versionText } from "./storage-version.ts";
 
 const steps = (from: string, to: string): string[] =>
   stepsBetween(parseVersion(from)!, parseVersion(to)!).map(versionText);

@@ -1,23 +1,14 @@
 // Versions of the storage, and the steps between them (storage/schema/migration.go).
+import type { Version } from "../../base/index.ts";
 
 /** An etcd version. Only major and minor matter for files. */
-export interface StorageVersion {
-  readonly major: number;
-  readonly minor: number;
-  readonly patch: number;
-}
+export type StorageVersion = Version;
 
 export const firstKnownVersion: StorageVersion = { major: 3, minor: 5, patch: 0 };
 /** The first minor version whose database records its storage version. */
 const firstNamedMinor = 6;
 /** The newest whose changes are known. */
 const newestMinor = 7;
-
-export function parseVersion(text: string): StorageVersion | undefined {
-  const [, major, minor, patch] = /^(\d+)\.(\d+)\.(\d+)(?:[-+].*)?$/.exec(text) ?? [];
-  if (patch === undefined) return undefined;
-  return { major: Number(major), minor: Number(minor), patch: Number(patch) };
-}
 
 export const versionText = ({ major, minor, patch }: StorageVersion): string =>
   `${major}.${minor}.${patch}`;

@@ -1,10 +1,9 @@
-import { quoteText } from "../../../base/index.ts";
+import { parseVersion, quoteText } from "../../../base/index.ts";
 import { nodeDisk } from "../../../io/host/node/index.ts";
 import {
   firstKnownVersion,
   isLess,
   migrateStorage,
-  parseVersion,
   type StorageVersion,
 } from "../../../offline/upkeep/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";

@@ -3,7 +3,7 @@ import { minClusterVersion } from "../../../release/index.ts";
 import type { PeerRequest } from "../../http/index.ts";
 import type { TransportContext } from "../ports.ts";
 import { clusterMismatchText, incompatibleText } from "../requests.ts";
-import { incompatibility, parseVersion } from "../version.ts";
+import { incompatibility, parsePeerVersion } from "../version.ts";
 
 /** The text of the refusal (status 412), or undefined. Where Go's parser panics, we refuse. */
 export function refusalOf(context: TransportContext, request: PeerRequest): string | undefined {
@@ -22,8 +22,11 @@ export function refusalOf(context: TransportContext, request: PeerRequest): stri
   };
   const error = incompatibility(
     name,
-    { server: parseVersion(server), minCluster: parseVersion(minCluster) },
-    { server: parseVersion(options.serverVersion), minCluster: parseVersion(minClusterVersion) },
+    { server: parsePeerVersion(server), minCluster: parsePeerVersion(minCluster) },
+    {
+      server: parsePeerVersion(options.serverVersion),
+      minCluster: parsePeerVersion(minClusterVersion),
+    },
   );
   if (error !== undefined) {
     options.log.warn("failed version compatibility check", { ...fields, error });

@@ -16,7 +16,7 @@ import {
   streamPath,
 } from "../requests.ts";
 import type { UrlPicker } from "../url-picker.ts";
-import { compareVersions, hasStreams, parseVersion } from "../version.ts";
+import { compareVersions, hasStreams, parsePeerVersion } from "../version.ts";
 import { newDecoder, streamName, type StreamType } from "./stream-type.ts";
 
 const refusalBytesMax = 4_096;
@@ -120,8 +120,8 @@ export class StreamReader {
 
   #answered(dial: Dial, head: PeerAnswerHead): void {
     const { context, type, peer, status } = this.#parts;
-    const remote = parseVersion(head.header("X-Server-Version"));
-    const local = parseVersion(context.options.serverVersion)!;
+    const remote = parsePeerVersion(head.header("X-Server-Version"));
+    const local = parsePeerVersion(context.options.serverVersion)!;
     if (remote === undefined || (compareVersions(remote, local) < 0 && !hasStreams(remote))) {
       this.#close();
       // As in etcd, a peer that does not support streams is not marked inactive.

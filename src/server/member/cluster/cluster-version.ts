@@ -1,6 +1,6 @@
 // Versions as the cluster compares them, by major and minor alone, and what this member says and keeps of the
 // one it speaks.
-import { type Id64, id64Hex } from "../../../base/index.ts";
+import { type Id64, id64Hex, parseVersion } from "../../../base/index.ts";
 import type { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 
@@ -74,12 +74,9 @@ export interface Minor {
 }
 
 /** Parses versions such as `3.7.3` or `3.7.0-rc.1`; undefined if invalid. */
-export function minorOf(version: string): Minor | undefined {
-  const match = /^(\d+)\.(\d+)\.\d+(?:[-+].*)?$/.exec(version);
-  return match === null ? undefined : { major: Number(match[1]), minor: Number(match[2]) };
-}
+export const minorOf: (version: string) => Minor | undefined = parseVersion;
 
-/** X.Y.0 of a version that is one. */
+/** A version as X.Y.0. Invalid text is returned unchanged. */
 export const minorText = (version: string): string => {
   const minor = minorOf(version);
   return minor === undefined ? version : `${minor.major}.${minor.minor}.0`;
