@@ -42,7 +42,7 @@ const chunkBytes = 64 * 1024;
 
 /** Collects the events of one batch after the other. */
 export class BatchWriter {
-  /** Of the events since the last `close`. */
+  /** Size of the events since the last `close`. */
   bytes = 0;
   #pieces: Uint8Array[] = [];
   #chunk = Buffer.alloc(0);

@@ -67,7 +67,8 @@ export function unseal(name: string, stored: Uint8Array, keys: readonly Uint8Arr
   if (head.equals(encryptedHead)) return decrypt(name, rest, keys);
   if (!head.equals(plainHead))
     throw new DamageError(`${name} is damaged, or a newer Quorate wrote it`);
-  // Whoever can write to the store could otherwise replace an encrypted backup with a plain one.
+  // An attacker with write access to the store could otherwise replace an encrypted backup with a plain
+  // one.
   if (keys.length > 0) throw new KeyError(`${name} is not encrypted: read it without a key file`);
   const content = rest.subarray(0, -digestBytes);
   const digest = createHash("sha256").update(`${name}\n`).update(content).digest();

@@ -17,7 +17,7 @@ export interface Run {
   readonly id: string;
   /** The run whose batch `sequence - 1` this one continues, or `noParent`. */
   readonly parent: string;
-  /** Of its first batch. */
+  /** Sequence number of the first batch. */
   readonly sequence: number;
   /** Its first event is in the revision after this one. */
   readonly revision: number;

@@ -36,7 +36,7 @@ export class Timeline {
   readonly id: string;
   /** Oldest first, as are the next two. */
   readonly objects: readonly Stored[];
-  /** Those whose upload is complete. */
+  /** Snapshots whose upload is complete. */
   readonly snapshots: readonly Snapshot[];
   readonly changes: readonly Changes[];
   readonly #changesByRun: Map<string, Changes[]>;

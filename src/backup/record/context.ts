@@ -20,9 +20,12 @@ export const defaultSizes = {
   partBytes: 8 << 20,
   /** A batch of this size is uploaded at once, and the watch waits meanwhile. */
   batchBytesMax: 8 << 20,
-  /** So many small objects of changes are replaced by one. */
+  /** This many small objects of changes are replaced by one. */
   mergedBatchesMax: 256,
-  /** So many bytes of changes, or the size of the last snapshot if that is more, cause an extra snapshot. */
+  /**
+   * This many bytes of changes, or the size of the last snapshot if that is more, cause an extra
+   * snapshot.
+   */
   replayBytesMax: 1 << 30,
 };
 
@@ -35,7 +38,7 @@ export interface BackupOptions {
   readonly scratchStem: string;
   /** Returns a new connection to the cluster; the backup closes it. */
   readonly connect: () => Wire;
-  /** Of one short call to the cluster. */
+  /** Timeout of one short call to the cluster. */
   readonly timeoutMs: number;
   /** Inside a member: its database, which gives users and roles without a snapshot. */
   readonly localBackend?: () => Backend;

@@ -13,7 +13,7 @@ export class Journal {
   readonly run: Run;
   /** The cluster's last known position. */
   position: Position;
-  /** Of the open batch. */
+  /** Sequence number of the open batch. */
   sequence: number;
   /** The last revision that was added. */
   revision: number;

@@ -5,7 +5,7 @@ import type { Journal } from "./journal.ts";
 import type { Source } from "./source.ts";
 
 const parallelLookups = 16;
-/** Of the leases that no new key names, so many are looked up in one round. */
+/** Lookups per round for leases that no new key names. */
 const listedLookupsMax = 100;
 
 export class LeaseTracker {
@@ -13,7 +13,7 @@ export class LeaseTracker {
   readonly #journal: Journal;
   /** The leases that are known, each with the number of the last listing begun before it was seen. */
   readonly #known = new Map<Id64, number>();
-  /** Those whose TTL is still to be asked for. */
+  /** Leases whose TTL has not been fetched yet. */
   readonly #used = new Set<Id64>();
   readonly #listed = new Set<Id64>();
   #listings = 0;

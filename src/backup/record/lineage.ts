@@ -24,7 +24,7 @@ const comparedObjects = 8;
 export interface Beginning {
   readonly run: Run;
   readonly position: Position;
-  /** Of the users and roles that the run inherits; 0 when it inherits nothing. */
+  /** Version of the users and roles that the run inherits; 0 when it inherits nothing. */
   readonly authVersion: number;
   /** The newest snapshot from which the run can be restored. */
   readonly base: Snapshot | undefined;

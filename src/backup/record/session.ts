@@ -176,7 +176,7 @@ export class Session {
     }
   }
 
-  /** As `repeat`, for a task whose failure must not stop the recording of changes. */
+  /** Like `repeat`, for a task whose failure must not stop the recording of changes. */
   #persist(periodMs: () => number, task: () => Promise<void>): Promise<void> {
     const { signal } = this.#end;
     return this.#repeat(periodMs, () =>

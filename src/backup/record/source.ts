@@ -7,7 +7,7 @@ import { makeWatchCreateRequest, type SnapshotResponse } from "../../core/proto/
 import { authVersionOf } from "../archive/auth-image.ts";
 import { type Change, changeOf } from "../archive/change.ts";
 
-/** As a key it is the least; as the end of a range it means all keys. */
+/** The lowest key. At the end of a range it means all keys. */
 const zero = Uint8Array.of(0);
 const hashTimeoutMs = 300_000;
 

@@ -30,7 +30,7 @@ export interface NewCluster {
    * each other, and the members of the old cluster.
    */
   readonly token?: string | undefined;
-  /** Those whose directories are made here. */
+  /** The members whose directories are made here. */
   readonly members: readonly NewMember[];
   /** Raises the revision by so much, and marks all before it as compacted. */
   readonly revisionBump?: number;

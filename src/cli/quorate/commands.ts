@@ -20,7 +20,7 @@ const own = (name: string, args: string, summary: string): Command => ({
   help: async () => (await import("../../ctl/quorate/index.ts")).helpOf(name),
 });
 
-/** Those of src/ctl/backup, for any etcd. */
+/** Defines a command of src/ctl/backup, for any etcd. */
 const backup = (name: string, args: string, summary: string): Command => ({
   name,
   arguments: args,

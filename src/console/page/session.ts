@@ -1,4 +1,4 @@
-// Who uses the page. The token lives in this module's memory and nowhere else.
+// The page's user. The token lives in this module's memory and nowhere else.
 import { signal } from "@preact/signals";
 import type { Scope } from "../server/index.ts";
 

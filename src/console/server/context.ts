@@ -24,7 +24,7 @@ export interface KeyRange {
 export interface Context {
   /** Acts as the page's user. */
   readonly etcd: Etcd;
-  /** Who signed in on the page, by the page's word. It grants nothing. */
+  /** The user name that the page reports. It grants nothing. */
   readonly user: string;
   readonly scope: Scope | undefined;
   /** Aborts when the page no longer waits. */

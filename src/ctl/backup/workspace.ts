@@ -28,7 +28,7 @@ const attemptsMax = 7;
 
 export interface Workspace extends RestoreContext {
   readonly settings: Settings;
-  /** As `archive`, but a failed request is not repeated. */
+  /** Like `archive`, but a failed request is not repeated. */
   readonly bareArchive: Archive;
 }
 

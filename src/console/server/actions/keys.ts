@@ -10,7 +10,7 @@ import { type Plan, previewedKeysMax } from "./plan.ts";
 export interface Put extends Draft {
   readonly key: string;
   readonly lease: string;
-  /** Of the version that was edited; 0 for a new key. */
+  /** Revision of the version that was edited; 0 for a new key. */
   readonly modRevision: number;
 }
 

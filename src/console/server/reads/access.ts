@@ -1,4 +1,4 @@
-// Who the page's user is, and who may do what.
+// The page's user, and the permissions of all users.
 import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { type Etcd, type Granted, isPermissionDenied, op } from "../../../client/index.ts";
