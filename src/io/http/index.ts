@@ -18,6 +18,8 @@ export type {
   PeerRequest,
   PeerResponse,
 } from "./peer-exchange.ts";
+export { PlainAnswer } from "./plain-answer.ts";
+export type { PlainListener, PlainRequest } from "./plain-connection.ts";
 export { remoteAddressOf } from "./remote-address.ts";
 export { behindDoor } from "./request-door.ts";
 export type { Duplex as UpgradeStream } from "node:stream";

@@ -15,8 +15,6 @@ export interface ListenerLimits {
   /** HTTP/1: request line and header fields. */
   readonly http1HeaderBytesMax: number;
   readonly http1HeadersTimeoutMs: number;
-  /** HTTP/1: the whole request; answers may take longer. */
-  readonly http1RequestTimeoutMs: number;
   /** Idle time allowed between two requests; 0 for no limit. */
   readonly http1KeepAliveTimeoutMs: number;
 }
@@ -31,6 +29,5 @@ export const defaultListenerLimits: ListenerLimits = {
   tlsHandshakesWaitingMax: 4_096,
   http1HeaderBytesMax: 1024 * 1024,
   http1HeadersTimeoutMs: 10_000,
-  http1RequestTimeoutMs: 300_000,
   http1KeepAliveTimeoutMs: 0,
 };

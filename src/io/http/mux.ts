@@ -4,6 +4,7 @@ import type { IncomingMessage, RequestListener } from "node:http";
 import { type AddressInfo, createServer, type Server, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { defaultListenerLimits, type ListenerLimits } from "./limits.ts";
+import { PlainConnection, type PlainListener } from "./plain-connection.ts";
 import { remoteAddressOf } from "./remote-address.ts";
 import { behindDoor, enter } from "./request-door.ts";
 import { type ListenAddress, listenError } from "./listen-error.ts";
@@ -26,6 +27,8 @@ export interface MuxOptions {
   readonly onHttp2?: (stream: Duplex, peer: RemotePeer, first: Uint8Array) => void;
   /** Answers HTTP/1 requests. Without it such connections are closed. */
   readonly onHttp1?: RequestListener;
+  /** Gets short, ordinary POSTs before `onHttp1` does, at a lower cost. */
+  readonly onPlain?: PlainListener;
   /** Takes over an HTTP/1 connection that asks to speak WebSocket where `upgrades` says so. */
   readonly onUpgrade?: (request: IncomingMessage, stream: Duplex, first: Buffer) => void;
   /** Other requests to upgrade are plain requests. */
@@ -117,7 +120,6 @@ export class Mux {
   /** Accepts no more; what is open stays. */
   stopAccepting(): void {
     this.#server.close();
-    this.#http1?.closeIdleConnections();
   }
 
   /**
@@ -129,7 +131,7 @@ export class Mux {
       this.#server.close(() => resolve());
     });
     for (const stream of this.#open) stream.destroy();
-    this.#http1?.closeAllConnections();
+    this.#http1?.close();
     return closed;
   }
 
@@ -165,7 +167,8 @@ export class Mux {
       {
         maxHeaderSize: this.#limits.http1HeaderBytesMax,
         headersTimeout: this.#limits.http1HeadersTimeoutMs,
-        requestTimeout: this.#limits.http1RequestTimeoutMs,
+        // The body of a watch or of a raft stream may stay open for days.
+        requestTimeout: 0,
         keepAliveTimeout: this.#limits.http1KeepAliveTimeoutMs,
         connectionsCheckingInterval: Math.min(5_000, this.#limits.http1HeadersTimeoutMs),
         requireHostHeader: false,
@@ -176,6 +179,8 @@ export class Mux {
       behindDoor(onHttp1),
     );
     if (onUpgrade !== undefined) server.on("upgrade", onUpgrade);
+    // Node checks its time limits only after this event, and this server never listens by itself.
+    server.emit("listening");
     return server;
   }
 
@@ -213,11 +218,20 @@ export class Mux {
       this.#open.delete(stream);
       onHttp2(stream, peer, first);
     } else if (protocol === "http1" && this.#http1 !== undefined) {
-      stream.unshift(first);
-      this.#http1.emit("connection", stream);
+      this.#serveHttp1(stream, peer, first);
     } else {
       stream.destroy();
     }
+  }
+
+  #serveHttp1(socket: Socket, peer: RemotePeer, first: Uint8Array): void {
+    const listener = this.#options.onPlain;
+    const handOver = (): void => void this.#http1?.emit("connection", socket);
+    if (listener === undefined) {
+      socket.unshift(first);
+      return handOver();
+    }
+    new PlainConnection({ socket, remoteAddress: peer.address, listener, handOver }).start(first);
   }
 }
 

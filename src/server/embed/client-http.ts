@@ -2,17 +2,19 @@
 // the paths of server/http (createMux and accessController in etcd's embed/serve.go).
 import {
   type IncomingMessage,
+  type PlainListener,
   refuseUpgrade,
   type RequestListener,
   type ServerResponse,
   type UpgradeStream,
 } from "../../io/http/index.ts";
-import { type Gateway, HttpExchange, openApi, serveWebSocket } from "../gateway/index.ts";
+import { type Gateway, HttpExchange, openApi, PlainExchange, serveWebSocket } from "../gateway/index.ts";
 import { type AccessController, cleanPath, namedText, setFields, redirect } from "../http/index.ts";
 import { etcdVersion } from "./version.ts";
 
 export interface ClientHttp {
   readonly request: RequestListener;
+  readonly plain: PlainListener;
   readonly upgrade: (request: IncomingMessage, stream: UpgradeStream, first: Uint8Array) => void;
 }
 
@@ -53,6 +55,14 @@ export function clientHttpOf({ access, gateway, others }: ClientHttpParts): Clie
       }
       if (path === "/openapi.json") return describe(request, response);
       others(request, response);
+    },
+    plain: (request, body, done) => {
+      if (gateway?.hasPath(request.url) !== true) return undefined;
+      const fields = access.fieldsIfAdmitted(request);
+      if (fields === undefined) return undefined;
+      const exchange = new PlainExchange(request, body, fields, done);
+      gateway.serve("POST", request.url, exchange);
+      return exchange;
     },
     upgrade: (request, stream, first) => {
       const refusal = access.refusalOfHost(request);

@@ -19,6 +19,11 @@ export class EarlyClients {
     });
   }
 
+  /** Undefined until the member is ready. */
+  get serving(): Serving | undefined {
+    return this.#serving;
+  }
+
   serve(connection: Connection, serve: Serve): void {
     if (this.#serving === undefined) this.#waiting.set(connection, serve);
     else serve(this.#serving);

@@ -43,10 +43,9 @@ export interface PeerListeners extends Listeners {
 
 type PeerHandler = (request: PeerRequest, response: PeerResponse) => void;
 
-// A peer's request may take long. Idle connections are left for the dialer to close, because a new
+// Idle connections are left for the dialer to close, because a new
 // handshake is slowest just when the leader is busy.
 const peerLimits = {
-  http1RequestTimeoutMs: 0,
   http1KeepAliveTimeoutMs: 300_000,
   connectionsMax: 4_096,
 };
@@ -110,6 +109,7 @@ export async function listenForClients(
   const serves = {
     http: {
       onHttp1: answer,
+      onPlain: (request, body, done) => early.serving?.http.plain(request, body, done),
       onHttp2: requests.accept,
       upgrades: (request) => config.enableGrpcGateway && asksForWebSocket(request),
       onUpgrade: (request, stream, first) =>

@@ -4,5 +4,6 @@
 export { Gateway, type GatewayOptions } from "./gateway.ts";
 export { HttpExchange } from "./http-exchange.ts";
 export { openApi } from "./open-api.ts";
+export { PlainExchange } from "./plain-exchange.ts";
 export { type Route, routes } from "./routes.ts";
 export { serveWebSocket } from "./websocket.ts";

@@ -18,6 +18,8 @@ export interface AccessOptions {
   readonly knowsByCertificate?: () => boolean;
 }
 
+type Request = Pick<IncomingMessage, "url" | "headers" | "socket">;
+
 /** Host names are compared on plain connections only: a certificate tells the same. */
 export class AccessController {
   readonly #origins: ReadonlySet<string>;
@@ -55,11 +57,17 @@ export class AccessController {
     return undefined;
   }
 
+  /** As `admit` for a POST, but a refused request is neither answered nor logged. */
+  fieldsIfAdmitted(request: Request): readonly string[] | undefined {
+    const isAdmitted = this.#knowsHost(request) && !this.refusesName(request);
+    return isAdmitted ? this.#corsFields(request) : undefined;
+  }
+
   /**
    * Whether a gateway caller's certificate has a common name. The gateway ignores that name, so the
    * caller is refused instead of being treated as anonymous.
    */
-  refusesName(request: IncomingMessage): boolean {
+  refusesName(request: Request): boolean {
     if (request.url?.startsWith("/v3/") !== true || !this.#knowsByCertificate()) return false;
     return (clientCommonName(request) ?? "") !== "";
   }
@@ -76,15 +84,18 @@ export class AccessController {
 
   /** The reason to refuse this host name without TLS, or undefined. */
   refusalOfHost(request: IncomingMessage): string | undefined {
-    if (this.#hosts.size === 0 || this.#hosts.has("*")) return undefined;
-    if ("encrypted" in request.socket) return undefined;
+    if (this.#knowsHost(request)) return undefined;
     const host = hostName(request.headers.host ?? "");
-    if (this.#hosts.has(host)) return undefined;
     this.#log.warn("rejecting HTTP request to prevent DNS rebinding attacks", { host });
     return rebindingText(host);
   }
 
-  #corsFields(request: IncomingMessage): readonly string[] {
+  #knowsHost({ socket, headers }: Request): boolean {
+    if (this.#hosts.size === 0 || this.#hosts.has("*") || "encrypted" in socket) return true;
+    return this.#hosts.has(hostName(headers.host ?? ""));
+  }
+
+  #corsFields(request: Request): readonly string[] {
     if (this.#allows("*")) return anyOrigin;
     const { origin } = request.headers;
     return origin !== undefined && this.#allows(origin) ? corsFields(origin) : [];

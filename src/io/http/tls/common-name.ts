@@ -19,5 +19,5 @@ const isTls = (socket: Socket): socket is TLSSocket =>
   (socket as Partial<TLSSocket>).encrypted === true;
 
 /** The common name of an HTTP/1 request's client. */
-export const clientCommonName = (request: IncomingMessage): string | undefined =>
+export const clientCommonName = (request: Pick<IncomingMessage, "socket">): string | undefined =>
   commonNameOf(request.socket);
