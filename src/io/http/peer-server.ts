@@ -1,5 +1,6 @@
 // The requests of other members, as Node's HTTP/1.1 server brings them.
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
+import { writeAtOnce } from "../socket/index.ts";
 import { remoteAddressOf } from "./remote-address.ts";
 import type { HeaderFields, PeerBodyEvents, PeerRequest, PeerResponse } from "./peer-exchange.ts";
 
@@ -17,9 +18,10 @@ const joinedBytesMax = 16 * 1024;
 function chunkOf(bytes: Uint8Array): Buffer {
   const head = `${bytes.length.toString(16)}\r\n`;
   const chunk = Buffer.allocUnsafe(head.length + bytes.length + 2);
-  chunk.write(head, 0, "latin1");
+  // For a few characters a loop costs less than `chunk.write`.
+  for (let at = 0; at < head.length; at++) chunk[at] = head.charCodeAt(at);
   chunk.set(bytes, head.length);
-  chunk.write("\r\n", head.length + bytes.length, "latin1");
+  chunk.writeUInt16BE(0x0d0a, head.length + bytes.length);
   return chunk;
 }
 
@@ -92,7 +94,10 @@ class NodePeerResponse implements PeerResponse {
     const { socket } = answer;
     const isOurs = answer.chunkedEncoding && answer.headersSent && !answer.writableEnded;
     if (socket === null || !isOurs || bytes.length === 0) return answer.write(bytes);
-    if (bytes.length <= joinedBytesMax) return socket.write(chunkOf(bytes));
+    if (bytes.length <= joinedBytesMax) {
+      const rest = writeAtOnce(socket, chunkOf(bytes));
+      return rest === undefined || socket.write(rest);
+    }
     socket.cork();
     socket.write(`${bytes.length.toString(16)}\r\n`, "latin1");
     socket.write(bytes);

@@ -42,7 +42,9 @@ async function open(context: TestContext, options: MuxOptions = {}): Promise<Lin
   });
   const host = "127.0.0.1";
   const { port } = (await mux.listen({ host, port: 0 })) as AddressInfo;
-  const socket = options.tls ? connectTls({ host, port, rejectUnauthorized: false }) : connect({ host, port });
+  const socket = options.tls
+    ? connectTls({ host, port, rejectUnauthorized: false })
+    : connect({ host, port });
   context.after(() => (socket.destroy(), mux.close()));
   let heard = "";
   socket.setEncoding("utf8").on("data", (text: string) => (heard += text));
@@ -67,7 +69,7 @@ for (const kind of ["in clear", "with TLS"]) {
   const line = async (context: TestContext): Promise<Line> =>
     open(context, kind === "in clear" ? {} : { tls: await serverTls(context, serverIdentity) });
 
-  test(`${kind}, a plain answer has the bytes of Node's, and Node keeps a connection it got`, async (context) => {
+  test(`${kind}, a plain answer has the bytes of Node's, who then takes over`, async (context) => {
     const client = await line(context);
     const ours = await client.ask(post("/echo", "é"), ">");
     assert.match(await client.ask(post("/echo", "ü"), ">"), /<ours ü>$/);
@@ -81,8 +83,14 @@ for (const kind of ["in clear", "with TLS"]) {
     const client = await line(context);
     const [answer, served] = await hold(client);
     answer.answer(200, [], "");
-    for (const [body, server] of [["ab", "ours"], ["abcdefgh", "node"]] as const) {
-      for (const piece of [post("/echo", body).slice(0, -body.length), ...body.slice(0, -1).split("")]) {
+    for (const [body, server] of [
+      ["ab", "ours"],
+      ["abcdefgh", "node"],
+    ] as const) {
+      for (const piece of [
+        post("/echo", body).slice(0, -body.length),
+        ...body.slice(0, -1).split(""),
+      ]) {
         client.socket.write(piece);
         await once(served, "data");
       }
@@ -109,7 +117,10 @@ for (const kind of ["in clear", "with TLS"]) {
     for (const part of ["é", "", Buffer.from("0123456789")]) parts.part(part);
     parts.finish();
     const heard = await client.ask("", "\r\n0\r\n\r\n");
-    assert.match(heard, /Told: a {2}b\r\n.*chunked\r\n\r\n2\r\né\r\na\r\n0123456789\r\n0\r\n\r\n$/s);
+    assert.match(
+      heard,
+      /Told: a {2}b\r\n.*chunked\r\n\r\n2\r\né\r\na\r\n0123456789\r\n0\r\n\r\n$/s,
+    );
     const long = `<${"0123456".repeat(1_000_000)}>`;
     (await hold(client))[0].answer(200, [], long);
     assert.ok((await client.ask("", ">")).endsWith(`\r\n\r\n${long}`));
@@ -134,9 +145,33 @@ test("a head with anything unusual is not plain", () => {
   const plain = post("/echo", "ab").slice(0, -6);
   const headers = { host: "here", "content-length": "2" };
   assert.deepEqual(plainHeadOf(plain), { url: "/echo", headers, bodyBytes: 2 });
-  const added = ["Content-Length: 2", "HOST: there", "Transfer-Encoding: chunked", "Transfer-Encoding : chunked", "Expect: 100-continue", "Upgrade: h2c", "Connection: close", " folded", "A: b\nC: d", "A: b\n", "A: b\r", "A: \0", "A: é", "Constructor: a"];
+  const added = [
+    "Content-Length: 2",
+    "HOST: there",
+    "Transfer-Encoding: chunked",
+    "Transfer-Encoding : chunked",
+    "Expect: 100-continue",
+    "Upgrade: h2c",
+    "Connection: close",
+    " folded",
+    "A: b\nC: d",
+    "A: b\n",
+    "A: b\r",
+    "A: \0",
+    "A: é",
+    "Constructor: a",
+  ];
   for (const line of added) assert.equal(plainHeadOf(`${plain}\r\n${line}`), undefined, line);
-  const changes = { "1.1": "1.0", POST: "GET", echo: "%65cho", here: "a/b", Host: "Ghost", ": 2": ": +2", " 2": " 65537", Length: "Size" };
+  const changes = {
+    "1.1": "1.0",
+    POST: "GET",
+    echo: "%65cho",
+    here: "a/b",
+    Host: "Ghost",
+    ": 2": ": +2",
+    " 2": " 65537",
+    Length: "Size",
+  };
   for (const [from, to] of Object.entries(changes)) {
     assert.equal(plainHeadOf(plain.replace(from, to)), undefined, to);
   }

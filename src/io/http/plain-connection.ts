@@ -12,7 +12,11 @@ export interface PlainRequest extends PlainHead {
 }
 
 /** Serves a request, or returns undefined to leave it to Node's server. `done` is for the PlainAnswer. */
-export type PlainListener = (request: PlainRequest, body: Uint8Array, done: () => void) => PlainAnswer | undefined;
+export type PlainListener = (
+  request: PlainRequest,
+  body: Uint8Array,
+  done: () => void,
+) => PlainAnswer | undefined;
 
 /** Many clients send head and body apart. Joining many more pieces would copy too much. */
 const piecesMax = 8;

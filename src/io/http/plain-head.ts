@@ -14,7 +14,13 @@ export const plainBodyBytesMax = 64 * 1024;
 const requestLine = /^POST (\/[a-z0-9/]+) HTTP\/1\.1$/;
 const fieldLine = /^([A-Za-z0-9-]+): ([!-~](?:[ -~]*[!-~])?)$/;
 /** Fields that change how a request is framed, or that Node treats in its own way. */
-const unusual = new Set(["transfer-encoding", "expect", "upgrade", "proxy-connection", "set-cookie"]);
+const unusual = new Set([
+  "transfer-encoding",
+  "expect",
+  "upgrade",
+  "proxy-connection",
+  "set-cookie",
+]);
 
 /** `text` ends before the empty line. */
 export function plainHeadOf(text: string): PlainHead | undefined {

@@ -1,6 +1,7 @@
 // Joins a connection to a duplex stream: reads go in, and what gathered in one round of the event
 // loop leaves in one write.
 import type { Duplex } from "node:stream";
+import { writeAtOnce } from "../socket/index.ts";
 import { type ConnectionHost, type ConnectionOptions, Http2Connection } from "./connection.ts";
 import { type Outgoing, recycleChunks } from "./output-buffer.ts";
 import type { RequestHead } from "./request-head.ts";
@@ -115,10 +116,13 @@ export class ConnectionSocket implements ConnectionHost {
     const { segments } = outgoing;
     const last = segments.length - 1;
     this.bytesSent += outgoing.bytes;
-    this.#writesIssued++;
     if (last === 0) {
-      duplex.write(segments[0], this.#onWritten);
+      const rest = writeAtOnce(duplex, segments[0]!);
+      if (rest === undefined) return recycleChunks(outgoing.chunks);
+      this.#writesIssued++;
+      duplex.write(rest, this.#onWritten);
     } else {
+      this.#writesIssued++;
       duplex.cork();
       for (let at = 0; at < last; at++) duplex.write(segments[at]);
       duplex.write(segments[last], this.#onWritten);
