@@ -121,7 +121,7 @@ const memberMutants = mutantsOf(
     [
       "vote-not-saved",
       "the vote of a term is not in the saved hard state",
-      "turn/raft-loop.ts",
+      "turn/append-thread.ts",
       "{ term: message.term, vote: message.vote, commit: message.commit }",
       "{ term: message.term, vote: 0n, commit: message.commit }",
     ],
@@ -149,7 +149,7 @@ const memberMutants = mutantsOf(
     [
       "answers-while-saving",
       "etcd 14370: the member answers when the log has begun to write",
-      "turn/raft-loop.ts",
+      "turn/append-thread.ts",
       "if (snapshot === undefined) return wal.save(state, message.entries, saved);",
       "if (snapshot === undefined) {\n      wal.save(state, message.entries, () => {});\n" +
         "      return this.#parts.clock.soon(() => saved(undefined));\n    }",

@@ -1,41 +1,80 @@
-// Serializable reads. A commit notice and a read of that write may arrive together. A follower
-// therefore answers at the end of its next turn, after it has processed its inbox.
-
+// Serializable reads. A client may ask a follower for a write the leader just answered. So a follower
+// first takes a turn, and then waits a moment for its disk if it knows of commits that it has not applied.
+import type { Cancel, Clock } from "../../../io/host/index.ts";
 import type { MemberParts } from "./member-parts.ts";
 
 interface Loop {
   readonly isLeader: boolean;
   readonly isStopped: boolean;
+  readonly committedIndex: number;
+  readonly appliedIndex: number;
   wake(): void;
 }
 
+type Parts = Pick<MemberParts, "hold"> & { readonly clock: Pick<Clock, "after"> };
+
+/** Reads that wait until `index` is applied. */
+interface Batch {
+  readonly index: number;
+  readonly reads: readonly (() => void)[];
+  readonly cancelTimeout: Cancel;
+}
+
+/** etcd's guide asks for a disk that syncs within this time in 99 cases of 100. */
+const catchUpMsMax = 10;
+
 export class CurrentReads {
   readonly #member: Loop;
-  readonly #hold: MemberParts["hold"];
-  #waiting: (() => void)[] = [];
+  readonly #parts: Parts;
+  /** Reads that came since the last turn. */
+  #arrived: (() => void)[] = [];
+  /** Oldest first. */
+  readonly #batches: Batch[] = [];
+  /** A wait was in vain. Nobody waits again until the member has caught up. */
+  #isLagging = false;
 
-  constructor(member: Loop, hold: MemberParts["hold"]) {
+  constructor(member: Loop, parts: Parts) {
     this.#member = member;
-    this.#hold = hold;
+    this.#parts = parts;
   }
 
   /** Whether `read` calls back at once: then a request may be looked at where it lies. */
   get isNow(): boolean {
     const { isLeader, isStopped } = this.#member;
-    return isLeader || isStopped || this.#hold?.isHeld === true;
+    return isLeader || isStopped || this.#parts.hold?.isHeld === true;
   }
 
   read(done: () => void): void {
     if (this.isNow) return done();
-    this.#waiting.push(done);
+    this.#arrived.push(done);
     this.#member.wake();
   }
 
-  /** Everything that has come is looked at. */
+  /** Called at the end of each turn. */
   settle(): void {
-    if (this.#waiting.length === 0) return;
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const done of waiting) done();
+    const { appliedIndex, committedIndex: index, isStopped } = this.#member;
+    if (appliedIndex >= index) this.#isLagging = false;
+    const readable = isStopped || this.#isLagging ? Infinity : appliedIndex;
+    this.#release(readable);
+    const reads = this.#arrived;
+    if (reads.length === 0) return;
+    this.#arrived = [];
+    if (index <= readable) {
+      for (const done of reads) done();
+      return;
+    }
+    const cancelTimeout = this.#parts.clock.after(catchUpMsMax, () => {
+      this.#isLagging = true;
+      this.#release(Infinity);
+    });
+    this.#batches.push({ index, reads, cancelTimeout });
+  }
+
+  #release(upTo: number): void {
+    while (this.#batches.length > 0 && this.#batches[0]!.index <= upTo) {
+      const { reads, cancelTimeout } = this.#batches.shift()!;
+      cancelTimeout();
+      for (const done of reads) done();
+    }
   }
 }

@@ -22,6 +22,7 @@ import {
   type Snapshot,
   snapshotIndex,
 } from "../../../core/raft/index.ts";
+import { AppendThread } from "./append-thread.ts";
 import { AppliedEntries } from "./applied-entries.ts";
 import { ApplyThread, turnBytesMax } from "./apply-thread.ts";
 import { CurrentReads } from "./current-reads.ts";
@@ -74,15 +75,14 @@ export class RaftLoop {
   readonly #applying: ApplyThread;
   readonly #memory: MemoryCompaction;
   readonly #terms: TermGuard;
-  /** Appends that wait for a snapshot to be installed. */
-  #behindSnapshot: Message[] | undefined;
+  readonly #appending: AppendThread;
 
   constructor(parts: MemberParts) {
     this.#parts = parts;
     this.#terms = new TermGuard(parts.storage.initialState().hardState, parts.send);
     this.settings = parts.settings;
     this.#memory = new MemoryCompaction(parts);
-    this.current = new CurrentReads(this, parts.hold);
+    this.current = new CurrentReads(this, parts);
     this.meters = new MemberMeters(parts.log, parts.settings.warningApplyMs);
     this.#committedIndex = parts.appliedIndex;
     this.ids = new RequestIds(parts.settings.id, parts.clock.wallMs());
@@ -116,6 +116,15 @@ export class RaftLoop {
       answerNow: (responses) => this.#deliver(responses),
       answerNextTurn: (response) => this.receive(response),
       wake: () => this.wake(),
+    });
+    this.#appending = new AppendThread(parts, {
+      state: this,
+      terms: this.#terms,
+      applying: this.#applying,
+      install: (snapshot) => this.#install(snapshot),
+      deliver: (responses) => this.#deliver(responses),
+      giveUp: (error) => this.#giveUp(error),
+      orGiveUp: (run) => this.#orGiveUp(run),
     });
   }
 
@@ -395,7 +404,7 @@ export class RaftLoop {
       if (ready.entries.length > 0 && !this.#terms.isNew(ready.hardState)) this.#sendLate();
       this.#parts.failpoint?.("raftBeforeSave");
       for (const message of local) {
-        if (message.type === MessageType.MsgStorageAppend) this.#append(message);
+        if (message.type === MessageType.MsgStorageAppend) this.#appending.append(message);
         else this.#applying.apply(message);
       }
       for (const { index, requestContext } of ready.readStates) {
@@ -424,25 +433,6 @@ export class RaftLoop {
     this.#parts.leaderChanged(this.isLeader);
   }
 
-  /** Hands entries and hard state to the log; answers go out when they are durable. */
-  #append(message: Message): void {
-    if (this.#behindSnapshot !== undefined) this.#behindSnapshot.push(message);
-    else if (message.snapshot !== undefined) this.#saveSnapshot(message, message.snapshot);
-    else this.#save(message, undefined);
-  }
-
-  /** The snapshot's file and record are saved before the entries after it (raft.go `start`). */
-  #saveSnapshot(message: Message, snapshot: Snapshot): void {
-    this.#behindSnapshot = [];
-    this.#parts.saveSnapshot(snapshot, (error) => {
-      if (error !== undefined) return this.#giveUp(error);
-      // Raft hands out nothing to apply behind it, but what it did before may not be applied yet.
-      this.#applying.whenIdle(() => {
-        if (!this.#stopped) this.#orGiveUp(() => this.#save(message, snapshot));
-      });
-    });
-  }
-
   /** The snapshot is durable. Its state now replaces ours, and raft continues from it. */
   #install(snapshot: Snapshot): void {
     const { storage, installSnapshot } = this.#parts;
@@ -453,37 +443,6 @@ export class RaftLoop {
     this.#applied.installed(snapshot);
     this.#memory.installed(index);
     this.#reads.applied(index);
-  }
-
-  #save(message: Message, snapshot: Snapshot | undefined): void {
-    const { failpoint, wal, storage } = this.#parts;
-    const hasState = message.term > 0 || message.commit > 0;
-    const state = hasState
-      ? { term: message.term, vote: message.vote, commit: message.commit }
-      : undefined;
-    const isNew = state !== undefined && this.#terms.begin(state);
-    const saved = (error: Error | undefined): void => {
-      if (error !== undefined) return this.#giveUp(error);
-      if (this.#stopped) return;
-      failpoint?.("raftAfterSave");
-      if (!this.isLeader) failpoint?.("raftBeforeFollowerSend");
-      failpoint?.("raftBeforeAdvance");
-      this.#orGiveUp(() => {
-        if (snapshot !== undefined) this.#install(snapshot);
-        storage.append(message.entries);
-        if (isNew) this.#terms.saved();
-        this.#deliver(message.responses);
-        if (snapshot === undefined) return;
-        const behind = this.#behindSnapshot ?? [];
-        this.#behindSnapshot = undefined;
-        for (const each of behind) this.#append(each);
-      });
-      this.turn();
-    };
-    if (snapshot === undefined) return wal.save(state, message.entries, saved);
-    // The commit index must be on disk before older segments may go (etcd issue 10219).
-    wal.save(state, message.entries, () => {});
-    wal.sync(saved);
   }
 
   #deliver(responses: readonly Message[]): void {

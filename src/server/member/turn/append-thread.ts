@@ -1,0 +1,82 @@
+// The work of raft's append thread: it makes entries, hard states and snapshots durable, in order.
+import type { Message, Snapshot } from "../../../core/raft/index.ts";
+import type { ApplyThread } from "./apply-thread.ts";
+import type { MemberParts } from "./member-parts.ts";
+import { RepeatedAcks } from "./repeated-acks.ts";
+import type { TermGuard } from "./term-guard.ts";
+
+interface Loop {
+  readonly state: { readonly isStopped: boolean; readonly isLeader: boolean; turn(): void };
+  readonly terms: TermGuard;
+  readonly applying: ApplyThread;
+  readonly install: (snapshot: Snapshot) => void;
+  readonly deliver: (responses: readonly Message[]) => void;
+  /** Stops the member. */
+  readonly giveUp: (error: Error) => void;
+  readonly orGiveUp: (run: () => void) => void;
+}
+
+export class AppendThread {
+  readonly #parts: MemberParts;
+  readonly #loop: Loop;
+  readonly #acks = new RepeatedAcks();
+  /** Appends that wait for a snapshot to be installed. */
+  #behindSnapshot: Message[] | undefined;
+
+  constructor(parts: MemberParts, loop: Loop) {
+    this.#parts = parts;
+    this.#loop = loop;
+  }
+
+  /** Hands entries and hard state to the log; answers go out when they are durable. */
+  append(message: Message): void {
+    if (this.#behindSnapshot !== undefined) this.#behindSnapshot.push(message);
+    else if (message.snapshot !== undefined) this.#saveSnapshot(message, message.snapshot);
+    else this.#save(message, undefined);
+  }
+
+  /** The snapshot's file and record are saved before the entries after it (raft.go `start`). */
+  #saveSnapshot(message: Message, snapshot: Snapshot): void {
+    this.#behindSnapshot = [];
+    this.#parts.saveSnapshot(snapshot, (error) => {
+      if (error !== undefined) return this.#loop.giveUp(error);
+      // Raft hands out nothing to apply behind it, but what it did before may not be applied yet.
+      this.#loop.applying.whenIdle(() => {
+        if (!this.#loop.state.isStopped) this.#loop.orGiveUp(() => this.#save(message, snapshot));
+      });
+    });
+  }
+
+  #save(message: Message, snapshot: Snapshot | undefined): void {
+    const { failpoint, raft, wal, storage } = this.#parts;
+    const hasState = message.term > 0 || message.commit > 0;
+    const state = hasState
+      ? { term: message.term, vote: message.vote, commit: message.commit }
+      : undefined;
+    const isNew = state !== undefined && this.#loop.terms.begin(state);
+    const isCommitOnly =
+      hasState && !isNew && message.entries.length === 0 && snapshot === undefined;
+    const saved = (error: Error | undefined): void => {
+      if (error !== undefined) return this.#loop.giveUp(error);
+      if (this.#loop.state.isStopped) return;
+      failpoint?.("raftAfterSave");
+      if (!this.#loop.state.isLeader) failpoint?.("raftBeforeFollowerSend");
+      failpoint?.("raftBeforeAdvance");
+      this.#loop.orGiveUp(() => {
+        if (snapshot !== undefined) this.#loop.install(snapshot);
+        storage.append(message.entries);
+        if (isNew) this.#loop.terms.saved();
+        this.#loop.deliver(this.#acks.worthSending(message.responses, isCommitOnly));
+        if (snapshot === undefined) return;
+        const behind = this.#behindSnapshot ?? [];
+        this.#behindSnapshot = undefined;
+        for (const each of behind) this.append(each);
+      });
+      if (!isCommitOnly || raft.hasReady()) this.#loop.state.turn();
+    };
+    if (snapshot === undefined) return wal.save(state, message.entries, saved);
+    // The commit index must be on disk before older segments may go (etcd issue 10219).
+    wal.save(state, message.entries, () => {});
+    wal.sync(saved);
+  }
+}
