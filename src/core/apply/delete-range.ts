@@ -1,4 +1,4 @@
-import { assert } from "../../base/index.ts";
+import { assert, ownBytes } from "../../base/index.ts";
 import {
   ByteWriter,
   PiecedWriter,
@@ -52,7 +52,10 @@ const roomBytes = 64 * 1024;
 /** Relative cost of a key whose record is read, at worst from a page of its own. */
 const recordCost = 8;
 
-/** Like `runDeleteRange` for a range, with a pause after every `stepKeys` keys, or sooner. */
+/**
+ * As `runDeleteRange` of a range, with a pause after every `stepKeys` keys, or sooner.
+ * Previous values beyond what `body` holds are read again later. Whoever keeps it must pin the store.
+ */
 export function* deleteInSteps(
   store: Store,
   tx: WriteTx,
@@ -66,11 +69,25 @@ export function* deleteInSteps(
   const { ranges } = store;
   body.room(16).countField(deletedTag, ranges.count(request.key, end, tx.revision));
   const most = { keys: Math.ceil(stepKeys / recordCost), bytes: stepBytes };
+  // No revision shows what a transaction sees after its first change, so all of that is held.
+  const at = tx.changes === 0 ? store.currentRevision : undefined;
   for (let from = request.key; ; yield) {
+    const isLate = at !== undefined && body.isFull;
+    const writer = isLate
+      ? new ByteWriter(stepBytes + roomBytes)
+      : body.room(request.prevKv ? roomBytes : 0);
     const to: RangeEnd = request.prevKv
-      ? ranges.writeRecords({ key: from, end }, prevKvsTag, body.room(roomBytes), most)
+      ? ranges.writeRecords({ key: from, end }, prevKvsTag, writer, most)
       : ranges.partEnd(from, end, stepKeys);
     assert(to !== "single", "a range ends at a key, or nowhere");
+    if (isLate) {
+      const span = { from: ownBytes(from), end: to && ownBytes(to), at };
+      body.addLate({
+        length: writer.length,
+        write: (late) => ranges.writeRecordsAt(span, prevKvsTag, late),
+      });
+      writer.release();
+    }
     tx.deletePart(from, to);
     if (to === undefined || to === end) return;
     from = to;

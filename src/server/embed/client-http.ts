@@ -8,7 +8,13 @@ import {
   type ServerResponse,
   type UpgradeStream,
 } from "../../io/http/index.ts";
-import { type Gateway, HttpExchange, openApi, PlainExchange, serveWebSocket } from "../gateway/index.ts";
+import {
+  type Gateway,
+  HttpExchange,
+  openApi,
+  PlainExchange,
+  serveWebSocket,
+} from "../gateway/index.ts";
 import { type AccessController, cleanPath, namedText, setFields, redirect } from "../http/index.ts";
 import { etcdVersion } from "./version.ts";
 

@@ -18,11 +18,14 @@ export interface ServerContext {
 export interface RpcContext extends ServerContext {
   /** Schedules large reads and answers. */
   readonly pace: ReadPace;
+  /** Reads of one key take turns here, but only after long values have filled a round. */
+  readonly keyPace: ReadPace;
 }
 
 export const contextOf = (server: EtcdMember): RpcContext => ({
   server,
   pace: new ReadPace(server.clock),
+  keyPace: new ReadPace(server.clock),
 });
 
 /** Header with the current revision, as most responses carry. */

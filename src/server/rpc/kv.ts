@@ -41,6 +41,9 @@ export interface KvOptions {
   readonly maxRequestBytes: number;
 }
 
+/** The time of reading a longer value counts against its round. */
+const shortValueBytesMax = 16 * 1024;
+
 export function kvMethods(context: RpcContext, options: KvOptions): [string, MethodHandler][] {
   return [
     ["/etcdserverpb.KV/Range", unary(context, decodeRangeRequest, range(context))],
@@ -71,7 +74,11 @@ function whenReadable(
       fail(context, call, error);
     }
   };
-  const go = pace === undefined ? attempt : (): void => pace.run(attempt);
+  const go = (): void => {
+    if (pace !== undefined) pace.run(attempt, call);
+    else if (context.keyPace.isFull) context.keyPace.later(attempt, call);
+    else attempt();
+  };
   if (isSerializable) return context.server.member.current.read(go);
   context.server.member.readIndex((error) => {
     if (error === undefined) go();
@@ -83,9 +90,9 @@ const range =
   (context: RpcContext) =>
   (call: ServerCall, borrowed: RangeRequest): void => {
     checkRangeRequest(borrowed);
-    const { server, pace } = context;
+    const { server, pace, keyPace } = context;
     const isOne = borrowed.rangeEnd.length === 0;
-    const isNow = borrowed.serializable && isOne && server.member.current.isNow;
+    const isNow = borrowed.serializable && isOne && server.member.current.isNow && !keyPace.isFull;
     const request = isNow ? borrowed : ownRange(borrowed);
     const startedMs = server.clock.nowMs();
     const read = (): void => {
@@ -99,7 +106,10 @@ const range =
           sliced === undefined ? readShortRange(store, request, wholeBytesMax) : undefined;
         if (short !== undefined) {
           tellRange(server, request, short, times);
-          return replyShort(context, call, short);
+          const isLongValue = isOne && (short.body?.length ?? 0) > shortValueBytesMax;
+          replyShort(context, call, short);
+          if (isLongValue) keyPace.spend(server.clock.nowMs() - readFromMs);
+          return;
         }
         // A few keys may have long values.
         sliced ??= SlicedRange.of(store, request, 0)!;

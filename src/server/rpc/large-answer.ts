@@ -160,5 +160,12 @@ export const replying =
       return replyBytes(context, call, outcome.encode(headerOf(context, outcome.revision)));
     }
     if (!isPieced(outcome)) return call.reply(encodeResponse(outcome, context.server.header));
-    replyLarge(context, call, { ...outcome, close: () => {} });
+    // Pieces that are not held will be read from the store's history, which must stay until then.
+    let pinned = outcome.body.isHeld ? undefined : context.server.store;
+    pinned?.pin();
+    const close = (): void => {
+      pinned?.unpin();
+      pinned = undefined;
+    };
+    replyLarge(context, call, { ...outcome, close });
   };

@@ -62,3 +62,14 @@ test("what a read puts off stands behind those that wait", () => {
   while (rounds.next() > 0) seen.push(done.splice(0));
   assert.deepEqual(seen, [["a1"], ["a2"], ["b"], ["c"], ["a3"]]);
 });
+
+test("a connection with many reads does not hold up another's", () => {
+  const { rounds, pace, done, read } = paced();
+  pace.spend(5);
+  for (const name of ["a1", "a2", "a3", "a4", "b1"]) {
+    pace.run(read(name, 2), { peer: { address: name[0]! } });
+  }
+  const seen: string[][] = [];
+  while (rounds.next() > 0) seen.push(done.splice(0));
+  assert.deepEqual(seen, [["a1", "b1"], ["a2", "a3"], ["a4"]]);
+});

@@ -5,44 +5,62 @@ export interface RoundClock {
   later(fn: () => void): void;
 }
 
+interface Caller {
+  readonly peer: { readonly address: string };
+}
+
 /** Time for large reads in one round of the event loop. The last read may overrun it. */
 const roundMs = 3;
 
 /**
  * Large reads take turns. Ten of megabytes that became readable together would else be read one
  * behind the other, and everything small, a watch's notification first, would wait for them all.
- * The rest waits, in order, for the rounds that follow; each is a call under way, of which
- * connections limit the number.
+ * The rest waits for the rounds that follow: in order within a connection, and connections take turns.
+ * Each is a call under way, of which connections limit the number.
  */
 export class ReadPace {
   readonly #clock: RoundClock;
   #spentMs = 0;
   #isDue = false;
-  #waiting: (() => void)[] = [];
+  /** By the address of the connection. */
+  readonly #waiting = new Map<string, (() => void)[]>();
   readonly #round = (): void => this.#goOn();
 
   constructor(clock: RoundClock) {
     this.#clock = clock;
   }
 
+  /** Whether this round has read enough. */
+  get isFull(): boolean {
+    return this.#isDue;
+  }
+
   /** Does `read` now, or, when this round has read enough, in one to come. */
-  run(read: () => void): void {
-    if (this.#isDue) this.#waiting.push(read);
+  run(read: () => void, caller?: Caller): void {
+    if (this.#isDue) this.later(read, caller);
     else this.#do(read);
   }
 
-  /** Does `read` in a round to come: it is part of what was begun. */
-  later(read: () => void): void {
-    this.#waiting.push(read);
+  /** Does `read` in a round to come. Reads without a caller continue what was begun, and share a queue. */
+  later(read: () => void, caller?: Caller): void {
+    const address = caller?.peer.address ?? "";
+    const queue = this.#waiting.get(address);
+    if (queue === undefined) this.#waiting.set(address, [read]);
+    else queue.push(read);
     this.#askForRound();
+  }
+
+  /** Counts the time of a read against this round. */
+  spend(ms: number): void {
+    // The sum spans rounds, because a few short reads do not justify a callback at each round's end.
+    this.#spentMs += ms;
+    if (this.#spentMs >= roundMs) this.#askForRound();
   }
 
   #do(read: () => void): void {
     const startedMs = this.#clock.nowMs();
     read();
-    // The sum spans rounds, because a few short reads do not justify a callback at each round's end.
-    this.#spentMs += this.#clock.nowMs() - startedMs;
-    if (this.#spentMs >= roundMs) this.#askForRound();
+    this.spend(this.#clock.nowMs() - startedMs);
   }
 
   #askForRound(): void {
@@ -53,14 +71,21 @@ export class ReadPace {
 
   #goOn(): void {
     const waiting = this.#waiting;
-    this.#waiting = [];
     this.#isDue = false;
     this.#spentMs = 0;
-    let done = 0;
-    // A read's next step queues behind the reads that already wait.
-    while (done < waiting.length && this.#spentMs < roundMs) this.#do(waiting[done++]!);
-    if (done === waiting.length) return;
-    this.#waiting = [...waiting.slice(done), ...this.#waiting];
-    this.#askForRound();
+    // What a read puts off belongs to the next round.
+    const due = new Map([...waiting].map(([address, queue]) => [address, queue.length]));
+    for (const [address, count] of due) {
+      if (this.#spentMs >= roundMs) break;
+      const queue = waiting.get(address)!;
+      const read = queue.shift()!;
+      // A key that is set anew moves to the end of its map.
+      due.delete(address);
+      waiting.delete(address);
+      if (count > 1) due.set(address, count - 1);
+      if (queue.length > 0) waiting.set(address, queue);
+      this.#do(read);
+    }
+    if (waiting.size > 0) this.#askForRound();
   }
 }

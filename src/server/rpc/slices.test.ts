@@ -100,6 +100,7 @@ class Turns {
     const call = {
       path,
       metadata: { get: () => undefined },
+      peer: { address: "client" },
       ended: false,
       bufferedBytes: 0,
       reply: (message: Uint8Array) => void take(message),
@@ -163,29 +164,68 @@ test("a range is read and sent in slices, be it of many keys or of long values, 
   }
 });
 
-test("a compaction waits ten seconds for a client that does not read, whose answer stays as it was", () => {
+const slowlyRead = [
+  {
+    method: "Range",
+    request: encodeRangeRequest(everything()),
+    kvsOf: (bytes: Uint8Array) => decodeRangeResponse(bytes).kvs,
+  },
+  {
+    method: "DeleteRange",
+    request: encodeDeleteRangeRequest(makeDeleteRangeRequest({ ...span, prevKv: true })),
+    kvsOf: (bytes: Uint8Array) => decodeDeleteRangeResponse(bytes).prevKvs,
+  },
+];
+
+for (const { method, request, kvsOf } of slowlyRead) {
+  test(`a compaction waits ten seconds for an unread answer of ${method}, which stays as it was`, () => {
+    const turns = new Turns();
+    const { clock, server } = turns.test;
+    turns.put(60, MiB);
+    const parts: Uint8Array[] = [];
+    let reads = false;
+    const sendPart = (part: Uint8Array): boolean => parts.push(ownBytes(part)) > 0 && reads;
+    const call = Object.assign(turns.call(`/etcdserverpb.KV/${method}`, []), { sendPart });
+    const handler = turns.all.methods.get(call.path)!;
+    assert.ok(handler.kind === "unary");
+    handler.handle(call, request);
+    clock.settle();
+    turns.put(60, 10);
+    server.store.compact(server.store.currentRevision);
+    assert.equal(server.store.compactStep(Infinity), false, "what is still to be sent is there");
+    clock.advance(10_001);
+    assert.ok(server.store.compactStep(Infinity));
+    reads = true;
+    call.onDrain!();
+    clock.settle();
+    const kvs = kvsOf(concatBytes(parts));
+    assert.deepEqual(new Set(kvs.map((kv) => decodeKeyValue(kv).value.length)), new Set([MiB]));
+    assert.equal(kvs.length, 60);
+  });
+}
+
+test("many reads of one long value at once are spread over turns", () => {
   const turns = new Turns();
-  const { clock, server } = turns.test;
-  turns.put(60, MiB);
-  const parts: Uint8Array[] = [];
-  let reads = false;
-  const sendPart = (part: Uint8Array): boolean => parts.push(ownBytes(part)) > 0 && reads;
-  const call = Object.assign(turns.call("/etcdserverpb.KV/Range", []), { sendPart });
-  const handler = turns.all.methods.get(call.path)!;
+  const { clock } = turns.test;
+  turns.put(1, 200_000);
+  const answers: Uint8Array[] = [];
+  // Each answer takes a millisecond.
+  const nowMs = clock.nowMs.bind(clock);
+  clock.nowMs = () => nowMs() + answers.length;
+  const path = "/etcdserverpb.KV/Range";
+  const handler = turns.all.methods.get(path)!;
   assert.ok(handler.kind === "unary");
-  handler.handle(call, encodeRangeRequest(everything()));
+  for (let at = 0; at < 100; at++) {
+    const request = encodeRangeRequest(
+      makeRangeRequest({ key: encodeUtf8("k100000"), serializable: at % 2 === 0 }),
+    );
+    handler.handle(turns.call(path, answers), request);
+    // The request was only borrowed.
+    request.fill(0);
+  }
   clock.settle();
-  turns.put(60, 10);
-  server.store.compact(server.store.currentRevision);
-  assert.equal(server.store.compactStep(Infinity), false, "what is still to be sent is there");
-  clock.advance(10_001);
-  assert.ok(server.store.compactStep(Infinity));
-  reads = true;
-  call.onDrain!();
-  clock.settle();
-  const { kvs } = decodeRangeResponse(concatBytes(parts));
-  assert.deepEqual(new Set(kvs.map((kv) => decodeKeyValue(kv).value.length)), new Set([MiB]));
-  assert.equal(kvs.length, 60);
+  assert.equal(answers.filter((bytes) => decodeRangeResponse(bytes).count === 1).length, 100);
+  turns.check();
 });
 
 test("a transaction of many reads is read and sent in slices", () => {

@@ -147,6 +147,17 @@ export class RangeWriter {
     return end;
   }
 
+  /** Writes the records that a range had at a revision which compaction has not touched yet. */
+  writeRecordsAt({ from, end, at }: ItemRange, tag: number, writer: ByteWriter): void {
+    const { index, keyCursor, recordCursor } = this.#store;
+    keyCursor.start(from, end);
+    for (let entry = keyCursor.next(); entry !== 0; entry = keyCursor.next()) {
+      if (!index.keys.getAt(entry, at, this.#state)) continue;
+      this.#seek(this.#state);
+      writer.bytesField(tag, recordCursor.buffer, recordCursor.start, recordCursor.end);
+    }
+  }
+
   /** How long the records of a range are, as it is now, or of its first keys: no further than asked. */
   recordBytes(
     key: Uint8Array,
