@@ -63,9 +63,14 @@ if [ -n "$serves" ]; then
   # Collecting young garbage with helpers costs more processor than it saves time here: 7 % of a put.
   # What a request makes is young: where V8 guesses it old (pretenuring), dead requests keep their successors
   # alive. Without that guess a request of the JSON gateway takes 40 % less processor.
-  # What is kept outside the heap counts for V8's limit, too, and the log keeps each value for a while: with 400
-  # puts of 4 KiB a second a heap of 25 MiB was collected whole every 1.5 s, for 20 ms. From 128 MiB on is soon enough.
-  set -- --no-parallel-scavenge --no-allocation-site-pretenuring --initial-old-space-size=128 "$@"
+  set -- --no-parallel-scavenge --no-allocation-site-pretenuring "$@"
+  # Left alone, V8 collects a small heap whole every few seconds, and lets the young generation grow to 64 MiB.
+  # These sizes trade pauses against memory (docs/adr/0030-short-paths.md). NODE_OPTIONS may set the second.
+  set -- --initial-old-space-size=64 "$@"
+  case $NODE_OPTIONS in
+    *semi?space*) ;;
+    *) set -- --max-semi-space-size=16 "$@" ;;
+  esac
   # SIGUSR1 opens no debugger: any local user could run code in the server through it. Older Nodes have no
   # such flag; there the program takes the signal (src/cli/etcd/ignored-signals.ts).
   case $version in
