@@ -7,9 +7,14 @@ export type Id64 = bigint;
 
 export const zeroId: Id64 = 0n;
 
+/** Joins halves with one allocation, where BigInt arithmetic makes four. */
+const halves = new DataView(new ArrayBuffer(8));
+
 /** Builds an id from two 32-bit halves. */
 export function id64(high: number, low: number): Id64 {
-  return (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0);
+  halves.setUint32(0, high);
+  halves.setUint32(4, low);
+  return halves.getBigUint64(0);
 }
 
 /** The upper 32 bits, unsigned. */

@@ -21,7 +21,9 @@ const stepBytes = 1024 * 1024;
 
 /** The bytes of a tree, with pauses when they are many. It may be deep: no recursion. */
 export function* flatten(root: WirePart): Generator<void, Uint8Array> {
-  const target = new Uint8Array(root.bytes);
+  // From Node's pool: V8 moves a short Uint8Array off its heap when a decoder first takes a view of it.
+  const { buffer, byteOffset } = Buffer.allocUnsafe(root.bytes);
+  const target = new Uint8Array(buffer, byteOffset, root.bytes);
   const open: (Uint8Array | WirePart)[] = [root];
   let at = 0;
   let pauseAt = stepBytes;

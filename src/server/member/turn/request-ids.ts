@@ -1,5 +1,5 @@
 // Request ids: unique among the members of a cluster and across restarts, as etcd's idutil makes them.
-import { type Id64, id64High, id64Low } from "../../../base/index.ts";
+import { type Id64, id64, id64High, id64Low } from "../../../base/index.ts";
 
 const two16 = 65_536;
 const two40 = 2 ** 40;
@@ -26,7 +26,7 @@ export class RequestIds {
 
   /** The whole id of a suffix this member made. */
   whole(suffix: number): Id64 {
-    return (BigInt(this.#memberLow16) << 48n) | BigInt(suffix);
+    return id64(this.#memberLow16 * two16 + Math.floor(suffix / 2 ** 32), suffix);
   }
 
   next(): Id64 {
