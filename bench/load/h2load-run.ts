@@ -89,7 +89,9 @@ async function measure(
     `-n${requests}`,
     ...more,
     ...args,
-  ]);
+  ]).catch((error: Error) => {
+    throw new Error(`${loaded.kind}: ${error.message}`);
+  });
   const after = members.map((member) => member.usage());
   const succeeded = (await callsOf(loaded)) - earlier;
   if (succeeded !== requests)
