@@ -1,15 +1,18 @@
-// node tools/run.mjs bench/client.ts [--calls 30000] [--only quorate,etcd3] [--server etcd]
+// node tools/run.mjs bench/client.ts [--calls 30000] [--only quorate,etcd3] [--server etcd] [--files 100]
 // Requests a second and processor time a call of clients for Node, 100 calls at a time, against one
 // server. Each client is a process of its own, so that none pays for another's garbage.
+// Then the rate of a watch, the times of import and test server, and many test files at once.
 import { createRequire } from "node:module";
 import { parseArgs } from "node:util";
 import type * as protobufjs from "protobufjs";
 import { run } from "../test/e2e/command.ts";
 import { type Kind, ServerProcess } from "../test/e2e/server-process.ts";
+import { printPackageFigures } from "./client-package.ts";
 
 const { values: options } = parseArgs({
   options: {
     calls: { type: "string", default: "30000" },
+    files: { type: "string", default: "100" },
     only: { type: "string", default: "quorate,etcd3,grpc-js" },
     server: { type: "string", default: "etcd" },
     /** For the processes of the clients. */
@@ -111,6 +114,37 @@ async function load(name: string, endpoint: string, calls: number): Promise<void
   client.close();
 }
 
+/** Writes numbered values as fast as the server takes them. The watch must bring each one, in order. */
+async function watchEvents(endpoint: string, count: number): Promise<void> {
+  const { connect, op } = await import("../src/client/index.ts");
+  await using etcd = connect(endpoint);
+  const watch = etcd.watch({ prefix: "watched/" }, { signal: AbortSignal.timeout(120_000) });
+  await watch.ready;
+  const write = async (): Promise<void> => {
+    for (let first = 0; first < count; first += atOnce) {
+      const puts = Array.from({ length: atOnce }, (_, at) =>
+        op.put(`watched/${at}`, String(first + at)),
+      );
+      await etcd
+        .txn()
+        .then(...puts)
+        .commit();
+    }
+  };
+  const read = async (): Promise<void> => {
+    let next = 0;
+    for await (const event of watch) {
+      if (event.type !== "put" || event.text !== String(next)) break;
+      if (++next === count) return;
+    }
+    throw new Error(`event ${next} was lost`);
+  };
+  const since = performance.now();
+  await Promise.all([write(), read()]);
+  const perSecond = Math.round((1000 * count) / (performance.now() - since));
+  console.log(`quorate\twatch\t${perSecond} events/s\tall ${count} in order`);
+}
+
 if (options.load !== undefined) {
   await load(options.load, options.endpoint, Number(options.calls));
 } else {
@@ -120,4 +154,6 @@ if (options.load !== undefined) {
     const done = await run(process.execPath, [...args, "--calls", options.calls]);
     console.log(done.stdout.trim() || done.stderr);
   }
+  await watchEvents(server.endpoint, 3 * Number(options.calls));
+  await printPackageFigures(Number(options.files));
 }

@@ -20,6 +20,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   stalls: ["stalls/main.ts", "the longest stop of the event loop in heavy scenarios"],
   storage: ["storage/main.ts", "snapshots, defragmentation and bytes written"],
   tails: ["coordination/main.ts --only latency,kubernetes", "p99 of watches and a Kubernetes mix"],
+  tools: ["tools.ts", "etcdctl, etcdutl and the start of the installed package"],
   wal: ["parts/wal.ts", "durable appends alone"],
   watch: ["parts/watch.ts", "the watch hub alone"],
 };
