@@ -34,8 +34,9 @@ function isThere([, path]) {
 // The client has a script to itself, so that a program that only calls a server loads nothing of one. Whoever
 // else uses it takes it from there: its errors are of the same classes for everybody.
 const isClient = ([name]) => name === "client";
+const [client] = await bundle([["client-script", "src/client/index.ts"]]);
 const scripts = [
-  ...(await bundle(doors.filter(isClient))),
+  client,
   ...(await bundle([["etcdctl", "src/cli/etcdctl/cached-main.ts"]])),
   ...(await bundle(
     [...doors, ...programs].filter((door) => !isClient(door) && door[0] !== "etcdctl"),
@@ -56,11 +57,18 @@ try {
   rmSync(made, { recursive: true, force: true });
 }
 
+/** `import` scans a CommonJS file for its exports. For the whole client, that took longer than loading it. */
+function facadeOf({ fileName, exports }) {
+  const lines = exports.map((name) => `exports.${name} = script.${name};\n`);
+  return `const script = require("./${fileName}");\n${lines.join("")}`;
+}
+
 function write(directory, chunks, pageChunks) {
   const put = (name, text) => writeFileSync(join(directory, name), text);
   for (const { fileName, code } of chunks) {
     put(fileName, code.replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n"));
   }
+  put("client.js", facadeOf(client));
   put("etcdctl-script.js", etcdctlScript);
   put("log-callers.json", JSON.stringify(logCallers(chunks)));
   put("third-party-licences.txt", licenceTexts(root, [...chunks, ...pageChunks]));
