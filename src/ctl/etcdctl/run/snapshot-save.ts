@@ -1,5 +1,6 @@
 // snapshot save: one member's database, put in place only when it has come whole.
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
+import { writeSync } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { formatDuration, hexOf, humanSize } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
@@ -76,7 +77,7 @@ async function fetch(
   const stream = wire.stream(methods.snapshot, { timeoutMs });
   stream.send({});
   const hash = createHash("sha256");
-  let tail = Buffer.alloc(0);
+  let tail: Uint8Array = Buffer.alloc(0);
   let size = 0;
   let version = "";
   using progress = new Progress();
@@ -91,13 +92,9 @@ async function fetch(
     const { blob, remainingBytes } = next.value;
     version ||= next.value.version;
     size += blob.length;
-    for (let at = 0; at < blob.length;) {
-      at += (await file.write(blob, at, blob.length - at)).bytesWritten;
-    }
-    const held = Buffer.concat([tail, blob]);
-    const hashed = Math.max(0, held.length - checksumBytes);
-    hash.update(held.subarray(0, hashed));
-    tail = held.subarray(hashed);
+    // Nothing else waits for this thread, and a trip to the thread pool costs more than the write.
+    for (let at = 0; at < blob.length;) at += writeSync(file.fd, blob, at);
+    tail = hashUpToChecksum(hash, tail, blob);
     progress.show(`${humanSize(size)} of ${humanSize(size + remainingBytes)}`);
   }
   if (size % sectorBytes !== checksumBytes) {
@@ -108,6 +105,15 @@ async function fetch(
     throw failed(`expected sha256 ${hexOf(tail)}, got ${hexOf(computed)}`);
   }
   return { size, version };
+}
+
+/** Hashes `tail` and `blob` except for their last bytes, which may be the checksum. Returns those. */
+function hashUpToChecksum(hash: Hash, tail: Uint8Array, blob: Uint8Array): Uint8Array {
+  const isShort = blob.length < checksumBytes;
+  if (!isShort) hash.update(tail);
+  const rest = isShort ? Buffer.concat([tail, blob]) : blob;
+  hash.update(rest.subarray(0, -checksumBytes));
+  return rest.subarray(-checksumBytes);
 }
 
 /** Go's client hands out the first answer of this stream as it is, with its code. */
