@@ -1,20 +1,15 @@
 // A real browser for the tests of pages.
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import { chromiumIsMissing, findChromium } from "./chromium.ts";
 import { patienceMs } from "./patience.ts";
 
 function chromiumPath(): string {
-  const folders = (process.env["PATH"] ?? "").split(delimiter);
-  const candidates = ["chromium", "chromium-browser", "google-chrome"].flatMap((name) =>
-    folders.map((folder) => join(folder, name)),
-  );
-  const path = process.env["CHROMIUM"] ?? candidates.find((each) => existsSync(each));
-  if (path !== undefined) return path;
-  throw new Error(
-    "Chromium is not on PATH. Install it (apt-get install chromium) or set CHROMIUM.",
-  );
+  const path = findChromium();
+  if (path === undefined) throw new Error(chromiumIsMissing);
+  return path;
 }
 
 /** Starts a headless Chromium that makes no connections of its own. */

@@ -1,4 +1,5 @@
 // npm test: everything CI runs. `npm test -- WORD…` runs the files of test/ whose path has one of the words.
+import { chromiumIsMissing, findChromium } from "../test/chromium.ts";
 import { conclude, fastStages, nodeTest, runStages, type Stage, testFiles } from "./stages.ts";
 
 /** Most files wait for servers and timers much of their time, so several run side by side. */
@@ -23,10 +24,18 @@ const yielding = ({ name, command }: Stage): Stage => ({
   command: ["nice", "-n", "19", ...command],
 });
 
+/** CI must have a browser. Elsewhere the tests of pages say that they need one. */
+function canRun(file: string): boolean {
+  if (!file.endsWith("browser.test.ts") || "CI" in process.env) return true;
+  if (findChromium() !== undefined) return true;
+  console.log(`SKIP ${file}: ${chromiumIsMissing}`);
+  return false;
+}
+
 const words = process.argv.slice(2);
-const files = testFiles("test/**/*.test.ts").filter(
-  (file) => words.length === 0 || words.some((word) => file.includes(word)),
-);
+const files = testFiles("test/**/*.test.ts")
+  .filter((file) => words.length === 0 || words.some((word) => file.includes(word)))
+  .filter(canRun);
 if (files.length === 0)
   throw new Error(`no file of test/ has "${words.join('" or "')}" in its path`);
 const {
