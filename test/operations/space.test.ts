@@ -4,6 +4,7 @@ import { suite, test } from "node:test";
 import { connect, type Etcd } from "../../src/client/index.ts";
 import { planRecovery } from "../../src/ctl/quorate/recovery/index.ts";
 import { kinds } from "../client/servers.ts";
+import { diskFor } from "../e2e/loop-disk.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster, until } from "../e2e/test-cluster.ts";
 import { patienceMs } from "../patience.ts";
@@ -30,8 +31,12 @@ async function assertRecovered(cluster: TestCluster, etcd: Etcd): Promise<void> 
   await cluster.sameHash();
 }
 
-/** Runs the steps before `at`. Then it abandons the run, and kills the member that the next step needs. */
-async function killDuring(cluster: TestCluster, at: number): Promise<ServerProcess> {
+/** Runs the steps before `at`. Then it abandons the run, and strikes while the next step is under way. */
+async function strikeDuring(
+  cluster: TestCluster,
+  at: number,
+  strike: (victim: ServerProcess) => Promise<void>,
+): Promise<ServerProcess> {
   await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
   const step = await until("the earlier steps", async () => {
     const steps = await planRecovery(etcd, { keep: 0, patienceMs });
@@ -49,7 +54,7 @@ async function killDuring(cluster: TestCluster, at: number): Promise<ServerProce
   const running = step.run().catch(() => {});
   // About as long as the step's health gate takes.
   await planRecovery(etcd, { keep: 0, patienceMs }).catch(() => {});
-  await victim.kill();
+  await strike(victim);
   etcd.close();
   await running;
   return victim;
@@ -67,7 +72,7 @@ void suite("space recover", { concurrency: 2 }, () => {
           /^forget .*\n(?:defragment m.\n){2}hand .* from (m.) .*\ndefragment \1\ndisarm .*\n$/,
         );
         assert.match((await quorate(etcd, "doctor")).out, /^critical: m. has no room/m);
-        const victim = await killDuring(cluster, at);
+        const victim = await strikeDuring(cluster, at, (member) => member.kill());
         await until("the health gate names the dead member", async () => {
           const { status, out, err } = await quorate(
             etcd,
@@ -99,5 +104,27 @@ void suite("space recover", { concurrency: 2 }, () => {
       await outputOf(etcd, "space", "recover");
       await etcd.put("a", "1");
     });
+  }
+});
+
+test("space recover can be repeated after all members lost power", async (t) => {
+  await using disk = await diskFor(t);
+  if (disk === undefined) return;
+  const three = ["quorate", "quorate", "quorate"] as const;
+  const parents = three.map(() => disk.directory);
+  await using cluster = await TestCluster.start(three, { flags: smallQuota, parents });
+  await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
+  for (const at of killedSteps) {
+    await fill(etcd);
+    const acknowledged = (await etcd.get("big"))!.version;
+    await strikeDuring(cluster, at, async () => {
+      await disk.cutPower();
+      await Promise.all(cluster.members.map((member) => member.kill()));
+    });
+    await disk.mountCopy();
+    await Promise.all(cluster.members.map((member) => member.restart()));
+    await recover(etcd);
+    await assertRecovered(cluster, etcd);
+    assert.equal((await etcd.get("big"))?.version, acknowledged);
   }
 });

@@ -1,0 +1,83 @@
+// A real file system whose power can be cut. It needs root and loop devices.
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { TestContext } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { peer } from "../peers/peers.ts";
+import { run } from "./command.ts";
+import { patienceMs as patienceMilliseconds } from "../patience.ts";
+
+const imageBytes = 768 * 1024 * 1024;
+
+/** An ext4 in a file, mounted through a loop device. */
+export class LoopDisk {
+  readonly #home = mkdtempSync(join(tmpdir(), "quorate-power-"));
+  #images = 0;
+  readonly directory = join(this.#home, "disk");
+  #isMounted = false;
+
+  /** Makes and mounts it; says why not where that cannot be done. */
+  async make(): Promise<string | undefined> {
+    mkdirSync(this.directory);
+    writeFileSync(this.#image, "");
+    truncateSync(this.#image, imageBytes);
+    return (await tried("mkfs.ext4", "-q", this.#image)) ?? (await this.#mount());
+  }
+
+  get #image(): string {
+    return join(this.#home, `image-${this.#images}`);
+  }
+
+  async #mount(): Promise<string | undefined> {
+    const refused = await tried("mount", "-o", "loop", this.#image, this.directory);
+    this.#isMounted = refused === undefined;
+    return refused;
+  }
+
+  async cutPower(): Promise<void> {
+    assert.equal(await tried(peer("powercut"), this.directory), undefined);
+  }
+
+  /** Mounts a copy of what the device held. The first may stay mounted in somebody's namespace. */
+  async mountCopy(): Promise<void> {
+    await this.#unmount();
+    const image = this.#image;
+    this.#images++;
+    assert.equal(await tried("cp", "--sparse=always", image, this.#image), undefined);
+    rmSync(image);
+    assert.equal(await this.#mount(), undefined);
+  }
+
+  async #unmount(): Promise<void> {
+    const end = performance.now() + patienceMilliseconds;
+    for (;;) {
+      const refused = await tried("umount", this.directory);
+      if (refused === undefined) break;
+      assert.ok(performance.now() < end, refused);
+      await pause(20);
+    }
+    this.#isMounted = false;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#isMounted) await this.#unmount();
+    rmSync(this.#home, { recursive: true, force: true });
+  }
+}
+
+async function tried(file: string, ...args: string[]): Promise<string | undefined> {
+  const done = await run(file, args, { patienceMilliseconds }).catch((error: Error) => error);
+  if (done instanceof Error) return done.message;
+  return done.code === 0 ? undefined : `${file}: ${done.stderr.trim()}${done.stdout.trim()}`;
+}
+
+export async function diskFor(t: TestContext): Promise<LoopDisk | undefined> {
+  const disk = new LoopDisk();
+  const refused = await disk.make();
+  if (refused === undefined) return disk;
+  t.diagnostic(`not run: no ext4 on a loop device here: ${refused}`);
+  await disk[Symbol.asyncDispose]();
+  return undefined;
+}
