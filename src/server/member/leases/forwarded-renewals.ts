@@ -1,4 +1,4 @@
-// Renewals that this member has the leader make, each by a question of its own (lease/leasehttp). clientv3
+// A follower forwards each lease renewal to the leader in its own HTTP request (lease/leasehttp). clientv3
 // asks twice a second for every lease it has no answer for yet. Where many leases meet a slow leader, these
 // repetitions would take the time that leases not yet renewed need, so those that still wait are made one.
 import type { Id64 } from "../../../base/index.ts";
