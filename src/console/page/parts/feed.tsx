@@ -10,12 +10,19 @@ import { Edits } from "./edits.tsx";
 
 type Page = Answer<"changes">;
 
-const liveRevisionsMax = 100;
+const liveRevisionsMax = 50;
 const retryMs = 3000;
 
 /** The list stands still while the pointer moves over it, so that a click hits the intended change. */
 let pointerMovedMs = -Infinity;
 const isAiming = (): boolean => performance.now() - pointerMovedMs < 1500;
+
+/** Changes that arrive meanwhile share one redraw, so a slow tab never falls behind. */
+async function nextRedraw(): Promise<void> {
+  await new Promise((resolve) => requestAnimationFrame(resolve));
+  do await sleep(300);
+  while (isAiming());
+}
 
 function withNewer(page: Page, { items, isFull }: Answer<"watch">): Page {
   const all = [...items, ...page.items];
@@ -36,11 +43,13 @@ export function useFeed(filter: ChangeFilter) {
     let data = await call("changes", filter, abort);
     setState({ data, asked });
     if (!isLive) return;
+    let drawing: Promise<void> | undefined;
     for await (const newer of stream("watch", { ...filter, after: data.revision }, abort)) {
-      while (isAiming() && !abort.aborted) await sleep(200);
-      abort.throwIfAborted();
       data = withNewer(data, newer);
-      setState({ data, asked });
+      drawing ??= nextRedraw().then(() => {
+        drawing = undefined;
+        if (!abort.aborted) setState({ data, asked });
+      });
     }
   };
   useTask(
@@ -115,6 +124,8 @@ function OlderPage({ cursor, ...props }: FeedProps & { cursor: number }) {
   );
 }
 
+const timeFormat = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
+
 function Time({ ms, isExact }: { ms: number; isExact: boolean }) {
   const date = new Date(ms);
   const minutes = Math.floor((Date.now() - ms) / 60_000);
@@ -123,7 +134,7 @@ function Time({ ms, isExact }: { ms: number; isExact: boolean }) {
     <>
       <time dateTime={date.toISOString()}>
         {!isExact && "before "}
-        {date.toLocaleTimeString()}
+        {timeFormat.format(date)}
       </time>
       <small>{isExact && minutes < 120 ? age : date.toLocaleDateString()}</small>
     </>
