@@ -56,6 +56,9 @@ test("keys, leases and users from after the snapshot are restored with the clust
     "the metric follows",
     async () => (await metricAt(`127.0.0.1:${port}`, "revision")) > last.revision,
   );
+  await eventually("the users are backed up", async () =>
+    (await site.run("backup", "verify")).includes("auth enabled"),
+  );
   assert.match(
     await backup.end("SIGTERM"),
     new RegExp(`backed up to revision ${last.revision + 1}\n`),

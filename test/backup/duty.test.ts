@@ -52,7 +52,9 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
   for (const member of others) await member.kill();
 
   const initialCluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");
-  const restore = ["restore", `--initial-cluster=${initialCluster}`];
+  // Two leaders that both find the place empty each begin a timeline.
+  const moment = [`--timeline=${(await site.list()).at(-1)!.timeline}`, `--at=${Number(hash[1])}`];
+  const restore = ["restore", `--initial-cluster=${initialCluster}`, ...moment];
   await site.run(...restore, "--name=m0,m1", `--data-dir=${site.home}`);
   await site.run(...restore, "--name=m2", `--data-dir=${site.home}/m2.etcd`);
   for (const { name, dataDirectory } of members) {

@@ -1,9 +1,10 @@
 // The changes of one run: collected into batches, and uploaded in order.
 import { BatchWriter, type Facts } from "../archive/batch.ts";
 import type { Change } from "../archive/change.ts";
-import { type Changes, changesName, type Run } from "../archive/names.ts";
+import { changesName, type Run } from "../archive/names.ts";
 import type { Context } from "./context.ts";
 import type { Beginning } from "./lineage.ts";
+import { Merger } from "./merger.ts";
 import type { Position } from "./source.ts";
 
 /** An idle cluster gets an empty batch this often, so that the store shows that the backup is alive. */
@@ -26,12 +27,11 @@ export class Journal {
   #facts: Facts | undefined;
   #closedAtMs = -Infinity;
   #uploading = Promise.resolve();
-  #merging: Promise<void> | undefined;
-  /** The uploaded batches that the next merged object replaces. */
-  #small: { changes: Changes; pieces: Uint8Array[]; bytes: number }[] = [];
+  readonly #merger: Merger;
 
   constructor(context: Context, { run, position, authVersion }: Beginning) {
     this.#context = context;
+    this.#merger = new Merger(context);
     this.run = run;
     this.position = position;
     this.sequence = run.sequence;
@@ -66,13 +66,8 @@ export class Journal {
     return (this.#uploading = this.#uploading.then(() => this.#upload()));
   }
 
-  async close(): Promise<void> {
-    await this.flush();
-    await this.#merging;
-  }
-
   async #upload(): Promise<void> {
-    const { host, sizes } = this.#context;
+    const { host, archive, status } = this.#context;
     const isEmpty = this.#writer.bytes === 0 && this.#facts === undefined;
     if (isEmpty && host.clock.nowMs() - this.#closedAtMs < heartbeatMs) return;
     const { run, revision, authVersion } = this;
@@ -88,39 +83,10 @@ export class Journal {
     this.#facts = undefined;
     this.#closedAtMs = host.clock.nowMs();
     const changes = { run, first: sequence, last: sequence, revision, timeMs };
-    const bytes = await this.#write(changes, pieces);
+    const bytes = await archive.write(changesName(changes), pieces);
+    status.uploadedBytes += bytes;
     this.storedRevision = revision;
     this.storedBytes += bytes;
-    const isLarge = bytes > sizes.batchBytesMax / 8;
-    if (!isLarge) this.#small.push({ changes, pieces, bytes });
-    const smallBytes = this.#small.reduce((sum, batch) => sum + batch.bytes, 0);
-    if (
-      isLarge ||
-      smallBytes >= sizes.batchBytesMax ||
-      this.#small.length >= sizes.mergedBatchesMax
-    )
-      this.#startMerge();
-  }
-
-  /** Merging only keeps listings and restores short. It is skipped rather than allowed to delay an upload. */
-  #startMerge(): void {
-    const small = this.#small.splice(0);
-    if (small.length < 2 || this.#merging !== undefined) return;
-    const merge = async (): Promise<void> => {
-      const merged = { ...small.at(-1)!.changes, first: small[0]!.changes.first };
-      await this.#write(
-        merged,
-        small.flatMap(({ pieces }) => pieces),
-      );
-      for (const { changes } of small) await this.#context.archive.remove(changesName(changes));
-    };
-    const release = (): void => void (this.#merging = undefined);
-    this.#merging = merge().then(release, release);
-  }
-
-  async #write(changes: Changes, pieces: readonly Uint8Array[]): Promise<number> {
-    const bytes = await this.#context.archive.write(changesName(changes), pieces);
-    this.#context.status.uploadedBytes += bytes;
-    return bytes;
+    this.#merger.add({ changes, pieces, bytes });
   }
 }

@@ -84,7 +84,7 @@ export class Session {
     ];
     await Promise.all(vital);
     // The cluster may be gone for good, so the last changes do not wait for the other tasks.
-    await this.#journal.close().finally(() => Promise.all(others));
+    await this.#journal.flush().finally(() => Promise.all(others));
     this.#report();
   }
 

@@ -1,0 +1,50 @@
+// Replaces the small objects of a run with larger ones, which keeps listings and restores short.
+import { type Changes, changesName } from "../archive/names.ts";
+import type { Context } from "./context.ts";
+
+interface Uploaded {
+  readonly changes: Changes;
+  readonly pieces: readonly Uint8Array[];
+  readonly bytes: number;
+}
+
+/** Nothing depends on a merge. One that fails, or finds another under way, is left out. */
+export class Merger {
+  readonly #context: Context;
+  readonly #small: Uploaded[] = [];
+  /** They stay until the next merge. A listing under way could otherwise miss both them and their copy. */
+  #replaced: string[] = [];
+  #isMerging = false;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** Takes every batch of the run, in order, after its upload. */
+  add(batch: Uploaded): void {
+    const { batchBytesMax, mergedBatchesMax } = this.#context.sizes;
+    const isSmall = batch.bytes <= batchBytesMax / 8;
+    if (isSmall) this.#small.push(batch);
+    const bytes = this.#small.reduce((sum, each) => sum + each.bytes, 0);
+    if (isSmall && bytes < batchBytesMax && this.#small.length < mergedBatchesMax) return;
+    const batches = this.#small.splice(0);
+    if (batches.length > 1 && !this.#isMerging) void this.#merge(batches);
+  }
+
+  async #merge(batches: readonly Uploaded[]): Promise<void> {
+    const { archive, status, log } = this.#context;
+    const merged = { ...batches.at(-1)!.changes, first: batches[0]!.changes.first };
+    const content = batches.flatMap(({ pieces }) => pieces);
+    this.#isMerging = true;
+    try {
+      for (const name of this.#replaced) await archive.remove(name);
+      const bytes = await archive.write(changesName(merged), content);
+      status.uploadedBytes += bytes;
+      this.#replaced = batches.map(({ changes }) => changesName(changes));
+    } catch (error) {
+      log.debug("backup left out a merge", { error });
+    } finally {
+      this.#isMerging = false;
+    }
+  }
+}
