@@ -194,14 +194,18 @@ export class World implements Stage {
     }
   }
 
+  /** Runs the next event that is due by `untilUs`. Returns false when there is none. */
+  step(untilUs: number): boolean {
+    const event = this.loop.next(untilUs);
+    if (event === undefined) return false;
+    hold(this.loop.count < eventsMax, "a run comes to its end", () => `${eventsMax} events`);
+    this.trace.event(event);
+    this.#runOne(event);
+    return true;
+  }
+
   runUntil(untilUs: number): void {
-    for (;;) {
-      const event = this.loop.next(untilUs);
-      if (event === undefined) break;
-      hold(this.loop.count < eventsMax, "a run comes to its end", () => `${eventsMax} events`);
-      this.trace.event(event);
-      this.#runOne(event);
-    }
+    while (this.step(untilUs));
     this.loop.nowUs = untilUs;
   }
 

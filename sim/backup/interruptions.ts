@@ -1,0 +1,110 @@
+// A kill or a power cut before every operation that a backup or a restore makes on its disk.
+import assert from "node:assert/strict";
+import { planRestore, restoreCluster, usableTimelines } from "../../src/backup/index.ts";
+import { parseSchedule } from "../../src/backup/record/schedule.ts";
+import type { ObjectStore } from "../../src/backup/store/object-store.ts";
+import { existsOn, readWholeFile } from "../../src/io/host/index.ts";
+import { SimDisk, type SimDiskOptions } from "../disk/disk.ts";
+import { Process } from "../loop.ts";
+import { planFrom } from "../swarm.ts";
+import { BackedUpWorld } from "./backed-up-world.ts";
+import {
+  checkDatabase,
+  checkRestore,
+  newCluster,
+  promptly,
+  restoreContext,
+} from "./restore-checks.ts";
+import { folderOn } from "./stores.ts";
+
+export type Interruption = "kill" | "power cut";
+
+const basePlan = planFrom({ seed: 1, members: 1, seconds: 20, registers: true });
+const puts = basePlan.ops.filter(({ action }) => action.kind === "put");
+const ops = Array.from({ length: 100 }, (_, at) => ({
+  ...puts[at % puts.length]!,
+  atMs: 2000 + 100 * at,
+}));
+
+/** One member without faults, and a put of one of a few keys every 100 ms. */
+export async function steadyWorld(
+  seed: number,
+  { retention = 1, intervalMs = 200 } = {},
+): Promise<BackedUpWorld> {
+  const policy = { schedule: parseSchedule("@every 1s", 0)!, retention, intervalMs };
+  const stage = new BackedUpWorld({ ...basePlan, seed, ops, faults: [] }, policy);
+  assert.ok(await stage.run(10_000, () => stage.world.oracle.model.revision > 1));
+  return stage;
+}
+
+/**
+ * A disk that refuses everything from its change number `step` on. Reads change nothing, and do not
+ * count.
+ */
+function doomed(options: SimDiskOptions, step: number, onCut: () => void): SimDisk {
+  let steps = 0;
+  const fault: SimDiskOptions["fault"] = (operation) => {
+    if (operation !== "read" && steps++ === step) onCut();
+    return steps > step ? { code: "EIO" } : undefined;
+  };
+  return new SimDisk({ ...options, fault });
+}
+
+/**
+ * Interrupts a backup whose store and scratch folder share a disk. It has time for two snapshots, a merge and
+ * the retention. Returns false when it has fewer steps.
+ */
+export async function interruptBackup(
+  seed: number,
+  step: number,
+  how: Interruption,
+): Promise<boolean> {
+  const stage = await steadyWorld(seed);
+  const [first, second] = [new Process("backup"), new Process("backup")];
+  const cut = doomed(stage.diskOptions(first), step, () => (first.isDead = true));
+  const promised = stage.startCommand({ process: first, disk: cut, store: folderOn(cut) });
+  if (!(await stage.run(1500, () => first.isDead))) return false;
+  const options = stage.diskOptions(second);
+  const disk = how === "kill" ? cut.reopened(options) : cut.crash(stage.random, options);
+  const store = folderOn(disk);
+  const restoreNewest = async (): Promise<number> => {
+    const timelines = await usableTimelines(restoreContext(stage, store).archive);
+    assert.equal(timelines.length, 1, "an interruption begins no new timeline");
+    return await checkRestore(stage, { store, timeline: timelines[0]!, at: {} });
+  };
+  if (promised.revision > 0)
+    assert.ok((await restoreNewest()) >= promised.revision, "what was reported as stored is there");
+  const wanted = stage.world.oracle.model.revision + 2;
+  const status = stage.startCommand({ process: second, disk, store });
+  assert.ok(await stage.run(10_000, () => status.revision >= wanted), "the next backup catches up");
+  assert.ok((await restoreNewest()) >= wanted);
+  return true;
+}
+
+/** The directory is then whole, or a second restore makes it. Returns false when there are fewer steps. */
+export async function interruptRestore(
+  stage: BackedUpWorld,
+  { store, step, how }: { store: ObjectStore; step: number; how: Interruption },
+): Promise<boolean> {
+  const plan = planRestore(await usableTimelines(restoreContext(stage, store).archive), {});
+  const restoreOn = (disk: SimDisk): Promise<unknown> =>
+    restoreCluster(restoreContext(stage, store, disk), plan, newCluster);
+  const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<true>();
+  const cut = doomed(promptly, step, () => interrupt(true));
+  const wasCut = await Promise.race([interrupted, restoreOn(cut).then(() => false)]);
+  const disk = how === "kill" ? cut.reopened(promptly) : cut.crash(stage.random, promptly);
+  if (wasCut && !existsOn(disk, "/data/member")) await restoreOn(disk);
+  await checkDatabase(stage, disk, plan.spans[0]!.end);
+  const undisturbed = new SimDisk(promptly);
+  await restoreOn(undisturbed);
+  assert.deepEqual(raftFilesOf(disk), raftFilesOf(undisturbed));
+  return wasCut;
+}
+
+function raftFilesOf(disk: SimDisk): Uint8Array[] {
+  const log = new Uint8Array(4096);
+  disk
+    .open("/data/member/wal/0000000000000000-0000000000000000.wal")
+    .readInto(log, 0, log.length, 0);
+  return [log, readWholeFile(disk, "/data/member/snap/0000000000000001-0000000000000001.snap")];
+}

@@ -1,0 +1,67 @@
+// The stores of simulated backups: the real folder store on a simulated disk, and a bad line to it.
+import type { Files } from "../../src/backup/store/files.ts";
+import { FolderStore } from "../../src/backup/store/folder-store.ts";
+import { type ObjectStore, TransientError } from "../../src/backup/store/object-store.ts";
+import { concatBytes, type RandomSource } from "../../src/base/index.ts";
+import { type Disk, existsOn, readWholeFile, writeWholeFile } from "../../src/io/host/index.ts";
+import type { Loop, Process } from "../loop.ts";
+
+export const storeRoot = "/backups";
+
+export function folderOn(disk: Disk): ObjectStore {
+  const files: Files = {
+    read: async (path) => readWholeFile(disk, path),
+    write: async (path, pieces) => writeWholeFile(disk, path, concatBytes(pieces)),
+    rename: async (from, to) => disk.rename(from, to),
+    unlink: async (path) => disk.unlink(path),
+    list: async (path) =>
+      disk.readdir(path).map((name) => ({ name, ...disk.stat(`${path}/${name}`)! })),
+    mkdir: async (path) => disk.mkdir(path),
+    syncDirectory: async (path) => disk.syncDirectoryNow(path),
+    removeIfEmpty: async (path) => {
+      const isEmpty = existsOn(disk, path) && disk.readdir(path).length === 0;
+      if (isEmpty) disk.rmtree(path);
+      return isEmpty;
+    },
+  };
+  return new FolderStore(files, storeRoot);
+}
+
+export interface Line {
+  readonly loop: Loop;
+  readonly random: RandomSource;
+  /** Of the requests sent now, so many in a hundred fail. */
+  readonly failurePercent: () => number;
+}
+
+const delayUsMax = 40_000;
+const lateUsMax = 3_000_000;
+
+/** Requests take time and outlive their sender. A failed one may still be carried out, seconds later. */
+export function remote(
+  store: ObjectStore,
+  sender: Process,
+  { loop, random, failurePercent }: Line,
+): ObjectStore {
+  const send = <Result>(request: () => Promise<Result>): Promise<Result> =>
+    new Promise((resolve, reject) => {
+      const answer = (settle: () => void): void =>
+        void loop.after(random.below(delayUsMax), sender, "store answers", settle);
+      if (random.below(100) < failurePercent()) {
+        answer(() => reject(new TransientError("the connection was cut")));
+        if (random.below(3) === 0)
+          loop.after(random.below(lateUsMax), undefined, "late request", () => void request());
+        return;
+      }
+      loop.after(random.below(delayUsMax), undefined, "request", () => {
+        void request().then((result) => answer(() => resolve(result)));
+      });
+    });
+  return {
+    location: store.location,
+    put: (name, pieces) => send(() => store.put(name, pieces)),
+    get: (name) => send(() => store.get(name)),
+    list: () => send(() => store.list()),
+    remove: (name) => send(() => store.remove(name)),
+  };
+}

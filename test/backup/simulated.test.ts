@@ -1,0 +1,86 @@
+// Backups and restores in the simulator. QUORATE_BACKUP_SEEDS asks for more seeds, of 50 restores each.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type BackupCounts, runBackupSeed } from "../../sim/backup/faulty-run.ts";
+import { interruptBackup, interruptRestore, steadyWorld } from "../../sim/backup/interruptions.ts";
+import { checkRestore, promptly, restoreContext } from "../../sim/backup/restore-checks.ts";
+import { folderOn, remote } from "../../sim/backup/stores.ts";
+import { SimDisk } from "../../sim/disk/disk.ts";
+import { Process } from "../../sim/loop.ts";
+import { usableTimelines } from "../../src/backup/index.ts";
+
+const seeds = Number(process.env["QUORATE_BACKUP_SEEDS"] ?? 4);
+/** One step in so many is interrupted. */
+const stride = process.env["QUORATE_BACKUP_STEPS"] === "all" ? 1 : 5;
+
+const named = <Result>(name: string, run: Promise<Result>): Promise<Result> =>
+  run.catch((cause: unknown) => Promise.reject(new Error(name, { cause })));
+
+test("restores to random moments of faulty runs equal the history", async (context) => {
+  const runs: BackupCounts[] = [];
+  for (let seed = 1; seed <= seeds; seed++)
+    runs.push(await named(`seed ${seed}`, runBackupSeed(seed, 50)));
+  for (const name of ["revisions", "takeOvers", "gaps", "hashes"] as const) {
+    const count = runs.reduce((sum, run) => sum + run[name], 0);
+    context.diagnostic(`${name}: ${count}`);
+    assert.ok(count > 0 || name === "gaps", `the runs had ${name}`);
+  }
+  assert.equal((await runBackupSeed(1, 0)).names, runs[0]!.names, "a seed decides the run");
+});
+
+/** Five simulated seconds of backup, over a line with delays and without failures. */
+async function steadyBackup() {
+  const stage = await steadyWorld(1, { retention: 0, intervalMs: 500 });
+  const [process, store] = [new Process("backup"), folderOn(new SimDisk(promptly))];
+  const line = { loop: stage.world.loop, random: stage.random, failurePercent: () => 0 };
+  const status = stage.startCommand({
+    process,
+    disk: new SimDisk(stage.diskOptions(process)),
+    store: remote(store, process, line),
+  });
+  await stage.run(2000);
+  let lagMs = 0;
+  stage.observe = () => {
+    lagMs = Math.max(
+      lagMs,
+      stage.clock.wallMs() - (stage.madeAtMs[status.revision + 1] ?? Infinity),
+    );
+  };
+  await stage.run(3000);
+  return { stage, store, lagMs };
+}
+
+test("a write is stored within a simulated second, and a time names its revision", async () => {
+  const { stage, store, lagMs } = await steadyBackup();
+  assert.ok(lagMs > 0 && lagMs < 1000, `${lagMs} ms`);
+  const timeline = (await usableTimelines(restoreContext(stage, store).archive))[0]!;
+  for (
+    let timeMs = timeline.snapshots[0]!.timeMs + 100;
+    timeMs < timeline.changes.at(-1)!.timeMs;
+    timeMs += 173
+  ) {
+    const revision = await checkRestore(stage, { store, timeline, at: { timeMs } });
+    assert.ok(stage.madeAtMs[revision + 1]! >= timeMs - 1, "every earlier write is restored");
+  }
+});
+
+for (const [seed, how] of [
+  [1, "kill"],
+  [2, "power cut"],
+] as const) {
+  test(`a ${how} at any step of a backup loses nothing that was stored`, async (context) => {
+    let step = 0;
+    while (await named(`step ${step}`, interruptBackup(seed, step, how))) step += stride;
+    context.diagnostic(`${step / stride} interruptions`);
+    assert.ok(step > 100);
+  });
+
+  test(`a ${how} at any step of a restore leaves a whole member or none`, async (context) => {
+    const { stage, store } = await steadyBackup();
+    let step = 0;
+    while (await named(`step ${step}`, interruptRestore(stage, { store, step, how })))
+      step += stride;
+    context.diagnostic(`${step / stride} interruptions`);
+    assert.ok(step > 30);
+  });
+}
