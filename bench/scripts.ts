@@ -2,6 +2,7 @@
 
 /** By name: the file below bench/ with any fixed flags, and what it measures. */
 export const scripts: Readonly<Record<string, readonly [command: string, about: string]>> = {
+  backup: ["backup.ts", "puts beside a backup, its lag, and a restore"],
   bbolt: ["parts/bbolt.ts", "the database file alone"],
   beside: ["stalls/beside.ts", "small reads beside large answers"],
   client: ["client.ts", "clients for Node"],
