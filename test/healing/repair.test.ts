@@ -7,7 +7,7 @@ import { describe, test } from "node:test";
 import { etcdctl, run } from "../e2e/command.ts";
 import { databaseOf } from "../e2e/directory.ts";
 import { PutLoad } from "../e2e/put-load.ts";
-import { type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { type ClusterOptions, TestCluster, until } from "../e2e/test-cluster.ts";
 import { makeCast } from "../integration/tls/cast.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
@@ -131,7 +131,9 @@ async function withoutQuorum(): Promise<void> {
   await other.kill();
   harms["zeroed meta pages"](member.dataDirectory);
   const damaged = readFileSync(databaseOf(member.dataDirectory));
-  await assert.rejects(member.restart("--quorate-heal=false"), /healing is off/);
+  const refusal = nextLine(member, "healing is off");
+  await assert.rejects(member.restart("--quorate-heal=false"), /ended with 1/);
+  assert.match(await refusal, /invalid database/);
   const killAt = async (text: string): Promise<string> => {
     const known = linesWith(member, text).length;
     let isOver = false;
@@ -201,6 +203,25 @@ async function fromOlderCopy(): Promise<void> {
   await cluster.sameHash();
 }
 
+async function asLearner(): Promise<void> {
+  await using cluster = await filled(["etcd"], { flags: quick });
+  const learner = await cluster.add("quorate", { name: "learner", isLearner: true });
+  const { name, advertisedPeerUrl } = learner;
+  const initialCluster = cluster.members.map((one) => `${one.name}=${one.peerUrl}`).join(",");
+  const ports = (await freePorts(2)) as [number, number];
+  const twin = ServerProcess.start({
+    kind: "quorate",
+    flags: ["--initial-cluster-state=existing"],
+    place: { name, advertisedPeerUrl, initialCluster, ports },
+  });
+  await assert.rejects(twin, /is already running at/);
+  await learner.end("SIGTERM");
+  harms["a lost log"](learner.dataDirectory);
+  await learner.restart();
+  assert.match(linesWith(learner, repairedLine)[0]!, /the log in .* is missing/);
+  assert.equal(await valueAt(learner, "key3"), marker);
+}
+
 async function alone(): Promise<void> {
   await using member = await ServerProcess.start({ kind: "quorate" });
   const { dataDirectory } = member;
@@ -226,5 +247,6 @@ describe("a damaged member", { concurrency: 2 }, () => {
   test("touches no file without a quorum, and its repair survives kills", withoutQuorum);
   test("that raised CORRUPT against a sound one repairs itself and disarms the alarm", afterAlarm);
   test("whose whole directory is an older copy comes back with the newest write", fromOlderCopy);
+  test("that is a learner is repaired by the only voter; an empty twin is refused", asLearner);
   test("without peers says what is lost, and the command that it names works", alone);
 });
