@@ -31,6 +31,8 @@ export class Healer {
   readonly #rosterFile: RecordFile<Roster>;
   readonly #repairFile: RecordFile<Repair>;
   #roster: Roster | undefined;
+  /** The cluster replaces a member's record when it changes, so identity tells whether to write. */
+  #writtenMembers: Roster["members"] = [];
   #repair: Repair | undefined;
   #alarm: AlarmCheck | undefined;
 
@@ -221,10 +223,15 @@ export class Healer {
 
   /** A member that has always been alone needs no roster. */
   #keepRoster({ memberId: id, clusterId, cluster }: EtcdMember): void {
-    const roster = { id, clusterId, members: cluster.members() };
-    if (this.#roster === undefined && roster.members.length < 2) return;
+    const [members, written] = [cluster.members(), this.#writtenMembers];
+    if (this.#roster === undefined && members.length < 2) return;
+    if (members.length === written.length && members.every((one, at) => one === written[at])) return;
+    const roster = { id, clusterId, members };
     this.#roster = roster;
-    unlessDiskRefuses(() => this.#rosterFile.write(roster));
+    unlessDiskRefuses(() => {
+      this.#rosterFile.write(roster);
+      this.#writtenMembers = members;
+    });
   }
 }
 
