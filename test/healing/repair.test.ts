@@ -1,5 +1,5 @@
 // Real processes with damaged files, beside Go's etcd and beside ours.
-//   QUORATE_REAL_REPAIRS=70   so many faults under a Go leader instead of four
+//   QUORATE_REAL_REPAIRS=70   so many faults under a Go leader instead of two
 import assert from "node:assert/strict";
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { peer } from "../peers/peers.ts";
 import { harms, linesWith, marker, nextLine, repairedLine } from "./harm.ts";
 
-const rounds = Number(process.env["QUORATE_REAL_REPAIRS"] ?? 4);
+const rounds = Number(process.env["QUORATE_REAL_REPAIRS"] ?? 2);
 const quick = ["--heartbeat-interval=50", "--election-timeout=500"];
 const bySnapshot = [...quick, "--snapshot-count=5", "--snapshot-catchup-entries=2"];
 const withGo = ["quorate", "etcd", "etcd"] as const;

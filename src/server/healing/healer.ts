@@ -225,7 +225,8 @@ export class Healer {
   #keepRoster({ memberId: id, clusterId, cluster }: EtcdMember): void {
     const [members, written] = [cluster.members(), this.#writtenMembers];
     if (this.#roster === undefined && members.length < 2) return;
-    if (members.length === written.length && members.every((one, at) => one === written[at])) return;
+    if (members.length === written.length && members.every((one, at) => one === written[at]))
+      return;
     const roster = { id, clusterId, members };
     this.#roster = roster;
     unlessDiskRefuses(() => {
