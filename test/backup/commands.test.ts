@@ -30,12 +30,8 @@ test("keys, leases and users from after the snapshot are restored with the clust
   await ctl(server, "user add root:pw");
   await etcd.put("old", "confidential");
   const [port] = await freePorts(1);
-  const backup = await recording(
-    site,
-    server,
-    "--user=root:pw",
-    `--listen-metrics-url=http://127.0.0.1:${port}`,
-  );
+  const metrics = `--listen-metrics-url=http://127.0.0.1:${port}`;
+  const backup = await recording(site, server, "--user=root:pw", metrics);
   const lease = (await ctl(server, "lease grant 7200")).split(" ")[1]!;
   await ctl(server, `put leased confidential --lease=${lease}`);
   for (let at = 0; at < 20; at++) await etcd.put(`many/${at % 7}`, new Uint8Array(at * 1000));
