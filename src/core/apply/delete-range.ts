@@ -53,7 +53,7 @@ const roomBytes = 64 * 1024;
 const recordCost = 8;
 
 /**
- * As `runDeleteRange` of a range, with a pause after every `stepKeys` keys, or sooner.
+ * Like `runDeleteRange` for a range, with a pause after every `stepKeys` keys, or sooner.
  * Previous values beyond what `body` holds are read again later. Whoever keeps it must pin the store.
  */
 export function* deleteInSteps(

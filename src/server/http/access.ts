@@ -57,7 +57,7 @@ export class AccessController {
     return undefined;
   }
 
-  /** As `admit` for a POST, but a refused request is neither answered nor logged. */
+  /** Like `admit` for a POST, but a refused request is neither answered nor logged. */
   fieldsIfAdmitted(request: Request): readonly string[] | undefined {
     const isAdmitted = this.#knowsHost(request) && !this.refusesName(request);
     return isAdmitted ? this.#corsFields(request) : undefined;
