@@ -28,7 +28,7 @@ export const newCluster = {
 
 /** A restore runs after the cluster's time, and waits for nothing but its disk. */
 export const promptly = { defer: (fn: () => void): void => queueMicrotask(fn) };
-export const stoppedClock: Clock = {
+const stoppedClock: Clock = {
   nowMs: () => 0,
   wallMs: () => 0,
   after: () => () => {},

@@ -6,7 +6,7 @@ import { concatBytes, type RandomSource } from "../../src/base/index.ts";
 import { type Disk, existsOn, readWholeFile, writeWholeFile } from "../../src/io/host/index.ts";
 import type { Loop, Process } from "../loop.ts";
 
-export const storeRoot = "/backups";
+const storeRoot = "/backups";
 
 export function folderOn(disk: Disk): ObjectStore {
   const files: Files = {

@@ -15,4 +15,3 @@ export { type NewMember, restoreCluster } from "./restore/restore.ts";
 export { findDamage, verifyBackup } from "./restore/verify.ts";
 export { openPlace, readPolicy, readRetention, type Settings } from "./settings.ts";
 export { TransientError } from "./store/object-store.ts";
-export { sleep } from "./waiting.ts";

@@ -17,7 +17,7 @@ export interface Position {
   readonly revision: number;
 }
 
-export class CompactedError extends Error {
+class CompactedError extends Error {
   readonly revision: number;
 
   constructor(revision: number) {
