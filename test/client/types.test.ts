@@ -79,6 +79,6 @@ export async function compiled(): Promise<void> {
 test("a transaction that is awaited by mistake says so to those without a compiler, too", async () => {
   const etcd = connect("127.0.0.1:1");
   const awaited = (async (): Promise<unknown> => await (etcd.txn() as unknown))();
-  await assert.rejects(awaited, /await what its commit\(\) gives/);
+  await assert.rejects(awaited, /await its commit\(\)/);
   etcd.close();
 });
