@@ -81,9 +81,10 @@ function valueOf(message: Readonly<Record<string, unknown>>, field: FieldDescrip
 const descriptors = messageDescriptors as Readonly<Record<string, MessageDescriptor | undefined>>;
 
 function messageCase(group: string, seed: number): Case {
-  // Go has no message for the entries of a map.
+  // Go has no message for the entries of a map, and none of our own service.
   const messages = messageGroups
     .get(group)!
+    .filter(({ fullName }) => !fullName.startsWith("quoratepb."))
     .filter(({ fullName }) => !fullName.endsWith("Entry") || fullName === "raftpb.Entry");
   const { descriptor, bytes } = groupInput(seededRandom(seed), messages);
   const target = `proto ${descriptor.fullName}`;
