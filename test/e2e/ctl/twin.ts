@@ -67,7 +67,7 @@ class Side {
       .split("\n")
       .map(plainLog)
       .join("\n")
-      .replaceAll(port, "PORT")
+      .replaceAll(new RegExp(String.raw`(?<!\d|":)${port}(?!\d)`, "g"), "PORT")
       .replaceAll(/("ttl":|"TTL" : )\d+/g, "$1TIME")
       // How much of a new database is free, and how long its log is, depends on when it was written.
       .replaceAll(/((?:r|R)aft(?:Applied)?Index":|"Raft(?:Applied)?Index" : )\d+/g, "$1INDEX")
