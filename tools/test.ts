@@ -14,6 +14,8 @@ const solitary = [
   /\/attacks\.test\.ts$/,
   // Three members must delete a million keys within one request's time limit.
   /\/large-deletion\.test\.ts$/,
+  // The manual's commands are written for people, and do not retry after every election.
+  /^test\/docs\//,
   // etcd's suites have time limits of their own.
   /\/suites\.test\.ts$/,
 ];

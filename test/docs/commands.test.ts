@@ -40,7 +40,12 @@ function run(blocks: readonly Block[]): Ran[] {
       killSignal: "SIGKILL",
       env: { HOME: home, PATH: `${projectRoot}/bin:${process.env["PATH"] ?? ""}`, ...patience },
     });
-    assert.equal(done.error, undefined);
+    // A page that hangs shows what its blocks and servers have said.
+    const said = (): string =>
+      globSync([`${results}/*`, `${home}/*.log`])
+        .map((file) => `${file}: ${readFileSync(file, "utf8").slice(-1500)}`)
+        .join("\n");
+    if (done.error !== undefined) assert.fail(`${done.error.message}\n${said()}`);
     return blocks.map((_, at) => ({
       status: read(`${at}.status`).trim(),
       printed: read(`${at}`),
