@@ -77,6 +77,16 @@ export function whyNot(): string | undefined {
   return `no network namespace (that needs root and iproute2): ${tried.error?.message ?? tried.stderr}`;
 }
 
+/**
+ * The suite's blackhole blocks only connections to a member. Under slow traffic the member keeps up over
+ * its own connections, and so does Go's etcd. Answers undefined for a line about something else.
+ */
+function keepsUpInBlackhole(line: string): boolean | undefined {
+  const revision = /blackholedMemberRevision: (\d+)/.exec(line)?.[1];
+  // A member that stands still, or a cluster that does, never gets this far.
+  return revision === undefined ? undefined : Number(revision) > 2000;
+}
+
 /** One package of the suites, ready to run. */
 export class Suite {
   readonly #options: SuiteOptions;
@@ -152,10 +162,13 @@ export class Suite {
     const failedParts: string[] = [];
     let unjudged: TestResult["unjudged"];
     let isValidating = false;
+    let keepsUp = false;
     for await (const line of createInterface({ input: child.stdout })) {
       this.#log.write(`${line}\n`);
       if (line.includes("qps before failpoint injection for test results")) unjudged ??= "too slow";
-      if (line.includes("failed triggering failpoint")) unjudged ??= "no fault";
+      keepsUp = keepsUpInBlackhole(line) ?? keepsUp;
+      if (line.includes("failed triggering failpoint"))
+        unjudged ??= keepsUp ? "too slow" : "no fault";
       if (line.includes("Validating linearizable operations")) isValidating = true;
       if (line.includes("Linearization")) isValidating = false;
       if (isValidating && line.startsWith("panic: test timed out")) unjudged ??= "too slow";
