@@ -16,7 +16,8 @@ import { grpcArgs, grpcFrame, h2load, succeededCalls } from "./h2load.ts";
 import { enableAuth, withTls } from "./operator-rows.ts";
 import { alternated, costOf, type Plan, type Sample, type Samples } from "./sample.ts";
 
-const runSeconds = 1.3;
+/** Handshakes would take most of a short run over TLS. */
+const runSeconds = ({ by }: H2loadRow): number => (by === "TLS" ? 6.5 : 1.3);
 const key = Buffer.from("bench/0000000500");
 const value = Buffer.alloc(256, "v");
 const flags = [`--quota-backend-bytes=${8 * 2 ** 30}`, "--bcrypt-cost=4"];
@@ -134,7 +135,7 @@ export async function compareByH2load(row: H2loadRow, plan: Plan): Promise<Sampl
   await using owner = new AsyncDisposableStack();
   const warmed = async (kind: Kind): Promise<[Target, requests: number]> => {
     const target = await prepare(row, await start(row, kind, owner));
-    return [target, await warmUp(target, runSeconds * plan.scale)];
+    return [target, await warmUp(target, runSeconds(row) * plan.scale)];
   };
   const [theirs, ours] = [await warmed("etcd"), await warmed(plan.subject)];
   const runs = await alternated(
