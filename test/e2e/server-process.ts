@@ -197,7 +197,8 @@ export class ServerProcess {
         const text = chunk.toString("utf8");
         this.#log = (this.#log + text).slice(-logCharactersMax);
         if (ready) return;
-        seen = (seen + text).slice(-10_000);
+        // The line may span two chunks, or stand anywhere in a long one.
+        seen = seen.slice(-readyLine.length) + text;
         if (!seen.includes(readyLine)) return;
         ready = true;
         clearTimeout(timer);
