@@ -47,12 +47,16 @@ export const fastStages = (): Stage[] => [
 ];
 
 const outputBytesMax = 256 * 1024 * 1024;
+/** Without the cache each of some hundred test processes strips the types of the same sources again. */
+const cached = { NODE_COMPILE_CACHE: join(root, ".cache/compile"), ...process.env };
 
 /** Prints one line for the stage, and its output when it fails. Answers whether it passed. */
 function runStage({ name, command: [program = "", ...args] }: Stage): Promise<boolean> {
   const startedMs = performance.now();
   return new Promise((resolve) => {
-    const options = { cwd: root, maxBuffer: outputBytesMax };
+    // An installed package must find a place for its cache by itself.
+    const env = name.startsWith("test/package/") ? process.env : cached;
+    const options = { cwd: root, env, maxBuffer: outputBytesMax };
     execFile(program, args, options, (error, stdout, stderr) => {
       const seconds = (performance.now() - startedMs) / 1000;
       console.log(`${error === null ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
