@@ -79,13 +79,12 @@ export function whyNot(): string | undefined {
 
 /**
  * The suite's blackhole blocks only connections to a member. Under slow traffic the member keeps up over
- * its own connections, and so does Go's etcd. Answers undefined for a line about something else.
+ * its own connections, and so does Go's etcd. A member or cluster that stands still never gets this far.
  */
-function keepsUpInBlackhole(line: string): boolean | undefined {
-  const revision = /blackholedMemberRevision: (\d+)/.exec(line)?.[1];
-  // A member that stands still, or a cluster that does, never gets this far.
-  return revision === undefined ? undefined : Number(revision) > 2000;
-}
+const keepsUpInBlackhole = (line: string): boolean =>
+  Number(/blackholedMemberRevision: (\d+)/.exec(line)?.[1]) > 2000;
+/** The suite polls ten times a second. After five seconds the member has switched to its pipeline. */
+const pollsKeptUpMax = 60;
 
 /** One package of the suites, ready to run. */
 export class Suite {
@@ -162,13 +161,16 @@ export class Suite {
     const failedParts: string[] = [];
     let unjudged: TestResult["unjudged"];
     let isValidating = false;
-    let keepsUp = false;
+    let pollsKeptUp = 0;
     for await (const line of createInterface({ input: child.stdout })) {
       this.#log.write(`${line}\n`);
       if (line.includes("qps before failpoint injection for test results")) unjudged ??= "too slow";
-      keepsUp = keepsUpInBlackhole(line) ?? keepsUp;
       if (line.includes("failed triggering failpoint"))
-        unjudged ??= keepsUp ? "too slow" : "no fault";
+        unjudged ??= pollsKeptUp > 0 ? "too slow" : "no fault";
+      if (keepsUpInBlackhole(line) && ++pollsKeptUp === pollsKeptUpMax) {
+        unjudged ??= "too slow";
+        child.kill("SIGKILL");
+      }
       if (line.includes("Validating linearizable operations")) isValidating = true;
       if (line.includes("Linearization")) isValidating = false;
       if (isValidating && line.startsWith("panic: test timed out")) unjudged ??= "too slow";
