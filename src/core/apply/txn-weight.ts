@@ -1,11 +1,13 @@
 // How much a transaction changes and answers: what is too much for one go is applied in steps.
-import { rangeEndOf, type Store } from "../mvcc/index.ts";
+import { rangeEndOf, type Store, visitedKeysMax } from "../mvcc/index.ts";
 import type { RequestOp, TxnRequest } from "../proto/index.ts";
 import { stepBytes } from "./delete-range.ts";
 import type { PathReader } from "./txn-path.ts";
 
 /** Up to this many single records are answered without checking their size. */
 const recordsUnseen = 4;
+/** Reading this many keys counts as one change. A lock with thousands of waiters thus stays one step. */
+const readsPerChange = 8;
 
 /** Whether it might be too much; to be sure one must look at the store. */
 export const mayBeLarge = ({ success, failure }: TxnRequest, keys: number): boolean =>
@@ -17,10 +19,8 @@ function mayBeLargeIn(operations: readonly RequestOp[], keys: number): boolean {
   for (const { request } of operations) {
     switch (request?.case) {
       case "requestRange": {
-        const { rangeEnd, countOnly, keysOnly, limit } = request.value;
-        if (countOnly || keysOnly) break;
-        if (rangeEnd.length > 0 && (limit === 0 || limit > recordsUnseen)) return true;
-        records++;
+        if (visitedKeysMax(request.value) > recordsUnseen) return true;
+        if (!request.value.countOnly && !request.value.keysOnly) records++;
         break;
       }
       case "requestPut":
@@ -41,15 +41,15 @@ function mayBeLargeIn(operations: readonly RequestOp[], keys: number): boolean {
 }
 
 export interface TxnWeight {
-  /** Keys changed at most. */
-  changes: number;
-  /** Answered of records, about; above `stepBytes` it is not looked for more. */
+  /** Keys changed at most, and a share of those read. */
+  keys: number;
+  /** Roughly the bytes of records in the answer. Counting stops above `stepBytes`. */
   bytes: number;
 }
 
 /** Estimates the work of the chosen branches from the current state. */
 export function weightOf(store: Store, request: TxnRequest, path: PathReader): TxnWeight {
-  const weight = { changes: 0, bytes: 0 };
+  const weight = { keys: 0, bytes: 0 };
   weigh(store, request, path, weight);
   return weight;
 }
@@ -62,14 +62,16 @@ function weigh(store: Store, request: TxnRequest, path: PathReader, weight: TxnW
   for (const { request: operation } of path.next() ? request.success : request.failure) {
     if (operation?.case === "requestTxn") weigh(store, operation.value, path, weight);
     else if (operation?.case === "requestPut") {
-      weight.changes++;
+      weight.keys++;
       if (operation.value.prevKv) answers(operation.value.key, noEnd);
     } else if (operation?.case === "requestDeleteRange") {
       const { key, rangeEnd, prevKv } = operation.value;
-      weight.changes += store.ranges.count(key, rangeEndOf(rangeEnd), store.currentRevision);
+      weight.keys += store.ranges.count(key, rangeEndOf(rangeEnd), store.currentRevision);
       if (prevKv) answers(key, rangeEnd);
     } else if (operation?.case === "requestRange") {
       const { key, rangeEnd, countOnly, keysOnly, limit } = operation.value;
+      const count = store.ranges.count(key, rangeEndOf(rangeEnd), store.currentRevision);
+      weight.keys += Math.min(count, visitedKeysMax(operation.value)) / readsPerChange;
       if (!countOnly && !keysOnly) answers(key, rangeEnd, limit || Infinity);
     }
   }

@@ -69,7 +69,7 @@ export function applyTxn(
 }
 
 /**
- * A transaction in steps; undefined when it changes few keys, and answers little.
+ * A transaction in steps; undefined when it touches few keys and answers little.
  * @throws as `applyTxn`
  */
 export function largeTxn(
@@ -81,8 +81,8 @@ export function largeTxn(
   if (isReadOnlyTxn(request) || !mayBeLarge(request, stepKeys)) return undefined;
   const { ranges } = store.counts;
   const path = new PathReader(choosePath(store, request));
-  const { changes, bytes: answered } = weightOf(store, request, path);
-  if (changes <= stepKeys && answered <= stepBytes) {
+  const { keys, bytes: answered } = weightOf(store, request, path);
+  if (keys <= stepKeys && answered <= stepBytes) {
     // The caller will evaluate the comparisons again.
     store.counts.ranges = ranges;
     return undefined;

@@ -36,6 +36,7 @@ export {
   RangeStream,
   SlicedRange,
   SlicedSort,
+  visitedKeysMax,
 } from "./range/index.ts";
 export { IndexRestore } from "./restore.ts";
 export type { KeyValueHash } from "./hash/revision-hash.ts";

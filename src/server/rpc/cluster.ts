@@ -25,6 +25,7 @@ import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import { peerUrls } from "../../base/index.ts";
 import { fail, headerOf, type RpcContext, unary } from "./context.ts";
 import { requireAdmin, requireUser, tokenOf } from "./identity.ts";
+import { replyBytes } from "./large-answer.ts";
 
 const messageOf = (member: Member): MemberMessage =>
   makeMember({
@@ -69,7 +70,7 @@ const list = (context: RpcContext): MethodHandler =>
     const answer = (): void => {
       requireUser(context, call);
       const response = makeMemberListResponse(told(context, server.cluster.members()));
-      call.reply(encodeMemberListResponse(response));
+      replyBytes(context, call, encodeMemberListResponse(response));
     };
     if (!linearizable) return answer();
     server.member.readIndex((error) => {

@@ -47,7 +47,7 @@ export function replyLarge(context: RpcContext, call: ServerCall, answer: LargeA
 }
 
 /** Sends an encoded message, in slices if it is long. */
-function replyBytes(context: RpcContext, call: ServerCall, message: Uint8Array): void {
+export function replyBytes(context: RpcContext, call: ServerCall, message: Uint8Array): void {
   const { length: total } = message;
   if (call.sendPart === undefined || total <= wholeBytesMax) return call.reply(message);
   const answer = { revision: 0, body: new PiecedWriter(), close: () => {} };

@@ -291,6 +291,20 @@ test("what a transaction that writes reads, too, is read and sent in slices", ()
   turns.check();
 });
 
+test("a transaction that writes lists the names of many keys in slices", () => {
+  const turns = new Turns();
+  turns.put(200_000, 1);
+  const success = [
+    makeRequestOp({ request: { case: "requestPut", value: makePutRequest({ key: span.key }) } }),
+    makeRequestOp({ request: { case: "requestRange", value: everything({ keysOnly: true }) } }),
+  ];
+  const request = encodeTxnRequest(makeTxnRequest({ success }));
+  const [, read] = decodeTxnResponse(turns.answer("/etcdserverpb.KV/Txn", request)).responses;
+  assert.ok(read?.response?.case === "responseRange");
+  assert.equal(read.response.value.kvs.length, 200_001);
+  turns.check();
+});
+
 test("leases, and the keys of one, are listed in slices", () => {
   const turns = new Turns();
   const { lessor } = turns.test.server;

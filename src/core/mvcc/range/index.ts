@@ -4,4 +4,4 @@ export { type RangeOutcome, RangeWriter } from "./range-writer.ts";
 export { type RangeChunk, RangeStream } from "./range-stream.ts";
 export { SlicedRange } from "./sliced-range.ts";
 export { SlicedSort } from "./sliced-sort.ts";
-export { hasRevisionFilters, isDefaultOrdering } from "./range-options.ts";
+export { hasRevisionFilters, isDefaultOrdering, visitedKeysMax } from "./range-options.ts";

@@ -28,6 +28,14 @@ export function sortedItemsMax(request: RangeRequest): number {
   return isEarly ? request.limit + 1 : Infinity;
 }
 
+/** How many keys a range reads at most. A sort may read all of them, whatever its limit. */
+export function visitedKeysMax(request: RangeRequest): number {
+  if (request.countOnly) return 0;
+  if (request.rangeEnd.length === 0) return 1;
+  if (isSorted(request)) return sortedItemsMax(request);
+  return request.limit > 0 ? request.limit : Infinity;
+}
+
 /** Bounds are inclusive and 0 is none (filterRangeResults). */
 export function isFiltered(request: RangeRequest, state: KeyState): boolean {
   const { maxModRevision, minModRevision, maxCreateRevision, minCreateRevision } = request;

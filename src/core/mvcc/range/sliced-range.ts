@@ -6,7 +6,7 @@ import { keyAfter, rangeEndOf } from "../key.ts";
 import type { Store } from "../store.ts";
 import { rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
 import { SlicedSort } from "./sliced-sort.ts";
-import { isSorted, sortedItemsMax } from "./range-options.ts";
+import { isSorted, visitedKeysMax } from "./range-options.ts";
 
 /** A range of no more keys is read at once. */
 const slicedFromKeys = 512;
@@ -44,10 +44,7 @@ export class SlicedRange {
     keysMax = slicedFromKeys,
   ): SlicedRange | SlicedSort | undefined {
     const end = rangeEndOf(request.rangeEnd);
-    if (end === "single" || request.countOnly) return undefined;
-    const sorted = isSorted(request);
-    const most = sorted ? sortedItemsMax(request) : request.limit;
-    if (most > 0 && most <= keysMax) return undefined;
+    if (end === "single" || visitedKeysMax(request) <= keysMax) return undefined;
     const at = store.revisionToRead(request.revision);
     const count = store.ranges.count(request.key, end, at);
     if (count <= keysMax) return undefined;
@@ -57,7 +54,7 @@ export class SlicedRange {
       rangeEnd: ownBytes(request.rangeEnd),
     });
     store.counts.ranges++;
-    return new (sorted ? SlicedSort : SlicedRange)(store, own, { at, count });
+    return new (isSorted(request) ? SlicedSort : SlicedRange)(store, own, { at, count });
   }
 
   /** Made by `of`; `request` is its own. */
