@@ -22,7 +22,7 @@ import { changedSnapFile } from "../../src/io/snap/snap-file.fuzz.ts";
 import { SnapError } from "../../src/io/snap/snap-error.ts";
 import { decodeSnapFile } from "../../src/io/snap/snap-file.ts";
 import { fuzzRecordDecoder, mutatedLog } from "../../src/io/wal/record-decoder.fuzz.ts";
-import { configFrom } from "../../src/server/config/config.ts";
+import { configFrom } from "../../src/server/config/read-config.ts";
 import { readConfigText } from "../../src/server/config/config-file.ts";
 import * as config from "../../src/server/config/config.fuzz.ts";
 import { UsageError } from "../../src/server/config/flags.ts";

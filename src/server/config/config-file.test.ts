@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { type Config, configFrom } from "./config.ts";
+import type { Config } from "./config.ts";
+import { configFrom } from "./read-config.ts";
 import { readConfigFile } from "./config-file.ts";
 import { parseFlags, UsageError } from "./flags.ts";
 

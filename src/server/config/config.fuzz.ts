@@ -9,7 +9,7 @@ import {
   seededRandom,
 } from "../../base/index.ts";
 import { parseInitialCluster } from "../member/start/initial-cluster.ts";
-import { configFrom } from "./config.ts";
+import { configFrom } from "./read-config.ts";
 import { readConfigText } from "./config-file.ts";
 import { flagTable } from "./flag-table.ts";
 import { type FlagValues, parseFlags, UsageError } from "./flags.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Log, silentLog } from "../../io/host/index.ts";
-import { configFrom } from "./config.ts";
+import { configFrom } from "./read-config.ts";
 import { gatesText, parseFeatureGates } from "./feature-gates.ts";
 import { parseFlags } from "./flags.ts";
 import { localAddressOf } from "../embed/local-address.ts";

@@ -1,6 +1,7 @@
 // server/config: turns flags, ETCD_* variables and a configuration file into one checked Config. Each
 // value is read as etcd reads it, or refused with etcd's text. The only I/O is reading that file.
-export { type Config, configFrom } from "./config.ts";
+export type { Config } from "./config.ts";
+export { configFrom } from "./read-config.ts";
 export { type DiscoveryConfig, discovers, type DnsConfig } from "./config-discovery.ts";
 export { readConfigFile, readConfigText } from "./config-file.ts";
 export { type FeatureGates, type GateName, gateStage } from "./feature-gates.ts";

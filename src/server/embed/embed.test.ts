@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseDuration } from "../../base/index.ts";
-import { configFrom } from "../config/config.ts";
+import { configFrom } from "../config/read-config.ts";
 import { flagTable } from "../config/flag-table.ts";
 import { nearestFlag, parseFlags, UsageError } from "../config/flags.ts";
 import { parseUrl, parseUrls } from "../config/urls.ts";

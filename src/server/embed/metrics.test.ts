@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import { silentLog } from "../../io/host/index.ts";
-import { configFrom } from "../config/config.ts";
+import { configFrom } from "../config/read-config.ts";
 import { parseFlags } from "../config/flags.ts";
 import { listenContext } from "./listeners.ts";
 import { ServerMetrics } from "./metrics.ts";

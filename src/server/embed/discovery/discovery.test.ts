@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLog } from "../../../io/host/index.ts";
-import { configFrom } from "../../config/config.ts";
+import { configFrom } from "../../config/read-config.ts";
 import { parseFlags } from "../../config/flags.ts";
 import { DiscoveryError, joinThroughDiscovery } from "./discovery.ts";
 import { FoundPeers, membersPrefix, type Registration, sizeKey } from "./found-peers.ts";

@@ -1,0 +1,203 @@
+// Turns flag values into a checked Config, with etcd's defaults.
+import { errorText, parseDuration } from "../../base/index.ts";
+import type { Config } from "./config.ts";
+import { readAudit } from "./config-audit.ts";
+import { readAuth } from "./config-auth.ts";
+import { readBackup } from "./config-backup.ts";
+import { readFounding } from "./config-cluster.ts";
+import { readCompaction } from "./config-compaction.ts";
+import { readConsole } from "./config-console.ts";
+import { readLog } from "./config-log.ts";
+import { readSecurity } from "./config-security.ts";
+import { readTracing } from "./config-tracing.ts";
+import { type FeatureGates, gatesText, parseFeatureGates } from "./feature-gates.ts";
+import { type FlagValues, refused, UsageError } from "./flags.ts";
+import { type ListenUrl, parseUrls } from "./urls.ts";
+import { refuseProxy, validate } from "./validate.ts";
+
+const quotaDefaultBytes = 2 * 1024 ** 3;
+const progressNotifyMsMin = 100;
+
+/** Reads and checks; throws UsageError with exit code 1 and etcd's text. */
+export function configFrom(values: FlagValues): Config {
+  const gates = readGates(values);
+  refuseProxy(values);
+  try {
+    const config = read(values, gates);
+    validate(config, values);
+    // etcd counts heartbeats: what is left of the last one is lost.
+    return { ...config, electionMs: config.electionMs - (config.electionMs % config.heartbeatMs) };
+  } catch (error) {
+    if (error instanceof UsageError || !(error instanceof Error)) throw error;
+    throw new UsageError(error.message, 1);
+  }
+}
+
+function readGates(values: FlagValues): FeatureGates {
+  const gates = values.text.get("feature-gates") ?? "";
+  try {
+    return parseFeatureGates(gates);
+  } catch (error) {
+    const why = errorText(error);
+    if (values.isFile) throw new UsageError(why, 1);
+    throw refused(values, "feature-gates", gates, why);
+  }
+}
+
+type Peering = Pick<Config, "forceNewCluster" | "raftReadTimeoutMs" | "raftWriteTimeoutMs">;
+
+const readPeering = (
+  bool: (name: string) => boolean,
+  duration: (name: string, zeroMs: number) => number,
+): Peering => ({
+  forceNewCluster: bool("force-new-cluster"),
+  raftReadTimeoutMs: duration("raft-read-timeout", 5000),
+  raftWriteTimeoutMs: duration("raft-write-timeout", 5000),
+});
+
+type Checks = Pick<Config, "checksInitially" | "corruptCheckMs" | "compactHashCheckMs">;
+
+/** When this member compares its data with that of others. */
+const readChecks = (gates: FeatureGates, duration: (name: string) => number): Checks => ({
+  checksInitially: gates.InitialCorruptCheck,
+  corruptCheckMs: duration("corrupt-check-time"),
+  compactHashCheckMs: gates.CompactHashCheck ? duration("compact-hash-check-time") : 0,
+});
+
+type Features = Pick<
+  Config,
+  | "gates"
+  | "stopsOnDefrag"
+  | "leaseCheckpoint"
+  | "leaseCheckpointPersist"
+  | "prioritizesRevokes"
+  | "setsLocalAddress"
+>;
+
+const readFeatures = (gates: FeatureGates): Features => ({
+  gates,
+  stopsOnDefrag: gates.StopGRPCServiceOnDefrag,
+  leaseCheckpoint: gates.LeaseCheckpoint,
+  leaseCheckpointPersist: gates.LeaseCheckpointPersist,
+  prioritizesRevokes: gates.PriorityRequest,
+  setsLocalAddress: gates.SetMemberLocalAddr,
+});
+
+const readLogged = (
+  text: (name: string) => string,
+  duration: (name: string) => number,
+): Config["onlyLogged"] => ({
+  gates: gatesText(text("feature-gates")),
+  compactHashCheckMs: duration("compact-hash-check-time"),
+  downgradeCheckMs: duration("downgrade-check-time"),
+});
+
+function read(values: FlagValues, gates: FeatureGates): Config {
+  const text = (name: string): string => values.text.get(name) ?? "";
+  const number = (name: string): number => Number(text(name));
+  const duration = (name: string, zeroMs = 0): number => parseDuration(text(name)) || zeroMs;
+  const bool = (name: string): boolean => text(name) === "true";
+  const list = (name: string): string[] => [...new Set(text(name).split(","))].toSorted();
+  const urls = (name: string): ListenUrl[] => urlsOf(name, text(name), values);
+  const advertisePeerUrls = urls("initial-advertise-peer-urls");
+  const quota = number("quota-backend-bytes");
+  const progressMs = duration("watch-progress-notify-interval", 600_000);
+  return {
+    name: text("name"),
+    dataDirectory: text("data-dir") || `${text("name")}.etcd`,
+    walDirectory: text("wal-dir"),
+    listenPeerUrls: urls("listen-peer-urls"),
+    console: readConsole(values.text.get("quorate-console")),
+    listenClientUrls: urls("listen-client-urls"),
+    listenClientHttpUrls: urls("listen-client-http-urls"),
+    listenMetricsUrls: urls("listen-metrics-urls"),
+    ...readSecurity(text),
+    ...readAuth(text),
+    advertisePeerUrls,
+    advertiseClientUrls: urls("advertise-client-urls"),
+    ...readFounding(values, advertisePeerUrls),
+    initialElectionTickAdvance: bool("initial-election-tick-advance"),
+    ...readPeering(bool, duration),
+    heartbeatMs: number("heartbeat-interval"),
+    electionMs: number("election-timeout"),
+    preVote: bool("pre-vote"),
+    strictReconfigCheck: bool("strict-reconfig-check"),
+    snapshotCount: number("snapshot-count") || 10_000,
+    snapshotCatchUpEntries: number("snapshot-catchup-entries") || 5000,
+    maxSnapshotFiles: number("max-snapshots"),
+    maxWalFiles: number("max-wals"),
+    quotaBackendBytes: quota === 0 ? quotaDefaultBytes : quota,
+    ...readChecks(gates, duration),
+    bootstrapDefragMegabytes: number("bootstrap-defrag-threshold-megabytes"),
+    backendBatchMs: duration("backend-batch-interval", 100),
+    backendBatchLimit: number("backend-batch-limit") || 10_000,
+    maxTxnOps: number("max-txn-ops"),
+    maxRequestBytes: number("max-request-bytes"),
+    maxConcurrentStreams: number("max-concurrent-streams"),
+    keepaliveMinTimeMs: duration("grpc-keepalive-min-time"),
+    keepaliveIntervalMs: duration("grpc-keepalive-interval"),
+    keepaliveTimeoutMs: duration("grpc-keepalive-timeout"),
+    ...readCompaction(text),
+    compactionBatchLimit: number("compaction-batch-limit") || 1000,
+    compactionSleepMs: duration("compaction-sleep-interval", 10),
+    watchProgressNotifyMs: Math.max(progressMs, progressNotifyMsMin),
+    warningApplyMs: duration("warning-apply-duration", 100),
+    warningUnaryRequestMs: duration("warning-unary-request-duration", 300),
+    maxLearners: number("max-learners"),
+    ...readFeatures(gates),
+    onlyLogged: readLogged(text, duration),
+    unsafeNoFsync: bool("unsafe-no-fsync"),
+    ...readOwn(values.text),
+    enablePprof: bool("enable-pprof"),
+    memoryMlock: bool("memory-mlock"),
+    tracing: readTracing(text),
+    audit: readAudit(text),
+    backup: readBackup(text),
+    metrics: text("metrics") === "extensive" ? "extensive" : "basic",
+    enableGrpcGateway: bool("enable-grpc-gateway"),
+    cors: corsOf(text("cors"), values),
+    hostWhitelist: list("host-whitelist"),
+    ...readLog(text),
+    given: values.given,
+  };
+}
+
+/** How sockets are opened, and what etcd has no flags for. */
+function readOwn(
+  text: ReadonlyMap<string, string>,
+): Pick<
+  Config,
+  | "heals"
+  | "pageCacheBytes"
+  | "clearsNoSpaceAlarm"
+  | "spaceRecovery"
+  | "socketReusePort"
+  | "socketReuseAddress"
+> {
+  const recoversSpace = text.get("quorate-recover-space") === "true";
+  const keepRevisions = Number(text.get("quorate-recover-space-keep"));
+  return {
+    socketReusePort: text.get("socket-reuse-port") === "true",
+    socketReuseAddress: text.get("socket-reuse-address") === "true",
+    pageCacheBytes: Number(text.get("quorate-page-cache-bytes")),
+    heals: text.get("quorate-heal") === "true",
+    clearsNoSpaceAlarm: recoversSpace || text.get("quorate-disarm-nospace") === "true",
+    spaceRecovery: recoversSpace ? { keepRevisions } : undefined,
+  };
+}
+
+/** Origins, or "*" for all of them. */
+const corsOf = (list: string, values: FlagValues): string[] =>
+  list === "*" ? ["*"] : urlsOf("cors", list, values).map(({ text }) => text);
+
+function urlsOf(name: string, list: string, values: FlagValues): ListenUrl[] {
+  const { isFile } = values;
+  if (list === "" && (isFile || name !== "cors")) return [];
+  try {
+    return parseUrls(list);
+  } catch (error) {
+    const why = errorText(error);
+    if (isFile) throw new UsageError(`unexpected error setting up ${name}: ${why}`, 1);
+    throw refused(values, name, list, why);
+  }
+}
