@@ -1,4 +1,4 @@
-// What the command line asks for: many seeds, one of them in detail, or a plan from a file.
+// The simulator's commands: run many seeds, trace one seed, or replay a plan from a file.
 import type { Plan } from "./plan.ts";
 import { type RunResult, runPlan } from "./run.ts";
 import { shrink } from "./shrink.ts";
@@ -8,15 +8,15 @@ import { lineText } from "./judge/trace.ts";
 interface Common {
   readonly trace: boolean;
   readonly shrink: boolean;
-  /** One line of JSON for each run instead of words. */
+  /** Prints one line of JSON per run instead of text. */
   readonly json: boolean;
-  /** No events and no file, only what was broken. */
+  /** Prints only the violation, without listing events or saving the plan. */
   readonly brief: boolean;
-  /** Whether clients keep to what porcupine understands, whatever the seed. */
+  /** Restricts clients to operations that porcupine can check, for every seed. */
   readonly registers?: boolean | undefined;
   /** Takes the history of each run that has one, as JSON. */
   readonly history?: ((seed: number, text: string) => void) | undefined;
-  /** Keeps a plan; returns where. */
+  /** Saves a plan and returns its path. */
   readonly save: (text: string) => string;
   readonly print: (line: string) => void;
 }
@@ -30,7 +30,7 @@ export interface SeedsCommand extends Common {
   readonly damage?: boolean | undefined;
 }
 
-/** Runs seeds until one breaks a promise; returns whether one did. */
+/** Runs seeds until one violates an invariant. Returns whether one did. */
 export function runSeeds(command: SeedsCommand): boolean {
   const { from, count, members, seconds, print } = command;
   const totals: Record<string, number> = {};

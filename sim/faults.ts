@@ -13,7 +13,7 @@ import type { Stage } from "./stage.ts";
 const pollUs = 200_000;
 const firstLearnerId = 0x1ea0_0000_0000_0000n;
 
-/** The host it can be called at, whichever of several that were proposed has come to be. */
+/** The host name derives from the id, so it is right whichever proposed learner was actually added. */
 const learnerName = (id: Id64): string => `l${id - firstLearnerId + 1n}`;
 
 type FaultOf<Kind extends Fault["kind"]> = Extract<Fault, { kind: Kind }>;
@@ -37,7 +37,7 @@ export class Faults {
     }
   }
 
-  /** Whether a process that stopped by itself takes the machine with it. */
+  /** Decides whether the machine also loses power when a process stops by itself. */
   nextIsPower(): boolean {
     return this.#random.below(2) === 0;
   }
@@ -88,7 +88,7 @@ export class Faults {
     return this.#world.members.find((member) => member.index === index);
   }
 
-  /** A member that takes itself for the leader; the one in the highest term. */
+  /** Returns the member that considers itself leader in the highest term. */
   #leader(): SimMember | undefined {
     let best: SimMember | undefined;
     for (const member of this.#world.members) {
@@ -116,7 +116,7 @@ export class Faults {
     loop.pause(member.process, loop.nowUs + ms * 1000);
   }
 
-  /** Both sides go on by themselves, or one side is not heard by the other. */
+  /** Blocks traffic between two groups of members, in one or both directions. */
   #partition({ side, oneWay, ms, flapMs }: FaultOf<"partition">): void {
     const { plan } = this.#world;
     const places = Array.from({ length: plan.members + 1 }, (_, at) => at);
@@ -205,7 +205,7 @@ export class Faults {
       this.#onLeader((leader) => leader.server!.raft.transferLeader(target.id));
   }
 
-  /** As Maintenance.Defragment does; a failing disk ends it, and so does a database that came instead. */
+  /** Acts like Maintenance.Defragment. Only a disk fault or an installed snapshot may make it fail. */
   #defragment({ member: index }: FaultOf<"defragment">): void {
     const member = this.#member(index);
     if (member?.process === undefined) return;

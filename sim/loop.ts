@@ -1,8 +1,8 @@
-// Simulated time: everything that will happen stands in one queue, ordered by when and then by who
-// asked first. Nothing happens beside it, so a run is its queue.
+// The simulator's event loop. All events are in one queue, ordered by time and then by scheduling
+// order. Nothing runs outside the queue, so it determines the whole run.
 import { MinHeap } from "../src/base/index.ts";
 
-/** One running process: what it asked for dies with it, and waits while it is paused. */
+/** A simulated process. Its events are dropped when it dies, and held while it is paused. */
 export class Process {
   readonly name: string;
   isDead = false;
@@ -21,9 +21,9 @@ export interface SimEvent {
   atUs: number;
   readonly order: number;
   readonly owner: Process | undefined;
-  /** What it is, for traces. */
+  /** The event's name in traces. */
   readonly kind: string;
-  /** More about it; printed only when somebody looks. */
+  /** Extra data for traces, formatted only on demand. */
   readonly detail: unknown;
   readonly run: () => void;
 }
@@ -62,7 +62,7 @@ export class Loop {
     return this.at(this.nowUs + us, owner, kind, run);
   }
 
-  /** Stops a process where it stands; what is due to it meanwhile comes in a burst afterwards. */
+  /** Pauses a process. Events that fall due meanwhile run in a burst when it resumes. */
   pause(process: Process, untilUs: number): void {
     if (untilUs <= process.pausedUntilUs) return;
     process.pausedUntilUs = untilUs;
@@ -80,7 +80,7 @@ export class Loop {
     }
   }
 
-  /** The next event that may run by `untilUs`, its time being now; undefined when there is none. */
+  /** Returns the next event due by `untilUs`, if any, and advances the time to it. */
   next(untilUs: number): SimEvent | undefined {
     for (;;) {
       const event = this.#queue.peek();
@@ -99,7 +99,7 @@ export class Loop {
   }
 }
 
-/** Runs an event and what its process asked to follow it. */
+/** Runs an event and then its process's `soon` callbacks. */
 export function runEvent(event: SimEvent): void {
   event.run();
   const { owner } = event;

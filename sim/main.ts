@@ -33,7 +33,7 @@ const number = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : Number(text);
 
 if (values.mutant !== undefined) {
-  // Before anything of the program is loaded.
+  // The mutant must be planted before any server module is loaded.
   const { plantMutant } = await import("./mutants/mutant-hook.ts");
   plantMutant(values.mutant);
 }

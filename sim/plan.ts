@@ -3,17 +3,17 @@
 
 /** Chances are out of a million. */
 export interface BytesPlan {
-  /** For each run of bytes that is sent: it is cut at any byte, and the rest comes later. */
+  /** The chance that a send is split at a random byte, with the rest arriving later. */
   readonly splitPpm: number;
-  /** Sent and not read. */
+  /** The most bytes that may be sent but unread. */
   readonly windowBytes: number;
-  /** What waits in the sender before it is told to wait. */
+  /** The bytes a sender may buffer before backpressure starts. */
   readonly sendBufferBytes: number;
-  /** Of each direction between two members; absent: as many as you like. */
+  /** The bandwidth in each direction between two members. Unlimited if absent. */
   readonly bytesPerSecond?: number;
-  /** For each dial. */
+  /** The chance that a dial is refused. */
   readonly refusePpm: number;
-  /** For each end that a reset should reach: it hears nothing of it. */
+  /** The chance that an end misses a reset, which leaves the connection half open. */
   readonly halfOpenPpm: number;
   readonly readTimeoutMs: number;
   readonly writeTimeoutMs: number;
@@ -30,21 +30,23 @@ export interface ClusterPlan {
   /** Members repair damaged files; they need the backend "file" for it. */
   readonly heals?: true;
   readonly snapshotCount: number;
-  /** Entries kept in memory behind the applied ones; absent: all of them. */
+  /** How many applied entries stay in memory. If absent, all do. */
   readonly catchUpEntries?: number;
   readonly segmentBytes: number;
   readonly zeroAheadBytes: number;
   readonly compactionSleepMs: number;
-  /** Records a compaction looks at between two pauses; absent: as etcd. */
+  /** How many records a compaction scans between pauses. Defaults to etcd's value. */
   readonly compactionBatchLimit?: number;
-  /** Requests that change more keys are applied in steps, so far apart; absent: as a real member. */
+  /**
+   * Requests that change more than `keys` keys apply in steps, `pauseMs` apart. Defaults as in production.
+   */
   readonly applySteps?: { readonly keys: number; readonly pauseMs: number };
-  /** The leader makes known how much of a lease is left; absent: it does not. */
+  /** The interval of lease checkpoints. If absent, there are none. */
   readonly leaseCheckpointMs?: number;
   readonly watchProgressMs: number;
-  /** From its last use on; present where there are users and roles. */
+  /** A token's lifetime since its last use. Present only in runs with auth. */
   readonly tokenTtlMs?: number;
-  /** One a member: seconds of its clock in a second of the world. */
+  /** Each member's clock speed, relative to simulated time. */
   readonly clockRates: readonly number[];
 }
 
@@ -55,11 +57,11 @@ export interface NetworkPlan {
   readonly heavyTailPpm: number;
   readonly dropPpm: number;
   readonly duplicatePpm: number;
-  /** Goes beside the streams, and may overtake or be overtaken. */
+  /** The chance that a message bypasses the streams, so that it can be reordered. */
   readonly besidePpm: number;
 }
 
-/** Delays alone, for tests of what else happens to messages. */
+/** A network that only delays messages, for tests that add their own faults. */
 export const faultlessNetwork: NetworkPlan = {
   delayUsMin: 10,
   delayUsMax: 500,
@@ -72,7 +74,7 @@ export const faultlessNetwork: NetworkPlan = {
 export interface DiskPlan {
   readonly syncUsMin: number;
   readonly syncUsMax: number;
-  /** Now and then a sync takes a hundred times as long. */
+  /** The chance that a sync takes a hundred times as long. */
   readonly slowSyncPpm: number;
 }
 
@@ -107,7 +109,7 @@ export type AuthMethod =
   | "authRoleRevokePermission"
   | "authRoleGet";
 
-/** About users and roles; each method has its own of these. */
+/** An auth request. Each method uses only some of the fields. */
 export interface PlannedAuth {
   readonly kind: "auth";
   readonly method: AuthMethod;
@@ -161,14 +163,14 @@ export type PlannedAction =
   | { readonly kind: "revoke"; readonly lease: number }
   | { readonly kind: "renew"; readonly lease: number };
 
-/** A client does one thing after another, none before its time. */
+/** A client runs its operations in order, and none before its `atMs`. */
 export interface PlannedOp {
   readonly atMs: number;
   readonly client: number;
   readonly member: number;
-  /** Who asks, and must have logged in where auth is on; absent: nobody. */
+  /** The user, who must log in if auth is enabled. If absent, the call is anonymous. */
   readonly user?: string;
-  /** With a token the client had before the present one. */
+  /** Sends the client's previous token instead of the current one. */
   readonly isStale?: true;
   readonly action: PlannedAction;
 }
@@ -177,7 +179,7 @@ export interface PlannedWatcher {
   readonly atMs: number;
   readonly key: string;
   readonly end?: string;
-  /** Absent: from now on. */
+  /** If absent, the watch starts at the current revision. */
   readonly start?: Ago;
   readonly noPut?: boolean;
   readonly noDelete?: boolean;
@@ -215,13 +217,13 @@ export interface Damage {
     | "lost file"
     | "lost folder";
   readonly when: "running" | "killed" | "without power";
-  /** Until the member's next start. */
+  /** The delay before the member restarts. */
   readonly ms: number;
   readonly interruption?: Interruption;
 }
 
 export type Fault = { readonly atMs: number } &
-  /** `operations`: at so many disk operations after that; absent, at once. `ms`: until it starts. */
+  /** A crash happens after `operations` more disk operations, or at once. `ms` is the restart delay. */
   (
     | {
         readonly kind: "crash";
@@ -237,7 +239,7 @@ export type Fault = { readonly atMs: number } &
         readonly side: readonly number[];
         readonly oneWay: boolean;
         readonly ms: number;
-        /** On and off with this period; 0 stands still. */
+        /** The partition toggles with this period. 0 keeps it constant. */
         readonly flapMs: number;
       }
     | { readonly kind: "isolate leader"; readonly oneWay: boolean; readonly ms: number }
@@ -281,24 +283,24 @@ export interface Plan {
   readonly version: 1;
   readonly seed: number;
   readonly members: number;
-  /** Faults and load end at `healAtMs`; all must be well at `endMs`. */
+  /** Faults and load end at `healAtMs`. The cluster must have recovered by `endMs`. */
   readonly healAtMs: number;
   readonly endMs: number;
-  /** What the seed switched on, for people. */
+  /** The features that the seed enabled, for display only. */
   readonly features: readonly string[];
   readonly cluster: ClusterPlan;
   readonly network: NetworkPlan;
   readonly disk: DiskPlan;
-  /** Members talk by the real transport over byte streams; absent: by messages. */
+  /** If present, members use the real transport over byte streams. Otherwise they exchange messages. */
   readonly bytes?: BytesPlan;
-  /** All clients keep to single keys, and what they hear is written down. */
+  /** Clients use only single-key operations, and their history is recorded. */
   readonly isHistoryKept?: true;
   readonly ops: readonly PlannedOp[];
   readonly streams: readonly PlannedStream[];
   readonly faults: readonly Fault[];
 }
 
-/** A generator of its own for each purpose, so that one use of chance does not shift another. */
+/** Derives a separate seed per purpose, so that one use of randomness does not shift another. */
 export function seedFor(seed: number, purpose: string): number {
   let mixed = (seed ^ 0x9e3779b9) >>> 0;
   for (const character of purpose) {

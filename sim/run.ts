@@ -1,4 +1,4 @@
-// One run: a plan in, a verdict out.
+// Runs one plan and returns its result.
 import type { HistoryOperation } from "./judge/history.ts";
 import type { Plan } from "./plan.ts";
 import type { TraceLine } from "./judge/trace.ts";
@@ -6,14 +6,14 @@ import { Violation } from "./judge/violation.ts";
 import { World } from "./world.ts";
 
 export interface RunResult {
-  /** 64 bits over everything that happened, in hex. */
+  /** A 64-bit hash of all events, in hex. */
   readonly hash: string;
   readonly violation: Violation | undefined;
   /** The last events, oldest first; only with a violation. */
   readonly lastEvents: readonly string[];
   readonly simulatedMs: number;
   readonly counts: Readonly<Record<string, number>>;
-  /** Of plans whose clients keep to single keys. */
+  /** Set only for plans with `isHistoryKept`. */
   readonly history: readonly HistoryOperation[] | undefined;
 }
 

@@ -1,5 +1,5 @@
-// A shorter plan that breaks the same promise: halves, quarters and so on of each list are left out
-// while the violation stays (delta debugging).
+// Shrinks a failing plan by delta debugging. It removes halves, quarters and so on of each list, as
+// long as the same invariant is still violated.
 import type { Plan } from "./plan.ts";
 import { runPlan } from "./run.ts";
 
@@ -37,7 +37,7 @@ export function shrink(plan: Plan, invariant: string, print: (line: string) => v
   return best;
 }
 
-/** Leaves out pieces, large ones first. `breaks` keeps what it is given when it returns true. */
+/** Removes chunks, largest first. When `breaks` returns true, it also saves the shorter list. */
 function shorten(items: readonly unknown[], breaks: (items: readonly unknown[]) => boolean): void {
   let left = items;
   if (left.length > 0 && breaks([])) return;

@@ -21,13 +21,12 @@ export interface SwarmOptions {
   readonly seed: number;
   /** 1, 3 or 5; the seed chooses unless it is given. */
   readonly members?: number | undefined;
-  /** Only what porcupine understands; every hundredth seed, unless told. */
+  /** Uses only operations that porcupine can check. By default, every hundredth seed does. */
   readonly registers?: boolean | undefined;
-  /** Simulated seconds; 100 unless told. */
+  /** The length of the run in simulated seconds. The default is 100 for plain runs. */
   readonly seconds?: number | undefined;
-  /** What members talk by. */
   readonly transport?: "messages" | "rafthttp" | undefined;
-  /** One file of one member is damaged, and members repair themselves. They talk by messages. */
+  /** Damages one file of one member and enables self-repair. Always uses the "messages" transport. */
   readonly damage?: boolean | undefined;
 }
 
@@ -56,9 +55,9 @@ const pick = <Item>(random: RandomSource, items: readonly Item[]): Item =>
 const between = (random: RandomSource, low: number, high: number): number =>
   low + random.below(high - low + 1);
 
-/** A proposal that was lost just before is made again after a request's timeout, seven seconds. */
+/** A proposal lost just before faults end is retried only after the request timeout of seven seconds. */
 const healedMsLeast = 12_000;
-/** A member that comes back last makes all changes once more, with the pauses planned between their steps. */
+/** The last member to restart reapplies all changes, including the planned pauses between their steps. */
 const stepsRepeatedMost = 1000;
 
 export function planFrom(options: SwarmOptions): Plan {
@@ -72,7 +71,7 @@ export function planFrom(options: SwarmOptions): Plan {
   const isBytes = options.transport === "rafthttp";
   const lastMs = (options.seconds ?? (isBytes ? byteStreamsSeconds : 100)) * 1000;
   const healAtMs = isBytes ? healAtMsOf(lastMs) : Math.floor(lastMs * 0.82);
-  // One run in ten knows no faults.
+  // One run in ten has no faults.
   const names = chance(random, 10)
     ? []
     : faultNames.filter((name) => (members > 1 || isForOne(name)) && chance(random, 35));
@@ -143,12 +142,12 @@ function planCluster(random: RandomSource, members: number): ClusterPlan {
     zeroAheadBytes: pick(random, [0, 0, 16_384, 65_536]),
     compactionSleepMs: pick(random, [1, 10, 100]),
     watchProgressMs: pick(random, [100, 1000, 10_000]),
-    // A room for a learner that may join, too.
+    // The extra rate is for a learner that may join.
     clockRates: Array.from({ length: members + 1 }, () => 1 + (random.below(2001) - 1000) / 1e6),
   };
 }
 
-/** Only a database on a disk can be sent to a member that is too far behind for entries. */
+/** Snapshots need the file backend, because only a database file can be sent to a lagging member. */
 function withSnapshots(cluster: ClusterPlan, seed: number, members: number): ClusterPlan {
   if (cluster.backend === "memory" || members === 1) return cluster;
   const random = seededRandom(seedFor(seed, "snapshots"));
@@ -160,7 +159,7 @@ function withSnapshots(cluster: ClusterPlan, seed: number, members: number): Clu
   };
 }
 
-/** In half of the runs what deletes a few keys takes so long that everything else comes between. */
+/** In half of the runs, even small deletions apply in steps, so that other events interleave with them. */
 function withSteps(cluster: ClusterPlan, seed: number): ClusterPlan {
   const random = seededRandom(seedFor(seed, "large changes"));
   if (chance(random, 50)) return cluster;
@@ -168,7 +167,7 @@ function withSteps(cluster: ClusterPlan, seed: number): ClusterPlan {
   return { ...cluster, applySteps };
 }
 
-/** Compactions in more than one step, and leases whose remaining time is told to all. */
+/** Enables multi-step compactions and lease checkpoints in some runs. */
 function withUpkeep(cluster: ClusterPlan, seed: number): ClusterPlan {
   const random = seededRandom(seedFor(seed, "upkeep"));
   return {
@@ -178,7 +177,7 @@ function withUpkeep(cluster: ClusterPlan, seed: number): ClusterPlan {
   };
 }
 
-/** In one run in four members write their databases anew while they serve. */
+/** In one run in four, members defragment while they serve. */
 function planDefragments(seed: number, members: number, healAtMs: number): Fault[] {
   const random = seededRandom(seedFor(seed, "defragments"));
   if (!chance(random, 25)) return [];

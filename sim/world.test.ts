@@ -130,7 +130,7 @@ test("a quiet cluster of each size answers, and its members agree", () => {
 
 test("shrinking keeps the promise broken and drops what does not matter", () => {
   const plan = planFrom({ seed: 3, members: 1, seconds: 4 });
-  // Nobody can be well before the end when the end is the heal.
+  // The cluster cannot recover if the run ends at the same moment as the faults.
   const hopeless = { ...plan, endMs: plan.healAtMs, ops: plan.ops.slice(0, 8) };
   assert.equal(runPlan(hopeless).violation?.invariant, "liveness");
   const { plan: small } = shrink(hopeless, "liveness", () => {});

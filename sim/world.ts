@@ -1,5 +1,5 @@
-// A whole cluster in one thread and in its own time: members, network, clients, watchers and whatever
-// goes wrong, all from one plan. After every event the promises are looked at.
+// Runs a whole cluster in one thread and in simulated time. One plan defines its members, network,
+// clients, watchers and faults. Invariants are checked after every event.
 import { type Id64, seededRandom } from "../src/base/index.ts";
 import { DiskError } from "../src/io/host/index.ts";
 import { isWalError } from "../src/io/wal/index.ts";
@@ -42,17 +42,17 @@ export class World implements Stage {
   readonly network: Network;
   readonly connections: Connections;
   readonly clients: Clients;
-  /** Those of the end of the run. */
+  /** The clients of the final liveness check. */
   finalClients: Clients | undefined;
-  /** Of plans whose clients keep to single keys. */
+  /** Set only for plans with `isHistoryKept`. */
   readonly history: History | undefined;
   readonly watchers: WatchClient[];
   readonly faults: Faults;
   readonly clusterId: Id64;
-  /** Places for members, taken or not. */
+  /** One network slot per possible member. */
   readonly #endpoints: { member: SimMember | undefined }[];
   hashesCompared = 0;
-  /** Writes of the history that nobody was told of and that happened. */
+  /** The number of writes in the history that took effect but got no response. */
   unanswered = 0;
   isHealed = false;
 
@@ -66,7 +66,7 @@ export class World implements Stage {
       founderOf(plan.members, index),
     );
     this.clusterId = founders[0]!.clusterId;
-    // One place more, for a learner.
+    // The extra slot is for a learner.
     this.#endpoints = Array.from({ length: plan.members + 1 }, () => ({ member: undefined }));
     for (const [index, { local }] of founders.entries()) {
       this.addMember(index, `m${index}`, local.id, { kind: "founder" });
@@ -132,7 +132,7 @@ export class World implements Stage {
     this.#endpoints[member.index]!.member = undefined;
   }
 
-  /** Runs the whole plan; throws a Violation where a promise is broken. */
+  /** Runs the whole plan. Throws a Violation if an invariant fails. */
   run(): void {
     const { healAtMs, endMs } = this.plan;
     for (const member of this.members) this.start(member);
@@ -159,7 +159,7 @@ export class World implements Stage {
     }
   }
 
-  /** Faults end, and everybody who is down starts. */
+  /** Ends all faults and starts every member that is down. */
   heal(): void {
     this.trace.line(this.loop.nowUs, "world", "heals");
     this.isHealed = true;
@@ -176,7 +176,7 @@ export class World implements Stage {
     if (!member.isUp && member.process === undefined) return;
     const how = options.power ? "loses power" : "is killed";
     this.trace.line(this.loop.nowUs, member.name, how);
-    // What it applied in the event it died in may be on its disk.
+    // Entries applied in the member's last event may already be on its disk.
     this.#tell(member);
     member.kill(options);
     this.network.hostDied(member.name, options.power);
@@ -215,7 +215,7 @@ export class World implements Stage {
       runEvent(event);
     } catch (error) {
       if (error instanceof Violation) throw error;
-      // A process that died in this event unwinds; nothing it says counts any more.
+      // Ignore errors from a process that died in this event: its stack is only unwinding.
       if (owner === undefined || !owner.isDead) {
         if (!(error instanceof PowerLoss)) throw failed(owner?.name ?? "world", error);
       }
@@ -225,7 +225,7 @@ export class World implements Stage {
     if (member?.server !== undefined) this.#observe(member);
   }
 
-  /** What a member did in its last event is held against what it may do. */
+  /** Checks a member's state after one of its events. */
   #observe(member: SimMember): void {
     const { server, booted, witness } = member;
     if (server === undefined || booted === undefined) return;
@@ -292,7 +292,7 @@ export class World implements Stage {
     }
   }
 
-  /** A member gave up: it may when its disk failed, and starts again later. */
+  /** Restarts a member that stopped itself. Only damage or a disk fault is a valid reason to stop. */
   #stopped(member: SimMember, error: Error): void {
     if (error instanceof Violation) throw error;
     if (member.healing.diagnose(error)) {
@@ -302,7 +302,7 @@ export class World implements Stage {
     const isDisk = error instanceof DiskError || isWalError(error, "failed");
     if (!member.hasFailedDisk || !isDisk) throw failed(member.name, error);
     this.trace.line(this.loop.nowUs, member.name, "stops", error.message);
-    // Not now: its own code is still running.
+    // Crash it in a later event, because its code is still on the stack.
     const restartMs = 500;
     this.loop.after(0, undefined, "exit", () => {
       this.crash(member, { power: this.faults.nextIsPower(), restartMs });
@@ -352,12 +352,12 @@ export class World implements Stage {
     lookAtPromptness(watcher, wellSinceMs, { loop: this.loop, intervalMs, heartbeatMs });
   }
 
-  /** A watching client asks how far its stream has come. */
+  /** Sends a progress request on the client's watch stream. */
   askProgress(watcher: WatchClient): void {
     this.#onMember(watcher, () => watcher.requestProgress());
   }
 
-  /** Runs what a watching client asks in its member's process, paused or not. */
+  /** Schedules a watch client's request in its member's process, even if that is paused. */
   #onMember(watcher: WatchClient, run: () => void): void {
     const member = this.members.find(({ index }) => index === watcher.member);
     if (member?.process === undefined) return;

@@ -37,7 +37,7 @@ const sizes = {
   replayBytesMax: 256 << 10,
 };
 
-/** Node runs a tick only when no reaction to a promise is left. */
+/** Node runs a nextTick callback only after all pending promise callbacks. */
 const promisesSettled = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
 export interface Machine {
@@ -88,7 +88,7 @@ export class BackedUpWorld {
     return { defer: (fn) => void this.world.loop.after(500, process, "backup disk", fn) };
   }
 
-  /** Gives a running member the duty, as its flags would. */
+  /** Starts backups inside a running member, as its flags would. */
   startDuty({ server }: SimMember, machine: Machine): BackupStatus {
     const options = this.#optionsOn(machine);
     new BackupDuty({

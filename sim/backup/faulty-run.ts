@@ -1,4 +1,4 @@
-// One seed of the simulator, with its load and faults, backed up over a bad line and then restored.
+// Runs one seed with its load and faults, backs it up over an unreliable link, and restores it.
 import assert from "node:assert/strict";
 import {
   type BackupStatus,
@@ -29,7 +29,7 @@ export interface BackupCounts {
   readonly names: string;
 }
 
-/** Every member has the duty. In every third seed, `quorate backup` writes to the same place as well. */
+/** Every member runs backups. In every third seed, `quorate backup` also writes to the same store. */
 export async function runBackupSeed(seed: number, restores: number): Promise<BackupCounts> {
   const plan = planFrom({ seed, seconds, registers: false });
   const policy = {

@@ -81,7 +81,10 @@ export async function interruptBackup(
   return true;
 }
 
-/** The directory is then whole, or a second restore makes it. Returns false when there are fewer steps. */
+/**
+ * Interrupts a restore. The directory must be complete afterwards, or a second restore must
+ * complete it. Returns false if the restore has fewer steps.
+ */
 export async function interruptRestore(
   stage: BackedUpWorld,
   { store, step, how }: { store: ObjectStore; step: number; how: Interruption },

@@ -1,4 +1,4 @@
-// Restores from a simulated backup, and holds the result against the model's history.
+// Restores a simulated backup and compares the result with the model's history.
 import assert from "node:assert/strict";
 import {
   Archive,
@@ -26,7 +26,7 @@ export const newCluster = {
   members: [{ name: "new", peerUrls: [peerUrl], dataDirectory: "/data" }],
 };
 
-/** A restore runs after the cluster's time, and waits for nothing but its disk. */
+/** A restore runs after the simulation has ended, so it waits only for its disk. */
 export const promptly = { defer: (fn: () => void): void => queueMicrotask(fn) };
 const stoppedClock: Clock = {
   nowMs: () => 0,

@@ -1,4 +1,4 @@
-// The stores of simulated backups: the real folder store on a simulated disk, and a bad line to it.
+// Stores for simulated backups: the real folder store on a simulated disk, and an unreliable link to it.
 import type { Files } from "../../src/backup/store/files.ts";
 import { FolderStore } from "../../src/backup/store/folder-store.ts";
 import { type ObjectStore, TransientError } from "../../src/backup/store/object-store.ts";
@@ -30,7 +30,7 @@ export function folderOn(disk: Disk): ObjectStore {
 export interface Line {
   readonly loop: Loop;
   readonly random: RandomSource;
-  /** Of the requests sent now, so many in a hundred fail. */
+  /** The percentage of requests that currently fail. */
   readonly failurePercent: () => number;
 }
 

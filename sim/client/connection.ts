@@ -1,4 +1,4 @@
-// A client's connection to one life of a member. Messages keep their order.
+// A client's connection to a member's current process. Messages keep their order.
 import { createHash } from "node:crypto";
 import type { RandomSource } from "../../src/base/index.ts";
 import type { ClientHost, Connection } from "../../src/client/wire/index.ts";
@@ -105,7 +105,7 @@ export class SimConnection implements Connection {
   #toServer(run: () => void, path: string): void {
     const { loop, oracle } = this.#host.world;
     loop.after(this.#delayMs * 1000, this.#process, path, () => {
-      // The oracle takes any other revocation for an expiry.
+      // The oracle treats every other revocation as an expiry.
       if (path.endsWith("/LeaseRevoke")) this.#member.asking = (id) => oracle.askedRevokes.add(id);
       try {
         run();

@@ -33,7 +33,7 @@ async function breakConnections({ host, healed }: Stage): Promise<void> {
   }
 }
 
-/** Throws where a promise of the client or of the cluster is broken. One seed always gives one hash. */
+/** Throws if a guarantee of the client or the cluster is violated. A seed always gives the same hash. */
 export async function runClients(seed: number): Promise<Stage["counts"] & { hash: string }> {
   const world = new World(planOf(seed));
   const host = new SimClientHost(world, seededRandom(seedFor(seed, "library clients")));

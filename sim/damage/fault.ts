@@ -29,7 +29,7 @@ export function damage(world: Stage, member: SimMember, fault: Damage, random: R
   if (when === "running") bringToLight(world, member, fault.ms);
 }
 
-/** An operator saves a snapshot, which reads every page. If the member outlives that, it is restarted. */
+/** Exposes the damage by saving a snapshot, which reads every page. A member that survives is restarted. */
 function bringToLight(world: Stage, member: SimMember, restartAfterMs: number): void {
   const { process, server } = member;
   world.loop.after(0, process, "operator", () => {

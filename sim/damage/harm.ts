@@ -7,12 +7,12 @@ import { sectorBytes } from "../disk/disk-node.ts";
 import { databasePath, directory, snapDirectory, walDirectory } from "../member/settings.ts";
 import type { Damage } from "../plan.ts";
 
-/** Simulated databases are smaller. Behind their pages lies room that is only reserved. */
+/** Simulated databases are smaller than this. The rest of the file is only reserved space. */
 const scannedBytesMax = 1024 * 1024;
 
 interface Target {
   readonly path: string;
-  /** The fault begins in front of this offset. */
+  /** The damage starts before this offset. */
   readonly bytes: number;
 }
 
@@ -26,7 +26,7 @@ function targetOf(disk: SimDisk, path: string): Target {
   return { path, bytes: end };
 }
 
-/** Only what lies below the synced mark: above it nobody can tell damage from a write that was torn. */
+/** Targets only bytes before the synced mark. After it, damage looks the same as a torn write. */
 function logTargets(disk: SimDisk): Target[] {
   const mark = readSyncedMark(disk, walDirectory);
   if (mark === undefined) return [];
@@ -52,7 +52,7 @@ function targetsOf(disk: SimDisk, file: Damage["file"]): Target[] {
     .map((path) => targetOf(disk, path));
 }
 
-/** Does the harm and says where. Undefined when the member has no such file. */
+/** Damages a file and returns the location. Returns undefined if the member has no such file. */
 export function harm(
   disk: SimDisk,
   { file, how }: Damage,

@@ -1,10 +1,10 @@
-// The exhaustive power losses under the log, in the scope a mutant needs to show itself: short call
-// sequences, every state each loss may leave.
+// Enumerates power losses during short sequences of WAL calls, and checks the disk states they can
+// leave. The scope is large enough to expose the WAL mutants.
 import { callSequences, enumerateWalCrashes, walCalls, type WalCall } from "./wal-crash.ts";
 
 const sizes = { segmentBytes: 2048, zeroAheadBytes: 0 };
 const largeWriteBytes = 1024;
-/** Longer ones that fill and change segments. */
+/** Longer sequences, which fill a segment and start the next. */
 const long: readonly (readonly WalCall[])[] = [
   ["save large", "save large", "save large", "reopen", "save large", "save large", "save one"],
   ["save many", "save large", "snapshot", "reopen", "overwrite", "save large", "reopen", "vote"],
@@ -12,8 +12,8 @@ const long: readonly (readonly WalCall[])[] = [
 ];
 
 /**
- * Throws at the first state that does not hold; returns how many were looked at. `scale` times as many
- * random histories and states as CI takes.
+ * Returns the number of states checked, or throws at the first bad one. `scale` multiplies the
+ * number of random histories and states that CI uses.
  */
 export function runCrashSuite(scale = 1): number {
   let states = 0;

@@ -1,5 +1,5 @@
-// The states a disk may be found in after a power loss: every sector old or new (or anything it was
-// in between), every length and every name from before or after, in any combination.
+// The possible states of a disk after a power loss. Each sector, file length and directory can be
+// old, new or at a version in between, in any combination.
 import type { RandomSource } from "../../src/base/index.ts";
 import {
   applyChange,
@@ -11,7 +11,7 @@ import {
   type SimNode,
 } from "./disk-node.ts";
 
-/** One thing that may have gone several ways: how many, and which way to take. */
+/** One independent choice: the number of possible outcomes, and the chosen one. */
 interface Unit {
   readonly ways: number;
   chosen: number;
@@ -29,11 +29,11 @@ interface FileUnits {
 
 interface DirectoryUnits {
   readonly node: DirectoryNode;
-  /** How many of the pending changes happened: a journal keeps their order. */
+  /** How many pending changes survived. A journaling file system keeps their order. */
   readonly happened: Unit;
 }
 
-/** What is undecided about a tree whose power fails now. */
+/** The possible outcomes for a directory tree if the power fails now. */
 export class CrashChoices {
   readonly #root: DirectoryNode;
   readonly #files = new Map<FileNode, FileUnits>();
@@ -45,12 +45,12 @@ export class CrashChoices {
     this.#collect(root);
   }
 
-  /** In how many ways this may end; Infinity where counting is pointless. */
+  /** The number of possible outcomes. It can overflow to Infinity. */
   get count(): number {
     return this.#units.reduce((product, unit) => product * unit.ways, 1);
   }
 
-  /** Takes the way with this number, 0 to count - 1. Way 0 loses all that can be lost. */
+  /** Selects an outcome from 0 to count - 1. Outcome 0 loses all unsynced changes. */
   takeNumber(number: number): void {
     let rest = number;
     for (const unit of this.#units) {
@@ -60,8 +60,8 @@ export class CrashChoices {
   }
 
   /**
-   * Takes a way by chance: nothing kept, all kept, most kept, most lost, or each unit by itself;
-   * these are the shapes real disks leave behind.
+   * Selects a random outcome in a pattern that real disks produce: nothing kept, all kept, most
+   * kept, most lost, or each unit independently.
    */
   takeRandom(random: RandomSource): void {
     const keepPercent = [0, 100, 95, 5, 50][random.below(5)]!;
@@ -71,7 +71,7 @@ export class CrashChoices {
     }
   }
 
-  /** The tree as the next start finds it, sharing nothing that changes. */
+  /** Builds the tree that the next start finds. It shares no mutable state with the original. */
   build(): DirectoryNode {
     return this.#buildDirectory(this.#root, new Map());
   }
@@ -126,7 +126,7 @@ export class CrashChoices {
   }
 }
 
-/** Each length the file had, and for each sector everything it contained. */
+/** Collects every length of the file and every version of its sectors since the last sync. */
 function unitsOfFile(node: FileNode): FileUnits {
   const sizes = [node.durable.size];
   const images = new Map<number, (Uint8Array | undefined)[]>();
@@ -166,7 +166,7 @@ function keepImages(
 
 const zeroSector = new Uint8Array(sectorBytes);
 
-/** Sectors behind a cut read as zeros once the file has grown again, or as before if it was lost. */
+/** Truncated sectors read as zeros after the file regrows, or keep their data if the truncation is lost. */
 function forgetCutSectors(
   node: FileNode,
   images: Map<number, (Uint8Array | undefined)[]>,

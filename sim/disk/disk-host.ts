@@ -5,17 +5,17 @@ import { type DiskOperation, SimDisk, type SimDiskOptions } from "./disk.ts";
 export interface DiskHost {
   readonly disk: SimDisk;
   readonly clock: Clock;
-  /** Runs the next thing that waits; false when nothing does. */
+  /** Runs the next pending callback. Returns false if there is none. */
   step(): boolean;
-  /** Runs everything until nothing waits. */
+  /** Runs callbacks until none is pending. */
   settle(): void;
-  /** How many things wait. */
+  /** The number of pending callbacks. */
   readonly waiting: number;
 }
 
 /**
- * Callbacks run in the order they became due, each taking one millisecond of the clock. `reopened`
- * is given a disk to go on with, as after a crash.
+ * Runs callbacks in the order they became due, one millisecond each. `reopened` supplies an
+ * existing disk, such as one left by a crash.
  */
 export function diskHost(
   options: Omit<SimDiskOptions, "defer"> = {},

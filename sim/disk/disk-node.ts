@@ -1,10 +1,10 @@
-// What a simulated disk consists of: files and directories, each as it is seen, as it is sure to be
-// after a power loss, and what stands between the two.
+// The files and directories of a simulated disk. Each has a visible state, a durable state, and a
+// list of the unsynced changes between the two.
 import { SparseBytes } from "./sparse-bytes.ts";
 
 export const sectorBytes = 512;
 
-/** One step of a file that no sync covers yet. */
+/** An unsynced change to a file. */
 export type FileChange =
   /** Whole sectors as they were after the write. */
   | { readonly kind: "sectors"; readonly first: number; readonly image: Uint8Array }
@@ -16,10 +16,10 @@ export class FileNode {
   mode: number;
   /** What reads see. */
   seen = new SparseBytes();
-  /** What survives for sure. */
+  /** The content that is certain to survive a power loss. */
   durable = new SparseBytes();
   pending: FileChange[] = [];
-  /** How often writes were lost: whoever has the file open hears of each once, at a sync. */
+  /** How often writes were lost. Each open descriptor reports a loss once, at its next sync. */
   losses = 0;
 
   constructor(inode: number, mode: number) {
@@ -30,7 +30,7 @@ export class FileNode {
   write(bytes: Uint8Array, position: number): void {
     const before = this.seen.size;
     this.seen.write(bytes, position);
-    // The length first: sectors behind the end would be cut off again.
+    // Record the length first, or sectors past the old end would be truncated again.
     if (this.seen.size !== before) this.pending.push({ kind: "size", size: this.seen.size });
     const first = Math.floor(position / sectorBytes);
     const last = Math.ceil((position + bytes.length) / sectorBytes);
@@ -42,7 +42,7 @@ export class FileNode {
     const before = this.seen.size;
     this.seen.truncate(size);
     this.pending.push({ kind: "size", size });
-    // The sector the cut goes through keeps its head.
+    // A partly truncated sector keeps its first bytes.
     if (size < before && size % sectorBytes !== 0) {
       const first = Math.floor(size / sectorBytes);
       const image = this.seen.slice(first * sectorBytes, sectorBytes);
@@ -50,7 +50,7 @@ export class FileNode {
     }
   }
 
-  /** The first `count` changes are on the platter now. */
+  /** Makes the first `count` changes durable. */
   settle(count: number): void {
     for (const change of this.pending.splice(0, count)) applyChange(this.durable, change);
   }
@@ -69,15 +69,15 @@ export function applyChange(bytes: SparseBytes, change: FileChange): void {
   }
   const size = bytes.size;
   bytes.write(change.image, change.first * sectorBytes);
-  // Sectors are whole, files end anywhere: the length is a change of its own.
+  // Writing whole sectors must not extend the file: its length is a separate change.
   if (bytes.size !== size) bytes.truncate(size);
 }
 
-/** One step of a directory that no sync covers yet: what two names stand for after it. */
+/** An unsynced change to a directory entry. */
 export interface NameChange {
   readonly name: string;
   readonly node: SimNode | undefined;
-  /** With a rename within the directory: the name that goes in the same instant. */
+  /** For a rename within the directory: the old name, which is removed atomically. */
   readonly gone?: string;
 }
 

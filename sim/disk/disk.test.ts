@@ -23,7 +23,7 @@ diskContract("the simulated disk", () => {
   return { disk, root: "/root", settle, dispose: () => {} };
 });
 
-/** Every state a crash may leave, as what `look` sees in it. */
+/** Returns the results of `look` for every state that a crash can leave. */
 function afterCrash(disk: SimDisk, look: (after: SimDisk) => string): Set<string> {
   const choices = disk.crashChoices();
   const seen = new Set<string>();

@@ -1,5 +1,5 @@
-// The Disk port without a disk: a tree in memory that forgets, on a power loss, what no sync covered.
-// Everything it does is decided by its caller and its seed.
+// An in-memory implementation of the Disk port that can lose unsynced changes on a power loss. It
+// is deterministic: only the caller and the seed decide what happens.
 import { assert, type RandomSource } from "../../src/base/index.ts";
 import {
   type Disk,
@@ -27,21 +27,21 @@ export type DiskOperation =
 
 /** What goes wrong with one operation. */
 export type DiskFault =
-  /** It is refused and nothing happens. */
+  /** The operation fails and has no effect. */
   | { readonly code: string }
   /** A write stops after so many bytes with this error. */
   | { readonly code: string; readonly writtenBytes: number }
-  /** A write stops where a page of the file begins, as file systems do that find no room. */
+  /** A write stops at a page boundary, as it does on a full file system. */
   | { readonly code: string; readonly stopsAtPage: true }
-  /** A sync fails and what it should have covered is taken for clean: it is never written. */
+  /** A sync fails and marks the dirty pages clean, so they are never written. */
   | { readonly code: string; readonly losesPages: true };
 
 export interface SimDiskOptions {
-  /** Runs `fn` later: when a sync, a background write or a directory sync is over. */
+  /** Schedules `fn`, which completes a sync, a background write or a directory sync. */
   readonly defer: (fn: () => void, operation: DiskOperation) => void;
-  /** Room for contents in bytes, counted in pages of 4096. */
+  /** The capacity for file contents. Space is allocated in pages of 4096 bytes. */
   readonly capacityBytes?: number;
-  /** Asked before each operation. */
+  /** Called before each operation to inject a fault. */
   readonly fault?: (operation: DiskOperation, path: string) => DiskFault | undefined;
 }
 
@@ -70,23 +70,23 @@ export class SimDisk implements Disk {
     this.#halted = true;
   }
 
-  /** What is undecided if the power fails at this moment. The disk itself goes on. */
+  /** Returns the possible outcomes of a power loss right now. The disk keeps working. */
   crashChoices(): CrashChoices {
     return new CrashChoices(this.#root);
   }
 
-  /** The disk of the next start after `choices` were taken. */
+  /** Returns the disk after a power loss with the outcome selected in `choices`. */
   restarted(choices: CrashChoices, options: SimDiskOptions = this.#options): SimDisk {
     return new SimDisk(options, choices.build());
   }
 
-  /** The disk in the hands of the next process: this one was killed, and the machine runs on. */
+  /** Returns the disk for the next process after a kill. The machine stays up, so nothing is lost. */
   reopened(options: SimDiskOptions): SimDisk {
     this.halt();
     return new SimDisk(options, this.#root);
   }
 
-  /** A power loss by chance. */
+  /** Simulates a power loss with a random outcome. */
   crash(random: RandomSource, options: SimDiskOptions = this.#options): SimDisk {
     const choices = this.crashChoices();
     choices.takeRandom(random);
@@ -94,7 +94,7 @@ export class SimDisk implements Disk {
     return this.restarted(choices, options);
   }
 
-  /** Everything as it is now becomes durable: a disk to begin an enumeration with. */
+  /** Makes all pending changes durable, as the starting point of an enumeration. */
   settleEverything(): void {
     const settle = (node: SimNode): void => {
       node.settle(node.pending.length);
@@ -103,7 +103,7 @@ export class SimDisk implements Disk {
     settle(this.#root);
   }
 
-  /** Changes bytes behind everyone's back: `change` gets the file's content. */
+  /** Corrupts a file silently. `change` modifies its content in place. */
   corrupt(path: string, change: (bytes: Uint8Array) => void): void {
     const node = this.#file("corrupt", path);
     const bytes = node.seen.slice(0, node.seen.size);
@@ -324,7 +324,7 @@ class SimDiskFile implements DiskFile {
   readonly #node: FileNode;
   readonly #readOnly: boolean;
   #closed = false;
-  /** Losses this descriptor was told of. */
+  /** The number of write losses already reported to this descriptor. */
   #lossesTold: number;
 
   constructor(disk: SimDisk, path: string, node: FileNode, readOnly: boolean) {
@@ -370,7 +370,7 @@ class SimDiskFile implements DiskFile {
     const covered = node.pending.slice();
     const fault = this.#disk.faultOf("sync", this.path);
     this.#disk.later("sync", () => {
-      // Another sync may have been quicker with the first of these changes.
+      // A concurrent sync may already have covered the first of these changes.
       const left = covered.findIndex((change) => change === node.pending[0]);
       const count = left < 0 ? 0 : covered.length - left;
       if (fault === undefined) node.settle(count);
@@ -390,7 +390,7 @@ class SimDiskFile implements DiskFile {
     if (code !== undefined) throw new DiskError("sync", this.path, code);
   }
 
-  /** Linux tells every descriptor once of writes that were lost, whoever's sync met the error. */
+  /** Linux reports lost writes once to every descriptor, no matter which one's sync hit the error. */
   #untoldLoss(): string | undefined {
     if (this.#lossesTold === this.#node.losses) return undefined;
     this.#lossesTold = this.#node.losses;
@@ -432,7 +432,7 @@ class SimDiskFile implements DiskFile {
   }
 }
 
-/** What a faulty write at `position` still writes. */
+/** Returns how many bytes a write at `position` completes before it fails. */
 function bytesBefore(fault: DiskFault, position: number): number {
   if ("writtenBytes" in fault) return fault.writtenBytes;
   return "stopsAtPage" in fault ? pageBytes - (position % pageBytes) : 0;

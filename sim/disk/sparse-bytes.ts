@@ -1,10 +1,9 @@
-// The content of a simulated file: pages that exist only where something was written, shared between
-// copies until one of them writes.
+// The content of a simulated file, as sparse copy-on-write pages.
 
 const pageBytes = 4096;
 const noPage: Uint8Array = new Uint8Array(pageBytes);
 
-/** A page belongs to whoever copied it last; everyone else copies before writing. */
+/** Only a page's owner may write to it in place. Others copy it first. */
 interface Page {
   owner: object;
   bytes: Uint8Array;
@@ -25,7 +24,7 @@ export class SparseBytes {
     return copy;
   }
 
-  /** Pages that take room. */
+  /** The number of allocated pages. */
   get pageCount(): number {
     return this.#pages.size;
   }
@@ -51,7 +50,7 @@ export class SparseBytes {
     return Math.max(0, end - position);
   }
 
-  /** Bytes [position, position + length), zeros behind the end. */
+  /** Returns bytes [position, position + length), padded with zeros past the end. */
   slice(position: number, length: number): Uint8Array {
     const bytes = new Uint8Array(length);
     this.read(bytes, 0, length, position);
@@ -70,7 +69,7 @@ export class SparseBytes {
     if (end > this.size) this.size = end;
   }
 
-  /** Cuts or extends; what comes back after a cut is zeros. */
+  /** Shrinks or extends the content. Truncated bytes read as zeros if it grows again. */
   truncate(size: number): void {
     if (size < this.size) {
       const kept = Math.ceil(size / pageBytes);

@@ -1,6 +1,5 @@
-// Small-scope enumeration of power losses under a write-ahead log: a sequence of calls, a power loss
-// before every single operation of the disk, and every state that loss may leave. Each must open
-// again with all that was acknowledged and nothing that was never saved.
+// Runs a short sequence of WAL calls and simulates a power loss before every disk operation. In each
+// resulting state, the WAL must reopen with every acknowledged record and no record that was never saved.
 import { assert, type RandomSource, seededRandom } from "../../src/base/index.ts";
 import type { Entry, HardState, WalSnapshot } from "../../src/core/proto/index.ts";
 import {
@@ -37,11 +36,11 @@ export type WalCall = (typeof walCalls)[number];
 export interface CrashScope {
   readonly calls: readonly WalCall[];
   readonly seed: number;
-  /** States looked at for one power loss; more than these are drawn by chance. */
+  /** The most states to check per power loss. If more exist, a random sample is checked. */
   readonly statesPerLoss: number;
   readonly segmentBytes: number;
   readonly zeroAheadBytes: number;
-  /** From this size on writes are not over when a call returns. */
+  /** Writes of at least this size finish in the background. */
   readonly largeWriteBytes?: number | undefined;
 }
 
@@ -55,7 +54,7 @@ interface Expectation {
   created: boolean;
 }
 
-/** Runs one sequence; returns how many states were looked at. Throws at the first wrong one. */
+/** Runs one sequence and returns the number of states checked. Throws at the first bad state. */
 export function enumerateWalCrashes(scope: CrashScope): number {
   const random = seededRandom(scope.seed);
   const expectation: Expectation = { records: [], acknowledged: 0, created: false };
@@ -91,7 +90,7 @@ function optionsOn(scope: CrashScope, host: DiskHost): WalOptions {
   };
 }
 
-/** The calls, and what they promise. */
+/** Makes the WAL calls and tracks which records must survive. */
 class Session {
   readonly #scope: CrashScope;
   readonly #host: DiskHost;
@@ -115,7 +114,7 @@ class Session {
   run(): void {
     for (const call of this.#scope.calls) {
       this.#call(call);
-      // A member may wait for the answer or go on before it.
+      // A member may continue before the call completes.
       for (let steps = this.#random.below(6); steps > 0; steps--) this.#host.step();
     }
     this.#host.settle();
@@ -208,7 +207,7 @@ class Session {
 
 const isCommitOnly = (record: Written): boolean => "commit" in record;
 
-/** Every way the power loss may have gone, or so many of them by chance. */
+/** Checks every outcome of a power loss, or a random sample if there are too many. */
 function lookAtEveryState(
   scope: CrashScope,
   disk: SimDisk,
@@ -243,7 +242,7 @@ function lookAtState(
     return;
   }
   const index = checkContent(scope, host, expectation);
-  // A second start may find its own power loss, on top of what the first left.
+  // The power can fail again right after recovery.
   const again = diskHost({}, (options) => host.disk.crash(random, options));
   assert(checkContent(scope, again, expectation) >= index, "opening twice loses nothing");
   appendSome(scope, again, index + 1);
@@ -253,7 +252,7 @@ function lookAtState(
   assert(sameNumbers(bytes, appendedSizes(scope)), "what a second start appended is there");
 }
 
-/** The second of them fills its segment, so that the third begins a new one. */
+/** The second entry fills its segment, so the third starts a new one. */
 const appendedSizes = (scope: CrashScope): number[] => [700, scope.segmentBytes, 10];
 
 /** Opens the log, compares it with what may be there, and returns its last entry's index. */
@@ -303,7 +302,7 @@ function checkFromSnapshot(options: WalOptions, snapshot: WalSnapshot, content: 
   assert(signatureOf(part.entries, part.hardState) === expected, "the log ends as it does");
 }
 
-/** What a log with these records holds. */
+/** A model of the log's content after a sequence of records. */
 class ExpectedLog {
   #entries: Entry[] = [];
   #state: HardState = emptyHardState;

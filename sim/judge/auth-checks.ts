@@ -1,4 +1,4 @@
-// What users and roles mean for requests, entries and answers, by the model of them.
+// Checks requests, log entries and responses against the model of users and roles.
 import { bytesFromLatin1 } from "../../src/base/index.ts";
 import { encodeBase64 } from "../../src/core/auth/index.ts";
 import { errors } from "../../src/core/errors/index.ts";
@@ -65,7 +65,7 @@ const noBytes = new Uint8Array(0);
 
 export class AuthChecks {
   readonly #model: Model;
-  /** Requests refused for who asked, and tokens shown that were good. */
+  /** Counts of requests denied by auth and of valid tokens presented. */
   refused = 0;
   identified = 0;
 
@@ -73,7 +73,7 @@ export class AuthChecks {
     this.#model = model;
   }
 
-  /** Why a request is refused to somebody before anything else is looked at. */
+  /** Returns the auth error for a request, if any. Auth is checked before anything else. */
   refusalOf(state: AuthState, by: Asking, request: Request): AuthError | undefined {
     if (!state.isEnabled) return undefined;
     const refused = this.#refusalOf(state, by, request);
@@ -110,7 +110,7 @@ export class AuthChecks {
     return written ?? (prevKv ? refusal(state, by, "read", key, noBytes) : undefined);
   }
 
-  /** Whoever may not write a lease's keys may neither end it nor add to them. */
+  /** Revoking a lease or attaching a key to it requires write permission on all its keys. */
   #lease(state: AuthState, by: Asking, lease: bigint): AuthError | undefined {
     if (adminRefusal(state, by.username) === undefined) return undefined;
     for (const key of this.#model.leases.get(lease) ?? []) {
@@ -120,7 +120,7 @@ export class AuthChecks {
     return undefined;
   }
 
-  /** Both arms, whichever runs. */
+  /** Checks both branches, regardless of which one runs. */
   #txn(state: AuthState, by: Asking, request: TxnRequest): AuthError | undefined {
     for (const { key, rangeEnd } of request.compare) {
       const refused = refusal(state, by, "read", key, rangeEnd);
@@ -135,7 +135,7 @@ export class AuthChecks {
 
   // Entries about users and roles ---------------------------------------------------------------
 
-  /** What comes of such an entry; undefined for any other. */
+  /** Applies an auth entry and returns its result. Returns undefined for other entries. */
   run(
     { case: kind, value }: InternalRaftRequestRequest,
     by: Asking,
@@ -218,7 +218,7 @@ export class AuthChecks {
 
   // Answers -------------------------------------------------------------------------------------
 
-  /** Who a member at `index` takes the caller for; a token that is worth nothing there must not do. */
+  /** Returns the caller's identity at log index `index`. The token must be valid at that index. */
   identityAt(call: Call, index: number): Asking {
     const { auth } = this.#model;
     const { isEnabled, revision } = auth.at(index);
@@ -233,7 +233,7 @@ export class AuthChecks {
     return { username: token.username, revision };
   }
 
-  /** What is refused without the log: to whoever is nobody, or no administrator. */
+  /** Returns the error that an anonymous or non-admin caller gets before the request is proposed. */
   earlyRefusal(call: Call): AuthError | undefined {
     const { request, calledIndex } = call;
     const state = this.#model.auth.at(calledIndex);
@@ -257,7 +257,7 @@ export class AuthChecks {
     }
   }
 
-  /** Only the right password gives a token, and it gives one, whenever the user had no other. */
+  /** Checks that only the right password gets a token, and that it does unless it changed during the call. */
   loggedIn(call: Call, { bytes, error }: Reply, lastIndex: number): void {
     const { auth } = this.#model;
     if (call.request.kind !== "login") throw new Error("not a login");
@@ -287,7 +287,7 @@ export class AuthChecks {
     );
   }
 
-  /** The entry says who asked, and what was known of users where it was asked. */
+  /** Checks that the entry carries the caller's name and the auth revision of the member it called. */
   checkAsking(call: Call, by: Asking): void {
     const known = this.identityAt(call, call.calledIndex);
     hold(
@@ -303,7 +303,7 @@ export class AuthChecks {
 const isHashing = (method: string): boolean =>
   method === "authUserAdd" || method === "authUserChangePassword";
 
-/** All answers that are but a header look alike. */
+/** All responses that contain only a header have the same encoding. */
 const headerAlone = (header: ResponseHeader): Uint8Array => encodeAuthEnableResponse({ header });
 
 function requestOfOperation(

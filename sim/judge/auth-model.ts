@@ -1,5 +1,5 @@
-// etcd's users and roles a second time, by other means than core/auth: every change makes a new state,
-// all of them are kept, and what somebody may do is looked up in the state of the time.
+// A model of etcd's users and roles, independent of core/auth. Every change creates a new state.
+// All states are kept, so permissions can be looked up at any log index.
 import { latin1FromBytes } from "../../src/base/index.ts";
 import {
   type AuthRoleGrantPermissionRequest,
@@ -25,14 +25,14 @@ export type AuthError =
   | "rootUserNotExist"
   | "rootRoleNotExist";
 
-/** Who asks; revision 0 is nobody. */
+/** The caller's identity. Revision 0 means anonymous. */
 export interface Asking {
   readonly username: string;
   readonly revision: number;
 }
 
 interface ModelUser {
-  /** As it stands in the log, hashed. */
+  /** The password hash, as stored in the log. */
   readonly password: string;
   readonly roles: readonly string[];
 }
@@ -49,33 +49,33 @@ interface Token {
   readonly username: string;
   readonly password: string;
   readonly issuedIndex: number;
-  /** The entry that made it worthless. */
+  /** The index of the entry that invalidated the token. */
   endedIndex: number;
 }
 
 const root = "root";
 
 export class AuthModel {
-  /** The newest is the last; each holds from its index on. */
+  /** Oldest first. Each state is in effect from its index on. */
   readonly #states: AuthState[] = [
     { index: 0, isEnabled: false, revision: 1, users: new Map(), roles: new Map() },
   ];
   readonly #tokens = new Map<string, Token>();
-  /** Of the entry under way. */
+  /** The index of the entry being applied. */
   index = 0;
 
   get now(): AuthState {
     return this.#states.at(-1)!;
   }
 
-  /** As a member sees it that has applied up to `index`. */
+  /** Returns the state of a member that has applied entries up to `index`. */
   at(index: number): AuthState {
     let at = this.#states.length - 1;
     while (this.#states[at]!.index > index) at--;
     return this.#states[at]!;
   }
 
-  /** All that held at some time after entry `from` up to `to`. */
+  /** Returns every state in effect from entry `from` to entry `to`. */
   between(from: number, to: number): AuthState[] {
     return [this.at(from), ...this.#states.filter(({ index }) => index > from && index <= to)];
   }
@@ -84,7 +84,7 @@ export class AuthModel {
     return this.#tokens.get(text);
   }
 
-  // Changes; `by` is who asks -------------------------------------------------------------------
+  // Changes; `by` is the caller -----------------------------------------------------------------
 
   enable(by: Asking): AuthError | undefined {
     const { isEnabled, users } = this.now;
@@ -177,7 +177,7 @@ export class AuthModel {
     return undefined;
   }
 
-  /** The range of a permission is never empty here: the load asks for none. */
+  /** The workload never grants an empty range, so that case is not modelled. */
   grantPermission(
     by: Asking,
     { name, perm }: AuthRoleGrantPermissionRequest,
@@ -187,7 +187,7 @@ export class AuthModel {
     const held = this.now.roles.get(name);
     if (held === undefined) return "roleNotFound";
     const granted = perm!;
-    // Only the first permission that begins there is looked at, as in etcd.
+    // As in etcd, only the first permission with this start key is compared.
     const first = held.find(({ key }) => textOf(key) === textOf(granted.key));
     if (first !== undefined && textOf(first.rangeEnd) === textOf(granted.rangeEnd)) {
       return this.#setRole(
@@ -219,7 +219,7 @@ export class AuthModel {
     if (!this.now.isEnabled) return "authNotEnabled";
     const user = this.now.users.get(username);
     if (user === undefined) return "authFailed";
-    // A simple token names the last entry before the one that made it.
+    // A simple token ends in the index of the entry before the one that issued it.
     const text = `${prefix}.${this.index - 1}`;
     const { password } = user;
     const issuedIndex = this.index;
@@ -249,7 +249,7 @@ export class AuthModel {
 
 const textOf = latin1FromBytes;
 
-/** Why somebody may not change users and roles. */
+/** Returns the error if the user may not change users and roles. */
 export function adminRefusal(state: AuthState, username: string): AuthError | undefined {
   if (!state.isEnabled) return undefined;
   if (username === "") return "userEmpty";
@@ -258,7 +258,7 @@ export function adminRefusal(state: AuthState, username: string): AuthError | un
   return user.roles.includes(root) ? undefined : "permissionDenied";
 }
 
-/** Why somebody may not read or write a key, or a range that is not empty. */
+/** Returns the error if the user may not read or write the key or non-empty range. */
 export function refusal(
   state: AuthState,
   { username, revision }: Asking,
@@ -297,7 +297,7 @@ function covers(granted: readonly Permission[], key: Uint8Array, rangeEnd: Uint8
   }
 }
 
-/** Undefined: there is none. */
+/** Returns the exclusive end of the range, or undefined if it is unbounded. */
 function endOf(key: Uint8Array, rangeEnd: Uint8Array): string | undefined {
   if (rangeEnd.length === 0) return `${textOf(key)}\0`;
   return rangeEnd.length === 1 && rangeEnd[0] === 0 ? undefined : textOf(rangeEnd);

@@ -6,7 +6,7 @@ import { hold } from "./violation.ts";
 
 /** Compares all members that are up at one revision all of them have. Returns the pairs compared. */
 export function checkHashes(members: readonly SimMember[]): number {
-  // A judge must not be the one who finds the damage of a running member.
+  // Skip members damaged while running: this check must not be the first to read the damage.
   const up = members.filter(({ isUp, healing, lives }) => isUp && healing.harmedInLife !== lives);
   if (up.length < 2) return 0;
   const revision = Math.min(...up.map(({ server }) => server!.store.currentRevision));
@@ -35,8 +35,8 @@ export function checkHashes(members: readonly SimMember[]): number {
 }
 
 /**
- * Where nothing lives and only tombstones of the compacted revision are kept, etcd's hash changes with
- * the compaction itself (3.7.3 does: revision-hash.test.ts has its numbers).
+ * If no key is live and only tombstones of the compacted revision remain, the compaction itself
+ * changes etcd's hash. revision-hash.test.ts has the values from etcd 3.7.3.
  */
 const isAmbiguous = (up: readonly SimMember[], revision: number): boolean =>
   up.some(({ server }) => server!.store.compactedRevision >= revision) &&

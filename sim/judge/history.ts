@@ -1,6 +1,5 @@
-// What clients asked and were answered, written down for a judge that knows nothing of this program:
-// operations on single keys, with the order in which they were asked and answered (see -history of
-// test/peers/linearizable).
+// Records single-key operations, with the order of their calls and responses, for an external
+// linearizability checker (see -history of test/peers/linearizable).
 import { latin1FromBytes } from "../../src/base/index.ts";
 import {
   decodeDeleteRangeResponse,
@@ -18,14 +17,14 @@ export interface HistoryOperation {
   readonly kind: "put" | "get" | "delete" | "swap";
   readonly key: string;
   readonly value: string;
-  /** Of a swap: the mod_revision at which it writes. */
+  /** For a compare-and-swap: the expected mod_revision. */
   readonly expected: number;
   readonly call: number;
   /** -1 while there is no answer. */
   return: number;
-  /** The header's. */
+  /** The revision in the response header. */
   revision: number;
-  /** What the key is afterwards. */
+  /** The state of the key after the operation. */
   modRevision: number;
   found: string;
   changed: boolean;
@@ -33,10 +32,10 @@ export interface HistoryOperation {
 
 export class History {
   readonly operations: HistoryOperation[] = [];
-  /** Counts calls and answers: simulated time alone would leave some of them at one moment. */
+  /** A logical clock for calls and responses, because several can share one simulated time. */
   #moment = 0;
 
-  /** Undefined for what is no operation on one key. */
+  /** Records a call. Returns undefined unless it is a single-key operation. */
   called(call: Call): HistoryOperation | undefined {
     const asked = askedOf(call.request);
     if (asked === undefined) return undefined;
@@ -48,9 +47,9 @@ export class History {
   }
 
   /**
-   * The end of a run. Each write without an answer would double what a judge has to try; but whether it
-   * is in the log, `effectOf` knows, and it happened before the first answer with its revision or a
-   * later one. What is not in the log, or changed nothing, is left out. Returns those that are in.
+   * Resolves unanswered writes at the end of a run, because each would double the checker's search.
+   * `effectOf` tells whether a write is in the log. If so, it happened before the first response with its
+   * revision or a later one. Writes that are missing or changed nothing are dropped. Returns the number kept.
    */
   close(effectOf: (call: Call) => Uint8Array | undefined): number {
     const answers = this.operations
@@ -77,10 +76,10 @@ export class History {
   }
 
   readonly #open = new Map<HistoryOperation, Call>();
-  /** Behind each answer, in their order: the newest revision anybody has been told. */
+  /** For each response in order: the highest revision returned to any client so far. */
   readonly #newestAt: number[] = [];
 
-  /** An error leaves open what happened. */
+  /** Records a response. After an error, the outcome stays unknown. */
   answered(operation: HistoryOperation, { bytes }: Reply): void {
     if (bytes === undefined) return;
     operation.return = this.#moment++;

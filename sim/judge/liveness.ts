@@ -1,4 +1,4 @@
-// The end of a run: nothing is broken any more, so everything must become well within a time.
+// Checks that the cluster recovers within a time limit after all faults have ended.
 import {
   AlarmAction,
   AlarmType,
@@ -12,7 +12,7 @@ import { hold } from "./violation.ts";
 
 const stepUs = 200_000;
 
-/** Lets the world run until `endUs` at most, and shorter once all is well. */
+/** Runs the world until the cluster has recovered, or until `endUs`. */
 export function checkLiveness(
   world: Stage,
   endUs: number,
@@ -27,7 +27,7 @@ export function checkLiveness(
     if (wrong !== undefined) continue;
     writes.begin();
     wrong = writes.wrong ?? lagging(world) ?? unwatched(world);
-    // A little longer, for what a stable cluster should not do.
+    // Run a little longer to check that the cluster stays stable.
     if (wrong === undefined) {
       const unanswered = askProgress(world);
       runUntil(Math.min(endUs, world.loop.nowUs + electionMs * 1000));
@@ -48,7 +48,7 @@ function leaderless({ members }: Stage): string | undefined {
   return strays.length === 0 ? undefined : `${strays[0]!.name} does not know the leader`;
 }
 
-/** Disks are well again: an operator takes back the alarms they raised. */
+/** Disarms NOSPACE alarms, as an operator would after the disks have recovered. */
 function disarm({ members, loop }: Stage): string | undefined {
   const leader = members.find(({ server }) => server?.raft.role === "leader")!;
   const raised = leader.server!.alarms.list(AlarmType.NOSPACE);
@@ -73,7 +73,7 @@ function unwatched({ watchers }: Stage): string | undefined {
   return undefined;
 }
 
-/** Asks on every stream; what it returns says which was not answered (W13). */
+/** Requests progress on every stream. The returned function names a stream that got no answer (W13). */
 function askProgress(world: Stage): () => string | undefined {
   const asked = world.watchers.filter((watcher) => watcher.expectsProgress);
   const before = asked.map((watcher) => watcher.progressReceived);
@@ -84,7 +84,7 @@ function askProgress(world: Stage): () => string | undefined {
   };
 }
 
-/** A write and a read at every member, once there is a leader; again if an election was in between. */
+/** Sends a write and a read to every member once there is a leader. Retries if an election interferes. */
 class Final {
   readonly #world: Stage;
   #clients: Clients | undefined;

@@ -1,4 +1,4 @@
-// An answer as the model gives it, and the bytes that make it the same as another.
+// The model's responses, and their encoding for comparison with real ones.
 import {
   type CompactionResponse,
   decodeAuthEnableResponse,
@@ -25,7 +25,7 @@ import {
   type TxnResponse,
 } from "../../src/core/proto/index.ts";
 
-/** About users and roles: they all have a header, and what is behind it is made when it is compared. */
+/** An auth response. Its body is encoded only when it is compared. */
 export interface AuthAnswer {
   readonly header: ResponseHeader | undefined;
   readonly encode: (header: ResponseHeader) => Uint8Array;
@@ -58,7 +58,7 @@ export function decoded(kind: ModelResponse["kind"], bytes: Uint8Array): ModelRe
     case "revoke":
       return { kind, value: decodeLeaseRevokeResponse(bytes) };
     case "auth": {
-      // The header is the first field of them all.
+      // The header is the first field of every auth response.
       const { header } = decodeAuthEnableResponse(bytes);
       return { kind, value: { header, encode: () => bytes } };
     }

@@ -1,6 +1,6 @@
-// etcd's key-value semantics a second time, from its documents and by other means than core/mvcc: each
-// key has the list of everything it ever was, nothing is ever deleted, and what compaction makes
-// unreadable is only a number. The oracle runs the committed log through it.
+// A model of etcd's key-value semantics, written from its documentation and independent of
+// core/mvcc. Every version of every key is kept, and a compaction only records its revision. The
+// oracle applies the committed log to this model.
 import { assert, bytesFromLatin1, latin1FromBytes } from "../../src/base/index.ts";
 import {
   type Compare,
@@ -59,18 +59,18 @@ const nothing = { create: 0, mod: 0, version: 0, lease: 0n };
 const noBytes = new Uint8Array(0);
 
 export class Model {
-  /** Of the last change; 1 in the beginning. */
+  /** The revision of the last change. */
   revision = 1;
   compacted = -1;
   readonly leases = new Map<bigint, Set<string>>();
   readonly auth = new AuthModel();
-  /** Members that have raised the NOSPACE alarm: meanwhile nobody takes what makes the store grow. */
+  /** Members with a NOSPACE alarm. While there is one, requests that grow the store are refused. */
   readonly full = new Set<bigint>();
   readonly #versions = new Map<string, Version[]>();
   /** Every key there ever was, in byte order. */
   readonly #names: string[] = [];
   readonly #events: ModelEvent[][] = [[], []];
-  /** Of the transaction under way. */
+  /** The changes of the current transaction. */
   #changes: ModelEvent[] = [];
 
   /** What changed in a revision, in order. */
@@ -137,7 +137,7 @@ export class Model {
 
   // Reads ---------------------------------------------------------------------------------------
 
-  /** A range as a member answers it whose state is at `current`, `compacted` up to there. */
+  /** Answers a range as a member would at revision `current`, compacted up to `compacted`. */
   read(request: RangeRequest, current: number, compacted: number): RangeResponse | ModelError {
     if (request.revision > current) return "futureRev";
     const at = request.revision <= 0 ? current : request.revision;
@@ -145,7 +145,7 @@ export class Model {
     return this.#range(request, at, current);
   }
 
-  /** A transaction of ranges alone, as a member answers it without the log. */
+  /** Answers a read-only transaction, which does not go through the log. */
   readTxn(request: TxnRequest, current: number, compacted: number): TxnResponse | ModelError {
     const holds = request.compare.every((compare) => this.#holds(compare, current));
     const responses: ResponseOp[] = [];
@@ -212,7 +212,7 @@ export class Model {
     versions.push(version);
     if (before !== undefined) this.leases.get(before.lease)?.delete(version.key);
     if (!version.isDead) this.leases.get(version.lease)?.add(version.key);
-    // One revision may change a key twice; an event tells what was before both.
+    // A revision may change a key twice. Both events carry the version from before that revision.
     this.#changes.push({ at: version, before: this.at(version.key, this.revision) });
   }
 
@@ -250,7 +250,7 @@ export class Model {
     return makeDeleteRangeResponse({ header: header(this.#now), deleted: found.length, prevKvs });
   }
 
-  /** Which arms run, in the order the transactions are met: all of it on the state before. */
+  /** Chooses the branch of each nested transaction, depth first. All compares see the initial state. */
   #choose(request: TxnRequest): boolean[] {
     const holds = request.compare.every((compare) => this.#holds(compare, this.revision));
     const chosen = [holds];
@@ -353,7 +353,7 @@ export class Model {
     });
   }
 
-  /** Where a name stands or would stand. */
+  /** Returns the index of `name`, or its insertion point. */
   #placeOf(name: string): number {
     let low = 0;
     let high = this.#names.length;
@@ -369,7 +369,7 @@ export class Model {
 const header = (revision: number): ReturnType<typeof makeResponseHeader> =>
   makeResponseHeader({ revision });
 
-/** The KeyValue message of a version; of a dead one what a DELETE event carries. */
+/** Encodes a version as a KeyValue. A tombstone is encoded as in a DELETE event. */
 export function kvOf(version: Version, keysOnly = false): Uint8Array {
   const key = bytesFromLatin1(version.key);
   if (version.isDead) return encodeKeyValue(makeKeyValue({ key, modRevision: version.mod }));
@@ -385,7 +385,7 @@ export function kvOf(version: Version, keysOnly = false): Uint8Array {
   );
 }
 
-/** Whether either arm has a put, however deep. */
+/** Whether either branch contains a put, at any depth. */
 export const mayPut = ({ success, failure }: TxnRequest): boolean =>
   [...success, ...failure].some(
     ({ request }) =>

@@ -1,6 +1,6 @@
-// Knows everything: every member's applied entries in one order, what each of them answers by an
-// independent model, and when. So a whole history is checked in linear time, where a client that only
-// sees answers would have to search (docs/simulation.md).
+// The oracle sees the entries that every member applies, and computes each response with an
+// independent model. Knowing the order lets it check a history in linear time. A checker that saw
+// only responses would have to search (docs/simulation.md).
 import { equalBytes, hexOf, type Id64, zeroId } from "../../src/base/index.ts";
 import { EtcdError, errors } from "../../src/core/errors/index.ts";
 import {
@@ -36,33 +36,33 @@ import type { Call } from "./call.ts";
 
 type Expected = ModelResponse | ModelError;
 
-/** One entry of the one history. */
+/** An entry of the history that all members share. */
 interface HistoryEntry {
   readonly entry: Entry;
   readonly expected: Expected | undefined;
   readonly by: Asking;
-  /** The store after it. */
+  /** The store's revisions after this entry. */
   readonly revision: number;
   readonly compacted: number;
 }
 
-/** Who answers. */
+/** The member that responds. */
 export interface Answering {
   readonly name: string;
   readonly memberId: Id64;
   readonly clusterId: Id64;
   readonly term: number;
-  /** Of its state at the moment of the answer. */
+  /** The member's applied index when it responded. */
   readonly appliedIndex: number;
 }
 
 const nobody: Asking = { username: "", revision: 0 };
-/** Clocks run at most twice as fast as the world's, and the last bit of a rate is not exact. */
+/** Member clocks run at most twice as fast as simulated time. The rest is a margin for inexact rates. */
 const fastestClock = 2.05;
-/** For so long a leader may lag behind the end of a lease. */
+/** How long a leader may take to apply the end of a lease. */
 const earlierEndUs = 20_000_000;
 
-/** When a lease was first granted anywhere, or last renewed, and its seconds. */
+/** The time a lease was first granted on any member or last renewed, and its TTL in seconds. */
 interface Grant {
   atUs: number;
   readonly ttl: number;
@@ -78,7 +78,7 @@ const errorTexts: Readonly<Record<ModelError, string>> = {
   noSpace: errors.noSpace().message,
 };
 const modelErrors = new Set(Object.values(errorTexts));
-// A member whose own disk is full says so without asking the log.
+// A member with a full disk returns this error without going through the log.
 modelErrors.delete(errorTexts.noSpace);
 
 interface CheckedServer {
@@ -102,10 +102,10 @@ export class Oracle {
   readonly #indexOf = new Map<Id64, number>();
   answersChecked = 0;
   renewals = 0;
-  /** Revocations that clients asked for; all others are those of a leader's clock. */
+  /** The request ids of revocations by clients. All other revocations are expiries. */
   readonly askedRevokes = new Set<Id64>();
   readonly #grants = new Map<Id64, Grant>();
-  /** Ended leases, by the id that may since have been granted again. */
+  /** Ended leases by id. An id may have been granted again since. */
   readonly #ended = new Map<Id64, { readonly grant: Grant; readonly endedUs: number }[]>();
   readonly #nowUs: () => number;
 
@@ -127,7 +127,7 @@ export class Oracle {
     return this.#history[index]!.compacted;
   }
 
-  /** A member applied an entry: it is the first to do so, or did what the first did. */
+  /** Records an applied entry, or checks that it equals the one other members applied at that index. */
   applied(who: string, entry: Entry): void {
     const known = this.#history[entry.index]?.entry;
     if (known !== undefined) {
@@ -154,7 +154,7 @@ export class Oracle {
     this.#history.push({ entry, expected, by, revision, compacted });
   }
 
-  /** After everything applied was told: the member's store is where the model was. */
+  /** Checks a member's revisions against the model. Report all its applied entries first. */
   checkStore(who: string, index: number, { store, auth }: CheckedServer): void {
     const { revision, compacted } = this.#history[index]!;
     const users = this.model.auth.at(index);
@@ -188,7 +188,7 @@ export class Oracle {
     return request === undefined ? undefined : this.#runRequest(request, by);
   }
 
-  /** No leader's clock ends a lease before its time, however often leaders change. */
+  /** Checks that no lease expires early, however often the leader changes. */
   #checkExpiry(requestId: Id64, bytes: Uint8Array): void {
     const { ID } = decodeLeaseRevokeRequest(bytes);
     const grant = this.#grants.get(ID);
@@ -196,8 +196,8 @@ export class Oracle {
     const nowUs = this.#nowUs();
     const isOver = ({ atUs, ttl }: Grant): boolean => nowUs - atUs >= (ttl * 1e6) / fastestClock;
     const seconds = (nowUs - grant.atUs) / 1e6;
-    // A leader that has not yet applied the end of a lease, nor the next grant of its id, revokes by
-    // that id, in etcd too.
+    // A lagging leader may expire an earlier lease with the same id, and so revoke the new one.
+    // etcd does the same.
     const isOfEarlier = (this.#ended.get(ID) ?? []).some(
       (earlier) => nowUs - earlier.endedUs < earlierEndUs && isOver(earlier.grant),
     );
@@ -214,7 +214,7 @@ export class Oracle {
     const isFull = model.full.size > 0;
     const denied = (asked: Request): ModelError | undefined =>
       this.auth.refusalOf(model.auth.now, by, asked);
-    // Everything else changes no key; its effects are held against those of the other members.
+    // Other requests change no key. Their effects are compared between members.
     // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- see above
     switch (kind) {
       case "put": {
@@ -328,7 +328,7 @@ export class Oracle {
     return typeof value === "string" ? value : { kind: "txn", value };
   }
 
-  /** From when it was asked for a renewed lease has all its time again. */
+  /** A renewal restarts the full TTL, counted from the time of the request. */
   #renewed(call: Call, { bytes }: Reply): void {
     if (bytes === undefined) return;
     const { request, invokedUs } = call;
@@ -338,7 +338,7 @@ export class Oracle {
     if (TTL === 0 || grant === undefined) return;
     this.renewals++;
     hold(
-      // It may have been granted anew while the answer was on its way.
+      // The id may have been granted again while the response was in flight.
       TTL === grant.ttl || grant.atUs > invokedUs || !this.model.leases.has(ID),
       "answers are the model's",
       () => `${printed(request)} gives ${TTL} s instead of ${grant.ttl}`,
@@ -419,7 +419,7 @@ const expectedOf = (
   value: ModelResponse["value"] | ModelError,
 ): Expected => (typeof value === "string" ? value : ({ kind, value } as ModelResponse));
 
-/** Who proposed an entry, as it says. */
+/** Returns the caller's identity from the entry's header. */
 function askingOf({ type, data }: Entry): Asking {
   if (type !== EntryType.EntryNormal || data.length === 0) return nobody;
   const { header } = decodeInternalRaftRequest(data);

@@ -1,5 +1,5 @@
-// What raft promises, looked at after every event from outside all members: the invariants of its paper
-// and of the TLA+ models, and that nothing a member told another is forgotten by a crash.
+// Checks Raft's invariants across all members after every event. They come from the paper and the TLA+
+// models. In addition, a crash must not lose anything that a member has acknowledged to another.
 import { equalBytes, type Id64, id64Hex, zeroId } from "../../src/base/index.ts";
 import {
   type Entry,
@@ -13,13 +13,13 @@ import { stateOf } from "../../src/core/raft/raw-node.ts";
 import type { RaftState } from "../../src/core/raft/state.ts";
 import { hold } from "./violation.ts";
 
-/** One member in the eyes of the checks, whichever of its lives it is in. */
+/** The state that the checks track for one member, across restarts. */
 export interface RaftWitness {
   readonly name: string;
   readonly id: Id64;
   /** Terms of its log as seen last, by index. */
   terms: number[];
-  /** What its storage takes for durable; of the last life while it is down. */
+  /** The log that the member considers durable. It is kept while the member is down. */
   storage: MemoryStorage | undefined;
   raft: RaftState | undefined;
   term: number;
@@ -28,14 +28,14 @@ export interface RaftWitness {
   wasLeader: boolean;
   lastIndex: number;
   lastTerm: number;
-  /** Where its log begins: what is before it was cut off, or a snapshot stands for it. */
+  /** The first index of its log. Earlier entries were compacted or replaced by a snapshot. */
   firstIndex: number;
-  /** What others rely on: it has been in this term, and gave this vote in it. */
+  /** The term and vote it has sent to other members, which rely on them. */
   promisedTerm: number;
   promisedVote: Id64;
-  /** It knew entries up to here to be committed before a repair emptied its log. */
+  /** Its commit index before a repair emptied its log. */
   forgottenIndex: number;
-  /** As it was before the event: an entry may be committed under it and replace it at once. */
+  /** The voters before the event. One event can commit an entry under them and then replace them. */
   voters: JointConfig | undefined;
 }
 
@@ -47,7 +47,7 @@ interface KnownEntry {
 
 export class RaftChecks {
   readonly #witnesses: RaftWitness[] = [];
-  /** Who led a term. */
+  /** The leader of each term. */
   readonly #leaders = new Map<number, string>();
   /** Every entry ever seen, by index and term. */
   readonly #entries: Map<number, KnownEntry>[] = [];
@@ -94,7 +94,7 @@ export class RaftChecks {
     witness.storage = undefined;
   }
 
-  /** A member runs again, or for the first time. */
+  /** Checks a member's recovered state when it starts or restarts. */
   started(witness: RaftWitness, node: RawNode, storage: MemoryStorage): void {
     const raft = stateOf(node);
     const claimed = witness.storage;
@@ -120,19 +120,19 @@ export class RaftChecks {
     witness.voters = undefined;
     witness.committed = 0;
     witness.applied = 0;
-    // A snapshot that was taken in and never reached the disk is forgotten with its process.
+    // A received snapshot that never reached the disk is lost in the crash.
     witness.firstIndex = Math.min(witness.firstIndex, raft.log.firstIndex());
     this.#noteLog(witness, raft);
   }
 
-  /** A message leaves a member: what it answers must already be beyond loss. */
+  /** Checks an outgoing message: whatever it acknowledges must already be durable. */
   sends(witness: RaftWitness, message: Message): void {
     const { type, term, reject } = message;
     if (type === MessageType.MsgAppResp && !reject && message.index > 0) {
       const { storage, raft } = witness;
-      // One sync may carry what a leader of a later term put in the place of what is acknowledged to an
-      // earlier one. That leader was elected by others than this member, so the earlier one commits nothing
-      // by this answer: of its quorum somebody voted later and would have had to acknowledge first.
+      // Within one sync, a later leader's entries may replace those acknowledged here to an earlier leader.
+      // That is safe. The later leader was elected without this member's vote. So the earlier leader's quorum
+      // needs one of those voters, who would have had to acknowledge before voting.
       const isReplaced = raft !== undefined && term < raft.term;
       hold(
         isReplaced || (storage !== undefined && storage.lastIndex() >= message.index),
@@ -231,7 +231,7 @@ export class RaftChecks {
     );
   }
 
-  /** Takes notice of what changed at the end of a log. */
+  /** Records changes at the end of a member's log. */
   #noteLog(witness: RaftWitness, raft: RaftState, isAppendOnly = false): void {
     const { log } = raft;
     const last = log.lastIndex();
@@ -260,7 +260,7 @@ export class RaftChecks {
     witness.lastTerm = lastTerm;
   }
 
-  /** What a log no longer has must be committed: a snapshot stands for nothing else. */
+  /** Checks that entries dropped from the start of a log are committed. A snapshot may cover no others. */
   #noteBeginning(witness: RaftWitness, { log }: RaftState): void {
     const first = log.firstIndex();
     if (first <= witness.firstIndex) return;
@@ -311,7 +311,7 @@ export class RaftChecks {
     for (let index = known + 1; index <= committed; index++) {
       this.#committed.push({ term: raft.log.term(index)!, inTerm: raft.term });
     }
-    // The first entries of a cluster are committed by its configuration.
+    // Bootstrap entries are committed without a quorum.
     if (isFirst) return;
     this.#checkQuorum(witness, raft, committed);
     if (raft.role !== "leader") return;
@@ -323,7 +323,7 @@ export class RaftChecks {
     );
   }
 
-  /** What is committed is on the disks of a quorum. */
+  /** Checks that a committed entry is on the disks of a quorum. */
   #checkQuorum(witness: RaftWitness, raft: RaftState, index: number): void {
     if (raft.role !== "leader") return;
     const term = raft.log.term(index);
@@ -356,8 +356,8 @@ function checkTracker(witness: RaftWitness, raft: RaftState): void {
 }
 
 /**
- * Everything the last life took for durable is there, unless entries of a later term, not yet
- * acknowledged, have replaced it.
+ * Checks that every entry considered durable before the restart is still there, unless
+ * unacknowledged entries of a later term have replaced it.
  */
 function checkRecovered({ name }: RaftWitness, claimed: MemoryStorage, found: MemoryStorage): void {
   const last = claimed.lastIndex();

@@ -1,4 +1,4 @@
-// What happened: the last events for people, and one number over all of them for comparing runs.
+// The trace of a run: the latest events for debugging, and a hash of all events for comparing runs.
 import { hexOf, id64Hex } from "../../src/base/index.ts";
 import { decodeMessage } from "../../src/core/proto/index.ts";
 import { type Message, MessageType } from "../../src/core/raft/index.ts";
@@ -19,7 +19,7 @@ export class Trace {
   #count = 0;
   #low = 0x811c9dc5;
   #high = 0x01000193;
-  /** Told every line as it comes. */
+  /** Called with each new line. */
   listener: ((line: TraceLine) => void) | undefined;
 
   event({ atUs, owner, kind, detail }: SimEvent): void {

@@ -1,9 +1,9 @@
-// What the simulator reports: a promise that was broken, and which one.
+// The errors that the simulator throws: invariant violations and power losses.
 
 /** A broken invariant. Whatever throws it ends the run. */
 export class Violation extends Error {
   override readonly name = "Violation";
-  /** Which promise, as docs/simulation.md names them. */
+  /** The invariant's name in docs/simulation.md. */
   readonly invariant: string;
 
   constructor(invariant: string, detail: string, cause?: unknown) {
@@ -12,7 +12,7 @@ export class Violation extends Error {
   }
 }
 
-/** States a fact about the members; the detail is made only when it does not hold. */
+/** Asserts an invariant. `detail` is called only on failure. */
 export function hold(fact: boolean, invariant: string, detail: () => string): asserts fact {
   if (!fact) throw new Violation(invariant, detail());
 }

@@ -1,5 +1,5 @@
-// How soon watchers hear of things where nothing is broken: events at once (W14), and progress in time
-// on watches that asked for it and have nothing else to hear (W13).
+// Checks watch latency in a healthy cluster. Events must arrive promptly (W14), and idle watches
+// that asked for progress notifications must get them on time (W13).
 import type { Loop } from "../loop.ts";
 import { hold } from "./violation.ts";
 import type { WatchClient } from "../load/watch-client.ts";
@@ -7,7 +7,7 @@ import type { WatchClient } from "../load/watch-client.ts";
 /** What etcd's documents expect of a healthy cluster. */
 const promptMs = 10;
 const progressSlackMs = 500;
-/** A clock may still run at half its speed when everything else is well. */
+/** A clock may still run at half speed when no other fault is active. */
 const slowestClock = 2;
 
 interface Pace {
@@ -16,7 +16,7 @@ interface Pace {
   readonly heartbeatMs: number;
 }
 
-/** To be called now and then for a client whose member is well. */
+/** Call this periodically for a client whose member is healthy. */
 export function lookAtPromptness(
   watcher: WatchClient,
   wellSinceMs: number,
@@ -25,8 +25,8 @@ export function lookAtPromptness(
   const nowMs = loop.nowUs / 1000;
   if (!watcher.reads(nowMs)) return;
   const silent = watcher.silentSince(wellSinceMs);
-  // Between two notifications lie up to two intervals when something was sent in the first of them; an
-  // interval has up to a tenth more, and is over with the next turn.
+  // Notifications can be two intervals apart if an event was sent in the first. An interval has up
+  // to 10% jitter, and ends only at the member's next turn.
   const longestMs = slowestClock * (1.1 * Math.max(100, intervalMs) + heartbeatMs);
   const patienceMs = 2 * longestMs + progressSlackMs;
   hold(

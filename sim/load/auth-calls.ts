@@ -1,4 +1,4 @@
-// Calls about users and roles, and who makes a call, as server/rpc finds it out.
+// Makes auth calls, and identifies callers the way server/rpc does.
 import { bytesFromLatin1 } from "../../src/base/index.ts";
 import type { AuthInfo } from "../../src/core/auth/index.ts";
 import { checkLeaseWrite, checkTxnAuth } from "../../src/core/apply/index.ts";
@@ -27,7 +27,6 @@ import {
 import type { PlannedAuth } from "../plan.ts";
 import type { Request } from "./request.ts";
 
-/** A caller of a member. */
 export class Caller {
   readonly #server: EtcdMember;
   readonly #call: ServerCall;
@@ -38,7 +37,7 @@ export class Caller {
     this.#call = { metadata, peer: {} } as unknown as ServerCall;
   }
 
-  /** Undefined for nobody. @throws invalidAuthToken */
+  /** Undefined for an anonymous caller. @throws invalidAuthToken */
   get info(): AuthInfo | undefined {
     return identify({ server: this.#server }, this.#call);
   }

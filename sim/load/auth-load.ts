@@ -1,5 +1,5 @@
-// Runs with users and roles: an administrator who keeps changing who may do what, users who ask all the
-// while, most often just then, and everybody else's load with the administrator's rights.
+// The auth workload. An administrator keeps changing permissions while users send requests, mostly
+// around those changes. The other workloads run as the administrator.
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { CompareResult, PermissionType } from "../../src/core/proto/index.ts";
 import { passwordsOf } from "./logins.ts";
@@ -12,7 +12,7 @@ const admins = 2;
 const users = ["alice", "bob"] as const;
 const roles = ["reader", "writer", "tester"] as const;
 const keys = ["k00", "k01", "k02", "k03", "k05", "k08"] as const;
-/** Well-formed: what a range without keys needs is not modelled. */
+/** All are well-formed, because permissions for empty ranges are not modelled. */
 const ranges = [
   ["k00", ""],
   ["k01", ""],
@@ -24,20 +24,20 @@ const ranges = [
   ["\0", "\0"],
 ] as const;
 const accesses = [PermissionType.READ, PermissionType.WRITE, PermissionType.READWRITE] as const;
-/** Leases of users; nobody else's. */
+/** Lease ids from here on are reserved for this workload. */
 const firstLease = 500;
 
 const chance = (random: RandomSource, percent: number): boolean => random.below(100) < percent;
 const pick = <Item>(random: RandomSource, items: readonly Item[]): Item =>
   items[random.below(items.length)]!;
 
-/** How long a token lives in this run; undefined where nobody has to log in. */
+/** Returns the token TTL for this run, or undefined if the run has no auth. */
 export function planTokens(seed: number): number | undefined {
   const random = seededRandom(seedFor(seed, "tokens"));
   return chance(random, 30) ? pick(random, [300_000, 300_000, 4000]) : undefined;
 }
 
-/** Everybody else: mostly the administrator, now and then nobody. */
+/** Makes most operations of the other workloads run as root, and leaves a few anonymous. */
 export function withUsers(ops: readonly PlannedOp[], seed: number): PlannedOp[] {
   const random = seededRandom(seedFor(seed, "who"));
   return ops.map((op) => (chance(random, 3) ? op : { ...op, user: "root" }));
@@ -87,7 +87,7 @@ function beginning(): PlannedAuth[] {
   ];
 }
 
-/** On, off, and what must be there before it can be on. */
+/** Picks a request that enables, disables or queries auth, or sets up the root user that auth needs. */
 function oneSwitch(random: RandomSource): PlannedAuth {
   const dice = random.below(100);
   if (dice < 15) return { kind: "auth", method: "authDisable" };

@@ -1,5 +1,5 @@
-// A client's call, as the gRPC services make it of a request, without gRPC: the same checks, the same
-// doors of the member, the same bytes of the answer.
+// Performs a client's call as the gRPC services do, but without gRPC. It uses the same checks and
+// member methods, and produces the same response bytes.
 import { bytesFromLatin1 } from "../../src/base/index.ts";
 import { EtcdError } from "../../src/core/errors/index.ts";
 import {
@@ -193,7 +193,7 @@ export const isSerializable = ({ kind, value }: Request): boolean =>
   (kind === "range" && value.serializable) ||
   (kind === "txn" && isReadOnlyTxn(value) && isSerializableTxn(value));
 
-/** Makes the call, showing a token or none; `done` comes once, unless the member dies. */
+/** Makes the call with an optional token. `done` is called once, unless the member dies. */
 export function callMember(
   server: EtcdMember,
   request: Request,
@@ -269,7 +269,7 @@ function propose(
   }
 }
 
-/** At the member that is asked alone: who does not lead says so, and the client asks again. */
+/** Renews without forwarding. A member that is not the leader returns an error, and the client retries. */
 function renew(
   server: EtcdMember,
   { ID }: LeaseKeepAliveRequest,

@@ -1,5 +1,4 @@
-// The clients of a run: each does its planned actions one after another and tells the oracle what it
-// was answered.
+// The clients of a run. Each performs its planned actions in order and reports the responses to the oracle.
 import { zeroId } from "../../src/base/index.ts";
 import { decodeAuthenticateResponse } from "../../src/core/proto/index.ts";
 import type { Oracle } from "../judge/oracle.ts";
@@ -18,7 +17,7 @@ interface Client {
   /** The newest revision it has seen. */
   seen: number;
   readonly logins: Logins;
-  /** The call under way, and where. */
+  /** The call in flight, and the member it was sent to. */
   call: Call | undefined;
   member: SimMember | undefined;
 }
@@ -78,7 +77,7 @@ export class Clients {
     return this.#clients.filter((client) => client?.call !== undefined).length;
   }
 
-  /** Nobody begins anything any more. */
+  /** Stops clients from starting new calls. */
   stop(): void {
     this.#isOver = true;
   }
@@ -99,7 +98,7 @@ export class Clients {
     client.at++;
     const wanted = members.find(({ index }) => index === op.member);
     const member = wanted ?? members[op.member % members.length]!;
-    // The call reaches the member as an event of its own: a paused one takes it later.
+    // The call is a separate event, so that a paused member receives it later.
     this.#loop.after(200, member.process, "call", () => this.#call(client, op, member));
     client.member = member;
     client.call = undefined;
@@ -107,7 +106,7 @@ export class Clients {
     this.#watchdog(client, op, member, lives);
   }
 
-  /** A member that dies before it takes the call, or with it, answers nothing. */
+  /** Fails the call if the member dies before responding. */
   #watchdog(client: Client, op: PlannedOp, member: SimMember, lives: number): void {
     const look = (): void => {
       if (client.member !== member || client.ops[client.at - 1] !== op) return;
@@ -160,7 +159,7 @@ export class Clients {
     }
   }
 
-  /** Hands to the oracle what was answered by `member` in the event that just ended. */
+  /** Passes the responses from the member's last event to the oracle. */
   settle(member: SimMember): void {
     if (this.#completions.length === 0) return;
     const completions = this.#completions;
@@ -187,7 +186,7 @@ export class Clients {
     }
   }
 
-  /** Counts an answer; true for that to a login, behind which the call itself comes. */
+  /** Counts a response. Returns true after a login if the planned call should follow. */
   #take({ client, op, call, reply }: Completion): boolean {
     const { request, user } = call;
     const why = reply.error?.message;
@@ -206,7 +205,7 @@ export class Clients {
     return goesOn;
   }
 
-  /** A process died: what it was about to answer nobody heard. */
+  /** Drops the unsent responses of a process that died. */
   forget(): void {
     this.#completions = [];
   }

@@ -1,11 +1,11 @@
-// What clients do with leases when they use them as people do: a session holds keys and a lock, is kept
-// alive for a while from whatever member leads, and is then ended or left to its clock.
+// A realistic lease workload. A session holds keys and a lock, and renews its lease for a while.
+// Then it revokes the lease or lets it expire.
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { CompareResult } from "../../src/core/proto/index.ts";
 import { type PlannedAction, type PlannedOp, seedFor } from "../plan.ts";
 import type { LoadScope } from "./workload.ts";
 
-/** Their clients and leases are nobody else's. */
+/** These client and lease ids are reserved for this workload. */
 const firstClient = 40;
 const firstLease = 100;
 const clientsMax = 3;
@@ -26,7 +26,7 @@ export function planLeaseOps({ seed, members, healAtMs }: LoadScope): PlannedOp[
       const session = new Session(random, lease++, healAtMs);
       for (const { afterMs, action } of session.steps) {
         atMs += afterMs;
-        // A renewal is for the leader, whoever that is.
+        // Only the leader can renew, and any member may be the leader.
         const member = action.kind === "renew" ? random.below(members) : home;
         if (atMs < healAtMs) ops.push({ atMs, client: firstClient + client, member, action });
       }
@@ -53,7 +53,7 @@ class Session {
     this.#lease = lease;
     const ttl = pick(random, [1, 3, 6, 6, 4000]);
     this.#step(0, { kind: "grant", lease, ttl });
-    // Not in byte order: a revocation deletes in that order all the same.
+    // Keys are put in reverse order, to check that a revocation still deletes them in byte order.
     const keys = Array.from({ length: random.below(4) }, (_, at) => `s${9 - 2 * at}`);
     for (const key of keys) this.#put(key);
     const isLocking = random.below(100) < 60;
@@ -78,7 +78,7 @@ class Session {
     this.#step(20, { kind: "put", key, value: this.#value(), lease: this.#lease });
   }
 
-  /** Arms that touch a key in a nested transaction and again beside it: where that may be at all. */
+  /** Writes a key both inside and outside a nested transaction, where etcd allows that. */
   #rewrite(): void {
     const key = pick(this.#random, ["s9", "s7"]);
     const nested: PlannedAction = {
@@ -92,7 +92,7 @@ class Session {
     this.#step(20, { kind: "txn", compare: [], success, failure: [] });
   }
 
-  /** As clientv3's locks: made by who finds it missing, told to everyone else. */
+  /** Like a clientv3 lock: creates the key if it is missing, and reads it otherwise. */
   #lock(): void {
     const key = "lock";
     const isFree = { key, target: "create", result: CompareResult.EQUAL, number: 0 } as const;
@@ -104,7 +104,7 @@ class Session {
     });
   }
 
-  /** Given back only by who holds it. */
+  /** Deletes the lock only if this session holds it. */
   #unlock(): void {
     const key = "lock";
     const isOurs = {

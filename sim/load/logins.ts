@@ -1,20 +1,20 @@
-// Who a client is: it logs in when it must, as clientv3 does, and now and then shows a token it had before.
+// A client's tokens. It logs in on demand, as clientv3 does, and sometimes presents an old token.
 import type { PlannedOp } from "../plan.ts";
 
 interface Tokens {
   current: string | undefined;
   readonly old: string[];
-  /** Which of the user's two passwords it believes in. */
+  /** Which of the user's two passwords the client tries next. */
   password: number;
 }
 
-/** What a user's password may be; the administrator's never changes. */
+/** Returns a user's two possible passwords. The password of root never changes. */
 export const passwordsOf = (user: string): readonly [string, string] =>
   user === "root" ? ["secret", "secret"] : [`${user}1`, `${user}2`];
 
 export class Logins {
   readonly #users = new Map<string, Tokens>();
-  /** It was told that nobody logs in here. */
+  /** Set after a login fails because auth is not enabled. */
   #isOff = false;
 
   /** The password to log in with before this call; undefined when there is no need. */
@@ -41,7 +41,7 @@ export class Logins {
     return this.#isOff;
   }
 
-  /** A call failed: perhaps for want of a good token. */
+  /** Handles a failed call, which may have lacked a valid token. */
   failed({ user, isStale }: PlannedOp, why: string): void {
     if (user === undefined) return;
     this.#isOff &&= !why.includes("user name is empty");

@@ -1,5 +1,5 @@
-// A load that a foreign judge understands too: puts, reads, deletes and compare-and-swaps of single keys.
-// Every hundredth seed runs it, and its history goes to porcupine (test/sim/porcupine.test.ts).
+// A workload that porcupine can check: puts, reads, deletes and compare-and-swaps of single keys.
+// Every hundredth seed runs it (test/sim/porcupine.test.ts).
 import { seededRandom } from "../../src/base/index.ts";
 import { CompareResult } from "../../src/core/proto/index.ts";
 import { type Fault, type PlannedAction, type PlannedOp, seedFor } from "../plan.ts";
@@ -32,7 +32,7 @@ export function planRegisterOps(scope: LoadScope, faults: readonly Fault[]): Pla
   return [...ops, ...planBursts(scope, faults)].toSorted((a, b) => a.atMs - b.atMs);
 }
 
-/** Written where the key is as old as the client believes, else read. */
+/** Writes the key if it has the expected mod_revision, and reads it otherwise. */
 const swap = (key: string, value: string, ago: number): PlannedAction => ({
   kind: "txn",
   compare: [{ key, target: "mod", result: CompareResult.EQUAL, ago }],

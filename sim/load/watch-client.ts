@@ -12,18 +12,18 @@ import { hold } from "../judge/violation.ts";
 /** One watch as the client sees it, over all the streams that carried it. */
 interface Watch {
   readonly planned: PlannedWatcher;
-  /** On the present stream; -1 while there is none. */
+  /** The watch id on the current stream, or -1 if there is none. */
   id: number;
-  /** Everything matching below this was delivered, or never asked for. */
+  /** All requested events before this revision have been delivered. */
   next: number;
-  /** When it last heard anything, in milliseconds. */
+  /** The time of the last response. */
   heardMs: number;
-  /** Below this even progress may not be told: the revision asked for, in the future. */
+  /** The requested start revision, which may be in the future. No progress may be reported before it. */
   start: number;
   state: "waiting" | "open" | "cancelled" | "ended";
 }
 
-/** What came, kept until the oracle has heard of everything applied. */
+/** A response, buffered until the oracle has seen all applied entries. */
 type Received =
   | {
       readonly kind: "events";
@@ -40,7 +40,7 @@ export interface WatchedMember {
   readonly server: EtcdMember;
 }
 
-/** A client that begins to read again has to say so. */
+/** The time a stalled client needs to signal that it is reading again. */
 const drainMs = 10;
 const noBytes = new Uint8Array(0);
 
@@ -72,7 +72,7 @@ export class WatchClient {
     return this.#member?.index;
   }
 
-  /** Everything every open watch should have been given. */
+  /** Describes an open watch that is disconnected or missing events, if there is one. */
   get behind(): string | undefined {
     const open = this.#watches.filter(({ state }) => state === "open");
     const head = this.#member?.server.store.currentRevision ?? 0;
@@ -82,7 +82,7 @@ export class WatchClient {
     return late === undefined ? undefined : `${this.name} watch ${late.id} waits for ${late.next}`;
   }
 
-  /** What an open watch of a stream should have been given by now. */
+  /** Describes a connected watch that is missing events, if there is one. */
   get owed(): string | undefined {
     const head = this.#member?.server.store.currentRevision ?? 0;
     const late = this.#watches.find(
@@ -92,15 +92,15 @@ export class WatchClient {
     return late && `${this.name} watch ${late.id} at ${this.#member!.name} waits for ${late.next}`;
   }
 
-  /** Whether the client takes what comes. */
+  /** Whether the client is connected and not stalled. */
   reads(nowMs: number): boolean {
     return this.#stream !== undefined && nowMs >= this.#stalledUntilMs + drainMs;
   }
 
-  /** Since when, `fromMs` at the earliest, a watch that asked for progress has heard nothing. */
+  /** Returns since when a watch that wants progress has received nothing, but no earlier than `fromMs`. */
   silentSince(fromMs: number): number | undefined {
     const head = this.#member?.server.store.currentRevision ?? 0;
-    // One that has not reached its start has nothing to hear yet.
+    // A watch with a future start revision expects nothing yet.
     for (const watch of this.#watches) if (watch.start > head) watch.heardMs = this.#nowMs;
     const waiting = this.#watches.filter(
       ({ planned, state, id, start }) =>
@@ -128,7 +128,7 @@ export class WatchClient {
 
   #model: Model | undefined;
 
-  /** Opens a stream at this member and takes up every watch that was open. */
+  /** Opens a stream to this member and resumes every open watch. */
   connect(member: WatchedMember, nowMs: number): void {
     this.disconnect();
     this.#member = member;
@@ -143,7 +143,7 @@ export class WatchClient {
     this.#received = [];
   }
 
-  /** Begins what is to begin by now, and ends what is to end. */
+  /** Creates and cancels the watches that are due. */
   advance(nowMs: number): void {
     if (this.#stream === undefined) return;
     const head = this.#member!.server.store.currentRevision;
@@ -201,7 +201,7 @@ export class WatchClient {
     this.#stalledUntilMs = Math.max(this.#stalledUntilMs, untilMs);
   }
 
-  /** It reads again, if it may. */
+  /** Resumes reading if the stall is over. */
   drained(nowMs: number): void {
     this.#nowMs = nowMs;
     if (nowMs >= this.#stalledUntilMs) this.#stream?.drained();
@@ -242,7 +242,7 @@ export class WatchClient {
     };
   }
 
-  /** Checks what came; the model knows everything this member has applied. */
+  /** Checks the buffered responses. The model must contain everything this member has applied. */
   check(model: Model, compacted: number): void {
     this.#model = model;
     if (this.#received.length === 0) return;
@@ -278,7 +278,7 @@ export class WatchClient {
     hold(events.length > 0, "W3 reliable", () => `${about} is given no events`);
     let at = 0;
     let revision = watch.next;
-    // Exactly what matches, in order, whole revisions at a time.
+    // Expect exactly the matching events, in order and in whole revisions.
     for (; at < events.length; revision++) {
       hold(
         revision <= model.revision,
@@ -318,7 +318,7 @@ export class WatchClient {
       hold(given === undefined, "W9 prev_kv", () => `${about} has prev_kv unasked`);
       return;
     }
-    // Once the revision before is compacted it may be there or not.
+    // prev_kv is optional once the previous revision is compacted.
     if (given === undefined && at.mod - 1 < compacted) return;
     hold(
       given !== undefined && equalBytes(given, kvOf(before)),
@@ -347,7 +347,7 @@ export class WatchClient {
       `${this.name} watch ${watch.id} needs ${watch.next}, got ${revision}`;
     hold(watch.state === "open", "W10 one cancel by compaction", about);
     hold(revision <= compacted && watch.next < revision, "W10 compaction cancels", about);
-    // The client goes on where history is whole again, with a new watch.
+    // The client continues with a new watch at the compacted revision.
     watch.state = "ended";
     watch.id = -1;
     watch.next = revision;

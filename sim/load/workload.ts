@@ -41,7 +41,7 @@ function compact<Item extends object>(item: Item): Item {
   return item;
 }
 
-/** Things go wrong at these moments; in some runs clients press hardest just then. */
+/** In some runs, clients send bursts of requests when these faults begin. */
 const pressingFaults = [
   "pause leader",
   "isolate leader",
@@ -77,7 +77,7 @@ export function planBursts(
   return ops;
 }
 
-/** Their clients do nothing else. */
+/** These clients send only bursts. */
 const burstClients = 8;
 
 export function planOps(scope: LoadScope, faults: readonly Fault[]): PlannedOp[] {
@@ -153,7 +153,7 @@ function actionOf(mix: Mix, kind: PlannedAction["kind"], depth: number): Planned
   }
 }
 
-/** Some end within a run, by the leader's clock; most last longer than it. */
+/** Leases with a short TTL expire during a run. The others outlast it. */
 const planGrant = (lease: number): PlannedAction => ({
   kind: "grant",
   lease,
@@ -211,7 +211,7 @@ function planTxn(mix: Mix, depth: number): PlannedAction {
   };
 }
 
-/** Operations that do not write a key twice: puts go to keys of their own, deletes to the others. */
+/** Plans a transaction branch that writes no key twice. */
 function planArm(mix: Mix, depth: number): PlannedAction[] {
   const { random, keys } = mix;
   const free = [...keys];

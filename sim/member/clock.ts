@@ -1,11 +1,11 @@
-// One process's clock: it may run fast or slow, its wall time may be anywhere, and while the process
-// is paused it gets nothing; the monotonic time never goes back.
+// The clock of one process. It may run fast or slow and its wall time may jump, but its monotonic
+// time never goes back. No timer fires while the process is paused.
 import type { RandomSource } from "../../src/base/index.ts";
 import type { Cancel, Clock } from "../../src/io/host/index.ts";
 import type { Loop, Process } from "../loop.ts";
 
 const startWallMs = Date.UTC(2026, 0, 2, 3, 4, 5);
-/** A callback of `later` comes within this, as the next round of an event loop does. */
+/** The longest delay of a `later` callback. It models one iteration of the event loop. */
 const roundUs = 60;
 
 export class SimClock implements Clock {
@@ -31,7 +31,7 @@ export class SimClock implements Clock {
     this.#wallOffsetMs = options.wallOffsetMs;
   }
 
-  /** From now on a second of the world is `rate` seconds here. */
+  /** Makes this clock advance `rate` seconds per simulated second. */
   setRate(rate: number): void {
     this.#baseLocalMs = this.nowMs();
     this.#baseUs = this.#loop.nowUs;

@@ -1,5 +1,5 @@
-// Who may log in to a simulated member: etcd's simple tokens, and passwords whose hash is the password
-// with a word before it, made and compared later as bcrypt's are.
+// Credentials for a simulated member: etcd's simple tokens, and a fake password hash that only adds
+// a prefix. Hashing and comparing are asynchronous, as with bcrypt.
 import { bytesFromLatin1, equalBytes, type RandomSource } from "../../src/base/index.ts";
 import { SimpleTokens } from "../../src/core/auth/index.ts";
 import type { Clock } from "../../src/io/host/index.ts";
@@ -10,7 +10,7 @@ export const hashedPassword = (password: string): Uint8Array =>
 
 const hashMsMax = 60;
 
-/** `keeping` makes what runs later count as asked by who asks now. */
+/** `keeping` wraps a callback so that its proposals are attributed to the current caller. */
 export function simCredentials(parts: {
   readonly clock: Clock;
   readonly random: RandomSource;

@@ -1,5 +1,5 @@
-// A member's database file through one life: opened, replaced by one that came with a snapshot, and put
-// in place at a start when a crash came before that; as server/embed does it, on the simulated disk.
+// Manages a member's database file on the simulated disk, as server/embed does. It opens the file,
+// replaces it with a received snapshot, and finishes an interrupted replacement at startup.
 import { ClusterRecords } from "../../src/core/apply/index.ts";
 import { FileBackend } from "../../src/io/backend/index.ts";
 import { type Clock, writeWholeFile } from "../../src/io/host/index.ts";
@@ -31,7 +31,7 @@ export class SimDatabase {
   constructor(options: SimDatabaseOptions) {
     const { disk, path } = options;
     this.#options = options;
-    // A file that exists but is empty is as good as none, as in server/embed.
+    // An empty file counts as a missing one, as in server/embed.
     if (disk.stat(path) === undefined) writeWholeFile(disk, path, new Uint8Array(0));
     this.#file = this.#open();
   }
@@ -61,7 +61,7 @@ export class SimDatabase {
     this.#file.setBeforeCommit(hook);
   }
 
-  /** At a start: the log may begin behind what the database holds. Returns where that stands. */
+  /** At startup, installs the snapshot if the log starts past the database. Returns the consistent index. */
   recover(logBegins: number): number {
     try {
       if (logBegins > this.consistentIndex) this.install(logBegins);

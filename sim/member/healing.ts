@@ -1,4 +1,4 @@
-// The repairs of one simulated member, through all its lives. server/embed does the same for a real one.
+// Repairs one simulated member across restarts. server/embed does the same for a real one.
 import type { Id64 } from "../../src/base/index.ts";
 import { existsOn, type Synced } from "../../src/io/host/index.ts";
 import type { RaftPort } from "../../src/io/rafthttp/index.ts";
@@ -23,9 +23,9 @@ export interface HealingLife {
 
 export class SimHealing {
   healer: Healer | undefined;
-  /** Takes the messages while the member waits for a sound quorum. */
+  /** Receives raft messages while the member waits for a healthy quorum. */
   inquiry: RaftPort | undefined;
-  /** The life in which a fault last changed a file; undefined while none has. */
+  /** The value of `SimMember.lives` when a fault last damaged a file, if one has. */
   harmedInLife: number | undefined;
   /** A crash that is planned for the next repair. */
   interruption: (Interruption & { readonly crash: () => void }) | undefined;
@@ -64,7 +64,7 @@ export class SimHealing {
     this.healer.prepare(() => link, done);
   }
 
-  /** Whether the error is damage that the next life repairs. */
+  /** Whether the error is damage that the next start repairs. */
   diagnose(error: unknown): boolean {
     this.#found = this.healer?.diagnose(error);
     if (this.#found === undefined) return false;
@@ -82,7 +82,7 @@ export class SimHealing {
     return this.#isRefilling;
   }
 
-  /** The member serves. True when that ends a repair. */
+  /** Called when the member is ready. Returns true if that completes a repair. */
   ready(): boolean {
     if (!this.#isRefilling) return false;
     this.#isRefilling = false;

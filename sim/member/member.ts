@@ -1,5 +1,5 @@
-// One member of the simulated cluster through all its lives: its disk stays, and every start puts the
-// real server on it again. This is the second place, beside server/embed, where the parts are made.
+// One member of the simulated cluster. Its disk persists, and each start (a "life") runs the real
+// server on it. This file assembles the server's parts, as server/embed does in production.
 import { createHash } from "node:crypto";
 import { type Id64, type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { encodeMetadata, makeMetadata } from "../../src/core/proto/index.ts";
@@ -40,7 +40,7 @@ import { type DatabaseCarrier, Reception, SimTransport } from "../network/transp
 import type { Trace } from "../judge/trace.ts";
 import { PowerLoss, Violation } from "../judge/violation.ts";
 
-/** Some writes of the log are over when a call returns, others are not. */
+/** Low enough that some WAL writes are synchronous and others run in the background. */
 const largeWriteBytes = 1024;
 const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
 
@@ -49,11 +49,11 @@ export interface MemberScope {
   readonly loop: Loop;
   readonly trace?: Trace;
   readonly checks: RaftChecks;
-  /** Needed unless members talk by bytes. */
+  /** Required unless the plan uses byte streams. */
   readonly carrier?: DatabaseCarrier;
-  /** Where members talk by bytes. */
+  /** Creates the real transport if the plan uses byte streams. */
   readonly connect?: ((place: TransportPlace) => PeerTransport) | undefined;
-  /** The log is about to forget entries: what was applied of them is to be told first. */
+  /** Called before the log drops entries, so that the applied ones can be reported to the oracle. */
   readonly beforeCut: (member: SimMember) => void;
   /** The member with this id, if it runs and `from` can reach it. */
   readonly reach?: (from: SimMember, id: Id64) => EtcdMember | undefined;
@@ -81,7 +81,7 @@ export class SimMember implements Endpoint {
   server: EtcdMember | undefined;
   booted: Booted | undefined;
   clock: SimClock | undefined;
-  /** Of the present life: entries the oracle has been told of. */
+  /** The last index reported to the oracle since the member started. */
   toldIndex = 0;
   lives = 0;
   crashes = 0;
@@ -90,15 +90,15 @@ export class SimMember implements Endpoint {
   #crashAt = Infinity;
   #onCrash: (() => void) | undefined;
   #nextError: { operation: DiskOperation; fault: DiskFault } | undefined;
-  /** An injected error has been met: the member may stop. */
+  /** An injected disk error has occurred, so the member is allowed to stop. */
   hasFailedDisk = false;
   /**
-   * A sync failed and its pages count as clean: reads see what is nowhere on disk. Only a machine that
-   * starts anew tells the truth again, so such a member's next end is a power loss.
+   * A failed sync marked dirty pages clean, so reads return data that is not on disk. Only a reboot
+   * clears the page cache, so this member's next crash is a power loss.
    */
   #hasLostPages = false;
   slowSyncUs = 0;
-  /** Hears the ids of requests that are proposed now. */
+  /** Called with the id of each request proposed while it is set. */
   asking: ((requestId: Id64) => void) | undefined;
   #isCalm = false;
 
@@ -125,18 +125,18 @@ export class SimMember implements Endpoint {
   }
 
   /**
-   * Whether clients are served: as in server/embed, only once the member has heard of its own entry
-   * through the log in this life.
+   * Whether the member serves clients. As in server/embed, it must first apply the entry that it
+   * publishes at each start.
    */
   isReady = false;
 
-  /** The entry its state stands at: what it has applied, or found on its disk. */
+  /** The index that its state reflects, whether applied or restored from disk. */
   get stateIndex(): number {
     return Math.max(this.server?.member.appliedIndex ?? 0, this.#restoredIndex);
   }
   #restoredIndex = 0;
   #snapshotter: Snapshotter | undefined;
-  /** Databases installed in all lives. */
+  /** The number of snapshots installed, across restarts. */
   installs = 0;
   defragments = 0;
 
@@ -157,9 +157,9 @@ export class SimMember implements Endpoint {
     (this.server?.peers ?? this.healing.inquiry)?.process(message, () => {});
   }
 
-  // Lives ---------------------------------------------------------------------------------------
+  // Start and stop ------------------------------------------------------------------------------
 
-  /** Starts the process. "dead": the power failed meanwhile; "failed": its disk would not do. */
+  /** Starts the process. Returns "dead" after a power loss during startup, "failed" after a disk error. */
   start(): "running" | "dead" | "failed" {
     const { plan, loop } = this.#scope;
     this.lives++;
@@ -213,7 +213,7 @@ export class SimMember implements Endpoint {
     const { checks, stopped } = this.#scope;
     const { healer } = this.healing;
     const database = this.#openDatabase(process, clock);
-    // A call that swallows errors may go on without power.
+    // A call that swallows errors may return normally after a power loss.
     if (process.isDead) return;
     healer?.checkLogExists();
     const found = this.#boot(clock, database);
@@ -243,12 +243,12 @@ export class SimMember implements Endpoint {
     drainSoon(process);
   }
 
-  /** A database begins to come. */
+  /** Starts receiving a database snapshot. */
   receiveSnapshot(message: Message): Reception {
     return new Reception(message, this.#snapshotter!, this.server!.peers!);
   }
 
-  /** Entries that nobody was told of may be forgotten in the event that applied them. */
+  /** One event can apply entries and compact them away, so the oracle must see them first. */
   #tellBeforeCuts(storage: MemoryStorage): void {
     const { beforeCut } = this.#scope;
     const compact = storage.compact.bind(storage);
@@ -277,7 +277,7 @@ export class SimMember implements Endpoint {
       sha1,
       walDirectory,
       ...clusterNames(plan.members, this.index),
-      // Who joined never founds the cluster anew, however early its first life ended.
+      // A member that joined never bootstraps a new cluster, however early it first crashed.
       initialClusterState: this.#joining.kind === "learner" ? "existing" : "new",
       unsafeNoFsync: false,
       syncing: "background",
@@ -306,7 +306,7 @@ export class SimMember implements Endpoint {
     return { id, clusterId, wal, storage, peers: [], snapshotIndex: 0 };
   }
 
-  /** The state, in memory or in etcd's database file on the simulated disk. */
+  /** Opens the database file on the simulated disk. Returns undefined for the memory backend. */
   #openDatabase(process: Process, clock: SimClock): SimDatabase | undefined {
     this.#snapshotter = undefined;
     if (this.#scope.plan.cluster.backend === "memory") return undefined;
@@ -394,7 +394,7 @@ export class SimMember implements Endpoint {
     });
   }
 
-  /** Ends the process. With `power` its disk forgets what no sync covered, as chance has it. */
+  /** Kills the process. With `power`, the disk also loses a random part of its unsynced changes. */
   kill({ power }: { power: boolean }): void {
     if (this.process === undefined) return;
     this.crashes++;
@@ -428,7 +428,7 @@ export class SimMember implements Endpoint {
     this.#nextError = { operation, fault };
   }
 
-  /** From now on it is quick and whole. */
+  /** Ends all disk faults and slowdowns. */
   calmDisk(): void {
     this.#isCalm = true;
     this.#crashAt = Infinity;
@@ -468,6 +468,6 @@ export class SimMember implements Endpoint {
   }
 }
 
-/** The ids of a founder and of its cluster. */
+/** Returns the ids of an initial member and of its cluster. */
 export const founderOf = (members: number, index: number): ReturnType<typeof initialMembers> =>
   initialMembers(clusterNames(members, index), sha1);

@@ -49,7 +49,7 @@ export const healingPlace = ({ cluster }: Plan, host: Host): HealingPlace => ({
   forceNewCluster: false,
 });
 
-/** What every founder is started with. */
+/** Returns the cluster settings of an initial member. */
 export function clusterNames(
   members: number,
   index: number,

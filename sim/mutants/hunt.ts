@@ -1,4 +1,4 @@
-// Lets every mutant loose, each in a process of its own, and writes down how long it lived.
+// Runs each mutant in its own process and reports how many seeds it took to catch it.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import type { Mutant } from "./mutant.ts";
@@ -8,9 +8,9 @@ import { planFrom } from "../swarm.ts";
 
 export interface HuntResult {
   readonly mutant: Mutant;
-  /** Seeds run until it was caught, or undefined when it lives. */
+  /** The number of seeds run until it was caught, or undefined if it survived. */
   readonly seeds: number | undefined;
-  /** The promise it broke. */
+  /** The invariant that it violated. */
   readonly invariant: string;
   readonly members: number | undefined;
 }

@@ -6,9 +6,9 @@ export interface Mutant {
   readonly file: string;
   readonly snippet: string;
   readonly instead: string;
-  /** Who kills it: whole clusters, those over byte streams or with damage, or power losses under the log. */
+  /** The suite that catches it: plain seeds, seeds with byte streams or damage, or WAL power losses. */
   readonly net: "seeds" | "byte streams" | "damage" | "crash suite";
-  /** The cluster it can show itself in, where not every size will do. */
+  /** The cluster size needed to expose it, if the size matters. */
   readonly members?: number;
 }
 
@@ -20,7 +20,7 @@ export type MutantRow = readonly [
   instead: string,
 ];
 
-/** The bugs that these rows tell; their files are named from the folder on. */
+/** Turns table rows into mutants. File paths are relative to `folder`. */
 export const mutantsOf = (
   net: Mutant["net"],
   rows: readonly MutantRow[],

@@ -1,4 +1,4 @@
-// Planted bugs in who may do what.
+// Planted bugs in authentication and permissions.
 import { type Mutant, mutantsOf } from "./mutant.ts";
 
 export const authMutants: readonly Mutant[] = mutantsOf("seeds", [

@@ -1,4 +1,4 @@
-// Planted bugs in what watchers go through and in the life of a lease.
+// Planted bugs in watches and leases.
 import { type Mutant, type MutantRow, mutantsOf } from "./mutant.ts";
 
 type Change = readonly [name: string, about: string, snippet: string, instead: string];

@@ -1,6 +1,6 @@
 import { type Mutant, mutantsOf } from "./mutant.ts";
 
-/** Bugs between the members: in the transport, which runs where plans have bytes. */
+/** Bugs in the peer transport, which runs only in plans with byte streams. */
 export const rafthttpMutants: readonly Mutant[] = mutantsOf(
   "byte streams",
   [

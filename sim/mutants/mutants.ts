@@ -1,5 +1,5 @@
-// Planted bugs, to see whether the nets catch them: each replaces one snippet of one source file.
-// `npm run sim -- --hunt all` tells how long each lives.
+// Planted bugs that test the simulator's checks. Each replaces one snippet of one source file.
+// `npm run sim -- --hunt all` reports how many seeds each survives.
 import type { Mutant } from "./mutant.ts";
 import { authMutants } from "./mutants-auth.ts";
 import { healingMutants } from "./mutants-healing.ts";

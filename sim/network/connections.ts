@@ -1,28 +1,27 @@
-// Who is connected to whom, as far as members can tell. Messages go over the network whatever stands
-// here; this is what the kernel says at once: a connection was reset, or the process at its other end
-// is gone (RaftPort.connectionLost), and whether it could be made anew since.
+// Tracks the connection state that members can observe. It does not affect message delivery. It models what
+// the kernel reports: a reset or a dead peer process (RaftPort.connectionLost), and a later reconnect.
 import type { Loop, Process } from "../loop.ts";
 
-/** As often as rafthttp dials. */
+/** The redial interval of rafthttp. */
 const dialUs = 100_000;
 const noticeUs = 200;
 
 export interface ConnectionScope {
-  /** Where members talk by bytes their connections are the real transport's. */
+  /** With byte streams, the real transport tracks connections instead. */
   readonly isByBytes: boolean;
   readonly loop: Loop;
   readonly places: number;
   readonly isBlocked: (from: number, to: number) => boolean;
   /** Undefined while nothing runs there. */
   readonly processAt: (place: number) => Process | undefined;
-  /** The member at one place hears that its connection to the other was reset. */
+  /** Notifies member `at` that its connection to `other` was reset. */
   readonly lost: (at: number, other: number) => void;
 }
 
 export class Connections {
   readonly #scope: ConnectionScope;
   readonly #broken = new Set<number>();
-  /** Ends that heard of a connection's end. */
+  /** The number of lost-connection notices delivered. */
   notices = 0;
 
   constructor(scope: ConnectionScope) {
@@ -33,7 +32,7 @@ export class Connections {
     return !this.#broken.has(this.#pair(a, b));
   }
 
-  /** Both ends hear of it, unless a partition keeps it from them. */
+  /** Resets a connection and notifies both ends, unless a partition blocks the notice. */
   reset(a: number, b: number): void {
     if (a === b || this.#scope.isByBytes) return;
     this.#notice(a, b);
@@ -44,7 +43,7 @@ export class Connections {
     this.#dial(a, b);
   }
 
-  /** The kernel shuts what a process leaves open. A machine without power says nothing. */
+  /** The kernel closes the connections of a dead process. A power loss closes none. */
   processEnded(place: number): void {
     for (let other = 0; other < this.#scope.places; other++) {
       if (this.#scope.processAt(other) !== undefined) this.reset(place, other);

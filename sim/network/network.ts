@@ -1,39 +1,39 @@
-// Messages between members: encoded when they are sent and decoded when they arrive. Each ordered pair
-// of members has two streams, as rafthttp has, and each keeps its order; what a reset loses is the end
-// of a stream, and what goes beside the streams may arrive whenever it likes.
+// A message-level network that encodes messages on sending and decodes them on arrival. As in
+// rafthttp, each ordered pair of members has two FIFO streams. A reset loses the tail of a stream.
+// Messages sent outside the streams may arrive in any order.
 import type { RandomSource } from "../../src/base/index.ts";
 import { decodeMessage, encodeMessage } from "../../src/core/proto/index.ts";
 import { type Message, MessageType } from "../../src/core/raft/index.ts";
 import type { Loop, Process } from "../loop.ts";
 import type { NetworkPlan } from "../plan.ts";
 
-/** Where messages go. */
+/** A receiver of messages. */
 export interface Endpoint {
   /** Undefined while it is down. */
   readonly process: Process | undefined;
   receive(message: Message): void;
 }
 
-/** As many as rafthttp keeps for one stream. */
+/** The queue length of a rafthttp stream. */
 const queueMax = 4096;
 const parts = 1_000_000;
-/** A refused connection is known soon, one that says nothing after a while. */
+/** A refused connection fails quickly. A silent one fails after a timeout. */
 const carryLostUs = 50_000;
 const carryPatienceUs = 5_000_000;
 
 interface Stream {
   lastArrivalUs: number;
-  /** Messages given to it, and those of them that are still on their way. */
+  /** The number of messages sent, and of those still in flight. */
   sent: number;
   waiting: number;
-  /** Those with a higher number that were sent before the last reset are lost. */
+  /** Messages numbered above `survivors`, up to `resetAt`, were lost in the last reset. */
   survivors: number;
   resetAt: number;
 }
 
 interface Link {
   readonly streams: readonly [Stream, Stream];
-  /** How many partitions stand in the way. */
+  /** The number of partitions that block this link. */
   blocked: number;
   extraDelayUs: number;
 }
@@ -62,7 +62,7 @@ export class Network {
     this.#links = endpoints.map(() => endpoints.map(newLink));
   }
 
-  /** From now on nothing is lost and nothing stands in the way; connections are made anew. */
+  /** Ends all loss and partitions, and re-establishes the connections. */
   calm(): void {
     this.#isCalm = true;
     for (const link of this.#links.flat()) {
@@ -93,7 +93,7 @@ export class Network {
     this.#links[from]![to]!.extraDelayUs = extraDelayUs;
   }
 
-  /** The connection breaks: of what is on its way only the beginning still arrives. */
+  /** Breaks the connection. Only a random prefix of the messages in flight arrives. */
   reset(from: number, to: number): void {
     for (const stream of this.#links[from]![to]!.streams) {
       stream.survivors = stream.sent - this.#random.below(stream.waiting + 1);
@@ -102,7 +102,7 @@ export class Network {
     }
   }
 
-  /** A host's process is gone, or all of it. Messages notice when they arrive. */
+  /** Does nothing here, because each message checks on arrival whether its receiver is alive. */
   hostDied(_name: string, _isPowerLoss: boolean): void {}
 
   send(from: number, to: number, message: Message): void {
@@ -121,15 +121,15 @@ export class Network {
       stream.lastArrivalUs = atUs;
     }
     this.#deliverAt(atUs, from, to, stream, number, bytes);
-    // A forwarded proposal is not a question that may be asked twice, and no transport doubles it.
+    // Forwarded proposals are not idempotent, and no real transport duplicates them.
     if (message.type === MessageType.MsgProp || !this.#happens(this.#plan.duplicatePpm)) return;
     this.counts.duplicated++;
     this.#deliverAt(atUs + 1 + this.#delayUs() * 4, from, to, stream, number, bytes);
   }
 
   /**
-   * A piece of a database, on a connection of its own: it arrives once, or `lost` is called at the
-   * sender, late where nobody says that the other end is gone.
+   * Sends a snapshot chunk on its own connection. It arrives once, or `lost` is called at the
+   * sender. If the receiver vanished silently, `lost` is called only after a timeout.
    */
   carry(
     link: { from: number; to: number; sender: Process },

@@ -1,5 +1,5 @@
-// A member's transport over the simulated network: messages as they are, and a database in pieces that
-// come one after another, or not at all.
+// A member's transport over the message-level network. It sends messages whole, and database
+// snapshots as a sequence of chunks.
 import { decodeMessage, encodeMessage } from "../../src/core/proto/index.ts";
 import { type Message, snapshotIndex } from "../../src/core/raft/index.ts";
 import type { OutgoingSnapshot, RaftPort } from "../../src/io/rafthttp/index.ts";
@@ -10,7 +10,7 @@ import type { Process } from "../loop.ts";
 import type { RaftWitness } from "../judge/raft-checks.ts";
 
 const pieceBytes = 16 * 1024;
-/** For the answer to one piece. */
+/** How long a sender waits for a chunk to be acknowledged. */
 const patienceMs = 10_000;
 
 /** A member, as its transport sees it. */
@@ -26,7 +26,7 @@ export interface LinkedMember {
 
 /** What carries databases from one member to another. */
 export interface DatabaseCarrier {
-  /** Something goes over the link; exactly one of the two is called, unless the sender dies first. */
+  /** Sends over the link. Calls either `arrived` or `lost`, unless the sender dies first. */
   carry(
     link: { readonly from: LinkedMember; readonly to: LinkedMember },
     arrived: (receiver: LinkedMember) => void,
@@ -53,7 +53,7 @@ export class SimTransport implements PeerTransport {
     if (!this.#isStopped) this.#carrier.sends(this.#member, messages);
   }
 
-  /** As rafthttp's snapshot sender: on a connection of its own, and raft hears how it went. */
+  /** Sends a snapshot on its own connection and reports the result to raft, as rafthttp does. */
   sendSnapshot(snapshot: OutgoingSnapshot): void {
     const member = this.#member;
     const { process } = member;
@@ -92,13 +92,13 @@ class Sending {
   readonly #carrier: DatabaseCarrier;
   readonly #snapshot: OutgoingSnapshot;
   readonly #over: (error: Error | undefined) => void;
-  /** Of the sender: with it everything it was about to send is gone. */
+  /** The sender's process. The transfer ends when it dies. */
   readonly #process: Process | undefined;
   #position = 0;
   #asked = -1;
   #isOver = false;
   #reception: Reception | undefined;
-  /** The life of the receiver that takes it in: another one knows nothing of it. */
+  /** The receiver's start count when the transfer began. A restart loses the transfer. */
   #lives = 0;
 
   constructor(
@@ -117,7 +117,7 @@ class Sending {
 
   next(): void {
     const begun = this.#position;
-    // Whoever takes a piece may die before it answers.
+    // The receiver may die before it acknowledges the chunk.
     this.#from.clock?.after(patienceMs, () => {
       if (this.#asked === begun) this.#broken();
     });

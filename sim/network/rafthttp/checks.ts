@@ -1,5 +1,5 @@
-// What io/rafthttp promises, held against what it does: a message that comes was sent, no more often
-// than it was sent, and raft hears of everything that may be lost.
+// Checks the guarantees of io/rafthttp. No message is invented or duplicated, and every possible
+// loss is reported to raft.
 import { id64Hex } from "../../../src/base/index.ts";
 import { encodeMessage } from "../../../src/core/proto/index.ts";
 import type { Message } from "../../../src/core/raft/index.ts";
@@ -7,7 +7,7 @@ import { messageText } from "../../judge/trace.ts";
 import { hold } from "../../judge/violation.ts";
 
 export class ByteChecks {
-  /** By pair and content: sent and not yet delivered. */
+  /** Counts undelivered messages by sender, receiver and content. */
   readonly #underWay = new Map<string, number>();
 
   sends(message: Message): void {
@@ -32,12 +32,12 @@ export class ByteChecks {
   }
 }
 
-/** Of one process: what its transport told raft, counted. */
+/** Counts the reports from one process's transport to raft. */
 export class Reports {
   unreachable = 0;
   snapshots = 0;
 
-  /** While this runs the transport learns that what goes to `path` is lost, and must say so. */
+  /** `run` tells the transport that a request to `path` failed. Checks that it reports this to raft. */
   during(path: string, run: () => void): void {
     const { unreachable, snapshots } = this;
     run();
@@ -51,7 +51,7 @@ export class Reports {
   }
 }
 
-/** Two hashes of its bytes and their number; what is alike in these is alike. */
+/** Identifies a message by its encoded length and two hashes. */
 function keyOf(message: Message): string {
   let low = 0x811c9dc5;
   let high = 0x01000193;

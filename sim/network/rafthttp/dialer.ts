@@ -1,5 +1,5 @@
-// The calls of one simulated member to others: what `PeerClient` is over Node's sockets, over the
-// simulator's. It keeps connections, asks again and fails as that one does.
+// The counterpart of `PeerClient` for simulated sockets. It pools connections, retries and fails in
+// the same way.
 import type { Cancel } from "../../../src/io/host/index.ts";
 // The folder's index needs Node's sockets, and the playground runs this file in a browser.
 import { isAskedAgain } from "../../../src/io/http/ask-again.ts";
@@ -124,7 +124,7 @@ class ClientConnection {
     return this.#end.write(bytes);
   }
 
-  /** The call's owner has gone: nothing is told. */
+  /** Closes the connection without notifying the caller, which is gone. */
   abandon(): void {
     this.#call = undefined;
     this.destroy(new Error("abandoned"));
@@ -140,7 +140,7 @@ class ClientConnection {
     network.loop.after(0, process, "call fails", () => call.broke(error, !this.#isHeard));
   }
 
-  /** The other side closed it, as Node tells of that. */
+  /** Reports a close by the peer with the error that Node would give. */
   #broke(words: string): void {
     this.#gone();
     this.#end.destroy();
@@ -158,7 +158,7 @@ class ClientConnection {
   #answered(): void {
     const call = this.#call;
     this.#call = undefined;
-    // An answer before the body was sent leaves a connection that nobody can use.
+    // A connection cannot be reused if the response came before the request body was sent.
     if (call?.isPooled !== true || this.#closesAfter || !call.isWhole) {
       this.#gone();
       this.#end.destroy();
@@ -206,7 +206,7 @@ class SimPeerCall implements PeerCall {
     this.#connection.abandon();
   }
 
-  // What its connection says --------------------------------------------------------------------
+  // Connection events ---------------------------------------------------------------------------
 
   head(head: PeerAnswerHead): void {
     if (!this.#isOver) this.events.onHead(head);

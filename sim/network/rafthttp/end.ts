@@ -1,5 +1,5 @@
-// One end of a simulated TCP connection. Bytes arrive in order or not at all; what is cut off, and
-// whether the other end hears of it, is the network's doing.
+// One end of a simulated TCP connection. Bytes arrive in order or not at all. The network decides
+// which bytes are lost and whether the other end notices.
 import type { RandomSource } from "../../../src/base/index.ts";
 import type { Loop, Process } from "../../loop.ts";
 import type { BytesPlan } from "../../plan.ts";
@@ -20,7 +20,7 @@ interface Medium {
   tidy(end: ByteEnd): void;
 }
 
-/** Called in the end's own process. Nothing follows `onClosed`, or `destroy`. */
+/** These run in the end's own process. None is called after `onClosed` or `destroy`. */
 export interface EndEvents {
   /** The bytes belong to the receiver. */
   onBytes(bytes: Uint8Array): void;
@@ -34,29 +34,29 @@ export interface EndEvents {
 interface Segment {
   readonly bytes: Uint8Array | undefined;
   readonly kind: "bytes" | "fin" | "rst";
-  /** When it arrives, unless something stands in the way. */
+  /** The arrival time, unless the link is blocked. */
   readonly readyUs: number;
 }
 
 const segmentBytesMax = 64 * 1024;
-/** Of what is lost, first and last. */
+/** The initial and the maximum retransmission timeout. */
 const resendUsMin = 200_000;
 const resendUsMax = 1_600_000;
 
 const sizeOf = (segment: Segment): number => segment.bytes?.length ?? 0;
 
 export class ByteEnd {
-  /** Where it stands in the network. */
+  /** The index of its host in the network. */
   readonly place: number;
   readonly #network: Medium;
   readonly #process: Process;
   #events: EndEvents | undefined;
   #peer: ByteEnd | undefined;
-  /** Nobody here listens or writes any more. */
+  /** This end no longer reads or writes. */
   isClosed = false;
-  /** Of the end that dialled. */
+  /** Called only on the end that dialled. */
   onConnected: () => void = () => {};
-  // What goes.
+  // Sending state.
   #isConnected = false;
   #pending: Uint8Array[] = [];
   #pendingBytes = 0;
@@ -65,13 +65,13 @@ export class ByteEnd {
   #isFinSent = false;
   #isLeaving = false;
   #awaitsDrain = false;
-  /** Sent and not yet read over there, as far as is known. */
+  /** Bytes sent but not yet acknowledged as read. */
   #outstanding = 0;
   #flight: Segment[] = [];
   #lastReadyUs = 0;
   #isUnderWay = false;
   #resendUs = resendUsMin;
-  // What comes.
+  // Receiving state.
   #received: Segment[] = [];
   #isPaused = false;
   #isReading = false;
@@ -100,14 +100,14 @@ export class ByteEnd {
     this.#peer = peer;
   }
 
-  /** What was written meanwhile goes now. */
+  /** Completes the dial and sends the bytes buffered meanwhile. */
   connected(): void {
     this.#isConnected = true;
     this.onConnected();
     this.#pump();
   }
 
-  /** The bytes must not change before `onDrain`; false asks to wait for that. */
+  /** The bytes must not change before `onDrain`. Returns false if the writer should wait for it. */
   write(bytes: Uint8Array): boolean {
     if (this.isClosed || this.#isEnding) return true;
     this.#pending.push(bytes);
@@ -118,7 +118,7 @@ export class ByteEnd {
     return false;
   }
 
-  /** Nothing more is written; what was goes first. */
+  /** Sends the buffered bytes, then closes the writing side. */
   end(): void {
     if (this.isClosed) return;
     this.#isEnding = true;
@@ -143,7 +143,7 @@ export class ByteEnd {
     this.#network.tidy(this);
   }
 
-  /** Without a word to anybody: the power failed. */
+  /** Closes this end without notifying the peer, as in a power loss. */
   vanish(): void {
     this.isClosed = true;
     this.#pending = [];
@@ -151,14 +151,14 @@ export class ByteEnd {
     this.#received = [];
   }
 
-  /** Something between the two pretends to be this end and breaks the connection, at any byte. */
+  /** Simulates a middlebox that forges a reset from this end, at a random byte. */
   breakOff(): void {
     if (this.#peer === undefined) return;
     this.#truncate();
     this.#launch("rst");
   }
 
-  /** A dial that did not become a connection. */
+  /** Fails a dial. */
   fail(error: Error): void {
     if (this.isClosed) return;
     this.vanish();
@@ -175,7 +175,7 @@ export class ByteEnd {
     this.#readSoon();
   }
 
-  // What goes -----------------------------------------------------------------------------------
+  // Sending -------------------------------------------------------------------------------------
 
   #flushSoon(): void {
     if (this.#isFlushing || !this.#isConnected) return;
@@ -205,7 +205,7 @@ export class ByteEnd {
     });
   }
 
-  /** Copies: whose the bytes are may use them again once they are gone. */
+  /** Copies the bytes, because the writer may reuse its buffers once they are sent. */
   #gather(size: number): Uint8Array {
     const gathered = new Uint8Array(size);
     for (let at = 0; at < size;) {
@@ -243,7 +243,7 @@ export class ByteEnd {
     const peer = this.#peer!;
     const network = this.#network;
     if (!network.isOpen(this.place, peer.place)) {
-      // Nobody sends a reset again, and nobody sends for the dead.
+      // Resets are never retransmitted. Neither is anything else once both ends are closed.
       while (this.#flight[0]?.kind === "rst") this.#flight.shift();
       if (this.isClosed && peer.isClosed) this.#flight = [];
       if (this.#flight.length > 0) this.#travel(network.loop.nowUs + this.#resendUs);
@@ -258,13 +258,13 @@ export class ByteEnd {
     network.tidy(this);
   }
 
-  /** A reset may overtake what is under way, and then that never arrives. */
+  /** A reset may overtake bytes in flight, which are then lost. */
   #reset(): void {
     if (this.#network.random.below(2) === 0) this.#truncate();
     this.#launch("rst");
   }
 
-  /** Of what is under way only a beginning still arrives. */
+  /** Keeps only a random prefix of the bytes in flight. */
   #truncate(): void {
     const total = this.#flight.reduce((sum, segment) => sum + sizeOf(segment), 0);
     let left = this.#network.random.below(total + 1);
@@ -281,11 +281,11 @@ export class ByteEnd {
     this.#flight = kept;
   }
 
-  // What comes ----------------------------------------------------------------------------------
+  // Receiving -----------------------------------------------------------------------------------
 
   #arrived(segment: Segment): void {
     if (this.isClosed) {
-      // Its kernel knows no such connection.
+      // The kernel answers a segment for an unknown connection with a reset.
       if (segment.kind !== "rst" && this.#peer !== undefined) this.#launch("rst");
       return;
     }
@@ -316,7 +316,7 @@ export class ByteEnd {
     if (!this.isClosed) this.#acknowledge();
   }
 
-  /** Seldom, as a kernel does: the sender may go on meanwhile. */
+  /** Acknowledges only every half window, like a kernel. The sender can continue meanwhile. */
   #acknowledge(): void {
     const { loop, bytes } = this.#network;
     if (2 * this.#unacknowledged < bytes.windowBytes) return;
@@ -337,6 +337,6 @@ export class ByteEnd {
   }
 }
 
-/** As Node's sockets fail. */
+/** Creates an error shaped like those of Node's sockets. */
 export const errorOf = (code: string, words: string): Error =>
   Object.assign(new Error(words), { code });

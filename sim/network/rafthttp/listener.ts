@@ -1,5 +1,4 @@
-// The requests of other simulated members: what `peerListener` is over Node's server, over the
-// simulator's connections.
+// The counterpart of `peerListener` for simulated sockets. It receives requests from other members.
 import type {
   HeaderFields,
   PeerBodyEvents,
@@ -43,7 +42,7 @@ export class ServerConnection {
     });
   }
 
-  /** The connection is no more, or no longer used. */
+  /** Cleans up a closed or abandoned connection. */
   gone(error: Error): void {
     if (this.#isGone) return;
     this.#isGone = true;
@@ -52,7 +51,7 @@ export class ServerConnection {
     this.end.destroy();
   }
 
-  /** The rest of a body that nobody wants would be taken for the next request. */
+  /** Closes the connection if the body is incomplete, or its rest would be parsed as the next request. */
   answered(isLast: boolean): void {
     const request = this.#request!;
     const leave = (): void => {
@@ -104,7 +103,7 @@ class SimPeerRequest implements PeerRequest {
     this.#end.resume();
   }
 
-  // What its connection says --------------------------------------------------------------------
+  // Connection events ---------------------------------------------------------------------------
 
   body(bytes: Uint8Array): void {
     if (!this.#isOver) this.#events?.onBytes(bytes);
@@ -170,7 +169,7 @@ class SimPeerResponse implements PeerResponse {
     this.watcher = events;
   }
 
-  /** By the other side. */
+  /** Called when the peer closes the connection. */
   closed(): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -179,7 +178,7 @@ class SimPeerResponse implements PeerResponse {
     this.#connection.place.reports.during(this.#request.path, () => watcher.onClose());
   }
 
-  /** Also at a good end, and never at once. */
+  /** Calls `onClose` asynchronously, also after a normal end. */
   #tellClosed(): void {
     const { loop, process } = this.#connection.place;
     if (this.watcher !== undefined) {

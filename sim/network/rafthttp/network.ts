@@ -1,5 +1,5 @@
-// The network as connections of bytes: members dial each other by name, and what stands in the way of
-// messages in `Network` stands in the way of bytes here.
+// A byte-level network in which members dial each other by name. The faults that `Network` applies
+// to messages apply to bytes here.
 import { assert, type RandomSource } from "../../../src/base/index.ts";
 import type { Loop, Process } from "../../loop.ts";
 import { type Endpoint, Network } from "../network.ts";
@@ -8,7 +8,7 @@ import { ByteEnd, type EndEvents, errorOf, type Way } from "./end.ts";
 
 interface Host {
   readonly place: number;
-  /** That listens; undefined while none does. */
+  /** The listening process, if there is one. */
   process: Process | undefined;
   accept: (end: ByteEnd) => void;
   hasPower: boolean;
@@ -17,7 +17,7 @@ interface Host {
 interface ByteLink {
   blocked: number;
   extraDelayUs: number;
-  /** Until then it carries what was sent before. */
+  /** The link is busy with earlier bytes until this time. */
   busyUntilUs: number;
 }
 
@@ -40,7 +40,7 @@ export class ByteNetwork extends Network {
   readonly #plan: NetworkPlan;
   readonly #links: ByteLink[][];
   readonly #hosts = new Map<string, Host>();
-  /** The end that dialled, of every connection. */
+  /** The dialling end of every connection. */
   readonly #ends = new Set<ByteEnd>();
   #isQuiet = false;
 
@@ -68,7 +68,7 @@ export class ByteNetwork extends Network {
     this.#hosts.set(name, { place, process, accept, hasPower: true });
   }
 
-  /** Its process ended; with the power its kernel, too. */
+  /** Closes the host's connections. After a power loss, their peers are not notified. */
   override hostDied(name: string, isPowerLoss: boolean): void {
     const host = this.#hosts.get(name);
     if (host === undefined) return;
@@ -107,7 +107,7 @@ export class ByteNetwork extends Network {
     this.#links[from]![to]!.extraDelayUs = extraDelayUs;
   }
 
-  /** Connections that one has dialled to the other break, all or some, at any byte. */
+  /** Breaks some or all of the connections that `from` dialled to `to`, each at a random byte. */
   override reset(from: number, to: number): void {
     const isForAll = this.random.below(2) === 0;
     for (const dialled of this.#ends) {
@@ -139,7 +139,7 @@ export class ByteNetwork extends Network {
     return true;
   }
 
-  /** When so many bytes are over there. What is lost is sent again, which takes its time. */
+  /** Returns the arrival time of bytes sent now. Packet loss adds a retransmission delay. */
   arrivalUs({ from, to }: Way, bytes: number): number {
     const link = this.#links[from]![to]!;
     const { delayUsMin, delayUsMax, heavyTailPpm, dropPpm } = this.#plan;
@@ -206,7 +206,7 @@ export class ByteNetwork extends Network {
     });
   }
 
-  /** Forgets a connection of which nothing is left. */
+  /** Forgets a connection once both ends are closed and nothing is in flight. */
   tidy(end: ByteEnd): void {
     const { peer } = end;
     if (!end.isOver || peer?.isOver === false) return;

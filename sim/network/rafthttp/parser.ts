@@ -1,5 +1,5 @@
-// HTTP/1.1 between simulated members, as far as they use it (RFC 9112): heads, bodies with a length,
-// and chunked ones, out of bytes that were cut anywhere.
+// An incremental parser for the part of HTTP/1.1 (RFC 9112) that members use: heads, bodies with a
+// length, and chunked bodies.
 import { assert, bytesFromLatin1 } from "../../../src/base/index.ts";
 
 export interface HttpHead {
@@ -20,7 +20,7 @@ export class HttpParser {
   readonly #events: ParserEvents;
   #awaited: Awaited = "head";
   #line = "";
-  /** Of the body, or of the chunk. */
+  /** The bytes remaining in the body or chunk. */
   #left = 0;
   /** Whether a message has begun and not ended. */
   isInside = false;
@@ -29,7 +29,7 @@ export class HttpParser {
     this.#events = events;
   }
 
-  /** Takes the bytes; `goesOn` is asked after each event whether anybody still listens. */
+  /** Parses the bytes. Stops early if `goesOn` returns false after an event. */
   feed(bytes: Uint8Array, goesOn: () => boolean): void {
     for (let at = 0; at < bytes.length && goesOn();) {
       if (this.#awaited === "length" || this.#awaited === "chunk") {
@@ -99,7 +99,6 @@ export class HttpParser {
   }
 }
 
-/** A head as bytes. */
 export function headBytes(start: string, fields: Readonly<Record<string, string>>): Uint8Array {
   const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`);
   return bytesFromLatin1(`${start}\r\n${lines.join("")}\r\n`);

@@ -1,13 +1,13 @@
-// What a plan says about byte streams between members, and how it is drawn: the real transport runs
-// over them where a plan has this part (docs/adr/0019-bytes-between-simulated-members.md).
+// Generates the byte-stream part of a plan. Plans with this part run the real transport
+// (docs/adr/0019-bytes-between-simulated-members.md).
 import { type RandomSource, seededRandom } from "../../../src/base/index.ts";
 import { type BytesPlan, type Fault, type Plan, seedFor } from "../../plan.ts";
 
-/** After faults end: twice the longest timeout, and elections. */
+/** The recovery time after faults end: twice the longest timeout, plus time for elections. */
 const healedMs = 16_000;
 const endMsUsual = 40_000;
 
-/** The same run with bytes between its members instead of messages, and a fault or two more. */
+/** Converts a plan to use byte streams instead of messages, and may add connection resets. */
 export function overByteStreams(plan: Plan): Plan {
   const random = seededRandom(seedFor(plan.seed, "byte streams"));
   const isFaulty = plan.faults.some(({ kind }) => kind !== "defragment");
@@ -21,10 +21,10 @@ export function overByteStreams(plan: Plan): Plan {
   };
 }
 
-/** Such runs are shorter: their events are three for one of the others. */
+/** These runs are shorter because they produce three times as many events. */
 export const byteStreamsSeconds = endMsUsual / 1000;
 
-/** When faults end, so that half-open streams have time to be noticed. */
+/** Faults end early enough for members to detect half-open streams. */
 export const healAtMsOf = (endMs: number): number => Math.max(endMs / 2, endMs - healedMs);
 
 function planBytes(random: RandomSource, isFaulty: boolean): BytesPlan {

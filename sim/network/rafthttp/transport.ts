@@ -23,7 +23,7 @@ export interface TransportPlace {
   readonly process: Process;
   readonly clock: SimClock;
   readonly booted: Booted;
-  /** Of members whose state is in a database. */
+  /** Set only for members with a database file. */
   readonly snapshotter: Snapshotter | undefined;
   readonly port: RaftPort;
 }
@@ -31,14 +31,14 @@ export interface TransportPlace {
 export interface ByteWorld {
   readonly network: ByteNetwork;
   readonly electionMs: number;
-  /** Told of every message before the transport has it, and of every one it brings. */
+  /** Hooks that see each message before the transport sends it, and when the transport delivers it. */
   readonly sends: (from: LinkedMember, message: Message) => void;
   readonly brings: (to: LinkedMember, message: Message) => void;
   /** Sees each request first, as a proxy would. The connection is closed if it returns false. */
   readonly admits?: (request: PeerRequest, response: PeerResponse) => boolean;
 }
 
-/** Listens on the member's host and calls others from there, for one life of it. */
+/** Creates the transport for one start of a member. It listens and dials on the member's host. */
 export function byteTransport(world: ByteWorld, place: TransportPlace): Transport {
   const { network, electionMs } = world;
   const { member, process, clock, booted, snapshotter, port } = place;

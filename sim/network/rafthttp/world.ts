@@ -1,4 +1,4 @@
-// Ties a member's transport of bytes to the world: who is told of what goes and comes.
+// Connects a member's byte-stream transport to the world's checks of sent and received messages.
 
 import type { PeerTransport } from "../../../src/server/member/index.ts";
 import { ByteNetwork } from "./network.ts";

@@ -38,7 +38,7 @@ export class Links {
     this.network = new ByteNetwork(loop, random, plan.network, members, bytesPlan);
   }
 
-  /** Makes the transport for one life of a member. */
+  /** Creates the transport each time a member starts. */
   connect(place: TransportPlace): Transport {
     const { index } = place.member;
     return (this.#transports[index] = byteTransport(
