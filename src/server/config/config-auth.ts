@@ -1,4 +1,4 @@
-// The flags about logging in.
+// The authentication flags.
 
 export interface AuthConfig {
   /** `simple`, or `jwt,` and its options. */

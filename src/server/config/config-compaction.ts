@@ -19,7 +19,9 @@ export function readCompaction(text: (name: string) => string): CompactionConfig
   };
 }
 
-/** A number is hours or revisions; any duration is one of nanoseconds, of which each is a revision. */
+/**
+ * A bare number means hours or revisions. In revision mode, a duration counts one revision per nanosecond.
+ */
 function retention(mode: "periodic" | "revision", text: string): number {
   const isRevision = mode === "revision";
   if (/^\+?\d+$/.test(text) && BigInt(text.replace("+", "")) <= intMax) {

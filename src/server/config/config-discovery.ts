@@ -18,7 +18,7 @@ export interface DiscoveryConfig {
   readonly password: string;
 }
 
-/** SRV records of a domain name the first members, unless it is empty. */
+/** DNS discovery: the domain's SRV records list the initial members. An empty domain turns it off. */
 export interface DnsConfig {
   readonly domain: string;
   /** Suffix of the service's name, or nothing. */
@@ -36,7 +36,7 @@ export function readDiscovery(
   { isFile, given }: Pick<FlagValues, "isFile" | "given">,
 ): DiscoveryConfig {
   const ms = (name: string): number => parseDuration(text(name)) ?? 0;
-  // A flag that was given is a list of at least one, if only an empty word.
+  // An explicit flag always has at least one element, even if that is the empty string.
   const isGiven = !isFile && given.has("discovery-endpoints");
   const list = text("discovery-endpoints");
   const listed = list === "" && !isGiven ? [] : list.split(",");
@@ -60,7 +60,7 @@ export function readDiscovery(
 /** Whether the first members are found through a discovery service. */
 export const discovers = ({ endpoints }: DiscoveryConfig): boolean => endpoints.length > 0;
 
-/** embed.Config.Validate's rules, with its texts; `initialCluster` as it was given, "" otherwise. */
+/** Applies the rules and messages of embed.Config.Validate. `initialCluster` is "" unless it was given. */
 export function checkDiscovery(
   discovery: DiscoveryConfig,
   initialCluster: string,

@@ -69,7 +69,7 @@ const sections: Readonly<Record<string, Section>> = {
   },
 };
 
-/** Flags that a file says in a section, or not at all. */
+/** Flags without a top-level key. A file sets them inside a section, or cannot set them. */
 const unsaid = new Set([
   ...Object.values(sections).flatMap((section) => Object.values(section).map(([flag]) => flag)),
   "client-crl-file",
@@ -143,7 +143,7 @@ class FileValues {
   /** Reads keys in JSON's order, so that the first error is the one Go reports. */
   readTop(root: Readonly<Record<string, unknown>>): void {
     for (const [key, value] of sorted(root)) {
-      // A key without a value leaves what is the default: --initial-cluster made of the name, say.
+      // A key without a value keeps its default, such as the --initial-cluster derived from the name.
       if (value !== null) this.#given.add(key);
       const name = key.toLowerCase();
       if (name in sections) {
@@ -154,7 +154,7 @@ class FileValues {
       if (spec === undefined || spec.ignored || unsaid.has(name)) continue;
       this.#set(name, value, goTypes[name] ?? spec.kind, fieldOf(name));
     }
-    // A template that lost its indent must not take TLS away between members.
+    // A section that is empty because of lost indentation must not silently turn off peer TLS.
     if (root["peer-transport-security"] === null) {
       throw new UsageError("invalid peer-transport-security", 1);
     }
@@ -242,7 +242,7 @@ const limits: Readonly<Record<string, readonly [bigint, bigint]>> = {
 function textOf(value: unknown, type: GoType): string | undefined {
   const range = limits[type];
   if (range !== undefined) {
-    // 1e2 is a number with an exponent, which JSON on Go's way says without it.
+    // Go's conversion from YAML to JSON writes 1e2 as 100, so it counts as an integer.
     const isWhole = typeof value === "number" && Number.isInteger(value) && Math.abs(value) < 1e21;
     const whole = isWhole ? BigInt(value) : value;
     if (typeof whole !== "bigint" || whole < range[0] || whole > range[1]) return undefined;
@@ -254,7 +254,7 @@ function textOf(value: unknown, type: GoType): string | undefined {
   return isList ? value.join(",") : undefined;
 }
 
-/** The file as it stands; throws UsageError with Go's text. */
+/** Returns the file's text. Throws UsageError with Go's message. */
 function read(path: string): string {
   let bytes: Uint8Array;
   try {

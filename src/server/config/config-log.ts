@@ -2,13 +2,13 @@ import { errorText } from "../../base/index.ts";
 // The part of the configuration that is about the log (embed/config_logging.go).
 
 export interface LogRotation {
-  /** A file is turned over before it grows beyond this. */
+  /** A file is rotated before it exceeds this size. */
   readonly fileBytesMax: number;
-  /** Turned-over files older than this are removed; 0 keeps them. */
+  /** Rotated files older than this are removed; 0 keeps them. */
   readonly ageDaysMax: number;
-  /** Turned-over files to keep; 0 keeps all. */
+  /** The number of rotated files to keep; 0 keeps all. */
   readonly backupsMax: number;
-  /** Name them by local time instead of UTC. */
+  /** Names rotated files by local time instead of UTC. */
   readonly localTime: boolean;
   readonly compress: boolean;
 }

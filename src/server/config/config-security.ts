@@ -31,7 +31,7 @@ export function readSecurity(text: (name: string) => string): SecurityConfig {
       trustedCaFile: text("trusted-ca-file"),
       clientCertAuth: bool("client-cert-auth"),
       crlFile: text("client-crl-file"),
-      // These two can be said in a configuration file alone.
+      // Only a configuration file can set these two.
       allowedCommonNames: list(fileOnly.clientAllowedCommonNames),
       skipClientSanVerify: bool(fileOnly.clientSkipSanVerification),
       allowedHostnames: list("client-cert-allowed-hostname"),

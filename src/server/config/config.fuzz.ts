@@ -1,5 +1,4 @@
-// Whatever stands in a configuration file, on the command line or in the environment is a configuration
-// or a UsageError.
+// Fuzzes configuration files and command lines. Every input must give a configuration or a UsageError.
 import { mutateText } from "../../../test/fuzz/mutation.ts";
 import {
   assert,
@@ -42,7 +41,7 @@ export function yamlInput(seed: number): string {
   return random.below(4) === 0 ? text : mutateText(random, text, yamlMarks);
 }
 
-/** How one file ended; throws only when a promise was broken. */
+/** Fuzzes one file and returns the outcome. Throws only on a bug. */
 export async function fuzzYaml(seed: number): Promise<string> {
   try {
     return configEnd(await readConfigText(yamlInput(seed)), seed);
@@ -52,7 +51,7 @@ export async function fuzzYaml(seed: number): Promise<string> {
   }
 }
 
-/** Most end here; one in eight is made a configuration, which takes longer than all before. */
+/** Builds a Config for only one input in eight, because that takes longer than parsing. */
 function configEnd(values: FlagValues, seed: number): string {
   if (seed % 8 > 0) return "values";
   configFrom(values);
@@ -77,12 +76,12 @@ function flagText(random: RandomSource): string {
   const value = random.below(2) === 0 ? spec.initial : texts[random.below(texts.length)]!;
   const marks = "-=,:/.0129smh[]";
   const kind = random.below(32);
-  // What is no flag costs a search for one that is nearly called so.
+  // Flag names are rarely mutated, because an unknown name costs a search for the nearest one.
   if (kind === 0) return mutateText(random, `--${name}=${value}`, marks);
   return `--${name}=${kind < 16 ? value : mutateText(random, value, marks)}`;
 }
 
-/** How one command line ended; throws only when a promise was broken. */
+/** Fuzzes one command line and returns the outcome. Throws only on a bug. */
 export function fuzzFlags(seed: number): string {
   const random = seededRandom(seed);
   const argv: string[] = [];
@@ -113,7 +112,7 @@ export const urlsInput = oneOf(urls, ":/,.[]@?#%0129 au");
 export const clusterInput = oneOf(clusters, "=,:/. ab0");
 export const durationInput = oneOf(durations, "0123456789.-+hmsun");
 
-/** Whether Go's readers of these would take them; an Error tells why not. */
+/** Whether our ports of Go's parsers accept the text. They must refuse with a plain Error. */
 export const isUrlsAccepted = (text: string): boolean => isRead(() => parseUrls(text));
 export const isClusterAccepted = (text: string): boolean => isRead(() => parseInitialCluster(text));
 export const isDurationAccepted = (text: string): boolean => parseDuration(text) !== undefined;
@@ -128,7 +127,7 @@ function isRead(read: () => unknown): boolean {
   }
 }
 
-/** How three texts of flags ended; throws only when a promise was broken. */
+/** Fuzzes a duration, a URL list and a cluster, and returns the outcomes. Throws only on a bug. */
 export function fuzzFlagTexts(seed: number): string {
   const ms = parseDuration(durationInput(seed));
   if (ms !== undefined && Math.abs(ms) > 1e-6 && Math.abs(ms) < 1e9) {

@@ -15,7 +15,7 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly dataDirectory: string;
   readonly walDirectory: string;
   readonly listenPeerUrls: readonly ListenUrl[];
-  /** Undefined leaves it to the program whether there is a console. */
+  /** If undefined, the program that starts the member decides whether it has a console. */
   readonly console: ReturnType<typeof readConsole>;
   readonly listenClientUrls: readonly ListenUrl[];
   /** When there are any, HTTP is served here and no longer on `listenClientUrls`. */
@@ -35,7 +35,7 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly raftReadTimeoutMs: number;
   readonly raftWriteTimeoutMs: number;
   readonly heartbeatMs: number;
-  /** Whole heartbeats. */
+  /** Always a multiple of `heartbeatMs`. */
   readonly electionMs: number;
   readonly preVote: boolean;
   readonly strictReconfigCheck: boolean;
@@ -43,14 +43,14 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly snapshotCatchUpEntries: number;
   readonly maxSnapshotFiles: number;
   readonly maxWalFiles: number;
-  /** Effective: zero on the command line becomes 2 GiB; negative is off. */
+  /** The effective quota. A flag value of zero becomes 2 GiB, and a negative one disables it. */
   readonly quotaBackendBytes: number;
-  /** Only of a member that is not new. */
+  /** Runs the corruption check at startup, unless the member is new. */
   readonly checksInitially: boolean;
-  /** 0 is never. */
+  /** 0 disables the check. */
   readonly corruptCheckMs: number;
   readonly compactHashCheckMs: number;
-  /** Free megabytes from which the database is defragmented at start; 0 is never. */
+  /** Defragments at startup if at least this many megabytes are free; 0 disables that. */
   readonly bootstrapDefragMegabytes: number;
   readonly backendBatchMs: number;
   readonly backendBatchLimit: number;
@@ -71,7 +71,7 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly stopsOnDefrag: boolean;
   readonly leaseCheckpoint: boolean;
   readonly leaseCheckpointPersist: boolean;
-  /** Revocations of leases are taken when other writes no longer are. */
+  /** Lease revocations are still accepted when overload rejects other writes. */
   readonly prioritizesRevokes: boolean;
   /** Peers are called from the advertised address. */
   readonly setsLocalAddress: boolean;
@@ -93,7 +93,7 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly enableGrpcGateway: boolean;
   readonly cors: readonly string[];
   readonly hostWhitelist: readonly string[];
-  /** What only the log shows of flags that ask for nothing else here. */
+  /** Values that are kept only to be logged. */
   readonly onlyLogged: {
     readonly gates: string;
     readonly compactHashCheckMs: number;

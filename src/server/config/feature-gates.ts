@@ -12,8 +12,8 @@ const alpha: GateSpec = { initial: false, stage: "ALPHA" };
 const beta: GateSpec = { initial: true, stage: "BETA" };
 
 /**
- * The gates of etcd 3.7. TxnModeWriteWithSharedBuffer and FastLeaseKeepAlive change only how etcd does a
- * thing; here it is done in one way that suits both values.
+ * The gates of etcd 3.7. TxnModeWriteWithSharedBuffer and FastLeaseKeepAlive only select between
+ * implementations in etcd. Quorate has one implementation that suits both values.
  */
 const gateSpecs = {
   AllAlpha: alpha,
@@ -39,8 +39,8 @@ const gateNames = Object.keys(gateSpecs) as GateName[];
 export const gateStage = (name: GateName): Stage => gateSpecs[name].stage;
 
 /**
- * Pairs `name=true` with commas between them; the last one of a name counts. AllAlpha and AllBeta set
- * what is not named itself.
+ * Parses comma-separated `name=true` pairs. The last value for a name wins. AllAlpha and AllBeta
+ * apply to the gates that are not listed.
  * @throws with the texts of featuregate.Set
  */
 export function parseFeatureGates(text: string): FeatureGates {

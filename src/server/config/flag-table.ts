@@ -1,6 +1,5 @@
-// Every flag of etcd 3.7, once: its spelling is a contract. Flag, environment variable and help all
-// read this table. A flag whose feature is not built yet is known, so that it can be refused by name
-// instead of being taken and ignored.
+// The table of all etcd 3.7 flags. Their spelling must match etcd's. The command line, the
+// environment variables and the help all use this table.
 import { memberFlagPrefix, placeFlags, policyFlags } from "../../backup/flags/index.ts";
 
 export type FlagKind = "string" | "bool" | "uint" | "int" | "duration" | "urls" | "strings";

@@ -4,7 +4,7 @@ import { parseDuration } from "../../base/index.ts";
 import { type FlagSpec, flagTable } from "./flag-table.ts";
 import { retiredFlag } from "./retired-flags.ts";
 
-/** Bad usage: printed as it is, with exit code 2 for parsing and 1 for all that comes later. */
+/** A usage error, printed verbatim. The exit code is 2 for parse errors and 1 for later ones. */
 export class UsageError extends Error {
   readonly exitCode: number;
   constructor(message: string, exitCode: number) {
@@ -13,7 +13,7 @@ export class UsageError extends Error {
   }
 }
 
-/** Flag and variable at once: etcd's log says it with the variable as a field. */
+/** A flag and its environment variable are both set. etcd logs the variable's name as a field. */
 export class ShadowedVariable extends UsageError {
   readonly variable: string;
   constructor(variable: string, name: string) {
@@ -31,7 +31,7 @@ export interface FlagValues {
   /** Names given on the command line or in the environment. */
   readonly given: ReadonlySet<string>;
   readonly unknownVariables: readonly string[];
-  /** Name and value of each variable that counted. */
+  /** The name and value of each environment variable that was used. */
   readonly usedVariables: readonly (readonly [name: string, value: string])[];
   readonly help: boolean;
   /** The values come from a configuration file, which is checked less strictly. */
@@ -144,7 +144,7 @@ function unknownFlag(name: string): UsageError {
   return new UsageError(`flag provided but not defined: -${name}${behind}`, 2);
 }
 
-/** The value as it will be kept, or the error that `fail` makes of Go's reason. */
+/** Returns the normalized value, or throws the error that `fail` builds from Go's reason. */
 function checked(spec: FlagSpec, value: string, fail: (why: string) => UsageError): string {
   if (spec.ignored) return value;
   switch (spec.kind) {
@@ -189,7 +189,7 @@ function inRange(spec: FlagSpec, value: string, fail: (why: string) => UsageErro
   return String(number);
 }
 
-/** The known flag with the fewest edits, when few enough to be a slip. */
+/** Returns the flag with the smallest edit distance, if it is close enough to be a typo. */
 export function nearestFlag(name: string): string | undefined {
   let best: string | undefined;
   let bestEdits = Math.max(2, Math.floor(name.length / 3)) + 1;

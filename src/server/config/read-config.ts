@@ -25,7 +25,7 @@ export function configFrom(values: FlagValues): Config {
   try {
     const config = read(values, gates);
     validate(config, values);
-    // etcd counts heartbeats: what is left of the last one is lost.
+    // etcd counts the timeout in whole heartbeats, so round it down.
     return { ...config, electionMs: config.electionMs - (config.electionMs % config.heartbeatMs) };
   } catch (error) {
     if (error instanceof UsageError || !(error instanceof Error)) throw error;
@@ -162,7 +162,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
   };
 }
 
-/** How sockets are opened, and what etcd has no flags for. */
+/** Reads the socket options and Quorate's own flags. */
 function readOwn(
   text: ReadonlyMap<string, string>,
 ): Pick<

@@ -1,4 +1,4 @@
-// Flags of etcd 3.6 and before that 3.7 refuses, and what does their work.
+// Flags that etcd 3.7 has removed, and their replacements.
 import { flagTable } from "./flag-table.ts";
 
 const successors: Readonly<Record<string, string>> = {

@@ -43,7 +43,7 @@ export function checkBindUrls(urls: readonly ListenUrl[]): void {
   }
 }
 
-/** Refuses addresses that nobody could call (embed.checkHostURLs). */
+/** Refuses URLs with an empty host (embed.checkHostURLs). */
 export function checkHostUrls(urls: readonly ListenUrl[], flag: string, wanted: string): void {
   const empty = urls.find(({ scheme, host }) => !scheme.startsWith("unix") && host === "");
   if (empty === undefined) return;

@@ -66,7 +66,7 @@ function requireAdvertised({ given, isFile }: FlagValues): void {
   );
 }
 
-/** A word of etcd's flag that etcd itself refuses. */
+/** etcd parses "proxy" as a value of --discovery-fallback, but then refuses it. */
 export function refuseProxy({ text }: FlagValues): void {
   if (text.get("discovery-fallback") !== "proxy") return;
   throw new UsageError(

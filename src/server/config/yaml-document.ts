@@ -1,4 +1,5 @@
-// A YAML or JSON file as etcd reads it: its first document counts, `yes` is true, and of equal keys the last.
+// Parses YAML or JSON as etcd does. Only the first document counts, `yes` is true, and the last of
+// duplicate keys wins.
 import { isCollection, type ParsedNode, parseAllDocuments, Scalar, visit } from "yaml";
 import { plainScalar, taggedScalar } from "./yaml-scalar.ts";
 import { requireText } from "./yaml-text.ts";
@@ -43,7 +44,7 @@ export function yamlValue(text: string): unknown {
   return value;
 }
 
-/** go-yaml knows version 1.1 alone. */
+/** go-yaml supports only version 1.1. */
 function refuseOtherVersion(text: string): void {
   const [head = ""] = text.split(/^---/m, 1);
   const version = /^%YAML[ \t]+(\S+)/m.exec(head)?.[1];
@@ -57,7 +58,7 @@ function resolve(node: Scalar): void {
   else if (node.type === Scalar.PLAIN) node.value = plainScalar(node.value);
 }
 
-/** Throws on what YAML can say and JSON cannot. */
+/** Throws on values that JSON cannot represent. */
 function requireJson(value: unknown): void {
   if (typeof value === "number" && !Number.isFinite(value)) {
     const name = Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf";

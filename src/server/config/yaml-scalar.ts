@@ -21,7 +21,7 @@ const words: ReadonlyMap<string, YamlScalar> = new Map<string, YamlScalar>([
 export function plainScalar(text: string): YamlScalar {
   const word = words.get(text);
   if (word !== undefined) return word;
-  // Only signs and digits make a number of it: ".5" is one, "e1" a name.
+  // A number starts with a dot, a sign or a digit: ".5" is a number, but "e1" is text.
   if (text.startsWith(".")) return floatOf(text) ?? text;
   if (!/^[-+\d]/.test(text)) return text;
   const digits = text.replaceAll("_", "");
@@ -40,7 +40,7 @@ function integerOf(text: string): bigint | undefined {
   return value < (sign === "+" ? 2n ** 63n : 2n ** 64n) ? value : undefined;
 }
 
-/** One that no 64 bits hold stays text: a container's id with one `e` among its digits, say. */
+/** A value that overflows a float64 stays text, such as a container id with one `e` among digits. */
 function floatOf(text: string): number | undefined {
   if (!/^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/.test(text)) return undefined;
   const value = Number(text);

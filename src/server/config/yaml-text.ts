@@ -16,11 +16,11 @@ export function yamlText(bytes: Uint8Array): string {
   }
 }
 
-/** The fault that is met first. */
+/** Describes the first encoding error. */
 function whyNotUtf8(bytes: Uint8Array): string {
   for (let at = 0; at < bytes.length;) {
     const first = bytes[at]!;
-    // UTF-16 that does not say so is full of them.
+    // UTF-16 without a byte order mark is full of control characters.
     if (first < 0x20 && ![0x09, 0x0a, 0x0d].includes(first)) return controlCharacters;
     const width = first < 0x80 ? 1 : first < 0xc0 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
     if (width === 0 || first >= 0xf8) return "invalid leading UTF-8 octet";
