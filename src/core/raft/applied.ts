@@ -10,7 +10,7 @@ export function appliedTo(raft: RaftState, index: number, size: number): void {
   raft.log.appliedTo(applied, size);
   const { autoLeave } = raft.tracker.config;
   if (autoLeave && applied >= raft.pendingConfIndex && raft.role === "leader") {
-    // While leadership is handed over this is dropped; it is tried again with what is applied next.
+    // A leadership transfer drops this proposal. The next apply retries it.
     propose(raft, [changeEntry(undefined)]);
   }
 }

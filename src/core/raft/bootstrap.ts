@@ -1,4 +1,4 @@
-// The first members of a new cluster, as the first entries of everyone's log.
+// Writes the initial members of a new cluster as the first entries of the log.
 import { assert, type Id64, zeroId } from "../../base/index.ts";
 import { applyChange } from "./membership.ts";
 import { ConfChangeType, encodeConfChange, EntryType, newEntry } from "./messages.ts";

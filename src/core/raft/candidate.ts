@@ -7,7 +7,7 @@ import { becomeFollower } from "./roles.ts";
 import { receiveSnapshot } from "./snapshot.ts";
 import type { RaftState } from "./state.ts";
 
-/** A message of this term, or of none, reached a candidate. */
+/** Handles a message with the current term, or without a term, as a candidate. */
 export function stepCandidate(raft: RaftState, message: Message): Refusal | undefined {
   switch (message.type) {
     case MessageType.MsgProp:
@@ -24,14 +24,14 @@ export function stepCandidate(raft: RaftState, message: Message): Refusal | unde
       becomeFollower(raft, raft.term, message.from);
       receiveSnapshot(raft, message);
       break;
-    // A vote counts for what it was asked for: pre-votes still come when the term has begun.
+    // Count only the kind of vote this role asked for. Late pre-votes can arrive during the election.
     case MessageType.MsgPreVoteResp:
       if (raft.role === "pre-candidate") receiveVote(raft, message);
       break;
     case MessageType.MsgVoteResp:
       if (raft.role === "candidate") receiveVote(raft, message);
       break;
-    default: // It has no leader to send a request on to, and needs nobody to tell it to campaign.
+    default: // A candidate has no leader to forward requests to, and is already campaigning.
   }
   return undefined;
 }

@@ -16,9 +16,9 @@ export function electionTimeoutTicks(raft: RaftState): number {
 }
 
 /**
- * The followers' turns, by id: one tick after the election timeout, since the others still keep to
- * the leader when their own clocks are a part of a tick behind; then a fifth of it apart, less where
- * they are many, so that the last comes within twice the timeout as well.
+ * Staggers the followers' timeouts by id. The first is one tick after the election timeout, because
+ * voters whose clocks lag slightly still hold the leader's lease. The rest follow a fifth of the
+ * timeout apart. With many followers the gap shrinks, so that all stay below twice the timeout.
  */
 function rankedTicks({ id, lead, settings, tracker }: RaftState): number {
   const { electionTicks } = settings;

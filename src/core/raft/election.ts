@@ -36,7 +36,7 @@ function runCampaign(raft: RaftState, campaign: Campaign): void {
   if (isPre) becomePreCandidate(raft);
   else becomeCandidate(raft);
   const request = isPre ? MessageType.MsgPreVote : MessageType.MsgVote;
-  // The term a pre-vote is about has not begun.
+  // A pre-vote asks about the next term.
   const term = isPre ? raft.term + 1 : raft.term;
   for (const id of votersOf(raft.tracker.config)) {
     if (id === raft.id) {
@@ -61,7 +61,7 @@ function hasUnappliedConfChange(raft: RaftState): boolean {
   const { log, settings } = raft;
   let low = log.applied + 1;
   const high = log.committed + 1;
-  // Page by page: what waits may be more than fits in memory.
+  // Scan in batches, because the unapplied entries may not fit in memory.
   while (low < high) {
     const entries = log.slice(low, high, settings.committedSizeMaxPerReady);
     assert(entries !== undefined && entries.length > 0, "what is not yet applied can be read");
@@ -71,7 +71,7 @@ function hasUnappliedConfChange(raft: RaftState): boolean {
   return false;
 }
 
-/** A vote arrived, perhaps the deciding one. */
+/** Records a vote and acts on the result if it decides the election. */
 export function receiveVote(raft: RaftState, message: Message): void {
   const { tracker } = raft;
   tracker.recordVote(message.from, !message.reject);
@@ -101,8 +101,8 @@ export function receiveVote(raft: RaftState, message: Message): void {
 }
 
 /**
- * Someone asks for a vote, or whether it would get one. Granted once a term, and only to a log
- * that is not behind ours; learners vote as well, for they may be voters without knowing it yet.
+ * Answers a vote or pre-vote request. A node votes once per term, and only for a log at least as up
+ * to date as its own. Learners vote too, because they may not yet know that they were promoted.
  */
 export function answerVoteRequest(raft: RaftState, message: Message): void {
   const isPre = message.type === MessageType.MsgPreVote;
@@ -113,7 +113,7 @@ export function answerVoteRequest(raft: RaftState, message: Message): void {
   const isGranted = canVote && raft.log.isUpToDate(message.index, message.logTerm);
   tellAsked(raft, message, isGranted ? "granted" : "rejected");
   const response = newMessage(responseTo(message.type), message.from);
-  // A granted pre-vote is about a term we are not in; our own would be taken for out of date.
+  // A granted pre-vote must carry the requested term. The candidate would ignore ours as stale.
   response.term = isGranted ? message.term : raft.term;
   response.reject = !isGranted;
   send(raft, response);

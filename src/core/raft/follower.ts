@@ -1,4 +1,4 @@
-// A follower: it takes entries from the leader of its term and sends requests on to it.
+// A follower accepts entries from the leader of its term and forwards requests to it.
 import { zeroId } from "../../base/index.ts";
 import { startElection } from "./election.ts";
 import { type DroppedProposal, type Refusal, refusals } from "./host/refusal.ts";
@@ -8,7 +8,7 @@ import { receiveReadIndexResponse } from "./read-only.ts";
 import { receiveSnapshot } from "./snapshot.ts";
 import type { RaftState } from "./state.ts";
 
-/** A message of this term, or of none, reached a follower. */
+/** Handles a message with the current term, or without a term, as a follower. */
 export function stepFollower(raft: RaftState, message: Message): Refusal | undefined {
   switch (message.type) {
     case MessageType.MsgProp:
@@ -32,7 +32,7 @@ export function stepFollower(raft: RaftState, message: Message): Refusal | undef
       forgetLeader(raft);
       break;
     case MessageType.MsgTimeoutNow:
-      // The leader itself asks for it, so there is no partition that a pre-vote could reveal.
+      // Skip the pre-vote: the leader asked for this election, so this node is not partitioned.
       startElection(raft, "transfer");
       break;
     case MessageType.MsgReadIndex:
@@ -42,7 +42,7 @@ export function stepFollower(raft: RaftState, message: Message): Refusal | undef
     case MessageType.MsgReadIndexResp:
       receiveReadIndexResponse(raft, message);
       break;
-    default: // Answers to what it asked in another role come too late.
+    default: // Responses to requests from an earlier role are stale.
   }
   return undefined;
 }
@@ -67,8 +67,8 @@ export function receiveAppend(raft: RaftState, message: Message): void {
       index: message.index,
       logTerm: message.logTerm,
     });
-    // The hint skips everything of ours that is of a later term than the leader's entry: none of
-    // it can be in the leader's log before that entry.
+    // The hint skips our entries with a later term than the leader's entry, because they cannot
+    // precede that entry in the leader's log.
     const hint = log.findConflictByTerm(Math.min(message.index, log.lastIndex()), message.logTerm);
     response.index = message.index;
     response.reject = true;

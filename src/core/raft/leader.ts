@@ -1,4 +1,4 @@
-// A leader: it takes proposals and reads, and follows how far everyone has come.
+// A leader accepts proposals and reads, and tracks each follower's progress.
 import { zeroId } from "../../base/index.ts";
 import type { Refusal } from "./host/refusal.ts";
 import { type Entry, type Message, MessageType } from "./messages.ts";
@@ -16,7 +16,7 @@ import type { RaftState } from "./state.ts";
 import type { Progress } from "./tracker/progress.ts";
 import { continueTransfer, startTransfer } from "./transfer.ts";
 
-/** A message of this term, or of none, reached the leader. */
+/** Handles a message with the current term, or without a term, as the leader. */
 export function stepLeader(raft: RaftState, message: Message): Refusal | undefined {
   switch (message.type) {
     case MessageType.MsgBeat:
@@ -59,17 +59,17 @@ function stepFor(raft: RaftState, progress: Progress, message: Message): void {
     case MessageType.MsgTransferLeader:
       startTransfer(raft, progress);
       break;
-    default: // Nothing else is for a leader.
+    default: // A leader ignores other types.
   }
 }
 
-/** Entries of others are copied: the network may bring the same proposal twice. */
+/** Copies forwarded entries, because the network may deliver the same proposal twice. */
 function ownEntries(raft: RaftState, message: Message): Entry[] {
   if (message.from === raft.id) return message.entries;
   return message.entries.map(({ type, data }) => ({ term: 0, index: 0, type, data }));
 }
 
-/** Once per election timeout: a leader that no quorum answers makes room for another. */
+/** Runs once per election timeout. The leader steps down if no quorum has responded. */
 function checkQuorum(raft: RaftState): void {
   if (!raft.tracker.isQuorumActive()) {
     raft.settings.observer?.({ kind: "quorum lost" });
@@ -84,7 +84,7 @@ function checkQuorum(raft: RaftState): void {
 function receiveAcknowledgement(raft: RaftState, progress: Progress, index: number): void {
   // No follower can have more of our log than we have.
   if (index > raft.log.lastIndex()) return;
-  // A follower being probed says with an old index that it is there and where it ends.
+  // A probed follower may repeat its match index. That still shows it is alive and where its log ends.
   const isProbeAnswered = progress.state === "probe" && progress.match === index;
   if (!progress.maybeUpdate(index) && !isProbeAnswered) return;
   switch (progress.state) {
@@ -113,12 +113,12 @@ function receiveAcknowledgement(raft: RaftState, progress: Progress, index: numb
   continueTransfer(raft, progress);
 }
 
-/** The follower's log does not have what an append followed. */
+/** Handles a rejected append: the follower lacks the entry that precedes it. */
 function receiveRejection(raft: RaftState, progress: Progress, message: Message): void {
   let hint = message.rejectHint;
   if (message.logTerm > 0) {
-    // At the hint the follower is in `logTerm`, and terms only grow along a log. The logs therefore
-    // cannot agree where ours is in a later term: one probe per term, not one per entry.
+    // The follower's entry at the hint has `logTerm`, and terms never decrease along a log. Our entries with
+    // a later term cannot match. Skipping them takes one probe per term instead of one per entry.
     hint = raft.log.findConflictByTerm(hint, message.logTerm).index;
   }
   if (!progress.maybeDecrease(message.index, hint)) return;
@@ -129,7 +129,7 @@ function receiveRejection(raft: RaftState, progress: Progress, message: Message)
 function receiveHeartbeatResponse(raft: RaftState, progress: Progress, message: Message): void {
   progress.recentActive = true;
   progress.appendPaused = false;
-  // One being probed gets an empty append even when it lacks nothing: its answer ends the probing.
+  // A probed follower gets an empty append even if it is up to date, because its response ends probing.
   if (progress.match < raft.log.lastIndex() || progress.state === "probe") {
     sendAppend(raft, progress);
   }
@@ -144,6 +144,6 @@ function receiveSnapshotStatus(progress: Progress, { isFailed }: { isFailed: boo
   // After a failure, the follower's log is unchanged.
   if (isFailed) progress.pendingSnapshot = 0;
   progress.becomeProbe();
-  // Sent: wait for its own answer. Failed: wait for a heartbeat's, then try again.
+  // After a success, wait for the follower's response. After a failure, retry when it answers a heartbeat.
   progress.appendPaused = true;
 }

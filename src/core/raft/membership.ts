@@ -18,8 +18,8 @@ export function isPromotable(raft: RaftState): boolean {
 }
 
 /**
- * Puts a committed change into force and returns the configuration it leads to. A change that does
- * not fit should never have been committed: it stops the node.
+ * Applies a committed change and returns the new configuration. An invalid change should never have
+ * been committed, so it stops the node.
  */
 export function applyChange(raft: RaftState, change: AnyConfChange): ConfState {
   return switchTo(raft, outcomeOf(raft, change));
@@ -61,7 +61,7 @@ function switchTo(raft: RaftState, outcome: ChangeOutcome): ConfState {
     if (raft.settings.stepDownOnRemoval) becomeFollower(raft, raft.term, zeroId);
     return confState;
   }
-  // A smaller quorum may have committed more; if not, newcomers need not wait for a heartbeat.
+  // A smaller quorum may commit more entries. Otherwise, probe new members without waiting for a heartbeat.
   if (maybeCommit(raft)) {
     broadcastAppend(raft);
   } else {

@@ -29,8 +29,8 @@ export {
 } from "../proto/index.ts";
 
 /**
- * An entry of the log. One that was proposed here is the same object until it comes back committed,
- * and carries the proposer's `tag`, which raft never looks at and which is never on the wire.
+ * A log entry. A locally proposed entry comes back as the same object when it is committed. Its
+ * `tag` belongs to the proposer: raft neither reads nor sends it.
  */
 export interface Entry extends WireEntry {
   tag?: unknown;
@@ -82,7 +82,7 @@ function flagsOf(types: readonly MessageType[]): boolean[] {
   return flags;
 }
 
-/** A message with everything else empty. All are of one shape, that of decoded ones. */
+/** Creates a message with all other fields empty. It has the same object shape as a decoded one. */
 export const newMessage = (type: MessageType, to: Id64): Message => ({
   type,
   to,
@@ -112,7 +112,7 @@ export const newEntry = (type: EntryType, data: Uint8Array, tag?: unknown): Entr
 export const isConfChange = (entry: Entry): boolean =>
   entry.type === EntryType.EntryConfChange || entry.type === EntryType.EntryConfChangeV2;
 
-/** Zero for no snapshot at all. */
+/** Returns zero for an empty snapshot. */
 export const snapshotIndex = (snapshot: Snapshot): number => snapshot.metadata?.index ?? 0;
 export const snapshotTerm = (snapshot: Snapshot): number => snapshot.metadata?.term ?? 0;
 export const snapshotConfState = (snapshot: Snapshot): ConfState =>

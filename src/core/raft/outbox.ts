@@ -4,8 +4,8 @@ import { type Message, MessageType } from "./messages.ts";
 import type { RaftState } from "./state.ts";
 
 /**
- * Queues a message. The sender and the term are filled in: vote messages carry the term they are
- * about and come with it, forwarded requests carry none (send of raft.go).
+ * Queues a message and fills in its sender and term (send of raft.go). Vote messages already have
+ * their term, and forwarded requests get none.
  */
 export function send(raft: RaftState, message: Message): void {
   if (message.from === zeroId) message.from = raft.id;
@@ -16,7 +16,7 @@ export function send(raft: RaftState, message: Message): void {
       break;
     case MessageType.MsgVoteResp:
     case MessageType.MsgPreVoteResp:
-      // What we answer may rest on a vote that is not yet on disk, and so may a refusal.
+      // A grant or a rejection may depend on a vote that is not yet durable.
       raft.messagesAfterAppend.push(message);
       return;
     case MessageType.MsgAppResp:

@@ -1,4 +1,4 @@
-// A leader takes entries into its log.
+// How a leader appends proposals to its log.
 import { assert, emptyBytes, zeroId } from "../../base/index.ts";
 import { asV2, decodeChange } from "./conf-change/change.ts";
 import { type DroppedProposal, refusals } from "./host/refusal.ts";
@@ -9,7 +9,7 @@ import { broadcastAppend } from "./replication.ts";
 import type { RaftState } from "./state.ts";
 import { isJoint } from "./tracker/configuration.ts";
 
-/** Appends what was proposed to this leader and sends it on, all entries or none. */
+/** Appends proposed entries, all or none, and sends them to the followers. */
 export function propose(raft: RaftState, entries: Entry[]): DroppedProposal | undefined {
   const refusal = appendProposal(raft, entries);
   if (refusal === undefined) broadcastAppend(raft);
@@ -33,7 +33,7 @@ function appendProposal(raft: RaftState, entries: Entry[]): DroppedProposal | un
 const isSound = (entry: Entry): boolean =>
   !isConfChange(entry) || decodeChange(entry) !== undefined;
 
-/** Lets a configuration change into the log at `index`, or only an empty entry in its place. */
+/** Accepts a configuration change at `index`, or turns it into an empty entry. */
 function admitChange(raft: RaftState, entry: Entry, index: number): void {
   const isLeaving = asV2(decodeChange(entry)!).changes.length === 0;
   const reason = reasonAgainst(raft, { isLeaving });
@@ -62,8 +62,8 @@ function reasonAgainst(
 }
 
 /**
- * Gives the entries their places at the end of the log. False when that would go past the limit of
- * uncommitted bytes. Nothing is sent to followers here.
+ * Assigns terms and indexes to the entries and appends them, without sending them. Returns false if
+ * they would exceed the limit on uncommitted bytes.
  */
 export function appendEntries(raft: RaftState, entries: Entry[]): boolean {
   if (!increaseUncommittedSize(raft, payloadSize(entries))) return false;
@@ -74,7 +74,7 @@ export function appendEntries(raft: RaftState, entries: Entry[]): boolean {
     entry.index = ++index;
   }
   raft.log.append(entries);
-  // The leader counts itself only when its own disk has the entries: this comes back to it then.
+  // The leader counts towards the quorum only once its own write is durable. It gets this message then.
   const acknowledgement = newMessage(MessageType.MsgAppResp, raft.id);
   acknowledgement.index = index;
   send(raft, acknowledgement);
@@ -82,8 +82,8 @@ export function appendEntries(raft: RaftState, entries: Entry[]): boolean {
 }
 
 /**
- * Any size is taken while nothing is uncommitted, and what is empty is always taken: the first
- * entry of a term and the one that leaves a joint configuration must not fail.
+ * Accepts any size while nothing is uncommitted. Empty entries are always accepted, because a
+ * term's first entry and the one that leaves a joint configuration must not fail.
  */
 function increaseUncommittedSize(raft: RaftState, size: number): boolean {
   const sum = raft.uncommittedSize + size;

@@ -27,7 +27,7 @@ import { step } from "./step.ts";
 import { tick } from "./tick.ts";
 import type { Role } from "./host/events.ts";
 
-/** The state behind a node, for the checks of this room's tests; not part of the door. */
+/** Exposes a node's internal state to tests and the simulator. index.ts does not export it. */
 export let stateOf: (node: RawNode) => RaftState;
 
 export class RawNode {
@@ -81,17 +81,17 @@ export class RawNode {
     this.#handOut.forgetHardState();
   }
 
-  /** One unit of time went by. */
+  /** Advances the logical clock by one tick. */
   tick(): void {
     tick(this.#raft);
   }
 
-  /** Time went by for a node that is known to be idle; it will not campaign of this alone. */
+  /** Advances the clock of an idle node without triggering an election. */
   tickQuiesced(): void {
     this.#raft.electionElapsed++;
   }
 
-  /** Takes in a message of another node, or of a storage thread. */
+  /** Handles a message from another node or from a storage thread. */
   step(message: Message): Refusal | undefined {
     const isFromThread = isLocalTarget(message.from);
     if (!isFromThread && isLocalType(message.type)) return refusals.localMessage;
@@ -112,8 +112,8 @@ export class RawNode {
   }
 
   /**
-   * Proposes entries together, all of them or none: a turn's worth costs one append to each
-   * follower. They are `newEntry`s, now raft's, and come back as the same objects when committed.
+   * Proposes a batch of entries, all or none, which costs one append per follower. Create them with
+   * `newEntry`. Raft takes ownership and returns the same objects when they are committed.
    */
   proposeEntries(entries: Entry[]): Refusal | undefined {
     const message = this.#newRequest(MessageType.MsgProp);
@@ -122,22 +122,22 @@ export class RawNode {
   }
 
   /**
-   * Proposes a configuration change. Where it may not be made it goes through the log as an empty
-   * entry. Undefined proposes to leave a joint configuration.
+   * Proposes a configuration change. A change that is not allowed now becomes an empty entry. Pass
+   * undefined to leave a joint configuration.
    */
   proposeConfChange(change: AnyConfChange | undefined, tag?: unknown): Refusal | undefined {
     return this.proposeEntries([changeEntry(change, tag)]);
   }
 
   /**
-   * Puts a committed change into force; to be called for every one that is applied. A change that
-   * the host rejects is given with node id zero. Returns the configuration to be stored.
+   * Applies a committed configuration change and returns the configuration to store. The host must
+   * call this for every change, with node id zero for one that it rejects.
    */
   applyConfChange(change: AnyConfChange): ConfState {
     return applyChange(this.#raft, change);
   }
 
-  /** Asks from which index on reads are linearizable; the answer is a read state, or never comes. */
+  /** Requests the index for a linearizable read. It arrives as a ReadState, unless the request is lost. */
   readIndex(requestContext: Uint8Array): void {
     const message = newMessage(MessageType.MsgReadIndex, zeroId);
     message.entries = [newEntry(EntryType.EntryNormal, requestContext)];

@@ -9,7 +9,7 @@ import { type JointConfig, jointCommittedIndex } from "./quorum/joint.ts";
 /** A read that may be served once everything up to `index` is applied. */
 export interface ReadState {
   readonly index: number;
-  /** What the reader gave, as it gave it. */
+  /** The caller's context, unchanged. */
   readonly requestContext: Uint8Array;
 }
 
@@ -43,7 +43,7 @@ export class ReadOnlyQueue {
     return context;
   }
 
-  /** `from` has echoed a heartbeat's context. What we cannot have sent confirms nothing. */
+  /** Records that `from` echoed a heartbeat's context. A count that we never sent is ignored. */
   acknowledge(from: Id64, context: Uint8Array): void {
     if (context.length < contextLength) return;
     const view = new DataView(context.buffer, context.byteOffset, contextLength);

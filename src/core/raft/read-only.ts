@@ -16,7 +16,7 @@ export function receiveReadIndex(raft: RaftState, request: Message): void {
     respond(raft, request, raft.log.committed);
     return;
   }
-  // A new leader has all that is committed, but learns how far only by committing something.
+  // A new leader has all committed entries, but knows the commit index only after committing its own.
   if (!hasCommittedInTerm(raft)) {
     if (raft.pendingReads.length < waitingReadsMax) raft.pendingReads.push(request);
     return;
@@ -41,7 +41,7 @@ export function receiveReadAck(raft: RaftState, message: Message): void {
   }
 }
 
-/** The leader's answer to a read that this follower had sent on. */
+/** Handles the leader's response to a read that this follower forwarded. */
 export function receiveReadIndexResponse(raft: RaftState, message: Message): void {
   const [entry] = message.entries;
   if (entry === undefined || message.entries.length !== 1) return;

@@ -7,7 +7,7 @@ import { send } from "./outbox.ts";
 import type { RaftState } from "./state.ts";
 import type { Progress } from "./tracker/progress.ts";
 
-/** Sends every follower that may be sent to what it lacks, or at least the commit index. */
+/** Sends every unpaused follower its missing entries, or at least the commit index. */
 export function broadcastAppend(raft: RaftState): void {
   for (const progress of raft.tracker.ordered) {
     if (progress.id !== raft.id) sendAppend(raft, progress);
@@ -24,7 +24,7 @@ export function sendAllAppends(raft: RaftState, progress: Progress): void {
   while (maybeSendAppend(raft, progress, { sendIfEmpty: false }));
 }
 
-/** Sends one append, or a snapshot instead. False when nothing may be sent, or there is nothing. */
+/** Sends one append or a snapshot. Returns false if sending is paused or there is nothing to send. */
 export function maybeSendAppend(
   raft: RaftState,
   progress: Progress,
@@ -35,8 +35,8 @@ export function maybeSendAppend(
   const previousIndex = progress.next - 1;
   const previousTerm = log.term(previousIndex);
   if (previousTerm === undefined) return maybeSendSnapshot(raft, progress);
-  // Into a full window only empty appends go: were all those in it lost, an answer to one of these
-  // is what clears it.
+  // With a full window, send only empty appends. If all appends in flight were lost, the response
+  // to an empty one clears the window.
   const isThrottled = progress.state === "replicate" && progress.inflights.isFull();
   let entries: Entry[] | undefined = [];
   if (!isThrottled) entries = log.entriesFrom(progress.next, raft.settings.messageSizeMax);
@@ -53,7 +53,7 @@ export function maybeSendAppend(
   return true;
 }
 
-/** False when the follower is not there, or no snapshot can be had yet: it is tried again later. */
+/** Returns false if the follower is inactive or no snapshot is ready. The leader retries later. */
 function maybeSendSnapshot(raft: RaftState, progress: Progress): boolean {
   if (!progress.recentActive) return false;
   const snapshot = raft.log.snapshot();
@@ -74,7 +74,7 @@ export function broadcastHeartbeat(raft: RaftState): void {
   for (const progress of raft.tracker.ordered) {
     if (progress.id === raft.id) continue;
     const heartbeat = newMessage(MessageType.MsgHeartbeat, progress.id);
-    // A follower must never commit what it may not have: its log is ours only up to match.
+    // The follower's log is known to equal ours only up to `match`, so it must not commit beyond that.
     heartbeat.commit = Math.min(progress.match, raft.log.committed);
     heartbeat.context = context;
     send(raft, heartbeat);

@@ -38,7 +38,7 @@ export function becomeLeader(raft: RaftState): void {
   assert(own !== undefined, "who was elected belongs to the group");
   own.becomeReplicate();
   own.recentActive = true;
-  // Some entry of an earlier term may be an unapplied change; to look for it would cost a scan.
+  // Assume that the log holds an unapplied configuration change, because finding out would take a scan.
   raft.pendingConfIndex = raft.log.lastIndex();
   enter(raft, "leader");
   const accepted = appendEntries(raft, [newEntry(EntryType.EntryNormal, emptyBytes)]);

@@ -38,7 +38,7 @@ function restore(raft: RaftState, snapshot: Snapshot): "restored" | "ignored" | 
   const { voters, learners, votersOutgoing } = confState;
   if (![...voters, ...learners, ...votersOutgoing].includes(raft.id)) return "ignored";
   if (raft.log.matchTerm(index, snapshotTerm(snapshot))) {
-    // The log has it all; only that it is committed was not known.
+    // The log already has these entries, so only the commit index moves.
     raft.log.commitTo(index);
     return "commit moved";
   }

@@ -5,7 +5,7 @@ import { type Message, MessageType, snapshotIndex, snapshotTerm } from "./messag
 /** No real counter reaches this, and incrementing it is still exact. */
 const counterMax = 2 ** 52;
 
-/** Whether the message makes sense by itself; O(1), but for the entries of an append. */
+/** Whether the message is self-consistent. Takes O(1), except for the entries of an append. */
 export function isSound(message: Message): boolean {
   const { term, logTerm, index, commit, rejectHint } = message;
   const greatest = Math.max(term, logTerm, index, commit, rejectHint);

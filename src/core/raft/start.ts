@@ -1,4 +1,4 @@
-// A node from what its storage has.
+// Creates a node's state from its storage.
 import type { Config } from "./host/config.ts";
 import { settingsOf } from "./host/config.ts";
 import { restoreMembership } from "./membership.ts";

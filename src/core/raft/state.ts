@@ -11,7 +11,7 @@ export class RaftState {
   readonly settings: Settings;
   readonly id: Id64;
 
-  // What must survive a crash (the third is log.committed): saved before it is acted upon.
+  // Hard state, together with log.committed. It is saved before the node acts on it.
   /** Never decreases. */
   term = 0;
   /** The node we voted for in this term, or zero. A vote never changes within a term. */
@@ -19,7 +19,7 @@ export class RaftState {
   readonly log: RaftLog;
 
   role: Role = "follower";
-  /** The leader of this term as far as we know, or zero. A leader is its own. */
+  /** The known leader of this term, or zero. On a leader, it is its own id. */
   lead: Id64 = zeroId;
   readonly tracker: ProgressTracker;
   /** Whether the present configuration has this node as a learner. */
@@ -37,7 +37,7 @@ export class RaftState {
   // Leader state.
   /** The target of a leadership transfer, or zero. Nothing is proposed during one. */
   leadTransferee: Id64 = zeroId;
-  /** At or after the last configuration change in the log; no other while it is not applied. */
+  /** At least the index of the last configuration change. No new change is accepted until it is applied. */
   pendingConfIndex = 0;
   /** Payload bytes proposed and not yet committed; an estimate that is never too high. */
   uncommittedSize = 0;
@@ -48,7 +48,7 @@ export class RaftState {
   // Ticks.
   /** Ticks since the leader's last message. On a leader: ticks since the last quorum check. */
   electionElapsed = 0;
-  /** Leader: since the last heartbeat. */
+  /** On a leader: ticks since the last heartbeat. */
   heartbeatElapsed = 0;
   /** In [electionTicks, 2 * electionTicks), drawn again for every term and role. */
   randomizedElectionTicks = 0;

@@ -1,11 +1,11 @@
-// Whatever messages a peer sends, a node takes them in or refuses them, its own facts stay true, and
-// it goes on working. It stops by itself only where its log or configuration is proven to be lost.
+// Fuzzes a node with arbitrary messages. It must handle or refuse each one and keep its invariants.
+// It may stop only if a message proves that its log or configuration was lost.
 import assert from "node:assert/strict";
 import { emptyBytes, InvariantError, type RandomSource, seededRandom } from "../../base/index.ts";
 import { MemoryStorage, type Message, newEntry, newMessage, RawNode } from "./index.ts";
 import { stateOf } from "./raw-node.ts";
 
-/** Where etcd's raft stops as well: the message proves that this node has lost what it once had. */
+/** etcd's raft also stops on these errors, which prove that the node has lost entries. */
 const stops = /^(?:tocommit\(\d+\) is out of range|a committed entry is never replaced$)/;
 
 /** Each byte is a choice: what the message is, whom it is from, and how far off its numbers are. */

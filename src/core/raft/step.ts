@@ -1,4 +1,4 @@
-// Every message comes through here: first its term is looked at, then its type, then the role.
+// Dispatches every message: first by its term, then by its type, then by the node's role.
 import { unreachable, zeroId } from "../../base/index.ts";
 import { appliedSnapshot, appliedTo } from "./applied.ts";
 import { stepCandidate } from "./candidate.ts";
@@ -13,7 +13,7 @@ import { reduceUncommittedSize } from "./proposal.ts";
 import { becomeFollower } from "./roles.ts";
 import type { RaftState } from "./state.ts";
 
-/** Takes in one message. What it leads to is collected for the next Ready. */
+/** Handles one message. The resulting work goes into the next Ready. */
 export function step(raft: RaftState, message: Message): Refusal | undefined {
   // Requests of our own host and forwarded ones have no term.
   if (message.term > raft.term) {
@@ -60,13 +60,13 @@ function stepByRole(raft: RaftState, message: Message): Refusal | undefined {
 function enterHigherTerm(raft: RaftState, message: Message): boolean {
   switch (message.type) {
     case MessageType.MsgPreVote:
-      // A question about a term that has not begun.
+      // A pre-vote is about a future term, so our term does not change.
       return !isLeased(raft, message);
     case MessageType.MsgVote:
       if (isLeased(raft, message)) return false;
       break;
     case MessageType.MsgPreVoteResp:
-      // Granted, it names the term we asked about; rejected, the one its sender is in.
+      // A grant carries the future term we asked about. A rejection carries the sender's actual term.
       if (!message.reject) return true;
       break;
     default:
@@ -77,21 +77,21 @@ function enterHigherTerm(raft: RaftState, message: Message): boolean {
   return true;
 }
 
-/** A message from the past. It is ignored, except where silence would leave its sender stuck. */
+/** Ignores a message from an earlier term, unless that would leave its sender stuck. */
 function answerLowerTerm(raft: RaftState, message: Message): void {
   const { checkQuorum, preVote } = raft.settings;
   switch (message.type) {
     case MessageType.MsgHeartbeat:
     case MessageType.MsgApp:
-      // Under both rules our own vote requests may be ignored, and then nothing else would tell
-      // that leader that its term is over.
+      // With either option, our vote requests may be ignored. This response is then the only way
+      // for the old leader to learn the new term.
       if (checkQuorum || preVote) send(raft, newMessage(MessageType.MsgAppResp, message.from));
       break;
     case MessageType.MsgPreVote:
       rejectPreVote(raft, message);
       break;
     case MessageType.MsgStorageAppendResp:
-      // The entries may have been replaced since. A snapshot is committed in whatever term.
+      // The entries may have been replaced since. A snapshot is committed state, so it is valid in any term.
       if (message.snapshot !== undefined) appliedSnapshot(raft, message.snapshot);
       break;
     default:

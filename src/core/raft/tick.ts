@@ -1,4 +1,4 @@
-// Time, which only the host knows: it calls once every tick.
+// Election and heartbeat timers. The host drives them by calling `tick`.
 import { startElection } from "./election.ts";
 import { electionTimeoutTicks } from "./election-timeout.ts";
 import { isPromotable } from "./membership.ts";

@@ -1,5 +1,5 @@
-// Leadership is handed over: the leader stops taking proposals, brings the other's log up to its
-// own, and tells it to campaign at once (raft thesis 3.10).
+// Leadership transfer (raft thesis 3.10). The leader stops accepting proposals, brings the target's
+// log up to date, and tells it to campaign at once.
 import { type Id64, zeroId } from "../../base/index.ts";
 import { MessageType, newMessage } from "./messages.ts";
 import { send } from "./outbox.ts";
@@ -7,7 +7,7 @@ import { sendAppend } from "./replication.ts";
 import type { RaftState } from "./state.ts";
 import type { Progress } from "./tracker/progress.ts";
 
-/** Begins to hand over to a follower. A second request to another one replaces the first. */
+/** Starts a transfer to a follower. It replaces a running transfer to a different one. */
 export function startTransfer(raft: RaftState, transferee: Progress): void {
   if (transferee.isLearner || raft.leadTransferee === transferee.id) return;
   abortTransfer(raft);
@@ -20,7 +20,7 @@ export function startTransfer(raft: RaftState, transferee: Progress): void {
   else sendAppend(raft, transferee);
 }
 
-/** A follower acknowledged entries; if it was waited for and has them all, it may campaign. */
+/** Called after an acknowledgement. Tells the transfer's target to campaign once it has caught up. */
 export function continueTransfer(raft: RaftState, follower: Progress): void {
   if (follower.id === raft.leadTransferee && isCaughtUp(raft, follower)) {
     sendTimeoutNow(raft, follower.id);

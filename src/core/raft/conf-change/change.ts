@@ -27,7 +27,7 @@ export const asV2 = (change: AnyConfChange): ConfChangeV2 =>
         context: change.context,
       };
 
-/** How a change takes force. More than one change at once always goes through a joint one. */
+/** How a change takes effect. Several changes at once always need a joint configuration. */
 export type Passage = "simple" | "joint, left by the leader" | "joint, left by proposal" | "leave";
 
 export function passageOf({ transition, changes }: ConfChangeV2): Passage {
@@ -44,7 +44,7 @@ export function passageOf({ transition, changes }: ConfChangeV2): Passage {
   }
 }
 
-/** The entry that proposes a change; no change at all leaves a joint configuration. */
+/** Builds the entry for a change. Without a change, the entry exits the joint configuration. */
 export function changeEntry(change: AnyConfChange | undefined, tag?: unknown): Entry {
   if (change === undefined) return newEntry(EntryType.EntryConfChangeV2, emptyBytes, tag);
   return "changes" in change

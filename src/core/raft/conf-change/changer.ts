@@ -12,7 +12,7 @@ export type ChangeOutcome =
   | { readonly config: Configuration; readonly progress: ProgressMap; readonly refusal?: undefined }
   | { readonly refusal: string };
 
-/** The configuration a change starts from, and where a new follower is probed first. */
+/** Applies changes to the tracker's configuration. New followers are first probed at `lastIndex`. */
 export class Changer {
   readonly #tracker: ProgressTracker;
   readonly #lastIndex: number;
@@ -69,7 +69,7 @@ export class Changer {
   }
 }
 
-/** A configuration in the making. */
+/** A mutable copy of the configuration and progress. */
 class Draft {
   readonly config: Configuration;
   readonly progress: ProgressMap = new Map();
@@ -161,7 +161,7 @@ class Draft {
   }
 }
 
-/** The first rule that a configuration and its progress break together. */
+/** Describes the first invariant that the configuration and its progress violate, if any. */
 function brokenRule(config: Configuration, progress: ProgressMap): string | undefined {
   const { incoming, outgoing, learners, learnersNext, autoLeave } = config;
   for (const id of [...incoming, ...outgoing, ...learners, ...learnersNext]) {

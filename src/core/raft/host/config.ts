@@ -15,7 +15,7 @@ export type ReadOnlyOption = "safe" | "lease";
 export interface Config {
   /** This node's id: not zero and not one of the two highest numbers. */
   readonly id: Id64;
-  /** Without news of a leader for this many ticks, up to twice as many, a follower campaigns. */
+  /** A follower campaigns after hearing from no leader for one to two times this many ticks. */
   readonly electionTicks: number;
   /** Ticks between heartbeats. It must be below `electionTicks`; a tenth works well. */
   readonly heartbeatTicks: number;
@@ -24,29 +24,29 @@ export interface Config {
   readonly random: RandomSource;
   /** On a restart, the last entry already applied; entries up to it are not given out again. */
   readonly applied?: number;
-  /** Let messages to storage threads take the place of Ready and advance (storage-threads.ts). */
+  /** Uses messages to storage threads instead of Ready and advance (storage-threads.ts). */
   readonly asyncStorageWrites?: boolean;
-  /** The most encoded entry bytes in one append; 0 means one entry a message. */
+  /** The most encoded entry bytes in one append; 0 means one entry per message. */
   readonly messageSizeMax: number;
-  /** The most encoded bytes being applied at a time; absent or 0: as `messageSizeMax`. */
+  /** The most encoded bytes being applied at a time. If absent or 0, `messageSizeMax` is used. */
   readonly committedSizeMaxPerReady?: number;
-  /** The most payload bytes a leader takes before they are committed; absent or 0: no limit. */
+  /** The most uncommitted payload bytes that a leader accepts. If absent or 0, there is no limit. */
   readonly uncommittedSizeMax?: number;
-  /** The most appends on the way to one follower. */
+  /** The most appends in flight to one follower. */
   readonly inflightMessagesMax: number;
-  /** The most payload bytes on the way to one follower; absent or 0: no limit. */
+  /** The most payload bytes in flight to one follower. If absent or 0, there is no limit. */
   readonly inflightBytesMax?: number;
-  /** A leader that does not hear of a quorum steps down; followers of a live one do not vote. */
+  /** A leader steps down if no quorum responds. Followers of a live leader ignore vote requests. */
   readonly checkQuorum?: boolean;
   /** Run a pre-vote before starting a new term (raft thesis 9.6). */
   readonly preVote?: boolean;
   /**
-   * Followers of a leader that fell silent campaign one after another by their ids, the first soon
-   * after the election timeout, not at random. Only with `preVote`; not in Go's raft.
+   * When the leader falls silent, followers campaign in order of id instead of at random. The first
+   * starts just after the election timeout. Requires `preVote`. Go's raft has no such option.
    */
   readonly rankedElections?: boolean;
   readonly readOnlyOption?: ReadOnlyOption;
-  /** Followers drop proposals where they would send them on to the leader. */
+  /** Followers drop proposals instead of forwarding them to the leader. */
   readonly disableProposalForwarding?: boolean;
   /**
    * Accept configuration changes without validation. The host must then check them, because an invalid

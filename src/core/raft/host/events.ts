@@ -5,7 +5,7 @@ import type { MessageType } from "../messages.ts";
 import type { Configuration } from "../tracker/configuration.ts";
 import type { DropReason } from "./refusal.ts";
 
-/** Before its term begins, a node that has to ask first is a pre-candidate. */
+/** A pre-candidate is running a pre-vote and has not yet incremented its term. */
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 
 export type RaftEvent =
@@ -34,7 +34,7 @@ export type RaftEvent =
       readonly request: MessageType;
       readonly answer: "granted" | "rejected" | "leased";
     }
-  /** Someone is in a later term. */
+  /** A message with a higher term arrived. */
   | {
       readonly kind: "higher term";
       readonly from: Id64;

@@ -1,4 +1,4 @@
-// Where Readies are made: what a node has collected since the last one, taken together.
+// Builds each Ready from the work that a node has accumulated since the previous one.
 import { assert, zeroId } from "../../../base/index.ts";
 import { encodedSize } from "../log/entry-size.ts";
 import type { HardState, Message } from "../messages.ts";
@@ -49,7 +49,7 @@ export class HandOut {
     );
   }
 
-  /** Takes everything collected; none of the arrays is touched again from here. */
+  /** Returns all accumulated work. Raft does not modify the returned arrays afterwards. */
   ready(): Ready {
     const raft = this.#raft;
     assert(this.#answers.length === 0, "each Ready is advanced before the next is taken");

@@ -4,23 +4,27 @@ import type { Entry, HardState, Message, Snapshot } from "../messages.ts";
 import type { ReadState } from "../read-only-queue.ts";
 import type { Role } from "./events.ts";
 
-/** What need not survive a crash. */
+/** Volatile state, which is not persisted. */
 export interface SoftState {
   readonly lead: Id64;
   readonly role: Role;
 }
 
 /**
- * One batch of work (Ready of node.go). Arrays are the host's; entries, messages and snapshots in
- * them are shared with raft and not to be changed.
+ * One batch of work (Ready of node.go). The host owns the arrays. The entries, messages and
+ * snapshots in them are shared with raft and must not be modified.
  *
- * In the synchronous form the host saves `snapshot`, then `entries` and `hardState`, durably if
- * `mustSync`; only then sends `messages` (a leader may send while it saves); applies `snapshot` and
- * `committedEntries`; and calls `advance`. With `asyncStorageWrites` all of that is in `messages`
- * as well, addressed to the storage threads, and these fields only tell what is in them.
+ * In the synchronous form, the host must:
+ * 1. Save `snapshot`, then `entries` and `hardState`, and sync if `mustSync`.
+ * 2. Send `messages`. Only a leader may do this while it is still saving.
+ * 3. Apply `snapshot` and `committedEntries`.
+ * 4. Call `advance`.
+ *
+ * With `asyncStorageWrites`, `messages` carries that work to the storage threads. The other fields
+ * only describe it.
  */
 export interface Ready {
-  /** Undefined when it is as before. */
+  /** Undefined if unchanged. */
   readonly softState: SoftState | undefined;
   /** Save it with the entries. Undefined if unchanged. */
   readonly hardState: HardState | undefined;

@@ -1,4 +1,4 @@
-// A look at a node from outside (status.go).
+// A read-only report of a node's state (status.go).
 import type { Id64 } from "../../../base/index.ts";
 import type { HardState } from "../messages.ts";
 import type { RaftState } from "../state.ts";

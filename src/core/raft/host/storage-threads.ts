@@ -1,5 +1,5 @@
-// Work for the host's disk in the form of messages, which carry the answers to be delivered when it
-// is done. In the synchronous form the same answers are kept here and come with `advance`.
+// Builds the messages for the host's storage threads. Each carries the responses to deliver when
+// its work is done. In the synchronous form, `advance` delivers the same responses.
 import {
   type Entry,
   localAppendThread,
@@ -14,9 +14,8 @@ import type { Ready } from "./ready.ts";
 type Work = Pick<Ready, "entries" | "hardState" | "snapshot">;
 
 /**
- * What the append thread has to make durable before it delivers the responses, or undefined when
- * there is neither work nor anything that waits for work under way. Without responses it need not
- * be durable.
+ * Builds the append thread's message, or returns undefined if there is no work and no waiting response. The
+ * work must be durable before the responses are delivered. Without responses, it needs no sync.
  */
 export function storageAppend(raft: RaftState, work: Work): Message | undefined {
   const { entries, hardState, snapshot } = work;
@@ -39,12 +38,12 @@ export function storageAppend(raft: RaftState, work: Work): Message | undefined 
 }
 
 /**
- * Tells this node that its log is on disk up to now, in this term.
+ * Builds the response that tells this node that its current log is durable, as of this term.
  *
- * It names the end of the log whenever anything is unstable, not only when this work has entries:
- * an answer of an earlier term is ignored, for in a later one entries may have been replaced twice
- * and look the same while older writes are still under way (rawnode.go tells the A-B-A story). The
- * work that saves a new term then vouches again for what was written before it.
+ * Responses from an earlier term are ignored. Entries may since have been replaced twice and look
+ * the same while older writes are still in flight (the ABA problem in rawnode.go). The response
+ * therefore names the last entry whenever anything is unstable, even if this work has no entries.
+ * That way, the write of a new term confirms the earlier writes again.
  */
 export function storageAppendResponse(raft: RaftState, work: Work): Message | undefined {
   const hasUnstable = !raft.log.unstable.isEmpty;
@@ -60,7 +59,7 @@ export function storageAppendResponse(raft: RaftState, work: Work): Message | un
   return message;
 }
 
-/** What the apply thread has to apply. It belongs to no term: what is committed stays so. */
+/** Builds the apply thread's message. It has no term, because committed entries never change. */
 export function storageApply(raft: RaftState, entries: Entry[]): Message {
   const message = newMessage(MessageType.MsgStorageApply, localApplyThread);
   message.from = raft.id;

@@ -5,10 +5,10 @@ import { noLimit } from "./entry-size.ts";
 
 const shrinkFloor = 256;
 
-/** Entries with the indexes [first, next). Every operation is O(1) an entry, releasing included. */
+/** Entries with the indexes [first, next). Every operation, including release, is O(1) per entry. */
 export class EntryRun {
   #items: (Entry | undefined)[] = [];
-  /** Slots before the head are released; they go when they are more than half. */
+  /** Slots before the head are released. They are removed once they make up over half the array. */
   #head = 0;
   #first: number;
   #next: number;
@@ -50,7 +50,7 @@ export class EntryRun {
     assert(index >= this.#first && index <= this.#next, "a run is cut inside itself");
     this.#next = index;
     const length = this.#head + index - this.#first;
-    // Setting the length of an array costs something even when it stays.
+    // Assigning an array's length has a cost even if the length does not change.
     if (length < this.#items.length) this.#items.length = length;
   }
 
@@ -76,8 +76,8 @@ export class EntryRun {
   }
 
   /**
-   * The entries [low, high), or as many of them as have at most `sizeMax` encoded bytes together,
-   * but at least one. The array is the caller's.
+   * Returns the entries [low, high), limited to `sizeMax` encoded bytes but always at least one.
+   * The caller owns the array.
    */
   slice(low: number, high: number, sizeMax: number): Entry[] {
     assert(low >= this.#first && high <= this.#next && low <= high, "a slice lies inside its run");

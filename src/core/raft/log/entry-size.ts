@@ -11,7 +11,7 @@ export function encodedSize(entries: readonly Entry[]): number {
   return size;
 }
 
-/** The bytes of what was proposed in them; an empty entry costs nothing. */
+/** The total size of the entries' data. An empty entry counts as zero. */
 export function payloadSize(entries: readonly Entry[]): number {
   let size = 0;
   for (const entry of entries) size += entry.data.length;

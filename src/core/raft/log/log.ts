@@ -1,4 +1,4 @@
-// The whole log, on disk and not yet, and how far it is committed and applied.
+// The raft log, with its stable and unstable entries and its commit and apply positions.
 // Invariants: applied <= applying <= committed <= last index (log.go).
 import { assert, InvariantError } from "../../../base/index.ts";
 import { type Entry, type Snapshot, sizeEntry, snapshotIndex } from "../messages.ts";
@@ -93,8 +93,8 @@ export class RaftLog {
   }
 
   /**
-   * Appends what a leader sent after the entry at `previousIndex`, which must have `previousTerm`;
-   * undefined when it has not. Returns the last index that now equals the leader's.
+   * Appends a leader's entries if our entry at `previousIndex` has `previousTerm`. Returns the last
+   * index that now matches the leader's log, or undefined on a mismatch.
    */
   maybeAppend(
     previousIndex: number,
@@ -125,7 +125,7 @@ export class RaftLog {
     this.#committed = index;
   }
 
-  /** At the start: what the disk says was committed. */
+  /** Restores the saved commit index at startup. */
   restoreCommitted(index: number): void {
     assert(index >= this.#committed, "what was compacted away was committed");
     assert(index <= this.lastIndex(), "the saved commit index lies inside the saved log");

@@ -1,5 +1,5 @@
-// The port's in-memory form. etcd keeps its recent log here, written after the WAL; it also serves
-// tests as a whole disk.
+// An in-memory Storage. Like etcd, a member keeps its recent log here after writing it to the WAL.
+// Tests use it as their only storage.
 import { assert } from "../../../base/index.ts";
 import {
   type ConfState,
@@ -17,7 +17,7 @@ import { type Storage, type StorageRefusal, storageRefusals } from "./storage.ts
 export class MemoryStorage implements Storage {
   #hardState: HardState | undefined;
   #snapshot: Snapshot = emptySnapshot();
-  // The log after its compacted part, of which only the last term is remembered.
+  // The entries after the compaction point. Of the compacted ones, only the last term is kept.
   readonly #entries = new EntryRun(1);
   #compactedTerm = 0;
 
@@ -30,8 +30,8 @@ export class MemoryStorage implements Storage {
   }
 
   /**
-   * Before a node starts on it: the configuration of the host's state, which may be ahead of the log's
-   * beginning. The host then does not apply again what led to it.
+   * Sets the host's current configuration before a node starts. It may be newer than the start of
+   * the log. The host must then not reapply the changes that produced it.
    */
   setConfState(confState: ConfState): void {
     const { data, metadata } = this.#snapshot;
@@ -62,7 +62,7 @@ export class MemoryStorage implements Storage {
     return this.#snapshot;
   }
 
-  /** Adds entries, replacing those it has from the first of them on. No gap may arise. */
+  /** Appends entries, replacing the existing ones from their first index on. They must leave no gap. */
   append(entries: readonly Entry[]): void {
     if (entries.length === 0) return;
     const first = entries[0]!.index;

@@ -7,9 +7,9 @@ export interface Storage {
   initialState(): { readonly hardState: HardState | undefined; readonly confState: ConfState };
 
   /**
-   * The entries [low, high), or as many as have at most `sizeMax` encoded bytes together (Infinity
-   * for no limit), but at least one. Undefined when `low` is compacted away. The array is the
-   * caller's, the entries in it are not to be changed.
+   * Returns the entries [low, high), limited to `sizeMax` encoded bytes (which may be Infinity) but
+   * always at least one. Returns undefined if `low` is compacted. The caller owns the array but
+   * must not modify the entries.
    */
   entries(low: number, high: number, sizeMax: number): Entry[] | undefined;
 
@@ -21,7 +21,7 @@ export interface Storage {
   /** The first entry that `entries` can still give; one past the last when there is none. */
   firstIndex(): number;
 
-  /** The newest snapshot, or undefined while none can be had yet: raft asks again later. */
+  /** The newest snapshot, or undefined if none is available yet. Raft then retries later. */
   snapshot(): Snapshot | undefined;
 }
 

@@ -1,11 +1,11 @@
-// The tail of the log that is not yet known to be on disk, and a snapshot that waits to be.
+// The log entries and the snapshot that are not yet known to be on disk.
 import { assert } from "../../../base/index.ts";
 import { type Entry, type Snapshot, snapshotIndex, snapshotTerm } from "../messages.ts";
 import { EntryRun } from "./entry-run.ts";
 import { noLimit } from "./entry-size.ts";
 
 export class Unstable {
-  /** A snapshot received; it stands for the log before `offset`. */
+  /** A received snapshot, which replaces the log before `offset`. */
   #snapshot: Snapshot | undefined;
   #snapshotInProgress = false;
   readonly #entries: EntryRun;
@@ -65,15 +65,15 @@ export class Unstable {
     return this.#entries.slice(low, high, sizeMax);
   }
 
-  /** Everything here has been handed out to be written. */
+  /** Marks all entries and the snapshot as being written. */
   acceptInProgress(): void {
     this.#inProgress = this.#entries.next;
     if (this.#snapshot !== undefined) this.#snapshotInProgress = true;
   }
 
   /**
-   * The disk has the log up to `index`, where it has `term`. Ignored when that entry is no longer
-   * the one here: it was replaced while it was being written.
+   * Marks the log as durable up to `index`. Does nothing if that entry no longer has `term`, which
+   * means it was replaced during the write.
    */
   stableTo(index: number, term: number): void {
     if (index < this.#entries.first || this.term(index) !== term) return;
@@ -88,7 +88,7 @@ export class Unstable {
     this.#snapshotInProgress = false;
   }
 
-  /** Starts over behind a snapshot. */
+  /** Drops all entries and continues after the snapshot. */
   restore(snapshot: Snapshot): void {
     this.#entries.reset(snapshotIndex(snapshot) + 1);
     this.#inProgress = this.#entries.first;
@@ -96,11 +96,11 @@ export class Unstable {
     this.#snapshotInProgress = false;
   }
 
-  /** Takes entries[from, length) and drops what was here from the first of them on. */
+  /** Appends entries[from, length), replacing the existing ones from their first index on. */
   truncateAndAppend(entries: readonly Entry[], from: number): void {
     const first = entries[from]!.index;
     if (first < this.#entries.first) {
-      // What the disk has from there on is about to be overwritten, so it is unstable again.
+      // Stable entries from `first` on will be overwritten, so that range is unstable again.
       this.#entries.reset(first);
     } else {
       this.#entries.truncate(first);

@@ -1,5 +1,5 @@
-// What two majorities have agreed on while a configuration change is under way: a decision needs
-// both of them. Outside a change the outgoing half is empty and the incoming one decides alone.
+// Joint consensus: during a configuration change, a decision needs a majority of both halves. At
+// other times the outgoing half is empty, and the incoming one decides alone.
 import type { Id64 } from "../../../base/index.ts";
 import {
   type AckedIndex,
@@ -11,7 +11,7 @@ import {
   type Voters,
 } from "./majority.ts";
 
-/** The two halves of a joint configuration: ids, or what is known of them. */
+/** The two halves of a joint configuration, as ids or as progress objects. */
 export interface JointVoters<Voter> {
   readonly incoming: Voters<Voter>;
   readonly outgoing: Voters<Voter>;
@@ -33,7 +33,7 @@ export function jointCommittedIndex<Voter>(
   return Math.min(incoming, majorityCommittedIndex(voters.outgoing, ackedIndex));
 }
 
-/** Won when both halves are, lost as soon as one is. */
+/** An election is won when both halves are won, and lost as soon as either is lost. */
 export function jointVoteResult(voters: JointConfig, voteOf: VoteOf): VoteResult {
   const incoming = majorityVoteResult(voters.incoming, voteOf);
   const outgoing = majorityVoteResult(voters.outgoing, voteOf);

@@ -1,7 +1,7 @@
 // Commit index and vote result for a majority of one set of voters.
 import type { Id64 } from "../../../base/index.ts";
 
-/** Voters that decide by majority: their ids, or what is known of them. */
+/** Voters that decide by majority, as ids or as progress objects. */
 export interface Voters<Voter> extends Iterable<Voter> {
   readonly size: number;
 }
@@ -18,7 +18,7 @@ export type AckedIndex<Voter = Id64> = (voter: Voter) => number | undefined;
 /** A voter's vote, or undefined while it is missing. */
 export type VoteOf = (voter: Id64) => boolean | undefined;
 
-// Reused between calls, for this runs once for every acknowledgement a leader receives.
+// Reused between calls, because this runs for every acknowledgement that a leader receives.
 const acknowledged: number[] = [];
 
 /**

@@ -1,16 +1,16 @@
-// What the leader knows of one follower, and how eagerly it may send to it.
+// The leader's replication state and flow control for one follower.
 import { assert, type Id64, InvariantError, unreachable } from "../../../base/index.ts";
 import type { Inflights } from "./inflights.ts";
 
 /**
- * How a follower is fed (tracker/state.go):
- * - "probe": where its log ends is unknown; at most one append a heartbeat feels for it;
- * - "replicate": appends go out optimistically, as many as the window holds;
- * - "snapshot": what it needs is compacted away; nothing is sent until a snapshot has arrived.
+ * How the leader replicates to a follower (tracker/state.go):
+ * - "probe": the end of its log is unknown, so it gets at most one append per heartbeat.
+ * - "replicate": appends are sent optimistically, up to the in-flight limit.
+ * - "snapshot": the entries it needs are compacted, so appends wait for a snapshot to arrive.
  */
 export type ProgressState = "probe" | "replicate" | "snapshot";
 
-/** One follower in the leader's eyes; the leader keeps one of itself too. */
+/** The leader's view of one follower. The leader also keeps one for itself. */
 export class Progress {
   readonly id: Id64;
   /** The follower's log equals the leader's up to here. Invariant: match < next. */
@@ -18,7 +18,7 @@ export class Progress {
   /** The next entry to send; those between match and next are in flight. */
   next: number;
   state: ProgressState = "probe";
-  /** In state "snapshot": the index of the one sent. Then next is one more. Otherwise zero. */
+  /** In state "snapshot", the index of the snapshot sent, which is `next` - 1. Otherwise zero. */
   pendingSnapshot = 0;
   /** Whether the follower has answered since the last quorum check. */
   recentActive = false;
@@ -26,7 +26,7 @@ export class Progress {
   appendPaused = false;
   isLearner: boolean;
   readonly inflights: Inflights;
-  /** The highest commit index sent to the follower, as far as it is known to matter. */
+  /** The highest commit index sent to the follower. It is lowered when `next` moves back. */
   #sentCommit = 0;
 
   constructor(id: Id64, next: number, inflights: Inflights, isLearner: boolean) {
@@ -48,7 +48,7 @@ export class Progress {
     return copy;
   }
 
-  /** Forgets everything but the role: a term begins, and with it the search for `match`. */
+  /** Resets everything except the learner flag for a new term, and starts probing. */
   restart(match: number, next: number): void {
     this.match = match;
     this.next = next;
@@ -59,7 +59,7 @@ export class Progress {
   }
 
   becomeProbe(): void {
-    // After a snapshot the follower stands at its index, even when the answer that says so is lost.
+    // A delivered snapshot brings the follower to its index, even if the acknowledgement is lost.
     const from =
       this.state === "snapshot" ? Math.max(this.match, this.pendingSnapshot) : this.match;
     this.#enter("probe");
@@ -89,7 +89,7 @@ export class Progress {
           this.next += count;
           this.inflights.add(this.next - 1, bytes);
         }
-        // A message that fills the window, or finds it full, is a probe: the flow stops there.
+        // Once the window is full, this message acts as a probe and sending pauses.
         this.appendPaused = this.inflights.isFull();
         break;
       case "probe":
@@ -111,7 +111,7 @@ export class Progress {
     return commit > this.#sentCommit && this.#sentCommit < this.next - 1;
   }
 
-  /** The follower acknowledged everything up to `index`. False when that is old news. */
+  /** Records an acknowledgement up to `index`. Returns false if it is stale. */
   maybeUpdate(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;
@@ -121,15 +121,15 @@ export class Progress {
   }
 
   /**
-   * The follower refused an append that followed `rejected`; it may agree at `hint`. False when the
-   * refusal is out of date and changes nothing.
+   * Lowers `next` after the follower rejected the append following index `rejected`. The logs may
+   * match at `hint`. Returns false if the rejection is stale.
    */
   maybeDecrease(rejected: number, hint: number): boolean {
     if (this.state === "replicate") {
       if (rejected <= this.match) return false;
       this.next = this.match + 1;
     } else {
-      // A probe is sent one at a time, so a true refusal names the entry before `next`.
+      // Probes are sent one at a time, so a current rejection names the entry before `next`.
       if (this.next - 1 !== rejected) return false;
       this.next = Math.max(Math.min(rejected, hint + 1), this.match + 1);
       this.appendPaused = false;

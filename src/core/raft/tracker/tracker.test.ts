@@ -79,7 +79,7 @@ test("after a snapshot probing goes on behind it, or at match when it failed", (
 test("next stays behind match whatever refusal arrives late", () => {
   const progress = newProgress(10);
   progress.maybeUpdate(8);
-  // A refusal of the probe before the last one says nothing about the last one.
+  // The rejection of an earlier probe is stale.
   assert.ok(!progress.maybeDecrease(4, 3));
   assert.ok(progress.maybeDecrease(9, 2));
   assert.equal(progress.next, 9);

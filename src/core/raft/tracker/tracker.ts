@@ -1,5 +1,4 @@
-// Everyone the leader keeps track of: the configuration, each follower's progress, and the votes
-// of the election under way.
+// Tracks the configuration, each follower's progress, and the votes of the current election.
 import { assert, compareId64, type Id64 } from "../../../base/index.ts";
 import { jointCommittedIndex, type JointVoters, jointVoteResult } from "../quorum/joint.ts";
 import type { VoteResult } from "../quorum/majority.ts";
@@ -37,7 +36,7 @@ export class ProgressTracker {
     return this.#progress;
   }
 
-  /** Everyone tracked, by ascending id: whatever is sent to all is sent in this order. */
+  /** All progress objects by ascending id. Broadcasts use this order. */
   get ordered(): readonly Progress[] {
     return this.#ordered;
   }
@@ -61,12 +60,12 @@ export class ProgressTracker {
     return new Inflights(this.limits.messagesMax, this.limits.bytesMax);
   }
 
-  /** One voter and no change under way: it decides alone. */
+  /** Whether there is a single voter and the configuration is not joint. */
   isSingleton(): boolean {
     return this.#config.incoming.size === 1 && !isJoint(this.#config);
   }
 
-  /** The highest index that the configuration has on enough disks. */
+  /** The highest index that a quorum has acknowledged. */
   committedIndex(): number {
     const index = jointCommittedIndex(this.#voters, matchOf);
     assert(index !== Number.POSITIVE_INFINITY, "someone votes where something is committed");
@@ -86,7 +85,7 @@ export class ProgressTracker {
     this.#votes.clear();
   }
 
-  /** Only the first vote of each counts. */
+  /** Only a node's first vote counts. */
   recordVote(id: Id64, granted: boolean): void {
     if (!this.#votes.has(id)) this.#votes.set(id, granted);
   }
@@ -95,7 +94,7 @@ export class ProgressTracker {
     return jointVoteResult(this.#config, this.#voteOf);
   }
 
-  /** How many of those tracked, learners apart, have answered so and so. */
+  /** Counts the granted or the rejected votes, ignoring learners. */
   countVotes(granted: boolean): number {
     let count = 0;
     for (const progress of this.#ordered) {
