@@ -4,7 +4,7 @@ import { Operations } from "./tree/operations.ts";
 /** A batch's changes to one top-level bucket. */
 export interface BucketChanges {
   readonly name: string;
-  /** The bucket is made when it is not there. */
+  /** The bucket is created if it is missing. */
   isCreated: boolean;
   /** What the bucket held before this batch is dropped. */
   isDropped: boolean;
@@ -12,9 +12,8 @@ export interface BucketChanges {
 }
 
 /**
- * Changes that become visible together. Bucket names are latin1 text, a character a byte. Writing
- * to a bucket that neither exists nor is made in the same batch is a mistake of the caller, found
- * when the batch is committed.
+ * Changes that are committed atomically. Bucket names are latin1, one character per byte. A bucket
+ * must exist or be created in the same batch. Writing to any other is a bug, detected at commit.
  */
 export class Batch {
   readonly #buckets = new Map<string, BucketChanges>();

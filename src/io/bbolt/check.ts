@@ -1,5 +1,5 @@
-// The whole file against its invariants, as `bbolt check` has them (bbolt/tx_check.go): every page
-// has one owner, keys ascend within pages and between them, what is not reached is free.
+// Checks a file's invariants, like `bbolt check` (bbolt/tx_check.go). Every page is referenced
+// once, keys ascend within and across pages, and unreachable pages are free.
 import { compareBytes, hexOf, ownBytes } from "../../base/index.ts";
 import { CorruptFileError } from "./errors.ts";
 import { type Meta, noFreelist } from "./format/meta.ts";
@@ -18,14 +18,14 @@ export interface CheckOptions {
 const owned = 1;
 const free = 2;
 
-/** One tree to look at: where it begins and which keys may be in it. */
+/** Pages still to check, and the keys that bound them. */
 interface Subtree {
   readonly ids: readonly number[];
   readonly bounds: readonly (Uint8Array | undefined)[];
   at: number;
 }
 
-/** Yields when the work is used up; returns the problems, each with the page it is in. */
+/** Returns the problems found, each with its page. Yields when the work budget runs out. */
 export function* checkFile(
   pager: Pager,
   meta: Meta,
@@ -158,7 +158,7 @@ class Check {
     }
   }
 
-  /** bbolt gives a bucket pages of its own before it holds another. */
+  /** In bbolt, a bucket that contains another bucket is never inline. */
   #checkInline(inline: Page, id: number): void {
     this.#checkOrder(inline, id, undefined, undefined);
     for (let at = 0; at < inline.count; at++) {

@@ -13,7 +13,7 @@ import { runToEnd, type View } from "./view.ts";
 import type { Work } from "./tree/work.ts";
 
 export interface CommitOptions {
-  /** How full the pages of a bucket are made, by its name; half without it, as bbolt does. */
+  /** The page fill factor for a bucket. The default is 0.5, as in bbolt. */
   readonly fillOf?: ((bucket: string) => number) | undefined;
   /** Keys, by bucket, whose pages are rewritten into the lowest free ones. */
   readonly touch?: ReadonlyMap<string, Operations> | undefined;
@@ -33,9 +33,9 @@ export interface CommitBase {
 }
 
 /**
- * One transaction on its way to the disk: pages are built in steps, then synced, then the meta page
- * is written and synced. Until the last moment the file shows the old state, and an error while
- * pages are built leaves it so; an error of a sync leaves it unknown what the disk holds.
+ * Commits one transaction. It builds pages in steps, syncs them, then writes and syncs the meta
+ * page. The file keeps its old state until then, so an error during building is harmless. After a
+ * failed sync, the disk's content is unknown.
  */
 export class Commit {
   readonly #base: CommitBase;
@@ -86,7 +86,7 @@ export class Commit {
     runToEnd(this.#steps);
   }
 
-  /** Writes the sums of the pages beside the file; `PageSums.sync` makes them durable. */
+  /** Writes page checksums to the sidecar file. `PageSums.sync` makes them durable. */
   appendSums(): void {
     this.#base.sums?.append(this.#txid);
   }
@@ -99,7 +99,7 @@ export class Commit {
     pager.file.write(page, (this.#txid % 2) * pager.pageBytes);
   }
 
-  /** Undoes what building did in memory. What it wrote lies in pages that are free again. */
+  /** Rolls back the in-memory state. The pages already written become free again. */
   abandon(): void {
     this.#update?.abandon();
     this.#steps.return();
@@ -207,7 +207,7 @@ export class Commit {
   }
 }
 
-/** A bucket that is being made: an inline leaf without elements. */
+/** A new bucket is an empty inline leaf. */
 function emptyBucket(): Bucket {
   const inline = Page.ofLength(headerBytes);
   inline.id = 0;
@@ -215,7 +215,7 @@ function emptyBucket(): Bucket {
   return { root: 0, sequence: 0, inline };
 }
 
-/** A bucket as the root tree holds it. */
+/** Encodes a bucket as a value of the root tree. */
 function bucketValue(root: NewRoot, sequence: number): Buffer {
   const inline = "inline" in root ? root.inline : undefined;
   const value = Buffer.alloc(headerBytes + (inline?.length ?? 0));

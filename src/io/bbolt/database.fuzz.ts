@@ -1,4 +1,4 @@
-// A small database damaged anywhere gives data or an error of its own, whole and through every reader.
+// Fuzzes a small database with random damage. Every reader must return data or a typed bbolt error.
 import { MemoryDisk, MemoryFile } from "../../../test/bbolt/memory-disk.ts";
 import { readModel } from "../../../test/bbolt/model.ts";
 import { assert, type RandomSource, seededRandom } from "../../base/index.ts";
@@ -6,7 +6,7 @@ import { Batch, CorruptFileError, Database, InvalidDatabaseError, type View } fr
 
 const path = "db";
 const pageBytes = 1024;
-/** More than a file of sixteen pages can show, each page seen once from each of the others. */
+/** More elements than sixteen pages can yield, even if every page references all the others. */
 const elementsMax = 20_000;
 let sound: Uint8Array | undefined;
 
@@ -20,7 +20,7 @@ function soundFile(): Uint8Array {
   }
   batch.put("meta", Buffer.from("term"), Buffer.alloc(8));
   database.commitNow(batch);
-  // The pages in use; what lies behind them is free.
+  // Keep only the pages in use. The rest of the file is free.
   const size = Math.min(database.size, 16 * pageBytes);
   database.close();
   const bytes = new Uint8Array(size);
@@ -41,7 +41,7 @@ function damage(random: RandomSource, bytes: Uint8Array): void {
   }
 }
 
-/** Every element by cursor, by scan and by its key. */
+/** Reads the elements by cursor, by scan and by key. */
 function readAll(view: View): void {
   for (const name of view.bucketNames()) {
     const bucket = view.bucket(name);
@@ -60,7 +60,7 @@ function readAll(view: View): void {
   }
 }
 
-/** How one file ended; throws only when a promise was broken. */
+/** Fuzzes one file and returns the outcome. Throws only on a bug. */
 export function fuzzDatabase(seed: number): string {
   sound ??= soundFile();
   const random = seededRandom(seed);
@@ -83,7 +83,7 @@ export function fuzzDatabase(seed: number): string {
     attempt(() => {
       if (database.check().length > 0) end = "found by the check";
     });
-    // What the check finds sound, every reader reads alike; keys out of order may be read or missed.
+    // If the check passes, all readers must agree. Otherwise they may miss keys that are out of order.
     if (end === "read") attempt(() => void readModel(database.view));
     else attempt(() => readAll(database.view));
     database.close();

@@ -18,19 +18,19 @@ import type { Work } from "./tree/work.ts";
 export interface DatabaseOptions {
   readonly disk: Disk;
   readonly path: string;
-  /** Only reading; a missing file is an error then. */
+  /** Opens the file read-only. It must exist. */
   readonly readOnly?: boolean;
   /** Size of the page cache. Default: 64 MiB. */
   readonly cacheBytesMax?: number;
-  /** Leaves syncing out: for tests, and etcd's `--unsafe-no-fsync`. */
+  /** Skips syncs, for tests and etcd's `--unsafe-no-fsync`. */
   readonly noSync?: boolean;
   /** Page size of a new file. Default: 4096. */
   readonly pageBytes?: number;
   /** Permission bits of a new file. Default: 0o600. */
   readonly mode?: number;
   /**
-   * Looks for no free pages, which reads the whole tree: what is written goes behind all the rest. For a
-   * few changes to a large file.
+   * Appends all new pages instead of finding free ones, which would read the whole tree. Use it for
+   * a few changes to a large file.
    */
   readonly onlyGrows?: boolean;
   /** The caller already has exclusive access, so the file is not locked again. */
@@ -114,7 +114,7 @@ export class Database {
     return sums;
   }
 
-  /** Opens the file, or makes it. Throws DiskError, InvalidDatabaseError, CorruptFileError. */
+  /** Opens or creates the file. Throws DiskError, InvalidDatabaseError, CorruptFileError. */
   static open(options: DatabaseOptions): Database {
     const { disk, path } = options;
     const readOnly = options.readOnly ?? false;
@@ -165,7 +165,7 @@ export class Database {
   get cachedBytes(): number {
     return this.#pager.cachedBytes;
   }
-  /** Whether the sums found beside the file were of this very state; else pages give theirs. */
+  /** Whether the sidecar's checksums matched this state. If not, they are computed as pages are read. */
   get hasTrustedSums(): boolean {
     return this.#hasTrustedSums;
   }
@@ -206,9 +206,9 @@ export class Database {
   }
 
   /**
-   * Starts to commit the batch, which must not change any more. `step` does the work; `done` is
-   * called once. After an error while pages were built everything is as before and the same batch
-   * may be committed again; after any other the stage is `broken`.
+   * Starts committing the batch, which must not be modified afterwards. `step` does the work, and
+   * `done` is called once. After an error during page building, the same batch can be retried. Any
+   * other error sets the stage to `broken`.
    */
   startCommit(batch: Batch, options: CommitOptions, done: Committed): void {
     assert(this.#stage === "idle", "one commit runs at a time");
@@ -217,7 +217,7 @@ export class Database {
     this.#stage = "listing free pages";
   }
 
-  /** Touches about `pages` pages for the commit; true while there is more that it could do now. */
+  /** Does about `pages` pages of commit work. Returns true if more can be done right away. */
   step(pages: number): boolean {
     if (this.#stage === "listing free pages") {
       return this.#tryStep(() => {
@@ -259,7 +259,7 @@ export class Database {
     this.#adopt(commit);
   }
 
-  /** Finds free pages for about `pages` pages; true when they are all known. */
+  /** Scans about `pages` pages to build the freelist. Returns true when it is complete. */
   listFreePages(pages: number): boolean {
     if (this.#freelist !== undefined) return true;
     this.#listing ??= freelistFromTree(this.#pager, this.meta, this.#work);
@@ -271,7 +271,7 @@ export class Database {
     return true;
   }
 
-  /** Every breach of the file's invariants, at most `problemsMax`; an empty list is a sound file. */
+  /** Returns up to `problemsMax` invariant violations. An empty list means the file is intact. */
   check(options: CheckOptions = {}): string[] {
     try {
       if (this.#storedFreelist === undefined) this.listFreePages(Number.POSITIVE_INFINITY);
@@ -287,7 +287,7 @@ export class Database {
   *checkSteps(options: CheckOptions, work: Work): Generator<void, string[]> {
     const reader = this.beginRead();
     try {
-      // Only while no commit moves pages does the list of free ones belong to this state.
+      // The freelist matches this state only while no commit is running.
       const known = this.#freelist ?? this.#storedFreelist;
       const freelist = this.#stage === "idle" ? known : undefined;
       return yield* checkFile(this.#pager, reader.meta, freelist, options, work);
@@ -296,7 +296,7 @@ export class Database {
     }
   }
 
-  /** Plans which leaves to rewrite so that the file can become shorter, of the state now. */
+  /** Plans which leaves of the current state to rewrite so that the file can shrink. */
   *planMoves(options: MoveOptions, work: Work): Generator<void, MovePlan> {
     const reader = this.beginRead();
     try {
@@ -307,8 +307,8 @@ export class Database {
   }
 
   /**
-   * Gives at most `bytesMax` of the file's unused end back to the disk; true while there is more.
-   * Both meta pages and every reader keep what they can see.
+   * Truncates up to `bytesMax` of the file's unused tail, and returns true if more remains. Pages
+   * visible to either meta page or to a reader are kept.
    */
   truncateUnused(bytesMax = Number.POSITIVE_INFINITY): boolean {
     if (this.#stage !== "idle") return true;
@@ -372,7 +372,7 @@ export class Database {
     return running.commit;
   }
 
-  /** Runs a step; an error of the file ends the commit and leaves the old state. */
+  /** Runs a step. A disk error or corruption aborts the commit and keeps the old state. */
   #tryStep(step: () => boolean): boolean {
     try {
       return step();
@@ -389,7 +389,7 @@ export class Database {
   }
 
   #sync(done: Committed): void {
-    // Without syncs the commit continues at once, still after the step that ended its pages.
+    // Without syncs, the commit continues as soon as its pages are written.
     if (this.#options.noSync === true) done(undefined);
     else this.#disk.sync(done);
   }
@@ -399,7 +399,7 @@ export class Database {
     return true;
   }
 
-  /** The pages and, beside them, their sums: both are durable before the meta page is written. */
+  /** Syncs pages and checksums in parallel. Both must be durable before the meta page is written. */
   #syncPages(done: Committed): void {
     const sums = this.#sums;
     if (sums === undefined) return this.#sync(done);

@@ -1,4 +1,4 @@
-// What can be wrong with a file. These are facts about bytes from outside, never about ourselves.
+// Errors for invalid file contents. They never indicate a bug in this code.
 
 /** A page that is not what the format says. `offset` is where it begins in the file, in bytes. */
 export class CorruptFileError extends Error {

@@ -1,4 +1,4 @@
-// How the list of free pages is first made when a file is opened.
+// Builds the freelist when a file is opened.
 import { decodeFreelist } from "./format/freelist-page.ts";
 import { type Meta, noFreelist } from "./format/meta.ts";
 import { Freelist } from "./pages/freelist.ts";
@@ -15,7 +15,7 @@ export function freelistFromFile(pager: Pager, meta: Meta): Freelist {
   return freelist;
 }
 
-/** Without such a page: every page that the tree does not reach is free. */
+/** Builds the freelist by walking the tree: every unreachable page is free. */
 export function* freelistFromTree(pager: Pager, meta: Meta, work: Work): Generator<void, Freelist> {
   const used = new Uint8Array(meta.highWater);
   used.fill(1, 0, 2);

@@ -5,9 +5,9 @@ import type { Pager } from "./pages/pager.ts";
 const readAheadPages = 64;
 
 /**
- * The file as one transaction sees it, to be copied in pieces (bbolt/tx.go, `WriteTo`): both metas
- * rebuilt, page 1 one transaction older than page 0, then the pages as they lie in the file. It is
- * `size` bytes exactly. Valid while its transaction is open.
+ * Streams the file as one transaction sees it (bbolt/tx.go, `WriteTo`). Both meta pages are
+ * rebuilt, with page 1 a transaction older than page 0. The other pages are copied unchanged. The
+ * image has exactly `size` bytes and is valid while its transaction is open.
  */
 export class FileImage {
   readonly size: number;
@@ -20,7 +20,7 @@ export class FileImage {
   #aheadEnd = 0;
   #position = 0;
 
-  /** `isSeen` says whether a page is the transaction's; what is free or newer may hold anything. */
+  /** `isSeen` tells whether a page belongs to the transaction. Free or newer pages may hold anything. */
   constructor(pager: Pager, meta: Meta, isSeen: (id: number) => boolean) {
     const { pageBytes } = pager;
     this.#pager = pager;
@@ -30,7 +30,7 @@ export class FileImage {
     const [first, second] = [this.#metas.subarray(0, pageBytes), this.#metas.subarray(pageBytes)];
     encodeMeta(first, meta);
     encodeMeta(second, { ...meta, txid: meta.txid - 1 });
-    // The encoder puts a meta where its transaction belongs; here it belongs where it stands.
+    // encodeMeta derives the page id from the transaction id, but here it must match the position.
     first.writeUInt32LE(0, 0);
     second.writeUInt32LE(1, 0);
     this.#ahead = Buffer.allocUnsafeSlow(readAheadPages * pageBytes);
@@ -56,7 +56,7 @@ export class FileImage {
     return filled;
   }
 
-  /** Some of the next bytes, borrowed until the next call; none at the end. Throws as `read`. */
+  /** Returns the next chunk, valid until the next call and empty at the end. Throws like `read`. */
   next(bytesMax: number): Uint8Array {
     if (this.#position >= this.#aheadEnd && this.#position < this.size) this.#readAhead();
     const from = this.#position - this.#aheadFrom;

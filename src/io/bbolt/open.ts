@@ -1,4 +1,4 @@
-// Finding the meta page that counts, and making a file that has one.
+// Finds the current meta page, and creates new database files.
 import { type Disk, type DiskFile, parentDirectory } from "../host/index.ts";
 import { InvalidDatabaseError, type MetaProblem } from "./errors.ts";
 import {
@@ -15,8 +15,8 @@ import { pageFlag, wordsOf, writePageHeader } from "./format/page.ts";
 const pageBytesTried = Array.from({ length: 7 }, (_, shift) => 1024 << shift);
 
 /**
- * The newer of the two valid meta pages. Throws InvalidDatabaseError when neither is valid, with
- * what is wrong with the first, as bbolt does.
+ * Returns the newest valid meta page. If neither is valid, throws InvalidDatabaseError with the
+ * first one's problem, as bbolt does.
  */
 export function readMeta(file: DiskFile): Meta {
   const found = metaAt(file, 0);
@@ -37,7 +37,7 @@ function metaAt(file: DiskFile, position: number): Meta | MetaProblem {
   return got < metaBytes ? "invalid database" : decodeMeta(page);
 }
 
-/** The sidecar's chain that the meta page in force is stamped with, if it is. */
+/** Returns the checksum chain value stamped on the current meta page, if there is one. */
 export function readStamp(file: DiskFile, { txid, pageBytes }: Meta): number | undefined {
   const page = Buffer.alloc(stampEnd);
   const got = file.readInto(page, 0, page.length, (txid % 2) * pageBytes);
@@ -45,8 +45,8 @@ export function readStamp(file: DiskFile, { txid, pageBytes }: Meta): number | u
 }
 
 /**
- * Makes a new database at `path`, durable and whole or not at all: the file is made under the name
- * that etcd clears away at start (`db.tmp…`) and renamed.
+ * Creates a database atomically and durably, by renaming a temporary file. The temporary name
+ * matches `db.tmp…`, which etcd removes at startup.
  */
 export function createDatabaseFile(
   disk: Disk,

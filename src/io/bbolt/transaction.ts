@@ -48,7 +48,7 @@ export class ReadTransaction extends View {
   }
 }
 
-/** Changes made and committed by one caller at once, for tools: it sees what it has written. */
+/** A synchronous write transaction for tools. It reads its own writes. */
 export class WriteTransaction {
   readonly #database: Committer;
   readonly #batch = new Batch();
@@ -84,7 +84,7 @@ export class WriteTransaction {
     return bucket === undefined ? undefined : view.get(bucket, key);
   }
 
-  /** Makes it durable before returning. Throws DiskError; nothing has changed then. */
+  /** Commits durably before returning. Throws DiskError. If a sync failed, the outcome is unknown. */
   commit(options: CommitOptions = {}): void {
     this.#database.commitNow(this.#batch, options);
   }

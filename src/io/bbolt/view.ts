@@ -74,7 +74,7 @@ export class View {
     return at < 0 || leaf.leafFlags(at) === bucketElement ? undefined : leaf.value(at);
   }
 
-  /** Visits all elements, reading ahead and past the cache; yields when the work is used up. */
+  /** Visits all elements with read-ahead, bypassing the cache. Yields when the work budget runs out. */
   *scanSteps(
     bucket: Bucket,
     options: ScanOptions,

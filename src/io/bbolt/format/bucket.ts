@@ -6,7 +6,7 @@ export interface Bucket {
   /** The page its tree begins at; 0 when the bucket is inline. */
   readonly root: number;
   readonly sequence: number;
-  /** The bucket's only page, when it is inline: memory of its own. */
+  /** A private copy of the bucket's only page, if it is inline. */
   readonly inline: Page | undefined;
 }
 
@@ -20,7 +20,7 @@ export function decodeBucket(value: Uint8Array): Bucket | string {
   const sequence = u64(8);
   if (root !== 0)
     return root < 2 ? `a bucket rooted at page ${root}` : { root, sequence, inline: undefined };
-  // An element's value has no alignment; the copy has.
+  // Copy the value, because it may be unaligned.
   const length = value.length - headerBytes;
   if (length < headerBytes) return "an inline bucket without a page";
   const inline = Page.ofLength((length + 3) & ~3);

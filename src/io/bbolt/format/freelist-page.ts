@@ -1,5 +1,5 @@
-// The freelist as a file may hold it (bbolt/internal/freelist/shared.go). We read both forms and
-// write none: etcd sets NoFreelistSync, so its own files have none either.
+// Decodes a stored freelist (bbolt/internal/freelist/shared.go), with a short or a long count.
+// Commits never write one. Neither do etcd's, because it sets NoFreelistSync.
 import { headerBytes, type Page, pageFlag } from "./page.ts";
 
 /** The page ids a freelist page holds, ascending; or what is wrong with it. */

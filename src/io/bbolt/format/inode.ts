@@ -17,15 +17,15 @@ export function compareKeyAt(
   return length - keyLength;
 }
 
-/** The first element of a leaf at or after `from` whose key is not below `key`; perhaps `count`. */
+/** Returns the first leaf position from `from` on whose key is >= `key`, or `count` if none is. */
 export function leafLowerBound(page: Page, key: Uint8Array, from = 0): number {
   return search(page, key, from, page.count, 1, true);
 }
 
 /**
- * The first element in [low, high) whose key is not below `key`, or with `isAtLeast` false the first
- * above it. `field` is the word of an element that holds its key's position; the length is the next.
- * Whatever the keys on both sides share with `key` all between them share too: it is not compared.
+ * Binary search for the first element in [from, to) whose key is >= `key`, or > `key` if `isAtLeast` is
+ * false. `field` is the element's word with the key position; the next word is the key length. Comparisons
+ * skip the prefix that both bounds share with `key`, since all keys between them share it.
  */
 function search(
   page: Page,

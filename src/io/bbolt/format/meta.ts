@@ -1,5 +1,5 @@
-// The two meta pages: which tree is the database (bbolt/internal/common/meta.go). A commit with
-// transaction id T writes page T mod 2; the valid one with the greater id counts.
+// The two meta pages, which point to the root of the tree (bbolt/internal/common/meta.go).
+// Transaction T writes page T mod 2. The valid page with the higher transaction id is current.
 import type { MetaProblem } from "../errors.ts";
 import { wordSum } from "../pages/page-sum.ts";
 import { headerBytes, pageFlag } from "./page.ts";
@@ -7,7 +7,7 @@ import { headerBytes, pageFlag } from "./page.ts";
 const magic = 0xed0cdaed;
 const version = 2;
 const checksummedBytes = 56;
-/** Bytes of a meta page that mean something: its header, 56 bytes and their checksum. */
+/** The used bytes of a meta page: its header, 56 bytes of fields and their checksum. */
 export const metaBytes = headerBytes + checksummedBytes + 8;
 /** Our stamp follows, in bytes that other programs leave zero: three words and their checksum. */
 const stampAt = metaBytes + 8;
@@ -23,7 +23,7 @@ export interface Meta {
   readonly sequence: number;
   /** The page of the freelist, or `noFreelist`. */
   readonly freelist: number;
-  /** The first page id never given out: the file has this many pages. */
+  /** The first page id that was never allocated, which is also the number of pages. */
   readonly highWater: number;
   readonly txid: number;
 }
@@ -55,7 +55,7 @@ export function decodeMeta(page: Uint8Array): Meta | MetaProblem {
   return isPlausible(meta) ? meta : "invalid database";
 }
 
-/** A checksum says that these are the bytes once written, not that they make sense. */
+/** A valid checksum shows that the bytes are intact, but not that the values make sense. */
 function isPlausible(meta: Meta): boolean {
   const { pageBytes, root, highWater, freelist } = meta;
   if (pageBytes < 1024 || pageBytes > 65536 || (pageBytes & (pageBytes - 1)) !== 0) return false;
@@ -89,7 +89,7 @@ export function encodeMeta(page: Uint8Array, meta: Meta): void {
   data.setUint32(headerBytes + 60, high, true);
 }
 
-/** Marks a meta page as ours: `chain` is the sidecar's for this transaction. */
+/** Stamps a meta page as written by Quorate, with the checksum file's chain value for this transaction. */
 export function encodeStamp(page: Uint8Array, txid: number, chain: number): void {
   const words = stampOf(txid, chain);
   page.set(new Uint8Array(words.buffer), stampAt);

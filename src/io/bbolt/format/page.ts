@@ -1,22 +1,24 @@
 import { assert } from "../../../base/index.ts";
 
-/** Bytes of the header of a page, of each element, and of a bucket's header alike. */
+/** A page header, an element header and a bucket header all have this size. */
 export const headerBytes = 16;
 export const keyBytesMax = 32768;
 export const pageFlag = { branch: 0x01, leaf: 0x02, meta: 0x04, freelist: 0x10 } as const;
 /** The element flag that says: this value is a bucket. */
 export const bucketElement = 1;
-/** Page ids are refused above this: 2^40 pages of 4 KiB are 4 EiB. */
+/** Page ids are refused above this: 2^40 pages of 4 KiB are 4 PiB. */
 const pageIdMax = 2 ** 40;
 
 // The format is the host's byte order. Every machine Node runs on that etcd supports is little-endian.
 assert(new Uint8Array(Uint32Array.of(1).buffer)[0] === 1, "this machine is little-endian");
 
 /**
- * One page (with its overflow pages) where it lies in memory. `words` is the same memory as `bytes`,
- * in 32-bit words; `start` is a byte offset in it, a multiple of 16. An element is 16 bytes: in a
- * leaf flags, position, key size, value size; in a branch position, key size, child (64 bits). A
- * position counts from the element itself.
+ * A page and its overflow pages in memory. `words` views the same memory as `bytes` in 32-bit
+ * words. `start` is the page's byte offset there, a multiple of 16.
+ *
+ * Each element has a 16-byte header, whose position field is relative to that header:
+ * - leaf: flags, position, key size, value size
+ * - branch: position, key size, child page id (64 bits)
  */
 export class Page {
   readonly bytes: Buffer;
@@ -25,7 +27,7 @@ export class Page {
   /** Bytes of the page with its overflow. */
   readonly length: number;
   readonly #header: number;
-  /** Whether the memory is a cache's, which gives it to another page unless this one is pinned. */
+  /** Whether the cache owns the memory. It may reuse it unless the page is pinned. */
   readonly isShared: boolean;
   /** The page this memory now holds; -1 for none. */
   id = -1;
@@ -44,7 +46,7 @@ export class Page {
     this.isShared = isShared;
   }
 
-  /** A page in memory of its own. */
+  /** Allocates a page outside the cache. */
   static ofLength(length: number): Page {
     const bytes = Buffer.alloc(length);
     return new Page(bytes, wordsOf(bytes), 0, length);
@@ -62,7 +64,7 @@ export class Page {
   get overflow(): number {
     return this.words[this.#header + 3]!;
   }
-  /** The id the page says it has. */
+  /** The id in the page's header. */
   get storedId(): number {
     return this.words[this.#header]! + this.words[this.#header + 1]! * 0x1_0000_0000;
   }
@@ -133,8 +135,8 @@ export function writePageHeader(
 }
 
 /**
- * Says what is wrong with a branch or leaf page, or nothing. After this every element lies inside
- * the page, so that no later access needs to look. `id` is 0 for a page inside a bucket's value.
+ * Validates a branch or leaf page and returns the problem, if any. In a valid page every element is
+ * in bounds, so later accesses need no checks. `id` is 0 for an inline bucket's page.
  */
 export function pageProblem(page: Page, id: number): string | undefined {
   if (page.storedId !== id) return `page ${id}: says it is page ${page.storedId}`;

@@ -13,7 +13,7 @@ test("a freed page is given out again only when no reader can see it", () => {
   // A reader of transaction 11 sees page 20, which 12 freed.
   freelist.begin([11]);
   assert.equal(freelist.allocate(1, 13), -1);
-  // One of 12, or of 10, does not: the page was made by 11 and gone with 12.
+  // Readers of transactions 10 and 12 do not see it: 11 allocated the page and 12 freed it.
   freelist.readerEnded();
   freelist.begin([10, 12]);
   assert.equal(freelist.allocate(1, 14), 20);

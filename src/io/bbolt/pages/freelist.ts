@@ -1,6 +1,6 @@
 import { assert } from "../../../base/index.ts";
 
-/** A run of free pages at least this long is written through before single holes are filled. */
+/** Free runs of at least this length are used up before single free pages. */
 const runPagesMin = 32;
 /** Longer runs share the hint of this length. */
 const runHintsMax = 64;
@@ -10,7 +10,7 @@ interface PendingPages {
   readonly txid: number;
   /** Pairs: first id, number of pages. */
   runs: number[];
-  /** How many readers had ended when these were last looked at. */
+  /** The value of `#readersEnded` when these pages were last checked. */
   lookedAt: number;
 }
 
@@ -28,7 +28,7 @@ export class Freelist {
   #pending: PendingPages[] = [];
   #pendingCount = 0;
   #readersEnded = 0;
-  /** What the running transaction took: pairs of first id and number of pages. */
+  /** The running transaction's allocations, as pairs of first id and number of pages. */
   #taken: number[] = [];
   #run = { next: 0, end: 0 };
   #hasRuns = true;
@@ -51,7 +51,7 @@ export class Freelist {
     return (this.#bits[id >>> 5]! & (1 << (id & 31))) !== 0;
   }
 
-  /** Marks pages free that no transaction has freed: how the list is first made. */
+  /** Marks pages as free at once, without a pending phase, as when the list is first built. */
   addFree(id: number, pages: number): void {
     this.#reserve(id + pages);
     for (let page = id; page < id + pages; page++) {
@@ -62,7 +62,7 @@ export class Freelist {
     if (id < this.#lowest) this.#lowest = id;
   }
 
-  /** Begins transaction `txid`: pending pages that no reader can see become free. */
+  /** Begins a transaction. Pending pages that no reader can see become free. */
   begin(readers: readonly number[]): void {
     this.#taken = [];
     this.#run = { next: 0, end: 0 };
@@ -92,12 +92,12 @@ export class Freelist {
     batch.runs = kept;
   }
 
-  /** A reader is gone: what it alone could see may be released at the next transaction. */
+  /** Records a closed reader. The next transaction can release the pages that only it could see. */
   readerEnded(): void {
     this.#readersEnded++;
   }
 
-  /** The page was part of the tree and is not in transaction `txid`'s. */
+  /** Records that transaction `txid` removed these pages from the tree. They become pending. */
   free(id: number, pages: number, txid: number): void {
     assert(id >= 2, "meta pages are never freed");
     let batch = this.#pending.at(-1);
@@ -126,13 +126,13 @@ export class Freelist {
     this.#givenOut.fill(txid - this.#epoch, id, id + pages);
   }
 
-  /** The transaction that gave the page out last; 0 for one before the list was made. */
+  /** The transaction that last allocated the page, or 0 if that was before the list was built. */
   givenOutTo(id: number): number {
     const since = this.#givenOut[id] ?? 0;
     return since === 0 ? 0 : since + this.#epoch;
   }
 
-  /** Long runs first, for they make long writes; then single holes, the lowest first. */
+  /** Prefers long runs, which allow sequential writes. Otherwise takes the lowest free page. */
   #takeOne(): number | undefined {
     if (this.#freeCount === 0) return undefined;
     const run = this.#run;
@@ -158,7 +158,7 @@ export class Freelist {
     return found?.next;
   }
 
-  /** Makes single pages be taken strictly from the lowest up, as moving pages down needs. */
+  /** Always allocates the lowest free page, which defragmentation needs to move pages down. */
   preferLowest(): void {
     this.#hasRuns = false;
   }
@@ -200,7 +200,7 @@ export class Freelist {
     return word * 32 + (31 - Math.clz32(bits & -bits));
   }
 
-  /** Takes back everything transaction `txid` took and freed: it will not be committed. */
+  /** Undoes the allocations and frees of the aborted transaction `txid`. */
   rollBack(txid: number): void {
     const last = this.#pending.at(-1);
     if (last !== undefined && last.txid === txid) {

@@ -5,9 +5,9 @@ const framesPerSlab = 64;
 const framesMin = 64;
 
 /**
- * Pages in memory outside the JavaScript heap, never more than `bytesMax`. Pages without overflow
- * live in frames that a clock hand gives away again; pages with overflow have memory of their own,
- * the least recently used dropped first. A pinned page is never given away.
+ * An off-heap page cache limited to `bytesMax`. Single pages live in frames, evicted by the clock
+ * algorithm. Pages with overflow have their own buffers, evicted in LRU order. The memory of a
+ * pinned page is never reused.
  */
 export class PageCache {
   readonly #pageBytes: number;
@@ -17,7 +17,7 @@ export class PageCache {
   #frameOf = new Int32Array(1024);
   /** Frames from here on have never been used. */
   #fresh = 0;
-  /** Frames whose page was forgotten: each commit rewrites pages, and must not take new memory for them. */
+  /** Frames of invalidated pages. Reusing them keeps each commit's rewrites from growing the cache. */
   readonly #forgotten: number[] = [];
   #hand = 0;
   readonly #large = new Map<number, Page>();
@@ -39,7 +39,6 @@ export class PageCache {
     return (id < this.#frameOf.length && this.#frameOf[id] !== 0) || this.#large.has(id);
   }
 
-  /** The page when it is here. */
   find(id: number): Page | undefined {
     const frame = id < this.#frameOf.length ? this.#frameOf[id]! : 0;
     if (frame !== 0) {
@@ -58,7 +57,7 @@ export class PageCache {
     return page;
   }
 
-  /** A frame that now stands for page `id`; the caller fills it, or calls `forget`. */
+  /** Assigns a frame to page `id`. The caller must fill it or call `forget`. */
   admit(id: number): Page {
     this.forget(id);
     const at = this.#takeFrame();
@@ -70,7 +69,7 @@ export class PageCache {
     return page;
   }
 
-  /** Keeps a page with overflow, memory of its own, if it is not out of proportion. */
+  /** Caches a page with overflow, unless it exceeds the budget for such pages. */
   admitLarge(page: Page): void {
     this.forget(page.id);
     if (page.length > this.#largeBytesMax) return;
@@ -84,7 +83,7 @@ export class PageCache {
     }
   }
 
-  /** The page's content is no longer what the file holds. */
+  /** Invalidates a cached page that no longer matches the file. */
   forget(id: number): void {
     const frame = id < this.#frameOf.length ? this.#frameOf[id]! : 0;
     if (frame !== 0) {

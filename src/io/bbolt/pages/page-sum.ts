@@ -1,9 +1,9 @@
 const [primeA, primeB, primeC] = [0x9e3779b1, 0x85ebca77, 0xc2b2ae3d];
 
 /**
- * A checksum of words[from, from + count), 32 bits, never 0; `count` is a multiple of 4. Four lanes of
- * xxHash32's kind run beside each other; every step is a bijection of its lane, so that damage to a
- * single word, as a flipped bit is, always shows. The seed is the words' position.
+ * Returns a non-zero 32-bit checksum of words[from, from + count). `count` is a multiple of 4. It
+ * uses four lanes, like xxHash32. Each step is a bijection of its lane, so damage to one word, such
+ * as a bit flip, always shows. The seed is the position of the words.
  */
 export function wordSum(seed: number, words: Uint32Array, from: number, count: number): number {
   let a = (seed + primeA) | 0;

@@ -8,7 +8,7 @@ import { decodeRecord, encodeBase, encodeChanges, type SumsRecord } from "./sums
 /** The table is rewritten when change records exceed both this size and twice its own. */
 const changesBytesMin = 256 * 1024;
 const changedPagesMin = 4096;
-/** Zeros are written ahead of the records: what only changes blocks a file has is synced faster. */
+/** Zeros are written ahead of the records, because overwriting allocated blocks syncs faster. */
 const zeroAheadBytes = 64 * 1024;
 /** Pages above this have no sum: 16 TiB of 4 KiB pages. */
 const pageIdMax = 2 ** 32;
@@ -54,11 +54,11 @@ export class PageSums {
   get chain(): number {
     return this.#chain;
   }
-  /** Pages that were not what was once written. */
+  /** The number of checksum mismatches found. */
   get faults(): number {
     return this.#faults;
   }
-  /** Whether the page has a sum to be held against. */
+  /** Whether the page has a checksum. */
   knows(id: number): boolean {
     return id < this.#pages && this.#sums[id] !== 0;
   }
@@ -81,7 +81,7 @@ export class PageSums {
         continue;
       }
       this.#apply(words, record);
-      // A table written for a commit that came to nothing holds what the state before it needs.
+      // A base record from a failed commit is still valid for the state before that commit.
       const isForThis = record.chain === stamp.chain && record.txid === stamp.txid;
       isVouchedFor = isForThis || (isFirst && record.chainBefore === stamp.chain);
     }
@@ -115,7 +115,7 @@ export class PageSums {
       const got = file.readInto(bytes, 0, bytes.length, 0);
       return words.subarray(0, Math.floor(got / 4));
     } catch (error) {
-      // A sidecar that cannot be read is as good as none.
+      // An unreadable sidecar counts as missing.
       if (!(error instanceof DiskError)) throw error;
       return undefined;
     } finally {
@@ -160,13 +160,13 @@ export class PageSums {
       this.#sums[id + page] = wordSum(id + page, words, from, this.#pageWords);
       this.#changed.push(id + page);
     }
-    // Commits that come to nothing again and again: the whole table says less.
+    // After many failed commits, rewriting the table takes less space than listing the changes.
     if (this.#changed.length <= this.#pages + changedPagesMin) return;
     this.#changed = [];
     this.#mustRewrite = true;
   }
 
-  /** The first of the page and its overflow pages that is not what was written; -1 for none. */
+  /** Verifies a page and its overflow pages. Returns the id of the first mismatch, or -1. */
   check(page: Page, id: number): number {
     const pages = (page.length >> 2) / this.#pageWords;
     return this.checkWords(id, page.words, page.start, pages);
@@ -185,7 +185,7 @@ export class PageSums {
     return -1;
   }
 
-  /** Gives a page that was found sound a sum, if it has none yet. */
+  /** Records the checksum of a validated page, if it has none yet. */
   learn(page: Page, id: number): void {
     const pages = (page.length >> 2) / this.#pageWords;
     for (let at = 0; at < pages; at++) {
@@ -194,7 +194,7 @@ export class PageSums {
     }
   }
 
-  /** Writes the sums that changed; `sync` makes them durable. Throws DiskError, to be tried again. */
+  /** Writes the changed checksums; `sync` makes them durable. It can be retried after a DiskError. */
   append(txid: number): void {
     if (this.#isDetached) return;
     const file = this.#file;
@@ -269,7 +269,7 @@ export class PageSums {
     this.#disk.syncDirectoryNow(parentDirectory(this.#path));
   }
 
-  /** Without a sync: for `--unsafe-no-fsync`. */
+  /** Replaces `sync` under `--unsafe-no-fsync`. */
   settle(): void {
     if (this.#isRewritten) this.#takeName();
   }

@@ -4,8 +4,8 @@ import type { DiskFile } from "../../host/index.ts";
 const stageBytes = 256 * 1024;
 
 /**
- * Gathers finished pages that lie side by side in the file into one write. A page is built in
- * place: `stage` gives room in `bytes`, and the page is final when `stage` or `flush` comes next.
+ * Combines adjacent pages into one write. Pages are built in place: `stage` reserves space in
+ * `bytes`, and the page must be complete before the next `stage` or `flush`.
  */
 export class PageWriter {
   readonly #file: DiskFile;
@@ -49,7 +49,7 @@ export class PageWriter {
     this.words = this.#stage.words;
   }
 
-  /** Writes what was gathered. An error of the file passes through; nothing is kept then. */
+  /** Writes the staged pages. If the write throws, they are discarded. */
   flush(): void {
     const filled = this.#filled;
     this.#filled = 0;
@@ -61,7 +61,7 @@ export class PageWriter {
     );
   }
 
-  /** Forgets what was gathered. */
+  /** Drops the staged pages. */
   discard(): void {
     this.#filled = 0;
   }

@@ -16,7 +16,7 @@ const growBytes = 16 * 1024 * 1024;
 export interface PagerOptions {
   readonly cacheBytesMax: number;
   readonly sums: PageSums | undefined;
-  /** Called first when a page differs from what was written. */
+  /** Called when a damaged page is found, before the read throws. */
   readonly onDamage: ((error: CorruptFileError) => void) | undefined;
 }
 
@@ -73,14 +73,14 @@ export class Pager {
   }
 
   #load(id: number, mayBeHead = false): Page {
-    // A damaged page may name any: the cache keeps a table as long as the largest id it was given.
+    // Check the id first. A damaged page can reference any id, and the cache's table grows to the largest.
     if (id * this.pageBytes >= this.#fileBytes) {
       throw this.corrupt(id, `page ${id}: the file ends after 0 of ${this.pageBytes} bytes`);
     }
     const frame = this.#cache.admit(id);
     this.#readWhole(frame, id, 0);
     const { overflow } = frame;
-    // Damage in the header shows before what it says is followed.
+    // Verify the checksum before trusting the overflow count in the header.
     if (overflow === 0 || (this.#sums !== undefined && this.#sums.check(frame, id) >= 0)) {
       const problem = this.problemOf(frame, id);
       if (problem === undefined) return frame;
@@ -138,7 +138,7 @@ export class Pager {
     return problem;
   }
 
-  /** A page of any type with its overflow, checked only for its id; memory of its own. */
+  /** Reads a page of any type, with its overflow, into a new buffer. Checks only its id. */
   rawPage(id: number): Page {
     this.#readWhole(this.#header, id, 0);
     const { overflow, storedId } = this.#header;
@@ -188,7 +188,7 @@ export class Pager {
     throw this.damaged(id, `page ${id}: checksum mismatch: ${adviceOnDamage}`);
   }
 
-  /** Takes over the image of a page that was just built in the writer, so that it need not be read. */
+  /** Records the checksum of a newly built page, and caches it if it has no overflow. */
   publish(id: number, start: number, pages: number): void {
     this.#sums?.set(id, this.writer.words, start, pages);
     if (pages > 1) {
@@ -199,7 +199,7 @@ export class Pager {
     this.writer.bytes.copy(frame.bytes, frame.start, start, start + this.pageBytes);
   }
 
-  /** Part of a page that was just built in the writer and is not kept here. */
+  /** Records the checksums for part of a large, newly built page, without caching it. */
   publishPiece(id: number, start: number, pages: number): void {
     this.#sums?.set(id, this.writer.words, start, pages);
     this.#cache.forget(id);
@@ -215,8 +215,8 @@ export class Pager {
   }
 
   /**
-   * Gives back at most `bytesMax` of the file's end, down to `highWater` pages; true while there is
-   * more. A kernel takes its time to drop the cached pages of a long end.
+   * Truncates up to `bytesMax`, down to `highWater` pages, and returns true if more remains. The
+   * limit exists because the kernel is slow to drop the cached pages of a long tail.
    */
   shrink(highWater: number, bytesMax: number): boolean {
     const required = highWater * this.pageBytes;

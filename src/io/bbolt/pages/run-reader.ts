@@ -2,12 +2,12 @@ import { Page, wordsOf } from "../format/page.ts";
 import type { Pager } from "./pager.ts";
 
 const windowPages = 64;
-/** Pages between two wanted ones that are read along rather than read around. */
+/** A gap of up to this many pages is read through instead of starting a new read. */
 const gapPagesMax = 8;
 
 /**
- * Reads many pages in the order wanted, those that lie close together in one read, past the cache:
- * a walk over the whole file must not drive out what point reads need.
+ * Reads a list of pages, combining nearby ones into one read. It bypasses the cache, so that a full
+ * scan does not evict the pages that point reads need.
  */
 export class RunReader {
   readonly #pager: Pager;
@@ -27,13 +27,13 @@ export class RunReader {
     }
   }
 
-  /** Page `ids[at]`, borrowed until the next read; those after it are wanted next. Checked. */
+  /** Returns the validated page `ids[at]`, valid until the next read. Reads ahead along `ids`. */
   read(ids: readonly number[], at: number): Page {
     const id = ids[at]!;
     return this.#checked(this.#inWindow(ids, at) ?? this.#pager.rawPage(id), id);
   }
 
-  /** The same, but a page too long to be read along is the cache's, which keeps it for the next walk. */
+  /** Like `read`, but a page that overruns the window goes through the cache, ready for the next scan. */
   readOrKeep(ids: readonly number[], at: number): Page {
     const id = ids[at]!;
     const page = this.#inWindow(ids, at);
@@ -47,7 +47,7 @@ export class RunReader {
     return page;
   }
 
-  /** Undefined when it ends outside the window. */
+  /** Returns undefined if the page ends outside the window. */
   #inWindow(ids: readonly number[], at: number): Page | undefined {
     const id = ids[at]!;
     if (id < this.#first || id >= this.#first + this.#count) this.#fill(ids, at);

@@ -20,7 +20,7 @@ export interface SumsRecord {
   readonly chain: number;
   readonly from: number;
   readonly count: number;
-  /** The first word behind it. */
+  /** The index of the first word after the record. */
   readonly end: number;
 }
 
@@ -69,7 +69,7 @@ function sealed(words: Uint32Array): Uint32Array {
   return words;
 }
 
-/** The last word is not part of it: it is taken as zero. */
+/** Computes a record's chain value, treating its last word as zero. */
 function chainOf(words: Uint32Array, from: number, length: number): number {
   const last = from + length - 4;
   const tail = Uint32Array.of(words[last]!, words[last + 1]!, words[last + 2]!, 0);
@@ -77,7 +77,7 @@ function chainOf(words: Uint32Array, from: number, length: number): number {
   return wordSum(seed, tail, 0, 4);
 }
 
-/** The record at word `from`, or undefined where there is no whole and sound one. */
+/** Decodes the record at word `from`. Returns undefined if it is truncated or damaged. */
 export function decodeRecord(words: Uint32Array, from: number): SumsRecord | undefined {
   if (from + headWords > words.length || words[from] !== magic) return undefined;
   const isBase = words[from + 1] === kinds.base;

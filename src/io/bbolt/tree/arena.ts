@@ -2,7 +2,7 @@ const chunkBytes = 256 * 1024;
 
 /** Memory for many small byte strings that are dropped together, outside the JavaScript heap. */
 export class Arena {
-  /** The chunk that the last `room` is in. */
+  /** The chunk that holds the latest allocation. */
   chunk: Buffer = Buffer.alloc(0);
   #used = 0;
   #bytes = 0;
@@ -11,7 +11,7 @@ export class Arena {
     return this.#bytes;
   }
 
-  /** Room for `length` bytes: where it begins in `chunk`. What lies there is old. */
+  /** Allocates `length` uninitialized bytes and returns their offset in `chunk`. */
   room(length: number): number {
     if (this.#used + length > this.chunk.length) {
       // Chunks double from small, so that a batch of a few keys takes little.

@@ -8,7 +8,7 @@ import { childrenOf, heightMax } from "./walk.ts";
 
 const leavesBeforeReadAhead = 4;
 
-/** The leaf that holds `key` or would, of a bucket; borrowed. Throws CorruptFileError. */
+/** Returns the bucket's leaf in which `key` belongs, borrowed. Throws CorruptFileError. */
 export function leafFor(pager: Pager, bucket: Bucket, key: Uint8Array): Page {
   if (bucket.inline !== undefined) return bucket.inline;
   let page = pager.page(bucket.root);
@@ -27,18 +27,18 @@ export function positionOf(leaf: Page, key: Uint8Array): number {
 }
 
 /**
- * Walks the elements of one bucket in key order, either way. It keeps page ids, not memory, so any
- * number of cursors may be open; what `key` and `value` give is borrowed until the next call to
- * anything that reads pages. Empty pages are skipped.
+ * Iterates over a bucket in key order, in either direction, skipping empty pages. It holds page ids
+ * instead of memory, so any number of cursors may be open. `key` and `value` are valid only until
+ * the next page read by any caller.
  */
 export class Cursor {
   readonly #pager: Pager;
   readonly #bucket: Bucket;
   readonly #ids: number[] = [];
   readonly #at: number[] = [];
-  /** The depth of the leaf; -1 when it stands nowhere. */
+  /** The depth of the leaf, or -1 if the cursor is not on an element. */
   #depth = -1;
-  /** Steps from leaf to leaf since it was last placed: a long walk reads ahead. */
+  /** Leaves passed since the last seek. A long scan turns on read-ahead. */
   #leavesPassed = 0;
   #reader: RunReader | undefined;
   /** The current leaf, if it was read ahead. */
@@ -162,7 +162,7 @@ export class Cursor {
     return true;
   }
 
-  /** Goes to the next leaf of the same branch, reading those behind it along. */
+  /** Moves to the next leaf of the same branch, and reads the following leaves ahead. */
   #readAhead(parent: Page, child: number): void {
     if (this.#siblingsOf !== parent.id) {
       this.#siblings = childrenOf(parent);

@@ -4,14 +4,14 @@ import { headerBytes, type Page, pageFlag, writePageHeader } from "../format/pag
 const consumedMax = 1024;
 
 /**
- * A row of elements on their way into new pages of one height of a tree: taken from old pages and
- * from operations by reference, written out in runs. Elements that lie side by side in their source
- * are copied as one, so an unchanged stretch of a page costs one copy.
+ * A queue ("row") of elements waiting to be written into new pages at one level of a tree. It holds
+ * references into old pages and operations. Elements that are adjacent in their source are copied
+ * together, so an unchanged stretch of a page costs one copy.
  */
 export class Level {
   /** 0 for leaves. */
   readonly height: number;
-  /** Whether a page was made of this row already. */
+  /** Whether this row has produced a page yet. */
   hasEmitted = false;
   /** Bytes of a page that would hold the whole row. */
   size = headerBytes;
@@ -25,7 +25,7 @@ export class Level {
   /** The value's length in a leaf, the child's page id in a branch. */
   #rests = new Float64Array(256);
   #flags = new Uint8Array(256);
-  /** Elements ever taken out; positions in `#pinnedUntil` count from the first ever taken in. */
+  /** The total number of elements consumed. Positions in `#pinnedUntil` use the same numbering. */
   #consumed = 0;
   #pinned: Page[] = [];
   #pinnedUntil: number[] = [];

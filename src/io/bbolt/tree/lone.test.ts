@@ -17,7 +17,7 @@ interface Traffic {
   written: number;
 }
 
-/** Nothing long stays in a cache of so few bytes: what is wanted of a page is read. */
+/** The cache is too small for large pages, so every access to one reads the file. */
 function open(disk: MemoryDisk): Traffic {
   const sumsPath = "sums";
   const database = Database.open({ disk, path, sumsPath, cacheBytesMax: 0, isLocked: true });
@@ -87,7 +87,7 @@ test("what is put around a record of megabytes, or deletes it, does not touch it
   assert.equal(lengths(open(disk)), "100=9 400=9 500=8 600=9 700=1048576");
 });
 
-/** Steps a commit takes, none of which writes more than some pages. */
+/** Counts a commit's steps, and checks that each writes a bounded amount. */
 function stepsOf(traffic: Traffic, batch: Batch, options: CommitOptions): number {
   let isDone = false;
   traffic.database.startCommit(batch, options, () => (isDone = true));

@@ -3,10 +3,10 @@ import { headerBytes, pageFlag, writePageHeader } from "../format/page.ts";
 import type { Pager } from "../pages/pager.ts";
 import type { Work } from "./work.ts";
 
-/** Pages written between two looks at the work that is left. */
+/** The number of pages written between checks of the work budget. */
 const piecePages = 16;
 
-/** One element on its way into a leaf: its key, and its value behind it. */
+/** An element to write. Its value follows its key in `source`. */
 export interface LoneElement {
   readonly source: Buffer;
   readonly start: number;

@@ -9,7 +9,7 @@ import { keysPerPageMin } from "./split.ts";
 import { walkTree } from "./walk.ts";
 import type { Work } from "./work.ts";
 
-/** Neighbouring leaves that are judged together: whether they would fit into fewer. */
+/** This many neighbouring leaves are examined together, to see whether they fit into fewer pages. */
 const windowLeaves = 32;
 /** Leaves are rewritten when that saves more than this share of their pages. */
 const savedShareMin = 0.1;
@@ -26,7 +26,7 @@ export interface MoveOptions {
   readonly cutoff: number;
   /** Where to resume. Default: the beginning. */
   readonly from: MovePosition | undefined;
-  /** About how many pages to move at most, and to look at. */
+  /** Approximate limits on the pages to move and to read. */
   readonly movedPagesMax: number;
   readonly readPagesMax: number;
 }
@@ -75,7 +75,7 @@ class MovePlanner {
   #bucket = "";
   #window: Leaf[] = [];
   #windowPages = 0;
-  /** What the window's elements would take when packed one after the other. */
+  /** The space that the window's elements would need if tightly packed. */
   #packedPages = 0;
   #openBytes = 0;
   #openCount = 0;

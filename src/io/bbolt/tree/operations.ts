@@ -8,12 +8,12 @@ export const deleted = -1;
 const copyBytes = Buffer.prototype.copy;
 
 /**
- * Puts and deletes not yet in the tree, one per key, in key order. Appending in order is the fast
- * path (revisions grow); anything else costs one search and a move of indexes. Keys and values are
- * copied into an arena, value behind key as a leaf has them, so that nothing is allocated per key.
+ * Pending puts and deletes, one per key, in key order. Appending in order is the fast path, since
+ * revisions ascend. Other inserts cost a search and an index shift. Each key and its value are
+ * copied into an arena in leaf layout, so nothing is allocated per key.
  */
 export class Operations {
-  /** Positions are ranks in key order; entries are numbered as they came. */
+  /** Maps a position in key order to an entry. Entries are numbered in insertion order. */
   #order = new Int32Array(16);
   #count = 0;
   readonly #chunks: Buffer[] = [];
@@ -26,7 +26,7 @@ export class Operations {
   get count(): number {
     return this.#count;
   }
-  /** Bytes of keys and values taken in, those since replaced included. */
+  /** The bytes of all keys and values added, including replaced ones. */
   get bytes(): number {
     return this.#arena.bytes;
   }
@@ -102,11 +102,11 @@ export class Operations {
     return compareKeyAt(this.#chunks[entry]!, this.#start[entry]!, this.#keyLength[entry]!, key);
   }
 
-  /** The first position in [from, count) whose key is not below `key`; perhaps `count`. */
+  /** Returns the first position from `from` on whose key is >= `key`, or `count` if none is. */
   lowerBound(key: Uint8Array, from = 0): number {
     let low = from;
     let high = this.#count;
-    // Most keys asked for are older than a batch, or the next to come.
+    // Most lookups are for keys before or after the whole batch.
     if (low === high || this.#compare(low, key) >= 0) return low;
     if (this.#compare(high - 1, key) < 0) return high;
     while (low < high) {
@@ -136,7 +136,7 @@ export class Operations {
   valueLength(at: number): number {
     return this.#valueLength[this.#order[at]!]!;
   }
-  /** Views, good as long as this batch. */
+  /** `key` and `value` return views that stay valid as long as this batch. */
   key(at: number): Buffer {
     const start = this.keyStart(at);
     return this.chunk(at).subarray(start, start + this.keyLength(at));

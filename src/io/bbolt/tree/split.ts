@@ -1,12 +1,12 @@
-// Where a row of elements is cut into pages. The numbers are bbolt's (node.go, `splitIndex`); other
-// cuts would be as valid in the format, and readers do not see them.
+// Chooses where to split elements into pages, with bbolt's numbers (node.go, `splitIndex`). The
+// format allows other split points, and readers do not depend on them.
 
 /** Each page but the last of its level has at least this many elements. */
 export const keysPerPageMin = 2;
 
 /**
- * How many of `count` elements the next page takes: those up to `threshold` bytes, but two at least,
- * and leaving two at least. `sizeOf(i)` is the size of the i-th with its 16-byte element.
+ * Returns how many of `count` elements go into the next page. It fills up to `threshold` bytes, but
+ * takes at least two and leaves at least two. `sizeOf(i)` includes the element's 16-byte header.
  */
 export function cut(
   count: number,

@@ -14,20 +14,20 @@ import type { Work } from "./work.ts";
 
 /** What a tree needs of the transaction that rewrites it. */
 export interface PageSource {
-  /** Ids of `pages` new pages side by side. */
+  /** Allocates `pages` contiguous pages and returns the first id. */
   allocate(pages: number): number;
-  /** The page belongs to the old tree only. */
+  /** Frees a page that the new tree no longer uses. */
   free(page: Page): void;
 }
 
-/** The tree as it became: a page id, or the only leaf of a bucket small enough to be inline. */
+/** The root after a rewrite: a page id, or the only leaf of a bucket small enough to be inline. */
 export type NewRoot = { readonly page: number } | { readonly inline: Buffer };
 
 export interface TreeOptions {
-  /** How full a page is made when a row is cut, in [0.1, 1]. */
+  /** The fill factor for page splits, in [0.1, 1]. */
   readonly fill: number;
   readonly mayBeInline: boolean;
-  /** The flags that elements put by operations get: 0, or `bucketElement` in the root tree. */
+  /** The flags for inserted elements: 0, or `bucketElement` in the root tree. */
   readonly flags: number;
 }
 
@@ -190,7 +190,7 @@ export class TreeUpdate {
     yield* this.#mergeLeaf(noElements, isReplaced ? from : at, to);
   }
 
-  /** Puts operations [from, to) between the elements of a leaf. */
+  /** Merges operations [from, to) with the elements of a leaf. */
   *#mergeLeaf(page: Page, from: number, to: number): Generator<void, void> {
     const operations = this.#operations;
     const level = this.#level(0);
@@ -217,7 +217,7 @@ export class TreeUpdate {
     this.#emitLong(0);
   }
 
-  /** Takes the elements before `key` over, drops the one with that key; returns the next. */
+  /** Keeps the elements before `key` and drops the one equal to it. Returns the next position. */
   #passOver(page: Page, from: number, key: Uint8Array): number {
     const found = leafLowerBound(page, key, from);
     this.#level(0).take(page, from, found);
@@ -230,7 +230,7 @@ export class TreeUpdate {
     return found + 1;
   }
 
-  /** Takes children [from, to) of a branch of `height` over as they are, when their neighbours allow. */
+  /** Keeps children [from, to) of a branch unchanged, unless a small neighbour must absorb them. */
   #keep(page: Page, from: number, to: number, height: number): void {
     for (let at = from; at < to; at++) {
       if (this.#isClean(height - 1)) {
@@ -265,7 +265,7 @@ export class TreeUpdate {
     return height === 0 && isLone(this.#pageAt(id, height, true));
   }
 
-  /** Takes the elements of a page into the row, for the row alone would make too small a page. */
+  /** Absorbs a page into a row that would otherwise produce an underfull page. */
   #drawIn(id: number, height: number): void {
     const page = this.#pageAt(id, height);
     this.#work.left -= 1 + page.overflow;
@@ -288,7 +288,7 @@ export class TreeUpdate {
     return row.size < this.#pager.pageBytes / 4 || (row.height > 0 && row.count < 2);
   }
 
-  /** Makes pages of a row until about two pages' worth is left, which `close` shares out. */
+  /** Writes pages from a row until about two pages' worth is left for `#close` to divide. */
   #emitLong(height: number): void {
     const row = this.#level(height);
     while (row.size > 2 * this.#pager.pageBytes) {
@@ -314,14 +314,14 @@ export class TreeUpdate {
     return -1;
   }
 
-  /** Makes pages of all that is left of a row. */
+  /** Writes the rest of a row as pages. */
   #close(height: number): void {
     const row = this.#levels[height];
     if (row === undefined) return;
     this.#emitLong(height);
     while (row.count > 0) {
       const isLast = row.size <= this.#pager.pageBytes || row.count <= 4;
-      // In the middle of a tree two halves stay useful; at its end the next batch will append.
+      // Split evenly inside the tree. At its right edge, fill the page, because the next batch will append.
       const threshold = this.#atRightEdge ? this.#threshold : row.size / 2;
       this.#emit(
         row,
@@ -330,7 +330,7 @@ export class TreeUpdate {
     }
   }
 
-  /** Makes a page of the first `count` elements of a row, and an element of it in the row above. */
+  /** Writes the first `count` elements of a row as a page, and adds that page to the parent row. */
   #emit(row: Level, count: number): void {
     const keyLength = row.firstKeyLength;
     const above = this.#level(row.height + 1);
@@ -387,7 +387,7 @@ export class TreeUpdate {
     }
   }
 
-  /** The root, when the row, which is all there is at its height, makes one page. */
+  /** Returns the root if the topmost row fits into one page. */
   #rootFrom(row: Level): NewRoot | undefined {
     const { pageBytes } = this.#pager;
     assert(row.height === 0 || row.count > 0, "only a tree without any element is empty");

@@ -6,13 +6,13 @@ import type { Pager } from "../pages/pager.ts";
 import { RunReader } from "../pages/run-reader.ts";
 import type { Work } from "./work.ts";
 
-/** No sound tree is higher: each height multiplies the pages by two at least. */
+/** No valid tree is higher, because each level at least doubles the number of pages. */
 export const heightMax = 48;
 
 export interface WalkOptions {
   /** Pages that hold only keys below this one are skipped. */
   readonly from?: Uint8Array | undefined;
-  /** More pages than this in one tree means that it leads back into itself. */
+  /** Visiting more pages than this means that the tree has a cycle. */
   readonly pagesMax: number;
 }
 
@@ -39,7 +39,7 @@ export function* walkTree(
       continue;
     }
     const id = row.ids[row.at]!;
-    // Branches are few and wanted again; leaves are many and read once.
+    // Cache the branches, which are few and reused. Leaves are many and read once, so they bypass the cache.
     const page = rows.length === leafDepth ? reader.read(row.ids, row.at) : pager.page(id);
     row.at++;
     pages += page.overflow + 1;
@@ -64,7 +64,7 @@ export function childrenOf(page: Page): number[] {
   return ids;
 }
 
-/** Walks the tree at `root` and the trees of all buckets in it, and of those in them. */
+/** Walks the tree at `root` and, recursively, the trees of its buckets. */
 export function* walkBuckets(
   pager: Pager,
   root: number,
@@ -89,7 +89,7 @@ export function* walkBuckets(
   }
 }
 
-/** The bucket that an element of a leaf is. Throws CorruptFileError. */
+/** Decodes the bucket stored in a leaf element. Throws CorruptFileError. */
 export function bucketAt(pager: Pager, page: Page, at: number): Bucket {
   const bucket = decodeBucket(page.value(at));
   if (typeof bucket !== "string") return bucket;

@@ -1,6 +1,6 @@
 // The budget of one step of a commit.
 
-/** How much may be done before the caller wants to be asked again: pages touched. */
+/** The number of pages that may still be touched before yielding to the caller. */
 export interface Work {
   left: number;
 }
