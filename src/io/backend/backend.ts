@@ -29,7 +29,7 @@ export interface BackendOptions {
   readonly stepPages?: number | undefined;
   /** Called when `maybeCommit` would have something to do before the interval is over. */
   readonly wake?: (() => void) | undefined;
-  /** A commit failed in a way that leaves unknown what the disk holds: the member must stop. */
+  /** Called when a failed commit leaves the disk's content unknown. The member must stop. */
   readonly onFailure: (error: Error) => void;
   readonly failpoint?: Failpoint | undefined;
   readonly meter?: BackendMeter | undefined;
@@ -38,7 +38,7 @@ export interface BackendOptions {
 /** The backend's measurements; the names follow etcd_disk_backend_*. */
 export interface BackendMeter {
   nowMs(): number;
-  /** A commit took `seconds`, from its begin until it was durable. */
+  /** Records the time from the start of a commit until it was durable. */
   committed(seconds: number): void;
   defragmenting(): void;
   /** A defragmentation ended after `seconds`. */
@@ -52,17 +52,17 @@ export type Done = (error: Error | undefined) => void;
 const batchBytesMax = 16 * 1024 * 1024;
 /** The share of `stepPages` that a step of a small batch uses. */
 const smallStep = 1 / 4;
-/** Above this the disk is too slow for what is written. */
+/** A larger open batch means that the disk cannot keep up with the writes. */
 const overloadedBytes = 64 * 1024 * 1024;
-/** Between attempts to commit to a full disk. */
+/** The delay between attempts to commit to a full disk. */
 const retryMs = 1000;
 
 /**
- * mvcc's backend on a database file. Writes go to a batch in memory, seen by reads at once; about
- * ten times a second `maybeCommit` turns the batch into a commit and works on it in small steps.
- * What must be durable together is written between two calls of `maybeCommit`, or while `isHeld`: the
- * hook of `setBeforeCommit` writes the consistent index last, into the same batch as the data it
- * describes.
+ * mvcc's backend on a database file. Writes go to an in-memory batch and are readable at once.
+ * About ten times a second, `maybeCommit` starts committing the batch in small steps.
+ *
+ * Writes are atomic if they happen between two calls of `maybeCommit`, or while `isHeld`. The
+ * `setBeforeCommit` hook adds the consistent index last, to the same batch as the data it describes.
  */
 export class FileBackend implements Backend {
   readonly records: FileRecords;
@@ -84,7 +84,7 @@ export class FileBackend implements Backend {
   #retryAtMs = 0;
   #fullError: Error | undefined;
   #defragmentation: Defragmentation | undefined;
-  /** Operations of the open batch that `beforeWritebackBuf` was reached for. */
+  /** The open batch's operation count when the `beforeWritebackBuf` failpoint was last considered. */
   #operationsSeen = 0;
   #defragmentingFor: Defragmented[] = [];
   #commits = 0;
@@ -108,7 +108,7 @@ export class FileBackend implements Backend {
     }
   }
 
-  /** Opens the file or makes it. Throws DiskError, InvalidDatabaseError, CorruptFileError. */
+  /** Opens or creates the file. Throws DiskError, InvalidDatabaseError, CorruptFileError. */
   static open(options: BackendOptions): FileBackend {
     const { disk, path } = options;
     const database = Database.open({
@@ -136,7 +136,7 @@ export class FileBackend implements Backend {
   inUseBytes(): number {
     return this.#database.sizeInUse;
   }
-  /** Whether what is kept beside the file is of this very file, and no other program wrote to it. */
+  /** Whether the sidecar files belong to this database, and no other program has written to it. */
   get isKnown(): boolean {
     return this.#database.hasTrustedSums;
   }
@@ -156,7 +156,7 @@ export class FileBackend implements Backend {
   get isOverloaded(): boolean {
     return this.#buffer.committing !== undefined && this.#buffer.active.bytes > overloadedBytes;
   }
-  /** Why the last commit found no room; undefined again when one has succeeded. */
+  /** The out-of-space error of the last commit. A successful commit clears it. */
   get fullError(): Error | undefined {
     return this.#fullError;
   }
@@ -202,14 +202,14 @@ export class FileBackend implements Backend {
     this.#buffer.active.delete(bucket, key);
   }
 
-  /** Sets what is called just before a batch is closed; it may still write to it. */
+  /** Sets the hook that runs just before a batch is closed. The hook may still write to the batch. */
   setBeforeCommit(hook: () => void): void {
     this.#beforeCommit = hook;
   }
 
   /**
-   * Call this once a turn, between two entries, and at least every batch interval. Begins a commit when
-   * it is time, or works on the one under way. True when it has more to do at once.
+   * Starts a commit if one is due, or advances the running one. Returns true if more work is ready.
+   * Call it once per turn, between two entries, and at least once per batch interval.
    */
   maybeCommit(nowMs: number): boolean {
     this.#nowMs = nowMs;
@@ -227,8 +227,8 @@ export class FileBackend implements Backend {
   }
 
   /**
-   * A turn is the longer for each page, so small batches take small steps. Large ones must not fall
-   * behind what is written meanwhile.
+   * Every page lengthens the turn, so small batches take small steps. Large batches take larger
+   * steps to keep up with incoming writes.
    */
   #commitPages(): number {
     const { committing } = this.#buffer;
@@ -237,7 +237,7 @@ export class FileBackend implements Backend {
     return Math.ceil(this.#stepPages * Math.max(smallStep, Math.min(wanted, 1)));
   }
 
-  /** In etcd each batch of writes is shown to readers by a step of its own, which a failpoint delays. */
+  /** etcd publishes writes to readers in a separate step. This mirrors the failpoint that delays it. */
   #reachWriteback(failpoint: Failpoint): void {
     const { operationCount } = this.#buffer.active;
     if (operationCount === this.#operationsSeen) return;
@@ -245,7 +245,7 @@ export class FileBackend implements Backend {
     if (operationCount > 0) failpoint("beforeWritebackBuf");
   }
 
-  /** The first commit needs them, and Status before it. */
+  /** Builds the freelist early: the first commit needs it, and Status may need it sooner. */
   #listFreePages(): boolean {
     try {
       return !this.#database.listFreePages(this.#stepPages);
@@ -256,7 +256,7 @@ export class FileBackend implements Backend {
     }
   }
 
-  /** Commits what was written so far as soon as it can; `done` when it is durable. */
+  /** Commits all writes so far as soon as possible, and calls `done` when they are durable. */
   commit(done: Done): void {
     this.#waiting.push(done);
     this.#isForced = true;
@@ -299,14 +299,14 @@ export class FileBackend implements Backend {
     wake();
   }
 
-  /** Every breach of the file's invariants; for tests and `ETCD_VERIFY=all`. */
+  /** Lists the file's invariant violations, for tests and `ETCD_VERIFY=all`. */
   check(): string[] {
     return this.#database.check();
   }
 
   /**
-   * Commits, then closes. Where a revision is half made nothing more is committed: the log has it, and
-   * all that came since the last commit.
+   * Commits, then closes. If a revision is only partly applied, it skips the commit. The raft log
+   * still has everything since the last one.
    */
   stop(done: Done): void {
     if (this.isHeld) {
@@ -405,7 +405,7 @@ export class FileBackend implements Backend {
     if (this.#isForced || this.#defragmentation !== undefined) this.#options.wake?.();
   }
 
-  /** A full disk has changed nothing: the batch waits. Anything else is the end. */
+  /** On a full disk nothing has changed, so the batch is retried. Any other error is fatal. */
   #onRefused(error: Error): void {
     const isFull = hasNoRoom(error);
     if (isFull && this.#database.stage === "idle") {

@@ -29,7 +29,7 @@ function commit(disk: MemoryDisk, backend: FileBackend): void {
 
 const value = (main: number): Buffer => Buffer.alloc(100 + (main % 400), main);
 
-/** Revisions written, most of them compacted away again. */
+/** Writes many revisions and removes all but `keptShare` of them, as a compaction would. */
 function aged(disk: MemoryDisk, keptShare: number): { backend: FileBackend; kept: number[] } {
   const random = seededRandom(3);
   const backend = open(disk);

@@ -8,15 +8,15 @@ import {
   type Work,
 } from "../bbolt/index.ts";
 
-/** Pages moved in one commit, at least and at most: 4 MiB are built in some milliseconds. */
+/** Bounds on the pages moved per commit. Building 4 MiB takes a few milliseconds. */
 const movedPagesMin = 128;
 const movedPagesMax = 1024;
-/** Pages looked at in one plan, so that its pinned state does not grow old. */
+/** Limits the pages read per plan, so that its read transaction stays short. */
 const readPagesMax = 8192;
 const passesMax = 4;
-/** Commits after a pass in which freed pages become free and the high-water mark falls. */
+/** Extra commits after a pass, which release pending pages and lower the high-water mark. */
 const settlingCommits = 3;
-/** What one step gives back of the file's end: 16 MiB at once took 7 ms on ext4. */
+/** The most bytes truncated per step. Truncating 16 MiB at once took 7 ms on ext4. */
 const truncatedBytesMax = 2 * 1024 * 1024;
 
 type Step = "commit" | "again" | "wait" | "over";
@@ -145,7 +145,7 @@ export class Defragmentation {
     const options = {
       cutoff: this.#cutoff,
       from: this.#position,
-      // A small file is moved in small pieces, for what is being moved lies in the file twice.
+      // Move a small file in small batches, because pages being moved take space twice.
       movedPagesMax: Math.min(moved, Math.ceil(meta.highWater / 8)),
       readPagesMax,
     };
@@ -178,13 +178,13 @@ function usedPages(database: Database): number {
 }
 
 /**
- * Free pages left among the used ones, so that the next commits need not grow the file. A handful in
- * a file of some pages would be most of it, and a quota of 13 pages has room for a put afterwards.
+ * The number of free pages to leave, so that the next commits need not grow the file. Tiny files
+ * get fewer, or they would be mostly slack. A quota of 13 pages must still have room for a put.
  */
 const slackFor = (used: number): number =>
   Math.min(8 + Math.floor(used / 64), 1 + Math.floor(used / 8));
 
-/** Runs a whole defragmentation at once, for tools; `commit` commits with what it is given. */
+/** Defragments synchronously, for tools. `commit` must commit with the given `touch` keys. */
 export function defragmentNow(
   database: Database,
   commit: (touch: ReadonlyMap<string, Operations> | undefined) => void,

@@ -6,7 +6,7 @@ import { type Disk, DiskError, type DiskFile, unlinkIfThere } from "../host/inde
 
 const magic = 0x58494e51;
 const version = 1;
-/** Words: magic, version, blocks, revision, compacted revision + 1, then a sum a block. */
+/** The trailer's words: magic, version, blocks, revision, compacted revision + 1, a checksum per block. */
 const headWords = 7;
 /** Words at the very end: how many words the trailer has, its sum, the version, the magic. */
 const endWords = 4;
@@ -46,7 +46,7 @@ export class IndexFile {
     unlinkIfThere(this.#disk, `${this.#path}.tmp`);
   }
 
-  /** Undefined where no file can be made. */
+  /** Starts a new checkpoint. Returns undefined if its file cannot be created. */
   begin(): IndexFileWriter | undefined {
     try {
       const temporary = `${this.#path}.tmp`;
@@ -60,7 +60,7 @@ export class IndexFile {
   }
 }
 
-/** Takes the blocks in order. An error of the disk ends it; the file before it stays. */
+/** Writes the blocks in order. After a disk error it gives up, and the previous file stays. */
 export class IndexFileWriter {
   readonly #file: DiskFile;
   readonly #take: () => void;
@@ -79,7 +79,7 @@ export class IndexFileWriter {
     this.#attempt(() => this.#file.write(block, at * imageBlockBytes));
   }
 
-  /** True when it has taken the place of the one before. */
+  /** Returns true if the new file has replaced the previous one. */
   finish(revision: number, compacted: number): boolean {
     const blocks = this.#sums.length;
     const length = Math.ceil((headWords + blocks + endWords) / 4) * 4;

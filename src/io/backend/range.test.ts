@@ -62,7 +62,7 @@ for (const [what, largest] of [
     const seed = seedOf(context);
     const { store, keys } = filled(seed, largest);
     const alike = (range: Buffer, of: readonly string[]): void => {
-      // Compared as a whole: the difference of two large buffers takes minutes to write down.
+      // Use `equals`, because printing a diff of two large buffers takes minutes.
       assert.ok(
         range.equals(Buffer.concat(of.map((key) => bodyOf(store, key, "")))),
         `seed ${seed}`,

@@ -19,14 +19,14 @@ export interface ReadBuffer {
   active: Batch;
   committing: Batch | undefined;
   view: View;
-  /** Changes whenever one of the above is replaced: positions found before are void. */
+  /** Changes whenever a layer is replaced, which invalidates cursor positions. */
   epoch: number;
 }
 
 const noLayer = -1;
 const treeLayer = 2;
 
-/** Walks one bucket through all layers in key order. Stands on an element or nowhere. */
+/** Iterates over one bucket in key order, merging all layers. */
 export class BufferCursor {
   readonly #buffer: ReadBuffer;
   readonly #bucket: string;
@@ -40,12 +40,12 @@ export class BufferCursor {
   /** Where the current element is: 0 the active batch, 1 the one in commit, 2 the tree. */
   #layer = noLayer;
 
-  /** The element: its key, and its value right behind it, in memory that may be a cache's. */
+  /** The current element's key, followed by its value. The memory may belong to the page cache. */
   bytes: Buffer = Buffer.alloc(0);
   keyStart = 0;
   valueStart = 0;
   valueEnd = 0;
-  /** Whether a later read may put another page where the element is. */
+  /** Whether a later read may overwrite the element's memory. */
   isShared = false;
 
   constructor(buffer: ReadBuffer, bucket: string) {
@@ -53,7 +53,7 @@ export class BufferCursor {
     this.#bucket = bucket;
   }
 
-  /** Whether the position was found in what is still the newest state. */
+  /** Whether the layers are unchanged since the cursor was positioned. */
   get isCurrent(): boolean {
     return this.#epoch === this.#buffer.epoch;
   }
@@ -115,7 +115,7 @@ export class BufferCursor {
     else this.#treeStands = this.#tree!.next();
   }
 
-  /** Takes the least key of all layers, the newest layer's for equal ones, unless it is deleted. */
+  /** Moves to the lowest key that is not deleted. For equal keys, the newest layer wins. */
   #settle(): boolean {
     for (;;) {
       const newer = this.#newer;

@@ -8,13 +8,13 @@ import {
 } from "../../core/mvcc/index.ts";
 import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
 
-/** Takes what is written to bucket `key`. */
+/** Receives the writes to bucket `key`. */
 export interface RecordWriter {
   putSlice(key: Uint8Array, bytes: Uint8Array, start: number, end: number): void;
   remove(key: Uint8Array): void;
 }
 
-/** Bucket `key` of a file, as mvcc wants it: by revision. */
+/** The file's `key` bucket, addressed by revision for mvcc. */
 export class FileRecords implements RecordBucket {
   readonly #buffer: ReadBuffer;
   readonly #writer: RecordWriter;
@@ -59,8 +59,8 @@ export class FileRecords implements RecordBucket {
 const noRecord = Buffer.alloc(0);
 
 /**
- * Reads records through the write buffers and the page cache. A record in a page that the cache may
- * give away is copied, a larger one, or one read ahead, is not.
+ * Reads records through the write buffers and the page cache. Unless the cursor borrows, it copies
+ * records out of reusable cache frames. Large or read-ahead pages need no copy.
  */
 class FileRecordCursor implements RecordCursor {
   readonly #cursor: BufferCursor;
@@ -156,7 +156,7 @@ class FileRecordCursor implements RecordCursor {
   }
 }
 
-/** Big-endian; `isRevision` has seen that it is a safe integer. */
+/** Reads a big-endian uint64. The result is exact below 2^53. */
 function uint64At(bytes: Uint8Array, at: number): number {
   const high = (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
   const low =

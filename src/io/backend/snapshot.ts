@@ -13,7 +13,7 @@ export class BackendSnapshot {
     this.#image = reader.image();
   }
 
-  /** Bytes in all. */
+  /** The total size in bytes. */
   get size(): number {
     return this.#image.size;
   }
@@ -26,7 +26,7 @@ export class BackendSnapshot {
     return this.#image.read(target);
   }
 
-  /** Some of the next bytes, borrowed until the next call; none at the end. */
+  /** Returns the next chunk, valid until the next call and empty at the end. */
   next(bytesMax: number): Uint8Array {
     return this.#image.next(bytesMax);
   }
