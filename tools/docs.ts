@@ -1,17 +1,17 @@
-// What the pages name must exist: links between them, files, and the functions behind `file.ts: name`.
-// Prints each that does not; exits 1 when there is one.
+// Checks that the links, files and `file.ts: name` references in the docs exist. Prints each broken
+// one, and exits with 1 if there are any.
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 const pages = globSync(["*.md", "docs/**/*.md"]).toSorted();
 const found: string[] = [];
 
-/** Below which folders the pages name files. */
+/** File paths in the docs are relative to one of these folders. */
 const roots = ["", "src", "test", "docs", "src/io", "src/io/bbolt", "src/core/raft"];
 const link = /\]\(([^)\s]+)\)/g;
 const place = /`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|mjs|json|txt|sh|proto|wat))(?:: (#?\w+))?`/g;
 
-/** A heading's address as it stands behind `#` (GitHub's rule). */
+/** Returns a heading's anchor, by GitHub's rule. */
 const anchorOf = (heading: string): string =>
   heading
     .toLowerCase()

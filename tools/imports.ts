@@ -1,4 +1,4 @@
-// The static imports of source files, and the circles among them.
+// Finds the static imports of source files, and import cycles.
 import { dirname, join } from "node:path";
 
 export interface Import {
@@ -19,7 +19,7 @@ export function importsOf(file: string, source: string): Import[] {
   });
 }
 
-/** Returns circles as paths that end where they begin. The list is empty only if there is no circle. */
+/** Returns cycles as paths that end where they begin. The list is empty only if there is no cycle. */
 export function circlesIn(edges: readonly Pick<Import, "file" | "target">[]): string[][] {
   const outgoing = Map.groupBy(edges, ({ file }) => file);
   const circles: string[][] = [];

@@ -1,4 +1,4 @@
-// Writes docs/openapi.json; `--check` only says whether it is what it should be.
+// Writes docs/openapi.json. With `--check`, only verifies that it is up to date.
 import { readFileSync, writeFileSync } from "node:fs";
 import { etcdVersion } from "../src/server/embed/version.ts";
 import { openApi } from "../src/server/gateway/index.ts";

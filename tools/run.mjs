@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { isInstalled, root, runtime } from "./runtime.mjs";
 
-// Others' changes bring packages of theirs along.
+// A pull may have changed the dependencies.
 if (!isInstalled("packages", ["package-lock.json"])) {
   spawnSync(process.execPath, [`${root}tools/setup.mjs`], { stdio: ["ignore", 2, 2] });
 }

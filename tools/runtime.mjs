@@ -18,13 +18,13 @@ export function runtime() {
 
 export const stampPath = (step) => `${root}.cache/${step}.stamp`;
 
-/** What a step of set-up that succeeded leaves as its stamp. */
+/** Hashes the inputs of a setup step. A successful step stores the hash as its stamp. */
 export function digestOf(inputs) {
   const hash = createHash("sha256");
   for (const input of inputs) hash.update(readFileSync(root + input));
   return hash.digest("hex");
 }
 
-/** Whether a step of set-up was done with these very files. */
+/** Whether a setup step has succeeded with the current contents of these files. */
 export const isInstalled = (step, inputs) =>
   existsSync(stampPath(step)) && readFileSync(stampPath(step), "utf8") === digestOf(inputs);

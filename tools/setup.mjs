@@ -1,11 +1,11 @@
-// Installs what is missing, and nothing when nothing is: packages, the pinned Node, and with
-// --peers the Go tools we are compared with. Runs on the machine's own, perhaps older, Node.
+// Installs whatever is missing: packages, the pinned Node and, with --peers, the Go programs that
+// tests compare against. It runs on the system's Node, which may be older.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { digestOf, isInstalled, root, runtime, stampPath } from "./runtime.mjs";
 
-/** After this a step that says nothing itself is spoken for. */
+/** The interval of progress messages while npm runs silently. */
 const silenceMs = 8000;
 
 mkdirSync(join(root, ".cache"), { recursive: true });
@@ -25,7 +25,7 @@ async function whenChanged(name, inputs, outputs, steps) {
   writeFileSync(stampPath(name), digestOf(inputs));
 }
 
-/** What went wrong, if anything. */
+/** Runs a command. Resolves to the reason if it fails, and to undefined otherwise. */
 function run(command, args, cwd) {
   // Everything a step prints goes to stderr: stdout belongs to the command that follows.
   const child = spawn(command, args, { cwd, stdio: ["ignore", 2, 2] });
@@ -46,7 +46,7 @@ function run(command, args, cwd) {
   });
 }
 
-/** Whether dist/ is of the sources as they are; bin/launch.sh looks for the same. */
+/** Whether dist/ is up to date. bin/launch.sh makes the same check. */
 function isBuilt() {
   const made = statSync(join(root, "dist/package.json"), { throwIfNoEntry: false });
   if (made === undefined) return false;
@@ -70,7 +70,7 @@ await whenChanged(
   [["runtime", ...npmCi]],
 );
 
-// Without it the programs run from their sources, and start slower.
+// Without dist/, the programs run from their sources and start more slowly.
 if (!isBuilt()) await run(runtime() ?? process.execPath, ["tools/package/build.mjs"], root);
 
 if (process.argv.includes("--peers")) {

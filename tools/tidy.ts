@@ -1,9 +1,9 @@
-// House rules that no linter knows. Prints each breach; exits 1 when there is one.
+// Checks project rules that no linter covers. Prints each violation, and exits with 1 if there are any.
 import { existsSync, globSync, readFileSync } from "node:fs";
 
 const generated = /^src\/core\/proto\/(messages|descriptors)\.ts$/;
 const found: string[] = [];
-/** Node fires timers of more than 24.9 days at once: only these files set any, the others take a Clock. */
+/** Node fires timers over 24.9 days at once. Only these files may set timers; the others use a Clock. */
 const timerFiles: Readonly<Record<string, string>> = {
   "src/console/page/loading.ts": "constants, in a browser",
   "src/ctl/etcdctl/cluster/pause.ts": "goes in steps",

@@ -1,6 +1,6 @@
-// node tools/package/build.mjs [--types]: writes dist/, the JavaScript of every program and library door, made
-// of src/, and the doors' types where they are asked for.
-// Plain JavaScript: it runs on the Node of whoever installs from git.
+// node tools/package/build.mjs [--types]: bundles every program and library entry point from src/
+// into dist/. `--types` adds type declarations. This is plain JavaScript, because an install from
+// git runs it on the user's Node.
 import { existsSync, mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../runtime.mjs";
@@ -12,10 +12,10 @@ import { logCallers } from "./log-callers.mjs";
 import { licenceTexts } from "./licences.mjs";
 import { writePages } from "./pages.mjs";
 
-/** What changes from here on is newer than what is made of it. */
+/** The output gets this timestamp, so sources edited during the build count as newer. */
 const begun = new Date();
 
-/** Library doors: what `exports` in package.json names. */
+/** The library entry points that `exports` in package.json lists. */
 const doors = Object.entries({
   index: "src/index.ts",
   client: "src/client/index.ts",
@@ -31,8 +31,8 @@ function isThere([, path]) {
   return existsSync(join(root, path));
 }
 
-// The client has a script to itself, so that a program that only calls a server loads nothing of one. Whoever
-// else uses it takes it from there: its errors are of the same classes for everybody.
+// The client is bundled separately, so that its users load no server code. The other bundles import
+// it, so that all share the same error classes.
 const isClient = ([name]) => name === "client";
 const [client] = await bundle([["client-script", "src/client/index.ts"]]);
 const scripts = [
@@ -47,7 +47,7 @@ const scripts = [
 // Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
 const etcdctlScript = oneScript(await bundle([["main", "src/cli/etcdctl/main.ts"]]));
 
-// Whole or not at all: a program may be started meanwhile.
+// Build in a temporary folder and swap it in, because a program may start during the build.
 const made = join(root, `.dist-${process.pid}`);
 mkdirSync(made);
 try {

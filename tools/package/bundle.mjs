@@ -1,23 +1,23 @@
-// The bundler and what it is told.
+// Configures and runs the bundler.
 import { dirname, join } from "node:path";
 import { rolldown } from "rolldown";
 import { root } from "../runtime.mjs";
 import { ownUrls } from "./own-urls.mjs";
 
-/** Scripts for `doors`, which are pairs of a name and a path from the root; they share what they have in common. */
+/** Bundles the entry points `doors`, each a name and a path from the root. Common code is shared. */
 export async function bundle(doors, ...plugins) {
   const made = await rolldown({
     cwd: root,
     input: Object.fromEntries(doors),
     platform: "node",
-    // Modules of a library that can be left out are, which CommonJS does not allow.
+    // Prefer the ES modules of libraries, because CommonJS cannot be tree-shaken.
     resolve: { mainFields: ["module", "main"] },
-    // Ours do nothing by being loaded.
+    // Our modules have no side effects on import.
     treeshake: { moduleSideEffects: false },
     plugins: [ownUrls(root), ...plugins],
     transform: {
       target: "node20.19",
-      // Node 20 has no such function; programs that import the library keep their globals.
+      // Node 20 lacks this function. Injecting it leaves the importing program's globals untouched.
       inject: {
         "Promise.withResolvers": [join(root, "tools/package/with-resolvers.mjs"), "withResolvers"],
       },
@@ -34,7 +34,7 @@ export async function bundle(doors, ...plugins) {
   return output.filter(({ type }) => type === "chunk");
 }
 
-/** A plugin: who imports the door at `path` finds it in `script`, which is made apart. */
+/** A plugin that redirects imports of `path` to the separately built `script`. */
 export const madeApart = (path, script) => ({
   name: "made-apart",
   resolveId(target, importer) {

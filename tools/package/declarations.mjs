@@ -1,11 +1,11 @@
-// The types of the library doors: declarations of the modules they reach, and of no others.
+// Emits type declarations for only the modules that the library entry points reach.
 import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 const importedModule = /(?:from|import\()\s*"(\.[^"]+)\.ts"/g;
 
-/** Writes `types/…` below `directory` for doors that are paths from the root. */
+/** Writes `types/…` under `directory`. `doors` are the entry points, as paths from the root. */
 export function writeDeclarations(root, doors, directory) {
   const all = mkdtempSync(join(root, ".declarations-"));
   const configuration = {
@@ -13,7 +13,7 @@ export function writeDeclarations(root, doors, directory) {
     compilerOptions: {
       noEmit: false,
       emitDeclarationOnly: true,
-      // Errors are for `npm run types` to find.
+      // `npm run types` does the type checking.
       noCheck: true,
       rootDir: "../src",
       outDir: ".",

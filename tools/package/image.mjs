@@ -1,5 +1,5 @@
-// A container image as an OCI archive (image-spec v1), of the release's files and of the Debian packages that Node
-// and a shell script need. It takes no container engine: an image is archives and JSON.
+// Builds an OCI image archive (image-spec v1) from the release's files and the Debian packages that
+// Node and a shell need. It needs no container engine, because an image is only tar files and JSON.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -37,7 +37,7 @@ export function writeImage({ files, arch, manifest, tar, run, archive }) {
     fillTree(tree, files, Object.keys(manifest.bin));
     const layers = [join(work, "files.tar.gz"), join(work, "data.tar.gz")];
     tar(layers[0], tree, ["."]);
-    // Of the whole tree this folder alone is the server's own.
+    // The data folder is the only one that the server's user owns.
     mkdirSync(join(work, dataFolder), { recursive: true, mode: 0o700 });
     tar(layers[1], work, [dataFolder], user.id);
     const layout = join(work, "layout");
@@ -66,7 +66,7 @@ function fetchPackages(folder, tree, arch) {
 }
 
 function fillTree(tree, files, programs) {
-  // Debian's own links: everything is below /usr.
+  // Debian links these folders into /usr.
   for (const name of ["bin", "lib", "lib64"]) joinToUsr(tree, name);
   for (const name of commands) symlinkSync("busybox", join(tree, "usr/bin", name));
   cpSync(files, join(tree, home), { recursive: true, verbatimSymlinks: true });

@@ -1,10 +1,10 @@
-// Log lines name the source file and line that wrote them. In dist/ these are other ones: this is the table
-// from the lines there that log to those of the sources. src/io/host/node/log-caller.ts reads it.
+// Log lines name the source file and line that wrote them. This builds the table that maps logging
+// lines in dist/ back to the sources. src/io/host/node/log-caller.ts reads it.
 import { SourceMap } from "node:module";
 
 const logging = /\.(?:debug|info|warn|error|fatal)\(/g;
 
-/** Modules that log for others are passed over. */
+/** Logging wrappers are skipped. */
 const loggers = /\/node-log\.ts$/;
 
 /** `{ "part-start.js": { "17": "embed/start.ts:55" } }` */

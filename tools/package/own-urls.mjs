@@ -1,5 +1,5 @@
-// Files that a module names by `new URL("…", import.meta.url)`: modules for threads become programs of their
-// own in dist/, and the package's other files are named from there.
+// Rewrites `new URL("…", import.meta.url)` references. Worker modules become separate entry points
+// in dist/, and other paths become relative to dist/.
 import { basename, dirname, join, relative } from "node:path";
 
 const form = /new URL\("([^"]+)", import\.meta\.url\)/g;
@@ -17,7 +17,7 @@ export const ownUrls = (root) => ({
       this.emitFile({ type: "chunk", id: path, fileName });
       return urlOf(fileName);
     });
-    // Lines stay where they are, which is all that is asked of the map.
+    // Line numbers do not change, and the source map is used only for those.
     return { code: named, map: null };
   },
 });

@@ -1,5 +1,5 @@
-// node tools/package/pack.mjs DIRECTORY: builds and puts the npm package there. It is what `npm pack` makes, but that
-// nobody who installs it is told of scripts and tools that are not there.
+// node tools/package/pack.mjs DIRECTORY: builds the npm package into DIRECTORY. It equals the
+// result of `npm pack`, except that its manifest omits scripts and tools that are not shipped.
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,5 +1,5 @@
-// npm run release [-- DIRECTORY [ARCH]]: what people without a clone install: the npm package, an archive for Linux
-// with Node inside, a container image of the same files, and their checksums. They go to release/.
+// npm run release [-- DIRECTORY [ARCH]]: builds the npm package, a Linux archive that includes Node, a
+// container image of the same files, and their checksums. The default directory is release/.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -21,10 +21,10 @@ const target = resolve(process.argv[2] ?? join(root, "release"));
 const arch = process.argv[3] ?? process.arch;
 const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const name = `${manifest.name}-${manifest.version}-linux-${arch}`;
-/** One time for all files, so that the same commit gives the same archive. */
+/** All files get the commit's timestamp, so that the archive is reproducible. */
 const changedAt = `@${output("git", ["log", "-1", "--format=%ct"], root).trim() || 0}`;
 
-// What was made before goes; a folder that is somebody's keeps what else is in it.
+// Remove earlier release files, but keep anything else in the folder.
 if (existsSync(target)) {
   for (const file of readdirSync(target).filter(isOurs))
     rmSync(join(target, file), { recursive: true });
@@ -37,7 +37,7 @@ writeImage({ files, arch, manifest, tar, run, archive: join(target, `${name}.oci
 rmSync(files, { recursive: true });
 writeSums();
 
-/** The programs stand at the top, as in etcd's own release. */
+/** The programs are at the top level, as in etcd's own release. */
 function unpackedRelease() {
   const staged = join(target, name);
   for (const path of [
@@ -66,7 +66,7 @@ function unpackedRelease() {
   return staged;
 }
 
-/** Where the pinned Node of that processor is; fetched when it is another's than this machine's. */
+/** Returns the pinned Node's folder for the target architecture. Fetches it for a cross build. */
 function nodeFolder() {
   const folder = `runtime/node_modules/node-linux-${arch}`;
   if (!existsSync(join(root, folder))) {

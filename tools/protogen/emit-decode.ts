@@ -16,10 +16,10 @@ const readers: Readonly<Record<string, string>> = {
 };
 const scalarKinds = new Set(["bool", "enum", "int32", "uint32", "int64", "uint64", "id64"]);
 
-/** Locals get a tail, so that no field name meets a name of ours or a word of the language. */
+/** The suffix keeps field names from colliding with our own variables or with keywords. */
 const local = (property: string): string => `${property}_`;
 
-/** The expression that reads one value at `at`; afterwards `cursor` stands behind it. */
+/** The expression that reads one value at `at` and moves `cursor` past it. */
 const readExpression = (field: FieldModel): string => `${readers[field.kind]}(bytes, at, end)`;
 
 /** The call that decodes the sub-message in [cursor, to). */

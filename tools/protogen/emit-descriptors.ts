@@ -19,7 +19,7 @@ function fieldLine(field: FieldModel, oneof: string): string {
     quote(field.protoType),
     ...(rest.length === 0 ? [] : [`{ ${rest.join(", ")} }`]),
   ];
-  // Marked, so that programs that look at no table leave them out.
+  // The annotation lets the bundler drop the tables from programs that do not use them.
   return `      /* @__PURE__ */ field(${words.join(", ")}),`;
 }
 

@@ -1,4 +1,4 @@
-// Encoders: the exact size, the bytes at a place, and both together.
+// Emits the encoders: a size function, a write function, and one that combines them.
 import { type FieldModel, type MessageModel, type OneofModel } from "./schema.ts";
 
 const wireTypes: Readonly<Record<string, number>> = { bytes: 2, string: 2, message: 2, raw: 2 };
@@ -28,7 +28,7 @@ const suffix: Readonly<Record<string, string>> = {
   id64: "Id64",
 };
 
-/** The size of one value, its length prefix included, its tag not. */
+/** The size of one value, with its length prefix but without its tag. */
 function sizeExpression(field: FieldModel, value: string, parts: Parts): string {
   switch (field.kind) {
     case "bytes":
@@ -86,7 +86,7 @@ function writeLines(field: FieldModel, value: string, parts: Parts): string[] {
   }
 }
 
-/** The condition under which a singular field is written; undefined: always. */
+/** The condition for writing a singular field, or undefined if it is always written. */
 function condition(field: FieldModel): string | undefined {
   const value = `m.${field.property}`;
   if (field.presence === "always") return undefined;

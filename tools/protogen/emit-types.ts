@@ -1,4 +1,4 @@
-// Interfaces, enums and makers.
+// Emits interfaces, enums and factory functions.
 import { type EnumModel, type FieldModel, isOneof, type MessageModel } from "./schema.ts";
 
 const singular: Readonly<Record<Exclude<FieldModel["kind"], "message">, [string, string]>> = {

@@ -44,7 +44,7 @@ const descriptors = [
   "type MethodDescriptor",
 ];
 
-/** Of the files in src/core/proto. */
+/** The names of the generated files in src/core/proto. */
 export type GeneratedName = "messages.ts" | "descriptors.ts";
 
 const importOf = (names: readonly string[], from: string, text: string): string => {
@@ -59,7 +59,7 @@ const note = [
   "/* oxlint-disable */",
 ];
 
-/** What each module says; the same .proto files give the same texts. */
+/** Returns the source of each generated module. The output depends only on the .proto files. */
 export function generate(protoFolder: string): Readonly<Record<GeneratedName, string>> {
   const schema = readSchema(protoFolder);
   const { messages, enums } = schema;

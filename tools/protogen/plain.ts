@@ -1,8 +1,8 @@
-// Messages as plain trees of text, so that ours and those of other implementations compare; and
-// random ones. For tests and fuzzing only.
+// Converts messages to a neutral form for comparison with other protobuf implementations, and
+// generates random messages. For tests and fuzzing only.
 //
-// A plain message has a property for each field that is set, by its .proto name: 64-bit values are
-// decimal text, bytes are hex, zero scalars are left out except in a oneof.
+// A plain message has a property for each field that is set, under its .proto name. 64-bit values
+// are decimal text and bytes are hex. Zero scalars are omitted, except in a oneof.
 import { isFieldSet, type DescMessage, type Message as EsMessage } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import fc from "fast-check";
@@ -33,7 +33,7 @@ const limits: Readonly<Record<string, [bigint, bigint]>> = {
   uint64: [0n, 2n ** 64n - 1n],
 };
 
-/** A counter as we can carry it: one no number counts exactly stands at the limit of its type. */
+/** Saturates a value outside the safe integer range to the limit of its type, as our codecs do. */
 export function saturated(value: bigint, type: string): bigint {
   const [least, most] = limits[type]!;
   if (value > BigInt(Number.MAX_SAFE_INTEGER)) return most;
@@ -56,7 +56,7 @@ function put(plain: Plain, field: FieldDescriptor, value: PlainValue | PlainValu
   }
 }
 
-/** A message of ours. */
+/** Converts one of our messages to the plain form. */
 export function plainOfOurs(fullName: string, message: object): Plain {
   const plain: Plain = {};
   const values = message as Loose;
@@ -99,7 +99,7 @@ export function plainOfOurs(fullName: string, message: object): Plain {
   return plain;
 }
 
-/** The plain message as ours. */
+/** Converts a plain message to one of ours. */
 export function oursOfPlain(fullName: string, plain: Plain): object {
   const descriptor = descriptorOf(fullName);
   const message = descriptor.make() as Loose;
@@ -215,7 +215,7 @@ function valueArbitrary(field: FieldDescriptor, depth: number): fc.Arbitrary<Pla
       return fc.boolean();
     case "enum": {
       const known = Object.values(enumDescriptors[field.type]!.values);
-      // The enums of proto2 files are closed for the others; Go and we take any number.
+      // The other libraries treat proto2 enums as closed. Go and our codecs accept any number.
       if (field.type.startsWith("raftpb.")) return fc.constantFrom(...known);
       return fc.oneof(fc.constantFrom(...known), fc.constantFrom(99, -1, -(2 ** 31)));
     }

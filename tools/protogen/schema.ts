@@ -1,4 +1,4 @@
-// What the .proto files say, in the terms of the code to be made from them.
+// Reads the .proto files into the model that the code generator uses.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import protobuf from "protobufjs";
@@ -18,9 +18,9 @@ export type Kind =
   | "raw";
 
 export interface FieldModel {
-  /** As in the .proto file. */
+  /** The name in the .proto file. */
   name: string;
-  /** As in TypeScript. */
+  /** The name in TypeScript. */
   property: string;
   number: number;
   kind: Kind;
@@ -34,7 +34,7 @@ export interface FieldModel {
   packed: boolean;
   presence: "nonzero" | "always" | "byMessageType";
   fullName: string;
-  /** The etcd version that brought it. */
+  /** The etcd version that introduced the field. */
   since: string;
 }
 
@@ -59,7 +59,7 @@ export interface MessageModel {
   recursive: boolean;
   /** Is a singular sub-message somewhere, so that a second occurrence merges into the first. */
   merged: boolean;
-  /** Can never take 128 bytes, so that its length is always one byte. */
+  /** Always encodes to fewer than 128 bytes, so its length prefix is one byte. */
   small: boolean;
 }
 
@@ -127,7 +127,7 @@ function messageName(type: protobuf.Type): string {
   return typeof name === "string" ? name : type.name;
 }
 
-/** Enums of one message are named by themselves, unless their name says nothing alone. */
+/** A nested enum keeps its name, except that a bare `Type` gets its message's name as a prefix. */
 const enumName = (type: protobuf.Enum): string =>
   type.name === "Type" ? `${type.parent?.name ?? ""}Type` : type.name;
 
@@ -222,7 +222,7 @@ function messageModel(type: protobuf.Type): MessageModel {
   };
 }
 
-/** Marks what only the whole set of messages tells. */
+/** Sets the properties that depend on other messages, such as `recursive` and `merged`. */
 function relate(messages: MessageModel[]): void {
   const byName = new Map(messages.map((message) => [message.name, message]));
   const parts = (message: MessageModel): MessageModel[] =>
