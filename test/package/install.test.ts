@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { patientFlags } from "../e2e/ctl/patient-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { nodeFolder, nodeVersions } from "./nodes.ts";
@@ -38,7 +39,10 @@ async function putAndGet(path: string): Promise<void> {
   const server = await ServerProcess.start({ kind: "quorate", environment });
   try {
     const call = (...args: string[]): string =>
-      run(program("etcdctl"), ["--endpoints", server.endpoint, ...args], { cwd: folder, path });
+      run(program("etcdctl"), ["--endpoints", server.endpoint, ...patientFlags, ...args], {
+        cwd: folder,
+        path,
+      });
     assert.equal(call("put", "greeting", "hello"), "OK\n");
     assert.equal(call("get", "greeting"), "greeting\nhello\n");
     const { signal } = await server.end("SIGTERM");

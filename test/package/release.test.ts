@@ -4,6 +4,7 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { patientFlags } from "../e2e/ctl/patient-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { newFolder, run } from "./packed.ts";
@@ -35,7 +36,9 @@ test("the archive's server runs where there is no Node, and its sums are right",
   const environment = { PATH: "/usr/bin:/bin", HOME: "/nonexistent" };
   await using server = await ServerProcess.start({ kind: "quorate", environment });
   const etcdctl = (...args: string[]): string =>
-    run(join(unpacked, "etcdctl"), ["--endpoints", server.endpoint, ...args], { cwd: "/" });
+    run(join(unpacked, "etcdctl"), ["--endpoints", server.endpoint, ...patientFlags, ...args], {
+      cwd: "/",
+    });
   assert.equal(etcdctl("put", "a", "1"), "OK\n");
   assert.equal(etcdctl("get", "a"), "a\n1\n");
 });
@@ -61,7 +64,7 @@ test("the image starts as a user of its own that may write its data alone", asyn
   try {
     const inside = (...command: string[]): string =>
       run(runner, ["exec", name, ...command], { cwd: folder });
-    assert.equal(inside("etcdctl", "put", "a", "1"), "OK\n");
+    assert.equal(inside("etcdctl", ...patientFlags, "put", "a", "1"), "OK\n");
     assert.match(inside("ls", "-ld", "/var/lib/etcd"), /^drwx------ .* etcd +etcd /);
     assert.throws(() => inside("sh", "-c", "echo > /opt/quorate/x"), /Permission denied/);
     const ended = new Promise((resolve) => child.once("exit", resolve));

@@ -1,6 +1,6 @@
 // Users, roles and logins: what Go's etcdctl prints, ours prints.
 import { after, before, test } from "node:test";
-import { inEveryFormat, Twin } from "./twin.ts";
+import { inEveryFormat, onOneServer, Twin } from "./twin.ts";
 
 let twin: Twin;
 before(async () => {
@@ -86,5 +86,5 @@ test("logins work and fail alike", () =>
     "auth disable --user u:secret",
     "auth disable --user root:top",
     "get a --user root:top",
-    "get a --endpoints 127.0.0.1:1 --user root:top --dial-timeout 300ms",
+    ...onOneServer(["get a --endpoints 127.0.0.1:1 --user root:top --dial-timeout 300ms"]),
   ]));

@@ -1,25 +1,34 @@
 // Leases, members, endpoints, alarms and versions: what Go's etcdctl prints, ours prints.
 import { after, before, test } from "node:test";
-import { inEveryFormat, Twin } from "./twin.ts";
+import { until } from "../test-cluster.ts";
+import { inEveryFormat, onOneServer, Twin } from "./twin.ts";
 
 let twin: Twin;
 before(async () => {
   twin = await Twin.start(["--quota-backend-bytes=1000000"]);
+  for (const { server } of [twin.theirs, twin.ours]) {
+    await until("the storage version is set", async () => {
+      const versions = await (await fetch(`http://${server.endpoint}/version`)).text();
+      return versions.includes('"storage":"3.7') || undefined;
+    });
+  }
 });
 after(() => twin[Symbol.asyncDispose]());
 
 test("endpoints are described alike in every format", () =>
-  twin.same([
-    ...inEveryFormat(["endpoint status", "endpoint hashkv", "endpoint health"]),
-    "endpoint status --cluster",
-    "endpoint hashkv --rev 1",
-    "endpoint hashkv --rev 99",
-    "endpoint health --cluster -w json",
-    "endpoint status --endpoints 127.0.0.1:1 --command-timeout 300ms",
-    "endpoint health --endpoints 127.0.0.1:1 --command-timeout 300ms",
-    "endpoint health --endpoints 127.0.0.1:1 --command-timeout 300ms -w json",
-    "endpoint status --endpoints 127.0.0.1:1 --command-timeout 300ms -w json",
-  ]));
+  twin.same(
+    onOneServer([
+      ...inEveryFormat(["endpoint status", "endpoint hashkv", "endpoint health"]),
+      "endpoint status --cluster",
+      "endpoint hashkv --rev 1",
+      "endpoint hashkv --rev 99",
+      "endpoint health --cluster -w json",
+      "endpoint status --endpoints 127.0.0.1:1 --command-timeout 300ms",
+      "endpoint health --endpoints 127.0.0.1:1 --command-timeout 300ms",
+      "endpoint health --endpoints 127.0.0.1:1 --command-timeout 300ms -w json",
+      "endpoint status --endpoints 127.0.0.1:1 --command-timeout 300ms -w json",
+    ]),
+  ));
 
 test("leases are described alike in every format", () =>
   twin.same([
@@ -97,7 +106,7 @@ test("a full database is told alike, and emptied alike", () =>
     "alarm list -w fields",
     "alarm list -w json",
     "endpoint health",
-    "endpoint status",
+    ...onOneServer(["endpoint status"]),
     "alarm disarm -w fields",
     "alarm disarm -w json",
   ]));
@@ -108,9 +117,9 @@ test("a member is added and removed alike", () =>
       line: "member add two --peer-urls=http://127.0.0.1:7 --learner",
       keep: ["NEW", /Member +(\w+) added/],
     },
-    "member list -w table",
+    ...onOneServer(["member list -w table"]),
     "member update $NEW --peer-urls=http://127.0.0.1:8,http://127.0.0.1:9",
     "member promote $NEW",
-    "member list -w json --hex",
+    ...onOneServer(["member list -w json --hex"]),
     "member remove $NEW",
   ]));

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { peer, projectRoot } from "../../peers/peers.ts";
 import { ServerProcess } from "../server-process.ts";
+import { patientFlags } from "./patient-flags.ts";
 
 const ours = join(projectRoot, "bin/etcdctl");
 const programs = (): readonly string[] => [peer("etcdctl"), ours];
@@ -35,7 +36,8 @@ class Running {
   constructor(program: string, words: readonly string[], input: string | undefined = "") {
     // Given twice, the flag names both.
     const isNamed = words[0]?.startsWith("--endpoints") === true;
-    const child = spawn(program, isNamed ? words : [`--endpoints=${server.endpoint}`, ...words]);
+    const endpoints = isNamed ? [] : [`--endpoints=${server.endpoint}`];
+    const child = spawn(program, [...endpoints, ...patientFlags, ...words]);
     this.#child = child;
     this.ended = new Promise((resolve) => child.once("close", resolve));
     const take = (name: "out" | "err") => (chunk: Buffer) => {
@@ -50,7 +52,11 @@ class Running {
   }
 
   async prints(pattern: RegExp): Promise<void> {
-    while (!pattern.test(this.out)) await new Promise<void>((resolve) => (this.#onMore = resolve));
+    while (!pattern.test(this.out)) {
+      const more = new Promise<void>((resolve) => (this.#onMore = resolve));
+      const hasEnded = (await Promise.race([more, this.ended])) !== undefined;
+      if (hasEnded) assert.match(this.out, pattern, `it ended early: ${this.out}${this.err}`);
+    }
   }
 
   type(line: string): void {
@@ -88,9 +94,9 @@ test("a lock is held while a command runs, whose status becomes etcdctl's", () =
 
 test("a lock goes to whoever waits for it when its owner is told to end", () =>
   alike(async (program, name) => {
-    const first = new Running(program, ["lock", name]);
+    const first = new Running(program, ["lock", "--ttl=60", name]);
     await first.prints(/\n\n/);
-    const second = new Running(program, ["lock", name, "echo", "mine"]);
+    const second = new Running(program, ["lock", "--ttl=60", name, "echo", "mine"]);
     const status = await first.end("SIGTERM");
     return [status, await second.ended, second.out];
   }));
@@ -125,7 +131,7 @@ test("watches are begun line by line", () =>
     const watch = new Running(program, ["watch", "-i"], `watch ${name} --rev 1\n`);
     await watch.prints(/1\n/);
     // A server tells of its progress only when it has told everything else.
-    const asking = setInterval(() => watch.type("progress\n"), 100);
+    const asking = setInterval(() => watch.type("progress\n"), 100).unref();
     await watch.prints(/progress notify: \d+\n/);
     clearInterval(asking);
     watch.type("nonsense\nwatch\nwatch x --foo\n");

@@ -3,9 +3,12 @@
 // taken out: ports, times, ids of leases, and where a log line comes from.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { isDeepStrictEqual } from "node:util";
 import { runEtcdctl } from "../../../src/ctl/etcdctl/index.ts";
+import { patienceMs } from "../../patience.ts";
 import { peer } from "../../peers/peers.ts";
 import { type Kind, ServerProcess } from "../server-process.ts";
+import { patientFlags } from "./patient-flags.ts";
 
 /** Words between blanks; '' stands for an empty one, $NAME for what `keep` has kept. */
 export type Line = string | LineWith;
@@ -16,9 +19,18 @@ export interface LineWith {
   readonly environment?: Readonly<Record<string, string>>;
   /** Lines that only ours prints. */
   readonly keepsHints?: boolean;
+  readonly sharesServer?: boolean;
   /** Keeps what the pattern's group finds in the output, for later lines. */
   readonly keep?: readonly [name: string, pattern: RegExp];
 }
+
+/**
+ * Marks lines that only read, and whose output depends on timing: file sizes, new member ids, short
+ * deadlines. Both tools ask the same server. They ask again if they differ, as the server may have changed.
+ */
+export const onOneServer = (lines: readonly string[]): LineWith[] =>
+  lines.map((line) => ({ line, sharesServer: true }));
+const readingsMax = 10;
 
 interface Outcome {
   readonly status: number | null;
@@ -36,7 +48,7 @@ class Side {
     this.#isOurs = isOurs;
   }
 
-  async run(line: Line): Promise<Outcome> {
+  async run(line: Line, isOurs = this.#isOurs): Promise<Outcome> {
     const {
       line: text,
       input = "",
@@ -49,9 +61,11 @@ class Side {
       .map((word) =>
         word === "''" ? "" : word.replace(/\$([A-Z]+)/, (_, name) => this.#kept.get(name)!),
       );
-    const argv = [`--endpoints=${this.server.endpoint}`, ...words];
+    // Completion does not offer a flag that is already given.
+    const limits = words[0] === "__complete" ? [] : patientFlags;
+    const argv = [`--endpoints=${this.server.endpoint}`, ...limits, ...words];
     const given = { input, environment };
-    const outcome = this.#isOurs ? await runInside(argv, given) : await runTheirs(argv, given);
+    const outcome = isOurs ? await runInside(argv, given) : await runTheirs(argv, given);
     if (keep !== undefined) {
       const found = keep[1].exec(outcome.out)?.[1];
       assert.ok(found, `${text} printed nothing like ${keep[1]}: ${outcome.out}${outcome.err}`);
@@ -62,21 +76,19 @@ class Side {
   }
 
   #plain(text: string): string {
-    const port = this.server.endpoint.split(":")[1]!;
     let plain = text
       .split("\n")
       .map(plainLog)
       .join("\n")
-      .replaceAll(new RegExp(String.raw`(?<!\d|":)${port}(?!\d)`, "g"), "PORT")
+      .replaceAll(this.server.endpoint, "ENDPOINT")
       .replaceAll(/("ttl":|"TTL" : )\d+/g, "$1TIME")
-      // How much of a new database is free, and how long its log is, depends on when it was written.
-      .replaceAll(/((?:r|R)aft(?:Applied)?Index":|"Raft(?:Applied)?Index" : )\d+/g, "$1INDEX")
-      .replaceAll(/((?:true|false)\W+(?:true|false)\W+\d+\W+)\d+(\W+)\d+/g, "$1INDEX$2INDEX")
       .replaceAll(/Member +/g, "Member ")
-      .replaceAll(/cluster version 3\.\d/g, "cluster version VERSION")
-      .replaceAll(/("dbSizeInUse":|"DBSizeInUse" : )\d+/g, "$1SIZE")
-      .replaceAll(/\d+ kB(\W+)\d+%/g, "SIZE$1PART")
-      .replaceAll(/\b(?:\d+(?:\.\d+)?(?:ns|µs|ms|s))+(?!\w)/g, "TIME");
+      // Members are listed by id, and a new id is made from the time.
+      .replace(/(?<=ETCD_INITIAL_CLUSTER=")[^"]+/, (list) => list.split(",").toSorted().join())
+      // Each server changes its cluster version on a timer of its own during a downgrade.
+      .replaceAll(/(cluster version |"version":")3\.\d(?!\.)/g, "$1VERSION")
+      // Standard output is read as Latin-1, where the micro sign is two characters.
+      .replaceAll(/\b(?:\d+(?:\.\d+)?(?:ns|Â?µs|ms|s|m(?=\d)))+(?!\w)/g, "TIME");
     // A column is as wide as the time in it.
     if (plain.includes("TOOK")) plain = plain.replaceAll(/(?:â\x94\x80)+| +/g, " ");
     for (const [name, value] of this.#kept) {
@@ -131,7 +143,7 @@ async function runInside(argv: readonly string[], { input, environment }: Given)
 }
 
 function runTheirs(argv: readonly string[], { input, environment }: Given): Promise<Outcome> {
-  const options = { env: { ...process.env, ...environment }, timeout: 30_000 };
+  const options = { env: { ...process.env, ...environment }, timeout: patienceMs };
   return new Promise((resolve) => {
     const child = spawn(peer("etcdctl"), argv, options);
     const out: Buffer[] = [];
@@ -178,7 +190,7 @@ export class Twin implements AsyncDisposable {
   async same(lines: readonly Line[]): Promise<void> {
     const differences: string[] = [];
     for (const line of lines) {
-      const [expected, actual] = [await this.theirs.run(line), await this.ours.run(line)];
+      const [expected, actual] = await this.#outcomes(line);
       try {
         assert.deepEqual(actual, expected);
       } catch (error) {
@@ -187,6 +199,16 @@ export class Twin implements AsyncDisposable {
       }
     }
     assert.equal(differences.length, 0, differences.join("\n\n"));
+  }
+
+  async #outcomes(line: Line): Promise<[theirs: Outcome, ours: Outcome]> {
+    if (typeof line === "string" || line.sharesServer !== true) {
+      return [await this.theirs.run(line), await this.ours.run(line)];
+    }
+    for (let reading = 1; ; reading++) {
+      const [theirs, ours] = [await this.theirs.run(line), await this.theirs.run(line, true)];
+      if (reading === readingsMax || isDeepStrictEqual(theirs, ours)) return [theirs, ours];
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

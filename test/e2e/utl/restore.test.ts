@@ -6,10 +6,11 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { setImmediate as turn } from "node:timers/promises";
+import { setTimeout as pause } from "node:timers/promises";
 import { peer, projectRoot } from "../../peers/peers.ts";
 import { etcdctl, run } from "../command.ts";
 import { freePorts, type Kind, ServerProcess } from "../server-process.ts";
+import { until } from "../test-cluster.ts";
 
 const kinds = ["etcd", "quorate"] as const;
 const program = join(projectRoot, "src/cli/etcdutl/main.ts");
@@ -79,7 +80,11 @@ test("members of both kinds, restored by both tools, are one cluster", async () 
       return answer[0].HashKV.hash as number;
     });
     assert.equal(new Set(await Promise.all(hashes)).size, 1);
-    await ctl(servers[0]!, "put", "after", "restore");
+    await until("a put that no election interrupts", async () => {
+      const { code, stderr } = await etcdctl(servers[0]!.endpoint, ["put", "after", "restore"]);
+      if (code !== 0) assert.match(stderr, /leader|timed out|proposal dropped/);
+      return code === 0 || undefined;
+    });
     assert.match(await ctl(servers[1]!, "get", "after"), /restore/);
     const list = await ctl(servers[2]!, "member", "list");
     assert.deepEqual(
@@ -111,7 +116,7 @@ for (const [moment, kind, hasCome] of kills) {
         const flags = flagsOf(made, `default=${made.peerUrl}`);
         const child = spawn(process.execPath, [program, ...flags], { stdio: "ignore" });
         const ended = once(child, "exit");
-        while (!hasCome(made.dataDirectory) && child.exitCode === null) await turn();
+        while (!hasCome(made.dataDirectory) && child.exitCode === null) await pause(1);
         child.kill("SIGKILL");
         await ended;
       },
