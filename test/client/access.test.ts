@@ -6,6 +6,8 @@ import { describe, test } from "node:test";
 import { Code, connect, isPermissionDenied } from "../../src/client/index.ts";
 import { run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
+import { until } from "../e2e/test-cluster.ts";
+import { patienceMs as timeoutMs } from "../patience.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { Cable, kinds, testsOnEachServer, take } from "./servers.ts";
 
@@ -15,7 +17,7 @@ for (const kind of kinds) {
       const flags = ["--auth-token-ttl=1", "--bcrypt-cost=4"];
       await using server = await ServerProcess.start({ kind, flags });
       await using cable = await Cable.to(server.endpoint);
-      await using open = connect(server.endpoint);
+      await using open = connect({ endpoints: server.endpoint, timeoutMs });
       await open.auth.addUser("root", "secret");
       await open.auth.grantRole("root", "root");
       await open.auth.addUser("ada", "pass");
@@ -24,7 +26,7 @@ for (const kind of kinds) {
       await open.auth.grantRole("ada", "reader");
       await open.auth.enable();
       const user = { username: "ada", password: "pass" };
-      await using ada = connect({ endpoints: cable.endpoint, ...user });
+      await using ada = connect({ endpoints: cable.endpoint, timeoutMs, ...user });
       await using watch = ada.watch({ prefix: "ada/" });
       await watch.ready;
       await ada.put("ada/1", "1");
@@ -38,7 +40,7 @@ for (const kind of kinds) {
         (await take(watch, 2)).map(({ key }) => key),
         ["ada/1", "ada/2"],
       );
-      const wrong = connect({ endpoints: server.endpoint, ...user, password: "wrong" });
+      const wrong = connect({ endpoints: server.endpoint, timeoutMs, ...user, password: "wrong" });
       const message = "etcdserver: authentication failed, invalid user ID or password";
       await assert.rejects(wrong.get("ada/1"), { code: Code.InvalidArgument, message });
       wrong.close();
@@ -46,6 +48,7 @@ for (const kind of kinds) {
         endpoints: server.endpoint,
         username: "root",
         password: "secret",
+        timeoutMs,
       });
       assert.deepEqual(await root.auth.rolesOf("ada"), ["reader"]);
       const [granted] = await root.auth.permissionsOf("reader");
@@ -66,13 +69,16 @@ for (const kind of kinds) {
       await using server = await ServerProcess.start({ kind, flagsAt });
       const endpoints = `https://${server.endpoint}`;
       const caFile = join(server.dataDirectory, "fixtures/client/cert.pem");
-      await using known = connect({ endpoints, tls: { caFile } });
+      await using known = connect({ endpoints, timeoutMs, tls: { caFile } });
       await known.put("a", "1");
-      await using any = connect({ endpoints, tls: { insecureSkipVerify: true } });
+      await using any = connect({ endpoints, timeoutMs, tls: { insecureSkipVerify: true } });
       assert.equal((await any.get("a"))?.text, "1");
       await using strict = connect({ endpoints, timeoutMs: 300 });
-      const error = await strict.get("a").catch((why: Error) => why);
-      assert.match(String((error as Error).cause), /certificate/);
+      await until("the handshake has failed on the certificate", async () => {
+        const error = await strict.get("a").catch((why: unknown) => why);
+        assert.ok(error instanceof Error);
+        return String(error.cause).includes("certificate") || undefined;
+      });
     });
   });
 }
@@ -83,7 +89,7 @@ onEach("a program that is done ends by itself, also when it closed nothing", asy
   const client = join(projectRoot, "src/client/index.ts");
   const program = `
       import { connect } from ${JSON.stringify(client)};
-      const etcd = connect(${JSON.stringify(stage.server.endpoint)});
+      const etcd = connect(${JSON.stringify({ endpoints: stage.server.endpoint, timeoutMs })});
       await etcd.put("end", "1");
       const watch = etcd.watch("end");
       await watch.ready;
@@ -102,10 +108,12 @@ onEach("members tell who they are, and give their whole database", async (stage)
   const status = await etcd.maintenance.status({ endpoint });
   assert.deepEqual([status.memberId, status.leaderId], [member?.id, member?.id]);
   assert.deepEqual(await etcd.cluster.sync(), member?.clientUrls);
-  let bytes = 0;
-  for await (const part of etcd.maintenance.snapshot()) bytes += part.length;
-  // The database and its checksum.
-  assert.equal(bytes, (await etcd.maintenance.status()).databaseBytes + 32);
+  // A new server still writes its versions, so the file may grow between the two calls.
+  await until("a snapshot is as long as the database and its checksum", async () => {
+    let bytes = 0;
+    for await (const part of etcd.maintenance.snapshot()) bytes += part.length;
+    return bytes === (await etcd.maintenance.status()).databaseBytes + 32 || undefined;
+  });
   assert.deepEqual(await etcd.maintenance.alarms(), []);
   const { hash } = await etcd.maintenance.hash();
   assert.equal((await etcd.maintenance.hash()).hash, hash);

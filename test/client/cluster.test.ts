@@ -1,17 +1,17 @@
 // Three members, of which one after another dies, the leader among them.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "../../src/client/index.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
+import { patienceMs } from "../patience.ts";
 import { kinds, take } from "./servers.ts";
 
 for (const kind of kinds) {
   describe(kind, () => {
     test("no event, lease, lock or office is lost with a member", async () => {
-      await using cluster = await TestCluster.start([kind, kind, kind], {
-        readyMilliseconds: 120_000,
-      });
-      await using etcd = connect(cluster.endpoints);
+      await using cluster = await TestCluster.start([kind, kind, kind]);
+      await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
       const space = etcd.namespace("load/");
       await using lease = await etcd.lease({ ttlSeconds: 60 });
       await using lock = await etcd.lock("job", { ttlSeconds: 60 });
@@ -24,8 +24,8 @@ for (const kind of kinds) {
       const load = async (): Promise<void> => {
         // A put that may have been made is made again: history tells how often it was.
         for (; !isOver; written++) {
-          const options = { idempotent: true, timeoutMs: 30_000 };
-          await space.put(String(written % 7), String(written), options);
+          await space.put(String(written % 7), String(written), { idempotent: true });
+          await pause(5);
         }
       };
       const loading = load();
@@ -64,9 +64,9 @@ for (const kind of kinds) {
 }
 
 async function until(holds: () => boolean): Promise<void> {
-  const endMs = performance.now() + 60_000;
+  const endMs = performance.now() + patienceMs;
   while (!holds()) {
     assert.ok(performance.now() < endMs, "writes go on while one member of three is away");
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await pause(20);
   }
 }

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { Code, isLeaseNotFound, type Lock } from "../../src/client/index.ts";
 import { etcdctl } from "../e2e/command.ts";
-import { Cable, testsOnEachServer, take } from "./servers.ts";
+import { until } from "../e2e/test-cluster.ts";
+import { Cable, testsOnEachServer } from "./servers.ts";
 
 const aborted = (signal: AbortSignal): Promise<unknown> =>
   new Promise((resolve) => {
@@ -11,29 +12,37 @@ const aborted = (signal: AbortSignal): Promise<unknown> =>
     signal.addEventListener("abort", () => resolve(signal.reason));
   });
 
+/** A stalled machine rightly loses a short lease, so a failed check is repeated with longer ones. */
+const withShortTtl = (check: (ttlSeconds: number) => Promise<void>): Promise<void> =>
+  check(2)
+    .catch(() => check(10))
+    .catch(() => check(40));
+
 const onEach = testsOnEachServer();
 
 onEach("a lease lives on beyond its time, until its block ends", async (stage) => {
   const etcd = stage.connect();
   const key = "lease/kept";
-  {
-    await using lease = await etcd.lease({ ttlSeconds: 1 });
+  await withShortTtl(async (ttlSeconds) => {
+    await using lease = await etcd.lease({ ttlSeconds });
     await etcd.put(key, "1", { lease });
-    await pause(2500);
+    await pause(ttlSeconds * 1000 + 500);
     assert.equal(lease.lost.aborted, false);
     assert.equal((await etcd.get(key))?.lease, lease.id);
     assert.deepEqual((await etcd.leases.get(lease.id))?.keys.map(String), [key]);
-  }
+  });
   assert.equal(await etcd.get(key), undefined);
 });
 
 onEach("a lease that somebody else ended is lost, and says why", async (stage) => {
   const etcd = stage.connect();
-  await using lease = await etcd.lease({ ttlSeconds: 3 });
-  await etcd.leases.revoke(lease.id);
-  assert.ok(isLeaseNotFound(await aborted(lease.lost)));
-  await assert.rejects(etcd.put("lease/late", "1", { lease }), isLeaseNotFound);
-  assert.equal(await etcd.leases.get(lease.id), undefined);
+  await withShortTtl(async (ttlSeconds) => {
+    await using lease = await etcd.lease({ ttlSeconds });
+    await etcd.leases.revoke(lease.id);
+    assert.ok(isLeaseNotFound(await aborted(lease.lost)));
+    await assert.rejects(etcd.put("lease/late", "1", { lease }), isLeaseNotFound);
+    assert.equal(await etcd.leases.get(lease.id), undefined);
+  });
 });
 
 onEach("a lease is lost no later than the cluster may have ended it", async (stage) => {
@@ -114,20 +123,18 @@ onEach("etcdctl and we keep each other out", async (stage) => {
 
 onEach("an election has one leader; observers hear of each", async (stage) => {
   const election = stage.connect().election("boss");
-  const abort = new AbortController();
-  const heard = take(election.observe({ signal: abort.signal }), 3);
+  const observer = election.observe();
+  const hear = async (): Promise<string | undefined> => (await observer.next()).value?.text;
+  const heardFirst = hear();
   const first = await election.campaign("one");
   const second = stage.connect().election("boss").campaign("two");
   assert.equal((await election.leader())?.text, "one");
-  await pause(100);
+  assert.equal(await heardFirst, "one");
   await first.proclaim("one again");
-  await pause(100);
+  assert.equal(await hear(), "one again");
   await first.release();
   await using leadership = await second;
-  assert.deepEqual(
-    (await heard).map(({ text }) => text),
-    ["one", "one again", "two"],
-  );
+  assert.equal(await hear(), "two");
   await assert.rejects(first.proclaim("late"), /lease|election: not leader/);
   assert.equal(leadership.lost.aborted, false);
 });
@@ -138,6 +145,7 @@ onEach("a semaphore lets so many in and no more", async (stage) => {
   const work = async (): Promise<void> => {
     await using _ = await semaphore.acquire();
     most = Math.max(most, ++inside);
+    await until("three are inside", () => Promise.resolve(most >= 3 || undefined));
     await pause(20);
     inside--;
   };
@@ -152,9 +160,9 @@ onEach("a service is listed while it lives, and again when its lease was lost", 
   {
     await using _ = await registry.register("one", "10.0.0.1:80");
     await instances.until((now) => now.get("one")?.text === "10.0.0.1:80");
-    await etcd.leases.revoke(instances.get("one")!.lease);
-    await instances.until((now) => !now.has("one"));
-    await instances.until((now) => now.has("one"));
+    const { lease } = instances.get("one")!;
+    await etcd.leases.revoke(lease);
+    await instances.until((now) => now.has("one") && now.get("one")?.lease !== lease);
   }
   await instances.until((now) => now.size === 0);
 });

@@ -86,7 +86,7 @@ test("a revocation names its keys, a lock's among them, and so does an expiry", 
     const { ID = "" } = await post("lease/grant", { TTL: 1 });
     await post("kv/put", { key: btoa("brief"), lease: ID });
     const line = await lineWith(`"LeaseExpire","lease":"${BigInt(ID).toString(16)}"`);
-    return JSON.stringify(line["changes"]).includes("brief") || undefined;
+    return JSON.stringify(line["changes"] ?? []).includes("brief") || undefined;
   });
 });
 
