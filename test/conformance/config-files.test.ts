@@ -35,8 +35,8 @@ function theirs(path: string, directory: string): Promise<Reading> {
     let said = "";
     let fields: Fields | undefined;
     child.once("error", reject);
-    child.stderr.on("data", (chunk: Buffer) => {
-      said += chunk.toString();
+    child.stderr.setEncoding("utf8").on("data", (text: string) => {
+      said += text;
       const line = said.split("\n").find((each) => each.includes(`"${startLine}"`));
       if (line === undefined || !said.includes(`${line}\n`)) return;
       fields ??= compared(JSON.parse(line) as Fields);
@@ -88,7 +88,10 @@ test("etcd and we read the same from a configuration file, or refuse it", async 
   const differences: string[] = [];
   for (const sample of configSamples) {
     writeFileSync(path, sample);
-    const found = difference(await theirs(path, directory), await ours(path));
+    // etcd may create its data before the kill arrives. A later start would then log other fields.
+    const home = mkdtempSync(join(directory, "home-"));
+    const found = difference(await theirs(path, home), await ours(path));
+    rmSync(home, { recursive: true });
     if (found !== undefined) differences.push(`${Buffer.from(sample).toString()}\n${found}`);
   }
   assert.deepEqual(differences, []);

@@ -120,7 +120,7 @@ const lines: readonly string[] = [
   "? name\n: a",
   "name: a # the first",
   "name: a# b",
-  "data-dir: /tmp/a b/c",
+  "data-dir: a b/c",
   "name: 'it''s'",
   'name: "\\u00e9\\x41\\t"',
   "name: é",

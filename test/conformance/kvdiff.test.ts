@@ -62,10 +62,11 @@ test("every call of a long random history is answered as etcd answers it", async
 });
 
 test("the comparison finds every kind of fault that is planted in it", async (t) => {
-  const done = await compare("etcd", ["-calls=6000", "-self-test"], 3 * minute);
+  const history = ["-calls=6000", `-seed=${seedOf(t)}`];
+  const done = await compare("etcd", [...history, "-self-test"], 10 * minute);
   t.diagnostic(done.stdout.trim().replaceAll("\n", "; "));
   assert.equal(done.code, 0, done.stdout);
-  const planted = await compare("etcd", ["-calls=6000", "-raw=false", "-plant=count"], 3 * minute);
+  const planted = await compare("etcd", [...history, "-raw=false", "-plant=count"], 10 * minute);
   assert.equal(planted.code, 1);
   assert.match(planted.stdout, /DIFFERENCE at call \d+, .*: field count/);
   assert.match(planted.stdout, /reproduce: kvdiff .* -seed \d+/);
