@@ -6,11 +6,13 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { patienceMs } from "../patience.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { type Block, blocksOf, isShown, scriptOf } from "./shell-page.ts";
 
 const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--", "bash", "-c"];
-const secondsMax = 120;
+/** Keeps outgoing connections off the ports that the pages' members listen on, such as 42380. */
+const highPorts = "echo 50000 60999 > /proc/sys/net/ipv4/ip_local_port_range";
 /** A server may take its time to start where others use the processor. */
 const patience = { ETCDCTL_DIAL_TIMEOUT: "60s", ETCDCTL_COMMAND_TIMEOUT: "60s" };
 
@@ -32,10 +34,10 @@ function run(blocks: readonly Block[]): Ran[] {
     }
   };
   try {
-    const script = `ip link set lo up; cd '${home}'\n${scriptOf(blocks, results)}`;
+    const script = `ip link set lo up; ${highPorts}; cd '${home}'\n${scriptOf(blocks, results)}`;
     const done = spawnSync("unshare", [...alone, script], {
       encoding: "utf8",
-      timeout: secondsMax * 1000,
+      timeout: 2 * patienceMs,
       // With SIGTERM the servers would live on.
       killSignal: "SIGKILL",
       env: { HOME: home, PATH: `${projectRoot}/bin:${process.env["PATH"] ?? ""}`, ...patience },
