@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { TestCluster, until } from "../e2e/test-cluster.ts";
+import { steadyLeader, TestCluster, until } from "../e2e/test-cluster.ts";
 import { clientOf, eventually, metricAt, quick, quorate, rarely, Site } from "./site.ts";
 
 const dutyIn = (folder: string): string[] => [
@@ -25,7 +25,7 @@ const insist = ({ endpoint }: ServerProcess, command: string): Promise<string> =
 
 test("another member takes over with auth enabled, and a mixed cluster starts from the backup", async () => {
   await using site = new Site();
-  const flags = ["--bcrypt-cost=4", ...dutyIn(site.folder)];
+  const flags = ["--bcrypt-cost=4", steadyLeader, ...dutyIn(site.folder)];
   await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], { flags });
   const { members } = cluster;
   await site.reaches(1);

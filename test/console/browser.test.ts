@@ -4,7 +4,7 @@ import { after, test } from "node:test";
 import type { Page } from "playwright-core";
 import { assertAccessible, launchBrowser, screenshot } from "../browser.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { TestCluster } from "../e2e/test-cluster.ts";
+import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
 import { keyScenes } from "./keys.scenes.ts";
 import { operatorScenes } from "./operator.scenes.ts";
 import { button, card, confirm, inTab, link, press, sees, stageFor } from "./stage.ts";
@@ -58,9 +58,8 @@ for (const { kind, colorScheme, width } of runs) {
 }
 
 test("the leadership is handed over, and the console outlives the member that it asked first", async () => {
-  // A long election timeout keeps the leader where the test put it.
   await using cluster = await TestCluster.start(["quorate", "etcd", "quorate"], {
-    flags: ["--election-timeout=3000", "--unsafe-no-fsync"],
+    flags: [steadyLeader, "--unsafe-no-fsync"],
   });
   const leader = await cluster.leader();
   const heir = cluster.members.find((member) => member !== leader)!;

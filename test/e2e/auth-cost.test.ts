@@ -36,6 +36,8 @@ test("a wrong password and an unknown user cost the server the same and are told
   const cost = new Map<string, number>();
   const said = new Map<string, string>();
   try {
+    // The first logins also pay for starting and compiling.
+    for (const name of ["alice", "mallory", "bob"]) await login(client, name, "wrong");
     // In turns, so that what else the server does meanwhile falls on all.
     for (let round = 0; round < loginsEach; round++) {
       for (const name of ["alice", "mallory", "bob"]) {

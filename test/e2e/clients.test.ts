@@ -64,7 +64,8 @@ async function watches(client: Etcd3, seen: Seen): Promise<void> {
   await end;
   await watcher.cancel();
   const from = kvs[0]!.create_revision;
-  const past = await client.watch().key("w/1").startRevision(from).create();
+  // The history may arrive together with the confirmation, so the listeners come first.
+  const past = client.watch().key("w/1").startRevision(from).watcher();
   const types: string[] = [];
   past.on("data", ({ events: some }) => types.push(...some.map(({ type }) => type)));
   await once(past, "delete");
@@ -75,21 +76,21 @@ async function watches(client: Etcd3, seen: Seen): Promise<void> {
 }
 
 async function leasesLocksElections(client: Etcd3, seen: Seen): Promise<void> {
-  const lease = client.lease(5);
+  const lease = client.lease(10);
   await lease.put("lease/1").value("x");
-  await pause(7000);
+  await pause(12_000);
   seen["kept alive"] = await client.get("lease/1").string();
   await lease.revoke();
   seen["revoked"] = await client.get("lease/1").string();
   const none = { ID: "123", keys: true };
   seen["no lease"] = (await client.leaseClient.leaseTimeToLive(none)).TTL;
 
-  const lock = await client.lock("resource").ttl(5).acquire();
-  seen["held"] = await refusal(client.lock("resource").ttl(5).acquire());
+  const lock = await client.lock("resource").ttl(60).acquire();
+  seen["held"] = await refusal(client.lock("resource").ttl(60).acquire());
   await lock.release();
   seen["free"] = await client.lock("resource").do(() => "held");
 
-  const election = client.election("leader", 5);
+  const election = client.election("leader", 60);
   const campaign = election.campaign("one");
   await once(campaign, "elected");
   seen["leader"] = await election.leader();

@@ -8,6 +8,7 @@ import { peer } from "../peers/peers.ts";
 import { type Finished, run } from "./command.ts";
 import type { Kind, ServerProcess } from "./server-process.ts";
 import { TestCluster } from "./test-cluster.ts";
+import { writtenBeyond } from "./progress.ts";
 
 const seconds = process.env["QUORATE_LONG"] === "1" ? 600 : 12;
 const outageMilliseconds = 1700;
@@ -107,6 +108,7 @@ async function withFaults(kinds: readonly Kind[], note: (line: string) => void):
     args.push("-rate=40", `-seed=${process.env["QUORATE_SEED"] ?? 0}`);
     const patienceMilliseconds = (seconds + 150) * 1000;
     const checked = run(peer("linearizable"), args, { patienceMilliseconds });
+    await writtenBeyond(cluster.members[0]!.endpoint, 1);
     const endMs = performance.now() + (seconds - 2) * 1000;
     const names = Object.keys(faults);
     // A short run does not come to all of them; the next begins elsewhere.

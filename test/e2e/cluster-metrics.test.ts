@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
 import { patienceMs } from "../patience.ts";
+import { steadyLeader } from "./test-cluster.ts";
 
 /** A cluster of members of these kinds. */
 async function cluster(kinds: readonly Kind[]): Promise<ServerProcess[]> {
@@ -18,7 +19,7 @@ async function cluster(kinds: readonly Kind[]): Promise<ServerProcess[]> {
         `--initial-advertise-peer-urls=${url}`,
         `--initial-cluster=${initial}`,
         "--initial-cluster-token=metrics",
-        "--election-timeout=3000",
+        steadyLeader,
         "--heartbeat-interval=300",
       ];
       return ServerProcess.start({ kind, flags, readyMilliseconds: patienceMs });
@@ -60,15 +61,16 @@ test("members count what goes between them, in the words of etcd", async () => {
       const trips = byPeer(samples, "etcd_network_peer_round_trip_time_seconds_count");
       return trips.length === 2 && trips.every((count) => count > 0);
     });
-    const samples = await samplesOf(ours);
-    const theirs = await samplesOf(servers[2]!);
+    // Two followers may exchange nothing before the first heartbeat of their streams.
     for (const name of ["sent_bytes_total", "received_bytes_total"]) {
-      const values = byPeer(samples, `etcd_network_peer_${name}`);
-      assert.equal(values.length, 2, name);
-      assert.ok(values.every((value) => value > 0));
-      // Real etcd counts the heartbeats of streams, which come from nobody, beside its members.
-      assert.ok(byPeer(theirs, `etcd_network_peer_${name}`).length >= 2);
+      await until(`${name} counts both peers`, async () => {
+        const values = byPeer(await samplesOf(ours), `etcd_network_peer_${name}`);
+        // Real etcd counts the heartbeats of streams, which come from nobody, beside its members.
+        const theirs = byPeer(await samplesOf(servers[2]!), `etcd_network_peer_${name}`);
+        return values.length === 2 && values.every((value) => value > 0) && theirs.length >= 2;
+      });
     }
+    const samples = await samplesOf(ours);
     assert.deepEqual(byPeer(samples, "etcd_network_active_peers"), [1, 1]);
     assert.equal(byPeer(samples, "etcd_network_known_peers").length, 3);
     const everywhere = await Promise.all(servers.map(samplesOf));

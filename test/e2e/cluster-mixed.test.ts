@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { PutLoad } from "./put-load.ts";
 import { type Kind, type ServerProcess } from "./server-process.ts";
-import { TestCluster } from "./test-cluster.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 const isLong = process.env["QUORATE_LONG"] === "1";
 /** Late members need a snapshot; etcd's own check looks for differences all the time. */
@@ -12,6 +12,7 @@ const flags = [
   "--snapshot-count=300",
   "--snapshot-catchup-entries=100",
   "--strict-reconfig-check=false",
+  steadyLeader,
 ];
 const badLine = /"level":"(?:fatal|panic|dpanic)"|found data corruption|CORRUPT|mismatch/;
 const loadOn = (cluster: TestCluster): PutLoad =>
@@ -55,7 +56,7 @@ for (const kinds of [
 ] as const satisfies readonly (readonly Kind[])[]) {
   test(`${kinds.join(", ")}: each leads in turn, and all hold the same`, async () => {
     await using cluster = await TestCluster.start(kinds, { flags });
-    const load = loadOn(cluster);
+    await using load = loadOn(cluster);
     await eachLeads(cluster, load);
     await finish(cluster, load);
   });
@@ -63,7 +64,7 @@ for (const kinds of [
 
 test("members are replaced one by one by the other kind and back; no write is lost", async () => {
   await using cluster = await TestCluster.start(["etcd", "etcd", "etcd"], { flags });
-  const load = loadOn(cluster);
+  await using load = loadOn(cluster);
   await load.more(100);
   for (const kind of ["quorate", "etcd"] as const) {
     for (const member of cluster.members) {
@@ -83,7 +84,7 @@ const newcomers = [
 for (const [founder, newcomer] of newcomers) {
   test(`a ${newcomer} learner comes into a cluster of ${founder} by snapshot and is promoted`, async () => {
     await using cluster = await TestCluster.start([founder], { flags });
-    const load = new PutLoad(() => [cluster.members[0]!.endpoint], { pauseMilliseconds: 0 });
+    await using load = new PutLoad(() => [cluster.members[0]!.endpoint], { pauseMilliseconds: 0 });
     await load.more(900);
     const learner = await cluster.add(newcomer, { name: "learner", isLearner: true });
     assert.match(learner.log, /applied snapshot/);
@@ -103,7 +104,7 @@ test("etcd's corruption check finds nothing among members of both kinds", async 
   await using cluster = await TestCluster.start(["etcd", "quorate", "etcd"], {
     flags: [...flags, ...checking],
   });
-  const load = loadOn(cluster);
+  await using load = loadOn(cluster);
   await cluster.moveLeader(cluster.members[0]!);
   const endMs = performance.now() + (isLong ? 600_000 : 4_000);
   while (performance.now() < endMs) {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PutLoad } from "./put-load.ts";
 import type { ServerProcess } from "./server-process.ts";
-import { TestCluster } from "./test-cluster.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 const sentSnapshot = /sent snapshot index/;
 
@@ -21,12 +21,12 @@ async function withLoad(
   act: (scene: Scene) => Promise<void>,
 ): Promise<void> {
   await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
-    flags: ["--snapshot-count=100", `--snapshot-catchup-entries=${catchUpEntries}`],
+    flags: ["--snapshot-count=100", `--snapshot-catchup-entries=${catchUpEntries}`, steadyLeader],
     readyMilliseconds: 120_000,
   });
   const leader = await cluster.leader();
   const follower = cluster.members.find((one) => one !== leader)!;
-  const load = new PutLoad(() => [leader.endpoint], { writers: 8, pauseMilliseconds: 0 });
+  await using load = new PutLoad(() => [leader.endpoint], { writers: 8, pauseMilliseconds: 0 });
   await load.more(30);
   await act({ cluster, leader, follower, load });
   await load.stop();

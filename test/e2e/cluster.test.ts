@@ -4,15 +4,15 @@ import { rmSync } from "node:fs";
 import { test } from "node:test";
 import { etcdctl } from "./command.ts";
 import { PutLoad } from "./put-load.ts";
-import { TestCluster, until } from "./test-cluster.ts";
+import { steadyLeader, TestCluster, until } from "./test-cluster.ts";
 
 /** So few entries that a member who comes late needs a snapshot. */
-const flags = ["--snapshot-count=200", "--snapshot-catchup-entries=100"];
+const flags = ["--snapshot-count=200", "--snapshot-catchup-entries=100", steadyLeader];
 const three = ["quorate", "quorate", "quorate"] as const;
 const hex = (id: bigint): string => id.toString(16);
 
 test("three members form a cluster, serve from each, and outlive the end of any", async () => {
-  await using cluster = await TestCluster.start(three);
+  await using cluster = await TestCluster.start(three, { flags: [steadyLeader] });
   for (const [at, member] of cluster.members.entries()) {
     await cluster.ask(member, "put", `from-${at}`, "written");
   }
@@ -32,7 +32,7 @@ test("three members form a cluster, serve from each, and outlive the end of any"
   assert.match(await cluster.ctl("endpoint", "health"), /(is healthy[^]*){3}/);
   assert.match(await cluster.ctl("member", "list"), /(started, m[0-2], [^]*){3}/);
 
-  const load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint));
+  await using load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint));
   for (const victim of [await cluster.leader(), cluster.members[0]!]) {
     await victim.kill();
     await load.more(50);
@@ -58,9 +58,12 @@ test("three members form a cluster, serve from each, and outlive the end of any"
 
 test("members are added, promoted, moved and removed; the late ones come by snapshot", async () => {
   await using cluster = await TestCluster.start(["quorate"], { flags });
-  const load = new PutLoad(() => cluster.members.slice(0, 1).map(({ endpoint }) => endpoint), {
-    pauseMilliseconds: 0,
-  });
+  await using load = new PutLoad(
+    () => cluster.members.slice(0, 1).map(({ endpoint }) => endpoint),
+    {
+      pauseMilliseconds: 0,
+    },
+  );
   await load.more(600);
   const learner = await cluster.add("quorate", { name: "learner", isLearner: true });
   const learnerId = await cluster.idOf(learner);
@@ -129,6 +132,8 @@ test("a member that lost its data joins anew under another id, and its old self 
     flags: [...flags, "--strict-reconfig-check=false"],
   });
   await cluster.ctl("put", "a", "b");
+  // After a linearizable read each member knows that the others have started.
+  for (const member of cluster.members) await cluster.ask(member, "get", "a");
   const [, , lost] = cluster.members;
   const oldId = await cluster.idOf(lost!);
   await lost!.kill();

@@ -8,6 +8,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
+import { revisionAt, writtenBeyond } from "./progress.ts";
 
 const roundsInCi = 5;
 const loadMilliseconds = { least: 300, most: 1200 };
@@ -72,7 +73,7 @@ test("the crash checker finds what is planted in its record", async () => {
     const check = new CrashCheck(server.endpoint, [`-plant=${fault}`]);
     try {
       assert.equal(await check.answer(), "writing");
-      await pause(300);
+      await writtenBeyond(server.endpoint, (await revisionAt(server.endpoint)) + 200);
       assert.match(await check.ask("verify"), /^VIOLATION /, fault);
     } finally {
       check.close();
@@ -93,6 +94,7 @@ test("a concurrent history under kill -9 has an order that explains every answer
     ],
     { patienceMilliseconds: (seconds + 150) * 1000 },
   );
+  await writtenBeyond(server.endpoint, 1);
   const stop = setTimeout(() => (running = false), (seconds - 1) * 1000);
   while (running) {
     await pause(800 + Math.random() * 800);

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { etcdctl } from "./command.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
 import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { steadyLeader } from "./test-cluster.ts";
 
 async function ctl(endpoint: string, ...args: string[]): Promise<string> {
   const done = await etcdctl(endpoint, args);
@@ -19,6 +20,9 @@ const member = (kind: Kind, name: string, service: ServerProcess): Promise<Serve
       `--name=${name}`,
       "--initial-cluster=",
       "--discovery-token=one",
+      "--discovery-dial-timeout=60s",
+      "--discovery-request-timeout=60s",
+      steadyLeader,
       `--discovery-endpoints=http://${service.endpoint}`,
     ],
   });

@@ -4,9 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { etcdctl } from "./command.ts";
 import type { Kind } from "./server-process.ts";
-import { TestCluster, until } from "./test-cluster.ts";
+import { steadyLeader, TestCluster, until } from "./test-cluster.ts";
 
-const readyMilliseconds = 120_000;
 const refusal = /etcdserver: [^"\n]*/;
 
 /** Has all members of the cluster speak this version. */
@@ -24,7 +23,7 @@ async function speaks(cluster: TestCluster, version: string): Promise<void> {
 
 /** The outcomes of a downgrade that is asked for in every way, and taken back. */
 async function story(kind: Kind): Promise<string[]> {
-  await using cluster = await TestCluster.start([kind, kind, kind], { readyMilliseconds });
+  await using cluster = await TestCluster.start([kind, kind, kind], { flags: [steadyLeader] });
   const leader = await cluster.leader();
   const follower = cluster.members.find((one) => one !== leader)!;
   const told: string[] = [];

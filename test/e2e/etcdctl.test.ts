@@ -41,7 +41,12 @@ async function getJson(...args: string[]): Promise<GetJson> {
 
 /** Runs an etcdctl that does not end by itself, as long as `use` looks at what it prints. */
 async function running(args: readonly string[], use: (heard: () => string) => Promise<void>) {
-  const command = [`--endpoints=${server.endpoint}`, ...args];
+  const command = [
+    `--endpoints=${server.endpoint}`,
+    "--dial-timeout=60s",
+    "--command-timeout=60s",
+    ...args,
+  ];
   const child = spawn(peer("etcdctl"), command, { stdio: ["ignore", "pipe", "inherit"] });
   let heard = "";
   child.stdout.on("data", (chunk: Buffer) => (heard += chunk.toString("utf8")));

@@ -11,7 +11,7 @@ import { etcdctl, run } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { PutLoad } from "./put-load.ts";
 import { ServerProcess } from "./server-process.ts";
-import { TestCluster } from "./test-cluster.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
 import { patienceMs as patienceMilliseconds } from "../patience.ts";
 
 const sizeMegabytes = 200;
@@ -65,7 +65,7 @@ test("a full disk refuses writes with NOSPACE and answers reads, and goes on wit
       environment: { ETCD_QUORATE_DISARM_NOSPACE: "true" },
     });
     const put = (key: string): Promise<{ code: number | null; stderr: string }> =>
-      etcdctl(server.endpoint, ["put", key, "value", "--command-timeout=10s"]);
+      etcdctl(server.endpoint, ["put", key, "value"]);
     const get = async (key: string): Promise<string> => {
       const got = await etcdctl(server.endpoint, ["get", key, "--print-value-only"]);
       return got.stdout.trim();
@@ -105,10 +105,11 @@ test("a leader whose disk is full makes way, and the other members take writes m
   try {
     await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
       parents: [disk],
+      flags: [steadyLeader],
     });
     const [full, ...others] = cluster.members;
     await cluster.moveLeader(full!);
-    const load = new PutLoad(() => others.map(({ endpoint }) => endpoint));
+    await using load = new PutLoad(() => others.map(({ endpoint }) => endpoint));
     await load.more(50);
     const ballast = fill(disk);
     const { code } = await full!.exited;

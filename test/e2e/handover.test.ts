@@ -9,6 +9,7 @@ import { run } from "./command.ts";
 import { databaseOf, inspectDatabase, snapshotFiles, walFiles } from "./directory.ts";
 import { dump, hashOf, sameDump, write } from "./handover.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
+import { writtenBeyond } from "./progress.ts";
 
 /** Small, so that .snap files, cuts of the log and purges take part. */
 const filesMax = 2;
@@ -56,6 +57,7 @@ async function killWhileWriting(server: ServerProcess, seed: number): Promise<nu
     "-until-silence",
     `-seed=${seed}`,
   );
+  await writtenBeyond(server.endpoint, revisions.at(-1)!);
   await pause(1000 + Math.random() * 500);
   await server.kill();
   const written = await writing;

@@ -8,6 +8,7 @@ import { text } from "node:stream/consumers";
 import { after, before, test } from "node:test";
 import { projectRoot } from "../peers/peers.ts";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
+import { versionsDecided } from "./progress.ts";
 
 const kinds: readonly Kind[] = ["etcd", "quorate"];
 const servers = {} as Record<Kind, ServerProcess>;
@@ -28,6 +29,7 @@ before(async () => {
     return ServerProcess.start({ kind, flags });
   });
   for (const server of await Promise.all(started)) servers[server.kind] = server;
+  for (const kind of kinds) await versionsDecided(`127.0.0.1:${httpPorts[kind]}`);
 });
 after(async () => {
   await Promise.all(Object.values(servers).map((server) => server.dispose()));

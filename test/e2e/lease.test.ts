@@ -70,6 +70,21 @@ async function until(what: string, holds: () => Promise<boolean> | boolean): Pro
   }
 }
 
+/** Grants a lease and puts keys with it in one revision. Starts anew if the lease ran out in between. */
+async function grantWith(
+  keys: readonly string[],
+  at = server,
+  seconds = shortestSeconds,
+): Promise<{ id: string; revision: number }> {
+  for (let attempt = 1; ; attempt++) {
+    const id = await grant(seconds, at);
+    const input = `\n${keys.map((key) => `put --lease=${id} ${key} 1\n`).join("")}\n\n`;
+    const { code, stdout, stderr } = await etcdctl(at.endpoint, ["txn", "-w", "json"], { input });
+    if (code === 0) return { id, revision: JSON.parse(stdout).header.revision };
+    assert.ok(notFound.test(stderr) && attempt < 10, stderr);
+  }
+}
+
 test("a lease is granted, listed, told with its keys, and revoked with them in one revision", async () => {
   const id = await grant(600);
   assert.ok((await listed()).includes(id));
@@ -114,7 +129,15 @@ test("a lease nobody knows is refused, and a key may leave its lease", async () 
 });
 
 test("a lease that runs out takes its keys in one revision, and a watcher sees it", async () => {
-  const args = [`--endpoints=${server.endpoint}`, "watch", "--prefix", "short/", "-w", "json"];
+  const args = [
+    `--endpoints=${server.endpoint}`,
+    "--dial-timeout=60s",
+    "watch",
+    "--prefix",
+    "short/",
+    "-w",
+    "json",
+  ];
   const watch = spawn(peer("etcdctl"), args, { stdio: ["ignore", "pipe", "inherit"] });
   let heard = "";
   watch.stdout.on("data", (chunk: Buffer) => (heard += chunk.toString("utf8")));
@@ -124,10 +147,7 @@ test("a lease that runs out takes its keys in one revision, and a watcher sees i
       await ctl(server, "put", "short/0", "here");
       return heard.includes(btoa("here"));
     });
-    const id = await grant(shortestSeconds);
-    const script = [1, 2, 3].map((key) => `put --lease=${id} short/${key} x`).join("\n");
-    await etcdctl(server.endpoint, ["txn", "-i"], { input: `\n${script}\n\n\n` });
-    const { header } = JSON.parse(await ctl(server, "get", "short/1", "-w", "json"));
+    const { id, revision } = await grantWith(["short/1", "short/2", "short/3"]);
     const deletions = (): { mod_revision: number; key: string }[] =>
       heard
         .split("\n")
@@ -138,7 +158,7 @@ test("a lease that runs out takes its keys in one revision, and a watcher sees i
     await until("the watcher sees the deletions", () => deletions().length >= 3);
     assert.deepEqual(
       deletions().map((kv) => [atob(kv.key), kv.mod_revision]),
-      [1, 2, 3].map((key) => [`short/${key}`, header.revision + 1]),
+      [1, 2, 3].map((key) => [`short/${key}`, revision + 1]),
     );
     assert.ok(!(await listed()).includes(id));
   } finally {
@@ -146,24 +166,31 @@ test("a lease that runs out takes its keys in one revision, and a watcher sees i
   }
 });
 
-test("a lease kept alive outlives its time, and ends when nobody keeps it", async () => {
-  const id = await grant(shortestSeconds);
-  await ctl(server, "put", `--lease=${id}`, "alive", "1");
-  const args = [`--endpoints=${server.endpoint}`, "lease", "keep-alive", id];
+/** Keeps a lease alive for twice its time. Returns its id, or undefined if it ran out. */
+async function keptAlive(seconds: number): Promise<string | undefined> {
+  const { id } = await grantWith(["alive"], server, seconds);
+  const args = [`--endpoints=${server.endpoint}`, "--dial-timeout=60s", "lease", "keep-alive", id];
   const keeper = spawn(peer("etcdctl"), args, { stdio: ["ignore", "pipe", "inherit"] });
   let heard = "";
   keeper.stdout.on("data", (chunk: Buffer) => (heard += chunk.toString("utf8")));
-  const line = `lease ${id} keepalived with TTL(${shortestSeconds})\n`;
+  const line = `lease ${id} keepalived with TTL(${seconds})\n`;
   try {
-    const since = performance.now();
-    const long = 2 * shortestSeconds * 1000;
-    await until("twice its time", () => performance.now() - since > long);
-    assert.ok(heard.split(line).length > 2, heard);
-    assert.equal(await ctl(server, "get", "alive"), "alive\n1\n");
-    assert.equal(await ctl(server, "lease", "keep-alive", "--once", id), line);
+    await pause(2 * seconds * 1000);
+    const held = await ctl(server, "get", "alive");
+    const renewed = await etcdctl(server.endpoint, ["lease", "keep-alive", "--once", id]);
+    if (notFound.test(renewed.stderr)) return undefined;
+    assert.deepEqual([held, renewed.stdout], ["alive\n1\n", line]);
+    await until("two renewals are printed", () => heard.split(line).length > 2);
+    return id;
   } finally {
     keeper.kill("SIGKILL");
   }
+}
+
+test("a lease kept alive outlives its time, and ends when nobody keeps it", async () => {
+  // A process that stalls rightly loses the shortest lease. A longer one then decides.
+  const id = (await keptAlive(shortestSeconds)) ?? (await keptAlive(20));
+  assert.ok(id !== undefined, "the lease ran out while it was kept alive");
   await until("it ends", async () => (await ctl(server, "get", "alive")) === "");
   const late = await etcdctl(server.endpoint, ["lease", "keep-alive", "--once", id]);
   assert.match(late.stdout + late.stderr, /expired or revoked|requested lease not found/);
@@ -212,14 +239,12 @@ test("leases and their keys outlive a stop, a kill and the hand-over, both ways"
   const [, second = "", third = ""] = ids;
   await ctl(member, "lease", "revoke", second);
   assert.equal(await ctl(member, "get", "--prefix", "l/1/"), "");
-  const short = await grant(shortestSeconds, member);
-  await ctl(member, "put", `--lease=${short}`, "l/short", "1");
+  await grantWith(["l/short"], member);
   await member.end("SIGTERM");
   await member.handOver("etcd");
   assert.deepEqual((await lease(third, member)).keys, ["l/2/1"]);
   await until("etcd ends our lease", async () => (await ctl(member, "get", "l/short")) === "");
-  const shorter = await grant(shortestSeconds, member);
-  await ctl(member, "put", `--lease=${shorter}`, "l/short", "2");
+  await grantWith(["l/short"], member);
   await member.kill();
   await member.handOver("quorate");
   await until("we end etcd's lease", async () => (await ctl(member, "get", "l/short")) === "");

@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 import { projectRoot } from "../peers/peers.ts";
 import { etcdFamilies } from "../../src/server/metrics/index.ts";
 import { ServerProcess, type Kind } from "./server-process.ts";
+import { versionsDecided } from "./progress.ts";
 
 const servers = {} as Record<Kind, ServerProcess>;
 
@@ -15,6 +16,7 @@ before(async () => {
   const started = await Promise.all(kinds.map((kind) => ServerProcess.start({ kind, flags })));
   for (const server of started) servers[server.kind] = server;
   for (const kind of kinds) {
+    await versionsDecided(servers[kind].endpoint);
     for (const [path, body] of [
       ["kv/put", '{"key":"YQ==","value":"YQ=="}'],
       ["kv/put", '{"key":"Yg==","value":"YQ=="}'],

@@ -137,10 +137,21 @@ async function told(
 const resetAtDeadline = /RST_STREAM with error code: 8/;
 const lateText = "4 context deadline exceeded";
 
+/** Repeats a call that an election cuts short. */
+const insist = (channel: GrpcChannel, method: string, message: Uint8Array): Promise<Uint8Array> =>
+  until(method, () =>
+    callUnary(channel, { path: kv + method, timeoutMs: patienceMs }, message).catch(
+      (error: Error) => {
+        assert.match(error.message, /leader|timed out|proposal dropped/);
+        return undefined;
+      },
+    ),
+  );
+
 /** How often a key was written. */
 async function versionOf(channel: GrpcChannel, name: string): Promise<number> {
   const request = encodeRangeRequest(makeRangeRequest({ key: text.encode(name) }));
-  const answer = await callUnary(channel, { path: `${kv}Range`, timeoutMs: patienceMs }, request);
+  const answer = await insist(channel, "Range", request);
   const [found] = decodeRangeResponse(answer).kvs;
   return found === undefined ? 0 : decodeKeyValue(found).version;
 }
@@ -152,7 +163,8 @@ async function withoutQuorum(kind: Kind): Promise<Record<string, string>> {
   const rest = cluster.members.filter((member) => member !== leader);
   const channel = channelTo(leader.endpoint);
   try {
-    await callUnary(channel, { path: `${kv}Put`, timeoutMs: patienceMs }, put("key"));
+    await insist(channel, "Put", put("key"));
+    const before = await versionOf(channel, "key");
     await Promise.all(rest.map((member) => member.kill()));
     const inFlight = told(channel, { path: `${kv}Put`, message: put("put in flight") });
     await until("the leader has stepped down", async () => {
@@ -167,8 +179,9 @@ async function withoutQuorum(kind: Kind): Promise<Record<string, string>> {
     all["put in flight"] = await inFlight;
     await Promise.all(rest.map((member) => member.restart()));
     await cluster.leader();
-    await callUnary(channel, { path: `${kv}Put`, timeoutMs: patienceMs }, put("key"));
-    assert.equal(await versionOf(channel, "key"), 2);
+    await insist(channel, "Put", put("after"));
+    assert.equal(await versionOf(channel, "key"), before);
+    assert.ok(before > 0 && (await versionOf(channel, "after")) > 0);
     for (const name of openPuts) {
       const version = await versionOf(channel, name);
       assert.ok(version <= 1, `${kind}: ${name} was done ${version} times`);

@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl } from "./command.ts";
 import type { Kind, ServerProcess } from "./server-process.ts";
-import { TestCluster } from "./test-cluster.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
+import { versionsDecided } from "./progress.ts";
 
 const three = ["quorate", "quorate", "quorate"] as const;
 
@@ -17,6 +18,7 @@ async function setLogBack(
   end: () => Promise<unknown> = () => member.end("SIGTERM"),
 ): Promise<void> {
   const log = join(member.dataDirectory, "member/wal");
+  await versionsDecided(member.endpoint);
   await cluster.ctl("put", "first", "1");
   cpSync(log, `${log}.old`, { recursive: true });
   for (let at = 0; at < 20; at++) await cluster.ctl("put", "many", String(at));
@@ -55,7 +57,7 @@ test("a member alone ends with both indexes, and --force-new-cluster in etcd's w
 });
 
 test("who led gets the rest of its log from its successor, and keeps what it acknowledges", async () => {
-  await using cluster = await TestCluster.start(three);
+  await using cluster = await TestCluster.start(three, { flags: [steadyLeader] });
   const member = cluster.members[1]!;
   // A leader remembers what a follower had, and raft ends that one, as etcd's does: this one's successor has
   // never heard of it.

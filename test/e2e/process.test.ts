@@ -1,12 +1,13 @@
 // The server as a process: its command line, its signals, its log.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { test } from "node:test";
 import { peer } from "../peers/peers.ts";
 import { etcdctl, run } from "./command.ts";
 import { executable, freePorts, ServerProcess, targetKind } from "./server-process.ts";
+import { versionsDecided } from "./progress.ts";
 
 const program = executable(targetKind());
 
@@ -87,8 +88,12 @@ test("the process started is the server itself, with no parent left above it", a
   const listening = new RegExp(` 0100007F:${port} 00000000:0000 0A .*`);
   const inode = listening.exec(readFileSync("/proc/net/tcp", "utf8"))?.[0].trim().split(/\s+/)[8];
   const folder = `/proc/${server.pid}/fd`;
-  const held = readdirSync(folder).map((name) => readlinkSync(`${folder}/${name}`));
-  assert.ok(held.includes(`socket:[${inode}]`), `socket ${inode} is not among ${held.join(" ")}`);
+  const held = readdirSync(folder)
+    // The server may close a file meanwhile.
+    .map((name) => statSync(`${folder}/${name}`, { throwIfNoEntry: false }))
+    .filter((file) => file?.isSocket())
+    .map((file) => file!.ino);
+  assert.ok(held.includes(Number(inode)), `socket ${inode} is not among ${held.join(" ")}`);
   const children = readFileSync(`/proc/${server.pid}/task/${server.pid}/children`, "utf8");
   assert.equal(children.trim(), "");
 });
@@ -146,6 +151,7 @@ test("health and version answer over HTTP on the client port", async () => {
   const health = await fetch(`http://${server.endpoint}/health`);
   assert.equal(health.status, 200);
   assert.deepEqual(await health.json(), { health: "true", reason: "" });
+  await versionsDecided(server.endpoint);
   const version = await (await fetch(`http://${server.endpoint}/version`)).json();
   assert.match(JSON.stringify(version), /"etcdserver":"3\.7\.4"/);
   assert.match(JSON.stringify(version), /"etcdcluster":"3\.7\.0"/);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { patienceMs } from "../patience.ts";
+import { until } from "./test-cluster.ts";
 
 export interface LoadOptions {
   writers?: number;
@@ -14,7 +15,6 @@ export interface LoadOptions {
   attemptSpreadMilliseconds?: number;
 }
 
-const readMilliseconds = 10_000;
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 export class PutLoad {
@@ -79,6 +79,10 @@ export class PutLoad {
     await Promise.all(this.#writers);
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+  }
+
   /** Every key that was acknowledged is there, by a linearizable read through this member. */
   async check(endpoint: string): Promise<void> {
     for (const [writer, last] of this.#last.entries()) {
@@ -118,7 +122,12 @@ async function put(endpoint: string, key: string, patience: number): Promise<boo
 async function keysBelow(endpoint: string, prefix: string): Promise<string[]> {
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
   const body = { key: base64(prefix), range_end: base64(end), keys_only: true };
-  const { kvs = [] } = (await post(endpoint, "range", body, readMilliseconds)) as {
+  const answer = await until("a read that no election cuts short", () =>
+    post(endpoint, "range", body, patienceMs).catch((error: Error) => {
+      if (!/leader changed|request timed out/.test(error.message)) throw error;
+    }),
+  );
+  const { kvs = [] } = answer as {
     kvs?: { key: string }[];
   };
   return kvs.map(({ key }) => Buffer.from(key, "base64").toString());

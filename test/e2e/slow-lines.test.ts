@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { etcdctl } from "./command.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
+import { versionsDecided } from "./progress.ts";
 
 const flags = ["--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns"];
 
@@ -54,12 +55,14 @@ function linesOf(log: string, words: string, names: readonly string[]): unknown[
 /** The lines about what users do, who are named there; the revision is the log's own. */
 async function usersLines(kind: Kind): Promise<{ lines: unknown[]; log: string }> {
   await using server = await ServerProcess.start({ kind, flags });
+  await versionsDecided(server.endpoint);
   const run = (...args: string[]): Promise<unknown> => etcdctl(server.endpoint, args);
   await run("user", "add", "root:hidden1");
   await run("user", "grant-role", "root", "root");
   await run("auth", "enable");
   await run("--user=root:hidden1", "put", "a", "b");
   await run("--user=root:hidden1", "lease", "grant", "100");
+  await server.end("SIGTERM");
   const fields = linesOf(server.log, "apply request took too long", ["request"]).flat() as string[];
   const lines = fields.map((line) => line.replace(/simple_token:\w+/, "simple_token:<redacted>"));
   return { lines, log: server.log };
@@ -75,7 +78,10 @@ test("a user is named in quotes, and no line tells a token or a password", async
 
 async function life(kind: Kind): Promise<{ stats: unknown[]; applied: unknown[] }> {
   await using server = await ServerProcess.start({ kind, flags });
+  await versionsDecided(server.endpoint);
   await requests(server);
+  // A line may be written after its answer.
+  await server.end("SIGTERM");
   const sizes = ["request count", "request size", "response count"];
   const stats = ["level", "response type", ...sizes, "request content"];
   const applied = ["level", "expected-duration", "prefix", "request", "response"];

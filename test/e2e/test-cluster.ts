@@ -36,9 +36,12 @@ export interface KnownMember {
   isLearner: boolean;
 }
 
+/** With this flag a process that stalls for some seconds causes no election. */
+export const steadyLeader = "--election-timeout=5000";
+
 /** Strict reconfiguration wants members connected for a while; a lost leader takes proposals along. */
 const mayBeTriedAgain =
-  /unhealthy cluster|not enough started|in sync with leader|too many learner|timed out|deadline|leader/;
+  /unhealthy cluster|not enough started|too many learner|for learner|timed out|deadline|leader|dropped/;
 const hex = (id: bigint): string => id.toString(16);
 
 /** Looks again and again until `look` gives something; says `what` was waited for in vain. */
@@ -139,6 +142,8 @@ export class TestCluster {
       assert.match(done.stderr, mayBeTriedAgain);
       return undefined;
     });
+    // The newcomer ends if the member that it asks has not applied the change yet.
+    for (const { endpoint } of this.members) await listsPeer(endpoint, advertisedPeerUrl);
     const initialCluster = this.members.map((one) => `${one.name}=${one.advertisedPeerUrl}`);
     initialCluster.push(`${name}=${advertisedPeerUrl}`);
     const member = await ServerProcess.start({
@@ -168,9 +173,12 @@ export class TestCluster {
 
   /** Removes a member; the process is its owner's to end. */
   async remove(id: bigint): Promise<void> {
+    // A member that removes itself may stop before it answers.
+    const others = (await until("statuses", () => this.statuses()))
+      .filter(({ memberId }) => memberId !== id)
+      .map(({ endpoint }) => endpoint);
     await until("a member is removed", async () => {
-      await this.leader();
-      const done = await etcdctl(this.endpoints, ["member", "remove", hex(id)]);
+      const done = await etcdctl(others.join(","), ["member", "remove", hex(id)]);
       if (done.code === 0 || done.stderr.includes("member not found")) return true;
       assert.match(done.stderr, mayBeTriedAgain);
       return undefined;
@@ -245,7 +253,11 @@ export class TestCluster {
     const args = ["endpoint", "hashkv", `--rev=${revision}`, "-w", "json"];
     const lines = await until("all members have caught up", async () => {
       const done = await etcdctl(endpoints, args);
-      return done.code === 0 ? (parseExact(done.stdout) as HashLine[]) : undefined;
+      if (done.code !== 0) return undefined;
+      // A compaction makes no revision, so a member at this revision may still lack it.
+      const found = parseExact(done.stdout) as HashLine[];
+      const compacted = new Set(found.map(({ HashKV }) => HashKV.compact_revision));
+      return compacted.size === 1 ? found : undefined;
     });
     const told = lines.map(({ HashKV }) => [HashKV.hash, HashKV.compact_revision ?? 0]);
     for (const one of told) assert.deepEqual(one, told[0], `HashKV at ${revision}`);
@@ -255,6 +267,14 @@ export class TestCluster {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.members.map((member) => member.dispose()));
   }
+}
+
+/** Waits until a member lists this peer URL. A learner may refuse to tell. */
+async function listsPeer(endpoint: string, url: string): Promise<void> {
+  await until(`${endpoint} lists ${url}`, async () => {
+    const { stdout, stderr } = await etcdctl(endpoint, ["member", "list", "--consistency=s"]);
+    return stdout.includes(url) || stderr.includes("not supported for learner") || undefined;
+  });
 }
 
 const flagsOf = ({ flags = [] }: ClusterOptions, kind: Kind): readonly string[] =>

@@ -9,7 +9,12 @@ function testServer(...args: string[]): { code: number | null; stdout: string; s
   const done = spawnSync(join(projectRoot, "bin/quorate"), ["test-server", ...args], {
     encoding: "utf8",
     timeout: 120_000,
-    env: { ...process.env, PATH: `${peersFolder()}:${process.env["PATH"] ?? ""}` },
+    env: {
+      ...process.env,
+      ETCDCTL_DIAL_TIMEOUT: "60s",
+      ETCDCTL_COMMAND_TIMEOUT: "60s",
+      PATH: `${peersFolder()}:${process.env["PATH"] ?? ""}`,
+    },
   });
   return { code: done.status, stdout: done.stdout, stderr: done.stderr };
 }

@@ -9,6 +9,7 @@ import { type Cast, makeCast } from "../integration/tls/cast.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { etcdctl, run } from "./command.ts";
 import { executable, freePorts, type Kind, ServerProcess } from "./server-process.ts";
+import { until } from "./test-cluster.ts";
 
 const folder = new CertificateFolder();
 let cast: Cast;
@@ -75,24 +76,17 @@ test("one member on TLS, clear text, unix sockets and ports of their own", async
   assert.equal(inClear.stdout, "a\nb\n", inClear.stderr);
   const overUnix = await etcdctl(`unix://${socket}`, ["get", "a", "--print-value-only"]);
   assert.equal(overUnix.stdout, "b\n", overUnix.stderr);
-  for (const name of ["revoked", "expired"]) {
-    const limits = ["--dial-timeout=1s", "--command-timeout=1s"];
-    const refused = await etcdctl(`https://127.0.0.1:${secure}`, [
-      ...as(name),
-      ...limits,
-      "get",
-      "a",
-    ]);
-    assert.notEqual(refused.code, 0, name);
+  for (const [name, line] of Object.entries({
+    revoked: /"rejected connection on client endpoint".*certificate serial 0bad5e71a1/,
+    expired: /"rejected connection on client endpoint".*has expired or is not yet valid/,
+  })) {
+    const args = [...as(name), "--dial-timeout=1s", "--command-timeout=1s", "get", "a"];
+    // On a busy machine etcdctl may give up before its first handshake.
+    await until(`the ${name} certificate is rejected`, async () => {
+      assert.notEqual((await etcdctl(`https://127.0.0.1:${secure}`, args)).code, 0, name);
+      return line.test(member.log) || undefined;
+    });
   }
-  assert.match(
-    member.log,
-    /"rejected connection on client endpoint".*certificate serial 0bad5e71a1/,
-  );
-  assert.match(
-    member.log,
-    /"rejected connection on client endpoint".*has expired or is not yet valid/,
-  );
   assert.equal(await ask(`https://127.0.0.1:${http}/health`), healthy);
   assert.equal(await ask(`https://127.0.0.1:${metrics}/health`), healthy);
   assert.match(await ask(`https://127.0.0.1:${metrics}/version`), /^404/);

@@ -19,15 +19,18 @@ $PREPARE
   --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://127.0.0.1:2379 \\
   --listen-peer-urls=http://0.0.0.0:2380 --initial-advertise-peer-urls=http://127.0.0.1:2380 \\
   --listen-metrics-urls=http://0.0.0.0:2381 > "$HOME/log" 2>&1 &
-until curl -s -o /dev/null http://127.0.0.1:2379/health; do sleep 0.1; done
+for port in 2379 2381; do
+  until curl -sf -o /dev/null http://127.0.0.1:$port/health; do sleep 0.1; done
+done
 for address in 127.0.0.1 '[::1]'; do
   for path in 2379/health 2380/version 2381/health; do
     echo "$address:$path $(curl -s -o /dev/null -w '%{http_code}' "http://$address:$path")"
   done
 done
 exec 3<>/dev/tcp/127.0.0.1/2379
-sleep 0.5
-ss -tnoH 'sport = :2379' | grep -o 'keepalive,[0-9]*sec'
+# The answer to a later connection shows that this one is accepted.
+curl -s -o /dev/null http://127.0.0.1:2379/health
+ss -tnoH state established 'sport = :2379' | grep -o 'keepalive,[0-9]*sec'
 ss -ltnH 'sport = :2379' | awk '{print "queue of " $3}'
 `;
 

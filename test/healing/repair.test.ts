@@ -121,7 +121,10 @@ async function withAuthAndTls(): Promise<void> {
   await member.restart("--initial-cluster-state=existing");
   assert.match(linesWith(member, repairedLine)[0]!, /the data directory is empty/);
   assert.equal(await valueAt(member, "key3", "--user=root:secret"), marker);
-  assert.match((await etcdctl(member.endpoint, ["get", "key3"])).stderr, /user name is empty/);
+  assert.match(
+    (await etcdctl(member.endpoint, ["get", "key3", "--consistency=s"])).stderr,
+    /user name is empty/,
+  );
 }
 
 async function withoutQuorum(): Promise<void> {

@@ -1,12 +1,13 @@
 // The daily work of a cluster, and what grows by it.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "../../src/client/index.ts";
-import { TestCluster, until } from "../e2e/test-cluster.ts";
+import { steadyLeader, TestCluster, until } from "../e2e/test-cluster.ts";
 import { makeCertificates } from "./certificates.ts";
 import { gauges, read } from "./gauges.ts";
 import { growthOf, isGrowing } from "./growth.ts";
 import { live } from "./habits.ts";
 import { operate } from "./operator.ts";
+import { patienceMs } from "../patience.ts";
 
 export interface Life {
   /** How often each client and the operator did their things. */
@@ -16,7 +17,7 @@ export interface Life {
 }
 
 const three = ["quorate", "quorate", "quorate"] as const;
-const flags = ["--snapshot-count=2000", "--snapshot-catchup-entries=500"];
+const flags = ["--snapshot-count=2000", "--snapshot-catchup-entries=500", steadyLeader];
 const readings = 60;
 
 /** Lives for so long, then waits until nothing is left of clients that have gone. */
@@ -64,7 +65,7 @@ export async function spend(ms: number, tell: (line: string) => void): Promise<L
 
 /** Watches end with their connections, leases and their keys by their time. */
 async function leftAlone(cluster: TestCluster, endpoints: readonly string[]): Promise<void> {
-  await using etcd = connect({ endpoints });
+  await using etcd = connect({ endpoints, timeoutMs: patienceMs });
   await until("no lease is left, nor a key of one", async () => {
     const leases = await etcd.leases.ids();
     const kept = await Promise.all(["member/", "killed/"].map((prefix) => etcd.count({ prefix })));

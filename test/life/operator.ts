@@ -3,6 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "../../src/client/index.ts";
 import type { TestCluster } from "../e2e/test-cluster.ts";
 import type { Certificates } from "./certificates.ts";
+import { patienceMs } from "../patience.ts";
 
 type Task = (cluster: TestCluster, round: number, certificates: Certificates) => Promise<void>;
 
@@ -12,7 +13,12 @@ const restarted = (cluster: TestCluster, round: number): TestCluster["members"][
 
 export const tasks: Readonly<Record<string, Task>> = {
   compacts: async (cluster) => {
-    await using etcd = connect({ endpoints: cluster.members.map(({ endpoint }) => endpoint) });
+    // The member that was removed last may have been the leader.
+    await cluster.leader();
+    await using etcd = connect({
+      endpoints: cluster.members.map(({ endpoint }) => endpoint),
+      timeoutMs: patienceMs,
+    });
     const { revision } = await etcd.maintenance.status();
     await etcd.compact(revision);
   },

@@ -1,0 +1,24 @@
+// Waits for what a server or its load does some time after the start.
+import { etcdctl } from "./command.ts";
+import { until } from "./test-cluster.ts";
+
+/** A new member is ready before it has decided the versions of its cluster and its storage. */
+export async function versionsDecided(endpoint: string): Promise<void> {
+  await until("the versions are decided", async () => {
+    const text = await (await fetch(`http://${endpoint}/version`)).text();
+    return /"etcdcluster":"\d.*"storage":"\d/.test(text) || undefined;
+  });
+}
+
+export async function revisionAt(endpoint: string): Promise<number> {
+  const { stdout } = await etcdctl(endpoint, ["get", "none", "--consistency=s", "-w", "json"]);
+  return (JSON.parse(stdout) as { header: { revision: number } }).header.revision;
+}
+
+/** A program that writes may take seconds to start. Faults must not come before its writes. */
+export async function writtenBeyond(endpoint: string, revision: number): Promise<void> {
+  await until(
+    `a write after revision ${revision}`,
+    async () => (await revisionAt(endpoint)) > revision || undefined,
+  );
+}
