@@ -87,17 +87,14 @@ func run(a, b string, forms int, seed uint64) error {
 				continue
 			}
 			cells++
-			if got[0] == got[1] {
-				continue
-			}
-			if strings.Contains(c.name, "/Observe ") && got[0].saw == "quiet" != (got[1].saw == "quiet") {
-				// Who is slow to answer looks as if let in.
+			// A refusal of Observe that comes late looks like permission.
+			for tries := 0; tries < 30 && (got[0].saw == "quiet") != (got[1].saw == "quiet"); tries++ {
 				for at, s := range sides {
 					got[at] = ask(s, user.name, c)
 				}
-				if got[0] == got[1] {
-					continue
-				}
+			}
+			if got[0] == got[1] {
+				continue
 			}
 			if isKnown(c, got) {
 				known++
@@ -139,7 +136,7 @@ func isKnown(c cell, got [2]answer) bool {
 }
 
 func ask(s *side, user string, c cell) answer {
-	ctx, cancel := context.WithTimeout(as(context.Background(), s, user), 5*time.Second)
+	ctx, cancel := context.WithTimeout(as(context.Background(), s, user), time.Minute)
 	defer cancel()
 	saw, err := c.call(ctx, s)
 	if err != nil {

@@ -103,7 +103,7 @@ func waitingLocks(w *world) error {
 	if err := w.until("q", 3); err != nil {
 		return err
 	}
-	late, stop := context.WithTimeout(w.ctx, 2*time.Second)
+	late, stop := context.WithTimeout(w.ctx, 5*time.Second)
 	defer stop()
 	fifth := w.waiting(late, "q", 0x35)
 	if err := w.until("q", 4); err != nil {

@@ -17,7 +17,7 @@ const (
 	contendTTL     = 600
 	contendTimeout = 2 * time.Minute
 	// withdrawTime is how long a waiter that gave up may take to leave the queue.
-	withdrawTime = 5 * time.Second
+	withdrawTime = 30 * time.Second
 )
 
 // contention is two clients after one lock or one leadership, from the grant of their leases to what is

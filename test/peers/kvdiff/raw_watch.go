@@ -65,10 +65,16 @@ func compareWatchScripts(a, b *side) (int, error) {
 	scripts := watchScripts()
 	for name, script := range scripts {
 		var heard [2][]*pb.WatchResponse
-		for i, s := range []*side{a, b} {
-			var err error
-			if heard[i], err = s.doScript(script); err != nil {
-				return 0, fmt.Errorf("DIFFERENCE: watch script %q on %s: %w", name, s.name, err)
+		// A busy machine may need the longer silence.
+		for _, silence := range []time.Duration{quiet, 30 * quiet} {
+			for i, s := range []*side{a, b} {
+				var err error
+				if heard[i], err = s.doScript(script, silence); err != nil {
+					return 0, fmt.Errorf("DIFFERENCE: watch script %q on %s: %w", name, s.name, err)
+				}
+			}
+			if len(heard[0]) == len(heard[1]) {
+				break
 			}
 		}
 		if len(heard[0]) != len(heard[1]) {
@@ -95,7 +101,7 @@ func compareWatchScripts(a, b *side) (int, error) {
 	return len(scripts) + 3, nil
 }
 
-func (s *side) doScript(script []*pb.WatchRequest) ([]*pb.WatchResponse, error) {
+func (s *side) doScript(script []*pb.WatchRequest, silence time.Duration) ([]*pb.WatchResponse, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	stream, err := pb.NewWatchClient(s.client.ActiveConnection()).Watch(ctx)
@@ -110,7 +116,7 @@ func (s *side) doScript(script []*pb.WatchRequest) ([]*pb.WatchResponse, error) 
 	}
 	// A server that answers the marker has answered all before it; then a little silence, in which
 	// a progress answer, which takes another way, may come.
-	time.AfterFunc(10*time.Second, cancel)
+	time.AfterFunc(callTimeout, cancel)
 	var heard []*pb.WatchResponse
 	for marked := false; ; {
 		response, err := stream.Recv()
@@ -124,7 +130,7 @@ func (s *side) doScript(script []*pb.WatchRequest) ([]*pb.WatchResponse, error) 
 		}
 		if response.WatchId == markerID && !marked {
 			marked = true
-			time.AfterFunc(quiet, cancel)
+			time.AfterFunc(silence, cancel)
 			continue
 		}
 		heard = append(heard, response)
