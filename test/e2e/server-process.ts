@@ -191,7 +191,8 @@ export class ServerProcess {
       };
       const timer = setTimeout(() => fail(`was not ready in ${patience} ms`), patience);
       child.once("error", (error) => fail(`did not start: ${error.message}`));
-      child.once("exit", (code, signal) => fail(`ended with ${code ?? signal}`));
+      // At "exit" the last lines of its log may still be unread.
+      child.once("close", (code, signal) => fail(`ended with ${code ?? signal}`));
       let ready = false;
       const take = (chunk: Buffer): void => {
         const text = chunk.toString("utf8");
@@ -202,14 +203,6 @@ export class ServerProcess {
         if (!seen.includes(readyLine)) return;
         ready = true;
         clearTimeout(timer);
-        child.removeAllListeners("exit");
-        // The promise of restart() must still learn of the end.
-        this.#exited = new Promise((done) => {
-          const since = performance.now();
-          child.once("exit", (code, signal) =>
-            done({ code, signal, milliseconds: performance.now() - since }),
-          );
-        });
         resolve();
       };
       child.stdout?.on("data", take);
