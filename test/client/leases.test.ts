@@ -1,5 +1,6 @@
 // Leases, and what is built of them: locks, elections, semaphores, registries.
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { Code, isLeaseNotFound, type Lock } from "../../src/client/index.ts";
 import { etcdctl } from "../e2e/command.ts";
@@ -165,6 +166,15 @@ onEach("a service is listed while it lives, and again when its lease was lost", 
     await instances.until((now) => now.has("one") && now.get("one")?.lease !== lease);
   }
   await instances.until((now) => now.size === 0);
+});
+
+onEach("a service whose lease is lost while it is being listed is told so", async (stage) => {
+  const etcd = stage.connect();
+  const lease = await etcd.lease({ ttlSeconds: 600 });
+  mock.method(etcd, "lease", () => Promise.resolve(lease));
+  mock.method(etcd, "put", () => lease[Symbol.asyncDispose]());
+  const registering = etcd.registry("late").register("one", "10.0.0.1:80");
+  await assert.rejects(registering, (error) => error === lease.lost.reason);
 });
 
 onEach("a lease without keep-alive ends, and cannot be renewed after that", async (stage) => {

@@ -66,6 +66,8 @@ export class Registration implements AsyncDisposable {
     const lease = await this.#space.lease({ ttlSeconds: this.#ttlSeconds, ...limits });
     try {
       await this.#space.put(this.key, this.#value, { ...limits, lease, idempotent: true });
+      // The lease may have been lost while the answer was on its way.
+      lease.lost.throwIfAborted();
     } catch (error) {
       await lease[Symbol.asyncDispose]();
       throw error;
