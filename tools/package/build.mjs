@@ -33,13 +33,14 @@ function isThere([, path]) {
 
 // The client is bundled separately, so that its users load no server code. The other bundles import
 // it, so that all share the same error classes.
-const isClient = ([name]) => name === "client";
+const isShared = ([name]) => !["client", "etcd", "etcdctl"].includes(name);
 const [client] = await bundle([["client-script", "src/client/index.ts"]]);
 const scripts = [
   client,
+  ...(await bundle([["etcd", "src/cli/etcd/cached-main.ts"]])),
   ...(await bundle([["etcdctl", "src/cli/etcdctl/cached-main.ts"]])),
   ...(await bundle(
-    [...doors, ...programs].filter((door) => !isClient(door) && door[0] !== "etcdctl"),
+    [...doors, ...programs, ["run-etcd", "src/cli/etcd/run-etcd.ts"]].filter(isShared),
     madeApart("src/client/index.ts", "./client.js"),
   )),
 ];

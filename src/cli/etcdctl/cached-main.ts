@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";
-import { compileCached } from "./code-cache.ts";
+import { compileCached } from "../code-cache/index.ts";
 
 /** What tools/package/one-script.mjs writes. */
 type Modules = Readonly<Record<string, (exports: object, require: Require) => void>>;

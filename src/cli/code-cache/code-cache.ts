@@ -1,5 +1,6 @@
 // Compiles a script once and keeps V8's bytecode in a file. Node's own compile cache is missing on
 // Node 20, and elsewhere it leaves out the functions that V8 compiles on their first call.
+import { isAscii } from "node:buffer";
 import {
   accessSync,
   closeSync,
@@ -24,12 +25,13 @@ export interface CachedScript {
   readonly save: () => void;
 }
 
-/** `source` is ASCII. A cache file that is missing, stale, damaged or another user's is ignored. */
+/** A cache file that is missing, stale, damaged or another user's is ignored. */
 export function compileCached(source: Buffer, filename: string, cacheFile: string): CachedScript {
   // V8 compares only the length of the source, and it crashes on damaged bytecode.
   const sourceSum = crc32(source);
   const cachedData = readCache(cacheFile, sourceSum);
-  const script = new Script(source.toString("latin1"), { filename, cachedData });
+  const text = source.toString(isAscii(source) ? "latin1" : "utf8");
+  const script = new Script(text, { filename, cachedData });
   const save = (): void => {
     if (script.cachedDataRejected === false) return;
     try {
