@@ -20,6 +20,12 @@ const solitary = [
   /\/suites\.test\.ts$/,
 ];
 
+/** These search for lost or wrong data, or are deterministic. One failure is a finding. */
+const conclusive =
+  /^test\/(sim|raft|bbolt|fuzz)\/|simulated|crash|power-cut|faults|handover|kvdiff|released|suites/;
+/** So many other files may fail and run again, alone: a starved process misses deadlines. */
+const secondTriesMax = Number(process.env["QUORATE_SECOND_TRIES"] ?? 3);
+
 const stageOf = (file: string): Stage => nodeTest(file, [file], "--test-timeout=2700000");
 const yielding = ({ name, command }: Stage): Stage => ({
   name,
@@ -32,6 +38,15 @@ function canRun(file: string): boolean {
   if (findChromium() !== undefined) return true;
   console.log(`SKIP ${file}: ${chromiumIsMissing}`);
   return false;
+}
+
+/** Returns the files that passed their second try. Their first failure stays in the output. */
+async function unsteadyOf(failures: readonly string[]): Promise<string[]> {
+  const doubtful = failures.filter((name) => name.startsWith("test/") && !conclusive.test(name));
+  if (doubtful.length === 0 || doubtful.length > secondTriesMax) return [];
+  console.log("Once more, with nothing beside it:");
+  const failedTwice = await runStages(doubtful.map(stageOf));
+  return doubtful.filter((name) => !failedTwice.includes(name));
 }
 
 const words = process.argv.slice(2);
@@ -61,4 +76,10 @@ failed.push(
   ...(await runStages(alone)),
   ...(await computed),
 );
-conclude(fast.length + 1 + files.length, failed);
+const unsteady = await unsteadyOf(failed);
+if (unsteady.length > 0)
+  console.log(`UNSTEADY, passed only at the second try: ${unsteady.join(", ")}`);
+conclude(
+  fast.length + 1 + files.length,
+  failed.filter((name) => !unsteady.includes(name)),
+);
