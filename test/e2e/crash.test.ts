@@ -68,8 +68,9 @@ test("what was acknowledged before a kill -9 is there after the restart", async 
 });
 
 test("the crash checker finds what is planted in its record", async () => {
-  await using server = await ServerProcess.start({ kind: targetKind() });
   for (const fault of ["lost", "changed", "twice", "back", "state"]) {
+    // Keys of an earlier round would be a violation by themselves.
+    await using server = await ServerProcess.start({ kind: targetKind() });
     const check = new CrashCheck(server.endpoint, [`-plant=${fault}`]);
     try {
       assert.equal(await check.answer(), "writing");
