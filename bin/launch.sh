@@ -61,12 +61,10 @@ if [ -n "$serves" ]; then
     done </proc/self/status
   fi
   # Collecting young garbage with helpers costs more processor than it saves time here: 7 % of a put.
-  # What a request makes is young: where V8 guesses it old (pretenuring), dead requests keep their successors
-  # alive. Without that guess a request of the JSON gateway takes 40 % less processor.
-  set -- --no-parallel-scavenge --no-allocation-site-pretenuring "$@"
-  # Left alone, V8 collects a small heap whole every few seconds, and lets the young generation grow to 64 MiB.
-  # These sizes trade pauses against memory (docs/adr/0030-short-paths.md). NODE_OPTIONS may set the second.
-  set -- --initial-old-space-size=64 "$@"
+  # Most other flags of V8 would slow Node's start; src/cli/etcd/tune-v8.ts sets such a flag later.
+  set -- --no-parallel-scavenge "$@"
+  # Left alone, V8 lets the young generation grow to 64 MiB. This size trades pauses against memory
+  # (docs/adr/0030-short-paths.md). NODE_OPTIONS may set another.
   case $NODE_OPTIONS in
     *semi?space*) ;;
     *) set -- --max-semi-space-size=16 "$@" ;;

@@ -1,8 +1,10 @@
 // dist/etcd.js: runs run-etcd.ts from cached bytecode (docs/adr/0029). Node writes its own cache only when
 // a process exits, and a server ends by a signal.
 import { createRequire } from "node:module";
+import { nodeClock } from "../../io/host/node/index.ts";
 import { CachedModules } from "../code-cache/index.ts";
 import type { runEtcd } from "./run-etcd.ts";
+import { tuneV8 } from "./tune-v8.ts";
 
 /** Requests are served between two scripts. A run that only prints its version has ended by then. */
 const savePauseMs = 10;
@@ -12,9 +14,11 @@ async function run(): Promise<void> {
   const modules = cacheFolder ? new CachedModules(import.meta.dirname, cacheFolder) : undefined;
   const load = modules?.load ?? createRequire(import.meta.filename);
   await (load("./run-etcd.js") as { runEtcd: typeof runEtcd }).runEtcd(process.argv.slice(2));
-  const saving = setInterval(() => {
-    if (modules?.saveNext() !== true) clearInterval(saving);
-  }, savePauseMs).unref();
+  const save = (): void => {
+    if (modules?.saveNext() === true) nodeClock.after(savePauseMs, save);
+  };
+  nodeClock.after(savePauseMs, save);
 }
 
+tuneV8();
 void run();

@@ -1,10 +1,11 @@
 import { type Front, runServer } from "../../server/embed/index.ts";
-import { ignoreSignals } from "../etcd/index.ts";
+import { ignoreSignals, tuneV8 } from "../etcd/index.ts";
 import { clientCommand, greeting } from "./greeting.ts";
 import { TerminalLog } from "./terminal-log.ts";
 
 /** The server under our own name: it greets a person at a terminal, and logs as etcd does elsewhere. */
 export async function serve(argv: readonly string[]): Promise<void> {
+  tuneV8();
   ignoreSignals();
   await runServer(argv, {
     front: process.stderr.isTTY ? terminalFront() : undefined,
