@@ -17,7 +17,9 @@ import { enableAuth, withTls } from "./operator-rows.ts";
 import { alternated, costOf, type Plan, type Sample, type Samples } from "./sample.ts";
 
 /** Handshakes would take most of a short run over TLS. */
-const runSeconds = ({ by }: H2loadRow): number => (by === "TLS" ? 6.5 : 1.3);
+const runSeconds = ({ by }: H2loadRow): number => (by === "TLS" ? 5 : 2.5);
+/** The warm-up lasts as long as this many runs. V8 compiles for the first seconds of a load. */
+const warmUpRuns = 2;
 const key = Buffer.from("bench/0000000500");
 const value = Buffer.alloc(256, "v");
 const flags = [`--quota-backend-bytes=${8 * 2 ** 30}`, "--bcrypt-cost=4"];
@@ -123,10 +125,11 @@ async function latencies(target: Target, requests: number): Promise<Latencies> {
 async function warmUp(target: Target, seconds: number): Promise<number> {
   const [connections, streams] = target.row.clients;
   const fewest = Math.max(200, 2 * connections * streams);
-  for (let requests = fewest; ;) {
+  for (let requests = fewest, spent = 0; ;) {
     const run = await measure(target, requests);
     const fitting = Math.max(fewest, Math.ceil(run.requestsPerSecond * seconds));
-    if (requests > fewest && run.seconds > seconds / 3) return fitting;
+    spent += run.seconds;
+    if (requests > fewest && spent > warmUpRuns * seconds) return fitting;
     requests = Math.max(requests + 1, Math.ceil(fitting / 2));
   }
 }
