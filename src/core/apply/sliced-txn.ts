@@ -88,8 +88,8 @@ export class SlicedTxn {
     return this.#ranges.flatMap(({ counts }) => counts);
   }
 
-  /** Reads on; true when the answer is whole. */
-  step(): boolean {
+  /** As `SlicedRange.step`. */
+  step(isLate?: () => boolean): boolean {
     if (this.#isClosed) return true;
     const ranges = this.#ranges;
     let bytesLeft = stepBytesMax;
@@ -102,7 +102,7 @@ export class SlicedTxn {
       const { body } = range;
       body.heldBytesMax = Math.max(0, this.body.heldBytesMax - this.#heldBytes);
       const before = body.length;
-      if (range.step()) {
+      if (range.step(isLate)) {
         this.#read++;
         this.#heldBytes += body.heldBytes;
       } else if (!(range instanceof ShortRange)) return false;

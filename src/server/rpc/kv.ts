@@ -35,6 +35,7 @@ import type { LargeAnswer as AnswerSize, Settled } from "../member/index.ts";
 import { fail, type RpcContext, serverStream, unary } from "./context.ts";
 import { identify, requireAdmin, requireRange, requireReadTxn } from "./identity.ts";
 import { replying, replyLarge, wholeBytesMax } from "./large-answer.ts";
+import { roundMs } from "./read-pace.ts";
 
 export interface KvOptions {
   readonly maxTxnOps: number;
@@ -166,7 +167,8 @@ function replySliced(
   const { server } = context;
   try {
     if (call.ended) return sliced.close();
-    if (!sliced.step()) {
+    const endMs = server.clock.nowMs() + roundMs;
+    if (!sliced.step(() => server.clock.nowMs() > endMs)) {
       return context.pace.later(() => replySliced(context, call, sliced, told, authRevision));
     }
     checkUnchanged(server.auth, authRevision);

@@ -92,7 +92,7 @@ class AnswerInParts {
     const { pace, server } = this.#context;
     const endMs = server.clock.nowMs() + turnMs;
     const end = this.#sent + turnBytes;
-    while (this.#sent < end && server.clock.nowMs() <= endMs) {
+    do {
       if (this.#isOver || call.ended) return this.#close();
       const takesMore = this.#sendPart();
       if (this.#sent === this.#total) {
@@ -102,7 +102,7 @@ class AnswerInParts {
       if (takesMore) continue;
       call.onDrain = () => pace.run(() => this.goOn());
       return;
-    }
+    } while (this.#sent < end && server.clock.nowMs() <= endMs);
     pace.later(() => this.goOn());
   }
 

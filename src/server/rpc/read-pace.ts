@@ -10,7 +10,7 @@ interface Caller {
 }
 
 /** Time for large reads in one round of the event loop. The last read may overrun it. */
-const roundMs = 3;
+export const roundMs = 3;
 
 /**
  * Large reads take turns. Ten of megabytes that became readable together would else be read one

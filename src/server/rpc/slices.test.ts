@@ -228,6 +228,19 @@ test("many reads of one long value at once are spread over turns", () => {
   turns.check();
 });
 
+test("a range of many keys yields sooner on a slow machine", () => {
+  const [quick, slow] = [0, 5].map((msEachLook) => {
+    const turns = new Turns();
+    turns.put(20_000, 16);
+    let nowMs = turns.test.clock.nowMs();
+    turns.test.clock.nowMs = () => (nowMs += msEachLook);
+    const answer = turns.answer("/etcdserverpb.KV/Range", encodeRangeRequest(everything()));
+    assert.equal(decodeRangeResponse(answer).kvs.length, 20_000);
+    return turns.mostRead;
+  });
+  assert.ok(slow! < quick! / 3, `${slow} and ${quick} bytes were read in one turn`);
+});
+
 test("a transaction of many reads is read and sent in slices", () => {
   const turns = new Turns();
   turns.put(100, MiB);

@@ -13,6 +13,8 @@ const slicedFromKeys = 512;
 /** Limits of one step of 1 to 2 ms. */
 const stepKeysMax = 4096;
 const stepBytesMax = 1024 * 1024;
+/** The time is checked after so many keys. Code that V8 has not compiled yet is ten times slower. */
+const partKeysMax = 1024;
 /** Until the size of a key is known. */
 const firstKeys = 256;
 
@@ -73,14 +75,15 @@ export class SlicedRange {
     return [this.#written];
   }
 
-  /** Reads on; true when the answer is whole. */
-  step(): boolean {
+  /** Reads on, until a limit is reached or `isLate` says so. Returns true when the answer is whole. */
+  step(isLate?: () => boolean): boolean {
     let keysLeft = stepKeysMax;
     let bytesLeft = stepBytesMax;
     while (!this.#isRead && !this.#isClosed && keysLeft > 0 && bytesLeft > 0) {
       const before = this.body.length;
-      keysLeft -= this.#readSome(keysLeft, Math.min(bytesLeft, pieceBytes));
+      keysLeft -= this.#readSome(Math.min(keysLeft, partKeysMax), Math.min(bytesLeft, pieceBytes));
       bytesLeft -= this.body.length - before;
+      if (isLate?.() === true) break;
     }
     return this.#isRead || this.#isClosed;
   }
