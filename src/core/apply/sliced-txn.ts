@@ -88,7 +88,7 @@ export class SlicedTxn {
     return this.#ranges.flatMap(({ counts }) => counts);
   }
 
-  /** As `SlicedRange.step`. */
+  /** Reads on, until a limit is reached or `isLate` says so. Returns true when the answer is whole. */
   step(isLate?: () => boolean): boolean {
     if (this.#isClosed) return true;
     const ranges = this.#ranges;
