@@ -3,6 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { UserProject } from "../test/client/user-project.ts";
 import { type Kind, ServerProcess } from "../test/e2e/server-process.ts";
@@ -56,7 +57,10 @@ async function timeStartAndGet(name: string, kind: Kind): Promise<void> {
     await using started = await ServerProcess.start({ kind });
     wall.push(performance.now() - startMs);
     cpu.push(started.usage().cpuMilliseconds);
+    // The first start stores its bytecode once it is ready.
+    if (wall.length === 1) await pause(1500);
   }
+  console.log(`| etcd to ready, first start, ${name} | ${wall[0]!.toFixed(0)} | ${cpu[0]} |`);
   console.log(`| etcd to ready, ${name} | ${median(wall).toFixed(0)} | ${median(cpu)} |`);
   timeCommand(`etcdctl get, ${name}`, runs, [programOf(kind, "etcdctl"), endpoints, "get", "a"]);
 }
