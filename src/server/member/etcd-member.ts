@@ -200,7 +200,7 @@ export class EtcdMember implements MemberState {
       timeoutError: (sinceMs) => this.peers?.timeoutError(sinceMs) ?? errors.timeout(),
       saveSnapshot: (snapshot, done) => this.#snapshots.receive(snapshot, done),
       installSnapshot: (snapshot) => this.#installSnapshot(snapshot),
-      mayCompact: () => !this.#snapshots.needsLog,
+      logNeededAfter: () => this.#snapshots.logNeededAfter,
     });
   }
 

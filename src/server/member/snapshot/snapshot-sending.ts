@@ -27,15 +27,16 @@ const releaseDelayMs = 30_000;
 export class SnapshotSending {
   readonly #parts: SnapshotSendingParts;
   #making = 0;
-  /** On their way, or sent a short while ago. */
-  #inFlight = 0;
+  /** The index of each snapshot that is on its way, or was sent a short while ago. */
+  readonly #sent: number[] = [];
 
   constructor(parts: SnapshotSendingParts) {
     this.#parts = parts;
   }
 
-  get isIdle(): boolean {
-    return this.#inFlight === 0 && this.#making === 0;
+  /** Infinity without a recent snapshot, and 0 while the index of one is not known yet. */
+  get oldestIndex(): number {
+    return this.#making > 0 ? 0 : Math.min(...this.#sent);
   }
 
   /** Sends the snapshot that raft asked for, and reports the result to raft. */
@@ -67,11 +68,11 @@ export class SnapshotSending {
       bytes: copy.size,
     };
     const startMs = clock.nowMs();
-    this.#inFlight++;
+    this.#sent.push(index);
     const pace = new SnapshotPace(this.#parts.member, clock);
     const source = sourceOf(copy, pace, (error) => {
       const release = (): void => {
-        this.#inFlight--;
+        this.#sent.splice(this.#sent.indexOf(index), 1);
       };
       if (error !== undefined) {
         release();

@@ -67,9 +67,9 @@ export class SnapshotService {
     this.#sending.send(message);
   }
 
-  /** Whether a receiver of a snapshot may still need the entries after it. */
-  get needsLog(): boolean {
-    return !this.#sending.isIdle;
+  /** A receiver of a snapshot may still need the entries after this index. */
+  get logNeededAfter(): number {
+    return this.#sending.oldestIndex;
   }
 
   /** Reads a received database in steps, then makes its snapshot durable. */

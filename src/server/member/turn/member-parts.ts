@@ -55,6 +55,6 @@ export interface MemberParts {
   readonly saveSnapshot: (snapshot: Snapshot, done: (error: Error | undefined) => void) => void;
   /** Puts the state that came with a snapshot in place of ours. */
   readonly installSnapshot: (snapshot: Snapshot) => void;
-  /** Whether the log in memory may be cut: not while a snapshot is on its way to someone. */
-  readonly mayCompact: () => boolean;
+  /** The log in memory keeps the entries after this index, for the receivers of snapshots. */
+  readonly logNeededAfter: () => number;
 }

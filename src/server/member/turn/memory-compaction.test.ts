@@ -6,10 +6,15 @@ import { MemoryCompaction } from "./memory-compaction.ts";
 import type { MemberSettings } from "./member-parts.ts";
 
 /** First indexes of the log after each of 300 applied entries; the distinct ones. */
-function firstIndexes(snapshotCount: number, snapshotCatchUpEntries: number): number[] {
+function firstIndexes(
+  snapshotCount: number,
+  snapshotCatchUpEntries: number,
+  neededAt = (_index: number) => Infinity,
+): number[] {
   const storage = new MemoryStorage();
   const settings = { snapshotCount, snapshotCatchUpEntries } as MemberSettings;
-  const compaction = new MemoryCompaction({ storage, settings, mayCompact: () => true });
+  const logNeededAfter = (): number => neededAt(storage.lastIndex());
+  const compaction = new MemoryCompaction({ storage, settings, logNeededAfter });
   const seen: number[] = [];
   for (let index = 1; index <= 300; index++) {
     const entry = { ...newEntry(EntryType.EntryNormal, new Uint8Array(0)), index, term: 1 };
@@ -24,4 +29,19 @@ test("the log in memory is cut every hundred entries, sooner where snapshots on 
   assert.deepEqual(firstIndexes(10_000, 50), [1, 51, 151, 251]);
   assert.deepEqual(firstIndexes(99, 50), [1, 51, 151, 251]);
   assert.deepEqual(firstIndexes(10, 250), [1, 4, 15, 26, 37, 48]);
+});
+
+test("the log is kept for the receiver of a snapshot, and still cut when snapshots never cease", () => {
+  assert.deepEqual(
+    firstIndexes(10_000, 50, () => 0),
+    [1],
+  );
+  assert.deepEqual(
+    firstIndexes(10_000, 50, () => 120),
+    [1, 51, 71],
+  );
+  assert.deepEqual(
+    firstIndexes(10_000, 50, (index) => index - 80),
+    [1, 71, 171],
+  );
 });

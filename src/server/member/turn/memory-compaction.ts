@@ -7,7 +7,7 @@ import type { MemberParts } from "./member-parts.ts";
 // one on disk (snapshotIfNeededAndCompactRaftLog).
 const intervalEntriesMax = 100;
 
-type Parts = Pick<MemberParts, "storage" | "settings" | "mayCompact">;
+type Parts = Pick<MemberParts, "storage" | "settings" | "logNeededAfter">;
 
 export class MemoryCompaction {
   readonly #parts: Parts;
@@ -23,12 +23,12 @@ export class MemoryCompaction {
   }
 
   applied(index: number, confState: ConfState): void {
-    const { storage, settings, mayCompact } = this.#parts;
+    const { storage, settings, logNeededAfter } = this.#parts;
     const interval = Math.min(intervalEntriesMax, settings.snapshotCount + 1);
     if (index < this.#doneAt + interval) return;
     this.#doneAt = index;
-    const upTo = index - settings.snapshotCatchUpEntries;
-    if (upTo < storage.firstIndex() || !mayCompact()) return;
+    const upTo = Math.min(index, logNeededAfter()) - settings.snapshotCatchUpEntries;
+    if (upTo < storage.firstIndex()) return;
     // Raft sends this to followers that lag further. Its data is made at sending.
     storage.createSnapshot(index, confState, emptyBytes);
     storage.compact(upTo);
