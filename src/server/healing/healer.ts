@@ -119,10 +119,11 @@ export class Healer {
     server.start(() => {
       const cancel = repeat(server, hooks, () => {
         if ((booted.storage.term(server.member.appliedIndex) ?? 0) <= forgottenTerm) return;
-        cancel();
         // After this commit a restart finds the present members, and not those of an old entry.
+        // Another snapshot may replace the database first, so each heartbeat asks again.
         server.backend.durable!.commit((error) => {
-          if (error !== undefined || server.member.isStopped) return;
+          if (error !== undefined || server.member.isStopped || !this.#isRefilling) return;
+          cancel();
           orFail(hooks, () => {
             this.#refilled(server);
             serve();
