@@ -2,8 +2,9 @@
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { compileCached } from "./code-cache.ts";
+import { loaderOf, type Require } from "./loader.ts";
 
-type Define = (exports: object, require: (name: string) => unknown, ...paths: string[]) => void;
+type Define = (exports: object, require: Require, ...paths: string[]) => void;
 
 /** It adds no line, because the log finds its callers by line numbers. */
 const opening = Buffer.from("(function (exports, require, __filename, __dirname) {");
@@ -12,7 +13,6 @@ const closing = Buffer.from("\n})");
 export class CachedModules {
   readonly #folder: string;
   readonly #cacheFolder: string;
-  readonly #loaded = new Map<string, object>();
   readonly #saves: (() => void)[] = [];
 
   constructor(folder: string, cacheFolder: string) {
@@ -20,17 +20,10 @@ export class CachedModules {
     this.#cacheFolder = cacheFolder;
   }
 
-  /** `name` is "./FILE.js" or a module of Node. */
-  readonly load = (name: string): unknown => {
-    if (!name.startsWith("./")) return process.getBuiltinModule(name);
-    if (!this.#loaded.has(name)) {
-      const members = {};
-      this.#loaded.set(name, members);
-      const file = join(this.#folder, name);
-      this.#compile(file)(members, this.load, file, this.#folder);
-    }
-    return this.#loaded.get(name);
-  };
+  readonly load: Require = loaderOf((name, members, load) => {
+    const file = join(this.#folder, name);
+    this.#compile(file)(members, load, file, this.#folder);
+  });
 
   /** Stores the bytecode of one more script. Returns false when none was left. */
   saveNext(): boolean {

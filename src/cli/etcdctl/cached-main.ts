@@ -2,11 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";
-import { compileCached } from "../code-cache/index.ts";
+import { compileCached, loaderOf, type Require } from "../code-cache/index.ts";
 
 /** What tools/package/one-script.mjs writes. */
 type Modules = Readonly<Record<string, (exports: object, require: Require) => void>>;
-type Require = (name: string) => unknown;
 
 /** Each has a cache file of its own, because a small cache loads faster than a complete one. */
 const commonCommands = new Set(["get", "put", "del", "txn", "lease", "member", "endpoint"]);
@@ -26,20 +25,6 @@ function compile(cacheFolder: string | undefined): Script {
   return script;
 }
 
-function loaderOf(modules: Modules): Require {
-  const loaded = new Map<string, object>();
-  return function load(name) {
-    const define = modules[name];
-    if (define === undefined) return process.getBuiltinModule(name);
-    if (!loaded.has(name)) {
-      const members = {};
-      loaded.set(name, members);
-      define(members, load);
-    }
-    return loaded.get(name);
-  };
-}
-
 /** Reads a variable that bin/launch.sh set. The commands that etcdctl runs do not inherit it. */
 function takeVariable(name: string): string | undefined {
   const value = process.env[name];
@@ -51,7 +36,8 @@ function run(): void {
   const extraRoots = takeVariable("QUORATE_EXTRA_CA_CERTS");
   if (extraRoots) process.env["NODE_EXTRA_CA_CERTS"] = extraRoots;
   const script = compile(takeVariable("QUORATE_CODE_CACHE"));
-  loaderOf(script.runInThisContext() as Modules)("./main.js");
+  const modules = script.runInThisContext() as Modules;
+  loaderOf((name, members, load) => modules[name]!(members, load))("./main.js");
 }
 
 if (typeof process.getBuiltinModule === "function") run();
