@@ -21,8 +21,10 @@ const solitary = [
 ];
 
 /** These search for lost or wrong data, or are deterministic. One failure is a finding. */
-const conclusive =
-  /^test\/(sim|raft|bbolt|fuzz)\/|simulated|crash|power-cut|faults|handover|kvdiff|released|suites/;
+const conclusive = [
+  /^test\/(sim|raft|bbolt|fuzz|healing)\//,
+  /simulated|crash|power|faults|damage|disk|handover|kvdiff|released|suites/,
+];
 /** So many other files may fail and run again, alone: a starved process misses deadlines. */
 const secondTriesMax = Number(process.env["QUORATE_SECOND_TRIES"] ?? 3);
 
@@ -42,7 +44,9 @@ function canRun(file: string): boolean {
 
 /** Returns the files that passed their second try. Their first failure stays in the output. */
 async function unsteadyOf(failures: readonly string[]): Promise<string[]> {
-  const doubtful = failures.filter((name) => name.startsWith("test/") && !conclusive.test(name));
+  const doubtful = failures.filter(
+    (name) => name.startsWith("test/") && !conclusive.some((pattern) => pattern.test(name)),
+  );
   if (doubtful.length === 0 || doubtful.length > secondTriesMax) return [];
   console.log("Once more, with nothing beside it:");
   const failedTwice = await runStages(doubtful.map(stageOf));
