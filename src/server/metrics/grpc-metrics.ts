@@ -39,6 +39,7 @@ export function addGrpcMetrics(
   const rows = Object.entries(serviceDescriptors).flatMap(([service, methods]) =>
     methods.map((method) => ({
       labels: [method.name, service, typeOf(method)],
+      labelsByCode: [] as string[][],
       counts: counts.get(method.path)!,
     })),
   );
@@ -51,7 +52,10 @@ export function addGrpcMetrics(
   feed("grpc_server_msg_sent_total", ({ sent }) => sent);
   registry.feed("grpc_server_handled_total", () =>
     rows.flatMap((row) =>
-      row.counts.handled.map((value, code) => ({ labels: [codeName(code), ...row.labels], value })),
+      row.counts.handled.map((value, code) => ({
+        labels: (row.labelsByCode[code] ??= [codeName(code), ...row.labels]),
+        value,
+      })),
     ),
   );
   if (rows[0]?.counts.seconds === undefined) return;
