@@ -7,7 +7,7 @@ import {
   type MessageDescriptor,
 } from "../../core/proto/index.ts";
 import { integerOf, integerRanges } from "./json-numbers.ts";
-import { JsonTokens } from "./json-tokens.ts";
+import { JsonTokens, type TokenKind } from "./json-tokens.ts";
 import { descriptorOf } from "./message-shape.ts";
 import { flatten, joined, lengthField, varint, varintField, type WirePart } from "./wire-tree.ts";
 
@@ -103,7 +103,10 @@ function* readSingular(field: FieldDescriptor, tokens: JsonTokens): Reading<Wire
   if (isMessage(field)) {
     return lengthField(field.number, yield* readMessage(descriptorOf(field.type), tokens));
   }
-  const value = readScalar(field, tokens);
+  const token = tokens.read();
+  const isLong = field.kind === "bytes" && token === "string" && tokens.isLong;
+  const long = isLong ? yield* tokens.longBytes() : undefined;
+  const value = long ?? validScalar(field, token, tokens);
   if (value === undefined) return undefined;
   const isZero = typeof value === "bigint" ? value === 0n : value.length === 0;
   if (isZero && field.oneof === "") return undefined;
@@ -122,7 +125,7 @@ function* readList(field: FieldDescriptor, tokens: JsonTokens): Reading<WirePart
       parts.push(lengthField(field.number, yield* readMessage(descriptorOf(field.type), tokens)));
       continue;
     }
-    const value = readScalar(field, tokens);
+    const value = validScalar(field, tokens.read(), tokens);
     if (typeof value === "bigint") packed.push(varint(value));
     else if (value !== undefined) parts.push(lengthField(field.number, value));
   }
@@ -135,8 +138,11 @@ function* readList(field: FieldDescriptor, tokens: JsonTokens): Reading<WirePart
 const kindName = ({ kind, type }: FieldDescriptor): string => (kind === "enum" ? "enum" : type);
 
 /** Numbers, enums and booleans as bigint, text and bytes as octets; undefined is to be left out. */
-function readScalar(field: FieldDescriptor, tokens: JsonTokens): bigint | Uint8Array | undefined {
-  const token = tokens.read();
+function validScalar(
+  field: FieldDescriptor,
+  token: TokenKind,
+  tokens: JsonTokens,
+): bigint | Uint8Array | undefined {
   const value = scalarOf(field, token, tokens);
   if (value !== "invalid") return value;
   const what = `invalid value for ${kindName(field)} field ${field.jsonName}: ${tokens.raw}`;
@@ -145,7 +151,7 @@ function readScalar(field: FieldDescriptor, tokens: JsonTokens): bigint | Uint8A
 
 function scalarOf(
   field: FieldDescriptor,
-  token: ReturnType<JsonTokens["read"]>,
+  token: TokenKind,
   tokens: JsonTokens,
 ): bigint | Uint8Array | undefined | "invalid" {
   switch (field.kind) {
@@ -155,7 +161,7 @@ function scalarOf(
       return token === "string" ? utf8.encode(tokens.text()) : "invalid";
     case "bytes":
       if (token !== "string") return "invalid";
-      return tokens.longBytes() ?? bytesOf(tokens.text()) ?? "invalid";
+      return bytesOf(tokens.text()) ?? "invalid";
     case "enum": {
       if (token === "number") return integerOf(tokens.raw, integerRanges["int32"]!) ?? "invalid";
       if (token !== "string") return "invalid";

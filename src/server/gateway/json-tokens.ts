@@ -1,6 +1,6 @@
 // Tokenises one syntactically valid JSON value as protojson does, with its errors for invalid strings.
 import { JsonError } from "./json-error.ts";
-import { decodeLongBase64 } from "./long-base64.ts";
+import { decodeLongBase64, longBytesMin } from "./long-base64.ts";
 
 export type TokenKind = "{" | "}" | "[" | "]" | "string" | "number" | "bool" | "null";
 
@@ -97,8 +97,12 @@ export class JsonTokens {
     throw this.syntaxError(this.start, `invalid escape code ${JSON.stringify(shown)} in string`);
   }
 
+  get isLong(): boolean {
+    return this.end - this.start > longBytesMin;
+  }
+
   /** The bytes that the string read last stands for, when it is long and plain base64. */
-  longBytes(): Buffer | undefined {
+  longBytes(): Generator<void, Buffer | undefined> {
     return decodeLongBase64(this.#bytes, this.start + 1, this.end - 1);
   }
 

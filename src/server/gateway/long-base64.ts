@@ -1,13 +1,18 @@
 // Base64 of megabytes, decoded in pieces that stay in the processor's cache.
 
 /** Shorter text is as well read as a string. */
-const longBytesMin = 64 * 1024;
+export const longBytesMin = 64 * 1024;
 /** Sixteen octets of text are twelve of bytes. */
 const pieceBytes = 64 * 1024;
+const stepBytes = 8 * pieceBytes;
 const equalSign = 0x3d;
 
-/** Decodes bytes[start, end). Returns undefined for short or unusual input, which takes the normal path. */
-export function decodeLongBase64(bytes: Buffer, start: number, end: number): Buffer | undefined {
+/** Decodes bytes[start, end), with pauses. Short or unusual input gives undefined. */
+export function* decodeLongBase64(
+  bytes: Buffer,
+  start: number,
+  end: number,
+): Generator<void, Buffer | undefined> {
   if (end - start < longBytesMin) return undefined;
   let last = end;
   if ((end - start) % 4 === 0) while (last > end - 2 && bytes[last - 1] === equalSign) last--;
@@ -18,6 +23,7 @@ export function decodeLongBase64(bytes: Buffer, start: number, end: number): Buf
   let isPlain = false;
   let isUrl = false;
   for (let at = start; at < last; at += pieceBytes) {
+    if (at > start && (at - start) % stepBytes === 0) yield;
     const piece = bytes.toString("latin1", at, Math.min(at + pieceBytes, last));
     isUrl ||= piece.includes("-") || piece.includes("_");
     isPlain ||= piece.includes("+") || piece.includes("/");

@@ -7,6 +7,7 @@ import type { MethodHandler } from "../../io/grpc/index.ts";
 import { HandClock } from "../member/member.fixture.ts";
 import { Body } from "./body.ts";
 import type { BodyEvents, Exchange } from "./exchange.ts";
+import { fromJsonInSteps } from "./from-json.ts";
 import { Gateway } from "./gateway.ts";
 import { JsonError } from "./json-error.ts";
 import { decodeLongBase64 } from "./long-base64.ts";
@@ -41,6 +42,24 @@ function bodyOf(text: Buffer): Body {
   return body;
 }
 
+function finished<Result>(steps: Iterator<void, Result>): { value: Result; pauses: number } {
+  for (let pauses = 0; ; pauses++) {
+    const { done, value } = steps.next();
+    if (done === true) return { value, pauses };
+  }
+}
+
+const decoded = (bytes: Buffer, start: number, end: number): Buffer | undefined =>
+  finished(decodeLongBase64(bytes, start, end)).value;
+
+test("one long value is decoded and copied in steps", () => {
+  const content = Buffer.alloc(12 * MiB, "1234567");
+  const json = Buffer.from(`{"value":"${content.toString("base64")}"}`);
+  const { value, pauses } = finished(fromJsonInSteps("etcdserverpb.PutRequest", json));
+  assert.ok(content.equals(decodePutRequest(value).value));
+  assert.ok(pauses >= 40, `${pauses} pauses`);
+});
+
 test("long base64 is decoded in pieces, and what is not plain base64 is left to the decoder", (context) => {
   const seed = seedOf(context);
   const random = seededRandom(seed);
@@ -51,15 +70,15 @@ test("long base64 is decoded in pieces, and what is not plain base64 is left to 
     const padded = content.toString("base64");
     for (const text of [padded, padded.replace(/=+$/, ""), content.toString("base64url")]) {
       const bytes = Buffer.from(`"${text}"`);
-      assert.deepEqual(decodeLongBase64(bytes, 1, bytes.length - 1), content);
+      assert.deepEqual(decoded(bytes, 1, bytes.length - 1), content);
       const odd = "\n\\=*\u0080".charCodeAt(random.below(5));
       bytes[1 + random.below(text.length - 2)] = odd;
-      assert.equal(decodeLongBase64(bytes, 1, bytes.length - 1), undefined, `an octet ${odd}`);
+      assert.equal(decoded(bytes, 1, bytes.length - 1), undefined, `an octet ${odd}`);
     }
   }
   const mixed = Buffer.from(`${"+A".repeat(chunkBytes)}${"-A".repeat(chunkBytes)}`);
-  assert.equal(decodeLongBase64(mixed, 0, mixed.length), undefined);
-  assert.equal(decodeLongBase64(mixed, 0, 100), undefined);
+  assert.equal(decoded(mixed, 0, mixed.length), undefined);
+  assert.equal(decoded(mixed, 0, 100), undefined);
 });
 
 test("a long body is one value, whatever follows it, and its fault is told at its end", () => {

@@ -29,6 +29,10 @@ export function* flatten(root: WirePart): Generator<void, Uint8Array> {
   let pauseAt = stepBytes;
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     if (next instanceof Uint8Array) {
+      if (next.length > stepBytes) {
+        open.push(next.subarray(stepBytes), next.subarray(0, stepBytes));
+        continue;
+      }
       target.set(next, at);
       at += next.length;
       if (at < pauseAt) continue;
