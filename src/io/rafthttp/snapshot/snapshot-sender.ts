@@ -255,7 +255,8 @@ class Sending {
     this.#awaitsDrain = false;
     this.#movedMs = this.#context.options.clock.nowMs();
     this.#cancelStall();
-    this.#next();
+    // A fast connection drains before the event loop has served anybody else.
+    this.#context.options.clock.later(() => this.#next());
   }
 
   /** How long to wait so that the rate is kept. */

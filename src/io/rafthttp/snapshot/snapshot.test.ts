@@ -79,8 +79,11 @@ test("no more is read than the connection takes", () => {
   call.hasRoom = false;
   hand.clock.advance(1_000);
   const before = call.written.length;
-  call.events.onDrain();
-  call.events.onDrain();
+  for (const sent of [before, before + 1]) {
+    call.events.onDrain();
+    assert.equal(call.written.length, sent, "others have their turn first");
+    hand.clock.advance(1);
+  }
   assert.equal(call.written.length, before + 2, "one piece for each room");
   hand.clock.advance(30_000);
   assert.equal(call.isAborted, true, "a receiver that stands still is given up");
