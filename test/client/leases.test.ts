@@ -13,37 +13,32 @@ const aborted = (signal: AbortSignal): Promise<unknown> =>
     signal.addEventListener("abort", () => resolve(signal.reason));
   });
 
-/** A stalled machine rightly loses a short lease, so a failed check is repeated with longer ones. */
-const withShortTtl = (check: (ttlSeconds: number) => Promise<void>): Promise<void> =>
-  check(2)
-    .catch(() => check(10))
-    .catch(() => check(40));
+/** Short enough to wait for, and long enough to outlast a stall of a busy machine. */
+const ttlSeconds = 6;
 
 const onEach = testsOnEachServer();
 
 onEach("a lease lives on beyond its time, until its block ends", async (stage) => {
   const etcd = stage.connect();
   const key = "lease/kept";
-  await withShortTtl(async (ttlSeconds) => {
+  {
     await using lease = await etcd.lease({ ttlSeconds });
     await etcd.put(key, "1", { lease });
     await pause(ttlSeconds * 1000 + 500);
     assert.equal(lease.lost.aborted, false);
     assert.equal((await etcd.get(key))?.lease, lease.id);
     assert.deepEqual((await etcd.leases.get(lease.id))?.keys.map(String), [key]);
-  });
+  }
   assert.equal(await etcd.get(key), undefined);
 });
 
 onEach("a lease that somebody else ended is lost, and says why", async (stage) => {
   const etcd = stage.connect();
-  await withShortTtl(async (ttlSeconds) => {
-    await using lease = await etcd.lease({ ttlSeconds });
-    await etcd.leases.revoke(lease.id);
-    assert.ok(isLeaseNotFound(await aborted(lease.lost)));
-    await assert.rejects(etcd.put("lease/late", "1", { lease }), isLeaseNotFound);
-    assert.equal(await etcd.leases.get(lease.id), undefined);
-  });
+  await using lease = await etcd.lease({ ttlSeconds });
+  await etcd.leases.revoke(lease.id);
+  assert.ok(isLeaseNotFound(await aborted(lease.lost)));
+  await assert.rejects(etcd.put("lease/late", "1", { lease }), isLeaseNotFound);
+  assert.equal(await etcd.leases.get(lease.id), undefined);
 });
 
 onEach("a lease is lost no later than the cluster may have ended it", async (stage) => {
