@@ -340,3 +340,31 @@ test("stopping while it is held leaves out what was written since the last commi
   assert.ok(isStopped);
   assert.deepEqual(rowsOf(open(disk), "lease"), [`${Buffer.from("whole").toString("hex")}=`]);
 });
+
+test("closing fails the running commit, those that wait, and later ones", () => {
+  const backend = open(new MemoryDisk());
+  const told: unknown[] = [];
+  const commit = (): void => backend.commit((error) => told.push(error?.message));
+  commit();
+  backend.maybeCommit(0);
+  commit();
+  backend.close();
+  commit();
+  assert.deepEqual(
+    told,
+    Array.from({ length: 3 }, () => "the backend is closed"),
+  );
+});
+
+test("a commit keeps up with a megabyte of writes in every turn", () => {
+  const disk = new MemoryDisk();
+  const backend = FileBackend.open({ disk, path, onFailure: assert.ifError });
+  const value = new Uint8Array(100_000);
+  for (let turn = 1; turn <= 100; turn++) {
+    for (let sub = 0; sub < 10; sub++)
+      backend.records.append(turn, sub, false, value, 0, value.length);
+    backend.maybeCommit(turn);
+    disk.settle();
+    assert.ok(backend.pendingOperations <= 200, `${backend.pendingOperations} writes wait`);
+  }
+});

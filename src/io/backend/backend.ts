@@ -52,10 +52,16 @@ export type Done = (error: Error | undefined) => void;
 const batchBytesMax = 16 * 1024 * 1024;
 /** The share of `stepPages` that a step of a small batch uses. */
 const smallStep = 1 / 4;
+/** A commit that falls behind writes a page of 4 KiB for so many bytes that come in. */
+const incomingBytesPerPage = 1024;
+/** A commit is behind when so much has come in. One step makes up for no more. */
+const matchedBytesMax = 2 * 1024 * 1024;
 /** A larger open batch means that the disk cannot keep up with the writes. */
 const overloadedBytes = 64 * 1024 * 1024;
 /** The delay between attempts to commit to a full disk. */
 const retryMs = 1000;
+
+const closedError = (): Error => new Error("the backend is closed");
 
 /**
  * mvcc's backend on a database file. Writes go to an in-memory batch and are readable at once.
@@ -87,6 +93,8 @@ export class FileBackend implements Backend {
   /** The open batch's operation count when the `beforeWritebackBuf` failpoint was last considered. */
   #operationsSeen = 0;
   #defragmentingFor: Defragmented[] = [];
+  /** Bytes of the open batch for which the running commit needs no more extra pages. */
+  #matchedBytes = 0;
   #commits = 0;
   #isClosed = false;
 
@@ -228,13 +236,16 @@ export class FileBackend implements Backend {
 
   /**
    * Every page lengthens the turn, so small batches take small steps. Large batches take larger
-   * steps to keep up with incoming writes.
+   * steps. While the next batch grows large, a step also outruns what came in since the last one.
    */
   #commitPages(): number {
-    const { committing } = this.#buffer;
+    const { active, committing } = this.#buffer;
     const { bytes = 0, operationCount = 0 } = committing ?? {};
     const wanted = Math.max(bytes / batchBytesMax, operationCount / this.#batchLimit);
-    return Math.ceil(this.#stepPages * Math.max(smallStep, Math.min(wanted, 1)));
+    const owedBytes = Math.max(0, Math.min(active.bytes - this.#matchedBytes, matchedBytesMax));
+    this.#matchedBytes += owedBytes;
+    const share = Math.max(smallStep, Math.min(wanted, 1));
+    return Math.ceil(this.#stepPages * share + owedBytes / incomingBytesPerPage);
   }
 
   /** etcd publishes writes to readers in a separate step. This mirrors the failpoint that delays it. */
@@ -258,6 +269,7 @@ export class FileBackend implements Backend {
 
   /** Commits all writes so far as soon as possible, and calls `done` when they are durable. */
   commit(done: Done): void {
+    if (this.#isClosed) return done(closedError());
     this.#waiting.push(done);
     this.#isForced = true;
     this.#options.wake?.();
@@ -324,12 +336,14 @@ export class FileBackend implements Backend {
     this.#database.detachSums();
   }
 
-  /** Closes at once; what is not committed is lost, as in a crash. Closing twice is harmless. */
+  /** Closes at once; what is not committed is lost, and waiting commits fail. Closing twice is harmless. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#defragmentation?.fail(new Error("the backend is closed"));
+    this.#defragmentation?.fail(closedError());
     this.#database.close();
+    this.#committingFor.push(...this.#waiting.splice(0));
+    this.#tell(closedError());
   }
 
   #isTime(): boolean {
@@ -358,6 +372,7 @@ export class FileBackend implements Backend {
     this.#buffer.committing = active;
     failpoint?.("beforeStartDBTxn");
     this.#buffer.active = new Batch();
+    this.#matchedBytes = matchedBytesMax;
     failpoint?.("afterStartDBTxn");
     this.#buffer.epoch++;
     return this.#start();

@@ -46,11 +46,12 @@ export class SnapshotSending {
     this.#making++;
     durable.snapshot((copy) => {
       this.#making--;
-      const committed = this.#parts.committed();
-      if (this.#parts.member().isStopped) {
-        if (!(copy instanceof Error)) copy.close();
-      } else if (copy instanceof Error || committed === undefined) this.#failed(message);
-      else this.#merge(message, copy, committed);
+      if (copy instanceof Error) return this.#failed(message);
+      const isCurrent = durable === this.#parts.durable() && !this.#parts.member().isStopped;
+      const committed = isCurrent ? this.#parts.committed() : undefined;
+      if (committed !== undefined) return this.#merge(message, copy, committed);
+      copy.close();
+      this.#failed(message);
     });
   }
 

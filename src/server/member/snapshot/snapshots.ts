@@ -100,7 +100,8 @@ export class Snapshots {
     const snapshot: Snapshot = { data, metadata: { confState, index, term } };
     // The database must hold everything the snapshot stands for before anything says so.
     this.#parts.durable()?.commit((error) => {
-      if (this.#isStopped) return;
+      // A received snapshot may have replaced that database meanwhile.
+      if (this.#isStopped || index <= this.#lastIndex) return;
       if (error !== undefined) return this.#parts.fail(error);
       this.#save(snapshot, { index, term, confState });
     });
