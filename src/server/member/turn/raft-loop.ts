@@ -240,12 +240,17 @@ export class RaftLoop {
   wake(): void {
     if (this.#turnIsDue || this.#stopped) return;
     this.#turnIsDue = true;
-    this.#parts.clock.later(() => this.turn());
+    this.#parts.clock.later(this.#dueTurn);
   }
+
+  /** Only this turn clears the flag. Otherwise each tick would add a chain of turns to every round. */
+  readonly #dueTurn = (): void => {
+    this.#turnIsDue = false;
+    this.turn();
+  };
 
   /** Takes all that has come, steps once, hands out once. */
   turn(): void {
-    this.#turnIsDue = false;
     if (this.#stopped || this.#parts.hold?.isHeld === true) return;
     this.#orGiveUp(() => {
       this.#stepInbox();
