@@ -1,8 +1,8 @@
 import { assert, ownBytes } from "../../base/index.ts";
 import {
   ByteWriter,
+  type ItemRange,
   PiecedWriter,
-  type RangeEnd,
   rangeEndOf,
   type Store,
   type WriteTx,
@@ -38,10 +38,13 @@ export function largeDeletion(
     if (!request.prevKv || ranges.recordBytes(key, end, most) <= stepBytes) return undefined;
   }
   const body = new PiecedWriter();
+  const before = ownRange(key, end, store.currentRevision);
+  // Later entries and reads need not wait for previous values, and only one member needs them.
+  const rest = request.prevKv ? writePrevious(store, before, body, stepKeys) : undefined;
   return {
     range: { key, end },
-    run: (tx) => deleteInSteps(store, tx, request, body, stepKeys),
-    finish: (revision) => ({ revision, body }),
+    run: (tx) => deleteInSteps(store, tx, { ...request, prevKv: false }, body, stepKeys),
+    finish: (revision) => ({ revision, body, rest }),
   };
 }
 
@@ -51,6 +54,8 @@ export const stepBytes = 1024 * 1024;
 const roomBytes = 64 * 1024;
 /** Relative cost of a key whose record is read, at worst from a page of its own. */
 const recordCost = 8;
+/** A step's limits are checked after so many keys. */
+const partKeysMax = 16;
 
 /**
  * Like `runDeleteRange` for a range, with a pause after every `stepKeys` keys, or sooner.
@@ -68,29 +73,50 @@ export function* deleteInSteps(
   store.counts.deletes++;
   const { ranges } = store;
   body.room(16).countField(deletedTag, ranges.count(request.key, end, tx.revision));
-  const most = { keys: Math.ceil(stepKeys / recordCost), bytes: stepBytes };
-  // No revision shows what a transaction sees after its first change, so all of that is held.
-  const at = tx.changes === 0 ? store.currentRevision : undefined;
+  if (request.prevKv) {
+    // No revision shows what a transaction sees after its first change, so all of that is held.
+    if (tx.changes > 0) body.heldBytesMax = Infinity;
+    yield* writePrevious(store, ownRange(request.key, end, tx.revision), body, stepKeys);
+  }
   for (let from = request.key; ; yield) {
-    const isLate = at !== undefined && body.isFull;
-    const writer = isLate
-      ? new ByteWriter(stepBytes + roomBytes)
-      : body.room(request.prevKv ? roomBytes : 0);
-    const to: RangeEnd = request.prevKv
-      ? ranges.writeRecords({ key: from, end }, prevKvsTag, writer, most)
-      : ranges.partEnd(from, end, stepKeys);
-    assert(to !== "single", "a range ends at a key, or nowhere");
+    const changesEnd = tx.changes + stepKeys;
+    const bytesEnd = tx.bytesRead + stepBytes;
+    while (tx.changes < changesEnd && tx.bytesRead < bytesEnd) {
+      const to = ranges.partEnd(from, end, Math.min(partKeysMax, changesEnd - tx.changes));
+      tx.deletePart(from, to);
+      if (to === undefined || to === end) return;
+      from = to;
+    }
+  }
+}
+
+/** An answer outlives its log entry. */
+function ownRange(key: Uint8Array, end: Uint8Array | undefined, at: number): ItemRange {
+  return { from: ownBytes(key), end: end && ownBytes(end), at };
+}
+
+/** Writes the records of a range as `prev_kvs`, with pauses. */
+function* writePrevious(
+  { ranges }: Store,
+  range: ItemRange,
+  body: PiecedWriter,
+  stepKeys: number,
+): Generator<void, void> {
+  const most = { keys: Math.ceil(stepKeys / recordCost), bytes: stepBytes };
+  for (let { from } = range; ; yield) {
+    const isLate = body.isFull;
+    const writer = isLate ? new ByteWriter(stepBytes + roomBytes) : body.room(roomBytes);
+    const next = ranges.writeRecordsAt({ ...range, from }, prevKvsTag, writer, most);
     if (isLate) {
-      const span = { from: ownBytes(from), end: to && ownBytes(to), at };
+      const part = { from, end: next ?? range.end, at: range.at };
       body.addLate({
         length: writer.length,
-        write: (late) => ranges.writeRecordsAt(span, prevKvsTag, late),
+        write: (late) => ranges.writeRecordsAt(part, prevKvsTag, late),
       });
       writer.release();
     }
-    tx.deletePart(from, to);
-    if (to === undefined || to === end) return;
-    from = to;
+    if (next === undefined) return;
+    from = next;
   }
 }
 

@@ -74,6 +74,8 @@ export function encodeResponse(response: KvResponse, header: HeaderTemplate): Ui
 export interface PiecedResponse {
   readonly revision: number;
   readonly body: PiecedWriter;
+  /** Steps that complete `body` from history. The store must stay pinned between them. */
+  readonly rest?: Iterator<void, void> | undefined;
 }
 
 /** Bytes of the whole response message. */
@@ -93,6 +95,7 @@ export function encodePiece(
 
 /** The whole response message in one piece of memory. */
 export function encodeWhole(response: PiecedResponse, header: HeaderTemplate): Uint8Array {
+  while (response.rest?.next().done === false);
   const { count } = response.body;
   const pieces = Array.from({ length: count }, (_, at) => encodePiece(response, at, header));
   return count === 1 ? pieces[0]! : concatBytes(pieces);

@@ -55,3 +55,4 @@ export { imageBlockBytes, TreeIndex } from "./tree/index.ts";
 export { choosePath } from "./txn-compare.ts";
 export type { WriteTx } from "./write-tx.ts";
 export { type BucketName, bucketNames } from "./buckets.ts";
+export type { ItemRange } from "./range/index.ts";

@@ -52,6 +52,8 @@ export class WriteTx {
   readonly #isLarge: boolean;
   /** Keys that existed when it began. */
   readonly keysBefore: number;
+  /** Size of the records that were read to learn their leases. */
+  bytesRead = 0;
   #changes = 0;
   /** Deleted range by range, one behind the other; good while nothing else was changed. */
   #swept: { readonly from: Uint8Array; to: Uint8Array | undefined; deleted: number } | undefined;
@@ -242,6 +244,7 @@ export class WriteTx {
     const found = cursor.seek(before.main, before.sub);
     assert(found, "an indexed record is in the backend");
     view.read(cursor.buffer, cursor.start, cursor.end);
+    this.bytesRead += cursor.end - cursor.start;
     return view.lease;
   }
 }

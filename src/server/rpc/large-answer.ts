@@ -13,7 +13,7 @@ import { Code, EtcdError } from "../../core/errors/index.ts";
 import { PiecedWriter } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Settled } from "../member/index.ts";
-import { headerOf, type RpcContext } from "./context.ts";
+import { fail, headerOf, type RpcContext } from "./context.ts";
 
 /** An answer that is whole, but for what is written when the client takes it. */
 export interface LargeAnswer extends PiecedResponse {
@@ -160,12 +160,29 @@ export const replying =
       return replyBytes(context, call, outcome.encode(headerOf(context, outcome.revision)));
     }
     if (!isPieced(outcome)) return call.reply(encodeResponse(outcome, context.server.header));
-    // Pieces that are not held will be read from the store's history, which must stay until then.
-    let pinned = outcome.body.isHeld ? undefined : context.server.store;
-    pinned?.pin();
-    const close = (): void => {
-      pinned?.unpin();
-      pinned = undefined;
-    };
-    replyLarge(context, call, { ...outcome, close });
+    replyFromHistory(context, call, outcome);
   };
+
+/** Completes and sends the answer of a large change. The store keeps its history until that is read. */
+function replyFromHistory(context: RpcContext, call: ServerCall, response: PiecedResponse): void {
+  const { revision, body, rest } = response;
+  const { store } = context.server;
+  let isPinned = true;
+  store.pin();
+  const close = (): void => {
+    if (isPinned) store.unpin();
+    isPinned = false;
+  };
+  const goOn = (): void => {
+    try {
+      if (call.ended) return close();
+      if (rest?.next().done === false) return context.pace.later(goOn);
+      if (body.isHeld) close();
+      replyLarge(context, call, { revision, body, close });
+    } catch (error) {
+      close();
+      fail(context, call, error);
+    }
+  };
+  goOn();
+}

@@ -64,8 +64,11 @@ class Turns {
     const writeRecords = ranges.writeRecords.bind(ranges);
     ranges.write = (request, writer, ...rest) =>
       this.#reading(writer, () => write(request, writer, ...rest));
-    ranges.writeRecords = (range, tag, writer, ...rest) =>
-      this.#reading(writer, () => writeRecords(range, tag, writer, ...rest));
+    ranges.writeRecords = (range, tag, writer) =>
+      this.#reading(writer, () => writeRecords(range, tag, writer));
+    const writeRecordsAt = ranges.writeRecordsAt.bind(ranges);
+    ranges.writeRecordsAt = (range, tag, writer, most) =>
+      this.#reading(writer, () => writeRecordsAt(range, tag, writer, most));
     const options = { maxTxnOps: 128, maxRequestBytes: 8 * MiB };
     this.all = services(server, { ...options, sha256: () => createHash("sha256") });
   }
@@ -279,6 +282,69 @@ test("a deletion of many keys, or of long values, answers with the previous ones
     // The acknowledgement goes first.
     assert.equal(decodeWatchResponse(concatBytes(history.slice(1))).events.length, keys);
     turns.check();
+  }
+});
+
+for (const leaves of [false, true]) {
+  test(`writes pass a deletion's previous values, whose client ${leaves ? "leaves" : "gets them"}`, () => {
+    const turns = new Turns();
+    const { clock, server } = turns.test;
+    turns.put(20, MiB);
+    const parts: Uint8Array[] = [];
+    const call = turns.call("/etcdserverpb.KV/DeleteRange", parts);
+    const handler = turns.all.methods.get(call.path)!;
+    assert.ok(handler.kind === "unary");
+    const request = encodeDeleteRangeRequest(makeDeleteRangeRequest({ ...span, prevKv: true }));
+    handler.handle(call, request);
+    const seen: unknown[] = [];
+    server.member.propose("deleteRange", request, () => {
+      turns.put(30, 10);
+      server.store.compact(server.store.currentRevision);
+      seen.push(parts.length, server.store.compactStep(Infinity));
+      Object.assign(call, { ended: leaves });
+    });
+    clock.settle();
+    assert.deepEqual(seen, [0, false], "nothing was sent or compacted yet");
+    assert.ok(server.store.compactStep(Infinity));
+    const { prevKvs } = decodeDeleteRangeResponse(concatBytes(parts));
+    assert.deepEqual(
+      prevKvs.map((kv) => decodeKeyValue(kv).value.length),
+      Array.from({ length: leaves ? 0 : 20 }, () => MiB),
+    );
+  });
+}
+
+test("ticks during a long change add no turns to a round of the event loop", (context) => {
+  const turns = new Turns();
+  const { clock, server } = turns.test;
+  turns.put(60_000, 1);
+  clock.settle();
+  const later = context.mock.method(clock, "later");
+  const request = encodeDeleteRangeRequest(makeDeleteRangeRequest(span));
+  server.member.propose("deleteRange", request, () => {});
+  for (let tick = 0; tick < 10; tick++) {
+    server.member.turn();
+    server.member.wake();
+  }
+  assert.equal(later.mock.callCount(), 1);
+  clock.settle();
+  assert.equal(server.store.keyCount, 0);
+});
+
+test("a lagging watcher gains on thousands of puts in every turn", () => {
+  const turns = new Turns();
+  const { clock, server } = turns.test;
+  const write = (): void => {
+    for (let at = 0; at < 200; at++) turns.put(10, 1);
+  };
+  write();
+  clock.settle = () => {};
+  turns.watch({ startRevision: 2 });
+  assert.ok(server.hub.hasWork);
+  for (let turn = 0; server.hub.hasWork; turn++) {
+    assert.ok(turn < 20, "it has not caught up");
+    write();
+    server.member.turn();
   }
 });
 

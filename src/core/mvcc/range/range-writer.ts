@@ -117,45 +117,49 @@ export class RangeWriter {
     return outcome;
   }
 
-  /**
-   * Writes a range's current records as fields of `tag`, up to the key and byte limits. Returns a copy
-   * of the next key, or `end`.
-   */
+  /** Writes a range's current records as fields of `tag`. */
   writeRecords(
     { key, end }: { readonly key: Uint8Array; readonly end: RangeEnd },
     tag: number,
     writer: ByteWriter,
-    most: { readonly keys: number; readonly bytes: number } = unlimited,
-  ): RangeEnd {
-    const { index, keyCursor, readRevision, recordCursor } = this.#store;
-    const state = this.#state;
+  ): void {
+    const { index, keyCursor, readRevision } = this.#store;
     if (end === "single") {
-      if (!index.get(key, readRevision, state)) return end;
-      this.#seek(state);
-      writer.bytesField(tag, recordCursor.buffer, recordCursor.start, recordCursor.end);
-      return end;
+      if (index.get(key, readRevision, this.#state)) this.#writeRecord(tag, writer);
+      return;
     }
-    const lengthMax = writer.length + most.bytes;
-    let left = most.keys;
     keyCursor.start(key, end);
     for (let entry = keyCursor.nextLive(); entry !== 0; entry = keyCursor.nextLive()) {
-      if (left-- === 0 || writer.length >= lengthMax) return ownBytes(index.keys.key(entry));
-      index.keys.get(entry, state);
-      this.#seek(state);
-      writer.bytesField(tag, recordCursor.buffer, recordCursor.start, recordCursor.end);
+      index.keys.get(entry, this.#state);
+      this.#writeRecord(tag, writer);
     }
-    return end;
   }
 
-  /** Writes the records that a range had at a revision which compaction has not touched yet. */
-  writeRecordsAt({ from, end, at }: ItemRange, tag: number, writer: ByteWriter): void {
-    const { index, keyCursor, recordCursor } = this.#store;
+  /**
+   * Writes the records that a range had at a revision which compaction has not touched yet. Returns a
+   * copy of the next key if it stopped at a limit.
+   */
+  writeRecordsAt(
+    { from, end, at }: ItemRange,
+    tag: number,
+    writer: ByteWriter,
+    most = unlimited,
+  ): Uint8Array | undefined {
+    const { index, keyCursor } = this.#store;
+    const lengthMax = writer.length + most.bytes;
+    let left = most.keys;
     keyCursor.start(from, end);
     for (let entry = keyCursor.next(); entry !== 0; entry = keyCursor.next()) {
-      if (!index.keys.getAt(entry, at, this.#state)) continue;
-      this.#seek(this.#state);
-      writer.bytesField(tag, recordCursor.buffer, recordCursor.start, recordCursor.end);
+      if (left-- === 0 || writer.length >= lengthMax) return ownBytes(index.keys.key(entry));
+      if (index.keys.getAt(entry, at, this.#state)) this.#writeRecord(tag, writer);
     }
+    return undefined;
+  }
+
+  #writeRecord(tag: number, writer: ByteWriter): void {
+    this.#seek(this.#state);
+    const { buffer, start, end } = this.#store.recordCursor;
+    writer.bytesField(tag, buffer, start, end);
   }
 
   /** How long the records of a range are, as it is now, or of its first keys: no further than asked. */
