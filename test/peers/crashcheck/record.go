@@ -247,6 +247,7 @@ func (r *record) plant(kind string) {
 	case "back":
 		r.greatest += 1000
 	default:
-		r.start++
+		// Hiding one revision would go unnoticed if its key was deleted later.
+		r.start = r.greatest
 	}
 }
