@@ -31,6 +31,7 @@ export { MemoryBackend } from "./memory/index.ts";
 export {
   hasRevisionFilters,
   isDefaultOrdering,
+  type ItemRange,
   type RangeChunk,
   type RangeOutcome,
   RangeStream,
@@ -55,4 +56,3 @@ export { imageBlockBytes, TreeIndex } from "./tree/index.ts";
 export { choosePath } from "./txn-compare.ts";
 export type { WriteTx } from "./write-tx.ts";
 export { type BucketName, bucketNames } from "./buckets.ts";
-export type { ItemRange } from "./range/index.ts";

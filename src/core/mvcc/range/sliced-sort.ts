@@ -9,9 +9,9 @@ import { compareItems, type RangeItem, sortItems } from "./sorted-range.ts";
 import { sortedItemsMax } from "./range-options.ts";
 
 /** Limits of one sorting or merging step of a few milliseconds. */
-const runItemsMax = 2048;
+const runItemsMax = 4096;
 const lookedAtMax = 32_768;
-const mergedItemsMax = 1024;
+const mergedItemsMax = 4096;
 const stepBytesMax = 1024 * 1024;
 /** Approximate size of one item. */
 const itemBytes = 1024;
