@@ -54,8 +54,6 @@ export const stepBytes = 1024 * 1024;
 const roomBytes = 64 * 1024;
 /** Relative cost of a key whose record is read, at worst from a page of its own. */
 const recordCost = 8;
-/** A step's limits are checked after so many keys. */
-const partKeysMax = 16;
 
 /**
  * Like `runDeleteRange` for a range, with a pause after every `stepKeys` keys, or sooner.
@@ -79,14 +77,10 @@ export function* deleteInSteps(
     yield* writePrevious(store, ownRange(request.key, end, tx.revision), body, stepKeys);
   }
   for (let from = request.key; ; yield) {
-    const changesEnd = tx.changes + stepKeys;
-    const bytesEnd = tx.bytesRead + stepBytes;
-    while (tx.changes < changesEnd && tx.bytesRead < bytesEnd) {
-      const to = ranges.partEnd(from, end, Math.min(partKeysMax, changesEnd - tx.changes));
-      tx.deletePart(from, to);
-      if (to === undefined || to === end) return;
-      from = to;
-    }
+    const to = ranges.partEnd(from, end, stepKeys);
+    tx.deletePart(from, to);
+    if (to === undefined || to === end) return;
+    from = to;
   }
 }
 

@@ -323,10 +323,9 @@ class History extends RandomRequests {
     assert.equal(this.store.keyCount, this.model.stateAt(this.model.revision).size);
     assert.equal(changes.events.length, records.length);
     for (const [at, event] of changes.events.entries()) checkEvent(event, records[at]!, -1);
-    for (const { key, attached, detached } of changes.leaseChanges) {
+    for (const { key, attached } of changes.leaseChanges) {
       const name = textOf(key);
-      assert.equal(detached, this.leaseOf.get(name) ?? 0n);
-      assert.notEqual(attached, detached);
+      assert.ok(attached !== 0n || this.leaseOf.get(name), "the key had or has a lease");
       if (attached === 0n) this.leaseOf.delete(name);
       else this.leaseOf.set(name, attached);
     }

@@ -240,3 +240,19 @@ test("keys of a lease are deleted in byte order, whatever steps sorted them", ()
   assert.equal(place.large, 1);
   assert.equal(place.lessor.has(lease), false);
 });
+
+test("leased keys are replaced, deleted and revoked without reading their values", (context) => {
+  const place = new Place(2);
+  grant(place);
+  const lease = leases[0]!;
+  const cursors = Object.getPrototypeOf(place.store.recordCursor) as Store["recordCursor"];
+  const seek = context.mock.method(cursors, "seek");
+  for (const key of ["a", "b", "c", "d", "a"]) {
+    place.apply("put", encodePutRequest(makePutRequest({ key: bytesFromLatin1(key), lease })));
+  }
+  const deletion = makeDeleteRangeRequest({ key: bytesFromLatin1("b") });
+  place.apply("deleteRange", encodeDeleteRangeRequest(deletion));
+  assert.deepEqual(place.lessor.keyTexts(lease), ["a", "c", "d"]);
+  place.apply("leaseRevoke", encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID: lease })));
+  assert.deepEqual([place.store.keyCount, seek.mock.callCount()], [0, 0]);
+});

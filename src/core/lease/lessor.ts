@@ -202,7 +202,9 @@ export class Lessor {
   /** A put moves the key to `id`, or away from any lease when it is 0. */
   setLease(key: Uint8Array, id: Id64): void {
     const text = latin1FromBytes(key);
-    this.#leaseOfKey.get(text)?.keys?.delete(text);
+    const before = this.#leaseOfKey.get(text);
+    if (before?.id === id) return;
+    before?.keys?.delete(text);
     const lease = id === 0n ? undefined : this.#leases.get(id);
     if (lease === undefined) {
       this.#leaseOfKey.delete(text);

@@ -16,11 +16,10 @@ export interface StoreEvent {
   readonly previousSub: number;
 }
 
-/** What one transaction did to one key's lease; zero stands for no lease. */
+/** A changed key that had or has a lease. Zero stands for none. The lessor knows the earlier one. */
 export interface LeaseChange {
   /** Not overwritten by anybody. */
   readonly key: Uint8Array;
-  readonly detached: Id64;
   readonly attached: Id64;
 }
 

@@ -22,7 +22,6 @@ export class Store {
   /** The rest is for this room: it reads index and records without a call between. */
   readonly index: TreeIndex;
   readonly recordCursor: RecordCursor;
-  readonly leaseCursor: RecordCursor;
   readonly keyCursor: TreeCursor;
   /** Operations since the start; what etcd_mvcc_*_total say. */
   readonly counts = { puts: 0, deletes: 0, ranges: 0, txns: 0, putBytes: 0 };
@@ -50,7 +49,6 @@ export class Store {
     this.backend = backend;
     this.index = known instanceof IndexRestore ? known.index : new TreeIndex();
     this.recordCursor = backend.records.cursor();
-    this.leaseCursor = backend.records.cursor();
     this.keyCursor = this.index.cursor();
     this.ranges = new RangeWriter(this);
     this.#compactor = new Compactor(backend, this.index, this.#hashes);
@@ -264,9 +262,9 @@ export class Store {
     for (let entry = cursor.nextLive(); entry !== 0; entry = cursor.nextLive()) {
       keys.get(entry, this.#state);
       if (!this.#state.leased) continue;
-      const found = this.leaseCursor.seek(this.#state.main, this.#state.sub);
-      assert(found, "an indexed record is in the backend");
-      this.#view.read(this.leaseCursor.buffer, this.leaseCursor.start, this.leaseCursor.end);
+      const record = this.readRecord(this.#state.main, this.#state.sub);
+      assert(record !== undefined, "an indexed record is in the backend");
+      this.#view.read(record, 0, record.length);
       visit(ownBytes(keys.key(entry)), this.#view.lease);
     }
   }

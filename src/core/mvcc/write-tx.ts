@@ -1,13 +1,6 @@
-import {
-  assert,
-  compareBytes,
-  type Id64,
-  sizeCount,
-  writeCount,
-  zeroId,
-} from "../../base/index.ts";
+import { compareBytes, type Id64, sizeCount, writeCount, zeroId } from "../../base/index.ts";
 import type { RangeEnd } from "./key.ts";
-import { KeyValueView, sizeKeyValue, writeKeyValue } from "./record/key-value.ts";
+import { sizeKeyValue, writeKeyValue } from "./record/key-value.ts";
 import type { Store } from "./store.ts";
 import {
   type Changes,
@@ -28,7 +21,6 @@ export class WriteScratch {
   readonly after = new KeyState();
   readonly event = new EventFields();
   readonly memory = new EventMemory();
-  readonly view = new KeyValueView();
   readonly fields = {
     key: new Uint8Array(0) as Uint8Array,
     createRevision: 0,
@@ -52,8 +44,6 @@ export class WriteTx {
   readonly #isLarge: boolean;
   /** Keys that existed when it began. */
   readonly keysBefore: number;
-  /** Size of the records that were read to learn their leases. */
-  bytesRead = 0;
   #changes = 0;
   /** Deleted range by range, one behind the other; good while nothing else was changed. */
   #swept: { readonly from: Uint8Array; to: Uint8Array | undefined; deleted: number } | undefined;
@@ -107,10 +97,9 @@ export class WriteTx {
     memory.allocate(size);
     const { buffer, start } = memory;
     writeKeyValue(fields, buffer, start);
-    const detached = before.live && before.leased ? this.#leaseOf(before) : zeroId;
     backend.records.append(this.#main, change.sub, false, buffer, start, start + size);
     this.#addEvent(key.length, buffer, start, start + size, false);
-    if (detached !== lease) this.#changeLease(detached, lease);
+    if (before.leased || change.leased) this.#changeLease(lease);
   }
 
   /** Deletes the live keys of a range, each with a sub revision of its own, in key order. */
@@ -166,7 +155,7 @@ export class WriteTx {
     return holdsAll ? deleted : undefined;
   }
 
-  /** Keys that changed their lease since this was last asked. */
+  /** Changes to leased keys since this was last asked. */
   takeLeaseChanges(): readonly LeaseChange[] {
     const changes = this.#leaseChanges ?? noLeaseChanges;
     this.#leaseChanges = undefined;
@@ -198,10 +187,9 @@ export class WriteTx {
     }
     buffer[start + stored] = modTag;
     writeCount(this.#main, buffer, start + stored + 1);
-    const detached = before.leased ? this.#leaseOf(before) : zeroId;
     backend.records.append(this.#main, sub, true, buffer, start, start + stored);
     this.#addEvent(key.length, buffer, start, start + size, true);
-    if (detached !== zeroId) this.#changeLease(detached, zeroId);
+    if (before.leased) this.#changeLease(zeroId);
   }
 
   /** Notes the change that `before` and the next sub revision describe. */
@@ -230,22 +218,11 @@ export class WriteTx {
   }
 
   /** Records a lease change for the key that was changed last. */
-  #changeLease(detached: Id64, attached: Id64): void {
+  #changeLease(attached: Id64): void {
     const { buffer, keyStart, keyEnd } = this.#scratch.event;
     const key = this.#events.at(-1)?.key ?? buffer.subarray(keyStart, keyEnd);
     this.#leaseChanges ??= [];
-    this.#leaseChanges.push({ key, detached, attached });
-  }
-
-  /** The lease the key's record named before this change. */
-  #leaseOf(before: KeyState): Id64 {
-    const { view } = this.#scratch;
-    const cursor = this.#store.leaseCursor;
-    const found = cursor.seek(before.main, before.sub);
-    assert(found, "an indexed record is in the backend");
-    view.read(cursor.buffer, cursor.start, cursor.end);
-    this.bytesRead += cursor.end - cursor.start;
-    return view.lease;
+    this.#leaseChanges.push({ key, attached });
   }
 }
 
