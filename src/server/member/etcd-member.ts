@@ -49,8 +49,6 @@ import { LeaseService } from "./leases/lease-service.ts";
 
 /** About microseconds of watch history read in one turn. */
 const catchUpBudget = 1000;
-/** Each put adds to that, so that a lagging watcher gains on busy writers. */
-const catchUpBudgetPerPut = 4;
 
 export class EtcdMember implements MemberState {
   readonly options: ServerOptions;
@@ -87,7 +85,6 @@ export class EtcdMember implements MemberState {
   #stopAutoCompaction: Cancel = () => {};
   #publishing: Publishing | undefined;
   #isRemoved = false;
-  #putsBefore = 0;
   #consistentIndex = 0;
   #consistentTerm = 0;
 
@@ -361,10 +358,7 @@ export class EtcdMember implements MemberState {
 
   #endTurn(): void {
     this.hub.flush();
-    const { puts } = this.store.counts;
-    const budget = catchUpBudget + catchUpBudgetPerPut * Math.max(0, puts - this.#putsBefore);
-    this.#putsBefore = puts;
-    if (this.hub.hasWork && this.hub.catchUp(budget)) this.member.wake();
+    if (this.hub.hasWork && this.hub.catchUp(catchUpBudget)) this.member.wake();
     // A re-elected leader causes no leader change, but its answers must carry the new term.
     this.header.setTerm(this.member.term);
     const nowMs = this.clock.nowMs();

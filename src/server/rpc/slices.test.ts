@@ -82,11 +82,12 @@ class Turns {
   }
 
   put(keys: number, valueBytes: number): void {
-    const { store } = this.test.server;
+    const { store, hub } = this.test.server;
     const value = new Uint8Array(valueBytes).fill(7);
     const tx = store.write();
     for (let at = 0; at < keys; at++) tx.put(encodeUtf8(`k${100_000 + at}`), value, 0n);
-    tx.end();
+    const { revision, events } = tx.end();
+    hub.publish(revision, events);
   }
 
   sent(bytes: number): void {

@@ -12,6 +12,9 @@ import { WatcherIndex } from "./watcher-index.ts";
 // A turn that publishes more than this is delivered in several parts.
 const pendingBytesMax = 4 * 1024 * 1024;
 const pendingCountMax = 20_000;
+// Each new event adds to the budget of `catchUp`, so that a lagging watcher gains on busy writers.
+const budgetPerEvent = 4;
+const extraBudgetMax = 20_000;
 const progressIntervalMinMs = 100;
 // Longer progress intervals can rely on the heartbeat's turns.
 const tickedIntervalMs = 1000;
@@ -40,6 +43,7 @@ export class WatchHub {
   readonly #progressStreams = new Set<WatchStream>();
   readonly #host: StreamHost;
   #revision: number;
+  #extraBudget = 0;
   #nowMs = 0;
   /** When the first of all streams is due. */
   #progressDueMs = Infinity;
@@ -79,6 +83,7 @@ export class WatchHub {
   publish(revision: number, events: readonly StoreEvent[]): void {
     assert(revision > this.#revision, "revisions are published once, in order");
     this.#revision = revision;
+    if (this.#catchUp.active) this.#extraBudget += budgetPerEvent * events.length;
     if (this.#synced.size === 0) return;
     for (const event of events) this.#live.gather(event, this.#synced);
     const { pendingBytes, pendingCount } = this.#live;
@@ -110,7 +115,9 @@ export class WatchHub {
    */
   catchUp(budget: number): boolean {
     this.flush();
-    if (this.#catchUp.active) this.#deliver(() => this.#catchUp.run(budget));
+    const extra = Math.min(this.#extraBudget, extraBudgetMax);
+    this.#extraBudget = 0;
+    if (this.#catchUp.active) this.#deliver(() => this.#catchUp.run(budget + extra));
     return this.#catchUp.active;
   }
 
