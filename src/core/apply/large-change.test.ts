@@ -24,8 +24,11 @@ import {
   makePutRequest,
   makeRangeRequest,
   makeRequestHeader,
+  makeRequestOp,
   makeResponseHeader,
   makeTxnRequest,
+  type RequestOp,
+  SortOrder,
 } from "../proto/index.ts";
 import {
   Alarms,
@@ -57,6 +60,8 @@ class Place {
   readonly applier: Applier;
   /** How many entries took more than one step. */
   large = 0;
+  /** Bytes of answers that were read after their entry. */
+  lateBytes = 0;
   #index = 0;
 
   constructor(stepKeys: number) {
@@ -66,6 +71,7 @@ class Place {
       store,
       lessor,
       stepKeys,
+      heldBytesMax: stepKeys === 1 ? 0 : undefined,
       cluster: new Cluster({ learnersMax: 1 }),
       alarms: new Alarms(),
       auth: new AuthStore({ backend, tokens, log }),
@@ -102,7 +108,14 @@ class Place {
     }
     assert.equal(this.backend.isHeld, false);
     assert.equal(this.applier.consistentIndex, this.#index);
-    return textOf(applied.outcome);
+    const { outcome } = applied;
+    if (outcome && "body" in outcome && isPieced(outcome)) {
+      this.lateBytes += outcome.body.length - outcome.body.heldBytes;
+    }
+    this.store.pin();
+    const text = textOf(outcome);
+    this.store.unpin();
+    return text;
   }
 
   hash(): number {
@@ -255,4 +268,50 @@ test("leased keys are replaced, deleted and revoked without reading their values
   assert.deepEqual(place.lessor.keyTexts(lease), ["a", "c", "d"]);
   place.apply("leaseRevoke", encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID: lease })));
   assert.deepEqual([place.store.keyCount, seek.mock.callCount()], [0, 0]);
+});
+
+test("a transaction holds none of the long values that it sees between its changes", () => {
+  const [whole, stepped] = [new Place(Infinity), new Place(1)];
+  const [a, b, c, d] = [Uint8Array.of(1), Uint8Array.of(2), Uint8Array.of(3), Uint8Array.of(4)];
+  const value = new Uint8Array(10_000);
+  const all = { key: a, rangeEnd: Uint8Array.of(0) };
+  const operations: RequestOp["request"][] = [
+    { case: "requestPut", value: makePutRequest({ key: a, value, prevKv: true }) },
+    { case: "requestRange", value: makeRangeRequest(all) },
+    { case: "requestRange", value: makeRangeRequest({ ...all, sortOrder: SortOrder.DESCEND }) },
+    { case: "requestRange", value: makeRangeRequest({ key: b }) },
+    { case: "requestDeleteRange", value: makeDeleteRangeRequest({ key: b, prevKv: true }) },
+    {
+      case: "requestDeleteRange",
+      value: makeDeleteRangeRequest({ key: b, rangeEnd: d, prevKv: true }),
+    },
+    { case: "requestPut", value: makePutRequest({ key: d }) },
+  ];
+  const txn = makeTxnRequest({ success: operations.map((request) => makeRequestOp({ request })) });
+  const [expected, answer] = [whole, stepped].map((place) => {
+    for (const key of [a, b, c])
+      place.apply("put", encodePutRequest(makePutRequest({ key, value })));
+    return place.apply("txn", encodeTxnRequest(txn));
+  });
+  assert.equal(answer, expected);
+  assert.equal(Math.floor(stepped.lateBytes / value.length), 1 + 3 + 3 + 1 + 1 + 1);
+  assert.equal(stepped.store.isPinned, false);
+});
+
+test("a transaction takes steps if it reads much of its own puts, or of the past", () => {
+  const place = new Place(2048);
+  const key = Uint8Array.of(1);
+  const run = (value: Uint8Array, revision: number): number => {
+    const put = makeRequestOp({
+      request: { case: "requestPut", value: makePutRequest({ key, value }) },
+    });
+    const get = makeRequestOp({
+      request: { case: "requestRange", value: makeRangeRequest({ key, revision }) },
+    });
+    const success = [put, ...Array.from({ length: 20 }, () => get)];
+    place.apply("txn", encodeTxnRequest(makeTxnRequest({ success })));
+    place.apply("deleteRange", encodeDeleteRangeRequest(makeDeleteRangeRequest({ key })));
+    return place.large;
+  };
+  assert.deepEqual([run(new Uint8Array(60_000), 0), run(key, 0), run(key, 2)], [1, 1, 2]);
 });

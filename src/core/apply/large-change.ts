@@ -6,6 +6,8 @@ import type { Outcome } from "./answer.ts";
 
 /** Keys changed in one step: a few milliseconds. A request that changes no more is applied at once. */
 export const stepKeysDefault = 2048;
+/** Bytes of records answered in one step. */
+export const stepBytes = 1024 * 1024;
 
 export interface LargeWork {
   /** Holds all that changes. */

@@ -43,6 +43,8 @@ export interface Machine {
   readonly effects: Effects;
   /** Keys changed in one step of a large change. Default: `stepKeysDefault`. */
   readonly stepKeys?: number | undefined;
+  /** Bytes of a large transaction's answer that are held, if not the default. */
+  readonly heldBytesMax?: number | undefined;
   /** Whether this many more bytes would exceed the quota. */
   isOverQuota(bytes: number): boolean;
   /** Only the primary lessor lives by it; members may differ. */

@@ -4,7 +4,7 @@ import { ByteWriter, KeyValueView, type Store, type WriteTx } from "../mvcc/inde
 import type { PutRequest } from "../proto/index.ts";
 import type { KvOutcome, LeaseLookup } from "./kv-outcome.ts";
 
-const prevKvTag = 0x12;
+export const prevKvTag = 0x12;
 const view = new KeyValueView();
 
 /**

@@ -1,4 +1,4 @@
-import { ByteWriter, type Store } from "../mvcc/index.ts";
+import { ByteWriter, SlicedRange, type Store } from "../mvcc/index.ts";
 import type { RangeRequest } from "../proto/index.ts";
 import type { KvResponse } from "./response.ts";
 
@@ -26,6 +26,7 @@ export function readShortRange(
   request: RangeRequest,
   lengthMax: number,
 ): KvResponse | undefined {
+  if (SlicedRange.isNeeded(store, request)) return undefined;
   const body = new ByteWriter(request.countOnly ? 16 : bytesExpected);
   const { isCut } = store.ranges.write(request, body, false, undefined, lengthMax);
   if (!isCut) return { revision: store.readRevision, body };

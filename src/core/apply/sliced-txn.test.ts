@@ -6,7 +6,6 @@ import {
   CompareResult,
   CompareTarget,
   makeCompare,
-  makePutRequest,
   makeRangeRequest,
   makeRequestOp,
   makeTxnRequest,
@@ -17,7 +16,7 @@ import {
 } from "../proto/index.ts";
 import { errors } from "../errors/index.ts";
 import { SlicedTxn } from "./sliced-txn.ts";
-import { applyTxn } from "./txn.ts";
+import { applyTxn, readShortTxn } from "./txn.ts";
 
 const text = bytesFromLatin1;
 const keys = 9000;
@@ -61,8 +60,7 @@ test("a transaction of large ranges is answered in steps as it is at once, whate
     const store = filled();
     const expected = atOnce(store, success);
     const { readRevision } = store;
-    const sliced = SlicedTxn.of(store, makeTxnRequest({ success }));
-    assert.ok(sliced !== undefined);
+    const sliced = new SlicedTxn(store, makeTxnRequest({ success }));
     let steps = 1;
     for (; !sliced.step(); steps++) {
       put(store, "k/00007", `later ${steps}`);
@@ -90,21 +88,21 @@ test("the arm that the comparisons choose is read", () => {
   const request = makeTxnRequest({ compare, success: [single], failure: [range()] });
   const { body } = applyTxn(store, request, noLeases).response;
   const expected = ownBytes(body!.buffer.subarray(body!.start, body!.at));
-  const sliced = SlicedTxn.of(store, request)!;
+  const sliced = new SlicedTxn(store, request);
   while (!sliced.step()) continue;
   assert.ok(equalBytes(bytesOf(sliced.body), expected));
 });
 
-test("writes, small reads and refusals are not sliced; one given up holds nothing", () => {
+test("small reads and refusals are not sliced; one given up holds nothing", () => {
   const store = filled();
-  const value = makePutRequest({ key: text("a") });
-  const putting = makeRequestOp({ request: { case: "requestPut", value } });
-  const of = (...success: RequestOp[]): SlicedTxn | undefined =>
-    SlicedTxn.of(store, makeTxnRequest({ success }));
-  assert.equal(of(range(), putting), undefined);
-  assert.equal(of(single, range({ limit: 10 })), undefined);
+  const of = (...success: RequestOp[]): SlicedTxn =>
+    new SlicedTxn(store, makeTxnRequest({ success }));
+  const short = (...success: RequestOp[]): unknown =>
+    readShortTxn(store, makeTxnRequest({ success }), Infinity);
+  assert.equal(short(single, range()), undefined);
+  assert.ok(short(single, range({ limit: 10 })));
   assert.throws(() => of(range(), range({ revision: keys + 100 })), errors.futureRev());
-  const given = of(range(), range())!;
+  const given = of(range(), range());
   given.step();
   store.compact(100);
   given.close();

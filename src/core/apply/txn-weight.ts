@@ -1,7 +1,7 @@
 // How much a transaction changes and answers: what is too much for one go is applied in steps.
 import { rangeEndOf, type Store, visitedKeysMax } from "../mvcc/index.ts";
 import type { RequestOp, TxnRequest } from "../proto/index.ts";
-import { stepBytes } from "./delete-range.ts";
+import { stepBytes } from "./large-change.ts";
 import type { PathReader } from "./txn-path.ts";
 
 /** Up to this many single records are answered without checking their size. */
@@ -45,11 +45,13 @@ export interface TxnWeight {
   keys: number;
   /** Roughly the bytes of records in the answer. Counting stops above `stepBytes`. */
   bytes: number;
+  /** Bytes put so far. Each later range may see them. */
+  putBytes: number;
 }
 
 /** Estimates the work of the chosen branches from the current state. */
 export function weightOf(store: Store, request: TxnRequest, path: PathReader): TxnWeight {
-  const weight = { keys: 0, bytes: 0 };
+  const weight = { keys: 0, bytes: 0, putBytes: 0 };
   weigh(store, request, path, weight);
   return weight;
 }
@@ -63,13 +65,17 @@ function weigh(store: Store, request: TxnRequest, path: PathReader, weight: TxnW
     if (operation?.case === "requestTxn") weigh(store, operation.value, path, weight);
     else if (operation?.case === "requestPut") {
       weight.keys++;
+      weight.putBytes += operation.value.key.length + operation.value.value.length;
       if (operation.value.prevKv) answers(operation.value.key, noEnd);
     } else if (operation?.case === "requestDeleteRange") {
       const { key, rangeEnd, prevKv } = operation.value;
       weight.keys += store.ranges.count(key, rangeEndOf(rangeEnd), store.currentRevision);
       if (prevKv) answers(key, rangeEnd);
     } else if (operation?.case === "requestRange") {
-      const { key, rangeEnd, countOnly, keysOnly, limit } = operation.value;
+      const { key, rangeEnd, countOnly, keysOnly, limit, revision } = operation.value;
+      // The current state says nothing about the size of an earlier one.
+      if (revision > 0) weight.keys = Infinity;
+      weight.bytes += weight.putBytes;
       const count = store.ranges.count(key, rangeEndOf(rangeEnd), store.currentRevision);
       weight.keys += Math.min(count, visitedKeysMax(operation.value)) / readsPerChange;
       if (!countOnly && !keysOnly) answers(key, rangeEnd, limit || Infinity);

@@ -8,6 +8,7 @@ import {
   PiecedWriter,
   rangeEndOf,
   SlicedRange,
+  type SlicedSort,
   type Store,
   type WriteTx,
 } from "../mvcc/index.ts";
@@ -19,11 +20,12 @@ import type {
   TxnRequest,
 } from "../proto/index.ts";
 import { type KvOutcome, type LeaseLookup, noChanges } from "./kv-outcome.ts";
-import { deleteInSteps, runDeleteRange, stepBytes } from "./delete-range.ts";
+import { deleteInSteps, runDeleteRange } from "./delete-range.ts";
 import { putBytes } from "./gates.ts";
-import { type LargeWork, stepKeysDefault } from "./large-change.ts";
+import { type LargeWork, stepBytes, stepKeysDefault } from "./large-change.ts";
 import type { Machine } from "./machine.ts";
-import { runPut } from "./put.ts";
+import { prevKvTag, runPut } from "./put.ts";
+import { previousValues } from "./previous-values.ts";
 import { mayBeLarge, weightOf } from "./txn-weight.ts";
 import { PathReader } from "./txn-path.ts";
 import { type KvResponse, writeInnerHeader } from "./response.ts";
@@ -93,6 +95,7 @@ export function largeTxn(
   const bytes = putBytes(request);
   const isOver = bytes > 0 && machine.isOverQuota(bytes);
   const body = new PiecedWriter();
+  body.heldBytesMax = machine.heldBytesMax ?? body.heldBytesMax;
   const run = (tx: WriteTx): Generator<void, void> =>
     runInSteps({ store, tx, path, stepKeys, pauseAt: stepKeys, bytes: 0 }, request, body);
   return {
@@ -136,30 +139,50 @@ function* runOperationInSteps(
 ): Generator<void, void> {
   const { store, tx, path, stepKeys } = steps;
   const inner = operation.request;
-  const answer = new PiecedWriter();
-  if (inner?.case === "requestTxn") {
-    writeEmptyHeader(answer.room(rangeHeadBytes));
-    yield* runInSteps(steps, inner.value, answer);
-    return appendOperation(body, txnTag, answer);
+  if (inner?.case === "requestRange") {
+    const range = SlicedRange.of(store, inner.value);
+    body.limit(range.body);
+    while (!range.step()) yield;
+    // Whoever keeps the answer pins the store.
+    range.close();
+    return appendRange(body, range);
   }
-  if (inner?.case === "requestDeleteRange" && inner.value.rangeEnd.length > 0) {
-    writeDeletionHeader(store, tx, inner.value, answer.room(rangeHeadBytes));
-    yield* deleteInSteps(store, tx, inner.value, answer, stepKeys);
-    return appendOperation(body, deleteRangeTag, answer);
-  }
-  const range = inner?.case === "requestRange" ? inner.value : undefined;
-  const sliced = range === undefined ? undefined : SlicedRange.of(store, range, 0);
-  if (sliced === undefined) {
+  if (inner === undefined || (inner.case === "requestPut" && !inner.value.prevKv)) {
     const writer = body.room(rangeHeadBytes);
     const start = writer.beginMessage(responsesTag);
     runOperation(store, tx, operation, path, writer);
     return writer.endMessage(start);
   }
-  // What the transaction sees is gone when it ends: all of it is held.
-  sliced.body.heldBytesMax = Infinity;
-  while (!sliced.step()) yield;
-  writeRangeHead(body.room(rangeHeadBytes), sliced.headerRevision, sliced.body.length);
-  body.append(sliced.body);
+  const answer = body.limit(new PiecedWriter());
+  const head = answer.room(rangeHeadBytes);
+  switch (inner.case) {
+    case "requestTxn":
+      writeEmptyHeader(head);
+      yield* runInSteps(steps, inner.value, answer);
+      return appendOperation(body, txnTag, answer);
+    case "requestDeleteRange":
+      writeDeletionHeader(store, tx, inner.value, head);
+      yield* deleteInSteps(store, tx, inner.value, answer, stepKeys);
+      return appendOperation(body, deleteRangeTag, answer);
+    case "requestPut":
+      writeInnerHeader(head, tx.nextRevision);
+      yield* previousValues(
+        store,
+        { key: inner.value.key, end: "single", tag: prevKvTag },
+        answer,
+        stepKeys,
+      );
+      runPut(store, tx, inner.value, undefined);
+      return appendOperation(body, putTag, answer);
+  }
+}
+
+/** Appends a range that has been read, as the response of one operation. */
+export function appendRange(body: PiecedWriter, range: SlicedRange | SlicedSort): void {
+  const answer = new PiecedWriter();
+  writeInnerHeader(answer.room(rangeHeadBytes), range.headerRevision);
+  answer.append(range.body);
+  appendOperation(body, rangeTag, answer);
 }
 
 /** Puts the response of one operation, which is whole, behind the others. */
@@ -200,6 +223,7 @@ export function readShortTxn(
   lengthMax: number,
 ): KvResponse | undefined {
   const { succeeded, ranges } = chosenRanges(store, request);
+  if (ranges.some((range) => SlicedRange.isNeeded(store, range))) return undefined;
   const body = new ByteWriter(256);
   writeSucceeded(body, succeeded);
   for (const range of ranges) {
@@ -219,16 +243,6 @@ export const writeSucceeded = (body: ByteWriter, succeeded: boolean): void =>
 
 /** Bytes of one operation's response before its range, at most. */
 export const rangeHeadBytes = 64;
-
-/** One operation's response that is a range of `revision`, up to the `length` bytes of that range. */
-export function writeRangeHead(body: ByteWriter, revision: number, length: number): void {
-  const header = new ByteWriter(rangeHeadBytes);
-  writeInnerHeader(header, revision);
-  const rangeLength = header.length + length;
-  body.countField(responsesTag, 1 + sizeCount(rangeLength) + rangeLength);
-  body.countField(rangeTag, rangeLength);
-  body.bytes(header.buffer, header.start, header.at);
-}
 
 /** Runs the arm and writes every field of the response behind its header. */
 function runTxn(

@@ -31,7 +31,6 @@ export { MemoryBackend } from "./memory/index.ts";
 export {
   hasRevisionFilters,
   isDefaultOrdering,
-  type ItemRange,
   type RangeChunk,
   type RangeOutcome,
   RangeStream,

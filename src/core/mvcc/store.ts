@@ -11,7 +11,7 @@ import { KeyValueView } from "./record/key-value.ts";
 import { RangeWriter } from "./range/index.ts";
 import { type IndexCheckpoint, isOfBackend } from "./index-checkpoint.ts";
 import { IndexRestore } from "./restore.ts";
-import { firstRevision, neverCompacted } from "./revision.ts";
+import { firstRevision, type Moment, neverCompacted } from "./revision.ts";
 import { HashStorage, type KeyValueHash, RevisionHash } from "./hash/revision-hash.ts";
 import type { StoreEvent } from "./store-event.ts";
 import { KeyState, type TreeCursor, TreeIndex } from "./tree/index.ts";
@@ -132,6 +132,12 @@ export class Store {
     return revision;
   }
 
+  /** Like `revisionToRead`, for a read that must give the same result after further changes. */
+  momentToRead(asked = 0): Moment {
+    const at = this.revisionToRead(asked);
+    return { at, subEnd: at > this.#current ? this.#writing?.changes : undefined };
+  }
+
   /** The stored KeyValue of one record, borrowed until the store is next used. */
   readRecord(main: number, sub: number): Uint8Array | undefined {
     const cursor = this.recordCursor;
@@ -226,6 +232,10 @@ export class Store {
 
   unpin(): void {
     this.#compactor.unpin();
+  }
+
+  get isPinned(): boolean {
+    return this.#compactor.isPinned;
   }
 
   /** What compactions hashed, oldest first; at most ten. */

@@ -26,6 +26,7 @@ import { peerUrls } from "../../base/index.ts";
 import { fail, headerOf, type RpcContext, unary } from "./context.ts";
 import { requireAdmin, requireUser, tokenOf } from "./identity.ts";
 import { replyBytes } from "./large-answer.ts";
+import { replyInSteps } from "./list-answer.ts";
 
 const messageOf = (member: Member): MemberMessage =>
   makeMember({
@@ -53,7 +54,7 @@ const changing =
   (outcome: readonly Member[] | EtcdError): void => {
     if (call.ended) return;
     if (outcome instanceof EtcdError) return call.end(outcome);
-    call.reply(encode(told(context, outcome)));
+    replyBytes(context, call, encode(told(context, outcome)));
   };
 
 export const clusterMethods = (context: RpcContext): [string, MethodHandler][] => [
@@ -64,13 +65,18 @@ export const clusterMethods = (context: RpcContext): [string, MethodHandler][] =
   ["/etcdserverpb.Cluster/MemberPromote", promote(context)],
 ];
 
+/** The fields of a MemberListResponse after its header. */
+function* memberFields(members: readonly MemberMessage[]): Generator<Uint8Array, void> {
+  for (const one of members)
+    yield encodeMemberListResponse(makeMemberListResponse({ members: [one] }));
+}
+
 const list = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberListRequest, (call, { linearizable }) => {
     const { server } = context;
     const answer = (): void => {
       requireUser(context, call);
-      const response = makeMemberListResponse(told(context, server.cluster.members()));
-      replyBytes(context, call, encodeMemberListResponse(response));
+      replyInSteps(context, call, memberFields(server.cluster.members().map(messageOf)), 0);
     };
     if (!linearizable) return answer();
     server.member.readIndex((error) => {

@@ -34,7 +34,7 @@ import { isDecodedByGo } from "./deep-txn.ts";
 import type { LargeAnswer as AnswerSize, Settled } from "../member/index.ts";
 import { fail, type RpcContext, serverStream, unary } from "./context.ts";
 import { identify, requireAdmin, requireRange, requireReadTxn } from "./identity.ts";
-import { replying, replyLarge, wholeBytesMax } from "./large-answer.ts";
+import { replying, replyLarge, replyWhenMade, wholeBytesMax } from "./large-answer.ts";
 import { roundMs } from "./read-pace.ts";
 
 export interface KvOptions {
@@ -102,9 +102,7 @@ const range =
       const times = { startedMs, readFromMs };
       try {
         const { store } = server;
-        let sliced = SlicedRange.of(store, request);
-        const short =
-          sliced === undefined ? readShortRange(store, request, wholeBytesMax) : undefined;
+        const short = readShortRange(store, request, wholeBytesMax);
         if (short !== undefined) {
           tellRange(server, request, short, times);
           const isLongValue = isOne && (short.body?.length ?? 0) > shortValueBytesMax;
@@ -112,10 +110,8 @@ const range =
           if (isLongValue) keyPace.spend(server.clock.nowMs() - readFromMs);
           return;
         }
-        // A few keys may have long values.
-        sliced ??= SlicedRange.of(store, request, 0)!;
         const told = (outcome: ReadOutcome): void => tellRange(server, request, outcome, times);
-        replySliced(context, call, sliced, told);
+        replySliced(context, call, SlicedRange.of(store, request), told);
       } catch (error) {
         if (error instanceof EtcdError) tellRange(server, request, error, times);
         throw error;
@@ -162,24 +158,22 @@ function replySliced(
   call: ServerCall,
   sliced: SlicedRange | SlicedSort | SlicedTxn,
   told: (outcome: ReadOutcome) => void,
-  authRevision = context.server.auth.revision,
 ): void {
-  const { server } = context;
-  try {
-    if (call.ended) return sliced.close();
-    const endMs = server.clock.nowMs() + roundMs;
-    if (!sliced.step(() => server.clock.nowMs() > endMs)) {
-      return context.pace.later(() => replySliced(context, call, sliced, told, authRevision));
+  const { auth, clock } = context.server;
+  const authRevision = auth.revision;
+  const { headerRevision: revision, body } = sliced;
+  replyWhenMade(context, call, { revision, body, close: () => sliced.close() }, () => {
+    const endMs = clock.nowMs() + roundMs;
+    if (!sliced.step(() => clock.nowMs() > endMs)) return false;
+    try {
+      checkUnchanged(auth, authRevision);
+    } catch (error) {
+      told(error as EtcdError);
+      throw error;
     }
-    checkUnchanged(server.auth, authRevision);
-    const { headerRevision: revision, body, counts } = sliced;
-    told({ revision, bytes: body.length, counts });
-    replyLarge(context, call, { revision, body, close: () => sliced.close() });
-  } catch (error) {
-    sliced.close();
-    if (error instanceof EtcdError) told(error);
-    fail(context, call, error);
-  }
+    told({ revision, bytes: body.length, counts: sliced.counts });
+    return true;
+  });
 }
 
 /** The request outlives the frame it came in. */
@@ -264,14 +258,12 @@ function txn(context: RpcContext, options: KvOptions): MethodHandler {
       requireReadTxn(context, call, own);
       try {
         const { store } = server;
-        let sliced = SlicedTxn.of(store, own);
-        const short = sliced === undefined ? readShortTxn(store, own, wholeBytesMax) : undefined;
+        const short = readShortTxn(store, own, wholeBytesMax);
         if (short !== undefined) {
           told(short);
           return call.reply(encodeResponse(short, server.header));
         }
-        sliced ??= SlicedTxn.of(store, own, 0)!;
-        replySliced(context, call, sliced, told);
+        replySliced(context, call, new SlicedTxn(store, own), told);
       } catch (error) {
         if (error instanceof EtcdError) told(error);
         throw error;

@@ -46,6 +46,23 @@ export function replyLarge(context: RpcContext, call: ServerCall, answer: LargeA
   new AnswerInParts(context, call, { answer, total, pieceAt }).goOn();
 }
 
+/** Calls `step` once a round until it returns true, then sends the answer. Stops if the client leaves. */
+export function replyWhenMade(
+  context: RpcContext,
+  call: ServerCall,
+  answer: LargeAnswer,
+  step: () => boolean,
+): void {
+  try {
+    if (call.ended) answer.close();
+    else if (step()) replyLarge(context, call, answer);
+    else context.pace.later(() => replyWhenMade(context, call, answer, step));
+  } catch (error) {
+    answer.close();
+    fail(context, call, error);
+  }
+}
+
 /** Sends an encoded message, in slices if it is long. */
 export function replyBytes(context: RpcContext, call: ServerCall, message: Uint8Array): void {
   const { length: total } = message;
@@ -173,16 +190,9 @@ function replyFromHistory(context: RpcContext, call: ServerCall, response: Piece
     if (isPinned) store.unpin();
     isPinned = false;
   };
-  const goOn = (): void => {
-    try {
-      if (call.ended) return close();
-      if (rest?.next().done === false) return context.pace.later(goOn);
-      if (body.isHeld) close();
-      replyLarge(context, call, { revision, body, close });
-    } catch (error) {
-      close();
-      fail(context, call, error);
-    }
-  };
-  goOn();
+  replyWhenMade(context, call, { revision, body, close }, () => {
+    if (rest?.next().done === false) return false;
+    if (body.isHeld) close();
+    return true;
+  });
 }

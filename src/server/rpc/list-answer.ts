@@ -1,7 +1,7 @@
 import { PiecedWriter } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import { fail, type RpcContext } from "./context.ts";
-import { replyLarge } from "./large-answer.ts";
+import type { RpcContext } from "./context.ts";
+import { replyWhenMade } from "./large-answer.ts";
 
 /** Bytes of a list encoded in one turn. */
 const turnBytes = 256 * 1024;
@@ -15,25 +15,16 @@ export function replyInSteps(
   context: RpcContext,
   call: ServerCall,
   steps: Iterator<Uint8Array, void>,
+  revision = context.server.store.currentRevision,
 ): void {
   const body = new PiecedWriter();
-  const revision = context.server.store.currentRevision;
-  const goOn = (): void => {
-    try {
-      const end = body.length + turnBytes;
-      for (let left = turnSteps; left > 0 && body.length < end; left--) {
-        if (call.ended) return body.release();
-        const { value } = steps.next();
-        if (value === undefined) {
-          return replyLarge(context, call, { revision, body, close: () => {} });
-        }
-        body.room(value.length).bytes(value, 0, value.length);
-      }
-      context.pace.later(goOn);
-    } catch (error) {
-      body.release();
-      fail(context, call, error);
+  replyWhenMade(context, call, { revision, body, close: () => {} }, () => {
+    const end = body.length + turnBytes;
+    for (let left = turnSteps; left > 0 && body.length < end; left--) {
+      const { value } = steps.next();
+      if (value === undefined) return true;
+      body.room(value.length).bytes(value, 0, value.length);
     }
-  };
-  goOn();
+    return false;
+  });
 }

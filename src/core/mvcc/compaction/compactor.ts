@@ -69,6 +69,10 @@ export class Compactor {
     this.#pins++;
   }
 
+  get isPinned(): boolean {
+    return this.#pins > 0;
+  }
+
   unpin(): void {
     assert(this.#pins > 0, "what is unpinned was pinned");
     this.#pins--;

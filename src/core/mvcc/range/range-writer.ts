@@ -5,6 +5,7 @@ import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import type { ByteWriter } from "../record/byte-writer.ts";
 import { type RangeEnd, rangeEndOf } from "../key.ts";
 import { KeyValueView } from "../record/key-value.ts";
+import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
 import { KeyState, type Ref } from "../tree/index.ts";
 import { gatherKeysMax, gatherKeysMin, RecordGather } from "./record-gather.ts";
@@ -15,11 +16,10 @@ const kvsTag = 0x12;
 const moreTag = 0x18;
 const countTag = 0x20;
 
-/** Keys from `from` to `end`, undefined being the end of all, as they were at revision `at`. */
-export interface ItemRange {
+/** Keys from `from` to `end`, undefined being the end of all, as they were at a moment. */
+interface ItemRange extends Moment {
   readonly from: Uint8Array;
   readonly end: Uint8Array | undefined;
-  readonly at: number;
 }
 
 export interface ItemLimits {
@@ -43,9 +43,8 @@ export interface GatheredItems {
 
 const unlimited = { keys: Infinity, bytes: Infinity };
 
-interface RangeBounds {
+interface RangeBounds extends Moment {
   readonly end: Uint8Array | undefined;
-  readonly at: number;
   readonly lengthMax: number;
 }
 
@@ -77,21 +76,23 @@ export class RangeWriter {
   /**
    * Writes the fields `kvs`, `more` and `count` of the response. A chunk of a stream is only `kvs`, and
    * is sorted within itself: its limit cuts in key order, so that the next chunk can continue. The
-   * revision read is the request's, or what the store shows at this moment; `pinnedAt` is one that was
-   * readable when the store was pinned. The range ends early where the writer is `lengthMax` long; only
-   * one in key order can be resumed.
+   * revision read is the request's, or what the store shows at this moment; a chunk may be of a moment
+   * that was readable when the store was `pinned`. The range ends early where the writer is `lengthMax`
+   * long; only one in key order can be resumed.
    * @throws futureRev, compacted; then nothing is written
    */
   write(
     request: RangeRequest,
     writer: ByteWriter,
     isChunk = false,
-    pinnedAt?: number,
+    pinned?: Moment,
     lengthMax = Infinity,
   ): RangeOutcome {
     // A sliced range was counted at its first step.
-    if (pinnedAt === undefined) this.#store.counts.ranges++;
-    const at = pinnedAt ?? this.#store.revisionToRead(request.revision);
+    if (pinned === undefined) this.#store.counts.ranges++;
+    else assert(isChunk && this.#store.isPinned, "history is kept until it has been sent");
+    const at = pinned?.at ?? this.#store.revisionToRead(request.revision);
+    const subEnd = pinned?.subEnd;
     const end = rangeEndOf(request.rangeEnd);
     const outcome: RangeOutcome = {
       written: 0,
@@ -102,16 +103,20 @@ export class RangeWriter {
     };
     if (!isChunk) outcome.count = this.count(request.key, end, at);
     if (!request.countOnly) {
-      if (end === "single") this.#writeOne(request, at, writer, outcome);
+      if (end === "single") this.#writeOne(request, { at, subEnd }, writer, outcome);
       else if (isSorted(request)) {
         const most = { keys: Infinity, items: sortedItemsMax(request), bytes: lengthMax };
         const limits = { ...most, isCutSorted: !isChunk };
-        const { items, found, next } = this.gather(request, { from: request.key, end, at }, limits);
+        const { items, found, next } = this.gather(
+          request,
+          { from: request.key, end, at, subEnd },
+          limits,
+        );
         outcome.isCut = next !== undefined && found < most.items;
         if (isChunk) this.#cut(items, request.limit, outcome);
         else outcome.more = request.limit > 0 && found > request.limit;
         this.#writeSorted(request, items, writer, outcome, lengthMax);
-      } else this.#writeInOrder(request, { end, at, lengthMax }, writer, outcome);
+      } else this.#writeInOrder(request, { end, at, subEnd, lengthMax }, writer, outcome);
     }
     if (!isChunk) writeRangeEnd(writer, outcome.more, outcome.count);
     return outcome;
@@ -140,7 +145,7 @@ export class RangeWriter {
    * copy of the next key if it stopped at a limit.
    */
   writeRecordsAt(
-    { from, end, at }: ItemRange,
+    { from, end, at, subEnd }: ItemRange,
     tag: number,
     writer: ByteWriter,
     most = unlimited,
@@ -151,7 +156,7 @@ export class RangeWriter {
     keyCursor.start(from, end);
     for (let entry = keyCursor.next(); entry !== 0; entry = keyCursor.next()) {
       if (left-- === 0 || writer.length >= lengthMax) return ownBytes(index.keys.key(entry));
-      if (index.keys.getAt(entry, at, this.#state)) this.#writeRecord(tag, writer);
+      if (index.keys.getAt(entry, at, this.#state, subEnd)) this.#writeRecord(tag, writer);
     }
     return undefined;
   }
@@ -207,9 +212,15 @@ export class RangeWriter {
     return index.count(key, end, at, liveRevision);
   }
 
-  #writeOne(request: RangeRequest, at: number, writer: ByteWriter, outcome: RangeOutcome): void {
+  #writeOne(
+    request: RangeRequest,
+    { at, subEnd }: Moment,
+    writer: ByteWriter,
+    outcome: RangeOutcome,
+  ): void {
     const state = this.#state;
-    if (!this.#store.index.get(request.key, at, state) || isFiltered(request, state)) return;
+    if (!this.#store.index.get(request.key, at, state, subEnd) || isFiltered(request, state))
+      return;
     this.#writeKeyValue(request, state, writer);
     outcome.written = 1;
     outcome.lastKey = request.key;
@@ -217,14 +228,14 @@ export class RangeWriter {
 
   #writeInOrder(
     request: RangeRequest,
-    { end, at, lengthMax }: RangeBounds,
+    { end, at, subEnd, lengthMax }: RangeBounds,
     writer: ByteWriter,
     outcome: RangeOutcome,
   ): void {
     const { index, keyCursor, liveRevision } = this.#store;
     const { keys } = index;
     const state = this.#state;
-    const current = at >= liveRevision;
+    const current = at >= liveRevision && subEnd === undefined;
     const limit = request.limit > 0 ? request.limit : Infinity;
     const filtered = hasRevisionFilters(request);
     // The count is not known to a stream, which always has a limit.
@@ -236,7 +247,8 @@ export class RangeWriter {
     for (;;) {
       const entry = current ? keyCursor.nextLive() : keyCursor.next();
       if (entry === 0) break;
-      if (!keys.getAt(entry, at, state) || (filtered && isFiltered(request, state))) continue;
+      if (!keys.getAt(entry, at, state, subEnd) || (filtered && isFiltered(request, state)))
+        continue;
       if (outcome.written === limit || writer.length >= lengthMax) {
         outcome.more = true;
         outcome.isCut = outcome.written < limit;
@@ -318,7 +330,7 @@ export class RangeWriter {
    */
   gather(request: RangeRequest, range: ItemRange, limits: ItemLimits): GatheredItems {
     const { index, keyCursor } = this.#store;
-    const { end, at } = range;
+    const { end, at, subEnd } = range;
     const state = this.#state;
     const items: RangeItem[] = [];
     const byValue = request.sortTarget === SortTarget.VALUE;
@@ -335,7 +347,7 @@ export class RangeWriter {
         return { items, found, next: ownBytes(index.keys.key(entry)) };
       }
       keysLeft--;
-      if (!index.keys.getAt(entry, at, state) || isFiltered(request, state)) continue;
+      if (!index.keys.getAt(entry, at, state, subEnd) || isFiltered(request, state)) continue;
       found++;
       if (number !== undefined) {
         const rank = sign * number(state);

@@ -100,7 +100,7 @@ test("a range read in steps is answered as one read at once, whatever is asked o
   ]) {
     const expected = atOnce(store, request);
     const sliced = SlicedRange.of(store, request);
-    assert.ok(sliced !== undefined);
+    assert.ok(SlicedRange.isNeeded(store, request));
     assert.ok(equalBytes(inSteps(sliced, () => {}).answer, expected));
   }
 });
@@ -125,7 +125,7 @@ test("writes and a compaction between the steps change nothing in the answer", (
   const store = filled(21_000);
   const revision = store.currentRevision;
   const expected = atOnce(store, all());
-  const sliced = SlicedRange.of(store, all())!;
+  const sliced = SlicedRange.of(store, all());
   let next = 21_000;
   const { answer, steps } = inSteps(sliced, () => {
     for (const at of [1, 15_000, 20_999, next++]) put(store, at, "late");
@@ -141,7 +141,7 @@ test("writes and a compaction between the steps change nothing in the answer", (
 test("an answer is held in pieces of about a megabyte: no memory of it grows or is copied as one", () => {
   const store = filled(9000, "x".repeat(2000));
   for (const request of [all(), all({ sortTarget: SortTarget.VERSION })]) {
-    const sliced = SlicedRange.of(store, request)!;
+    const sliced = SlicedRange.of(store, request);
     while (!sliced.step()) continue;
     const { length } = sliced.body;
     const pieces = piecesOf(sliced.body);
@@ -160,7 +160,7 @@ test("what is not held is read once more, as it was, and until then nothing of i
   for (const request of [all(), all({ sortTarget: SortTarget.VALUE }), all({ limit: 8999 })]) {
     const store = filled(21_000, "x".repeat(100));
     const expected = atOnce(store, request);
-    const sliced = SlicedRange.of(store, request)!;
+    const sliced = SlicedRange.of(store, request);
     sliced.body.heldBytesMax = 500_000;
     while (!sliced.step()) put(store, 1, "late");
     const { heldBytes, length } = sliced.body;
@@ -177,7 +177,7 @@ test("what is not held is read once more, as it was, and until then nothing of i
 
 test("a step reads about two megabytes, however large the values are", () => {
   const store = filled(1500, "x".repeat(20_000));
-  const sliced = SlicedRange.of(store, all())!;
+  const sliced = SlicedRange.of(store, all());
   let before = 0;
   while (!sliced.step()) {
     const bytes = sliced.body.length - before;
@@ -191,7 +191,7 @@ test("a sorted range read in steps sees no write and no compaction that comes be
   for (const sortTarget of [SortTarget.VALUE, SortTarget.MOD]) {
     const request = all({ sortTarget, sortOrder: SortOrder.DESCEND });
     const expected = atOnce(store, request);
-    const sliced = SlicedRange.of(store, request)!;
+    const sliced = SlicedRange.of(store, request);
     let next = 30_000;
     const { answer, steps } = inSteps(sliced, () => {
       for (const at of [1, 7, 15_000, 20_999, next++]) put(store, at, "late");
@@ -212,13 +212,15 @@ test("small ranges, single keys and counts are not sliced", () => {
     makeRangeRequest({ key: keyOf(1) }),
     makeRangeRequest({ key: keyOf(0), rangeEnd: keyOf(400) }),
   ]) {
-    assert.equal(SlicedRange.of(store, request), undefined);
+    assert.equal(SlicedRange.isNeeded(store, request), false);
+    const { answer } = inSteps(SlicedRange.of(store, request), () => {});
+    assert.ok(equalBytes(answer, atOnce(store, request)));
   }
 });
 
 test("a range given up lets compaction go on", () => {
   const store = filled(2000);
-  const sliced = SlicedRange.of(store, all())!;
+  const sliced = SlicedRange.of(store, all());
   store.compact(store.currentRevision);
   assert.equal(store.compactStep(1_000_000), false);
   sliced.close();

@@ -1,8 +1,9 @@
-import { assert, ownBytes } from "../../../base/index.ts";
+import { ownBytes } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter, pieceBytes } from "../record/pieced-writer.ts";
 import { keyAfter, rangeEndOf } from "../key.ts";
+import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
 import { rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
 import { SlicedSort } from "./sliced-sort.ts";
@@ -29,7 +30,7 @@ export class SlicedRange {
   readonly headerRevision: number;
   readonly #store: Store;
   readonly #request: RangeRequest;
-  readonly #at: number;
+  readonly #moment: Moment;
   readonly #count: number;
   #left: number;
   #written = 0;
@@ -37,34 +38,36 @@ export class SlicedRange {
   #isClosed = false;
 
   /**
-   * Undefined when the range is small or cannot be sliced. `keysMax`: one of no more keys is small.
+   * Whether a range has too many keys to be read at once.
    * @throws futureRev, compacted
    */
-  static of(
-    store: Store,
-    request: RangeRequest,
-    keysMax = slicedFromKeys,
-  ): SlicedRange | SlicedSort | undefined {
+  static isNeeded(store: Store, request: RangeRequest): boolean {
     const end = rangeEndOf(request.rangeEnd);
-    if (end === "single" || visitedKeysMax(request) <= keysMax) return undefined;
+    if (end === "single" || visitedKeysMax(request) <= slicedFromKeys) return false;
     const at = store.revisionToRead(request.revision);
-    const count = store.ranges.count(request.key, end, at);
-    if (count <= keysMax) return undefined;
+    return store.ranges.count(request.key, end, at) > slicedFromKeys;
+  }
+
+  /** @throws futureRev, compacted */
+  static of(store: Store, request: RangeRequest): SlicedRange | SlicedSort {
+    const moment = store.momentToRead(request.revision);
+    const count = store.ranges.count(request.key, rangeEndOf(request.rangeEnd), moment.at);
     const own = makeRangeRequest({
       ...request,
       key: ownBytes(request.key),
       rangeEnd: ownBytes(request.rangeEnd),
     });
     store.counts.ranges++;
-    return new (isSorted(request) ? SlicedSort : SlicedRange)(store, own, { at, count });
+    const needsSort = isSorted(request) && request.rangeEnd.length > 0 && !request.countOnly;
+    return new (needsSort ? SlicedSort : SlicedRange)(store, own, { moment, count });
   }
 
   /** Made by `of`; `request` is its own. */
-  constructor(store: Store, request: RangeRequest, found: { at: number; count: number }) {
+  constructor(store: Store, request: RangeRequest, found: { moment: Moment; count: number }) {
     this.#store = store;
     this.headerRevision = store.readRevision;
     this.#request = request;
-    this.#at = found.at;
+    this.#moment = found.moment;
     this.#count = found.count;
     this.#left = request.limit > 0 ? request.limit : Infinity;
     store.pin();
@@ -109,7 +112,7 @@ export class SlicedRange {
       request,
       writer,
       true,
-      this.#at,
+      this.#moment,
       writer.length + bytesMax,
     );
     const nextKey = more ? keyAfter(lastKey) : lastKey;
@@ -131,10 +134,8 @@ export class SlicedRange {
   /** Only its length is needed until it is sent. */
   #addLate(request: RangeRequest, first: ByteWriter): void {
     const { ranges } = this.#store;
-    const write = (writer: ByteWriter): void => {
-      assert(!this.#isClosed, "an answer is closed when all of it was sent");
-      ranges.write(request, writer, true, this.#at);
-    };
+    const write = (writer: ByteWriter): unknown =>
+      ranges.write(request, writer, true, this.#moment);
     this.body.addLate({ length: first.length, write });
     first.release();
   }

@@ -3,6 +3,7 @@ import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter } from "../record/pieced-writer.ts";
 import { rangeEndOf } from "../key.ts";
+import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
 import { rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
 import { compareItems, type RangeItem, sortItems } from "./sorted-range.ts";
@@ -35,7 +36,7 @@ export class SlicedSort {
   readonly #store: Store;
   readonly #request: RangeRequest;
   readonly #end: Uint8Array | undefined;
-  readonly #at: number;
+  readonly #moment: Moment;
   readonly #count: number;
   readonly #merging: MinHeap<Run>;
   #next: Uint8Array | undefined;
@@ -46,14 +47,14 @@ export class SlicedSort {
   #isClosed = false;
 
   /** Made by `SlicedRange.of`, which has counted the keys; `request` is its own. */
-  constructor(store: Store, request: RangeRequest, found: { at: number; count: number }) {
+  constructor(store: Store, request: RangeRequest, found: { moment: Moment; count: number }) {
     this.#store = store;
     this.headerRevision = store.readRevision;
     this.#request = request;
     const end = rangeEndOf(request.rangeEnd);
     assert(end !== "single", "one key needs no order");
     this.#end = end;
-    this.#at = found.at;
+    this.#moment = found.moment;
     this.#count = found.count;
     this.#next = this.#request.key;
     const descending = request.sortOrder === SortOrder.DESCEND;
@@ -92,7 +93,7 @@ export class SlicedSort {
     const wanted = sortedItemsMax(request) - this.#gathered;
     const { items, found, next } = this.#store.ranges.gather(
       request,
-      { from, end: this.#end, at: this.#at },
+      { from, end: this.#end, ...this.#moment },
       {
         keys: lookedAtMax,
         items: Math.min(runItemsMax, wanted),
@@ -137,7 +138,7 @@ export class SlicedSort {
   /** Only its length is needed until it is sent. */
   #addLate(items: readonly RangeItem[], first: ByteWriter): void {
     const write = (writer: ByteWriter): void => {
-      assert(!this.#isClosed, "an answer is closed when all of it was sent");
+      assert(this.#store.isPinned, "history is kept until it has been sent");
       for (const item of items) this.#store.ranges.writeItem(this.#request, item, writer);
     };
     this.body.addLate({ length: first.length, write });

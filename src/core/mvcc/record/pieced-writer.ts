@@ -57,6 +57,12 @@ export class PiecedWriter {
     return this.heldBytes >= this.heldBytesMax;
   }
 
+  /** Makes a part that is to be appended hold no more than this message still may. */
+  limit(part: PiecedWriter): PiecedWriter {
+    part.heldBytesMax = this.heldBytesMax - this.heldBytes;
+    return part;
+  }
+
   get #last(): ByteWriter | LatePiece {
     return this.#pieces.at(-1)!;
   }
@@ -80,7 +86,9 @@ export class PiecedWriter {
       last.ensure(bytes);
       return last;
     }
-    const writer = new ByteWriter(Math.max(bytes, Math.min(this.length, pieceBytes)));
+    // Only a few bytes stand between two late pieces.
+    const guess = this.isFull ? 0 : Math.min(this.length, pieceBytes);
+    const writer = new ByteWriter(Math.max(bytes, guess));
     this.#add(writer);
     return writer;
   }

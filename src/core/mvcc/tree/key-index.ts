@@ -129,14 +129,14 @@ export class KeyIndex {
   /**
    * The key as it was at the end of main revision `at`; false, and not `live`, when it did not
    * exist. `at` must not lie below the compacted revision: the chain is not kept whole below it,
-   * and is never followed past the first revision at or below `at`.
+   * and is never followed past the first revision at or below `at`. `subEnd` is that of a `Moment`.
    */
-  getAt(entry: Ref, at: number, into: KeyState): boolean {
+  getAt(entry: Ref, at: number, into: KeyState, subEnd?: number): boolean {
     let ref = entry;
     into.entry = entry;
     for (;;) {
-      const doubles = this.arena.doubles[chunkOf(ref)]!;
-      if (doubles[ref & chunkMask]! <= at) {
+      const main = this.main(ref);
+      if (main < at || (main === at && (subEnd === undefined || this.sub(ref) < subEnd))) {
         this.get(ref, into);
         if (into.live) return true;
         into.leased = false;

@@ -89,12 +89,12 @@ export class TreeIndex {
   }
 
   /** The key at the end of main revision `at`, which must not lie below the compacted one. */
-  get(key: Uint8Array, at: number, into: KeyState): boolean {
+  get(key: Uint8Array, at: number, into: KeyState, subEnd?: number): boolean {
     if (!this.tree.find(key, this.#path)) {
       into.clear();
       return false;
     }
-    return this.keys.getAt(this.tree.entryAt(this.#path), at, into);
+    return this.keys.getAt(this.tree.entryAt(this.#path), at, into, subEnd);
   }
 
   /** The key's entry; 0 when the index does not know it. */

@@ -1,0 +1,52 @@
+import { ownBytes } from "../../base/index.ts";
+import {
+  ByteWriter,
+  keyAfter,
+  type PiecedWriter,
+  type RangeEnd,
+  type Store,
+} from "../mvcc/index.ts";
+import { stepBytes } from "./large-change.ts";
+
+/** Relative cost of a key whose record is read, at worst from a page of its own. */
+const recordCost = 8;
+/** Free in a piece before the records of a range are written to it. */
+const roomBytes = 64 * 1024;
+
+/**
+ * Returns the steps that write a range's records, as they are now, as fields of `tag`. What `body` does not
+ * hold is read again when it is sent, so whoever keeps it must pin the store.
+ */
+export function previousValues(
+  store: Store,
+  { key, end, tag }: { readonly key: Uint8Array; readonly end: RangeEnd; readonly tag: number },
+  body: PiecedWriter,
+  stepKeys: number,
+): Generator<void, void> {
+  const { ranges } = store;
+  const most = { keys: Math.ceil(stepKeys / recordCost), bytes: stepBytes };
+  const room = end === "single" ? 0 : roomBytes;
+  // An answer outlives its log entry.
+  const range = {
+    ...store.momentToRead(),
+    end: end === "single" ? keyAfter(key) : end && ownBytes(end),
+  };
+  function* stepsFrom(first: Uint8Array): Generator<void, void> {
+    for (let from = first; ; yield) {
+      const isLate = body.isFull;
+      const writer = isLate ? new ByteWriter(stepBytes + roomBytes) : body.room(room);
+      const next = ranges.writeRecordsAt({ ...range, from }, tag, writer, most);
+      if (isLate) {
+        const part = { ...range, from, end: next ?? range.end };
+        body.addLate({
+          length: writer.length,
+          write: (late) => ranges.writeRecordsAt(part, tag, late),
+        });
+        writer.release();
+      }
+      if (next === undefined) return;
+      from = next;
+    }
+  }
+  return stepsFrom(ownBytes(key));
+}
