@@ -1,4 +1,4 @@
-// /leases and /leases/internal of a peer port: what other members ask the primary lessor
+// The paths below /leases of a peer port: what other members ask the primary lessor
 // (lease/leasehttp).
 import { EtcdError, errors } from "../../core/errors/index.ts";
 import {
@@ -12,7 +12,7 @@ import {
   makeResponseHeader,
 } from "../../core/proto/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
-import type { EtcdMember } from "../member/index.ts";
+import { answerRenewalBatch, type EtcdMember, renewalBatchPath } from "../member/index.ts";
 import { readBody } from "./request-body.ts";
 import { type Handler, replyError } from "./reply.ts";
 
@@ -26,6 +26,7 @@ type Answering = (response: ServerResponse, body: Uint8Array) => void;
 export const leaseRoutes = (server: EtcdMember): [string, Handler][] => [
   ["/leases", posted(renew(server))],
   ["/leases/internal", posted(timeToLive(server))],
+  [renewalBatchPath, posted(renewBatch(server))],
 ];
 
 const posted =
@@ -65,6 +66,14 @@ const renew =
     };
     leases.renewHere(ID, renewed, () => response.destroyed);
   };
+
+const renewBatch =
+  ({ leases }: EtcdMember): Answering =>
+  (response, body) =>
+    replyProto(
+      response,
+      answerRenewalBatch(body, (id) => leases.renewals.renewAtOnce(id)),
+    );
 
 const timeToLive =
   ({ leases }: EtcdMember): Answering =>

@@ -3,8 +3,10 @@ import { EventEmitter } from "node:events";
 import { test } from "node:test";
 import { concatBytes } from "../../base/index.ts";
 import {
+  decodeLeaseCheckpointRequest,
   decodeLeaseInternalResponse,
   decodeLeaseKeepAliveResponse,
+  encodeLeaseCheckpointRequest,
   encodeLeaseGrantRequest,
   encodeLeaseInternalRequest,
   encodeLeaseKeepAliveRequest,
@@ -87,6 +89,22 @@ test("the primary lessor renews for another member, and says when there is no su
   assert.deepEqual([status, body], [404, "lease not found\n"]);
 });
 
+test("a batch renews the living leases, and only at the primary lessor", () => {
+  const test = withLease();
+  const batch = encodeLeaseCheckpointRequest({
+    checkpoints: [7n, 8n].map((ID) => ({ ID, remainingTTL: 0 })),
+  });
+  const ttls = (): number[] => {
+    const answer = decodeLeaseCheckpointRequest(bytesOf(post(test, "/leases/batch", batch)));
+    return answer.checkpoints.map(({ remainingTTL }) => remainingTTL);
+  };
+  test.clock.advance(10_000);
+  assert.deepEqual(ttls(), [60, 0]);
+  assert.equal(test.server.lessor.view(7n, test.clock.nowMs())?.remainingSeconds, 60);
+  test.server.lessor.demote();
+  assert.deepEqual(ttls(), [0, 0]);
+});
+
 test("the primary lessor tells how long a lease has to live", () => {
   const test = withLease();
   test.clock.advance(10_000);
@@ -108,7 +126,7 @@ test("a member that is not the primary lessor neither renews nor tells", () => {
 
 test("requests about leases that are no messages, too large or not posted are refused", () => {
   const test = withLease();
-  for (const path of ["/leases", "/leases/internal"]) {
+  for (const path of ["/leases", "/leases/internal", "/leases/batch"]) {
     const broken = post(test, path, Uint8Array.of(0x0a, 0x7f));
     assert.deepEqual([broken.status, broken.body], [400, "error unmarshalling request\n"]);
     const large = post(test, path, concatBytes([new Uint8Array(65_537)]));

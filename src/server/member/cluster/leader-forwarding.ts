@@ -25,6 +25,10 @@ export class LeaderForwarding {
     this.#parts = parts;
   }
 
+  get term(): number {
+    return this.#parts.member.term;
+  }
+
   /**
    * Puts the question to the leader, again and again. `read` makes an outcome of an answer, or
    * undefined of one that does not count; `isOver` tells that nobody waits any more.

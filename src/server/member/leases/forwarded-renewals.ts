@@ -29,6 +29,11 @@ export class ForwardedRenewals {
     this.#forwarding = forwarding;
   }
 
+  /** Renewals under way. */
+  get asked(): number {
+    return this.#asked;
+  }
+
   /** If `isOver` returns true, the caller has left and `done` may never be called. */
   renew(id: Id64, done: Waiting["done"], isOver: Waiting["isOver"]): void {
     const others = this.#waiting.get(id);

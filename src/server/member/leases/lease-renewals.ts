@@ -73,6 +73,15 @@ export class LeaseRenewals {
     });
   }
 
+  /** Renews a lease if that needs no waiting. Returns its new TTL, or 0. */
+  renewAtOnce(id: Id64): number {
+    this.#look();
+    if (!this.#lessor.isPrimary || this.#isDoubtful) return 0;
+    const nowMs = this.#clock.nowMs();
+    if (this.#lessor.standing(id, nowMs) !== "alive") return 0;
+    return this.#lessor.renew(id, nowMs)?.ttl ?? 0;
+  }
+
   /** Has its own timeout, because a held member never times out reads and its caller would wait forever. */
   #ensureLeadership(done: (isLeader: boolean) => void): void {
     let isAnswered = false;

@@ -11,7 +11,7 @@ import {
 import { behind, type Failpoint } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
 import type { ServerParts } from "../server-parts.ts";
-import { ForwardedRenewals } from "./forwarded-renewals.ts";
+import { RenewalBatches } from "./renewal-batches.ts";
 import { forwardingOf, type LeaderForwarding } from "../cluster/leader-forwarding.ts";
 import { applyTimeoutMs, type LeaseRenewals, type Renewed } from "./lease-renewals.ts";
 import { askAboutLease } from "./lease-question.ts";
@@ -40,7 +40,7 @@ export class LeaseService {
   readonly renewals: LeaseRenewals;
   readonly #parts: LeaseParts;
   readonly #expiry: LeaseClock;
-  readonly #forwarded: ForwardedRenewals | undefined;
+  readonly #forwarded: RenewalBatches | undefined;
 
   constructor(owner: MemberState, { ask, failpoint, hold }: ServerParts) {
     const { lessor, member, clock, log, auth } = owner;
@@ -48,7 +48,7 @@ export class LeaseService {
     this.#parts = { lessor, member, clock, forwarding, failpoint };
     this.#expiry = new LeaseClock(lessor, member, clock, log, auth, hold?.free);
     this.renewals = this.#expiry.renewals;
-    if (forwarding !== undefined) this.#forwarded = new ForwardedRenewals(forwarding);
+    if (forwarding !== undefined) this.#forwarded = new RenewalBatches(forwarding);
   }
 
   observeExpiries(observer: ExpiryObserver): void {

@@ -1,0 +1,58 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { errors } from "../../../core/errors/index.ts";
+import {
+  encodeLeaseKeepAliveResponse,
+  makeLeaseKeepAliveResponse,
+} from "../../../core/proto/index.ts";
+import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
+import { answerRenewalBatch, RenewalBatches, renewalBatchPath } from "./renewal-batches.ts";
+
+/** Renews the leases 1 to 8 at each call. In a batch a TTL is ten times the id, and lease 7 must wait. */
+function follower(batchStatus: number): (term: number) => { batches: number; told: unknown[] } {
+  const answers: (() => void)[] = [];
+  const single = encodeLeaseKeepAliveResponse(makeLeaseKeepAliveResponse({ TTL: 1 }));
+  let batches = 0;
+  const ask: LeaderForwarding["ask"] = ({ path, body }, read, done) => {
+    const answer = { status: 200, header: () => "", body: single };
+    if (path === renewalBatchPath) {
+      batches++;
+      answer.status = batchStatus;
+      answer.body = answerRenewalBatch(body!, (id) => (id === 7n ? 0 : 10 * Number(id)));
+    }
+    answers.push(() => done(read(answer) ?? errors.timeout()));
+  };
+  const forwarding = { ask, term: 0 };
+  const renewals = new RenewalBatches(forwarding as LeaderForwarding);
+  return (term) => {
+    forwarding.term = term;
+    batches = 0;
+    const told: unknown[] = [];
+    for (let at = 0; at < 8; at++) {
+      renewals.renew(
+        BigInt(at + 1),
+        (outcome) => (told[at] = outcome),
+        () => false,
+      );
+    }
+    while (answers.length > 0) answers.shift()!();
+    return { batches, told };
+  };
+}
+
+test("a busy follower renews in batches, and singly what a batch left out", () => {
+  assert.deepEqual(follower(200)(1), { batches: 2, told: [1, 1, 1, 1, 50, 60, 1, 80] });
+});
+
+test("a leader that knows no batches gets single renewals for the rest of its term", () => {
+  const renew = follower(404);
+  const told = [1, 1, 1, 1, 1, 1, 1, 1];
+  assert.deepEqual(
+    [1, 1, 2].map(renew),
+    [2, 0, 2].map((batches) => ({ batches, told })),
+  );
+});
+
+test("everyone in a batch hears that it timed out", () => {
+  assert.deepEqual(new Set(follower(500)(1).told.slice(4)), new Set([errors.timeout()]));
+});

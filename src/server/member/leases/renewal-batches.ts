@@ -1,0 +1,78 @@
+// etcd forwards each renewal to the leader in its own HTTP request. A busy follower of ours sends many in
+// one (docs/adr/0030-short-paths.md). Whatever the leader does not renew at once then goes etcd's way.
+import type { Id64 } from "../../../base/index.ts";
+import { EtcdError } from "../../../core/errors/index.ts";
+import {
+  decodeLeaseCheckpointRequest,
+  encodeLeaseCheckpointRequest,
+  makeLeaseCheckpoint,
+  makeLeaseCheckpointRequest,
+} from "../../../core/proto/index.ts";
+import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
+import { ForwardedRenewals } from "./forwarded-renewals.ts";
+import { askAboutLease } from "./lease-question.ts";
+import type { Renewed } from "./lease-renewals.ts";
+
+export const renewalBatchPath = "/leases/batch";
+/** Batches begin when so many single renewals are under way. */
+const busyRenewals = 4;
+const batchLeasesMax = 2048;
+
+/** Request and answer list leases with their TTLs, as a checkpoint does. A TTL of 0 means "not renewed". */
+type Batch = ReadonlyMap<Id64, number>;
+
+function encodeBatch(ids: Iterable<Id64>, ttlOf: (id: Id64) => number): Uint8Array {
+  const checkpoints = Array.from(ids, (ID) => makeLeaseCheckpoint({ ID, remainingTTL: ttlOf(ID) }));
+  return encodeLeaseCheckpointRequest(makeLeaseCheckpointRequest({ checkpoints }));
+}
+
+const decodeBatch = (bytes: Uint8Array): Batch =>
+  new Map(decodeLeaseCheckpointRequest(bytes).checkpoints.map((one) => [one.ID, one.remainingTTL]));
+
+/** The leader's side. @throws MalformedError */
+export const answerRenewalBatch = (request: Uint8Array, renew: (id: Id64) => number): Uint8Array =>
+  encodeBatch(decodeBatch(request).keys(), renew);
+
+const unsupported: Batch = new Map();
+
+export class RenewalBatches {
+  readonly #forwarding: LeaderForwarding;
+  readonly #singles: ForwardedRenewals;
+  readonly #waiting: { id: Id64; done: Renewed; isOver: () => boolean }[] = [];
+  #isAsking = false;
+  /** The leader of this term knows no batches. */
+  #unsupportedTerm = -1;
+
+  constructor(forwarding: LeaderForwarding) {
+    this.#forwarding = forwarding;
+    this.#singles = new ForwardedRenewals(forwarding);
+  }
+
+  /** If `isOver` returns true, the caller has left and `done` may never be called. */
+  renew(id: Id64, done: Renewed, isOver: () => boolean): void {
+    const isBusy = this.#isAsking || this.#singles.asked >= busyRenewals;
+    if (!isBusy || this.#forwarding.term === this.#unsupportedTerm) {
+      return this.#singles.renew(id, done, isOver);
+    }
+    this.#waiting.push({ id, done, isOver });
+    if (!this.#isAsking) this.#ask();
+  }
+
+  #ask(): void {
+    const asked = this.#waiting.splice(0, batchLeasesMax);
+    this.#isAsking = asked.length > 0;
+    if (!this.#isAsking) return;
+    const body = encodeBatch(new Set(asked.map(({ id }) => id)), () => 0);
+    const question = { path: renewalBatchPath, body, decode: decodeBatch, notFound: unsupported };
+    askAboutLease(this.#forwarding, question, (answer) => {
+      if (answer === unsupported) this.#unsupportedTerm = this.#forwarding.term;
+      for (const { id, done, isOver } of asked) {
+        if (isOver()) continue;
+        const outcome = answer instanceof EtcdError ? answer : (answer.get(id) ?? 0);
+        if (outcome === 0) this.#singles.renew(id, done, isOver);
+        else done(outcome);
+      }
+      this.#ask();
+    });
+  }
+}
