@@ -100,10 +100,10 @@ export class Snapshots {
     const snapshot: Snapshot = { data, metadata: { confState, index, term } };
     // The database must hold everything the snapshot stands for before anything says so.
     this.#parts.durable()?.commit((error) => {
-      if (this.#isStopped || index <= this.#lastIndex) return;
-      if (error === undefined) return this.#save(snapshot, { index, term, confState });
       // A received snapshot closes the database that it replaces. That is no failure.
-      if (index > this.#receivedIndex) this.#parts.fail(error);
+      if (this.#isStopped || index <= this.#receivedIndex) return;
+      if (error === undefined) this.#save(snapshot, { index, term, confState });
+      else this.#parts.fail(error);
     });
   }
 
