@@ -321,3 +321,25 @@ test("a member too busy to publish itself at its start does so later", () => {
   clock.advance(1000);
   assert.equal(ready, 1);
 });
+
+test("a read that came during a round is asked for as soon as that round ends", () => {
+  const seen: string[] = [];
+  let question: Message | undefined;
+  const send = (messages: readonly Message[]): void => {
+    for (question of messages.filter(({ type }) => type === MessageType.MsgReadIndex))
+      seen.push("asked");
+  };
+  const { server, clock } = testServer({}, { peerIds: [testMemberId, 2n, 3n], send });
+  const fromLeader = (type: Message["type"], fields: Partial<Message> = {}): void => {
+    server.member.receive({ ...newMessage(type, testMemberId), from: 2n, term: 2, ...fields });
+    clock.settle();
+  };
+  server.start(() => {});
+  fromLeader(MessageType.MsgHeartbeat);
+  for (const name of ["first", "second"]) {
+    server.member.readIndex(() => seen.push(name));
+    clock.settle();
+  }
+  fromLeader(MessageType.MsgReadIndexResp, { index: 1, entries: question!.entries });
+  assert.deepEqual(seen, ["asked", "asked", "first"]);
+});

@@ -259,6 +259,7 @@ export class RaftLoop {
       if (this.#isAlone) this.#campaignAlone();
       // Followers learn of a commit before clients do, because a client may read from one next.
       this.#sendLate();
+      this.#reads.applied(this.#applied.index);
       this.current.settle();
       this.#parts.endTurn();
     });
@@ -415,7 +416,8 @@ export class RaftLoop {
       for (const { index, requestContext } of ready.readStates) {
         this.#reads.confirm(index, requestContext);
       }
-      this.#reads.applied(this.#applied.index);
+      // Reads that came during a round must not wait for some later turn.
+      if (this.#knowsCommit()) this.#reads.start();
     }
   }
 
