@@ -98,7 +98,7 @@ const range =
     const startedMs = server.clock.nowMs();
     const read = (): void => {
       requireRange(context, call, request.key, request.rangeEnd);
-      const readFromMs = server.clock.nowMs();
+      const readFromMs = isNow ? startedMs : server.clock.nowMs();
       const times = { startedMs, readFromMs };
       try {
         const { store } = server;
@@ -124,7 +124,8 @@ const range =
 function replyShort(context: RpcContext, call: ServerCall, response: KvResponse): void {
   const { revision, body } = response;
   if (body === undefined || body.length <= wholeBytesMax) {
-    return call.reply(encodeResponse(response, context.server.header));
+    call.reply(encodeResponse(response, context.server.header));
+    return body?.release();
   }
   replyLarge(context, call, { revision, body: new PiecedWriter(body), close: () => {} });
 }
@@ -176,10 +177,10 @@ function replySliced(
   });
 }
 
-/** The request outlives the frame it came in. */
+/** The request outlives the frame it came in. `ownBytes` would make Buffers, which takes longer. */
 const ownRange = (request: RangeRequest): RangeRequest => {
-  request.key = ownBytes(request.key);
-  if (request.rangeEnd.length > 0) request.rangeEnd = ownBytes(request.rangeEnd);
+  request.key = new Uint8Array(request.key);
+  if (request.rangeEnd.length > 0) request.rangeEnd = new Uint8Array(request.rangeEnd);
   return request;
 };
 
@@ -261,7 +262,7 @@ function txn(context: RpcContext, options: KvOptions): MethodHandler {
         const short = readShortTxn(store, own, wholeBytesMax);
         if (short !== undefined) {
           told(short);
-          return call.reply(encodeResponse(short, server.header));
+          return replyShort(context, call, short);
         }
         replySliced(context, call, new SlicedTxn(store, own), told);
       } catch (error) {

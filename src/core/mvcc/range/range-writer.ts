@@ -2,6 +2,7 @@
 // as it is, so a key costs a seek and a copy (etcdserver/txn/range.go, kvstore_txn.go rangeKeys).
 import { assert, emptyBytes, ownBytes } from "../../../base/index.ts";
 import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
+import type { RecordCursor } from "../backend.ts";
 import type { ByteWriter } from "../record/byte-writer.ts";
 import { type RangeEnd, rangeEndOf } from "../key.ts";
 import { KeyValueView } from "../record/key-value.ts";
@@ -64,6 +65,8 @@ export interface RangeOutcome {
 /** Writes ranges of one store. */
 export class RangeWriter {
   readonly #store: Store;
+  /** Each record is used before the next read. */
+  readonly #record: RecordCursor;
   readonly #state = new KeyState();
   readonly #view = new KeyValueView();
   /** Allocated by the first range that needs it. */
@@ -71,6 +74,7 @@ export class RangeWriter {
 
   constructor(store: Store) {
     this.#store = store;
+    this.#record = store.backend.records.borrowingCursor();
   }
 
   /**
@@ -101,10 +105,10 @@ export class RangeWriter {
       lastKey: emptyBytes,
       isCut: false,
     };
-    if (!isChunk) outcome.count = this.count(request.key, end, at);
-    if (!request.countOnly) {
-      if (end === "single") this.#writeOne(request, { at, subEnd }, writer, outcome);
-      else if (isSorted(request)) {
+    if (end === "single") this.#writeOne(request, { at, subEnd }, writer, outcome);
+    else if (!isChunk) outcome.count = this.count(request.key, end, at);
+    if (end !== "single" && !request.countOnly) {
+      if (isSorted(request)) {
         const most = { keys: Infinity, items: sortedItemsMax(request), bytes: lengthMax };
         const limits = { ...most, isCutSorted: !isChunk };
         const { items, found, next } = this.gather(
@@ -163,7 +167,7 @@ export class RangeWriter {
 
   #writeRecord(tag: number, writer: ByteWriter): void {
     this.#seek(this.#state);
-    const { buffer, start, end } = this.#store.recordCursor;
+    const { buffer, start, end } = this.#record;
     writer.bytesField(tag, buffer, start, end);
   }
 
@@ -173,12 +177,12 @@ export class RangeWriter {
     end: RangeEnd,
     most: { readonly keys: number; readonly bytes: number },
   ): number {
-    const { index, keyCursor, readRevision, recordCursor } = this.#store;
+    const { index, keyCursor, readRevision } = this.#store;
     const state = this.#state;
     if (end === "single") {
       if (!index.get(key, readRevision, state)) return 0;
       this.#seek(state);
-      return recordCursor.end - recordCursor.start;
+      return this.#record.end - this.#record.start;
     }
     let bytes = 0;
     keyCursor.start(key, end);
@@ -187,7 +191,7 @@ export class RangeWriter {
       if (entry === 0) break;
       index.keys.get(entry, state);
       this.#seek(state);
-      bytes += recordCursor.end - recordCursor.start;
+      bytes += this.#record.end - this.#record.start;
     }
     return bytes;
   }
@@ -219,8 +223,9 @@ export class RangeWriter {
     outcome: RangeOutcome,
   ): void {
     const state = this.#state;
-    if (!this.#store.index.get(request.key, at, state, subEnd) || isFiltered(request, state))
-      return;
+    if (!this.#store.index.get(request.key, at, state, subEnd)) return;
+    outcome.count = 1;
+    if (request.countOnly || isFiltered(request, state)) return;
     this.#writeKeyValue(request, state, writer);
     outcome.written = 1;
     outcome.lastKey = request.key;
@@ -364,13 +369,12 @@ export class RangeWriter {
 
   #valueOf(state: KeyState): Uint8Array {
     this.#seek(state);
-    const { recordCursor } = this.#store;
-    this.#view.read(recordCursor.buffer, recordCursor.start, recordCursor.end);
+    this.#view.read(this.#record.buffer, this.#record.start, this.#record.end);
     return ownBytes(this.#view.value);
   }
 
   #seek(state: KeyState): void {
-    const found = this.#store.recordCursor.seek(state.main, state.sub);
+    const found = this.#record.seek(state.main, state.sub);
     assert(found, "an indexed record is in the backend");
   }
 
@@ -381,7 +385,7 @@ export class RangeWriter {
       return;
     }
     this.#seek(state);
-    const { buffer, start, end } = this.#store.recordCursor;
+    const { buffer, start, end } = this.#record;
     // Reserve room for the closing fields, so that a one-key answer does not grow twice.
     writer.ensure(end - start + rangeEndBytes);
     writer.bytesField(kvsTag, buffer, start, end);
@@ -402,7 +406,7 @@ export class RangeWriter {
   /** keys_only sorted by value read the record; only the value goes. */
   #writeWithoutValue(state: KeyState, writer: ByteWriter): void {
     this.#seek(state);
-    const { buffer, start, end } = this.#store.recordCursor;
+    const { buffer, start, end } = this.#record;
     const view = this.#view;
     view.read(buffer, start, end);
     const message = writer.beginMessage(kvsTag);

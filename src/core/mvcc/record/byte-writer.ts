@@ -1,4 +1,4 @@
-import { assert, sizeCount, writeCount } from "../../../base/index.ts";
+import { assert, emptyBytes, sizeCount, writeCount } from "../../../base/index.ts";
 
 /**
  * Room left in front of what is written, so that a response header, and a frame around it, can be
@@ -102,11 +102,13 @@ export class ByteWriter {
 
   /** Gives the memory back: neither the writer nor what was taken from it may be used any more. */
   release(): void {
-    giveBack(this.buffer);
-    this.buffer = pool;
-    this.start = pool.length;
-    this.at = pool.length;
-    this.#end = pool.length;
+    // Short answers follow one another, and so reuse memory that the processor has cached.
+    if (this.buffer === pool && this.#end === poolUsed) poolUsed = this.start - headroomBytes;
+    else giveBack(this.buffer);
+    this.buffer = emptyBytes;
+    this.start = 0;
+    this.at = 0;
+    this.#end = 0;
   }
 
   byte(value: number): void {
