@@ -20,13 +20,17 @@ const streamedTag = 0x0a;
 export class HeaderTemplate {
   readonly #before: Uint8Array;
   #after: Uint8Array;
+  #term: number;
 
   constructor(clusterId: Id64, memberId: Id64, raftTerm: number) {
     this.#before = encodeResponseHeader(makeResponseHeader({ clusterId, memberId }));
+    this.#term = raftTerm;
     this.#after = encodeResponseHeader(makeResponseHeader({ raftTerm }));
   }
 
   setTerm(raftTerm: number): void {
+    if (raftTerm === this.#term) return;
+    this.#term = raftTerm;
     this.#after = encodeResponseHeader(makeResponseHeader({ raftTerm }));
   }
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import {
   createServer as createTcpServer,
@@ -9,6 +10,7 @@ import {
 } from "node:net";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
+import { ChunkReader } from "./chunk-reader.ts";
 import { dialsMax } from "./dials.ts";
 import { Mux } from "./mux.ts";
 import { PeerClient } from "./peer-client.ts";
@@ -342,4 +344,46 @@ test("who is slow to greet is dialled a few times, however often its callers ask
     await stop(gate);
     await mux.close();
   }
+});
+
+test("a stream that begins with its head arrives whole, and either side can end it", async (context) => {
+  const pushes = context.mock.method(ChunkReader.prototype, "push");
+  const long = "x".repeat(0x40000);
+  let peer!: Socket;
+  await using server = createTcpServer((socket) => {
+    peer = socket.on("error", () => {});
+    socket.once("data", () =>
+      socket.write(`HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n40000\r\n${long}\r\n`),
+    );
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = new PeerClient({ dialTimeoutMs: 10_000 });
+  const endedBy = async (end: () => unknown): Promise<string> => {
+    let body = "";
+    const { promise, resolve } = Promise.withResolvers<string>();
+    client.open(
+      { method: "GET", url, headers: {}, connection: "own" },
+      {
+        onHead: () => {},
+        onDrain: () => {},
+        onBytes: (bytes) => {
+          body += Buffer.from(bytes).toString();
+          if (body === long) end();
+        },
+        onEnd: () => resolve("whole"),
+        onError: ({ code, message }: NodeJS.ErrnoException) => resolve(code ?? message),
+      },
+    );
+    const outcome = await promise;
+    assert.equal(body, long);
+    if (!peer.closed) await new Promise((closed) => peer.once("close", closed));
+    return outcome;
+  };
+  assert.equal(await endedBy(() => peer.write("0\r\n\r\n")), "whole");
+  assert.equal(await endedBy(() => peer.write("?\r\n")), "malformed chunked encoding");
+  for (const end of [() => peer.end(), () => peer.resetAndDestroy(), () => client.close()]) {
+    assert.equal(await endedBy(end), "ECONNRESET");
+  }
+  assert.ok(pushes.mock.callCount() > 0, "the body was not left to Node");
 });

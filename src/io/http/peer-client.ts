@@ -2,6 +2,7 @@
 import type { AgentOptions, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
 import { isAskedAgain } from "./ask-again.ts";
 import type { Caller, Dials } from "./dials.ts";
+import { type BodyEvents, DirectBody } from "./direct-body.ts";
 import { request as httpRequest } from "./node-http.ts";
 import { nodeHttps } from "./node-tls.ts";
 import { PeerAgents } from "./peer-agents.ts";
@@ -136,7 +137,9 @@ class NodePeerCall implements PeerCall {
       return;
     }
     this.#request = request;
-    request.on("response", (response) => this.#answered(response));
+    const isStream = this.#asked.connection === "own" && this.#asked.body === undefined;
+    const direct = isStream ? new DirectBody(request) : undefined;
+    request.on("response", (response) => this.#answered(response, direct));
     request.on("drain", () => {
       if (!this.#isOver) this.#events.onDrain();
     });
@@ -147,20 +150,25 @@ class NodePeerCall implements PeerCall {
     });
   }
 
-  #answered(response: IncomingMessage): void {
+  #answered(response: IncomingMessage, direct: DirectBody | undefined): void {
     if (this.#isOver) return;
-    response.on("error", (error) => this.#fail(error));
-    response.on("data", (chunk: Buffer) => {
-      if (!this.#isOver) this.#events.onBytes(chunk);
-    });
-    response.on("end", () => {
-      if (this.#isOver) return;
-      this.#isOver = true;
-      // An answer before the body was sent leaves a connection that nobody can use.
-      if (this.#request?.writableFinished === false) this.#request.destroy();
-      this.#events.onEnd();
-    });
+    const body: BodyEvents = {
+      onError: (error) => this.#fail(error),
+      onBytes: (bytes) => {
+        if (!this.#isOver) this.#events.onBytes(bytes);
+      },
+      onEnd: () => {
+        if (this.#isOver) return;
+        this.#isOver = true;
+        // An answer before the body was sent leaves a connection that nobody can use.
+        if (this.#request?.writableFinished === false) this.#request.destroy();
+        this.#events.onEnd();
+      },
+    };
+    response.on("error", body.onError);
     this.#events.onHead(headOf(response));
+    if (direct?.read(response, body) !== true)
+      response.on("data", body.onBytes).on("end", body.onEnd);
   }
 
   #broke(error: Error): void {

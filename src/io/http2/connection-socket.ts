@@ -1,12 +1,11 @@
 // Joins a connection to a duplex stream: reads go in, and what gathered in one round of the event
 // loop leaves in one write.
 import type { Duplex } from "node:stream";
-import { writeAtOnce } from "../socket/index.ts";
+import { beginReading, copiesOnWrite, writeAtOnce } from "../socket/index.ts";
 import { type ConnectionHost, type ConnectionOptions, Http2Connection } from "./connection.ts";
 import { type Outgoing, recycleChunks } from "./output-buffer.ts";
 import type { RequestHead } from "./request-head.ts";
 import { outputBytesHigh } from "./sender.ts";
-import { beginReading, copiesOnWrite } from "./socket-reader.ts";
 import type { Http2Stream } from "./stream.ts";
 
 /** Answers that wait behind a blocked socket above which we stop reading requests. */

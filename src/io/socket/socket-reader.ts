@@ -1,4 +1,4 @@
-// Reading without garbage: every accepted TCP or unix socket reads into one buffer that all share,
+// Reading without garbage: every plain TCP or unix socket reads into one buffer that all share,
 // since what is read is used before the next read. Measured on Node 26: an allocation of 64 KiB and
 // the readable stream's machinery less for each read.
 import { Socket } from "node:net";
@@ -8,7 +8,7 @@ const sharedBytes = 64 * 1024;
 let shared: Buffer | undefined;
 
 /** Receives bytes[0, length), borrowed until it returns. */
-export type OnBytes = (bytes: Uint8Array, length: number) => void;
+type OnBytes = (bytes: Uint8Array, length: number) => void;
 
 /** What node:net keeps in a socket: its handle, and the server that counts it. */
 interface HandleOwner {
@@ -21,14 +21,15 @@ interface HandleOwner {
  * that nobody has read from, a new one on its handle.
  */
 export function beginReading(duplex: Duplex, onBytes: OnBytes): Duplex {
-  const adopted = adopt(duplex, onBytes);
+  const adopted = adoptSocket(duplex, onBytes);
   if (adopted !== undefined) return adopted;
   duplex.on("data", (bytes: Buffer) => onBytes(bytes, bytes.length));
   duplex.resume();
   return duplex;
 }
 
-function adopt(duplex: Duplex, onBytes: OnBytes): Socket | undefined {
+/** Moves the connection to a new socket, if it can. The old one is left without it. */
+export function adoptSocket(duplex: Duplex, onBytes: OnBytes): Socket | undefined {
   // A TLSSocket is a Socket too, but its bytes come from its own decoder.
   if (Object.getPrototypeOf(duplex) !== Socket.prototype) return undefined;
   // Bun cannot make a socket from the handle of another.
