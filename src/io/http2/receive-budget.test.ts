@@ -202,3 +202,19 @@ test("the connection that holds the most loses its newest messages first, and sm
   assert.deepEqual(streams.at(-1)!.events, ["open", "reset 11"]);
   assert.ok(budget.loose <= limits.looseBytesMax);
 });
+
+test("a connection that holds much is not starved by others that keep asking", () => {
+  const budget = new ReceiveBudget({ ...limits, grantedBytesMax: 1 });
+  const served: number[] = [];
+  const users = [1, 2, 3, 1000].map((loose) => ({
+    loose,
+    refusals: 0,
+    giveUp: () => {},
+    grantNext(): void {
+      while (budget.grant(this, 1)) served.push(loose);
+    },
+  }));
+  for (const user of users) user.grantNext();
+  for (let round = 0; round < 6; round++) budget.giveBack(1);
+  assert.deepEqual(served, [1, 1, 2, 1, 3, 1, 1000]);
+});

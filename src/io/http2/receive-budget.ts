@@ -3,7 +3,8 @@
 // - `granted` is window promised to messages past their first one. Connections queue for it, one
 //   message at a time. While any wait, a granted message is refused after `silentTicksMax` silent
 //   seconds, or after `grantTimeoutMs` plus its transfer time at `slowestBytesPerMs`. The queue prefers
-//   the fewest refusals, then the fewest held bytes, then the longest wait.
+//   the fewest refusals, then the fewest held bytes, then the longest wait. Every other grant ignores
+//   held bytes, or busy connections would starve.
 // - `loose` is data within first windows. Above `scarceBytes`, each connection is limited to
 //   `scarceHeldBytes`. Above `looseBytesMax`, the largest holder loses its newest messages, down to
 //   `sparedBytes`. That protects a thousand clients that each begin one large message. Above
@@ -58,6 +59,7 @@ export class ReceiveBudget {
   readonly #users = new Set<BudgetUser>();
   readonly #queue = new Set<BudgetUser>();
   #isShort = false;
+  #prefersSmall = true;
   #lookAt: number;
   granted = 0;
   loose = 0;
@@ -97,6 +99,7 @@ export class ReceiveBudget {
     this.#isShort = !fits || this.#first() !== user;
     if (this.#isShort) return false;
     this.#queue.delete(user);
+    this.#prefersSmall = !this.isAwaited || !this.#prefersSmall;
     this.granted += bytes;
     return true;
   }
@@ -149,7 +152,8 @@ export class ReceiveBudget {
     let first: BudgetUser | undefined;
     for (const user of this.#queue) {
       if (first === undefined || user.refusals < first.refusals) first = user;
-      else if (user.refusals === first.refusals && user.loose < first.loose) first = user;
+      else if (this.#prefersSmall && user.refusals === first.refusals && user.loose < first.loose)
+        first = user;
     }
     return first;
   }
