@@ -3,6 +3,8 @@ import { assert, emptyBytes } from "../../../base/index.ts";
 
 /** Room taken at first for a run whose length is only a claim of the other side. */
 const roomAtFirst = 64 * 1024;
+/** Once that has come, a run gets room for the largest ordinary entry. Doubling would copy it twice. */
+const roomAtSecond = 2 * 1024 * 1024;
 
 export class ByteAssembler {
   /** Where the run claimed last lies. It is never written to again, so views into it may be kept. */
@@ -63,7 +65,8 @@ export class ByteAssembler {
   /** Memory grows with what has come, not with what was announced. */
   #reserve(needed: number, length: number): void {
     if (needed <= this.#partial.length) return;
-    const room = Math.min(length, Math.max(needed, 2 * this.#partial.length, roomAtFirst));
+    const least = needed <= roomAtFirst ? roomAtFirst : roomAtSecond;
+    const room = Math.min(length, Math.max(needed, 2 * this.#partial.length, least));
     const grown = new Uint8Array(room);
     grown.set(this.#partial.subarray(0, this.#filled));
     this.#partial = grown;
