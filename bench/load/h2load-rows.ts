@@ -7,12 +7,16 @@ export interface H2loadRow {
   readonly request: "put" | "get" | "serializable get";
   /** Connections, and requests in flight on each. */
   readonly clients: readonly [connections: number, streams: number];
+  /** Size of a put's value, if not the usual one. */
+  readonly valueBytes?: number;
   /** Plain gRPC when absent. */
   readonly by?: "TLS" | "token" | "JSON";
   /** Which of three members takes the load. One member runs alone when absent. */
   readonly at?: "leader" | "follower";
   readonly goals: readonly Goal[];
 }
+
+export const usualValueBytes = 256;
 
 const rate = (atLeast: number): Goal => ({ figure: "requestsPerSecond", atLeast });
 const cpu = (atMost: number): Goal => ({ figure: "cpuMicroseconds", atMost, own: true });
@@ -39,9 +43,17 @@ export const h2loadRows: readonly H2loadRow[] = [
   { ...few, name: "three-put-1x1", at: "leader", clients: [1, 1], goals: [rate(1)] },
   { ...few, name: "three-put-10x1", at: "leader", clients: [10, 1], goals: [] },
   { ...few, name: "three-put-10x10", at: "leader", clients: [10, 10], goals: [rate(3)] },
+  { ...few, name: "follower-get-2x1", request: "get", at: "follower", clients: [2, 1], goals: [] },
+  { ...few, name: "three-put-20k", at: "leader", clients: [10, 10], valueBytes: 20_000, goals: [] },
 ];
 
-export const titleOf = ({ request, by, at, clients }: H2loadRow): string =>
-  [`${request} of 256 B`, by, at && `${at} of three`, `-c ${clients[0]} -m ${clients[1]}`]
+export const titleOf = ({
+  request,
+  by,
+  at,
+  clients,
+  valueBytes = usualValueBytes,
+}: H2loadRow): string =>
+  [`${request} of ${valueBytes} B`, by, at && `${at} of three`, `-c ${clients[0]} -m ${clients[1]}`]
     .filter(Boolean)
     .join(", ");

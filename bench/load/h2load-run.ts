@@ -11,7 +11,7 @@ import { TestCluster } from "../../test/e2e/test-cluster.ts";
 import { quantile } from "../report.ts";
 import { workFolder } from "../results.ts";
 import { fillForGet } from "./benchmark-rows.ts";
-import type { H2loadRow } from "./h2load-rows.ts";
+import { type H2loadRow, usualValueBytes } from "./h2load-rows.ts";
 import { grpcArgs, grpcFrame, h2load, succeededCalls } from "./h2load.ts";
 import { enableAuth, withTls } from "./operator-rows.ts";
 import { alternated, costOf, type Plan, type Sample, type Samples } from "./sample.ts";
@@ -21,7 +21,6 @@ const runSeconds = ({ by }: H2loadRow): number => (by === "TLS" ? 5 : 2.5);
 /** The warm-up lasts as long as this many runs. V8 compiles for the first seconds of a load. */
 const warmUpRuns = 2;
 const key = Buffer.from("bench/0000000500");
-const value = Buffer.alloc(256, "v");
 const flags = [`--quota-backend-bytes=${8 * 2 ** 30}`, "--bcrypt-cost=4"];
 
 interface Servers {
@@ -51,9 +50,14 @@ async function start(row: H2loadRow, kind: Kind, owner: AsyncDisposableStack): P
   return { members: cluster.members, loaded, url: `http://${loaded.endpoint}` };
 }
 
-function requestOf({ request, by }: H2loadRow): [path: string, body: Uint8Array | string] {
+function requestOf({
+  request,
+  by,
+  valueBytes = usualValueBytes,
+}: H2loadRow): [path: string, body: Uint8Array | string] {
   if (by === "JSON") return ["/v3/kv/range", JSON.stringify({ key: key.toString("base64") })];
   if (request === "put") {
+    const value = Buffer.alloc(valueBytes, "v");
     return ["/etcdserverpb.KV/Put", grpcFrame(encodePutRequest(makePutRequest({ key, value })))];
   }
   const range = makeRangeRequest({ key, serializable: request === "serializable get" });
@@ -99,7 +103,7 @@ async function measure(
   const succeeded = (await callsOf(loaded)) - earlier;
   if (succeeded !== requests)
     throw new Error(`${loaded.kind}: ${succeeded} of ${requests} requests succeeded`);
-  if (row.request !== "put" && bodyBytes < answers * value.length) {
+  if (row.request !== "put" && bodyBytes < answers * usualValueBytes) {
     throw new Error(`${loaded.kind}: the answers are too short to hold the value`);
   }
   return {
