@@ -8,6 +8,7 @@ import { type RangeEnd, rangeEndOf } from "../key.ts";
 import { KeyValueView } from "../record/key-value.ts";
 import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
+import { EventMemory } from "../store-event.ts";
 import { KeyState, type Ref } from "../tree/index.ts";
 import { gatherKeysMax, gatherKeysMin, RecordGather } from "./record-gather.ts";
 import { numberBy, type RangeItem, rangeItem, sortItems } from "./sorted-range.ts";
@@ -69,6 +70,7 @@ export class RangeWriter {
   readonly #record: RecordCursor;
   readonly #state = new KeyState();
   readonly #view = new KeyValueView();
+  readonly #values = new EventMemory();
   /** Allocated by the first range that needs it. */
   #gathered: RecordGather | undefined;
 
@@ -360,17 +362,23 @@ export class RangeWriter {
         least = rank;
         items.length = 0;
       }
-      const value = byValue ? this.#valueOf(state) : emptyBytes;
-      bytesLeft -= value.length;
-      items.push(rangeItem(state, value));
+      const item = rangeItem(state);
+      if (byValue) this.#copyValue(state, item);
+      bytesLeft -= item.end - item.start;
+      items.push(item);
     }
     return { items, found, next: undefined };
   }
 
-  #valueOf(state: KeyState): Uint8Array {
+  #copyValue(state: KeyState, item: RangeItem): void {
     this.#seek(state);
     this.#view.read(this.#record.buffer, this.#record.start, this.#record.end);
-    return ownBytes(this.#view.value);
+    const { value } = this.#view;
+    this.#values.allocate(value.length);
+    item.values = this.#values.buffer;
+    item.start = this.#values.start;
+    item.end = item.start + value.length;
+    item.values.set(value, item.start);
   }
 
   #seek(state: KeyState): void {

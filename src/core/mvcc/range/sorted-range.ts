@@ -1,6 +1,6 @@
 // Ranges in another order than by key are gathered, sorted and cut. Values are read only to sort by
 // them.
-import { compareBytes } from "../../../base/index.ts";
+import { emptyBytes } from "../../../base/index.ts";
 import { SortTarget } from "../../proto/index.ts";
 import type { KeyState, Ref } from "../tree/index.ts";
 
@@ -11,17 +11,21 @@ export interface RangeItem {
   readonly sub: number;
   readonly createRevision: number;
   readonly version: number;
-  /** A copy of its own; empty unless the range is sorted by value. */
-  readonly value: Uint8Array;
+  /** The value is values[start, end), if it is sorted by. An array for each would treble the heap. */
+  values: Uint8Array;
+  start: number;
+  end: number;
 }
 
-export const rangeItem = (state: KeyState, value: Uint8Array): RangeItem => ({
+export const rangeItem = (state: KeyState): RangeItem => ({
   entry: state.entry,
   main: state.main,
   sub: state.sub,
   createRevision: state.createRevision,
   version: state.version,
-  value,
+  values: emptyBytes,
+  start: 0,
+  end: 0,
 });
 
 /** Sorts items that came in key order; etcd leaves open how ties are ordered, we keep key order. */
@@ -44,8 +48,17 @@ export function compareItems(
 
 function orderBy(target: number): (a: RangeItem, b: RangeItem) => number {
   const number = numberBy(target);
-  if (number === undefined) return (a, b) => compareBytes(a.value, b.value);
+  if (number === undefined) return compareValues;
   return (a, b) => number(a) - number(b);
+}
+
+function compareValues(a: RangeItem, b: RangeItem): number {
+  let [inA, inB] = [a.start, b.start];
+  while (inA < a.end && inB < b.end) {
+    const difference = a.values[inA++]! - b.values[inB++]!;
+    if (difference !== 0) return difference;
+  }
+  return a.end - inA - (b.end - inB);
 }
 
 type Numbers = Pick<RangeItem, "main" | "createRevision" | "version">;
