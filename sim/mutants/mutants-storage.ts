@@ -149,8 +149,8 @@ const mvccMutants = mutantsOf("seeds", [
     "lease-keeps-its-keys",
     "a put without a lease leaves the key with the lease it had",
     "core/lease/lessor.ts",
-    "    this.#leaseOfKey.get(text)?.keys?.delete(text);\n    const lease",
-    "    if (id !== 0n) this.#leaseOfKey.get(text)?.keys?.delete(text);\n    const lease",
+    "    before?.keys?.delete(text);\n    const lease",
+    "    if (id !== 0n) before?.keys?.delete(text);\n    const lease",
   ],
 ]);
 
