@@ -9,7 +9,7 @@ const computing = /^test\/sim\//;
 /** These run one at a time, after the others. */
 const solitary = [
   // They rebuild dist/, from which the servers of other tests start.
-  /^test\/package\//,
+  /^test\/package\/(?!git)/,
   // They judge how long an attack makes other clients wait.
   /\/attacks\.test\.ts$/,
   // Three members must delete a million keys within one request's time limit.
