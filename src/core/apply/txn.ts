@@ -143,7 +143,7 @@ function* runOperationInSteps(
     const range = SlicedRange.of(store, inner.value);
     body.limit(range.body);
     while (!range.step()) yield;
-    // Whoever keeps the answer pins the store.
+    // The sender of the answer pins the store itself.
     range.close();
     return appendRange(body, range);
   }

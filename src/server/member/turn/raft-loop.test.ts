@@ -330,7 +330,7 @@ test("a read that came during a round is asked for as soon as that round ends", 
       seen.push("asked");
   };
   const { server, clock } = testServer({}, { peerIds: [testMemberId, 2n, 3n], send });
-  const fromLeader = (type: Message["type"], fields: Partial<Message> = {}): void => {
+  const fromLeader = (type: MessageType, fields: Partial<Message> = {}): void => {
     server.member.receive({ ...newMessage(type, testMemberId), from: 2n, term: 2, ...fields });
     clock.settle();
   };
