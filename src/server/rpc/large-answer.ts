@@ -104,6 +104,20 @@ class AnswerInParts {
 
   /** One turn. */
   goOn(): void {
+    this.#orFail(() => this.#sendParts());
+  }
+
+  /** Late pieces come from the database, which may be damaged or closed by now. */
+  #orFail(read: () => void): void {
+    try {
+      read();
+    } catch (error) {
+      this.#close();
+      fail(this.#context, this.#call, error);
+    }
+  }
+
+  #sendParts(): void {
     const call = this.#call;
     call.onDrain = undefined;
     const { pace, server } = this.#context;
@@ -138,13 +152,14 @@ class AnswerInParts {
     return takesMore;
   }
 
-  /** Unread parts of an answer block compaction, so that wait is limited. */
+  /** Unread parts of an answer block compaction, and a replaced database is closed after a minute. */
   #bePatient(): void {
     const { body } = this.#answer;
     if (body.isHeld) return;
     const { clock, store } = this.#context.server;
     this.#endPatience = clock.after(patienceMs, () => {
-      if (store.pendingCompactions > 0) this.#hold(this.#at);
+      const isReplaced = store !== this.#context.server.store;
+      if (isReplaced || store.pendingCompactions > 0) this.#hold(this.#at);
       else this.#bePatient();
     });
   }
@@ -154,7 +169,7 @@ class AnswerInParts {
     if (this.#isOver) return;
     const { body } = this.#answer;
     if (body.isHeld) return this.#answer.close();
-    body.piece(Math.max(from, this.#at));
+    this.#orFail(() => body.piece(Math.max(from, this.#at)));
     this.#context.pace.later(() => this.#hold(from + 1));
   }
 

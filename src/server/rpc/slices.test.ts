@@ -181,32 +181,64 @@ const slowlyRead = [
   },
 ];
 
+/** Asks for 60 MiB, and takes no more than the first part until `readOn` is called. */
+function unread(
+  method: string,
+  request: Uint8Array,
+): { turns: Turns; call: ServerCall; readOn: () => Uint8Array } {
+  const turns = new Turns();
+  turns.put(60, MiB);
+  const parts: Uint8Array[] = [];
+  let reads = false;
+  const sendPart = (part: Uint8Array): boolean => parts.push(ownBytes(part)) > 0 && reads;
+  const call = Object.assign(turns.call(`/etcdserverpb.KV/${method}`, []), { sendPart });
+  const handler = turns.all.methods.get(call.path)!;
+  assert.ok(handler.kind === "unary");
+  handler.handle(call, request);
+  turns.test.clock.settle();
+  const readOn = (): Uint8Array => {
+    reads = true;
+    call.onDrain!();
+    turns.test.clock.settle();
+    return concatBytes(parts);
+  };
+  return { turns, call, readOn };
+}
+
 for (const { method, request, kvsOf } of slowlyRead) {
   test(`a compaction waits ten seconds for an unread answer of ${method}, which stays as it was`, () => {
-    const turns = new Turns();
+    const { turns, readOn } = unread(method, request);
     const { clock, server } = turns.test;
-    turns.put(60, MiB);
-    const parts: Uint8Array[] = [];
-    let reads = false;
-    const sendPart = (part: Uint8Array): boolean => parts.push(ownBytes(part)) > 0 && reads;
-    const call = Object.assign(turns.call(`/etcdserverpb.KV/${method}`, []), { sendPart });
-    const handler = turns.all.methods.get(call.path)!;
-    assert.ok(handler.kind === "unary");
-    handler.handle(call, request);
-    clock.settle();
     turns.put(60, 10);
     server.store.compact(server.store.currentRevision);
     assert.equal(server.store.compactStep(Infinity), false, "what is still to be sent is there");
     clock.advance(10_001);
     assert.ok(server.store.compactStep(Infinity));
-    reads = true;
-    call.onDrain!();
-    clock.settle();
-    const kvs = kvsOf(concatBytes(parts));
+    const kvs = kvsOf(readOn());
     assert.deepEqual(new Set(kvs.map((kv) => decodeKeyValue(kv).value.length)), new Set([MiB]));
     assert.equal(kvs.length, 60);
   });
 }
+
+test("an unread answer outlives a database that a snapshot replaced", () => {
+  const { turns, readOn } = unread("Range", encodeRangeRequest(everything()));
+  const { clock, server } = turns.test;
+  const { ranges } = server.store;
+  server.store = new Turns().test.server.store;
+  clock.advance(10_001);
+  ranges.write = () => assert.fail("the file is closed");
+  assert.equal(decodeRangeResponse(readOn()).kvs.length, 60);
+});
+
+test("an answer whose rest cannot be read fails its call, and nothing else", (context) => {
+  const { turns, call, readOn } = unread("Range", encodeRangeRequest(everything()));
+  const { store } = turns.test.server;
+  const end = context.mock.method(call, "end", () => {});
+  store.ranges.write = () => assert.fail("a page is damaged");
+  readOn();
+  assert.deepEqual(end.mock.calls[0]?.arguments, [{ code: 2, message: "a page is damaged" }]);
+  assert.equal(store.isPinned, false);
+});
 
 test("many reads of one long value at once are spread over turns", () => {
   const turns = new Turns();
