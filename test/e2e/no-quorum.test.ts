@@ -128,14 +128,9 @@ async function told(
 ): Promise<string> {
   return callUnary(channel, { path, timeoutMs }, message).then(
     () => "OK",
-    (error: EtcdError) =>
-      resetAtDeadline.test(error.message) ? lateText : `${error.code} ${error.message}`,
+    (error: EtcdError) => `${error.code} ${error.message}`,
   );
 }
-
-/** At a deadline grpc-go's answer and its reset of the stream run a race. */
-const resetAtDeadline = /RST_STREAM with error code: 8/;
-const lateText = "4 context deadline exceeded";
 
 /** Repeats a call that an election cuts short. */
 const insist = (channel: GrpcChannel, method: string, message: Uint8Array): Promise<Uint8Array> =>

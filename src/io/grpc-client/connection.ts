@@ -98,7 +98,10 @@ export class GrpcConnection {
     const { timeoutMs } = request;
     const fields = this.#fieldsOf(request);
     if (timeoutMs === undefined) this.#http2.open(call, fields);
-    else this.#http2.open(call, fields, ["grpc-timeout", timeoutText(timeoutMs)]);
+    else {
+      call.deadlineMs = nowMs() + timeoutMs;
+      this.#http2.open(call, fields, ["grpc-timeout", timeoutText(timeoutMs)]);
+    }
     return call;
   }
 

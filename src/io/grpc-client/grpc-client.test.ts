@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { constants, createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -103,6 +104,21 @@ test("a call that is not answered in its time ends with DeadlineExceeded", async
   const channel = channelTo(t, [(await serve(t)).endpoint]);
   const call = callUnary(channel, { path: "silent", timeoutMs: 20 }, bytes(""));
   await assert.rejects(call, { code: Code.DeadlineExceeded });
+});
+
+test("a server's reset after the deadline is DeadlineExceeded, and Canceled before it", async (t) => {
+  let seconds = 0;
+  t.mock.method(process, "uptime", () => seconds);
+  const server = createHttp2Server().on("stream", (stream) => {
+    seconds += 100;
+    stream.on("error", () => {}).close(constants.NGHTTP2_CANCEL);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close());
+  const channel = channelTo(t, [`127.0.0.1:${(server.address() as AddressInfo).port}`]);
+  const call = (timeoutMs: number) => callUnary(channel, { path: "/a/b", timeoutMs }, bytes(""));
+  await assert.rejects(call(99_000), { code: Code.DeadlineExceeded });
+  await assert.rejects(call(101_000), { code: Code.Canceled });
 });
 
 test("an answer above the limit is refused", async (t) => {

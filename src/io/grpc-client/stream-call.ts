@@ -9,6 +9,7 @@ import {
 } from "../http2/client/index.ts";
 import { MessageSplitter } from "./message-splitter.ts";
 import { type CallStatus, httpFault, statusOf } from "./status.ts";
+import { nowMs } from "./timers.ts";
 
 export interface CallRequest {
   /** `/package.Service/Method`. */
@@ -54,6 +55,7 @@ function prefixFor(message: Uint8Array): Uint8Array {
 }
 
 export class StreamCall extends ClientStream implements ClientCall {
+  deadlineMs = Infinity;
   readonly #connection: ClientConnection;
   readonly #events: CallEvents;
   readonly #splitter: MessageSplitter;
@@ -123,6 +125,10 @@ export class StreamCall extends ClientStream implements ClientCall {
   }
 
   override onReset(code: number, isUnseen: boolean): void {
+    // grpc-go's server resets a call at its deadline, which may be heard before the caller's timer.
+    if (code === errorCode.cancel && nowMs() >= this.deadlineMs) {
+      return this.#end({ code: Code.DeadlineExceeded, message: "context deadline exceeded" });
+    }
     const message = `stream terminated by RST_STREAM with error code: ${nameOf(code)}`;
     this.#end({ code: codeOfReset[code] ?? Code.Internal, message, isUnseen });
   }
