@@ -149,9 +149,8 @@ function tellRange(
 }
 
 /** Permissions may have changed since the read began (etcdserver.doSerialize). */
-function checkUnchanged({ isEnabled, revision }: AuthStore, authRevision: number): void {
-  if (isEnabled && revision !== authRevision) throw errors.authOldRevision();
-}
+const hasChanged = ({ isEnabled, revision }: AuthStore, since: number): boolean =>
+  isEnabled && revision !== since;
 
 /** Runs a large read in steps, and stops if its client leaves. */
 function replySliced(
@@ -166,11 +165,9 @@ function replySliced(
   replyWhenMade(context, call, { revision, body, close: () => sliced.close() }, () => {
     const endMs = clock.nowMs() + roundMs;
     if (!sliced.step(() => clock.nowMs() > endMs)) return false;
-    try {
-      checkUnchanged(auth, authRevision);
-    } catch (error) {
-      told(error as EtcdError);
-      throw error;
+    if (hasChanged(auth, authRevision)) {
+      told(errors.authOldRevision());
+      throw errors.authOldRevision();
     }
     told({ revision, bytes: body.length, counts: sliced.counts });
     return true;
@@ -207,7 +204,7 @@ function sendChunks(
   call.onDrain = undefined;
   try {
     while (!call.ended) {
-      checkUnchanged(auth, authRevision);
+      if (hasChanged(auth, authRevision)) throw errors.authOldRevision();
       const chunk = stream.next();
       if (chunk === undefined) return call.end({ code: 0, message: "" });
       if (call.send(encodeStreamChunk(chunk, context.server.header))) continue;
