@@ -191,6 +191,6 @@ test("without a quorum a member says what etcd says, and nothing left open is do
   const [theirs, ours] = await Promise.all([withoutQuorum("etcd"), withoutQuorum("quorate")]);
   assert.deepEqual(ours, theirs);
   assert.equal(ours["serializable read"], "OK");
-  assert.equal(ours["put with a deadline"], lateText);
+  assert.equal(ours["put with a deadline"], "4 context deadline exceeded");
   assert.match(ours["put in flight"]!, /^14 etcdserver: request timed out/);
 });
