@@ -5,6 +5,9 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { projectRoot } from "./peers/peers.ts";
 
+/** The tools' own dependencies are those of this day, so that no later release can fail a test. */
+const releasedBefore = "2026-12-20";
+
 /** Installs one version of a package unless it is there, and returns the package's folder. */
 export function npmTool(name: string, version: string): string {
   const cwd = join(projectRoot, ".cache/tools", `${name.replace("/", "-")}-${version}`);
@@ -12,7 +15,7 @@ export function npmTool(name: string, version: string): string {
   if (!existsSync(stamp)) {
     mkdirSync(cwd, { recursive: true });
     writeFileSync(join(cwd, "package.json"), '{"private":true}');
-    const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"];
+    const flags = ["--ignore-scripts", "--no-audit", "--no-fund", `--before=${releasedBefore}`];
     execFileSync("npm", ["install", ...flags, `${name}@${version}`], { cwd, stdio: "pipe" });
     writeFileSync(stamp, "");
   }

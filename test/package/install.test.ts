@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { patientFlags } from "../e2e/ctl/patient-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { npmTool } from "../npm-tool.ts";
 import { nodeFolder, nodeVersions } from "./nodes.ts";
 import { newFolder, pack, quietly, run } from "./packed.ts";
 
@@ -117,13 +117,8 @@ test("another user runs it from a tree that is read-only", (t) => {
 });
 
 test("the checkers of packages find nothing", () => {
-  const checkers = join(projectRoot, ".cache/checkers");
-  const checker = (name: string): string => join(checkers, "node_modules/.bin", name);
-  const packages = ["publint@0.3.25", "@arethetypeswrong/cli@0.18.5"];
-  mkdirSync(checkers, { recursive: true });
-  writeFileSync(join(checkers, "package.json"), '{"private":true}');
-  if (!existsSync(checker("attw")))
-    run("npm", ["install", ...quietly, ...packages], { cwd: checkers });
-  assert.match(run(checker("publint"), ["--strict", archive], { cwd: folder }), /All good!/);
-  assert.match(run(checker("attw"), ["--no-color", archive], { cwd: folder }), /No problems found/);
+  const publint = join(npmTool("publint", "0.3.25"), "../.bin/publint");
+  const attw = join(npmTool("@arethetypeswrong/cli", "0.18.5"), "../../.bin/attw");
+  assert.match(run(publint, ["--strict", archive], { cwd: folder }), /All good!/);
+  assert.match(run(attw, ["--no-color", archive], { cwd: folder }), /No problems found/);
 });
