@@ -1,16 +1,16 @@
 // Closes deleted files on another thread. The last close frees a file's space and blocks: half a second
-// for a gigabyte, 20 ms for a log segment.
+// for a gigabyte. A small file may wait as long, behind a large one or for the file system's journal.
 import { close, closeSync, constants, fstatSync, openSync, statSync } from "node:fs";
 
-/** Less is taken back at once. */
-const largeBytes = 1024 * 1024;
+/** Each takes a descriptor. Further files are closed at once. */
+const waitingFilesMax = 128;
 /** One after the other: the pool's other threads are for syncs. */
 const waiting: number[] = [];
 
 /** Closes a descriptor that is no longer used. */
 export function giveBack(descriptor: number): void {
-  const { nlink, size } = fstatSync(descriptor);
-  if (nlink > 0 || size < largeBytes) return closeSync(descriptor);
+  const { nlink, blocks } = fstatSync(descriptor);
+  if (nlink > 0 || blocks === 0 || waiting.length === waitingFilesMax) return closeSync(descriptor);
   waiting.push(descriptor);
   if (waiting.length === 1) closeNext(descriptor);
 }
@@ -26,7 +26,7 @@ function closeNext(descriptor: number): void {
 
 /** What `run` takes the name `path` away from goes at once, and its room by and by. */
 export function freeing(path: string, run: () => void): void {
-  const held = holdLarge(path);
+  const held = hold(path);
   try {
     run();
   } finally {
@@ -34,11 +34,10 @@ export function freeing(path: string, run: () => void): void {
   }
 }
 
-function holdLarge(path: string): number | undefined {
+function hold(path: string): number | undefined {
   try {
-    const found = statSync(path, { throwIfNoEntry: false });
-    if (found?.isFile() !== true || found.size < largeBytes) return undefined;
-    return openSync(path, constants.O_RDONLY);
+    const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+    return isFile ? openSync(path, constants.O_RDONLY) : undefined;
   } catch {
     // A file may be removed without being readable.
     return undefined;
