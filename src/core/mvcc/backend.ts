@@ -52,6 +52,12 @@ export interface RecordBucket {
   borrowingCursor(): RecordCursor;
 }
 
+/** The revision at which a scan of the records goes on. */
+export interface ScanPlace {
+  readonly main: number;
+  readonly sub: number;
+}
+
 /** Neighbours taken in one go: of each its revision and where it lies in `buffer`. */
 export class RecordRun {
   static readonly countMax = 256;

@@ -2,7 +2,7 @@
 // (storage/mvcc/kvstore.go).
 import { assert, type Id64, ownBytes } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
-import type { Backend, RecordCursor } from "./backend.ts";
+import type { Backend, RecordCursor, ScanPlace } from "./backend.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 import { type Compaction, Compactor } from "./compaction/compactor.ts";
 import { HistoricEvent } from "./historic-event.ts";
@@ -215,6 +215,11 @@ export class Store {
     return this.#compactor.step(budget);
   }
 
+  /** Where `compactStep` reads records next, if it does. */
+  get compactionPlace(): ScanPlace | undefined {
+    return this.#compactor.place;
+  }
+
   /** Compactions accepted and not done. */
   get pendingCompactions(): number {
     return this.#compactor.pending;
@@ -317,6 +322,11 @@ export class HashJob {
     this.#running = running;
     this.#result = result;
     if (running !== undefined) compactor.pin();
+  }
+
+  /** Where `step` reads records next, if it does. */
+  get place(): ScanPlace | undefined {
+    return this.#running?.place;
   }
 
   /** Hashes on; `budget` is about a microsecond a unit. The hash when it is complete. */

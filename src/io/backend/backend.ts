@@ -1,10 +1,11 @@
 import { type Backend, type BucketName, bucketNames } from "../../core/mvcc/index.ts";
 import { assert } from "../../base/index.ts";
-import { Batch, CorruptFileError, Database, deleted } from "../bbolt/index.ts";
+import { Batch, CorruptFileError, Database, deleted, type Prefetch } from "../bbolt/index.ts";
 import { type Disk, type Failpoint, hasNoRoom } from "../host/index.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
+import { RecordScout } from "./record-scout.ts";
 import { fillOf, packedFillOf } from "./schema.ts";
 import { BackendSnapshot } from "./snapshot.ts";
 
@@ -95,6 +96,8 @@ export class FileBackend implements Backend {
   #defragmentingFor: Defragmented[] = [];
   /** Bytes of the open batch for which the running commit needs no more extra pages. */
   #matchedBytes = 0;
+  /** The next step waits for pages from the disk. */
+  #isPrefetching = false;
   #commits = 0;
   #isClosed = false;
 
@@ -225,13 +228,33 @@ export class FileBackend implements Backend {
     if (this.#options.failpoint !== undefined) this.#reachWriteback(this.#options.failpoint);
     if (this.#isClosed || this.#options.readOnly === true) return false;
     if (this.#database.stage === "broken") return false;
-    if (this.#database.stage !== "idle") return this.#database.step(this.#commitPages());
+    // A commit that falls behind the writes cannot afford to wait a round for each branch.
+    const isBehind = this.#buffer.active.bytes > matchedBytesMax;
+    if (isBehind) return this.#step(undefined);
+    if (this.#isPrefetching) return false;
+    return (
+      this.#step(this.#database.prefetches ? this.#prefetch : undefined) && !this.#isPrefetching
+    );
+  }
+
+  readonly #prefetch: Prefetch = (ids) => {
+    const { wake } = this.#options;
+    if (wake === undefined) return false;
+    this.#isPrefetching = this.#database.prefetch(ids, () => {
+      this.#isPrefetching = false;
+      wake();
+    });
+    return this.#isPrefetching;
+  };
+
+  #step(prefetch: Prefetch | undefined): boolean {
+    if (this.#database.stage !== "idle") return this.#database.step(this.#commitPages(), prefetch);
     if (this.#buffer.committing !== undefined) return this.#retry();
     if (this.isHeld) return false;
     if (this.#isTime()) return this.#begin();
-    if (!this.#database.hasListedFreePages) return this.#listFreePages();
+    if (!this.#database.hasListedFreePages) return this.#listFreePages(prefetch);
     if (this.#defragmentation === undefined) return false;
-    return this.#defragment(this.#defragmentation);
+    return this.#defragment(this.#defragmentation, prefetch);
   }
 
   /**
@@ -257,9 +280,9 @@ export class FileBackend implements Backend {
   }
 
   /** Builds the freelist early: the first commit needs it, and Status may need it sooner. */
-  #listFreePages(): boolean {
+  #listFreePages(prefetch: Prefetch | undefined): boolean {
     try {
-      return !this.#database.listFreePages(this.#stepPages);
+      return !this.#database.listFreePages(this.#stepPages, prefetch);
     } catch (error) {
       if (!(error instanceof CorruptFileError)) throw error;
       this.#options.onFailure(error);
@@ -280,6 +303,11 @@ export class FileBackend implements Backend {
     this.commit((error) => {
       done(error ?? new BackendSnapshot(this.#database.beginRead()));
     });
+  }
+
+  /** Each long scan of the records needs its own. */
+  scout(): RecordScout {
+    return new RecordScout(this.#database);
   }
 
   /** Shrinks the file while it stays in use. A call during a defragmentation joins the running one. */
@@ -445,8 +473,8 @@ export class FileBackend implements Backend {
     for (const done of told) done(error);
   }
 
-  #defragment(defragmentation: Defragmentation): boolean {
-    const wanted = defragmentation.step(this.#stepPages);
+  #defragment(defragmentation: Defragmentation, prefetch: Prefetch | undefined): boolean {
+    const wanted = defragmentation.step(this.#stepPages, prefetch);
     if (wanted === "over") this.#options.failpoint?.("defragBeforeRename");
     if (wanted === "commit") return this.#begin(true);
     if (wanted === "over") this.#defragmentation = undefined;

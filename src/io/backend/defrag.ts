@@ -5,6 +5,7 @@ import {
   type MovePlan,
   type MovePosition,
   type Operations,
+  type Prefetch,
   type Work,
 } from "../bbolt/index.ts";
 
@@ -62,7 +63,8 @@ export class Defragmentation {
    * Does about `pages` pages of work; no commit may be running. The result asks for a commit, another
    * call, a call after `wake`, or nothing.
    */
-  step(pages: number): Step {
+  step(pages: number, prefetch?: Prefetch): Step {
+    this.#work.prefetch = prefetch;
     try {
       return this.#step(pages);
     } catch (error) {

@@ -21,6 +21,11 @@ export class BackendSnapshot {
     return this.#image.remaining;
   }
 
+  /** Returns true if the next bytes are still on the disk. `done` is called when they are loaded. */
+  prefetch(done: () => void): boolean {
+    return this.#image.prefetch(done);
+  }
+
   /** Fills `target` with the next bytes; returns how many, 0 at the end. */
   read(target: Uint8Array): number {
     return this.#image.read(target);

@@ -10,7 +10,7 @@ import { Operations } from "./tree/operations.ts";
 import { type NewRoot, TreeUpdate } from "./tree/tree.ts";
 import { walkBuckets } from "./tree/walk.ts";
 import { runToEnd, type View } from "./view.ts";
-import type { Work } from "./tree/work.ts";
+import type { Prefetch, Work } from "./tree/work.ts";
 
 export interface CommitOptions {
   /** The page fill factor for a bucket. The default is 0.5, as in bbolt. */
@@ -76,8 +76,9 @@ export class Commit {
   }
 
   /** Builds and writes pages, about `pages` of them; true when all are written. Throws DiskError. */
-  build(pages: number): boolean {
+  build(pages: number, prefetch?: Prefetch): boolean {
     this.#work.left = pages;
+    this.#work.prefetch = prefetch;
     return this.#steps.next().done === true;
   }
 

@@ -13,7 +13,7 @@ import { Pager } from "./pages/pager.ts";
 import { ReadTransaction, WriteTransaction } from "./transaction.ts";
 import { type MoveOptions, type MovePlan, planMoves } from "./tree/move-plan.ts";
 import { runToEnd, View } from "./view.ts";
-import type { Work } from "./tree/work.ts";
+import type { Prefetch, Work } from "./tree/work.ts";
 
 export interface DatabaseOptions {
   readonly disk: Disk;
@@ -177,6 +177,15 @@ export class Database {
   get stage(): CommitStage {
     return this.#stage;
   }
+  /** See `Pager.prefetches`. */
+  get prefetches(): boolean {
+    return this.#pager.prefetches && this.#stage !== "broken";
+  }
+
+  /** See `Pager.prefetch`. */
+  prefetch(ids: readonly number[], done: () => void): boolean {
+    return this.#pager.prefetch(ids, done);
+  }
 
   /** Pins the last committed state until it is closed. */
   beginRead(): ReadTransaction {
@@ -218,16 +227,16 @@ export class Database {
   }
 
   /** Does about `pages` pages of commit work. Returns true if more can be done right away. */
-  step(pages: number): boolean {
+  step(pages: number, prefetch?: Prefetch): boolean {
     if (this.#stage === "listing free pages") {
       return this.#tryStep(() => {
-        if (this.listFreePages(pages)) this.#stage = "building";
+        if (this.listFreePages(pages, prefetch)) this.#stage = "building";
         return true;
       });
     }
     if (this.#stage !== "building") return false;
     const running = this.#running!;
-    const isBuilt = this.#tryStep(() => this.#commitOf(running).build(pages));
+    const isBuilt = this.#tryStep(() => this.#commitOf(running).build(pages, prefetch));
     if (this.#stage !== "building") return false;
     if (!isBuilt) return true;
     if (this.#sums !== undefined && !this.#tryStep(() => this.#appendSums(running))) return false;
@@ -260,10 +269,11 @@ export class Database {
   }
 
   /** Scans about `pages` pages to build the freelist. Returns true when it is complete. */
-  listFreePages(pages: number): boolean {
+  listFreePages(pages: number, prefetch?: Prefetch): boolean {
     if (this.#freelist !== undefined) return true;
     this.#listing ??= freelistFromTree(this.#pager, this.meta, this.#work);
     this.#work.left = pages;
+    this.#work.prefetch = prefetch;
     const step = this.#listing.next();
     if (step.done !== true) return false;
     this.#freelist = step.value;

@@ -3,6 +3,8 @@ import { wordsOf } from "./format/page.ts";
 import type { Pager } from "./pages/pager.ts";
 
 const readAheadPages = 64;
+const prefetchBytes = 4 * 1024 * 1024;
+const prefetchedBytesMin = 1024 * 1024;
 
 /**
  * Streams the file as one transaction sees it (bbolt/tx.go, `WriteTo`). Both meta pages are
@@ -19,6 +21,7 @@ export class FileImage {
   #aheadFrom = 0;
   #aheadEnd = 0;
   #position = 0;
+  #prefetchedTo = 0;
 
   /** `isSeen` tells whether a page belongs to the transaction. Free or newer pages may hold anything. */
   constructor(pager: Pager, meta: Meta, isSeen: (id: number) => boolean) {
@@ -39,6 +42,20 @@ export class FileImage {
 
   get remaining(): number {
     return this.size - this.#position;
+  }
+
+  /**
+   * Loads more of the file in the background when less than a megabyte of it lies ahead. Returns false,
+   * and never calls `done`, if there is no need to wait.
+   */
+  prefetch(done: () => void): boolean {
+    const position = Math.max(this.#prefetchedTo, this.#aheadEnd);
+    const length = Math.min(this.size - position, prefetchBytes);
+    const isAhead = position - this.#position >= prefetchedBytesMin;
+    if (isAhead || length === 0 || !this.#pager.prefetches) return false;
+    this.#prefetchedTo = position + length;
+    this.#pager.file.prefetch!([{ position, length }], done);
+    return true;
   }
 
   /**

@@ -19,4 +19,4 @@ export type { Cursor } from "./tree/cursor.ts";
 export type { MoveOptions, MovePlan, MovePosition } from "./tree/move-plan.ts";
 export { deleted, Operations } from "./tree/operations.ts";
 export { type ElementVisitor, type ScanOptions, View } from "./view.ts";
-export type { Work } from "./tree/work.ts";
+export type { Prefetch, Work } from "./tree/work.ts";

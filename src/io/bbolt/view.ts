@@ -3,6 +3,7 @@ import type { Bucket } from "./format/bucket.ts";
 import type { Meta } from "./format/meta.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Cursor, leafFor, positionOf } from "./tree/cursor.ts";
+import { pagesAhead } from "./tree/scan-ahead.ts";
 import { bucketAt, walkTree } from "./tree/walk.ts";
 import { leafLowerBound } from "./format/inode.ts";
 import type { Work } from "./tree/work.ts";
@@ -95,6 +96,11 @@ export class View {
     }
     const pagesMax = this.meta.highWater;
     yield* walkTree(this.#pager, bucket.root, { from: options.from, pagesMax }, work, onPage);
+  }
+
+  /** See `pagesAhead`. The view must stay valid until it returns. */
+  pagesAhead(bucket: Bucket, from: Uint8Array): Generator<number[], Uint8Array | undefined> {
+    return pagesAhead(this.#pager, bucket, from);
   }
 
   scan(bucket: Bucket, options: ScanOptions, visit: ElementVisitor): void {

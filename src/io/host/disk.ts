@@ -27,6 +27,11 @@ export interface FileStat {
   readonly identity: string;
 }
 
+export interface Extent {
+  readonly position: number;
+  readonly length: number;
+}
+
 /** A held lock. It ends with the process, or here; releasing twice is harmless. */
 export interface DiskLock {
   release(): void;
@@ -63,6 +68,11 @@ export interface DiskFile {
   readonly path: string;
   /** Fills target[targetStart, +length) from `position`; returns the bytes read, fewer at the end. */
   readInto(target: Uint8Array, targetStart: number, length: number, position: number): number;
+  /**
+   * Has the system load these bytes, off the calling thread, so that `readInto` need not wait for the
+   * disk. Errors are left for that read to find. A disk in memory has no such call.
+   */
+  readonly prefetch?: ((extents: readonly Extent[], done: () => void) => void) | undefined;
   /** Writes all of `bytes` at `position` or throws; a hole before it reads as zeros. */
   write(bytes: Uint8Array, position: number): void;
   /** Like `write`, off the calling thread. `bytes` belongs to the disk until `done`. */

@@ -74,6 +74,8 @@ export class Fence {
     return {
       path: file.path,
       readInto: (target, start, length, position) => file.readInto(target, start, length, position),
+      prefetch:
+        file.prefetch && ((extents, done) => file.prefetch!(extents, this.#guarded<void>(done))),
       write: (bytes, position) => file.write(bytes, position),
       writeInBackground: (bytes, at, done) =>
         file.writeInBackground(bytes, at, this.#guarded(done)),

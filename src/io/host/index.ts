@@ -7,6 +7,7 @@ export {
   type DiskFile,
   type DiskLock,
   existsOn,
+  type Extent,
   type FileStat,
   type OpenOptions,
   parentDirectory,

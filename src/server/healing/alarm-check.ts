@@ -1,6 +1,5 @@
 // What a member does about the alarm CORRUPT. The alarm may name the wrong member, because a damaged leader
 // blames its followers. So each member compares its own hash with those of its peers.
-import { EtcdError } from "../../core/errors/index.ts";
 import {
   AlarmAction,
   AlarmType,
@@ -93,7 +92,7 @@ export class AlarmCheck {
     server.member.readIndex((error) => {
       if (error !== undefined) return done();
       hashAt(server, 0, (own) => {
-        if (own instanceof EtcdError) return done();
+        if (own instanceof Error) return done();
         peerHashes(server, ask)(0, (peers) => {
           if (!server.member.isStopped) this.#judge(own, peers);
           done();

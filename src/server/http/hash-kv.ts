@@ -1,6 +1,5 @@
 // GET /members/hashkv: this member's hash at a revision, for peers that compare (etcdserver/corrupt.go).
 import { concatBytes, decodeUtf8, id64Hex } from "../../base/index.ts";
-import { EtcdError } from "../../core/errors/index.ts";
 import { hashAt, type EtcdMember } from "../member/index.ts";
 import { type Handler, onlyGet, replyError, replyJson } from "./reply.ts";
 
@@ -34,7 +33,7 @@ function answer(server: EtcdMember, response: Parameters<Handler>[1], body: stri
   }
   const { currentRevision } = server.store;
   hashAt(server, revision, (hash) => {
-    if (hash instanceof EtcdError) {
+    if (hash instanceof Error) {
       const error = hash.message.replace(/^etcdserver: /, "");
       log.warn("failed to get hashKV", { "requested-revision": revision, error });
       return replyError(response, 400, error);

@@ -1,5 +1,10 @@
 // Where a member keeps its state, as the member sees it.
-import { type Backend, type IndexCheckpoint, MemoryBackend } from "../../core/mvcc/index.ts";
+import {
+  type Backend,
+  type IndexCheckpoint,
+  MemoryBackend,
+  type ScanPlace,
+} from "../../core/mvcc/index.ts";
 
 export type BackendDone = (error: Error | undefined) => void;
 
@@ -7,6 +12,8 @@ export type BackendDone = (error: Error | undefined) => void;
 export interface BackendCopy {
   readonly size: number;
   readonly remaining: number;
+  /** Returns true if the next bytes are still on the disk. `done` is called when they are loaded. */
+  prefetch(done: () => void): boolean;
   /** Fills `target` with the next bytes; returns how many, 0 at the end. */
   read(target: Uint8Array): number;
   /** Some of the next bytes, borrowed until the next call; none at the end. */
@@ -20,6 +27,17 @@ export interface Digest {
   digest(): Uint8Array;
 }
 
+/** Loads records ahead of one long scan. */
+export interface Scout {
+  /** Calls `go` when a step from this revision on need not wait for the disk, which may be at once. */
+  whenLoaded(next: ScanPlace | undefined, go: () => void): void;
+}
+
+const needlessScout: Scout = { whenLoaded: (_next, go) => go() };
+
+export const scoutOf = ({ durable }: Pick<BackendHost, "durable">): Scout =>
+  durable?.scout() ?? needlessScout;
+
 /** What only a backend on a disk can do. */
 export interface DurableBackend {
   /** Writes come faster than the disk takes them. */
@@ -28,6 +46,7 @@ export interface DurableBackend {
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;
   snapshot(done: (copy: BackendCopy | Error) => void): void;
+  scout(): Scout;
   defragment(done: BackendDone): void;
   stop(done: BackendDone): void;
 }

@@ -19,7 +19,7 @@ import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../
 import type { Cancel, Clock, Log } from "../../io/host/index.ts";
 import { alarmTexts, logAlarm } from "./upkeep/alarm-text.ts";
 import { Authenticator } from "./authenticator.ts";
-import type { BackendHost } from "./backend-host.ts";
+import { type BackendHost, scoutOf } from "./backend-host.ts";
 import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";
 import { CompactionRunner } from "./upkeep/compaction.ts";
 import { ClusterDuties } from "./cluster-duties.ts";
@@ -127,6 +127,7 @@ export class EtcdMember implements MemberState {
       ...parts,
       sleepMs: options.compactionSleepMs,
       batchLimit: options.compactionBatchLimit,
+      scout: () => scoutOf(this.backend),
     });
     checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
     this.raft = startRaft(parts);

@@ -11,7 +11,7 @@ export {
 } from "./backend-host.ts";
 export { type Booted, bootstrap, type BootstrapOptions } from "./start/bootstrap.ts";
 export { defragmentedFields, defragmentingFields, sizeFields } from "./upkeep/database-size.ts";
-export { hashAt } from "./upkeep/corruption-duty.ts";
+export { hashAt, hashBackend } from "./upkeep/hashing.ts";
 export { type Credentials, noTokens, type PasswordDone, type Passwords } from "./credentials.ts";
 export {
   checkAdvertised,

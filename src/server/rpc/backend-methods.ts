@@ -149,6 +149,7 @@ class SnapshotCall {
     const blobs = this.#pauseMs > 0 ? 1 : blobsPerSlice;
     for (let sent = 0; sent < blobs; sent++) {
       if (this.#call.ended) return this.#copy.close();
+      if (this.#copy.prefetch(() => this.run())) return;
       const blob = this.#copy.next(blobBytes);
       if (blob.length === 0) return this.#finish();
       this.#digest.update(blob);

@@ -1,6 +1,6 @@
 // etcdserverpb.Maintenance: how this member is, and what can be asked of it.
-import { EtcdError, errors } from "../../core/errors/index.ts";
-import { BackendHash, memberHashIgnores } from "../../core/mvcc/index.ts";
+import { errors } from "../../core/errors/index.ts";
+import type { KeyValueHash } from "../../core/mvcc/index.ts";
 import {
   AlarmAction,
   decodeAlarmRequest,
@@ -19,13 +19,11 @@ import {
   makeStatusResponse,
 } from "../../core/proto/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
+import { hashAt, hashBackend } from "../member/index.ts";
 import { fail, headerOf, type RpcContext, unary } from "./context.ts";
 import { downgrade } from "./downgrade.ts";
 import { requireAdmin, requireUser } from "./identity.ts";
 import { replying } from "./large-answer.ts";
-
-/** About microseconds of hashing between two rounds of the event loop. */
-const hashSliceBudget = 2000;
 
 export const maintenanceMethods = (context: RpcContext): [string, MethodHandler][] => [
   ["/etcdserverpb.Maintenance/Status", status(context)],
@@ -80,47 +78,30 @@ const hash = (context: RpcContext): MethodHandler =>
   unary(context, decodeHashRequest, (call) => {
     requireAdmin(context, call);
     const { server } = context;
-    const job = new BackendHash(server.backend.backend, memberHashIgnores);
     const startMs = server.clock.nowMs();
-    const slice = (): void => {
-      if (call.ended) return;
-      // As in etcd, a revision that is half made is waited for.
-      if (server.backend.backend.isHeld) return server.clock.later(slice);
-      const sum = job.step(hashSliceBudget);
-      if (sum === undefined) return server.clock.later(slice);
-      const { hashSeconds } = server.member.meters;
-      hashSeconds.observe((server.clock.nowMs() - startMs) / 1000);
-      const header = headerOf(context);
-      call.reply(encodeHashResponse(makeHashResponse({ header, hash: sum })));
+    const answer = (sum: number | Error): void => {
+      if (sum instanceof Error) return fail(context, call, sum);
+      server.member.meters.hashSeconds.observe((server.clock.nowMs() - startMs) / 1000);
+      call.reply(encodeHashResponse(makeHashResponse({ header: headerOf(context), hash: sum })));
     };
-    slice();
+    hashBackend(server, answer, call);
   });
 
 const hashKv = (context: RpcContext): MethodHandler =>
   unary(context, decodeHashKVRequest, (call, { revision }) => {
     requireAdmin(context, call);
     const { server } = context;
-    const job = server.store.hashByRevision(revision);
     const startMs = server.clock.nowMs();
-    const slice = (): void => {
-      if (call.ended) return job.cancel();
-      try {
-        const done = job.step(hashSliceBudget);
-        if (done === undefined) return server.clock.later(slice);
-        const { hashRevisionSeconds } = server.member.meters;
-        hashRevisionSeconds.observe((server.clock.nowMs() - startMs) / 1000);
-        const response = makeHashKVResponse({
-          header: headerOf(context),
-          hash: done.hash,
-          compactRevision: done.compactRevision,
-          hashRevision: done.revision,
-        });
-        call.reply(encodeHashKVResponse(response));
-      } catch (error) {
-        job.cancel();
-        if (!(error instanceof EtcdError)) throw error;
-        fail(context, call, error);
-      }
+    const answer = (done: KeyValueHash | Error): void => {
+      if (done instanceof Error) return fail(context, call, done);
+      server.member.meters.hashRevisionSeconds.observe((server.clock.nowMs() - startMs) / 1000);
+      const response = makeHashKVResponse({
+        header: headerOf(context),
+        hash: done.hash,
+        compactRevision: done.compactRevision,
+        hashRevision: done.revision,
+      });
+      call.reply(encodeHashKVResponse(response));
     };
-    slice();
+    hashAt(server, revision, answer, call);
   });

@@ -1,5 +1,5 @@
 import { assert } from "../../../base/index.ts";
-import type { Backend } from "../backend.ts";
+import type { Backend, ScanPlace } from "../backend.ts";
 import {
   finishedCompaction,
   scheduledCompaction,
@@ -52,6 +52,11 @@ export class Compactor {
 
   get pending(): number {
     return this.#jobs.length;
+  }
+
+  /** Where the next step reads records, if it does. */
+  get place(): ScanPlace | undefined {
+    return this.#jobs[0]?.hashed === true ? (this.#hash?.place ?? { main: 0, sub: 0 }) : undefined;
   }
 
   /** Notes in the backend that `revision` is compacted, and queues the deletion. */

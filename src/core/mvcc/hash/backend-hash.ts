@@ -1,5 +1,5 @@
 import { bytesFromLatin1, compareBytes, crc32c } from "../../../base/index.ts";
-import type { Backend, BackendReader } from "../backend.ts";
+import type { Backend, BackendReader, ScanPlace } from "../backend.ts";
 import { keyAfter, leastKey } from "../key.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 import { type BucketName, bucketNames } from "../buckets.ts";
@@ -31,8 +31,14 @@ export class BackendHash {
     this.#ignores = ignores;
   }
 
-  /** Hashes about `budget` rows; the hash when it is complete. */
+  get place(): ScanPlace {
+    return { main: this.#main, sub: this.#sub };
+  }
+
+  /** Hashes about `budget` rows or kilobytes; the hash when it is complete. */
   step(budget: number): number | undefined {
+    // As in etcd, a revision that is half made is waited for.
+    if (this.#backend.isHeld) return undefined;
     let left = budget;
     for (; this.#bucket < bucketNames.length; this.#bucket++) {
       const name = bucketNames[this.#bucket]!;
@@ -71,7 +77,7 @@ export class BackendHash {
     for (; more && left > 0; more = cursor.next()) {
       this.#main = cursor.main;
       this.#sub = cursor.sub + 1;
-      left--;
+      left -= 1 + ((cursor.end - cursor.start) >>> 10);
       const keyEnd = writeRevisionKey(cursor.main, cursor.sub, cursor.tombstone, key, 0);
       this.#crc = crc32c(this.#crc, key, 0, keyEnd);
       this.#crc = crc32c(this.#crc, cursor.buffer, cursor.start, cursor.end);

@@ -1,5 +1,5 @@
 import { bytesFromLatin1, crc32c } from "../../../base/index.ts";
-import type { Backend, RecordCursor } from "../backend.ts";
+import type { Backend, RecordCursor, ScanPlace } from "../backend.ts";
 import { neverCompacted } from "../revision.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 import type { TreeIndex } from "../tree/index.ts";
@@ -49,6 +49,10 @@ export class RevisionHash {
     this.#compactRevision = about.compactRevision;
     this.#revision = about.revision;
     this.#keepsNothing = about.keepsNothing;
+  }
+
+  get place(): ScanPlace {
+    return { main: this.#main, sub: this.#sub };
   }
 
   /** Works on; `budget` is about a microsecond a unit. Returns what is left of it: more than 0 when done. */

@@ -1,7 +1,8 @@
 import { CorruptFileError } from "../errors.ts";
 import { isLone } from "../format/lone.ts";
-import { Page, pageProblem, wordsOf } from "../format/page.ts";
+import { headerBytes, Page, pageProblem, wordsOf } from "../format/page.ts";
 import { type DiskFile, isDiskError, type Synced } from "../../host/index.ts";
+import { extentsOf } from "./extents.ts";
 import { PageCache } from "./page-cache.ts";
 import type { PageSums } from "./page-sums.ts";
 import { PageWriter } from "./page-writer.ts";
@@ -12,6 +13,11 @@ const adviceOnDamage =
 
 /** Bytes a file grows by at once; etcd's files grow alike (bbolt/db.go, `AllocSize`). */
 const growBytes = 16 * 1024 * 1024;
+
+/** A new file is 16 MiB long. One that has never grown is not worth a thread for prefetching. */
+const prefetchedFileBytesMin = 2 * growBytes;
+/** Fewer pages are read where they are needed. */
+const prefetchedPagesMin = 4;
 
 export interface PagerOptions {
   readonly cacheBytesMax: number;
@@ -70,6 +76,30 @@ export class Pager {
   /** Whether `page` would find it without reading the file. */
   isCached(id: number): boolean {
     return this.#cache.has(id);
+  }
+
+  /** Whether `prefetch` can have anything to do. */
+  get prefetches(): boolean {
+    return this.file.prefetch !== undefined && this.#fileBytes >= prefetchedFileBytesMin;
+  }
+
+  /**
+   * Has the system load pages off this thread. Returns false, and never calls `done`, if that is not
+   * worth a wait.
+   */
+  prefetch(ids: readonly number[], done: () => void): boolean {
+    if (!this.prefetches) return false;
+    const missing = ids.filter((id) => !this.#cache.has(id));
+    if (missing.length < prefetchedPagesMin) return false;
+    this.file.prefetch!(extentsOf(missing, this.pageBytes), done);
+    return true;
+  }
+
+  /** The number of pages that a page claims to have with its overflow. Nothing is checked. */
+  spanOf(id: number): number {
+    if (this.isCached(id)) return this.page(id).overflow + 1;
+    this.readBytes(this.#header.bytes, 0, headerBytes, id * this.pageBytes);
+    return this.#header.overflow + 1;
   }
 
   #load(id: number, mayBeHead = false): Page {

@@ -9,7 +9,7 @@ import { Level } from "./level.ts";
 import { writeLone } from "./lone.ts";
 import { deleted, Operations } from "./operations.ts";
 import { cut } from "./split.ts";
-import { heightMax } from "./walk.ts";
+import { childrenOf, heightOf } from "./walk.ts";
 import type { Work } from "./work.ts";
 
 /** What a tree needs of the transaction that rewrites it. */
@@ -33,6 +33,13 @@ export interface TreeOptions {
 
 const noOperations = new Operations();
 const noElements = Page.ofLength(headerBytes);
+
+/** The children that operations [from, to) may change, and the neighbour that the last may absorb. */
+function childrenFor(branch: Page, operations: Operations, from: number, to: number): number[] {
+  if (from === to) return [];
+  const end = Math.min(branch.count, childFor(branch, operations.key(to - 1)) + 2);
+  return childrenOf(branch, childFor(branch, operations.key(from)), end);
+}
 
 /**
  * Rewrites one tree with a batch of operations. Touched pages are merged with them in key order, and
@@ -76,7 +83,9 @@ export class TreeUpdate {
     if (bucket.inline !== undefined) {
       yield* this.#mergeLeaf(bucket.inline, 0, this.#operations.count);
     } else {
-      const height = this.#heightOf(bucket.root);
+      // The way to the first change is read anyway.
+      const first = this.#operations.count > 0 ? this.#operations.key(0) : undefined;
+      const height = heightOf(this.#pager, bucket.root, first);
       yield* this.#merge(bucket.root, height, 0, this.#operations.count, 0, this.#touch.count);
     }
     return yield* this.#finish();
@@ -85,15 +94,6 @@ export class TreeUpdate {
   /** Releases the pages of a rewrite that will not be finished. */
   abandon(): void {
     for (const level of this.#levels) level.abandon();
-  }
-
-  #heightOf(root: number): number {
-    let height = 0;
-    for (let page = this.#pager.pageOrHead(root); !page.isLeaf; height++) {
-      if (height > heightMax) throw this.#pager.corrupt(root, `page ${root}: a tree without end`);
-      page = this.#pager.pageOrHead(page.child(0));
-    }
-    return height;
   }
 
   #level(height: number): Level {
@@ -139,6 +139,7 @@ export class TreeUpdate {
     touchTo: number,
   ): Generator<void, void> {
     const { count } = page;
+    if (this.#work.prefetch?.(childrenFor(page, this.#operations, from, to)) === true) yield;
     let next = from;
     let nextTouch = touchFrom;
     for (let child = 0; child < count;) {

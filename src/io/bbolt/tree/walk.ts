@@ -51,17 +51,28 @@ export function* walkTree(
       leafDepth = rows.length;
       isLeftEdge = false;
     } else {
-      rows.push({ ids: childrenOf(page), at: isLeftEdge ? childFor(page, options.from!) : 0 });
+      rows.push({ ids: childrenOf(page, isLeftEdge ? childFor(page, options.from!) : 0), at: 0 });
     }
     work.left -= page.overflow + 1;
-    if (work.left <= 0) yield;
+    const mustWait = !page.isLeaf && work.prefetch?.(rows.at(-1)!.ids) === true;
+    if (mustWait || work.left <= 0) yield;
   }
 }
 
-export function childrenOf(page: Page): number[] {
+export function childrenOf(page: Page, from = 0, to = page.count): number[] {
   const ids: number[] = [];
-  for (let at = 0; at < page.count; at++) ids.push(page.child(at));
+  for (let at = from; at < to; at++) ids.push(page.child(at));
   return ids;
+}
+
+/** The number of branches on the way from `root` to the leaf of `key`, or to the first leaf. */
+export function heightOf(pager: Pager, root: number, key?: Uint8Array): number {
+  let height = 0;
+  for (let page = pager.pageOrHead(root); !page.isLeaf; height++) {
+    if (height > heightMax) throw pager.corrupt(root, `page ${root}: a tree without end`);
+    page = pager.pageOrHead(page.child(key === undefined ? 0 : childFor(page, key)));
+  }
+  return height;
 }
 
 /** Walks the tree at `root` and, recursively, the trees of its buckets. */

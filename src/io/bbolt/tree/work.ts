@@ -1,6 +1,11 @@
-// The budget of one step of a commit.
+// The budget of one step of a commit or a walk.
 
-/** The number of pages that may still be touched before yielding to the caller. */
+/** Starts to load pages in the background. Returns true if the step should end and wait for them. */
+export type Prefetch = (ids: readonly number[]) => boolean;
+
 export interface Work {
+  /** The number of pages that may still be touched before yielding to the caller. */
   left: number;
+  /** Called with pages that are about to be read. */
+  prefetch?: Prefetch | undefined;
 }

@@ -9,9 +9,10 @@ import {
   writeSync,
 } from "node:fs";
 import { assert } from "../../../base/index.ts";
-import type { DiskFile, Synced } from "../disk.ts";
+import type { DiskFile, Extent, Synced } from "../disk.ts";
 import { giveBack } from "./give-back.ts";
 import { asDiskError } from "./node-error.ts";
+import { prefetch } from "./prefetch.ts";
 
 /** One descriptor. It is closed only when no background call uses it any more. */
 export class NodeDiskFile implements DiskFile {
@@ -38,6 +39,12 @@ export class NodeDiskFile implements DiskFile {
       throw asDiskError("read", this.path, error);
     }
     return read;
+  }
+
+  prefetch(extents: readonly Extent[], done: () => void): void {
+    const descriptor = this.#open();
+    this.#background++;
+    prefetch({ descriptor, extents }, () => this.#finish(undefined, done));
   }
 
   write(bytes: Uint8Array, position: number): void {

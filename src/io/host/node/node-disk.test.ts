@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
 import { diskContract } from "../../../../test/contracts/disk.ts";
+import { writeWholeFile } from "../index.ts";
 import { nodeClock, nodeDisk, nodeRandom } from "./index.ts";
 
 const temporary = (): string => mkdtempSync(join(tmpdir(), "quorate-disk-"));
@@ -32,6 +33,41 @@ function openUnder(root: string): string[] {
     }
   });
 }
+
+test("a small file is freed off the main thread, and only so many files wait for that", async () => {
+  const root = temporary();
+  try {
+    for (let at = 0; at < 200; at++) {
+      writeWholeFile(nodeDisk, join(root, "small"), Uint8Array.of(1));
+      nodeDisk.unlink(join(root, "small"));
+    }
+    // The first may be closed already. The next waits for the event loop.
+    assert.ok([127, 128].includes(openUnder(root).length));
+    while (openUnder(root).length > 0) await turn();
+  } finally {
+    rmSync(root, { recursive: true, force: true });
+  }
+});
+
+test("a prefetch answers once, also beyond the file's end and after a close", async () => {
+  const root = temporary();
+  try {
+    const file = nodeDisk.open(join(root, "a"), { create: true });
+    file.write(new Uint8Array(3_000_000), 0);
+    const answers: string[] = [];
+    await new Promise<void>((resolve) => {
+      file.prefetch!([{ position: 0, length: 3_000_000 }], () => answers.push("whole"));
+      file.prefetch!([{ position: 2_999_999, length: 2 ** 40 }], () => answers.push("beyond"));
+      file.prefetch!([], resolve);
+      file.close();
+      assert.equal(openUnder(root).length, 1);
+    });
+    assert.deepEqual(answers, ["whole", "beyond"]);
+    assert.deepEqual(openUnder(root), []);
+  } finally {
+    rmSync(root, { recursive: true, force: true });
+  }
+});
 
 test("large files lose their names at once and their descriptors by and by", async () => {
   const root = temporary();

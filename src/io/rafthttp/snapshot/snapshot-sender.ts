@@ -25,6 +25,8 @@ export interface SnapshotSource {
   readonly size: number;
   /** Fills target[targetStart, +length) from `position`; returns the bytes read. Throws. */
   readInto(target: Uint8Array, targetStart: number, length: number, position: number): number;
+  /** Returns true if the next bytes are still on the disk. `done` is called when they are loaded. */
+  prefetch?(done: () => void): boolean;
   /** How long to wait before the next piece is read, because others have work to do. */
   pauseMs?(): number;
   /** Releases the source. Called once, with the error if sending failed. */
@@ -220,6 +222,7 @@ class Sending {
       this.#cancelPace = this.#context.options.clock.after(waitMs, () => this.#next());
       return;
     }
+    if (source.prefetch?.(() => this.#next()) === true) return;
     this.#hasPaused = false;
     const length = Math.min(pieceBytes, source.size - this.#sent);
     if (length === 0) {

@@ -99,6 +99,7 @@ function sourceOf(
   return {
     size: copy.size,
     readInto: (target, start, length) => copy.read(target.subarray(start, start + length)),
+    prefetch: (done) => copy.prefetch(done),
     pauseMs: () => pace.pauseMs(),
     close: (error) => {
       copy.close();

@@ -3,6 +3,7 @@
 import { assert, exponentialBounds, formatDuration, Histogram } from "../../../base/index.ts";
 import type { Store } from "../../../core/mvcc/index.ts";
 import type { Cancel, Clock, Failpoint, Log } from "../../../io/host/index.ts";
+import type { Scout } from "../backend-host.ts";
 import { type DatabaseSize, sizeFields } from "./database-size.ts";
 
 /** About microseconds of deleting between two pauses, for each record of the batch. */
@@ -14,6 +15,8 @@ export interface CompactionOptions {
   /** etcd's `--compaction-batch-limit`: records looked at between two pauses. */
   readonly batchLimit?: number | undefined;
   readonly backend?: DatabaseSize;
+  /** Makes a scout for the present database. */
+  readonly scout?: () => Scout;
   readonly failpoint?: Failpoint | undefined;
 }
 
@@ -24,6 +27,7 @@ export class CompactionRunner {
   readonly #log: Log;
   readonly #waiting: (() => void)[] = [];
   readonly #options: CompactionOptions;
+  #scout: Scout | undefined;
   #running = false;
   #stopped = false;
   #startedMs = 0;
@@ -51,7 +55,8 @@ export class CompactionRunner {
     // The applied entry has scheduled it: the mark is in the batch that the next commit writes.
     this.#options.failpoint?.("compactBeforeCommitScheduledCompact");
     this.#options.failpoint?.("compactAfterCommitScheduledCompact");
-    this.#slice();
+    this.#scout = this.#options.scout?.();
+    this.#goOn();
   }
 
   /** Calls back when every compaction accepted so far has deleted what it could. */
@@ -64,6 +69,7 @@ export class CompactionRunner {
   /** A snapshot brought another store, and perhaps a compaction begun elsewhere. */
   storeReplaced(store: Store): void {
     this.#store = store;
+    this.#scout = this.#options.scout?.();
     if (store.pendingCompactions > 0 || this.#waiting.length > 0) this.run();
   }
 
@@ -71,6 +77,11 @@ export class CompactionRunner {
   stop(): void {
     this.#stopped = true;
     this.#waiting.length = 0;
+  }
+
+  #goOn(): void {
+    if (this.#scout === undefined) this.#slice();
+    else this.#scout.whenLoaded(this.#store.compactionPlace, () => this.#slice());
   }
 
   #slice(): void {
@@ -83,7 +94,7 @@ export class CompactionRunner {
     this.pauses.observe(this.#clock.nowMs() - fromMs);
     failpoint?.("compactAfterCommitBatch");
     if (!isDone) {
-      this.#clock.after(this.#options.sleepMs, () => this.#slice());
+      this.#clock.after(this.#options.sleepMs, () => this.#goOn());
       return;
     }
     this.#running = false;

@@ -1,8 +1,6 @@
 // A member's part in finding out that members hold different data: before it serves, and as a leader
 // every now and then (etcdserver's monitorKVHash and monitorCompactHash).
 import { type Id64, id64Hex } from "../../../base/index.ts";
-import { EtcdError } from "../../../core/errors/index.ts";
-import type { KeyValueHash } from "../../../core/mvcc/index.ts";
 import {
   AlarmAction,
   AlarmType,
@@ -12,15 +10,13 @@ import {
 import type { Cancel } from "../../../io/host/index.ts";
 import type { AskPeer } from "../../../io/rafthttp/index.ts";
 import { checkEvery, CorruptionChecker, type CorruptionOptions } from "./corruption.ts";
+import { hashAt } from "./hashing.ts";
 import { peerHashes } from "./peer-hashes.ts";
 import type { MemberState } from "../member-state.ts";
 
-/** About microseconds of hashing between two rounds of the event loop. */
-const sliceBudget = 2000;
-
 type Place = Pick<
   MemberState,
-  "store" | "cluster" | "clusterId" | "memberId" | "member" | "clock" | "log"
+  "store" | "backend" | "cluster" | "clusterId" | "memberId" | "member" | "clock" | "log"
 >;
 
 export class CorruptionDuty {
@@ -91,25 +87,5 @@ export class CorruptionDuty {
     const request = { action: AlarmAction.ACTIVATE, memberID: id, alarm: AlarmType.CORRUPT };
     const bytes = encodeAlarmRequest(makeAlarmRequest(request));
     this.#place.member.propose("alarm", bytes, () => {});
-  }
-}
-
-/** HashKV at a revision, 0 being the newest, in slices. */
-export function hashAt(
-  { store, clock }: Pick<MemberState, "store" | "clock">,
-  revision: number,
-  done: (hash: KeyValueHash | EtcdError) => void,
-): void {
-  try {
-    const job = store.hashByRevision(revision);
-    const slice = (): void => {
-      const hash = job.step(sliceBudget);
-      if (hash === undefined) clock.later(slice);
-      else done(hash);
-    };
-    clock.later(slice);
-  } catch (error) {
-    if (!(error instanceof EtcdError)) throw error;
-    done(error);
   }
 }

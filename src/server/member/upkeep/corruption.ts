@@ -36,7 +36,7 @@ export interface CorruptionParts {
   readonly timeoutMs: number;
   readonly currentRevision: () => number;
   /** HashKV of this member's newest revision. */
-  readonly hash: (done: (hash: KeyValueHash | EtcdError) => void) => void;
+  readonly hash: (done: (hash: KeyValueHash | Error) => void) => void;
   /** Hashes that compactions left behind. */
   readonly compactionHashes: () => readonly KeyValueHash[];
   readonly askPeers: AskPeers;
@@ -64,7 +64,7 @@ export class CorruptionChecker {
     const me = { "local-member-id": this.#me };
     log.info("starting initial corruption check", { ...me, timeout: `${timeoutMs / 1000}s` });
     hash((local) => {
-      if (local instanceof EtcdError) {
+      if (local instanceof Error) {
         return done(new Error(`${this.#me} failed to fetch hash (${local.message})`));
       }
       askPeers(local.revision, (peers) => {
@@ -117,12 +117,12 @@ export class CorruptionChecker {
   periodicCheck(done: Done): void {
     const { hash, askPeers, readIndex, currentRevision } = this.#parts;
     hash((before) => {
-      if (before instanceof EtcdError) return done(before);
+      if (before instanceof Error) return done(before);
       askPeers(before.revision, (peers) => {
         readIndex((error) => {
           if (error !== undefined) return done(error);
           hash((after) => {
-            if (after instanceof EtcdError) return done(after);
+            if (after instanceof Error) return done(after);
             this.#judge({ before, after, newest: currentRevision() }, peers);
             done(undefined);
           });

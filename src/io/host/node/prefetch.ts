@@ -1,0 +1,63 @@
+// Loads parts of files into the system's cache, on a thread of its own. In libuv's pool each part would
+// take a round of the event loop, and the log's syncs would queue behind slow reads.
+import { Worker } from "node:worker_threads";
+import type { Cancel } from "../clock.ts";
+import type { Extent } from "../disk.ts";
+import { nodeClock } from "./node-clock.ts";
+
+export interface PrefetchTask {
+  readonly descriptor: number;
+  readonly extents: readonly Extent[];
+}
+
+/** The thread takes about 10 MB, so it ends when it is not needed. */
+const idleMsMax = 10_000;
+
+let thread: PrefetchThread | undefined;
+
+/** The descriptor must stay open until `done`. */
+export function prefetch(task: PrefetchTask, done: () => void): void {
+  try {
+    thread ??= new PrefetchThread();
+    thread.run(task, done);
+  } catch {
+    // The process may start no more threads. The caller reads by itself.
+    nodeClock.later(done);
+  }
+}
+
+class PrefetchThread {
+  readonly #worker = new Worker(new URL("prefetch-worker.ts", import.meta.url));
+  /** Oldest first. Each job of a member has one task at a time. */
+  readonly #waiting: (() => void)[] = [];
+  #cancelEnd: Cancel | undefined;
+
+  constructor() {
+    this.#worker.on("message", () => this.#answered());
+    // An exit follows.
+    this.#worker.on("error", () => {});
+    this.#worker.on("exit", () => {
+      if (thread === this) thread = undefined;
+      for (const done of this.#waiting.splice(0)) done();
+    });
+  }
+
+  run(task: PrefetchTask, done: () => void): void {
+    this.#cancelEnd?.();
+    this.#worker.ref();
+    this.#worker.postMessage(task);
+    this.#waiting.push(done);
+  }
+
+  #answered(): void {
+    const done = this.#waiting.shift();
+    if (this.#waiting.length === 0) {
+      this.#worker.unref();
+      this.#cancelEnd = nodeClock.after(idleMsMax, () => {
+        if (thread === this) thread = undefined;
+        void this.#worker.terminate();
+      });
+    }
+    done?.();
+  }
+}
