@@ -6,6 +6,12 @@ export const emptyBytes: Uint8Array = new Uint8Array(0);
 /** A copy of its own that no pool will overwrite. */
 export const ownBytes = (view: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(view);
 
+/** Like `target.set`, which costs more than a loop for a few bytes. Returns the position behind them. */
+export function copyFew(bytes: Uint8Array, target: Uint8Array, at: number): number {
+  for (let index = 0; index < bytes.length; index++) target[at + index] = bytes[index]!;
+  return at + bytes.length;
+}
+
 /** Byte order; a proper prefix comes first. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const shared = a.length < b.length ? a.length : b.length;

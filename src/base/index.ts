@@ -6,6 +6,7 @@ export {
   bytesFromLatin1,
   compareBytes,
   concatBytes,
+  copyFew,
   emptyBytes,
   equalBytes,
   hexOf,

@@ -24,7 +24,8 @@ export class Alarms {
   }
 
   isRaised(alarm: number): boolean {
-    return this.#membersOf(alarm).size > 0;
+    // Every request asks, and nearly always no alarm was ever raised.
+    return this.#raised.size > 0 && (this.#raised.get(alarm)?.size ?? 0) > 0;
   }
 
   /** Lists the alarms of one type, or all for NONE, sorted by type and member. */

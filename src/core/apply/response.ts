@@ -1,6 +1,13 @@
 // Answers as bytes. What a member puts into every header is encoded once; a body keeps room in
 // front of itself, so that an answer gets its header without being copied.
-import { assert, concatBytes, type Id64, sizeCount, writeCount } from "../../base/index.ts";
+import {
+  assert,
+  concatBytes,
+  copyFew,
+  type Id64,
+  sizeCount,
+  writeCount,
+} from "../../base/index.ts";
 import { type ByteWriter, headroomBytes, type PiecedWriter } from "../mvcc/index.ts";
 import { encodeResponseHeader, makeResponseHeader } from "../proto/index.ts";
 
@@ -43,14 +50,12 @@ export class HeaderTemplate {
   write(revision: number, target: Uint8Array, start: number): number {
     target[start] = headerTag;
     target[start + 1] = this.#length(revision);
-    target.set(this.#before, start + 2);
-    let at = start + 2 + this.#before.length;
+    let at = copyFew(this.#before, target, start + 2);
     if (revision !== 0) {
       target[at] = revisionTag;
       at = writeCount(revision, target, at + 1);
     }
-    target.set(this.#after, at);
-    return at + this.#after.length;
+    return copyFew(this.#after, target, at);
   }
 
   /** At most 44 bytes, so its length takes one. */

@@ -3,7 +3,7 @@ import type { Id64 } from "../../base/index.ts";
 /** One change of one key. A revision's events come in sub-revision order. The watch hub only borrows them. */
 export interface StoreEvent {
   readonly tombstone: boolean;
-  /** Not overwritten by anybody; a part of `kv`. */
+  /** A part of `kv`. */
   readonly key: Uint8Array;
   /** The KeyValue message an Event carries; of a tombstone its key and mod_revision. */
   readonly kv: Uint8Array;
@@ -18,12 +18,11 @@ export interface StoreEvent {
 
 /** A changed key that had or has a lease. Zero stands for none. The lessor knows the earlier one. */
 export interface LeaseChange {
-  /** Not overwritten by anybody. */
   readonly key: Uint8Array;
   readonly attached: Id64;
 }
 
-/** The changes that a transaction made. */
+/** The changes that a transaction made. Their bytes are borrowed until the next one begins. */
 export interface Changes {
   /** The store's revision after the transaction. */
   readonly revision: number;
@@ -35,13 +34,18 @@ const chunkBytes = 1 << 16;
 /** Longer records get memory of their own, so that one kept event never pins much more than it. */
 const sharedBytesMax = chunkBytes / 4;
 
-/** Memory for events: pieces of chunks that are filled once and left to the collector. */
+/** Memory for events: pieces of chunks that are left to the collector when they are full. */
 export class EventMemory {
   buffer: Uint8Array = new Uint8Array(0);
   /** Where the piece asked for last begins in `buffer`. */
   start = 0;
   #shared: Uint8Array = new Uint8Array(0);
   #used = 0;
+
+  /** Nothing allocated so far is needed any more. Memory that the processor has cached is used again. */
+  rewind(): void {
+    this.#used = 0;
+  }
 
   allocate(length: number): void {
     if (length > sharedBytesMax) {

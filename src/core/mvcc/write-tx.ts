@@ -55,6 +55,7 @@ export class WriteTx {
     this.#store = store;
     this.#scratch = scratch;
     this.#isLarge = isLarge;
+    scratch.memory.rewind();
     this.keysBefore = store.index.liveCount;
     this.#main = store.currentRevision + 1;
     const { puts, deletes, ranges } = store.counts;

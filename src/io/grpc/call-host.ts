@@ -27,7 +27,7 @@ export interface CallStats {
   readonly requestBytes: number;
   /** -1 for a call that ended with an error. */
   readonly responseBytes: number;
-  /** Undefined when it is longer than KeptRequests keeps. */
+  /** Borrowed. Undefined when it is longer than KeptRequests keeps. */
   readonly request: Uint8Array | undefined;
   /** The answer, or of one in parts its beginning and its end; undefined after an error. */
   readonly response: { readonly head: Uint8Array; readonly tail: Uint8Array } | undefined;

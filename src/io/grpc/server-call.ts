@@ -6,6 +6,7 @@ import { type CallHead, readCallHead } from "./call-head.ts";
 import type { CallHost, CallStats, ConnectionState, SlowCalls } from "./call-host.ts";
 import type { Deadlined } from "./deadline-wheel.ts";
 import { quoted } from "./go-text.ts";
+import type { Piece } from "./kept-requests.ts";
 import { lengthAt, MessageReader, type MessageSink, prefixBytes } from "./message-reader.ts";
 import type { Metadata } from "./metadata.ts";
 import type { CancelReason, Peer, RequestSink, ServerCall } from "./method.ts";
@@ -80,7 +81,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   /** Size of a unary request; -1 before it was whole. */
   #requestBytes = -1;
   /** The request, kept until its answer for the slow-call log. */
-  #kept: Uint8Array | undefined = undefined;
+  #kept: Piece | undefined = undefined;
   #keptAt = 0;
   /** State of an answer that is sent in parts. */
   #parts: AnswerParts | undefined = undefined;
@@ -251,6 +252,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
 
   onAborted(cause: "reset" | "connection"): void {
     this.#finish();
+    this.#release();
     this.#countEnd(Code.Canceled);
     this.#host.counts.callsCancelled++;
     this.onCancel?.(cause);
@@ -323,11 +325,13 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   }
 
   #keep(message: Uint8Array): void {
-    const { kept } = this.#host;
-    const at = kept.keep(message);
-    if (at === undefined) return;
-    this.#kept = kept.piece;
-    this.#keptAt = at;
+    this.#kept = this.#host.kept.keep(message);
+    if (this.#kept !== undefined) this.#keptAt = this.#kept.used - message.length;
+  }
+
+  #release(): void {
+    if (this.#kept !== undefined) this.#host.kept.release(this.#kept);
+    this.#kept = undefined;
   }
 
   #tellIfSlow(responseBytes: number, response?: CallStats["response"]): void {
@@ -336,11 +340,11 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     if (slowCalls === undefined || requestBytes < 0) return;
     const tookMs = this.#host.nowMs() - this.openedMs;
     if (tookMs >= slowCalls.thresholdMs) {
-      const request = this.#kept?.subarray(this.#keptAt, this.#keptAt + requestBytes);
+      const request = this.#kept?.bytes.subarray(this.#keptAt, this.#keptAt + requestBytes);
       const stats = { tookMs, requestBytes, responseBytes, request, response };
       tellSafely(slowCalls, this, stats);
     }
-    this.#kept = undefined;
+    this.#release();
   }
 
   /** Once false, false until `onDrain`: a small message between the two marks must not forget it. */

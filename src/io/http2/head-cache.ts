@@ -14,20 +14,21 @@ const headCacheBlockBytesMax = 256;
 
 export class HeadCache {
   readonly #entries = new Map<number, Entry>();
+  /** Most requests repeat the one before. */
+  #last: Entry | undefined;
   #generation = 0;
 
   find(block: Uint8Array, start: number, end: number, generation: number): RequestHead | undefined {
     if (generation !== this.#generation) {
       this.#generation = generation;
       this.#entries.clear();
+      this.#last = undefined;
       return undefined;
     }
+    if (isOf(this.#last, block, start, end)) return this.#last.head;
     const entry = this.#entries.get(hashOf(block, start, end));
-    if (entry === undefined || entry.block.length !== end - start) return undefined;
-    const known = entry.block;
-    for (let at = 0; at < known.length; at++) {
-      if (known[at] !== block[start + at]) return undefined;
-    }
+    if (!isOf(entry, block, start, end)) return undefined;
+    this.#last = entry;
     return entry.head;
   }
 
@@ -40,6 +41,18 @@ export class HeadCache {
       head,
     });
   }
+}
+
+function isOf(
+  entry: Entry | undefined,
+  block: Uint8Array,
+  start: number,
+  end: number,
+): entry is Entry {
+  if (entry?.block.length !== end - start) return false;
+  const known = entry.block;
+  for (let at = 0; at < known.length; at++) if (known[at] !== block[start + at]) return false;
+  return true;
 }
 
 /** FNV-1a. A collision costs a comparison and a decode, never a wrong answer. */

@@ -1,5 +1,6 @@
 // Everything that leaves a connection: control frames at once, answers as far as windows allow, the
 // rest round by round so that no large answer starves a small one.
+import { copyFew } from "../../base/index.ts";
 import { type ErrorCode, errorCode } from "./error-code.ts";
 import { FieldList } from "./field-list.ts";
 import type { FloodGuard } from "./flood-guard.ts";
@@ -97,14 +98,14 @@ export class Sender {
     const id = stream.id;
     const flags = frameFlag.endHeaders;
     let at = writeFrameHeader(chunk, output.at, headBlock.length, frameType.headers, flags, id);
-    at = copyShort(headBlock, chunk, at);
+    at = copyFew(headBlock, chunk, at);
     at = writeFrameHeader(chunk, at, size, frameType.data, 0, id);
-    at = copyShort(prefix, chunk, at);
+    at = copyFew(prefix, chunk, at);
     chunk.set(payload, at);
     at += payload.length;
     const endFlags = flags | frameFlag.endStream;
     at = writeFrameHeader(chunk, at, tailBlock.length, frameType.headers, endFlags, id);
-    output.at = copyShort(tailBlock, chunk, at);
+    output.at = copyFew(tailBlock, chunk, at);
     stream.headSent = true;
     stream.sendWindow -= size;
     this.window -= size;
@@ -349,11 +350,6 @@ export class Sender {
     }
     return block;
   }
-}
-
-function copyShort(from: Uint8Array, into: Uint8Array, at: number): number {
-  for (let index = 0; index < from.length; index++) into[at + index] = from[index]!;
-  return at + from.length;
 }
 
 /** RFC 9113 §6.9.1: a window past 2^31-1 is a flow control error. */

@@ -5,7 +5,8 @@ import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 
 const sharedBytes = 64 * 1024;
-let shared: Buffer | undefined;
+/** Not a Buffer, whose views take twice as long to make. */
+let shared: Uint8Array | undefined;
 
 /** Receives bytes[0, length), borrowed until it returns. */
 type OnBytes = (bytes: Uint8Array, length: number) => void;
@@ -40,7 +41,7 @@ export function adoptSocket(duplex: Duplex, onBytes: OnBytes): Socket | undefine
   owner._handle = null;
   const server = owner._server;
   owner._server = null;
-  shared ??= Buffer.allocUnsafeSlow(sharedBytes);
+  shared ??= new Uint8Array(sharedBytes);
   const onread = {
     buffer: shared,
     callback: (length: number, bytes: Uint8Array): boolean => {

@@ -147,7 +147,8 @@ export class RecordEncoder {
     const bytes = this.#bytes;
     const prefixed = this.#writePrefix(this.#length + frameHeaderBytes, type);
     const at = this.#writeLength(prefixed, payloadLength);
-    if (at < start) bytes.copyWithin(at, start, end);
+    // `copyWithin` is a call into V8's runtime, which costs more than these few bytes.
+    for (let from = start; from < end; from++) bytes[from - start + at] = bytes[from]!;
     const closed = at + (end - start);
     if (end - start === payloadLength) this.#finish(closed);
     return closed;
