@@ -1,5 +1,5 @@
 import { bytesFromLatin1, type Id64, latin1FromBytes, zeroId } from "../../base/index.ts";
-import type { Backend, RecordCursor } from "./backend.ts";
+import type { Backend, RecordCursor, ScanPlace } from "./backend.ts";
 import { KeyValueView } from "./record/key-value.ts";
 import { KeyState, TreeIndex } from "./tree/index.ts";
 
@@ -23,6 +23,11 @@ export class IndexRestore {
     this.index = index;
     this.#cursor = backend.records.cursor();
     this.#more = this.#cursor.seekFrom(from + 1, 0);
+  }
+
+  /** Where `step` reads next, if it does. */
+  get place(): ScanPlace | undefined {
+    return this.#more ? { main: this.#cursor.main, sub: this.#cursor.sub } : undefined;
   }
 
   /**

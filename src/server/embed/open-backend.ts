@@ -54,7 +54,7 @@ export class OpenedBackend {
   /** Opens the file `received` where it lies, to be read and closed before it is put in place. */
   openReceived(received: string): ReceivedReader {
     const backend = this.#open("received", received);
-    return { backend, close: () => backend.close() };
+    return { backend, scout: backend.scout(), close: () => backend.close() };
   }
 
   /** Puts the file `received` in its place and opens it. The one before closes by and by. */

@@ -33,10 +33,11 @@ export interface Scout {
   whenLoaded(next: ScanPlace | undefined, go: () => void): void;
 }
 
-const needlessScout: Scout = { whenLoaded: (_next, go) => go() };
+/** For records in memory. */
+export const noScout: Scout = { whenLoaded: (_next, go) => go() };
 
 export const scoutOf = ({ durable }: Pick<BackendHost, "durable">): Scout =>
-  durable?.scout() ?? needlessScout;
+  durable?.scout() ?? noScout;
 
 /** What only a backend on a disk can do. */
 export interface DurableBackend {

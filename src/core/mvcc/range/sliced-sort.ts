@@ -14,6 +14,8 @@ const runItemsMax = 4096;
 const lookedAtMax = 32_768;
 const mergedItemsMax = 4096;
 const stepBytesMax = 1024 * 1024;
+/** The time is checked after so many. Long equal values take long to compare. */
+const timedItems = 128;
 /** Approximate size of one item. */
 const itemBytes = 1024;
 
@@ -27,8 +29,7 @@ interface Run {
 
 /**
  * A large range in another order than by key, read in steps as `SlicedRange` reads one in key order:
- * runs of some thousand keys are gathered and sorted one by one, then merged into the answer. Where
- * the steps end depends on keys and bytes alone.
+ * runs of some thousand keys are gathered and sorted one by one, then merged into the answer.
  */
 export class SlicedSort {
   readonly body = new PiecedWriter();
@@ -72,11 +73,11 @@ export class SlicedSort {
     return [this.#written];
   }
 
-  /** Reads on; true when the answer is whole. */
-  step(): boolean {
+  /** Reads on; true when the answer is whole. Merging ends early when `isLate` says so. */
+  step(isLate?: () => boolean): boolean {
     if (this.#isRead || this.#isClosed) return true;
     if (this.#next !== undefined) this.#gather(this.#next);
-    else this.#merge();
+    else this.#merge(isLate);
     return this.#isRead;
   }
 
@@ -107,7 +108,7 @@ export class SlicedSort {
     this.#next = found === wanted ? undefined : next;
   }
 
-  #merge(): void {
+  #merge(isLate: (() => boolean) | undefined): void {
     const { body } = this;
     const late = !body.isFull ? undefined : new ByteWriter(stepBytesMax);
     const items: RangeItem[] = [];
@@ -121,6 +122,7 @@ export class SlicedSort {
         this.#written++;
         if (late !== undefined) items.push(item);
       }
+      if (this.#written % timedItems === 0 && isLate?.() === true) break;
     }
     if (late !== undefined) this.#addLate(items, late);
     if (this.#isRead) this.#finish();

@@ -3,8 +3,9 @@
 // leases.
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Lessor } from "../../../core/lease/index.ts";
-import { type Backend, IndexRestore } from "../../../core/mvcc/index.ts";
+import { type Backend, IndexRestore, type ScanPlace } from "../../../core/mvcc/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
+import { noScout, type Scout } from "../backend-host.ts";
 
 /** Some milliseconds: two microseconds or so each. */
 const stepRecords = 2048;
@@ -12,6 +13,7 @@ const stepRecords = 2048;
 /** A received database that is only read; nothing of it is in force. */
 export interface ReceivedReader {
   readonly backend: Backend;
+  readonly scout?: Scout;
   close(): void;
 }
 
@@ -30,7 +32,8 @@ export interface Prepared {
   readonly lessor: Lessor;
 }
 
-type Steps = Generator<void, void>;
+/** A step may end with the place where the next one reads records. */
+type Steps = Generator<ScanPlace | undefined, void>;
 
 export class ReceivedDatabase {
   readonly #parts: ReceivedParts;
@@ -72,13 +75,16 @@ export class ReceivedDatabase {
 
   #later(reader: ReceivedReader, steps: Steps, done: () => void): void {
     this.#parts.clock.later(() => {
-      let isOver = true;
+      let step: ReturnType<Steps["next"]> | undefined;
       try {
-        isOver = this.#isStopped || steps.next().done === true;
+        if (!this.#isStopped) step = steps.next();
       } catch {
         // Installing the database will report the error.
       }
-      if (!isOver) return this.#later(reader, steps, done);
+      if (step?.done === false) {
+        const goOn = (): void => this.#later(reader, steps, done);
+        return (reader.scout ?? noScout).whenLoaded(step.value, goOn);
+      }
       reader.close();
       if (!this.#isStopped) done();
     });
@@ -87,7 +93,7 @@ export class ReceivedDatabase {
   /** Leases can be given their keys only when all of both are known. */
   *#read(backend: Backend, ready: Prepared): Steps {
     const { restore, lessor } = ready;
-    while (!restore.step(stepRecords)) yield;
+    while (!restore.step(stepRecords)) yield restore.place;
     const records = new ClusterRecords(backend);
     let leases = records.leases(stepRecords);
     while (leases.length > 0) {

@@ -3,7 +3,7 @@
 import { assert, exponentialBounds, formatDuration, Histogram } from "../../../base/index.ts";
 import type { Store } from "../../../core/mvcc/index.ts";
 import type { Cancel, Clock, Failpoint, Log } from "../../../io/host/index.ts";
-import type { Scout } from "../backend-host.ts";
+import { noScout, type Scout } from "../backend-host.ts";
 import { type DatabaseSize, sizeFields } from "./database-size.ts";
 
 /** About microseconds of deleting between two pauses, for each record of the batch. */
@@ -27,7 +27,7 @@ export class CompactionRunner {
   readonly #log: Log;
   readonly #waiting: (() => void)[] = [];
   readonly #options: CompactionOptions;
-  #scout: Scout | undefined;
+  #scout = noScout;
   #running = false;
   #stopped = false;
   #startedMs = 0;
@@ -55,7 +55,7 @@ export class CompactionRunner {
     // The applied entry has scheduled it: the mark is in the batch that the next commit writes.
     this.#options.failpoint?.("compactBeforeCommitScheduledCompact");
     this.#options.failpoint?.("compactAfterCommitScheduledCompact");
-    this.#scout = this.#options.scout?.();
+    this.#scout = this.#options.scout?.() ?? noScout;
     this.#goOn();
   }
 
@@ -69,7 +69,7 @@ export class CompactionRunner {
   /** A snapshot brought another store, and perhaps a compaction begun elsewhere. */
   storeReplaced(store: Store): void {
     this.#store = store;
-    this.#scout = this.#options.scout?.();
+    this.#scout = this.#options.scout?.() ?? noScout;
     if (store.pendingCompactions > 0 || this.#waiting.length > 0) this.run();
   }
 
@@ -80,8 +80,7 @@ export class CompactionRunner {
   }
 
   #goOn(): void {
-    if (this.#scout === undefined) this.#slice();
-    else this.#scout.whenLoaded(this.#store.compactionPlace, () => this.#slice());
+    this.#scout.whenLoaded(this.#store.compactionPlace, () => this.#slice());
   }
 
   #slice(): void {
