@@ -97,7 +97,6 @@ export class Pager {
 
   /** The number of pages that a page claims to have with its overflow. Nothing is checked. */
   spanOf(id: number): number {
-    if (this.isCached(id)) return this.page(id).overflow + 1;
     this.readBytes(this.#header.bytes, 0, headerBytes, id * this.pageBytes);
     return this.#header.overflow + 1;
   }

@@ -13,9 +13,11 @@ const aheadBranches = 32;
 /** A damaged page may claim any length. */
 const spanPagesMax = 16 * aheadPages;
 
+/** A page, and where its branch names it. */
 interface Child {
   readonly id: number;
-  readonly key: Uint8Array;
+  readonly parent: number;
+  readonly position: number;
 }
 
 /**
@@ -28,41 +30,44 @@ export function* pagesAhead(
   from: Uint8Array,
 ): Generator<number[], Uint8Array | undefined> {
   if (bucket.inline !== undefined) return undefined;
-  let row: Child[] = [{ id: bucket.root, key: from }];
-  let end: Uint8Array | undefined;
+  let ids = [bucket.root];
+  let row: Child[] = [];
+  let end: Child | undefined;
   for (let height = heightOf(pager, bucket.root, from); height > 0; height--) {
     const countMax = height === 1 ? aheadPages : aheadBranches;
-    row = childrenFrom(pager, row, from, countMax + 1);
-    if (row.length > countMax) end = row.pop()!.key;
-    yield row.map(({ id }) => id);
+    row = childrenFrom(pager, ids, from, countMax + 1);
+    if (row.length > countMax) end = row.pop();
+    ids = row.map(({ id }) => id);
+    yield ids;
   }
   // Only the first page of a long leaf says how many follow it.
   const overflow: number[] = [];
   let pages = 0;
-  for (const [at, { id, key }] of row.entries()) {
+  for (let at = 0; at < row.length; at++) {
     if (pages >= aheadPages) {
-      end = key;
+      end = row[at];
       break;
     }
-    const distance = (row[at + 1]?.id ?? 0) - id;
+    const id = ids[at]!;
+    const distance = pager.isCached(id) ? 1 : (ids[at + 1] ?? 0) - id;
     const isLoaded = distance > 0 && distance <= gapPagesMax;
     const span = isLoaded ? distance : Math.min(pager.spanOf(id), spanPagesMax);
     for (let more = 1; more < span && !isLoaded; more++) overflow.push(id + more);
     pages += span;
   }
   yield overflow;
-  return end;
+  return end && ownBytes(pager.page(end.parent).key(end.position));
 }
 
-function childrenFrom(pager: Pager, row: Child[], from: Uint8Array, countMax: number): Child[] {
+function childrenFrom(pager: Pager, ids: number[], from: Uint8Array, countMax: number): Child[] {
   const children: Child[] = [];
-  for (const { id } of row) {
-    const page = pager.page(id);
-    if (page.isLeaf) throw pager.corrupt(id, `page ${id}: not at the depth of its neighbours`);
-    for (let at = childFor(page, from); at < page.count; at++) {
-      if (children.push({ id: page.child(at), key: ownBytes(page.key(at)) }) === countMax) {
+  for (const parent of ids) {
+    const page = pager.page(parent);
+    if (page.isLeaf)
+      throw pager.corrupt(parent, `page ${parent}: not at the depth of its neighbours`);
+    for (let position = childFor(page, from); position < page.count; position++) {
+      if (children.push({ id: page.child(position), parent, position }) === countMax)
         return children;
-      }
     }
   }
   return children;
