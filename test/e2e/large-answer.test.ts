@@ -17,6 +17,7 @@ import {
 } from "../../src/core/proto/index.ts";
 import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
+import { until } from "./test-cluster.ts";
 
 const MiB = 1024 * 1024;
 const valueBytes = 1_000_000;
@@ -24,11 +25,16 @@ const valueBytes = 1_000_000;
 const values = Number(env["QUORATE_VALUES"] ?? 420);
 const patienceMs = 280_000;
 const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+/** Left alone, V8 may keep hundreds of megabytes of dead buffers, which would count as held. */
+const collecting = {
+  NODE_OPTIONS: "--expose-gc --import=data:text/javascript,setInterval(()=>gc(),1000).unref()",
+};
 
 let server: ServerProcess;
 let channel: GrpcChannel;
 before(async () => {
-  server = await ServerProcess.start({ kind: targetKind(), flags: ["--unsafe-no-fsync"] });
+  const flags = ["--unsafe-no-fsync"];
+  server = await ServerProcess.start({ kind: targetKind(), flags, environment: collecting });
   channel = new GrpcChannel({
     endpoints: [parseEndpoint(`http://${server.endpoint}`)],
     dialTimeoutMs: patienceMs,
@@ -74,13 +80,24 @@ function expectedDigest(head: string, tail: string): string {
   return hash.update(tail).digest("hex");
 }
 
+/** The server's objects and buffers, in and outside of its heap. */
+async function heldBytes(): Promise<number> {
+  const page = await (await fetch(`http://${server.endpoint}/metrics`)).text();
+  const lines = [...page.matchAll(/^go_memstats_(?:heap_inuse|other_sys)_bytes (.+)$/gm)];
+  assert.equal(lines.length, 2);
+  return lines.reduce((sum, [, bytes]) => sum + Number(bytes), 0);
+}
+
 test("an answer longer than any string arrives by JSON, while its client sleeps, too", async (context) => {
-  const before = server.usage().residentBytes;
+  const before = await heldBytes();
   const answer = await askByJson();
   assert.equal(answer.statusCode, 200);
   answer.pause();
   await wait(3000);
-  const asleep = server.usage().residentBytes - before;
+  const asleep = await until("the server holds less than 128 MiB more", async () => {
+    const bytes = (await heldBytes()) - before;
+    return bytes < 128 * MiB ? bytes : undefined;
+  });
   const hash = createHash("sha256");
   let [length, head] = [0, Buffer.alloc(0)];
   for await (const chunk of answer as AsyncIterable<Buffer>) {
@@ -92,7 +109,6 @@ test("an answer longer than any string arrives by JSON, while its client sleeps,
   assert.equal(hash.digest("hex"), expectedDigest(start, `],"count":"${values}"}`));
   context.diagnostic(`${length} bytes; asleep it held ${(asleep / MiB).toFixed()} MiB more`);
   assert.ok(length > values * valueBytes * 1.33);
-  assert.ok(asleep < 200 * MiB, `${(asleep / MiB).toFixed()} MiB`);
 });
 
 test("the same arrives by gRPC", async () => {
