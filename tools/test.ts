@@ -3,7 +3,9 @@ import { chromiumIsMissing, findChromium } from "../test/chromium.ts";
 import { conclude, fastStages, nodeTest, runStages, type Stage, testFiles } from "./stages.ts";
 
 /** Most files wait for servers and timers much of their time, so several run side by side. */
-const lanes = Number(process.env["QUORATE_LANES"] ?? 3);
+const lanes = Number(process.env["QUORATE_LANES"] ?? 4);
+/** These take longest, so they start first. */
+const lengthy = /kvdiff|browser|cluster-mixed|life\.test|package\/git/;
 /** These only compute, in simulated time. They take the processor time that the others leave. */
 const computing = /^test\/sim\//;
 /** These run one at a time, after the others. */
@@ -56,7 +58,8 @@ async function unsteadyOf(failures: readonly string[]): Promise<string[]> {
 const words = process.argv.slice(2);
 const files = testFiles("test/**/*.test.ts")
   .filter((file) => words.length === 0 || words.some((word) => file.includes(word)))
-  .filter(canRun);
+  .filter(canRun)
+  .toSorted((a, b) => Number(lengthy.test(b)) - Number(lengthy.test(a)));
 if (files.length === 0)
   throw new Error(`no file of test/ has "${words.join('" or "')}" in its path`);
 const {

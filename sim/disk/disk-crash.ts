@@ -179,9 +179,7 @@ function forgetCutSectors(
   for (let sector = first; sector < last; sector++) {
     const versions = images.get(sector);
     if (versions !== undefined) versions.push(zeroSector);
-    else if (!isZeroSector(node, sector)) images.set(sector, [undefined, zeroSector]);
+    else if (!node.durable.isZero(sector * sectorBytes, sectorBytes))
+      images.set(sector, [undefined, zeroSector]);
   }
 }
-
-const isZeroSector = (node: FileNode, sector: number): boolean =>
-  node.durable.slice(sector * sectorBytes, sectorBytes).every((byte) => byte === 0);

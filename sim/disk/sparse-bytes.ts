@@ -57,6 +57,13 @@ export class SparseBytes {
     return bytes;
   }
 
+  /** Whether these bytes, which lie within one page, are all zero. */
+  isZero(position: number, length: number): boolean {
+    const bytes = this.#pages.get(firstPage(position))?.bytes;
+    const from = position % pageBytes;
+    return bytes?.subarray(from, from + length).every((byte) => byte === 0) ?? true;
+  }
+
   write(bytes: Uint8Array, position: number): void {
     const end = position + bytes.length;
     for (let at = position; at < end;) {

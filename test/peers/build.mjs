@@ -97,7 +97,8 @@ function go(folder, args) {
     encoding: "utf8",
     stdio: ["ignore", "pipe", 2],
     timeout: buildMinutesMax * 60_000,
-    env: { ...process.env, CGO_ENABLED: "0", GOFLAGS: "" },
+    // With less collecting of its garbage, the compiler is quicker.
+    env: { ...process.env, CGO_ENABLED: "0", GOFLAGS: "", GOGC: "400" },
   });
   if (done.status === 0) return done.stdout;
   const why =
