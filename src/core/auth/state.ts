@@ -1,5 +1,5 @@
 // Users and roles in memory, with what is kept of them, and the revision that counts their changes.
-import { compareBytes, decodeUtf8, encodeUtf8, latin1FromBytes } from "../../base/index.ts";
+import { decodeUtf8, latin1FromBytes } from "../../base/index.ts";
 import type { Role, User } from "../proto/index.ts";
 import type { AuthBackend, AuthLog, TokenProvider } from "./ports.ts";
 import { RangePermissions } from "./range-permissions.ts";
@@ -11,8 +11,14 @@ export const rootRole = "root";
 const textOf = (name: Uint8Array): string => decodeUtf8(name) ?? latin1FromBytes(name);
 
 /** Go's order of strings, which is that of their bytes. */
-export const compareNames = (a: string, b: string): number =>
-  compareBytes(encodeUtf8(a), encodeUtf8(b));
+export function compareNames(a: string, b: string): number {
+  // UTF-8 sorts as its code points do. Encoding for each comparison would make a long list stop the member.
+  const shared = Math.min(a.length, b.length);
+  for (let at = 0; at < shared; at++) {
+    if (a.charCodeAt(at) !== b.charCodeAt(at)) return a.codePointAt(at)! - b.codePointAt(at)!;
+  }
+  return a.length - b.length;
+}
 
 export class AuthState {
   enabled = false;

@@ -1,7 +1,7 @@
 // Whether the members still hold the same data: hashes of one revision, or those that compactions leave
 // behind, are held against each other (etcdserver/corrupt.go). Asking the peers is a port.
 import { type Id64, id64Hex } from "../../../base/index.ts";
-import { EtcdError, errors } from "../../../core/errors/index.ts";
+import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { KeyValueHash } from "../../../core/mvcc/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
 
