@@ -8,7 +8,7 @@ const lanes = Number(process.env["QUORATE_LANES"] ?? 4);
 const lengthy = /kvdiff|browser|cluster-mixed|life\.test|package\/git/;
 /** These only compute, in simulated time. They take the processor time that the others leave. */
 const computing = /^test\/sim\//;
-/** These run one at a time, after the others. */
+/** These run one at a time. They go first, because they leave most of a core to the simulations. */
 const solitary = [
   // They rebuild dist/, from which the servers of other tests start.
   /^test\/package\/(?!git)/,
@@ -79,8 +79,8 @@ console.log(
 const failed = (await Promise.all([runStages(fast), runStages([peers])])).flat();
 const computed = runStages(background.map(yielding));
 failed.push(
-  ...(await runStages(together, lanes)),
   ...(await runStages(alone)),
+  ...(await runStages(together, lanes)),
   ...(await computed),
 );
 const unsteady = await unsteadyOf(failed);
