@@ -9,7 +9,7 @@ import { seedOf } from "../seed.ts";
 
 const callsInCi = 200_000;
 const minute = 60_000;
-/** Go's programs take less processor time when they collect their garbage less often. */
+/** Go's programs collect their garbage less often. Nothing here depends on their memory. */
 const environment = { GOGC: "400" };
 
 /** Runs kvdiff with real etcd as the reference and a server of `kind` as the subject. */

@@ -97,7 +97,7 @@ function go(folder, args) {
     encoding: "utf8",
     stdio: ["ignore", "pipe", 2],
     timeout: buildMinutesMax * 60_000,
-    // With less collecting of its garbage, the compiler is quicker.
+    // GOGC lets the compiler collect its garbage less often.
     env: { ...process.env, CGO_ENABLED: "0", GOFLAGS: "", GOGC: "400" },
   });
   if (done.status === 0) return done.stdout;

@@ -5,7 +5,7 @@ import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 
 const sharedBytes = 64 * 1024;
-/** Not a Buffer, whose views take twice as long to make. */
+/** Not a Buffer, whose views are made by Node's own JavaScript around V8's. */
 let shared: Uint8Array | undefined;
 
 /** Receives bytes[0, length), borrowed until it returns. */

@@ -10,7 +10,7 @@ export interface PrefetchTask {
   readonly extents: readonly Extent[];
 }
 
-/** The thread takes about 10 MB, so it ends when it is not needed. */
+/** The thread has a heap of its own, so it ends when it is not needed. */
 const idleMsMax = 10_000;
 
 let thread: PrefetchThread | undefined;
