@@ -7,8 +7,13 @@ const lanes = Number(process.env["QUORATE_LANES"] ?? 4);
 /** These take longest, so they start first. */
 const lengthy = /kvdiff|browser|cluster-mixed|life\.test|package\/git/;
 /** These only compute, in simulated time. They take the processor time that the others leave. */
-const computing = /^test\/sim\//;
-/** These run one at a time. They go first, because they leave most of a core to the simulations. */
+const computing = [
+  /^test\/(sim|raft)\//,
+  /^test\/bbolt\/(?!peers|handover)/,
+  /^test\/playground\/(?!browser)/,
+  /\/simulated\.test\.ts$/,
+];
+/** These run one at a time. They go first, because they leave a core to those that compute. */
 const solitary = [
   // They rebuild dist/, from which the servers of other tests start.
   /^test\/package\/(?!git)/,
@@ -31,9 +36,10 @@ const conclusive = [
 const secondTriesMax = Number(process.env["QUORATE_SECOND_TRIES"] ?? 3);
 
 const stageOf = (file: string): Stage => nodeTest(file, [file], "--test-timeout=2700000");
+/** Nice 5 gets a quarter of a core that other work keeps busy. Nice 19 would starve there. */
 const yielding = ({ name, command }: Stage): Stage => ({
   name,
-  command: ["nice", "-n", "19", ...command],
+  command: ["nice", "-n", "5", ...command],
 });
 
 /** CI must have a browser. Elsewhere the tests of pages say that they need one. */
@@ -67,7 +73,7 @@ const {
   alone = [],
   together = [],
 } = Object.groupBy(files.map(stageOf), ({ name }) => {
-  if (computing.test(name)) return "background";
+  if (computing.some((pattern) => pattern.test(name))) return "background";
   return solitary.some((pattern) => pattern.test(name)) ? "alone" : "together";
 });
 
@@ -76,11 +82,13 @@ const peers = { name: "Go peers", command: [process.execPath, "tools/setup.mjs",
 console.log(
   "Building real etcd and the other Go peers meanwhile; the first time takes some minutes.",
 );
-const failed = (await Promise.all([runStages(fast), runStages([peers])])).flat();
-const computed = runStages(background.map(yielding));
+const checked = runStages(fast.map(yielding));
+const failed = await runStages([peers]);
+const computed = checked.then(() => runStages(background.map(yielding)));
 failed.push(
   ...(await runStages(alone)),
   ...(await runStages(together, lanes)),
+  ...(await checked),
   ...(await computed),
 );
 const unsteady = await unsteadyOf(failed);
