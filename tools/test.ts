@@ -41,6 +41,11 @@ const yielding = ({ name, command }: Stage): Stage => ({
   name,
   command: ["nice", "-n", "5", ...command],
 });
+/** The lanes keep every core busy already. More threads and collections only cost Go's programs time. */
+const frugal = ({ name, command }: Stage): Stage => ({
+  name,
+  command: ["env", "GOMAXPROCS=1", "GOGC=400", ...command],
+});
 
 /** CI must have a browser. Elsewhere the tests of pages say that they need one. */
 function canRun(file: string): boolean {
@@ -87,7 +92,7 @@ const failed = await runStages([peers]);
 const computed = checked.then(() => runStages(background.map(yielding)));
 failed.push(
   ...(await runStages(alone)),
-  ...(await runStages(together, lanes)),
+  ...(await runStages(together.map(frugal), lanes)),
   ...(await checked),
   ...(await computed),
 );

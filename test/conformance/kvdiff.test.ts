@@ -9,8 +9,6 @@ import { seedOf } from "../seed.ts";
 
 const callsInCi = 200_000;
 const minute = 60_000;
-/** Go's programs collect their garbage less often. Nothing here depends on their memory. */
-const environment = { GOGC: "400" };
 
 /** Runs kvdiff with real etcd as the reference and a server of `kind` as the subject. */
 async function compare(
@@ -20,7 +18,7 @@ async function compare(
 ): Promise<{ code: number | null; stdout: string; hasReferenceDied: boolean }> {
   // Nothing is killed here, so the reference need not wait for the disk.
   const noSync = ["--unsafe-no-fsync"];
-  await using reference = await ServerProcess.start({ kind: "etcd", flags: noSync, environment });
+  await using reference = await ServerProcess.start({ kind: "etcd", flags: noSync });
   await using subject = await ServerProcess.start({ kind, flags: kind === "etcd" ? noSync : [] });
   const endpoints = [`-a=${reference.endpoint}`, `-b=${subject.endpoint}`];
   let hasReferenceDied = false;
@@ -28,7 +26,6 @@ async function compare(
   // Awaited here: both servers are disposed of when this function is left.
   const done = await run(peer("kvdiff"), [...endpoints, ...args], {
     patienceMilliseconds: patience,
-    environment,
   });
   const log = done.code === 0 ? "" : `\nthe subject's log ends:\n${subject.log.slice(-2000)}`;
   return { code: done.code, stdout: done.stdout + log, hasReferenceDied };

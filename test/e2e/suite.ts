@@ -201,7 +201,7 @@ export function go(args: readonly string[], folder = moduleFolder): string {
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
     timeout: 15 * 60_000,
-    env: { ...process.env, CGO_ENABLED: "0", GOFLAGS: "", GOGC: "400" },
+    env: { ...process.env, CGO_ENABLED: "0", GOFLAGS: "", GOGC: "400", GOMAXPROCS: "" },
   });
   if (done.status !== 0) throw new Error(`go ${args[0]} failed: ${done.error?.message ?? ""}`);
   return done.stdout.trim();

@@ -14,6 +14,8 @@ const main = join(import.meta.dirname, "../../sim/main.ts");
 /** Other seeds than CI's: SIM_FROM=1000 node --test test/sim/smoke.test.ts */
 const firstSeed = Number(process.env["SIM_FROM"] ?? 1);
 const seedsEach = Number(process.env["SIM_SEEDS"] ?? 300) / 2;
+/** Both cores are busy, so the collector's helper threads would only cost processor time. */
+const frugalCollector = ["--no-parallel-scavenge", "--min-semi-space-size=16"];
 
 interface Output {
   readonly code: number | null;
@@ -22,7 +24,7 @@ interface Output {
 
 function simulate(...args: string[]): Promise<Output> {
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, [main, ...args], {
+    const child = spawn(process.execPath, [...frugalCollector, main, ...args], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     let text = "";
