@@ -1,9 +1,9 @@
 // gofail's runtime: named places in the write path that an outside fault suite may stop, delay or break,
 // by environment (GOFAIL_FAILPOINTS) and over HTTP (GOFAIL_HTTP). Without these variables nothing of it
 // is loaded.
-import { writeSync } from "node:fs";
 import { createServer, type Server as HttpServer } from "node:http";
 import type { Failpoint } from "../../io/host/index.ts";
+import { logPipe } from "../../io/host/node/index.ts";
 import { parseTerms, sleepMs, type Term } from "./gofail-terms.ts";
 
 /** All failpoints. Names and positions match etcd's. */
@@ -209,7 +209,7 @@ export function gofailFrom(
   const gofail = new Gofail(failpointNames, {
     chance: Math.random,
     die: (text) => {
-      writeSync(2, text);
+      logPipe("stderr").write(text, () => {});
       process.exit(panicCode);
     },
     hold,

@@ -1,5 +1,5 @@
 // The process: flags, log, signals and exit codes, as etcdmain has them.
-import { nodeDisk, notifyReady, nodeLog } from "../../io/host/node/index.ts";
+import { drainLogPipes, nodeDisk, notifyReady, nodeLog } from "../../io/host/node/index.ts";
 import { type Log, type LogLevel, shownArguments, shownValue } from "../../io/host/index.ts";
 import {
   type Config,
@@ -239,6 +239,7 @@ function endBy(signal: NodeJS.Signals): void {
   // Process 1 has no default signal handlers, so it must exit.
   if (process.pid === 1) process.exit(0);
   process.removeAllListeners(signal);
+  drainLogPipes();
   process.kill(process.pid, signal);
 }
 

@@ -6,4 +6,5 @@ export { nodeHost } from "./node-host.ts";
 export { nodeProcessStats, threadCpuMs } from "./node-process-stats.ts";
 export { notifyReady } from "./notify-ready.ts";
 export { nodeRandom } from "./node-random.ts";
+export { drainLogPipes, logPipe } from "./log-pipe.ts";
 export { type LogOptions, nodeLog } from "./node-log.ts";

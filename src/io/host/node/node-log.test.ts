@@ -1,17 +1,82 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { createInterface } from "node:readline";
 import { test } from "node:test";
 
-test("a reader of the log that stands still holds nobody up", async () => {
+interface Line {
+  readonly msg: string;
+  readonly text?: string;
+  readonly lines?: number;
+}
+
+const text = "é".repeat(50_000);
+
+/** Logs lines of 100 kB, says so on stdout, and runs `ending`. Nobody reads the log until then. */
+function logging(count: number, ending = "") {
   const program = `
     import { nodeLog } from ${JSON.stringify(new URL("node-log.ts", import.meta.url).href)};
-    const log = nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
-    for (let line = 0; line < 90; line++) log.info("line", { text: "x".repeat(10_000) });`;
-  const child = spawn(process.execPath, ["--input-type=module", "-e", program], {
-    stdio: ["ignore", "ignore", "pipe"],
-  });
+    const log = nodeLog({ level: "info", format: "json", outputs: ["stderr", "default"] });
+    for (let at = 0; at < ${count}; at++) log.info("line " + at, { text: "é".repeat(50_000) });
+    console.log("logged");
+    ${ending}`;
+  return spawn(process.execPath, ["--input-type=module", "-e", program]);
+}
+
+/** Reads the log after a pause, up to the line that `isLast` or to its end. */
+async function readLate(
+  child: ReturnType<typeof logging>,
+  isLast: (line: Line) => boolean,
+): Promise<Line[]> {
+  await once(child.stdout, "data");
+  const lines: Line[] = [];
+  for await (const json of createInterface({ input: child.stderr })) {
+    lines.push(JSON.parse(json) as Line);
+    if (isLast(lines.at(-1)!)) break;
+  }
+  child.stdin.end();
+  return lines;
+}
+
+const staying = "process.stdin.resume();";
+const numbered = (count: number): string[] =>
+  Array.from({ length: count }, (_, at) => `line ${at}`);
+
+test("a reader of the log that stands still holds nobody up", async () => {
+  const child = logging(90);
   const [code] = (await once(child, "exit")) as [number];
   assert.equal(code, 0);
   child.stderr.destroy();
+});
+
+test("a reader that pauses gets every line, whole and in order", async () => {
+  const lines = await readLate(logging(9, staying), ({ msg }) => msg === "line 8");
+  assert.deepEqual(
+    lines.map(({ msg }) => msg),
+    numbered(9),
+  );
+  assert.ok(lines.every((line) => line.text === text));
+});
+
+test("a reader that falls too far behind is told how many lines it missed", async () => {
+  const lines = await readLate(logging(90, staying), (line) => line.lines !== undefined);
+  const notice = lines.pop()!;
+  assert.equal(notice.msg, "dropped log lines; their reader was too slow");
+  assert.deepEqual(
+    lines.map(({ msg }) => msg),
+    numbered(90 - notice.lines!),
+  );
+});
+
+test("a process that exits first hands over the lines that wait", async () => {
+  // The clock stands, so that a busy machine cannot use up the time for that.
+  const ending = "performance.now = () => 0; process.exit(0);";
+  assert.equal((await readLate(logging(9, ending), () => false)).length, 9);
+});
+
+test("a reader that has left costs the lines and nothing else", async () => {
+  const child = logging(9);
+  child.stderr.destroy();
+  const [code] = (await once(child, "exit")) as [number];
+  assert.equal(code, 0);
 });

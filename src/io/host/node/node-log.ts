@@ -2,6 +2,7 @@
 import { closeSync, openSync, statSync, writeSync } from "node:fs";
 import type { Log, LogFields, LogLevel } from "../log.ts";
 import { logCaller } from "./log-caller.ts";
+import { logPipe } from "./log-pipe.ts";
 import { RotatingFile, type RotationOptions } from "./rotating-file.ts";
 
 export interface LogOptions {
@@ -22,7 +23,9 @@ const sampleEvery = 100;
 const zapLevels: readonly string[] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
 
 export function nodeLog(options: LogOptions): Log {
-  const put = destination(options);
+  const put = destination(options, (lines) =>
+    write("warn", "", "dropped log lines; their reader was too slow", { lines }),
+  );
   const least = zapLevels.indexOf(options.level);
   const sampler = new Sampler();
   const write = (level: LogLevel, name: string, message: string, fields: LogFields): void => {
@@ -102,36 +105,28 @@ function printable(_key: string, value: unknown): unknown {
 /** Writes one line; may throw. */
 type Sink = (line: string, json: string) => void;
 
+type TellDropped = (lines: number) => void;
+
 /** Synchronous writes: a line that was logged is not lost by the exit that follows it. */
-function destination(options: LogOptions): (text: string) => void {
-  const sinks = new Set(options.outputs.map((output) => sinkOf(output, options)));
+function destination(options: LogOptions, tellDropped: TellDropped): (text: string) => void {
+  const outputs = new Set(options.outputs.map((name) => (name === "default" ? "stderr" : name)));
+  const sinks = [...outputs].map((output) => sinkOf(output, options, tellDropped));
   return (text) => {
     const line = options.format === "console" ? consoleLine(text) : text;
-    for (const sink of sinks) writeWhole(sink, line, text);
+    for (const sink of sinks) writeOrSkip(sink, line, text);
   };
 }
 
-const toFile =
-  (file: number): Sink =>
-  (line) =>
-    void writeSync(file, line);
-const toStdout = toFile(1);
-const toStderr = toFile(2);
-
-/**
- * Accessing the stream makes Node set its pipe to non-blocking. Otherwise a stalled log reader would
- * block the member.
- */
-const neverWait = (stream: NodeJS.WriteStream, sink: Sink): Sink => (stream.writable, sink);
-
-function sinkOf(output: string, { rotation }: LogOptions): Sink {
-  if (output === "stdout") return neverWait(process.stdout, toStdout);
-  if (output === "stderr" || output === "default") return neverWait(process.stderr, toStderr);
-  if (output === "systemd/journal") return journalSink();
+function sinkOf(output: string, { rotation }: LogOptions, tellDropped: TellDropped): Sink {
+  if (output === "stdout" || output === "stderr") {
+    const pipe = logPipe(output);
+    return (line) => pipe.write(line, tellDropped);
+  }
+  if (output === "systemd/journal") return journalSink(tellDropped);
   if (rotation === undefined) {
     const file = openSync(output, "a", 0o600);
     process.on("exit", () => closeSync(file));
-    return toFile(file);
+    return (line) => void writeSync(file, line);
   }
   const file = new RotatingFile(output, rotation, () => Date.now());
   process.on("exit", () => file.close());
@@ -146,24 +141,24 @@ const criticalPriority = 2;
  * The journal reads what its services write to stderr, with the priority in front (sd-daemon(3)):
  * Node has no sockets of datagrams for its own.
  */
-function journalSink(): Sink {
+function journalSink(tellDropped: TellDropped): Sink {
   if (statSync(journalSocket, { throwIfNoEntry: false }) === undefined) {
     throw new Error(
       `can't find journal (dial unixgram ${journalSocket}: connect: no such file or directory)`,
     );
   }
+  const pipe = logPipe("stderr");
   return (line, json) => {
     const level = /^\{"level":"(\w+)"/.exec(json)?.[1] ?? "";
-    toStderr(`<${priorities[level] ?? criticalPriority}>${line}`, json);
+    pipe.write(`<${priorities[level] ?? criticalPriority}>${line}`, tellDropped);
   };
 }
 
-/** A full pipe must not throw away the process (EAGAIN): the rest of the line is given up. */
-function writeWhole(sink: Sink, line: string, json: string): void {
+function writeOrSkip(sink: Sink, line: string, json: string): void {
   try {
     sink(line, json);
   } catch {
-    // The log's reader is gone. Keep serving without it, as zap does.
+    // The file's disk is full or broken. Keep serving without the line, as zap does.
   }
 }
 
