@@ -66,10 +66,8 @@ export interface TransportLimits {
   readonly readTimeoutMs: number;
   /** A stream that cannot send for this long is dead. */
   readonly writeTimeoutMs: number;
-  /** Time limit from dialling a stream to its answer, without TLS. */
+  /** Time limit from dialling a stream to its answer: etcd's limits for a dial and for a read. */
   readonly dialTimeoutMs: number;
-  /** Extra time allowed for an answer over TLS. */
-  readonly handshakeTimeoutMs: number;
   /** One dial of a stream in such a time, as an average; a burst of one. */
   readonly dialIntervalMs: number;
   /** Time limit from a pipeline post to its answer. */
@@ -94,7 +92,6 @@ export const defaultTransportLimits: TransportLimits = {
   readTimeoutMs: 5_000,
   writeTimeoutMs: 5_000,
   dialTimeoutMs: 7_000,
-  handshakeTimeoutMs: 10_000,
   dialIntervalMs: 100,
   postTimeoutMs: 30_000,
   probeIntervalMs: 4_000,

@@ -115,6 +115,17 @@ test("a stream that is silent for five seconds is dead; link heartbeats keep it 
   assert.equal(hand.dialer.to(messagePath).length, 2, "and is dialled anew");
 });
 
+for (const scheme of ["http", "https"]) {
+  test(`a dial by ${scheme} that the network swallows is made again after seven seconds`, () => {
+    const hand = handTransport();
+    hand.transport.addPeer(peerId, [`${scheme}://10.0.0.2:2380`]);
+    hand.clock.advance(6_999);
+    assert.equal(hand.dialer.to(messagePath).length, 1);
+    hand.clock.advance(1);
+    assert.equal(hand.dialer.to(messagePath).length, 2);
+  });
+}
+
 test("the end of a stream is told to raft, with how it came; an end in order is no failure", () => {
   const hand = withPeer();
   lastCall(hand, messagePath).accept();

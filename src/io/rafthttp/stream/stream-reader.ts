@@ -113,9 +113,7 @@ export class StreamReader {
         onDrain: () => {},
       },
     );
-    const { dialTimeoutMs, handshakeTimeoutMs } = context.limits;
-    const isTls = /^(?:https|unixs):/.test(url);
-    this.#watchSilence(dial, dialTimeoutMs + (isTls ? handshakeTimeoutMs : 0));
+    this.#watchSilence(dial, context.limits.dialTimeoutMs);
   }
 
   #answered(dial: Dial, head: PeerAnswerHead): void {
