@@ -65,7 +65,7 @@ export interface SuiteOptions {
 /** Processes and a loopback of its own, with a second address and no way out; all end with the first. */
 const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--", "sh", "-c"];
 const inNamespace =
-  'ip link set lo up && ip addr add 192.0.2.1/32 dev lo && cd "$1" && shift && exec "$@"';
+  'ip link set lo up && ip addr add 192.0.2.1/32 dev lo && cd "$1" && shift && exec "$@" 2>&1';
 
 /** Why the suites cannot run on this machine; undefined when they can. */
 export function whyNot(): string | undefined {
@@ -85,6 +85,11 @@ const keepsUpInBlackhole = (line: string): boolean =>
   Number(/blackholedMemberRevision: (\d+)/.exec(line)?.[1]) > 2000;
 /** The suite polls ten times a second. After five seconds the member has switched to its pipeline. */
 const pollsKeptUpMax = 60;
+/**
+ * A blackhole lasts until enough is written. On a slow machine it outlasts the streams, swallows their
+ * next dial, and that takes longer to time out than the suite waits for its last write.
+ */
+const blackholeMsMax = 4000;
 
 /** One package of the suites, ready to run. */
 export class Suite {
@@ -161,7 +166,9 @@ export class Suite {
     const failedParts: string[] = [];
     let unjudged: TestResult["unjudged"];
     let isValidating = false;
+    let isWrong = false;
     let pollsKeptUp = 0;
+    let [blackholedAtMs, blackholeMs] = [0, 0];
     for await (const line of createInterface({ input: child.stdout })) {
       this.#log.write(`${line}\n`);
       if (line.includes("qps before failpoint injection for test results")) unjudged ??= "too slow";
@@ -171,9 +178,15 @@ export class Suite {
         unjudged ??= "too slow";
         child.kill("SIGKILL");
       }
+      if (line.includes("Blackholing traffic")) blackholedAtMs = performance.now();
+      if (line.includes("Traffic restored")) blackholeMs = performance.now() - blackholedAtMs;
+      if (line.includes("Last operation failed") && blackholeMs > blackholeMsMax)
+        unjudged ??= "too slow";
       if (line.includes("Validating linearizable operations")) isValidating = true;
       if (line.includes("Linearization")) isValidating = false;
       if (isValidating && line.startsWith("panic: test timed out")) unjudged ??= "too slow";
+      // A history that is wrong is a finding, however slow the machine was.
+      isWrong ||= /Linearization illegal|(Watch|Serializable) validation failed/.test(line);
       const [, found, name] = verdictLine.exec(line) ?? [];
       if (name === test) verdict = found as Verdict;
       else if (name?.startsWith(`${test}/`) === true) {
@@ -186,7 +199,7 @@ export class Suite {
       rmSync(join(folder, left), { recursive: true });
     }
     const seconds = (performance.now() - since) / 1000;
-    return { verdict, parts, failedParts, unjudged, seconds };
+    return { verdict, parts, failedParts, unjudged: isWrong ? undefined : unjudged, seconds };
   }
 
   close(): void {
