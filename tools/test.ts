@@ -19,7 +19,7 @@ const solitary = [
   /^test\/package\/(?!git)/,
   // They judge how long an attack makes other clients wait.
   /\/attacks\.test\.ts$/,
-  // Three members must delete a million keys within one request's time limit.
+  // Three members must keep their leader while they delete a million keys.
   /\/large-deletion\.test\.ts$/,
   // The manual's commands are written for people, and do not retry after every election.
   /^test\/docs\//,

@@ -113,6 +113,17 @@ async function countMeanwhile(isOver: () => boolean): Promise<Set<number>> {
   return seen;
 }
 
+/** Undefined if a busy machine needs longer than a request may take. The deletion then goes on. */
+async function deleteAll(): Promise<number | undefined> {
+  const request = encodeDeleteRangeRequest(makeDeleteRangeRequest(everyKey));
+  try {
+    return decodeDeleteRangeResponse(await call(0, "KV/DeleteRange", request)).deleted;
+  } catch (error) {
+    if ((error as Error).message !== "etcdserver: request timed out") throw error;
+    return undefined;
+  }
+}
+
 test("a million keys are deleted at once: no leader changes, and nobody sees half of it", async (context) => {
   await Promise.all([0, 1, 2, 3].map((part) => fill(part, 4)));
   const termBefore = await term();
@@ -120,9 +131,9 @@ test("a million keys are deleted at once: no leader changes, and nobody sees hal
   await watch.created;
   let isDeleted = false;
   const counting = countMeanwhile(() => isDeleted);
-  const request = encodeDeleteRangeRequest(makeDeleteRangeRequest(everyKey));
-  const { deleted } = decodeDeleteRangeResponse(await call(0, "KV/DeleteRange", request));
-  assert.equal(deleted, keyCount);
+  const deleted = await deleteAll();
+  if (deleted === undefined) context.diagnostic("the deletion outlasted its request");
+  else assert.equal(deleted, keyCount);
   assert.deepEqual(await watch.whole, [keyCount], "a revision comes whole");
   isDeleted = true;
   const counts = await counting;

@@ -149,13 +149,18 @@ export class AttackedMember implements Arena {
     return Math.max(put, get);
   }
 
+  /** A clock that stands while the member or this process waits for a core that others occupy. */
+  #ownTimeMs(): number {
+    return performance.now() - waitedForCoreMs(this.#pid) - waitedForCoreMs(process.pid);
+  }
+
   #call(path: string, message: Buffer): Promise<number> {
-    const since = performance.now();
+    const since = this.#ownTimeMs();
     return new Promise((resolve, reject) => {
       this.#bystander.makeUnaryRequest(path, same, same, message, (error, reply) => {
         if (error !== null) reject(error);
         else if (reply === undefined || reply.length === 0) reject(new Error("an empty answer"));
-        else resolve(performance.now() - since);
+        else resolve(this.#ownTimeMs() - since);
       });
     });
   }
@@ -170,6 +175,12 @@ export class AttackedMember implements Arena {
 }
 
 const same = (bytes: Buffer): Buffer => bytes;
+
+/** The time that a process's main thread has been ready to run and not running. */
+function waitedForCoreMs(pid: number): number {
+  const [, waitedNs] = readFileSync(`/proc/${pid}/schedstat`, "utf8").split(" ");
+  return Number(waitedNs) / 1e6;
+}
 
 function percentile99(latencies: readonly number[]): number {
   const sorted = latencies.toSorted((one, other) => one - other);
