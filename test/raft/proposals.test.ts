@@ -67,6 +67,20 @@ test("a proposal that the network brings twice becomes two entries, not one torn
   assert.equal(forwarded.entries[0]!.index, 0);
 });
 
+test("a leader takes a proposal that comes back in its own name, twice or with an index", () => {
+  const cluster = new SmallCluster(3);
+  cluster.elect(1);
+  const returned = { ...newMessage(MessageType.MsgProp, 1n), from: 1n, entries: proposals(1) };
+  const numbered = { ...returned, entries: [{ ...proposals(1)[0]!, term: 9, index: 77 }] };
+  for (const message of [returned, returned, numbered]) cluster.node(1).step(message);
+  cluster.settle();
+  const applied = cluster.applied[2]!.filter((entry) => entry.data.length > 0);
+  assert.deepEqual(
+    applied.map(({ index }) => index),
+    [3, 4, 5],
+  );
+});
+
 test("an entry object is proposed only once", () => {
   const cluster = new SmallCluster(1);
   cluster.elect(1);

@@ -1,7 +1,7 @@
 // A leader accepts proposals and reads, and tracks each follower's progress.
 import { zeroId } from "../../base/index.ts";
 import type { Refusal } from "./host/refusal.ts";
-import { type Entry, type Message, MessageType } from "./messages.ts";
+import { type Message, MessageType } from "./messages.ts";
 import { propose } from "./proposal.ts";
 import { receiveReadAck, receiveReadIndex, releasePendingReads } from "./read-only.ts";
 import {
@@ -26,7 +26,7 @@ export function stepLeader(raft: RaftState, message: Message): Refusal | undefin
       checkQuorum(raft);
       return undefined;
     case MessageType.MsgProp:
-      return propose(raft, ownEntries(raft, message));
+      return propose(raft, message.entries);
     case MessageType.MsgReadIndex:
       receiveReadIndex(raft, message);
       return undefined;
@@ -61,12 +61,6 @@ function stepFor(raft: RaftState, progress: Progress, message: Message): void {
       break;
     default: // A leader ignores other types.
   }
-}
-
-/** Copies forwarded entries, because the network may deliver the same proposal twice. */
-function ownEntries(raft: RaftState, message: Message): Entry[] {
-  if (message.from === raft.id) return message.entries;
-  return message.entries.map(({ type, data }) => ({ term: 0, index: 0, type, data }));
 }
 
 /** Runs once per election timeout. The leader steps down if no quorum has responded. */

@@ -99,7 +99,7 @@ export class RawNode {
       if (this.#raft.tracker.get(message.from) === undefined) return refusals.peerNotFound;
     }
     if (!isSound(message)) return refusals.malformedMessage;
-    return step(this.#raft, message);
+    return step(this.#raft, message.type === MessageType.MsgProp ? ownCopy(message) : message);
   }
 
   campaign(): void {
@@ -205,3 +205,12 @@ export class RawNode {
     return message;
   }
 }
+
+/**
+ * A received proposal may come twice, and its sender may have numbered the entries. That includes one
+ * in this node's name: a former leader forwards it back.
+ */
+const ownCopy = (proposal: Message): Message => ({
+  ...proposal,
+  entries: proposal.entries.map(({ type, data }) => ({ term: 0, index: 0, type, data })),
+});
