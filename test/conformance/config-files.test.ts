@@ -84,6 +84,8 @@ function difference(their: Reading, our: Reading): string | undefined {
 test("etcd and we read the same from a configuration file, or refuse it", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-config-files-"));
   t.after(() => rmSync(directory, { recursive: true }));
+  // We look for data in the working folder, and `npm start` leaves some in the project's root.
+  process.chdir(directory);
   const path = join(directory, "etcd.yml");
   const differences: string[] = [];
   for (const sample of configSamples) {
