@@ -1,7 +1,7 @@
 // One real member that is attacked over and over, a client that uses it meanwhile, and what both must
 // look like after each attack.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { Client, credentials } from "@grpc/grpc-js";
 import { CertificateFolder } from "../../integration/tls/certificates.ts";
 import { freePorts, ServerProcess } from "../server-process.ts";
@@ -15,6 +15,7 @@ const growthMeanwhileMax = 96 * MiB;
 const latencyFloorMs = 250;
 const attemptsMax = 4;
 const settleMs = 15_000;
+const hasSchedstat = existsSync("/proc/self/schedstat");
 
 /** What one attack does, and what it is told. */
 export interface Attack {
@@ -176,8 +177,9 @@ export class AttackedMember implements Arena {
 
 const same = (bytes: Buffer): Buffer => bytes;
 
-/** The time that a process's main thread has been ready to run and not running. */
+/** How long a process's main thread has been ready to run and not running. Not every kernel counts it. */
 function waitedForCoreMs(pid: number): number {
+  if (!hasSchedstat) return 0;
   const [, waitedNs] = readFileSync(`/proc/${pid}/schedstat`, "utf8").split(" ");
   return Number(waitedNs) / 1e6;
 }
