@@ -21,9 +21,11 @@ const script = (name: string, ...args: string[]): string[] => [
 export const testFiles = (...patterns: string[]): string[] =>
   patterns.flatMap((pattern) => globSync(pattern, { cwd: root })).toSorted();
 
+const reporter = join(root, "tools/test-reporter.ts");
+
 export const nodeTest = (name: string, files: readonly string[], ...flags: string[]): Stage => ({
   name,
-  command: [process.execPath, "--test", "--test-reporter=dot", ...flags, ...files],
+  command: [process.execPath, "--test", `--test-reporter=${reporter}`, ...flags, ...files],
 });
 
 /** What `npm run ok` checks and CI checks first. */
@@ -50,7 +52,7 @@ const outputBytesMax = 256 * 1024 * 1024;
 /** Without the cache each of some hundred test processes strips the types of the same sources again. */
 const cached = { NODE_COMPILE_CACHE: join(root, ".cache/compile"), ...process.env };
 
-/** Prints one line for the stage, and its output when it fails. Answers whether it passed. */
+/** Prints one line for the stage and its notes, or all output when it fails. Answers whether it passed. */
 function runStage({ name, command: [program = "", ...args] }: Stage): Promise<boolean> {
   const startedMs = performance.now();
   return new Promise((resolve) => {
@@ -61,6 +63,7 @@ function runStage({ name, command: [program = "", ...args] }: Stage): Promise<bo
       const seconds = (performance.now() - startedMs) / 1000;
       console.log(`${error === null ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
       if (error !== null) console.log(stdout + stderr || error.message);
+      else for (const [note] of stdout.matchAll(/^NOTE .*/gm)) console.log(note);
       resolve(error === null);
     }).stdin?.end();
   });

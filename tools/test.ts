@@ -36,16 +36,13 @@ const conclusive = [
 const secondTriesMax = Number(process.env["QUORATE_SECOND_TRIES"] ?? 3);
 
 const stageOf = (file: string): Stage => nodeTest(file, [file], "--test-timeout=2700000");
+const behind =
+  (...words: string[]) =>
+  ({ name, command }: Stage): Stage => ({ name, command: [...words, ...command] });
 /** Nice 5 gets a quarter of a core that other work keeps busy. Nice 19 would starve there. */
-const yielding = ({ name, command }: Stage): Stage => ({
-  name,
-  command: ["nice", "-n", "5", ...command],
-});
+const yielding = behind("nice", "-n", "5");
 /** The lanes keep every core busy already. More threads and collections only cost Go's programs time. */
-const frugal = ({ name, command }: Stage): Stage => ({
-  name,
-  command: ["env", "GOMAXPROCS=1", "GOGC=400", ...command],
-});
+const frugal = behind("env", "GOMAXPROCS=1", "GOGC=400");
 
 /** CI must have a browser. Elsewhere the tests of pages say that they need one. */
 function canRun(file: string): boolean {

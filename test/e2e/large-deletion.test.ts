@@ -132,7 +132,7 @@ test("a million keys are deleted at once: no leader changes, and nobody sees hal
   let isDeleted = false;
   const counting = countMeanwhile(() => isDeleted);
   const deleted = await deleteAll();
-  if (deleted === undefined) context.diagnostic("the deletion outlasted its request");
+  if (deleted === undefined) context.diagnostic("not judged: the answer, which came too late");
   else assert.equal(deleted, keyCount);
   assert.deepEqual(await watch.whole, [keyCount], "a revision comes whole");
   isDeleted = true;

@@ -104,7 +104,7 @@ async function checkAuth(folder: string): Promise<void> {
 
 test("what released versions wrote is opened whole by us, and by etcd after us", async (t) => {
   if (formats.length === 0) {
-    t.diagnostic(`skipped: there is no ${released}`);
+    t.diagnostic(`not run: skipped, because there is no ${released}`);
     return;
   }
   for (const { name } of formats) {

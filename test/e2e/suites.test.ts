@@ -52,7 +52,7 @@ async function failures(name: SuiteName): Promise<string[]> {
 }
 
 const reason = whyNot();
-if (reason !== undefined) console.log(`etcd's own suites do not run here: ${reason}`);
+if (reason !== undefined) console.log(`not run: etcd's own suites: ${reason}`);
 for (const name of reason === undefined ? (["e2e", "common"] as const) : []) {
   test(`the tests of etcd's package ${name} that are known to pass still pass`, async () => {
     assert.deepEqual(await failures(name), [], `the log is in ${logFile}`);
@@ -81,7 +81,7 @@ async function robustnessFailures(): Promise<string[]> {
       result = await suite.run(scenario);
     }
     const { verdict, failedParts, unjudged } = result;
-    if (unjudged === "too slow") console.log(`${scenario}: not judged, ${unjudged}`);
+    if (unjudged === "too slow") console.log(`not judged: ${scenario}: ${unjudged}`);
     else if (verdict !== "PASS") failed.push([scenario, ...failedParts].join(" "));
   }
   suite.close();
