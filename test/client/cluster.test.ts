@@ -6,6 +6,7 @@ import { connect } from "../../src/client/index.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { patienceMs } from "../patience.ts";
 import { kinds, take } from "./servers.ts";
+import { untilTrue } from "../until-true.ts";
 
 for (const kind of kinds) {
   describe(kind, () => {
@@ -33,9 +34,9 @@ for (const kind of kinds) {
         const leader = await cluster.leader();
         await leader.kill();
         const before = written;
-        await until(() => written > before + 10);
+        await untilTrue("writes go on", () => written > before + 10);
         await leader.restart();
-        await until(() => written > before + 20);
+        await untilTrue("writes go on", () => written > before + 20);
       }
       isOver = true;
       await loading;
@@ -61,12 +62,4 @@ for (const kind of kinds) {
       assert.equal((await etcd.election("boss").leader())?.text, "me");
     });
   });
-}
-
-async function until(holds: () => boolean): Promise<void> {
-  const endMs = performance.now() + patienceMs;
-  while (!holds()) {
-    assert.ok(performance.now() < endMs, "writes go on while one member of three is away");
-    await pause(20);
-  }
 }

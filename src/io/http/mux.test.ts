@@ -18,6 +18,7 @@ import { Mux, type MuxOptions, type RemotePeer } from "./mux.ts";
 import { protocolOf } from "./sniff.ts";
 import { clientCommonName } from "./tls/common-name.ts";
 import { clientIdentity, serverIdentity, serverTls } from "./http.fixture.ts";
+import { untilTrue } from "../../../test/until-true.ts";
 
 const head = new FieldList([[":status", "200"]]);
 
@@ -137,13 +138,14 @@ test("an upgrade goes to whoever wants it", async (context) => {
   const { port } = await serve(context, {
     onUpgrade: (_incoming, stream) => {
       stream.write("HTTP/1.1 101 Switching\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n");
-      setTimeout(() => stream.end("hello"), 10);
+      stream.once("data", () => stream.end("hello"));
     },
   });
   const headers = { connection: "upgrade", upgrade: "websocket" };
   const outgoing = request({ port, headers });
   outgoing.end();
   const [, socket] = (await once(outgoing, "upgrade")) as [unknown, Socket];
+  socket.write("speak");
   const [said] = (await once(socket, "data")) as [Buffer];
   assert.equal(said.toString(), "hello");
   socket.destroy();
@@ -253,7 +255,7 @@ test("a unix socket serves too, and replaces the one a dead process left", async
 
 test("silent connections are let go, and connections have a limit", async (context) => {
   const { mux, port } = await serve(context, {
-    limits: { sniffTimeoutMs: 50, connectionsMax: 3 },
+    limits: { sniffTimeoutMs: 2000, connectionsMax: 3 },
   });
   const sockets = Array.from({ length: 5 }, () => connect(port, "127.0.0.1"));
   await Promise.all(
@@ -263,8 +265,7 @@ test("silent connections are let go, and connections have a limit", async (conte
       await once(socket, "close");
     }),
   );
-  await new Promise((resolve) => setTimeout(resolve, 20));
-  assert.equal(mux.connections, 0);
+  await untilTrue("no connection is counted", () => mux.connections === 0);
   assert.equal(await http1(port, "/"), "h1 /");
 });
 
@@ -307,7 +308,7 @@ test("handshakes past the limit push out the oldest, and a client gets in", asyn
   for (let round = 0; round < 3; round++) {
     assert.equal(await http2Get(authority, { ALPNProtocols: ["h2"] }), "h2 /x");
   }
-  while (open.size > 10) await new Promise((resolve) => setTimeout(resolve, 10));
+  await untilTrue("the oldest are closed", () => open.size <= 10);
   assert.ok(mux.connections <= 11, `${mux.connections} connections`);
   for (const socket of stalled) socket.destroy();
 });

@@ -17,6 +17,8 @@ import { PeerClient } from "./peer-client.ts";
 import type { PeerCallRequest, PeerRequest } from "./peer-exchange.ts";
 import { peerListener } from "./peer-server.ts";
 import { clientIdentity, serverIdentity, serverTls } from "./http.fixture.ts";
+import { patienceMs } from "../../../test/patience.ts";
+import { untilTrue } from "../../../test/until-true.ts";
 
 interface Outcome {
   status: number;
@@ -318,7 +320,7 @@ test("who is slow to greet is dialled a few times, however often its callers ask
   await new Promise<void>((resolve) => gate.listen(0, "127.0.0.1", resolve));
   const url = `https://127.0.0.1:${(gate.address() as AddressInfo).port}/leases`;
   const client = new PeerClient({
-    dialTimeoutMs: 5_000,
+    dialTimeoutMs: patienceMs,
     tls: () => ({ ca: serverIdentity.cert, ...clientIdentity }),
   });
   const request = { method: "GET", url, headers: {}, connection: "pooled" } as const;
@@ -326,6 +328,7 @@ test("who is slow to greet is dialled a few times, however often its callers ask
   try {
     for (let round = 0; round < 5; round++) {
       const calls = Array.from({ length: 100 }, () => client.open(request, silent));
+      await untilTrue("the first dials arrived", () => held.length >= dialsMax);
       await pause(20);
       for (const one of calls) one.abort();
     }

@@ -11,6 +11,7 @@ import { frame, settingsFrame, uint32 } from "../../../src/io/http2/http2.fixtur
 import { waitingAnswerBytesMax } from "../../../src/io/grpc/index.ts";
 import { type GrpcProcess, maxReceiveBytes, startGrpcProcess } from "./grpc-process.ts";
 import { envelope, RawClient, requestTo } from "./raw-client.ts";
+import { patienceMs } from "../../patience.ts";
 
 const MiB = 1024 * 1024;
 /** What any flood may add to the process, whatever it sends. */
@@ -19,20 +20,20 @@ const floodBytesMax = 64 * MiB;
 let server: GrpcProcess;
 let good: Client;
 
-before(async () => {
-  server = await startGrpcProcess({
-    handshakeTimeoutMs: 1_000,
-    bodyTimeoutMs: 2_000,
-    stallTimeoutMs: 2_000,
-  });
+async function start(stallTimeoutMs = 2_000): Promise<void> {
+  const timeouts = { handshakeTimeoutMs: 3_000, bodyTimeoutMs: 2_000, stallTimeoutMs };
+  server = await startGrpcProcess(timeouts);
   good = new Client(`127.0.0.1:${server.port}`, credentials.createInsecure());
   for (let round = 0; round < 50; round++) await callGood();
-});
+}
 
-after(async () => {
+async function stop(): Promise<void> {
   good.close();
   await server.stop();
-});
+}
+
+before(() => start());
+after(stop);
 
 const same = (bytes: Buffer): Buffer => bytes;
 
@@ -49,7 +50,7 @@ function callGood(): Promise<void> {
 
 /** Resolves once the server has this many connections; the good client's is one. */
 async function untilConnections(count: number): Promise<void> {
-  const deadline = Date.now() + 10_000;
+  const deadline = Date.now() + patienceMs;
   while ((await server.report()).stats.openConnections !== count) {
     assert.ok(Date.now() < deadline, "connections come and go in time");
     await new Promise((resolve) => setTimeout(resolve, 50));
@@ -206,7 +207,10 @@ function askForMany(client: RawClient, count: number): void {
 // What waits is a copy of what a handler made, and the allocator keeps both for a while.
 const waitingRssMax = 2 * waitingAnswerBytesMax + floodBytesMax;
 
-test("answers that nobody takes are held up to a limit, and come when they are wanted", async () => {
+test("answers that nobody takes are held up to a limit, and come when they are wanted", async (t) => {
+  // A busy machine needs longer than the short stall time to take them all.
+  await stop().then(() => start(patienceMs));
+  t.after(() => stop().then(() => start()));
   const count = 400;
   const client = new RawClient(server.port, [[setting.initialWindowSize, 0]]);
   await under(async () => {

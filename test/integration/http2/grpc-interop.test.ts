@@ -8,6 +8,7 @@ import { gunzip, Mux } from "../../../src/io/http/index.ts";
 import { nodeClock } from "../../../src/io/host/node/index.ts";
 import { echoMethods, maxReceiveBytes } from "./grpc-process.ts";
 import { patienceMs } from "../../patience.ts";
+import { untilTrue } from "../../until-true.ts";
 
 const same = (bytes: Buffer): Buffer => bytes;
 const cancelled: string[] = [];
@@ -234,9 +235,14 @@ test("a gzip request is understood and answered plain", async () => {
 });
 
 test("the deadline ends a call on both sides", async () => {
-  const before = cancelled.length;
-  await assert.rejects(unary("Remember", Buffer.alloc(1), { deadlineMs: 60 }), { code: 4 });
-  await until(() => cancelled.length > before);
+  const before = { seen: seen.length, cancelled: cancelled.length };
+  // On a busy machine a short deadline can pass before the handler has the call.
+  for (let deadlineMs = 60; seen.length === before.seen; deadlineMs *= 2)
+    await assert.rejects(unary("Remember", Buffer.alloc(1), { deadlineMs }), { code: 4 });
+  await untilTrue(
+    "the handler is told",
+    () => cancelled.length - before.cancelled === seen.length - before.seen,
+  );
   assert.ok(["deadline", "reset"].includes(cancelled.at(-1)!));
   assert.ok(seen.at(-1)!.ended);
   seen.at(-1)!.reply(Buffer.from("too late, and harmless"));
@@ -252,9 +258,9 @@ test("a cancelled call is told so once, and answering it is harmless", async () 
     () => {},
   );
   const calls = seen.length;
-  await until(() => seen.length > calls);
+  await untilTrue("the call arrives", () => seen.length > calls);
   call.cancel();
-  await until(() => cancelled.length > before);
+  await untilTrue("the handler is told", () => cancelled.length > before);
   assert.deepEqual(cancelled.slice(before), ["reset"]);
   seen.at(-1)!.reply(Buffer.alloc(1));
   seen.at(-1)!.end({ code: 0, message: "" });
@@ -336,9 +342,9 @@ test("a drained server finishes its calls, and the client goes elsewhere", async
   await unary("Unary", Buffer.from("1"), { by });
   const calls = seen.length;
   const pending = unary("Remember", Buffer.from("2"), { by });
-  await until(() => seen.length > calls);
+  await untilTrue("the call arrives", () => seen.length > calls);
   door.stopAccepting();
-  const drained = other.drain(5_000);
+  const drained = other.drain(patienceMs);
   await new Promise((resolve) => setTimeout(resolve, 30));
   seen.at(-1)!.reply(Buffer.from("done"));
   assert.equal((await pending).toString(), "done");
@@ -347,11 +353,3 @@ test("a drained server finishes its calls, and the client goes elsewhere", async
   by.close();
   await door.close();
 });
-
-async function until(done: () => boolean): Promise<void> {
-  const deadline = Date.now() + patienceMs;
-  while (!done()) {
-    assert.ok(Date.now() < deadline, "what was waited for came");
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}

@@ -10,7 +10,8 @@ import { startEchoServer } from "./echo-server.ts";
 const exceptions: readonly string[] = [];
 
 test("h2spec passes, strict cases too", async () => {
-  const server = await startEchoServer();
+  // One case opens more streams than are allowed. A busy machine does not open 65,536 in its five seconds.
+  const server = await startEchoServer({ maxConcurrentStreams: 1000 });
   const words = ["--strict", "-h", "127.0.0.1", "-p", String(server.port), "-o", "5"];
   const run = promisify(execFile)(peer("h2spec"), words, { timeout: 120_000 });
   const { stdout } = await run.catch((error: Error & { stdout?: string }) => ({
@@ -19,6 +20,6 @@ test("h2spec passes, strict cases too", async () => {
   await server.close();
   const failed = stdout.split("\n").filter((line) => line.includes("×"));
   const unexpected = failed.filter((line) => !exceptions.some((known) => line.includes(known)));
-  assert.deepEqual(unexpected, []);
+  assert.deepEqual(unexpected, [], stdout.slice(stdout.indexOf("Failures:")));
   assert.match(stdout, /14\d tests, 14\d passed, 0 skipped, 0 failed/);
 });

@@ -9,6 +9,7 @@ import {
   TestClient,
 } from "../../../src/io/http2/http2.fixture.ts";
 import { clientPreface } from "../../../src/io/http2/frame.ts";
+import { untilTrue } from "../../until-true.ts";
 
 export class RawClient {
   readonly client = new TestClient();
@@ -74,13 +75,8 @@ export class RawClient {
     this.socket.write(Buffer.concat(parts));
   }
 
-  /** Resolves once `done` holds; rejects when it has not for ten seconds. */
-  async until(done: (client: RawClient) => boolean): Promise<void> {
-    const deadline = Date.now() + 10_000;
-    while (!done(this)) {
-      if (Date.now() > deadline) throw new Error("what was waited for did not come");
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
+  until(done: (client: RawClient) => boolean): Promise<void> {
+    return untilTrue("the server's frames came", () => done(this));
   }
 
   #drained(): Promise<void> {

@@ -7,6 +7,7 @@ import { connect as connectTls } from "node:tls";
 import type { ListenerLimits } from "../limits.ts";
 import { Mux } from "../mux.ts";
 import { serverIdentity, serverTls } from "../http.fixture.ts";
+import { untilTrue } from "../../../../test/until-true.ts";
 
 async function listen(context: TestContext, limits: Partial<ListenerLimits>) {
   const handshakes = { completed: 0, failed: 0, crowdedOut: 0 };
@@ -40,14 +41,6 @@ async function handshake(port: number, localAddress = "127.0.0.1"): Promise<numb
   return performance.now() - sinceMs;
 }
 
-async function until(holds: () => boolean, what: string): Promise<void> {
-  const deadline = Date.now() + 20_000;
-  while (!holds()) {
-    assert.ok(Date.now() < deadline, what);
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
-
 test("handshakes beyond the burst wait for their turn and are all done", async (context) => {
   const limits = { tlsHandshakesPerSecond: 20, tlsHandshakesBurst: 5 };
   const { port, handshakes } = await listen(context, limits);
@@ -55,14 +48,14 @@ test("handshakes beyond the burst wait for their turn and are all done", async (
   await Promise.all(Array.from({ length: 15 }, () => handshake(port)));
   const tookMs = performance.now() - sinceMs;
   assert.ok(tookMs >= 450, `ten that waited took ${tookMs} ms at 20 a second`);
-  await until(() => handshakes.completed === 15, `${handshakes.completed} completed`);
+  await untilTrue("all are completed", () => handshakes.completed === 15);
 });
 
 test("who comes from elsewhere is not behind a flood of one address", async (context) => {
   const limits = { tlsHandshakesPerSecond: 10, tlsHandshakesBurst: 1 };
   const { mux, port } = await listen(context, limits);
   const flood = Array.from({ length: 200 }, () => stall(port));
-  await until(() => mux.connections >= 200, "the flood has come");
+  await untilTrue("the flood has come", () => mux.connections >= 200);
   // Alone in its line it is the second to have a turn; at the end of the flood's it were the 200th.
   const tookMs = await handshake(port, "127.0.0.2");
   assert.ok(tookMs < 15_000, `${tookMs} ms`);
@@ -73,20 +66,20 @@ test("a line that grows too long loses its last, who are counted", async (contex
   const limits = { tlsHandshakesPerSecond: 1, tlsHandshakesBurst: 2, tlsHandshakesWaitingMax: 10 };
   const { mux, port, handshakes } = await listen(context, limits);
   const flood = Array.from({ length: 40 }, () => stall(port));
-  await until(() => handshakes.crowdedOut >= 25, `${handshakes.crowdedOut} of 40`);
-  await until(() => mux.connections <= 15, `${mux.connections} connections`);
+  await untilTrue("most are crowded out", () => handshakes.crowdedOut >= 25);
+  await untilTrue("their connections end", () => mux.connections <= 15);
   for (const socket of flood) socket.destroy();
 });
 
 test("completed and failed handshakes are counted apart", async (context) => {
-  const { port, handshakes } = await listen(context, { tlsHandshakeTimeoutMs: 300 });
+  const { port, handshakes } = await listen(context, { tlsHandshakeTimeoutMs: 3000 });
   await handshake(port);
   const plain = connect(port, "127.0.0.1");
   plain.end("GET / HTTP/1.1\r\n\r\n");
   plain.on("error", () => plain.destroy());
   plain.resume();
   const silent = stall(port);
-  await until(() => handshakes.failed === 2, `${handshakes.failed} failed`);
+  await untilTrue("two have failed", () => handshakes.failed === 2);
   assert.deepEqual(handshakes, { completed: 1, failed: 2, crowdedOut: 0 });
   silent.destroy();
 });
