@@ -7,6 +7,7 @@ import { connect as connectTls } from "node:tls";
 import type { ListenerLimits } from "../limits.ts";
 import { Mux } from "../mux.ts";
 import { serverIdentity, serverTls } from "../http.fixture.ts";
+import { patienceMs } from "../../../../test/patience.ts";
 import { untilTrue } from "../../../../test/until-true.ts";
 
 async function listen(context: TestContext, limits: Partial<ListenerLimits>) {
@@ -64,7 +65,9 @@ test("who comes from elsewhere is not behind a flood of one address", async (con
 
 test("a line that grows too long loses its last, who are counted", async (context) => {
   const limits = { tlsHandshakesPerSecond: 1, tlsHandshakesBurst: 2, tlsHandshakesWaitingMax: 10 };
-  const { mux, port, handshakes } = await listen(context, limits);
+  // No connection may end for another reason while the test waits.
+  const tlsHandshakeTimeoutMs = 3 * patienceMs;
+  const { mux, port, handshakes } = await listen(context, { ...limits, tlsHandshakeTimeoutMs });
   const flood = Array.from({ length: 40 }, () => stall(port));
   await untilTrue("most are crowded out", () => handshakes.crowdedOut >= 25);
   await untilTrue("their connections end", () => mux.connections <= 15);
