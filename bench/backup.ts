@@ -6,11 +6,12 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { humanSize } from "../src/base/index.ts";
-import { clientOf, eventually, metricAt, quorate, rarely } from "../test/backup/site.ts";
+import { clientOf, metricAt, quorate, rarely } from "../test/backup/site.ts";
 import { run } from "../test/e2e/command.ts";
 import { databaseOf } from "../test/e2e/directory.ts";
 import { ServerProcess } from "../test/e2e/server-process.ts";
 import { peer } from "../test/peers/peers.ts";
+import { untilTrue } from "../test/until-true.ts";
 import { load } from "./load/benchmark.ts";
 import { machineText, minuteNow, workFolder, writeResults } from "./results.ts";
 
@@ -80,7 +81,7 @@ async function measureWrites(server: ServerProcess): Promise<void> {
   await server.restart(...duty);
   const during = await puts(server);
   note(`puts after a start, ${isStored() ? "partly " : ""}during the snapshot`, during);
-  await eventually("the snapshot is stored", isStored);
+  await untilTrue("the snapshot is stored", isStored);
   note("puts, changes are backed up", await puts(server));
 }
 
@@ -91,7 +92,7 @@ async function longestLagMs(server: ServerProcess): Promise<number> {
   let longest = 0;
   for (let round = 0; round < 6; round++) {
     const [{ revision }, startMs] = [await etcd.put("lag", ""), performance.now()];
-    await eventually("the write is stored", async () => (await stored()) >= revision);
+    await untilTrue("the write is stored", async () => (await stored()) >= revision);
     // The first round waits for the backlog of the bulk load.
     if (round > 0) longest = Math.max(longest, performance.now() - startMs);
   }

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
-import { clientOf, eventually, metricAt, quick, Site } from "./site.ts";
+import { untilTrue } from "../until-true.ts";
+import { clientOf, metricAt, quick, Site } from "./site.ts";
 
 const goEtcd = (): Promise<ServerProcess> => ServerProcess.start({ kind: "etcd", flags: quick });
 
@@ -48,11 +49,11 @@ test("keys, leases and users from after the snapshot are restored with the clust
   ])
     await ctl(server, command);
   await ctl(server, "--user=root:pw put after auth");
-  await eventually(
+  await untilTrue(
     "the metric follows",
     async () => (await metricAt(`127.0.0.1:${port}`, "revision")) > last.revision,
   );
-  await eventually("the users are backed up", async () =>
+  await untilTrue("the users are backed up", async () =>
     (await site.run("backup", "verify")).includes("auth enabled"),
   );
   assert.match(

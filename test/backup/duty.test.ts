@@ -6,7 +6,8 @@ import { test } from "node:test";
 import { etcdctl, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster, until } from "../e2e/test-cluster.ts";
-import { clientOf, eventually, metricAt, quick, quorate, rarely, Site } from "./site.ts";
+import { untilTrue } from "../until-true.ts";
+import { clientOf, metricAt, quick, quorate, rarely, Site } from "./site.ts";
 
 const dutyIn = (folder: string): string[] => [
   `--quorate-backup-dir=${folder}`,
@@ -38,7 +39,7 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
   });
   await writer.kill();
   const others = members.filter((member) => member !== writer);
-  await eventually("another continues", () =>
+  await untilTrue("another continues", () =>
     others.some(({ log }) => log.includes("backup continues")),
   );
   await insist(others[0]!, "put b 2");
@@ -46,7 +47,7 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
     (await insist(member, "endpoint hashkv")).split(", ").slice(1);
   const hash = await hashOf(others[0]!);
   await site.reaches(Number(hash[1]));
-  await eventually("the users are backed up", async () =>
+  await untilTrue("the users are backed up", async () =>
     /users: 1, auth enabled/.test(await site.run("backup", "verify")),
   );
   for (const member of others) await member.kill();
@@ -78,15 +79,13 @@ test("a member serves while its store fails, and stores its last write when it s
   await using server = await ServerProcess.start({ kind: "quorate", flags });
   await using etcd = clientOf(server);
   await etcd.put("a", "1");
-  await eventually("the failure is logged", () =>
-    /backup failed.*not a directory/.test(server.log),
-  );
+  await untilTrue("the failure is logged", () => /backup failed.*not a directory/.test(server.log));
   const { stdout } = await run(quorate, ["doctor", `--endpoints=${server.endpoint}`], {
     environment: site.environment,
   });
   assert.match(stdout, /critical: .*backup has not succeeded/);
   rmSync(obstacle);
-  await eventually(
+  await untilTrue(
     "it recovers",
     async () => (await metricAt(server.endpoint, "last_success_timestamp_seconds")) > 0,
   );

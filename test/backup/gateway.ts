@@ -10,7 +10,7 @@ import { silentLog } from "../../src/io/host/index.ts";
 import { selfSignedTls } from "../../src/io/http/tls/self-signed.ts";
 import { freePorts } from "../free-ports.ts";
 import { peer } from "../peers/peers.ts";
-import { eventually } from "./site.ts";
+import { untilTrue } from "../until-true.ts";
 
 export type Fault =
   | "cut request"
@@ -74,7 +74,7 @@ export async function startGateway() {
     },
   };
   await once(proxy.listen(proxyPort, "127.0.0.1"), "listening");
-  await eventually("versitygw listens", () =>
+  await untilTrue("versitygw listens", () =>
     fetch(`http://${gateway.direct}`).then(
       () => true,
       () => false,

@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { globSync, mkdirSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { ServerProcess } from "../e2e/server-process.ts";
+import { untilTrue } from "../until-true.ts";
 import { type Fault, startGateway } from "./gateway.ts";
-import { clientOf, eventually, quick, Site } from "./site.ts";
+import { clientOf, quick, Site } from "./site.ts";
 
 const goEtcd = (): Promise<ServerProcess> => ServerProcess.start({ kind: "etcd", flags: quick });
 
@@ -95,7 +96,7 @@ test("the next process finishes an interrupted upload, and sends only the missin
   for (let at = 0; at < 9; at++) await etcd.put(`${at}`, new Uint8Array(1 << 20));
   gateway.fault = (request) => (/^PUT .*\.[1-9]$/.test(request) ? "silence" : undefined);
   const first = site.record(server);
-  await eventually("the first part is stored", () =>
+  await untilTrue("the first part is stored", () =>
     ["**/snapshot-*.0", "**/changes-*"].every(
       (pattern) => globSync(pattern, { cwd: gateway.bucket }).length > 0,
     ),

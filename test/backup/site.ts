@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
 import { runBackupCommand } from "../../src/ctl/backup/index.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
-import { until } from "../e2e/test-cluster.ts";
 import { patienceMs } from "../patience.ts";
 import { projectRoot } from "../peers/peers.ts";
+import { untilTrue } from "../until-true.ts";
 
 export const quorate = join(projectRoot, "bin/quorate");
 /** A member that is alone need not wait a second for its first election. */
@@ -25,9 +25,6 @@ export const clientOf = (
   { endpoint }: ServerProcess,
   options: Partial<ConnectOptions> = {},
 ): Etcd => connect({ endpoints: [endpoint], timeoutMs: patienceMs, ...options });
-
-export const eventually = (what: string, holds: () => boolean | Promise<boolean>): Promise<true> =>
-  until(what, async () => (await holds()) || undefined);
 
 export class Site implements AsyncDisposable {
   readonly home = mkdtempSync(join(tmpdir(), "quorate-backup-"));
@@ -74,7 +71,7 @@ export class Site implements AsyncDisposable {
   }
 
   async reaches(revision: number): Promise<void> {
-    await eventually(
+    await untilTrue(
       `revision ${revision} is backed up`,
       async () =>
         (await this.list())
@@ -100,7 +97,7 @@ export class Site implements AsyncDisposable {
       stream.on("data", (text) => (log += String(text)));
     return {
       says: (line: RegExp) =>
-        eventually(`the backup says ${line}`, () => {
+        untilTrue(`the backup says ${line}`, () => {
           assert.equal(child.exitCode, null, log);
           return line.test(log);
         }),

@@ -1,9 +1,9 @@
 // /metrics of the members of a cluster, ours and real etcd's: what goes between them is counted.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
 import { patienceMs } from "../patience.ts";
+import { untilTrue } from "../until-true.ts";
 import { steadyLeader } from "./test-cluster.ts";
 
 /** A cluster of members of these kinds. */
@@ -44,26 +44,18 @@ function byPeer(samples: ReadonlyMap<string, number>, name: string): number[] {
   return [...samples].filter(([key]) => key.startsWith(`${name}{`)).map(([, value]) => value);
 }
 
-async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  const since = performance.now();
-  while (!(await holds())) {
-    assert.ok(performance.now() - since < patienceMs, what);
-    await pause(200);
-  }
-}
-
 test("members count what goes between them, in the words of etcd", async () => {
   const servers = await cluster(["quorate", "quorate", "etcd"]);
   try {
     const ours = servers[0]!;
-    await until("every round trip is measured", async () => {
+    await untilTrue("every round trip is measured", async () => {
       const samples = await samplesOf(ours);
       const trips = byPeer(samples, "etcd_network_peer_round_trip_time_seconds_count");
       return trips.length === 2 && trips.every((count) => count > 0);
     });
     // Two followers may exchange nothing before the first heartbeat of their streams.
     for (const name of ["sent_bytes_total", "received_bytes_total"]) {
-      await until(`${name} counts both peers`, async () => {
+      await untilTrue(`${name} counts both peers`, async () => {
         const values = byPeer(await samplesOf(ours), `etcd_network_peer_${name}`);
         // Real etcd counts the heartbeats of streams, which come from nobody, beside its members.
         const theirs = byPeer(await samplesOf(servers[2]!), `etcd_network_peer_${name}`);
@@ -82,7 +74,7 @@ test("members count what goes between them, in the words of etcd", async () => {
       assert.equal(each.get("etcd_server_is_learner"), 0);
     }
     await servers[1]!.kill();
-    await until("one that is gone is no longer active", async () => {
+    await untilTrue("one that is gone is no longer active", async () => {
       const after = await samplesOf(ours);
       const active = byPeer(after, "etcd_network_active_peers").reduce((sum, one) => sum + one, 0);
       const lost = byPeer(after, "etcd_network_disconnected_peers_total");

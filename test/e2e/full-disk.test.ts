@@ -6,13 +6,12 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
 import { etcdctl, run } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { PutLoad } from "./put-load.ts";
 import { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
-import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { untilTrue } from "../until-true.ts";
 
 const sizeMegabytes = 200;
 
@@ -46,14 +45,6 @@ function fill(directory: string): string {
   }
 }
 
-async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  const end = performance.now() + patienceMilliseconds;
-  while (!(await holds())) {
-    assert.ok(performance.now() < end, `${what} in ${patienceMilliseconds} ms`);
-    await pause(100);
-  }
-}
-
 test("a full disk refuses writes with NOSPACE and answers reads, and goes on with room again", async (t) => {
   const disk = await smallDisk(t);
   if (disk === undefined) return;
@@ -74,7 +65,7 @@ test("a full disk refuses writes with NOSPACE and answers reads, and goes on wit
     for (const isRestarted of [false, true]) {
       const ballast = fill(disk);
       let refused = { code: 0 as number | null, stderr: "" };
-      await until("a write is refused", async () => {
+      await untilTrue("a write is refused", async () => {
         refused = await put("while");
         return refused.code !== 0;
       });
@@ -86,7 +77,7 @@ test("a full disk refuses writes with NOSPACE and answers reads, and goes on wit
         assert.equal(await get("before"), "value");
       }
       rmSync(ballast);
-      await until("a write succeeds again", async () => (await put("after")).code === 0);
+      await untilTrue("a write succeeds again", async () => (await put("after")).code === 0);
       assert.equal(await get("after"), "value");
     }
     await server.end("SIGTERM");

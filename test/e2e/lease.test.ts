@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { peer } from "../peers/peers.ts";
 import { etcdctl } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
-import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { untilTrue } from "../until-true.ts";
 
 /** The shortest a server with etcd's usual election time-out grants. */
 const shortestSeconds = 2;
@@ -60,14 +60,6 @@ async function listed(at = server): Promise<string[]> {
   const [first = "", ...ids] = (await ctl(at, "lease", "list")).trimEnd().split("\n");
   assert.equal(first, `found ${ids.length} leases`);
   return ids.toSorted();
-}
-
-async function until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
-  const deadline = performance.now() + patienceMilliseconds;
-  while (!(await holds())) {
-    assert.ok(performance.now() < deadline, `not within ${patienceMilliseconds} ms: ${what}`);
-    await pause(50);
-  }
 }
 
 /** Grants a lease and puts keys with it in one revision. Starts anew if the lease ran out in between. */
@@ -143,7 +135,7 @@ test("a lease that runs out takes its keys in one revision, and a watcher sees i
   watch.stdout.on("data", (chunk: Buffer) => (heard += chunk.toString("utf8")));
   try {
     // etcdctl does not say when its watch stands.
-    await until("the watch stands", async () => {
+    await untilTrue("the watch stands", async () => {
       await ctl(server, "put", "short/0", "here");
       return heard.includes(btoa("here"));
     });
@@ -155,7 +147,7 @@ test("a lease that runs out takes its keys in one revision, and a watcher sees i
         .flatMap((line) => JSON.parse(line).Events ?? [])
         .filter((event) => event.type === 1)
         .map((event) => event.kv);
-    await until("the watcher sees the deletions", () => deletions().length >= 3);
+    await untilTrue("the watcher sees the deletions", () => deletions().length >= 3);
     assert.deepEqual(
       deletions().map((kv) => [atob(kv.key), kv.mod_revision]),
       [1, 2, 3].map((key) => [`short/${key}`, revision + 1]),
@@ -180,7 +172,7 @@ async function keptAlive(seconds: number): Promise<string | undefined> {
     const renewed = await etcdctl(server.endpoint, ["lease", "keep-alive", "--once", id]);
     if (notFound.test(renewed.stderr)) return undefined;
     assert.deepEqual([held, renewed.stdout], ["alive\n1\n", line]);
-    await until("two renewals are printed", () => heard.split(line).length > 2);
+    await untilTrue("two renewals are printed", () => heard.split(line).length > 2);
     return id;
   } finally {
     keeper.kill("SIGKILL");
@@ -191,7 +183,7 @@ test("a lease kept alive outlives its time, and ends when nobody keeps it", asyn
   // A process that stalls rightly loses the shortest lease. A longer one then decides.
   const id = (await keptAlive(shortestSeconds)) ?? (await keptAlive(20));
   assert.ok(id !== undefined, "the lease ran out while it was kept alive");
-  await until("it ends", async () => (await ctl(server, "get", "alive")) === "");
+  await untilTrue("it ends", async () => (await ctl(server, "get", "alive")) === "");
   const late = await etcdctl(server.endpoint, ["lease", "keep-alive", "--once", id]);
   assert.match(late.stdout + late.stderr, /expired or revoked|requested lease not found/);
 });
@@ -243,9 +235,9 @@ test("leases and their keys outlive a stop, a kill and the hand-over, both ways"
   await member.end("SIGTERM");
   await member.handOver("etcd");
   assert.deepEqual((await lease(third, member)).keys, ["l/2/1"]);
-  await until("etcd ends our lease", async () => (await ctl(member, "get", "l/short")) === "");
+  await untilTrue("etcd ends our lease", async () => (await ctl(member, "get", "l/short")) === "");
   await grantWith(["l/short"], member);
   await member.kill();
   await member.handOver("quorate");
-  await until("we end etcd's lease", async () => (await ctl(member, "get", "l/short")) === "");
+  await untilTrue("we end etcd's lease", async () => (await ctl(member, "get", "l/short")) === "");
 });

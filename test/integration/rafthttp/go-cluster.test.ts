@@ -11,7 +11,7 @@ import { freePorts } from "../../e2e/server-process.ts";
 import { etcdctl, GoMember } from "./go-member.ts";
 import { clusterIdOf, type Founder, memberId, RaftMember } from "./raft-member.ts";
 import { answerOf, cases, mismatch } from "./refusals.ts";
-import { until } from "./transport-node.ts";
+import { untilTrue } from "../../until-true.ts";
 
 const token = "mixed";
 
@@ -120,16 +120,16 @@ test("two Go members stream to ours and elect with it", async () => {
   b.start();
   const { c } = cluster;
   assert.equal(c.id, idC);
-  await until("a leader", () => c.raft.lead !== 0n);
-  await until("both Go members serve", () =>
+  await untilTrue("a leader", () => c.raft.lead !== 0n);
+  await untilTrue("both Go members serve", () =>
     [a, b].every(({ log }) => log.includes("ready to serve client requests")),
   );
   await put("first-key");
-  await until("the put is in our log", () => isOurs("first-key"));
+  await untilTrue("the put is in our log", () => isOurs("first-key"));
   assert.ok(answers.of("GET /raft/stream/msgapp/<id> 200") >= 2, "both give us appends");
   assert.ok(answers.of("GET /raft/stream/message/<id> 200") >= 2, "and everything else");
   assert.equal(c.node.transport.activePeers(), 2);
-  await until("probes are answered", () => c.node.transport.roundTrip(idA) !== undefined);
+  await untilTrue("probes are answered", () => c.node.transport.roundTrip(idA) !== undefined);
   assert.ok(Math.abs(c.node.transport.roundTrip(idA)!.clockDriftMs) < 5_000);
 });
 
@@ -149,34 +149,34 @@ test("what Go refuses we refuse, with its status, headers and words", async () =
 test("with one Go member killed, our acknowledgements make the majority", async () => {
   const { c } = cluster;
   await b.kill();
-  await until("a leader without the dead one", () => [idA, idC].includes(c.raft.lead));
-  await until("a put with our vote", () => tryPut("second-key"));
-  await until("it is in our log", () => isOurs("second-key"));
+  await untilTrue("a leader without the dead one", () => [idA, idC].includes(c.raft.lead));
+  await untilTrue("a put with our vote", () => tryPut("second-key"));
+  await untilTrue("it is in our log", () => isOurs("second-key"));
 });
 
 test("behind what the Go leader keeps in its log, we are given its database", async () => {
   if (cluster.c.raft.lead === idC) {
     cluster.c.raft.transferLeader(idA);
-    await until("the Go member leads", () => cluster.c.raft.lead === idA);
+    await untilTrue("the Go member leads", () => cluster.c.raft.lead === idA);
   }
   for (let round = 0; round < 6; round++) {
     const keys = Array.from({ length: 20 }, (_, at) => `filler-${round}-${at}`);
-    await Promise.all(keys.map((key) => until("a filler is put", () => tryPut(key))));
+    await Promise.all(keys.map((key) => untilTrue("a filler is put", () => tryPut(key))));
   }
   await cluster.startOurs(false);
   const { c } = cluster;
-  await until("a snapshot of Go's is installed", () => c.voters === 3);
+  await untilTrue("a snapshot of Go's is installed", () => c.voters === 3);
   assert.ok(snapshotIndex(c.storage.snapshot()) > 60);
   assert.equal(statSync(c.database!).size % 4096, 0, "whole pages");
-  await until("Go knows that it arrived", () => a.log.includes("sent database snapshot"));
+  await untilTrue("Go knows that it arrived", () => a.log.includes("sent database snapshot"));
 });
 
 test("when we lead, the Go member forwards its proposals and follows our streams", async () => {
   const { c } = cluster;
-  await until("a leader", () => c.raft.lead === idA);
+  await untilTrue("a leader", () => c.raft.lead === idA);
   await etcdctl(a.endpoint, "move-leader", id64Hex(idC));
-  await until("we lead", () => c.raft.lead === idC && c.raft.role === "leader");
-  await until("a put through us", () => tryPut("third-key"));
+  await untilTrue("we lead", () => c.raft.lead === idC && c.raft.role === "leader");
+  await untilTrue("a put through us", () => tryPut("third-key"));
   assert.match(await etcdctl(a.endpoint, "get", "third-key"), /value/);
   assert.ok((c.received.get(MessageType.MsgProp) ?? 0) > 0, "it was forwarded");
 });
@@ -185,9 +185,9 @@ test("a Go member behind our log takes the database from us, and what follows it
   const { c } = cluster;
   c.compactToSnapshot();
   b.start();
-  await until("our snapshot was taken", () => c.reports.includes("finished"));
+  await untilTrue("our snapshot was taken", () => c.reports.includes("finished"));
   assert.ok(answers.of("POST /raft/snapshot 204") > 0);
-  await until("the Go member has caught up", async () => {
+  await untilTrue("the Go member has caught up", async () => {
     const words = ["get", "third-key", "--consistency=s"];
     const found = await etcdctl(b.endpoint, ...words).catch(() => "");
     return found.includes("value");
@@ -204,7 +204,7 @@ test("Go takes our posts where there are no streams, and has no complaint of us"
   message.from = idC;
   message.term = c.raft.term;
   transport.send([message]);
-  await until("the post is answered", () => answers.of("POST /raft 204") > posts);
+  await untilTrue("the post is answered", () => answers.of("POST /raft 204") > posts);
   for (const { log } of [a, b]) {
     const aboutUs = log.split("\n").filter((line) => line.includes(id64Hex(idC)));
     const refusals = /panic|cluster ID mismatch|incompatible version|unexpected http/;

@@ -20,7 +20,6 @@ import {
   type TransportLimits,
 } from "../../../src/io/rafthttp/index.ts";
 import { Snapshotter } from "../../../src/io/snap/index.ts";
-import { patienceMs as usualPatienceMs } from "../../patience.ts";
 
 export interface NodeOptions {
   readonly id: bigint;
@@ -134,18 +133,5 @@ export class RecordingRaft implements RaftPort {
   }
   connectionLost(): void {
     this.lost++;
-  }
-}
-
-/** Waits for a fact; how long it takes is no part of it, but it must come to be some time. */
-export async function until(
-  what: string,
-  holds: () => boolean | Promise<boolean>,
-  patienceMs = usualPatienceMs,
-): Promise<void> {
-  const endMs = performance.now() + patienceMs;
-  while (!(await holds())) {
-    if (performance.now() > endMs) throw new Error(`it never came to be: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
   }
 }

@@ -14,7 +14,8 @@ import {
 import type { PeerRequest } from "../../../src/io/http/index.ts";
 import type { SnapshotSource, TransportLimits } from "../../../src/io/rafthttp/index.ts";
 import { CuttingProxy } from "./cutting-proxy.ts";
-import { RecordingRaft, TransportNode, until } from "./transport-node.ts";
+import { RecordingRaft, TransportNode } from "./transport-node.ts";
+import { untilTrue } from "../../until-true.ts";
 
 const limits: Partial<TransportLimits> = { dialIntervalMs: 5, readTimeoutMs: 600 };
 
@@ -112,7 +113,7 @@ test("connections cut after any byte lose messages, but neither double, mix nor 
     pair.toB.budget = () => random.below(3_000);
     pair.connect();
     let sent = 0;
-    await until(`80 cuts and 2000 arrivals (seed ${seed})`, () => {
+    await untilTrue(`80 cuts and 2000 arrivals (seed ${seed})`, () => {
       const batch = Array.from({ length: 20 }, () => numbered(++sent, random.below(700)));
       pair.a.transport.send(batch);
       return pair.toA.cuts >= 80 && pair.raftB.messages.length >= 2_000;
@@ -120,7 +121,7 @@ test("connections cut after any byte lose messages, but neither double, mix nor 
     pair.toA.budget = () => Infinity;
     pair.toB.budget = () => Infinity;
     const last = sent + 1_000_000;
-    await until("streams are there again after the last cut", () => {
+    await untilTrue("streams are there again after the last cut", () => {
       pair.a.transport.send([numbered(last + sent++, 10)]);
       return pair.raftB.messages.some(({ index }) => index >= last && !pair.posted.has(index));
     });
@@ -151,18 +152,18 @@ test("a connection that falls silent is given up, and the peer is back when it s
   try {
     pair.connect();
     const { transport } = pair.b;
-    await until("both see each other", () =>
+    await untilTrue("both see each other", () =>
       [pair.a.transport.activeSinceMs(2n), transport.activeSinceMs(1n)].every(
         (ms) => ms !== undefined,
       ),
     );
     const thaws = [pair.toA, pair.toB].map((proxy) => proxy.disturb({ holds: "all" }));
-    await until("silence is noticed", () => transport.activeSinceMs(1n) === undefined);
+    await untilTrue("silence is noticed", () => transport.activeSinceMs(1n) === undefined);
     for (const thaw of thaws) thaw();
     pair.toA.cutAll();
-    await until("they are back", () => transport.activeSinceMs(1n) !== undefined);
+    await untilTrue("they are back", () => transport.activeSinceMs(1n) !== undefined);
     const before = pair.raftB.messages.length;
-    await until("messages flow", () => {
+    await untilTrue("messages flow", () => {
       pair.a.transport.send([numbered(1, 1)]);
       return pair.raftB.messages.length > before;
     });
@@ -176,14 +177,14 @@ test("a peer that does not read holds a bounded queue, and raft is told of the r
   try {
     pair.connect();
     let sent = 0;
-    await until("a stream is there", () => {
+    await untilTrue("a stream is there", () => {
       pair.a.transport.send([numbered(++sent, 1)]);
       return pair.raftB.messages.some(({ index }) => !pair.posted.has(index));
     });
     const before = sent;
     pair.toA.disturb({ holds: "all" });
     const { counters } = pair.a.transport;
-    await until("the queue is full", () => {
+    await untilTrue("the queue is full", () => {
       for (let at = 0; at < 100; at++) pair.a.transport.send([numbered(3 * ++sent + 1, 4_000)]);
       return counters.of("2").sentFailures > 0;
     });
@@ -226,7 +227,7 @@ test("a database arrives whole under its name, and one that is cut leaves nothin
   const size = 6 * 1024 * 1024 + 4096;
   try {
     pair.connect();
-    await until("the way is open", () => pair.a.transport.activeSinceMs(2n) !== undefined);
+    await untilTrue("the way is open", () => pair.a.transport.activeSinceMs(2n) !== undefined);
     const closed: (Error | undefined)[] = [];
     const send = (index: number): void =>
       pair.a.transport.sendSnapshot({
@@ -234,7 +235,7 @@ test("a database arrives whole under its name, and one that is cut leaves nothin
         source: memorySource(size, (error) => closed.push(error)),
       });
     send(40);
-    await until("it arrived", () => pair.raftA.snapshots.length === 1);
+    await untilTrue("it arrived", () => pair.raftA.snapshots.length === 1);
     assert.deepEqual(pair.raftA.snapshots, ["2 finished"]);
     assert.deepEqual(closed, [undefined]);
     const name = "0000000000000028.snap.db";
@@ -250,12 +251,12 @@ test("a database arrives whole under its name, and one that is cut leaves nothin
     // The second one is cut while it is on its way.
     send(41);
     const isTemporary = (file: string): boolean => file.startsWith("tmp");
-    await until("it has begun", () => readdirSync(pair.b.directory).some(isTemporary));
+    await untilTrue("it has begun", () => readdirSync(pair.b.directory).some(isTemporary));
     pair.toB.cutAll();
-    await until("its failure is told", () => pair.raftA.snapshots.length === 2);
+    await untilTrue("its failure is told", () => pair.raftA.snapshots.length === 2);
     assert.equal(pair.raftA.snapshots[1], "2 failed");
     assert.ok(closed[1] !== undefined);
-    await until("no half file is left", () => readdirSync(pair.b.directory).join() === name);
+    await untilTrue("no half file is left", () => readdirSync(pair.b.directory).join() === name);
     assert.equal(pair.raftB.messages.filter(({ type }) => type === MessageType.MsgSnap).length, 1);
   } finally {
     await pair.stop();
@@ -267,7 +268,7 @@ test("a removed member learns of it from the first stream it asks for", async ()
   try {
     pair.raftA.removed.add(2n);
     pair.connect();
-    await until("it is told", () => pair.raftB.isLocalRemoved);
+    await untilTrue("it is told", () => pair.raftB.isLocalRemoved);
   } finally {
     await pair.stop();
   }
@@ -277,7 +278,7 @@ test("who is not in our cluster may introduce himself and is answered by post", 
   const pair = await Pair.start();
   try {
     pair.b.transport.addPeer(1n, [pair.a.url]);
-    await until("a newcomer is reached by someone who does not know him", () => {
+    await untilTrue("a newcomer is reached by someone who does not know him", () => {
       pair.a.transport.send([numbered(9, 5)]);
       return pair.raftB.messages.length > 0;
     });
