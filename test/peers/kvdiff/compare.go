@@ -9,6 +9,7 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
@@ -25,6 +26,9 @@ const printedBytesMax = 3000
 func differ(method string, a, b answer) string {
 	if !proto.Equal(a.sent, b.sent) {
 		return "the sides have drifted: they were asked different things"
+	}
+	if onlyOneRemembers(a, b) || onlyOneRemembers(b, a) {
+		return ""
 	}
 	if a.code != b.code {
 		return fmt.Sprintf("code %v against %v", a.code, b.code)
@@ -118,6 +122,18 @@ func settleRemembered(asked int64, a, b *pb.HashKVResponse) {
 	if isKept(a) && isComputed(b) || isComputed(a) && isKept(b) {
 		b.Hash, b.CompactRevision, b.HashRevision = a.Hash, a.CompactRevision, a.HashRevision
 	}
+}
+
+// onlyOneRemembers: a server keeps the hashes of ten compactions, but none of one that began before the
+// last had ended. So timing decides whether HashKV at an older compaction is answered or refused.
+func onlyOneRemembers(keeps, refuses answer) bool {
+	request, isHash := keeps.sent.(*pb.HashKVRequest)
+	if !isHash || keeps.code != codes.OK || refuses.text != rpctypes.ErrCompacted.Error() {
+		return false
+	}
+	kept := keeps.messages[0].(*pb.HashKVResponse)
+	return request.Revision < keeps.compacted &&
+		kept.HashRevision == request.Revision && kept.CompactRevision < request.Revision
 }
 
 // settleHeader: ids and term are each server's own, but must be there on one when on the other.

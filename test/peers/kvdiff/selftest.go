@@ -7,6 +7,7 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -29,6 +30,9 @@ func (a answer) clone() answer {
 
 // selfTest plants every kind of fault in many answers of a run that had no difference. Each must be found.
 func selfTest(answers []recorded, streams [][2]*watchStream) error {
+	if err := checkRemembered(); err != nil {
+		return err
+	}
 	answers = append(answers, madeUpAnswers()...)
 	for _, kind := range plantNames() {
 		tried := 0
@@ -67,6 +71,25 @@ func selfTest(answers []recorded, streams [][2]*watchStream) error {
 		}
 	}
 	fmt.Printf("%d kinds of planted faults, all found\n", len(plants)+len(watchPlants))
+	return nil
+}
+
+// checkRemembered: HashKV at 5 may be refused by one server alone only where the other has kept a hash.
+func checkRemembered() error {
+	for _, one := range []struct {
+		compacted, hashedSince int64
+		isAllowed              bool
+	}{{9, 2, true}, {9, 9, false}, {2, 2, false}, {5, 2, false}} {
+		sent := &pb.HashKVRequest{Revision: 5}
+		refusal := answered(sent, rpctypes.ErrGRPCCompacted)
+		hash := answered(sent, nil, &pb.HashKVResponse{HashRevision: 5, CompactRevision: one.hashedSince})
+		refusal.compacted, hash.compacted = one.compacted, one.compacted
+		for _, why := range []string{differ("HashKV", refusal, hash), differ("HashKV", hash, refusal)} {
+			if (why == "") != one.isAllowed {
+				return fmt.Errorf("a hash against a refusal was misjudged: %+v", one)
+			}
+		}
+	}
 	return nil
 }
 

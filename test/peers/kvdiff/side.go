@@ -40,6 +40,8 @@ type answer struct {
 	messages []proto.Message
 	code     codes.Code
 	text     string
+	// compacted is the newest compaction that the server had accepted when it was asked.
+	compacted int64
 }
 
 // connectionsPerSide: reads that go out at once go out over several connections, for a server may mix up
@@ -136,6 +138,7 @@ func (s *side) run(step []call) []answer {
 			fmt.Fprintf(os.Stderr, "%s did not answer a Range and is asked again\n", s.name)
 			answers[i] = s.connection.do(s.at, c)
 		}
+		answers[i].compacted = s.at.compacted
 		s.learn(c, answers[i])
 	}
 	return answers

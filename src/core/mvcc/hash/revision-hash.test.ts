@@ -154,3 +154,17 @@ test("where nothing lives the hash changes with the compaction, as etcd's does",
   compact(store, 4);
   assert.deepEqual(hashOf(store, 4), { hash: 1922329996, compactRevision: 3, revision: 4 });
 });
+
+test("ten compactions' hashes are kept, but none of one that began before the last had ended", () => {
+  const store = new Store(new MemoryBackend());
+  for (let number = 0; number < 20; number++) put(store, "k", String(number));
+  compact(store, 2);
+  store.compact(3);
+  compact(store, 4);
+  assert.equal(hashOf(store, 3).compactRevision, 2);
+  for (let revision = 5; revision <= 12; revision++) compact(store, revision);
+  assert.throws(() => hashOf(store, 4), /required revision has been compacted/);
+  assert.equal(hashOf(store, 2).revision, 2);
+  compact(store, 13);
+  assert.throws(() => hashOf(store, 2), /required revision has been compacted/);
+});
