@@ -35,16 +35,6 @@ function simulate(...args: string[]): Promise<Output> {
   });
 }
 
-test(`seeds ${firstSeed} to ${firstSeed + 2 * seedsEach - 1} hold every promise for 100 s each`, async () => {
-  const halves = [firstSeed, firstSeed + seedsEach].map((from) =>
-    simulate("--from", String(from), "--seeds", String(seedsEach), "--brief"),
-  );
-  for (const { code, text } of await Promise.all(halves)) {
-    assert.equal(code, 0, text);
-    console.log(text.trim());
-  }
-});
-
 test("the same seed is the same run to the last bit, in this process and in another", async () => {
   for (const seed of [2, 3, 12]) {
     const plan = planFrom({ seed, seconds: 20 });
@@ -92,3 +82,14 @@ for (const [name, seedsMax] of [
     console.log(`${name}: seed ${seeds} breaks "${invariant}"`);
   });
 }
+
+// This test uses two cores, so it comes last: by then it may be all that is left of the run.
+test(`seeds ${firstSeed} to ${firstSeed + 2 * seedsEach - 1} hold every promise for 100 s each`, async () => {
+  const halves = [firstSeed, firstSeed + seedsEach].map((from) =>
+    simulate("--from", String(from), "--seeds", String(seedsEach), "--brief"),
+  );
+  for (const { code, text } of await Promise.all(halves)) {
+    assert.equal(code, 0, text);
+    console.log(text.trim());
+  }
+});
