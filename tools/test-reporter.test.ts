@@ -13,7 +13,7 @@ test("a run names what it did not test, and its seeds", (t) => {
   writeFileSync(
     file,
     `import { test } from "node:test";
-    console.log("chatter\\nnot judged: too slow");
+    console.log("chatter\\ntried again: once\\nnot judged: too slow");
     test("mounts", { skip: "needs root" }, () => {});
     test("random", (t) => t.diagnostic("QUORATE_SEED=7"));`,
   );
@@ -23,6 +23,7 @@ test("a run names what it did not test, and its seeds", (t) => {
     "..",
     "NOTE not judged: too slow",
     "NOTE not run: mounts: needs root",
+    "NOTE tried again: once",
     "some.test.mjs: QUORATE_SEED=7",
   ]);
 });

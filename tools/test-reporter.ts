@@ -2,8 +2,8 @@
 import { basename } from "node:path";
 import { dot, type TestEvent } from "node:test/reporters";
 
-/** A test that cannot judge something says so in a line that begins with these words. */
-const untested = /^not (run|judged): /;
+/** A test that cannot judge something, or not at once, says so in a line that begins with these words. */
+const untested = /^(not run|not judged|tried again): /;
 
 /** The runner shows lines that begin with `NOTE` even when their file passes. */
 function linesOf({ type, data }: TestEvent): string[] {

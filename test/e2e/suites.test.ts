@@ -28,7 +28,7 @@ async function failedAtFirst(name: SuiteName, tests: string[]): Promise<string[]
     for (let one = tests.shift(); one !== undefined; one = tests.shift()) {
       const { verdict, seconds } = await suite.run(one);
       if (verdict === "PASS") continue;
-      console.log(`${name}/${one} failed at first (${seconds.toFixed(1)} s); once more, alone`);
+      console.log(`tried again: ${name}/${one}: failed after ${seconds.toFixed(1)} s`);
       failed.push(one);
     }
     suite.close();
@@ -77,7 +77,7 @@ async function robustnessFailures(): Promise<string[]> {
   for (const scenario of robustness) {
     let result = await suite.run(scenario);
     if (result.unjudged !== undefined) {
-      console.log(`${scenario}: ${result.unjudged}; once more`);
+      console.log(`tried again: ${scenario}: ${result.unjudged}`);
       result = await suite.run(scenario);
     }
     const { verdict, failedParts, unjudged } = result;
