@@ -120,17 +120,21 @@ func connect(endpoint string) (connection, error) {
 }
 
 // run sends every call of the step at once and waits for all answers. A step with more than one call
-// holds reads only, so their order does not matter.
+// holds reads and renewals only. Renewals go first, because LeaseTimeToLive would race with them.
 func (s *side) run(step []call) []answer {
 	answers := make([]answer, len(step))
 	if len(step) == 1 {
 		answers[0] = s.connection.do(s.at, step[0])
 	} else {
-		var all sync.WaitGroup
-		for i := range step {
-			all.Go(func() { answers[i] = s.others[i%connectionsPerSide].do(s.at, step[i]) })
+		for _, renewals := range []bool{true, false} {
+			var all sync.WaitGroup
+			for i, c := range step {
+				if (c.method == "LeaseKeepAlive") == renewals {
+					all.Go(func() { answers[i] = s.others[i%connectionsPerSide].do(s.at, c) })
+				}
+			}
+			all.Wait()
 		}
-		all.Wait()
 	}
 	for i, c := range step {
 		if s.isReference && c.method == "Range" && answers[i].isSilence() {
