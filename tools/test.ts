@@ -35,7 +35,7 @@ const conclusive = [
 /** So many other files may fail and run again, alone: a starved process misses deadlines. */
 const secondTriesMax = Number(process.env["QUORATE_SECOND_TRIES"] ?? 3);
 
-const stageOf = (file: string): Stage => nodeTest(file, [file], "--test-timeout=2700000");
+const stageOf = (file: string): Stage => nodeTest(file, [file], "--test-timeout=3900000");
 const behind =
   (...words: string[]) =>
   ({ name, command }: Stage): Stage => ({ name, command: [...words, ...command] });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";
 import { ServerProcess, targetKind } from "../e2e/server-process.ts";
+import { patienceMs } from "../patience.ts";
 import { peer } from "../peers/peers.ts";
 
 const flags = ["--bcrypt-cost=4", "--unsafe-no-fsync"];
@@ -15,7 +16,7 @@ test("whoever etcd lets in is let in here, and nobody else, with the same words"
   const seed = process.env["QUORATE_SEED"] ?? "0";
   const args = [`-a=${reference.endpoint}`, `-b=${subject.endpoint}`];
   const done = await run(peer("authmatrix"), [...args, `-forms=${forms}`, `-seed=${seed}`], {
-    patienceMilliseconds: 300_000,
+    patienceMilliseconds: 5 * patienceMs,
   });
   t.diagnostic(done.stdout.trim().replaceAll("\n", "; ").slice(0, 4000));
   assert.equal(done.code, 0, done.stdout + done.stderr);

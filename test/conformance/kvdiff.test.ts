@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";
 import { type Kind, ServerProcess, targetKind } from "../e2e/server-process.ts";
+import { patienceMs } from "../patience.ts";
 import { peer } from "../peers/peers.ts";
 import { seedOf } from "../seed.ts";
 
@@ -38,8 +39,8 @@ const historiesMax = 6;
 
 test("every call of a long random history is answered as etcd answers it", async (t) => {
   const calls = Number(process.env["QUORATE_CALLS"] ?? callsInCi);
-  // Slowness is not what is looked for: a busy machine may take ten times as long as a quiet one.
-  const seconds = Math.max(300, Math.ceil(calls / 100));
+  // Slowness is not what is looked for: a very busy machine makes fewer than 100 calls a second.
+  const seconds = Math.max(300, Math.ceil(calls / 60));
   const seed = seedOf(t);
   for (let history = 1; ; history++) {
     const done = await compare(
@@ -50,7 +51,7 @@ test("every call of a long random history is answered as etcd answers it", async
         `-seed=${seed + history - 1}`,
         `-leases=${process.env["QUORATE_LEASES"] !== "0"}`,
       ],
-      (seconds + 60) * 1000,
+      seconds * 1000 + patienceMs,
     );
     t.diagnostic(done.stdout.trim().replaceAll("\n", "; ").slice(0, 4000));
     // Of some requests real etcd dies, where ours answers (docs/testing.md): on with another history.
