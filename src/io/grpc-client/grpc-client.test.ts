@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { freePorts } from "../../../test/free-ports.ts";
 import { Code } from "../../core/errors/index.ts";
 import { GrpcServer, type MethodHandler } from "../grpc/index.ts";
 import { nodeClock } from "../host/node/index.ts";
@@ -173,8 +174,7 @@ test("a call that is cancelled ends with Canceled", async (t) => {
 });
 
 test("endpoints that cannot be reached are passed over, also after the connection is lost", async (t) => {
-  const gone = await serve(t);
-  gone.server.close();
+  const gone = { endpoint: `127.0.0.1:${(await freePorts(1))[0]}` };
   const [first, second] = [await serve(t), await serve(t)];
   const channel = channelTo(t, [gone.endpoint, first.endpoint, second.endpoint]);
   assert.equal(await ask(channel, "echo", "1"), "1");

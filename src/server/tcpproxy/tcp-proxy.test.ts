@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, Socket } from "node:net";
 import { mock, test } from "node:test";
+import { freePorts } from "../../../test/free-ports.ts";
 import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { TcpProxy } from "./tcp-proxy.ts";
@@ -29,9 +30,7 @@ async function ask(port: number, text: string): Promise<string> {
 test("connections go to the endpoints in turn, and past those that cannot be reached", async () => {
   const first = await namedServer("first");
   const second = await namedServer("second");
-  const gone = await namedServer("gone");
-  gone.server.close();
-  await once(gone.server, "close");
+  const gone = { port: (await freePorts(1))[0]! };
   const endpoints = [first, gone, second].map(({ port }) => ({ host: "127.0.0.1", port }));
   const warnings: string[] = [];
   const log = { ...silentLog, warn: (message: string) => void warnings.push(message) };
@@ -47,10 +46,7 @@ test("connections go to the endpoints in turn, and past those that cannot be rea
 });
 
 test("an endpoint that comes back is used again", async () => {
-  const back = await namedServer("back");
-  const { port } = back;
-  back.server.close();
-  await once(back.server, "close");
+  const port = (await freePorts(1))[0]!;
   const activated = Promise.withResolvers<void>();
   const info = (message: string): void => {
     if (message === "activated") activated.resolve();

@@ -13,11 +13,12 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { freePorts } from "../../free-ports.ts";
 import { seedOf } from "../../seed.ts";
+import { untilTrue } from "../../until-true.ts";
 import { bytesFromHex, hexOf } from "../../../src/base/index.ts";
 import { type Entry, makeSnapshot } from "../../../src/core/proto/index.ts";
 import { nodeClock, nodeDisk, nodeRandom } from "../../../src/io/host/node/index.ts";
@@ -302,7 +303,7 @@ test(
 
 /** Runs one member of real etcd while `use` talks to it. */
 async function withEtcd(dataDir: string, use: (url: string) => Promise<void>): Promise<void> {
-  const [client, member] = [await freePort(), await freePort()];
+  const [client, member] = await freePorts(2);
   const url = `http://127.0.0.1:${client}`;
   const peerUrl = `http://127.0.0.1:${member}`;
   const process = spawn(
@@ -318,25 +319,15 @@ async function withEtcd(dataDir: string, use: (url: string) => Promise<void>): P
   );
   const gone = new Promise((resolve) => process.once("exit", resolve));
   try {
-    for (let round = 0; round < 200 && process.exitCode === null; round++) {
+    await untilTrue("etcd is healthy or has ended", async () => {
       const health = await fetch(`${url}/health`).catch(() => undefined);
-      if (health?.status === 200) break;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
+      return health?.status === 200 || process.exitCode !== null;
+    });
     await use(url);
   } finally {
     process.kill("SIGTERM");
     await gone;
   }
-}
-
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const { port } = server.address() as AddressInfo;
-      server.close(() => resolve(port));
-    });
-  });
 }
 
 test(
