@@ -8,6 +8,8 @@ const root = join(import.meta.dirname, "..");
 export interface Stage {
   readonly name: string;
   readonly command: readonly string[];
+  /** A test that fails with a server still open never ends. After this time its stage is stopped. */
+  readonly minutesMax?: number;
 }
 
 const tool = (name: string): string => join(root, "node_modules", ".bin", name);
@@ -40,12 +42,15 @@ export const fastStages = (): Stage[] => [
   { name: "layers", command: [process.execPath, "tools/layers.ts"] },
   { name: "tidy", command: [process.execPath, "tools/tidy.ts"] },
   { name: "pages", command: [process.execPath, "tools/docs.ts"] },
-  nodeTest(
-    "unit tests",
-    testFiles("src/**/*.test.ts", "sim/**/*.test.ts", "tools/**/*.test.ts", "bench/**/*.test.ts"),
-    // Node leaves one processor free, which of two is half.
-    "--test-concurrency=2",
-  ),
+  {
+    ...nodeTest(
+      "unit tests",
+      testFiles("src/**/*.test.ts", "sim/**/*.test.ts", "tools/**/*.test.ts", "bench/**/*.test.ts"),
+      // Node leaves one processor free, which of two is half.
+      "--test-concurrency=2",
+    ),
+    minutesMax: 30,
+  },
 ];
 
 const outputBytesMax = 256 * 1024 * 1024;
@@ -53,13 +58,15 @@ const outputBytesMax = 256 * 1024 * 1024;
 const cached = { NODE_COMPILE_CACHE: join(root, ".cache/compile"), ...process.env };
 
 /** Prints one line for the stage and its notes, or all output when it fails. Answers whether it passed. */
-function runStage({ name, command: [program = "", ...args] }: Stage): Promise<boolean> {
+function runStage({ name, command, minutesMax = 70 }: Stage): Promise<boolean> {
+  const [program = "", ...args] = command;
   const startedMs = performance.now();
   return new Promise((resolve) => {
     // An installed package must find a place for its cache by itself.
     const env = name.startsWith("test/package/") ? process.env : cached;
-    const options = { cwd: root, env, maxBuffer: outputBytesMax };
+    const options = { cwd: root, env, maxBuffer: outputBytesMax, timeout: minutesMax * 60_000 };
     execFile(program, args, options, (error, stdout, stderr) => {
+      if (error?.killed === true) console.log(`${name} did not end in ${minutesMax} minutes`);
       const seconds = (performance.now() - startedMs) / 1000;
       console.log(`${error === null ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
       if (error !== null) console.log(stdout + stderr || error.message);

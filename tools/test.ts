@@ -38,7 +38,7 @@ const secondTriesMax = Number(process.env["QUORATE_SECOND_TRIES"] ?? 3);
 const stageOf = (file: string): Stage => nodeTest(file, [file], "--test-timeout=3900000");
 const behind =
   (...words: string[]) =>
-  ({ name, command }: Stage): Stage => ({ name, command: [...words, ...command] });
+  (stage: Stage): Stage => ({ ...stage, command: [...words, ...stage.command] });
 /** Nice 5 gets a quarter of a core that other work keeps busy. Nice 19 would starve there. */
 const yielding = behind("nice", "-n", "5");
 /** The lanes keep every core busy already. More threads and collections only cost Go's programs time. */
