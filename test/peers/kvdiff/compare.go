@@ -108,18 +108,20 @@ func settle(sent, a, b proto.Message) string {
 	return ""
 }
 
+// isKept reports whether the answer is the hash that the server kept of its compaction at `asked`.
+func isKept(asked int64, r *pb.HashKVResponse) bool {
+	return r.HashRevision == asked && r.CompactRevision < asked
+}
+
 // settleRemembered: at the revision of a compaction a server answers with the hash it kept of it, or
 // computes one when it kept none, which depends on whether the compaction before had ended in time. A
 // compaction at 0, the first of all, is remembered too, and asking for 0 then no longer means the newest.
 func settleRemembered(asked int64, a, b *pb.HashKVResponse) {
-	isKept := func(r *pb.HashKVResponse) bool {
-		return r.HashRevision == asked && r.CompactRevision < asked
-	}
 	isComputed := func(r *pb.HashKVResponse) bool {
 		return r.CompactRevision == r.HashRevision && asked == r.HashRevision ||
 			asked == 0 && r.HashRevision == r.Header.GetRevision()
 	}
-	if isKept(a) && isComputed(b) || isComputed(a) && isKept(b) {
+	if isKept(asked, a) && isComputed(b) || isComputed(a) && isKept(asked, b) {
 		b.Hash, b.CompactRevision, b.HashRevision = a.Hash, a.CompactRevision, a.HashRevision
 	}
 }
@@ -131,9 +133,8 @@ func onlyOneRemembers(keeps, refuses answer) bool {
 	if !isHash || keeps.code != codes.OK || refuses.text != rpctypes.ErrCompacted.Error() {
 		return false
 	}
-	kept := keeps.messages[0].(*pb.HashKVResponse)
-	return request.Revision < keeps.compacted &&
-		kept.HashRevision == request.Revision && kept.CompactRevision < request.Revision
+	hash := keeps.messages[0].(*pb.HashKVResponse)
+	return request.Revision < keeps.compacted && isKept(request.Revision, hash)
 }
 
 // settleHeader: ids and term are each server's own, but must be there on one when on the other.
