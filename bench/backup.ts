@@ -11,7 +11,7 @@ import { run } from "../test/e2e/command.ts";
 import { databaseOf } from "../test/e2e/directory.ts";
 import { ServerProcess } from "../test/e2e/server-process.ts";
 import { peer } from "../test/peers/peers.ts";
-import { untilTrue } from "../test/until-true.ts";
+import { untilTrue } from "../test/until.ts";
 import { load } from "./load/benchmark.ts";
 import { machineText, minuteNow, workFolder, writeResults } from "./results.ts";
 

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { steadyLeader, TestCluster, until } from "../e2e/test-cluster.ts";
-import { untilTrue } from "../until-true.ts";
+import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
+import { until, untilTrue } from "../until.ts";
 import { clientOf, metricAt, quick, quorate, rarely, Site } from "./site.ts";
 
 const dutyIn = (folder: string): string[] => [

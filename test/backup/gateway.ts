@@ -10,7 +10,7 @@ import { silentLog } from "../../src/io/host/index.ts";
 import { selfSignedTls } from "../../src/io/http/tls/self-signed.ts";
 import { freePorts } from "../free-ports.ts";
 import { peer } from "../peers/peers.ts";
-import { untilTrue } from "../until-true.ts";
+import { untilTrue } from "../until.ts";
 
 export type Fault =
   | "cut request"

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { globSync, mkdirSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { untilTrue } from "../until-true.ts";
+import { untilTrue } from "../until.ts";
 import { type Fault, startGateway } from "./gateway.ts";
 import { clientOf, quick, Site } from "./site.ts";
 

@@ -10,7 +10,7 @@ import { runBackupCommand } from "../../src/ctl/backup/index.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { patienceMs } from "../patience.ts";
 import { projectRoot } from "../peers/peers.ts";
-import { untilTrue } from "../until-true.ts";
+import { untilTrue } from "../until.ts";
 
 export const quorate = join(projectRoot, "bin/quorate");
 /** A member that is alone need not wait a second for its first election. */

@@ -6,9 +6,9 @@ import { describe, test } from "node:test";
 import { Code, connect, isPermissionDenied } from "../../src/client/index.ts";
 import { run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { until } from "../e2e/test-cluster.ts";
 import { patienceMs as timeoutMs } from "../patience.ts";
 import { projectRoot } from "../peers/peers.ts";
+import { until } from "../until.ts";
 import { Cable, kinds, testsOnEachServer, take } from "./servers.ts";
 
 for (const kind of kinds) {

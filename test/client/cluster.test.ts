@@ -6,7 +6,7 @@ import { connect } from "../../src/client/index.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { patienceMs } from "../patience.ts";
 import { kinds, take } from "./servers.ts";
-import { untilTrue } from "../until-true.ts";
+import { untilTrue } from "../until.ts";
 
 for (const kind of kinds) {
   describe(kind, () => {

@@ -4,8 +4,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { test } from "node:test";
 import { connect, op, when } from "../../src/client/index.ts";
-import { TestCluster, until } from "../e2e/test-cluster.ts";
+import { TestCluster } from "../e2e/test-cluster.ts";
 import { patienceMs } from "../patience.ts";
+import { until } from "../until.ts";
 import { UserProject } from "./user-project.ts";
 
 const jobsEachRound = 20;

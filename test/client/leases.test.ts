@@ -4,7 +4,7 @@ import { mock } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { Code, isLeaseNotFound, type Lock } from "../../src/client/index.ts";
 import { etcdctl } from "../e2e/command.ts";
-import { until } from "../e2e/test-cluster.ts";
+import { until } from "../until.ts";
 import { Cable, testsOnEachServer } from "./servers.ts";
 
 const aborted = (signal: AbortSignal): Promise<unknown> =>

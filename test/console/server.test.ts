@@ -13,9 +13,9 @@ import type { ChangeSet, TreeEntry } from "../../src/console/server/index.ts";
 import { shown } from "../../src/ctl/quorate/operations/index.ts";
 import { run } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
-import { until } from "../e2e/test-cluster.ts";
 import { patienceMs } from "../patience.ts";
 import { peer, projectRoot } from "../peers/peers.ts";
+import { until } from "../until.ts";
 import { ask, runQuorate, stageFor } from "./stage.ts";
 
 const server = await ServerProcess.start({

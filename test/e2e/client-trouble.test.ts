@@ -20,10 +20,11 @@ import {
   makeWatchCreateRequest,
   makeWatchRequest,
 } from "../../src/core/proto/index.ts";
+import { until } from "../until.ts";
 import { run } from "./command.ts";
 import { type End, RawSession } from "./raw-call.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
-import { steadyLeader, TestCluster, until } from "./test-cluster.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
 import { writtenBeyond } from "./progress.ts";
 
 const text = new TextEncoder();

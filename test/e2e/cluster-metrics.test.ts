@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
 import { patienceMs } from "../patience.ts";
-import { untilTrue } from "../until-true.ts";
+import { untilTrue } from "../until.ts";
 import { steadyLeader } from "./test-cluster.ts";
 
 /** A cluster of members of these kinds. */

@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
+import { until } from "../until.ts";
 import { etcdctl } from "./command.ts";
 import { PutLoad } from "./put-load.ts";
-import { steadyLeader, TestCluster, until } from "./test-cluster.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 /** So few entries that a member who comes late needs a snapshot. */
 const flags = ["--snapshot-count=200", "--snapshot-catchup-entries=100", steadyLeader];

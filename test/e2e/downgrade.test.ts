@@ -2,9 +2,10 @@
 // Go's say and do.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { until } from "../until.ts";
 import { etcdctl } from "./command.ts";
 import type { Kind } from "./server-process.ts";
-import { steadyLeader, TestCluster, until } from "./test-cluster.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 const refusal = /etcdserver: [^"\n]*/;
 

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { after, before, test } from "node:test";
 import { peer } from "../peers/peers.ts";
+import { until } from "../until.ts";
 import { etcdctl } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
-import { until } from "./test-cluster.ts";
 
 interface KeyValue {
   key: string;

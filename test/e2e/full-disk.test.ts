@@ -11,7 +11,7 @@ import { databaseOf, inspectDatabase } from "./directory.ts";
 import { PutLoad } from "./put-load.ts";
 import { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
-import { untilTrue } from "../until-true.ts";
+import { untilTrue } from "../until.ts";
 
 const sizeMegabytes = 200;
 

@@ -16,8 +16,8 @@ import {
   makeRangeRequest,
 } from "../../src/core/proto/index.ts";
 import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
+import { until } from "../until.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
-import { until } from "./test-cluster.ts";
 
 const MiB = 1024 * 1024;
 const valueBytes = 1_000_000;

@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { peer } from "../peers/peers.ts";
 import { etcdctl } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
-import { untilTrue } from "../until-true.ts";
+import { untilTrue } from "../until.ts";
 
 /** The shortest a server with etcd's usual election time-out grants. */
 const shortestSeconds = 2;

@@ -32,8 +32,9 @@ import {
 } from "../../src/core/proto/index.ts";
 import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
 import type { Kind } from "./server-process.ts";
-import { TestCluster, until } from "./test-cluster.ts";
+import { TestCluster } from "./test-cluster.ts";
 import { patienceMs } from "../patience.ts";
+import { until } from "../until.ts";
 
 /** Far below the 7 s after which a member gives up itself. */
 const shortMs = 500;

@@ -1,6 +1,6 @@
 // Waits for what a server or its load does some time after the start.
+import { until } from "../until.ts";
 import { etcdctl } from "./command.ts";
-import { until } from "./test-cluster.ts";
 
 /** A new member is ready before it has decided the versions of its cluster and its storage. */
 export async function versionsDecided(endpoint: string): Promise<void> {

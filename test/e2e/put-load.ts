@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { patienceMs } from "../patience.ts";
-import { until } from "./test-cluster.ts";
+import { until } from "../until.ts";
 
 export interface LoadOptions {
   writers?: number;

@@ -1,9 +1,8 @@
 // Several members on the loopback, ours and real ones as the test wants, and etcdctl to talk to them.
 import assert from "node:assert/strict";
-import { setTimeout as pause } from "node:timers/promises";
 import { etcdctl, type Finished } from "./command.ts";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
-import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { until } from "../until.ts";
 
 export interface ClusterOptions {
   /** Of every member, or by kind. */
@@ -43,21 +42,6 @@ export const steadyLeader = "--election-timeout=5000";
 const mayBeTriedAgain =
   /unhealthy cluster|not enough started|too many learner|for learner|timed out|deadline|leader|dropped/;
 const hex = (id: bigint): string => id.toString(16);
-
-/** Looks again and again until `look` gives something; says `what` was waited for in vain. */
-export async function until<Found>(
-  what: string,
-  look: () => Promise<Found | undefined>,
-  patience = patienceMilliseconds,
-): Promise<Found> {
-  const endMs = performance.now() + patience;
-  for (;;) {
-    const found = await look();
-    if (found !== undefined) return found;
-    assert.ok(performance.now() < endMs, `${what}: not in ${patience} ms`);
-    await pause(50);
-  }
-}
 
 /** JSON as Go writes it: numbers beyond 2^53 become bigints. */
 export const parseExact = (text: string): unknown =>

@@ -7,9 +7,9 @@ import { request as secureRequest } from "node:https";
 import { after, before, test } from "node:test";
 import { type Cast, makeCast } from "../integration/tls/cast.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
+import { until } from "../until.ts";
 import { etcdctl, run } from "./command.ts";
 import { executable, freePorts, type Kind, ServerProcess } from "./server-process.ts";
-import { until } from "./test-cluster.ts";
 
 const folder = new CertificateFolder();
 let cast: Cast;

@@ -8,10 +8,11 @@ import { etcdctl, run } from "../e2e/command.ts";
 import { databaseOf } from "../e2e/directory.ts";
 import { PutLoad } from "../e2e/put-load.ts";
 import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
-import { type ClusterOptions, TestCluster, until } from "../e2e/test-cluster.ts";
+import { type ClusterOptions, TestCluster } from "../e2e/test-cluster.ts";
 import { makeCast } from "../integration/tls/cast.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { peer } from "../peers/peers.ts";
+import { until } from "../until.ts";
 import { harms, linesWith, marker, nextLine, repairedLine } from "./harm.ts";
 
 const rounds = Number(process.env["QUORATE_REAL_REPAIRS"] ?? 2);

@@ -1,13 +1,14 @@
 // The daily work of a cluster, and what grows by it.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "../../src/client/index.ts";
-import { steadyLeader, TestCluster, until } from "../e2e/test-cluster.ts";
+import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
 import { makeCertificates } from "./certificates.ts";
 import { gauges, read } from "./gauges.ts";
 import { growthOf, isGrowing } from "./growth.ts";
 import { live } from "./habits.ts";
 import { operate } from "./operator.ts";
 import { patienceMs } from "../patience.ts";
+import { until } from "../until.ts";
 
 export interface Life {
   /** How often each client and the operator did their things. */

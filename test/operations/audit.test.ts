@@ -6,8 +6,9 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { connect, op, when } from "../../src/client/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { TestCluster, until } from "../e2e/test-cluster.ts";
+import { TestCluster } from "../e2e/test-cluster.ts";
 import { patienceMs as timeoutMs } from "../patience.ts";
+import { until } from "../until.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-audit-"));
 const path = join(folder, "audit.log");

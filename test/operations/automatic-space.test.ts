@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { connect, type Etcd } from "../../src/client/index.ts";
 import { oldestRevision } from "../../src/ctl/quorate/versions.ts";
 import { startTestCluster, startTestEtcd, type TestEtcd } from "../../src/testing/index.ts";
-import { until } from "../e2e/test-cluster.ts";
 import { patienceMs as timeoutMs } from "../patience.ts";
+import { until } from "../until.ts";
 import { fill } from "./quorate.ts";
 
 const flags = {

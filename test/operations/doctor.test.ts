@@ -8,7 +8,8 @@ import { silentLog } from "../../src/io/host/index.ts";
 import { selfSignedTls, type TlsInfo } from "../../src/io/http/index.ts";
 import { kinds } from "../client/servers.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
-import { TestCluster, until } from "../e2e/test-cluster.ts";
+import { TestCluster } from "../e2e/test-cluster.ts";
+import { until } from "../until.ts";
 import { quorate } from "./quorate.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-doctor-"));

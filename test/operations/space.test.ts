@@ -6,8 +6,9 @@ import { planRecovery } from "../../src/ctl/quorate/recovery/index.ts";
 import { kinds } from "../client/servers.ts";
 import { diskFor } from "../e2e/loop-disk.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { TestCluster, until } from "../e2e/test-cluster.ts";
+import { TestCluster } from "../e2e/test-cluster.ts";
 import { patienceMs } from "../patience.ts";
+import { until } from "../until.ts";
 import { fill, outputOf, quorate, refusalOf, smallQuota } from "./quorate.ts";
 
 /** Compaction, two followers, the hand-over, the old leader, the alarms. */

@@ -5,8 +5,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { connect, type Etcd } from "../../src/client/index.ts";
 import { startTestCluster, startTestEtcd } from "../../src/testing/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { until } from "../e2e/test-cluster.ts";
 import { patienceMs } from "../patience.ts";
+import { until } from "../until.ts";
 import { outputOf, quorate, refusalOf } from "./quorate.ts";
 
 /** A time after all earlier changes and before all later ones. */

@@ -18,7 +18,7 @@ import { Mux, type MuxOptions, type RemotePeer } from "./mux.ts";
 import { protocolOf } from "./sniff.ts";
 import { clientCommonName } from "./tls/common-name.ts";
 import { clientIdentity, serverIdentity, serverTls } from "./http.fixture.ts";
-import { untilTrue } from "../../../test/until-true.ts";
+import { untilTrue } from "../../../test/until.ts";
 
 const head = new FieldList([[":status", "200"]]);
 

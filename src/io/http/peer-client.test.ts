@@ -18,7 +18,7 @@ import type { PeerCallRequest, PeerRequest } from "./peer-exchange.ts";
 import { peerListener } from "./peer-server.ts";
 import { clientIdentity, serverIdentity, serverTls } from "./http.fixture.ts";
 import { patienceMs } from "../../../test/patience.ts";
-import { untilTrue } from "../../../test/until-true.ts";
+import { untilTrue } from "../../../test/until.ts";
 
 interface Outcome {
   status: number;

@@ -10,9 +10,10 @@ import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Kind } from "../../e2e/server-process.ts";
-import { TestCluster, until } from "../../e2e/test-cluster.ts";
+import { TestCluster } from "../../e2e/test-cluster.ts";
 import { peer, projectRoot } from "../../peers/peers.ts";
 import { done } from "../suite.ts";
+import { until } from "../../until.ts";
 import { PatroniNode, type Programs } from "./node.ts";
 
 const version = "4.1.0";

@@ -1,6 +1,6 @@
 // Leases, members, endpoints, alarms and versions: what Go's etcdctl prints, ours prints.
 import { after, before, test } from "node:test";
-import { until } from "../test-cluster.ts";
+import { until } from "../../until.ts";
 import { inEveryFormat, onOneServer, Twin } from "./twin.ts";
 
 let twin: Twin;

@@ -10,7 +10,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { peer, projectRoot } from "../../peers/peers.ts";
 import { etcdctl, run } from "../command.ts";
 import { freePorts, type Kind, ServerProcess } from "../server-process.ts";
-import { until } from "../test-cluster.ts";
+import { until } from "../../until.ts";
 
 const kinds = ["etcd", "quorate"] as const;
 const program = join(projectRoot, "src/cli/etcdutl/main.ts");

@@ -8,7 +8,7 @@ import { gunzip, Mux } from "../../../src/io/http/index.ts";
 import { nodeClock } from "../../../src/io/host/node/index.ts";
 import { echoMethods, maxReceiveBytes } from "./grpc-process.ts";
 import { patienceMs } from "../../patience.ts";
-import { untilTrue } from "../../until-true.ts";
+import { untilTrue } from "../../until.ts";
 
 const same = (bytes: Buffer): Buffer => bytes;
 const cancelled: string[] = [];

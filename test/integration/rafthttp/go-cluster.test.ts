@@ -11,7 +11,7 @@ import { freePorts } from "../../e2e/server-process.ts";
 import { etcdctl, GoMember } from "./go-member.ts";
 import { clusterIdOf, type Founder, memberId, RaftMember } from "./raft-member.ts";
 import { answerOf, cases, mismatch } from "./refusals.ts";
-import { untilTrue } from "../../until-true.ts";
+import { untilTrue } from "../../until.ts";
 
 const token = "mixed";
 

@@ -18,7 +18,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { freePorts } from "../../free-ports.ts";
 import { seedOf } from "../../seed.ts";
-import { untilTrue } from "../../until-true.ts";
+import { untilTrue } from "../../until.ts";
 import { bytesFromHex, hexOf } from "../../../src/base/index.ts";
 import { type Entry, makeSnapshot } from "../../../src/core/proto/index.ts";
 import { nodeClock, nodeDisk, nodeRandom } from "../../../src/io/host/node/index.ts";

@@ -8,7 +8,7 @@ import type { ListenerLimits } from "../limits.ts";
 import { Mux } from "../mux.ts";
 import { serverIdentity, serverTls } from "../http.fixture.ts";
 import { patienceMs } from "../../../../test/patience.ts";
-import { untilTrue } from "../../../../test/until-true.ts";
+import { untilTrue } from "../../../../test/until.ts";
 
 async function listen(context: TestContext, limits: Partial<ListenerLimits>) {
   const handshakes = { completed: 0, failed: 0, crowdedOut: 0 };

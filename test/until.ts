@@ -1,0 +1,26 @@
+// Waits for a state that no event announces. A fixed pause can end before the sockets were read.
+import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
+import { patienceMs } from "./patience.ts";
+
+/** Calls `look` until it returns a value. Fails with `what` when the time is up. */
+export async function until<Found>(
+  what: string,
+  look: () => Promise<Found | undefined>,
+  limitMs = patienceMs,
+): Promise<Found> {
+  const endMs = performance.now() + limitMs;
+  for (let pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 50)) {
+    const found = await look();
+    if (found !== undefined) return found;
+    assert.ok(performance.now() < endMs, `${what}: not in ${limitMs} ms`);
+    await pause(pauseMs);
+  }
+}
+
+export async function untilTrue(
+  what: string,
+  holds: () => boolean | Promise<boolean>,
+): Promise<void> {
+  await until(what, async () => (await holds()) || undefined);
+}
