@@ -1,4 +1,4 @@
-// npm test: everything CI runs. `npm test -- WORD…` runs the files of test/ whose path has one of the words.
+// npm test: every test. `npm test -- WORD…` runs the files of test/ whose path has one of the words.
 import { chromiumIsMissing, findChromium } from "../test/chromium.ts";
 import { conclude, fastStages, nodeTest, runStages, type Stage, testFiles } from "./stages.ts";
 

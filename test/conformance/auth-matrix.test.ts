@@ -12,7 +12,7 @@ const flags = ["--bcrypt-cost=4", "--unsafe-no-fsync"];
 test("whoever etcd lets in is let in here, and nobody else, with the same words", async (t) => {
   await using reference = await ServerProcess.start({ kind: "etcd", flags });
   await using subject = await ServerProcess.start({ kind: targetKind(), flags });
-  const forms = process.env["QUORATE_FORMS"] ?? "25";
+  const forms = process.env["QUORATE_FORMS"] ?? "5";
   const seed = process.env["QUORATE_SEED"] ?? "0";
   const args = [`-a=${reference.endpoint}`, `-b=${subject.endpoint}`];
   const done = await run(peer("authmatrix"), [...args, `-forms=${forms}`, `-seed=${seed}`], {

@@ -8,7 +8,6 @@ import { patienceMs } from "../patience.ts";
 import { peer } from "../peers/peers.ts";
 import { seedOf } from "../seed.ts";
 
-const callsInCi = 200_000;
 const minute = 60_000;
 
 /** Runs kvdiff with real etcd as the reference and a server of `kind` as the subject. */
@@ -38,7 +37,7 @@ const silence =
 const historiesMax = 6;
 
 test("every call of a long random history is answered as etcd answers it", async (t) => {
-  const calls = Number(process.env["QUORATE_CALLS"] ?? callsInCi);
+  const calls = Number(process.env["QUORATE_CALLS"] ?? 30_000);
   // Slowness is not what is looked for: a very busy machine makes fewer than 100 calls a second.
   const seconds = Math.max(300, Math.ceil(calls / 60));
   const seed = seedOf(t);

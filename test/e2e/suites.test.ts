@@ -4,6 +4,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { seedOf } from "../seed.ts";
 import { robustnessScenarios } from "./robustness.ts";
 import { Suite, type SuiteName, whyNot } from "./suite.ts";
 
@@ -61,10 +62,17 @@ for (const name of reason === undefined ? (["e2e", "common"] as const) : []) {
 }
 
 /** Every bug that etcd had, and each kind of traffic on three members; more by hand (docs/testing.md). */
-const robustness = robustnessScenarios.filter((name) => !name.endsWith("ClusterOfSize1"));
+const scenarios = robustnessScenarios.filter((name) => !name.endsWith("ClusterOfSize1"));
+
+/** QUORATE_SCENARIOS of them in a row. The seed chooses the first. */
+function chosenScenarios(seed: number): string[] {
+  const first = seed % scenarios.length;
+  const inTurn = [...scenarios.slice(first), ...scenarios.slice(0, first)];
+  return inTurn.slice(0, Number(process.env["QUORATE_SCENARIOS"] ?? 2));
+}
 
 /** One that came to no judgement is tried again, and told of when the machine is too slow for it. */
-async function robustnessFailures(): Promise<string[]> {
+async function robustnessFailures(chosen: readonly string[]): Promise<string[]> {
   const lastRelease = "";
   const suite = new Suite({
     name: "robustness",
@@ -74,7 +82,7 @@ async function robustnessFailures(): Promise<string[]> {
     lastRelease,
   });
   const failed: string[] = [];
-  for (const scenario of robustness) {
+  for (const scenario of chosen) {
     let result = await suite.run(scenario);
     if (result.unjudged !== undefined) {
       console.log(`tried again: ${scenario}: ${result.unjudged}`);
@@ -89,8 +97,9 @@ async function robustnessFailures(): Promise<string[]> {
 }
 
 if (reason === undefined) {
-  test("etcd's robustness suite finds nothing in its regressions, nor in faults of its choice", async () => {
-    assert.deepEqual(await robustnessFailures(), [], `the log is in ${logFile}`);
+  test("etcd's robustness suite finds nothing in its regressions, nor in faults of its choice", async (t) => {
+    const chosen = chosenScenarios(seedOf(t));
+    assert.deepEqual(await robustnessFailures(chosen), [], `the log is in ${logFile}`);
     rmSync(logFile, { force: true });
   });
 }

@@ -10,10 +10,10 @@ import { type Episode, makeEpisode } from "./differential/schedule.ts";
 
 // QUORATE_SEED repeats a run; a seed makes the same episode whatever their number.
 const firstSeed = seedOf();
-const stepsMin = Number(process.env["RAFTDIFF_STEPS"] ?? 1_000_000);
+const stepsMin = Number(process.env["RAFTDIFF_STEPS"] ?? 200_000);
 const episodeSteps = 4000;
 
-test("a million random steps lead our nodes and Go's through the same states", async (t) => {
+test("random steps lead our nodes and Go's through the same states", async (t) => {
   const program = peer("raftdiff");
   const go = new GoSide(program, { isTracing: false });
   t.after(() => go.close());

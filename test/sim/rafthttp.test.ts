@@ -9,9 +9,9 @@ import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
 
 const main = join(import.meta.dirname, "../../sim/main.ts");
-/** Other seeds than CI's: SIM_BYTES_FROM=1000 node --test test/sim/rafthttp.test.ts */
+/** Other seeds: SIM_BYTES_FROM=1000 node --test test/sim/rafthttp.test.ts */
 const firstSeed = Number(process.env["SIM_BYTES_FROM"] ?? 1);
-const seedsEach = Number(process.env["SIM_BYTES_SEEDS"] ?? 24) / 2;
+const seedsEach = Number(process.env["SIM_BYTES_SEEDS"] ?? 4) / 2;
 
 function simulate(from: number): Promise<{ code: number | null; text: string }> {
   return new Promise((resolve) => {

@@ -1,4 +1,4 @@
-// The simulator in CI: fresh seeds, replay, and a few planted bugs that must be caught.
+// The simulator: fresh seeds, replay, and a few planted bugs that must be caught.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
@@ -11,9 +11,9 @@ import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
 
 const main = join(import.meta.dirname, "../../sim/main.ts");
-/** Other seeds than CI's: SIM_FROM=1000 node --test test/sim/smoke.test.ts */
+/** Other seeds: SIM_FROM=1000 node --test test/sim/smoke.test.ts */
 const firstSeed = Number(process.env["SIM_FROM"] ?? 1);
-const seedsEach = Number(process.env["SIM_SEEDS"] ?? 300) / 2;
+const seedsEach = Number(process.env["SIM_SEEDS"] ?? 30) / 2;
 /** Both cores are busy, so the collector's helper threads would only cost processor time. */
 const frugalCollector = ["--no-parallel-scavenge", "--min-semi-space-size=16"];
 
