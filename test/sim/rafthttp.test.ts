@@ -1,41 +1,18 @@
 // The simulator with the real transport between its members: fresh seeds, replay, and planted bugs.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { join } from "node:path";
 import { test } from "node:test";
 import { hunt } from "../../sim/mutants/hunt.ts";
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
 import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
+import { assertSeedsHold } from "./simulate.ts";
 
-const main = join(import.meta.dirname, "../../sim/main.ts");
 /** Other seeds: SIM_BYTES_FROM=1000 node --test test/sim/rafthttp.test.ts */
 const firstSeed = Number(process.env["SIM_BYTES_FROM"] ?? 1);
-const seedsEach = Number(process.env["SIM_BYTES_SEEDS"] ?? 4) / 2;
+const seedCount = Number(process.env["SIM_BYTES_SEEDS"] ?? 4);
 
-function simulate(from: number): Promise<{ code: number | null; text: string }> {
-  return new Promise((resolve) => {
-    const args = ["--transport", "rafthttp", "--from", String(from), "--seeds", String(seedsEach)];
-    const child = spawn(process.execPath, [main, ...args, "--brief"], {
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    let text = "";
-    child.stdout.setEncoding("utf8").on("data", (part: string) => {
-      text += part;
-    });
-    child.on("close", (code) => resolve({ code, text }));
-  });
-}
-
-const lastSeed = firstSeed + 2 * seedsEach - 1;
-
-test(`seeds ${firstSeed} to ${lastSeed} hold every promise over byte streams`, async () => {
-  for (const { code, text } of await Promise.all(
-    [firstSeed, firstSeed + seedsEach].map((from) => simulate(from)),
-  )) {
-    assert.equal(code, 0, text);
-    console.log(text.trim());
-  }
+test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} hold every promise over byte streams`, async () => {
+  await assertSeedsHold(firstSeed, seedCount, "--transport", "rafthttp");
 });
 
 test("over byte streams the same seed is the same run to the last bit, kept as JSON, too", () => {

@@ -1,6 +1,5 @@
 // The simulator: fresh seeds, replay, and a few planted bugs that must be caught.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
@@ -9,31 +8,11 @@ import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
 import type { Plan } from "../../sim/plan.ts";
 import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
+import { assertSeedsHold, simulate } from "./simulate.ts";
 
-const main = join(import.meta.dirname, "../../sim/main.ts");
 /** Other seeds: SIM_FROM=1000 node --test test/sim/smoke.test.ts */
 const firstSeed = Number(process.env["SIM_FROM"] ?? 1);
-const seedsEach = Number(process.env["SIM_SEEDS"] ?? 30) / 2;
-/** Both cores are busy, so the collector's helper threads would only cost processor time. */
-const frugalCollector = ["--no-parallel-scavenge", "--min-semi-space-size=16"];
-
-interface Output {
-  readonly code: number | null;
-  readonly text: string;
-}
-
-function simulate(...args: string[]): Promise<Output> {
-  return new Promise((resolve) => {
-    const child = spawn(process.execPath, [...frugalCollector, main, ...args], {
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    let text = "";
-    child.stdout.setEncoding("utf8").on("data", (part: string) => {
-      text += part;
-    });
-    child.on("close", (code) => resolve({ code, text }));
-  });
-}
+const seedCount = Number(process.env["SIM_SEEDS"] ?? 30);
 
 test("the same seed is the same run to the last bit, in this process and in another", async () => {
   for (const seed of [2, 3, 12]) {
@@ -84,12 +63,6 @@ for (const [name, seedsMax] of [
 }
 
 // This test uses two cores, so it comes last: by then it may be all that is left of the run.
-test(`seeds ${firstSeed} to ${firstSeed + 2 * seedsEach - 1} hold every promise for 100 s each`, async () => {
-  const halves = [firstSeed, firstSeed + seedsEach].map((from) =>
-    simulate("--from", String(from), "--seeds", String(seedsEach), "--brief"),
-  );
-  for (const { code, text } of await Promise.all(halves)) {
-    assert.equal(code, 0, text);
-    console.log(text.trim());
-  }
+test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} hold every promise for 100 s each`, async () => {
+  await assertSeedsHold(firstSeed, seedCount);
 });
