@@ -15,6 +15,7 @@ import {
   makeKeyValue,
   makePutResponse,
   makeWatchResponse,
+  MalformedError,
   messageDescriptors,
   serviceDescriptors,
 } from "../../core/proto/index.ts";
@@ -32,7 +33,7 @@ import { JsonError } from "./json-error.ts";
 import { JsonValues } from "./json-values.ts";
 import { openApi } from "./open-api.ts";
 import { routes } from "./routes.ts";
-import { toJson } from "./to-json.ts";
+import { decodedToJson, toJson } from "./to-json.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -280,6 +281,17 @@ test("an answer in parts is the JSON of the whole, for one and for streams; half
   assert.deepEqual([one.status, one.body, one.isOver], [200, `{"prev_kv":{"key":"aw=="}}`, true]);
 });
 
+/** A decoder cannot tell: it leaves the key-values and events of an answer encoded. */
+function isWellFormed(type: string, message: Uint8Array): boolean {
+  try {
+    decodedToJson(type, message);
+    return true;
+  } catch (error) {
+    if (error instanceof MalformedError) return false;
+    throw error;
+  }
+}
+
 test("what was printed is read back as the same bytes, for random messages of every type", (context) => {
   const seed = seedOf(context);
   const random = seededRandom(seed);
@@ -291,14 +303,9 @@ test("what was printed is read back as the same bytes, for random messages of ev
     for (const type of routed) {
       if (random.below(40) !== 0) continue;
       const raw = Uint8Array.from({ length: random.below(40) }, () => random.below(256));
+      if (!isWellFormed(type, raw)) continue;
       const { decode, encode } = messageDescriptors[type]!;
-      let message: object;
-      try {
-        message = decode(raw);
-      } catch {
-        continue;
-      }
-      const json = toJson(type, encode(message as never));
+      const json = toJson(type, encode(decode(raw) as never));
       const again = fromJson(type, bytes(json));
       assert.equal(toJson(type, again), json);
       compared++;
