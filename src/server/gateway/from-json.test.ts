@@ -2,8 +2,18 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seedOf } from "../../../test/seed.ts";
 import { fuzzGateway } from "./from-json.fuzz.ts";
+import { fromJson } from "./from-json.ts";
 
 test("any JSON is read alike whole and in pieces, comes back as itself or is refused", (context) => {
   const first = seedOf(context);
   assert.deepEqual([...fuzzGateway(first, 3000).keys()].toSorted(), ["refused", "values"]);
+});
+
+test("JSON that is cut off anywhere is refused, also where nobody has checked it before", () => {
+  const json = Buffer.from('{"x":[{"y":"\\"z"},1],"success":[{"request_put":{"key":"YQ=="}}]}');
+  const read = (length: number): Uint8Array =>
+    fromJson("etcdserverpb.TxnRequest", json.subarray(0, length));
+  assert.equal(Buffer.from(read(json.length)).toString("hex"), "120512030a0161");
+  for (let length = 0; length < json.length; length++)
+    assert.throws(() => read(length), { message: "proto: unexpected EOF" }, `${length} bytes`);
 });

@@ -22,6 +22,9 @@ function plainText(bytes: Buffer, start: number, end: number): string | undefine
   return bytes.toString("latin1", start, end);
 }
 
+/** `JsonValues` refuses such text first. Should any get past it, reading must still end. */
+const cutOff = (): JsonError => new JsonError("proto: unexpected EOF");
+
 export class JsonTokens {
   readonly #bytes: Buffer;
   #at = 0;
@@ -58,6 +61,7 @@ export class JsonTokens {
       case 0x6e:
         return "null";
       default:
+        if (this.#at >= this.#bytes.length) throw cutOff();
         return "number";
     }
   }
@@ -156,6 +160,7 @@ export class JsonTokens {
     let at = this.#at + 1;
     for (;;) {
       const quote = bytes.indexOf(0x22, at);
+      if (quote < 0) throw cutOff();
       const backslash = this.#backslashFrom(at);
       if (quote < backslash) return quote + 1;
       at = backslash + 2;
