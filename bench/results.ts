@@ -17,7 +17,7 @@ export const minuteNow = (): string => new Date().toISOString().slice(0, 16).rep
 /** The processor, its cores, Node and the etcd that ours is compared with. */
 export const machineText = (): string =>
   `${cpus()[0]?.model ?? "unknown"}, ${cpus().length} cores, ` +
-  `${Math.round(totalmem() / 2 ** 30)} GiB; Node ${process.version}; etcd 3.7.4.`;
+  `${Math.round(totalmem() / 2 ** 30)} GiB; Node ${process.version}; etcd 3.7.5.`;
 
 /** Writes bench/results/<name>.md and, where figures are given, <name>.json beside it. */
 export function writeResults(name: string, text: string, figures?: unknown): void {

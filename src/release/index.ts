@@ -1,7 +1,7 @@
 // release: the etcd versions that Quorate reports and supports.
 
 /** The etcd release whose behaviour this is. */
-export const etcdVersion = "3.7.4";
+export const etcdVersion = "3.7.5";
 /** What etcd calls the version of its API. */
 export const apiVersion = "3.7";
 /** The oldest cluster version that a member works in. */

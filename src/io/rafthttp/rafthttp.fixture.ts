@@ -98,7 +98,7 @@ export class HandCall implements PeerCall {
   }
 
   /** The stream is there: what an etcd of this version says first. */
-  accept(version = "3.7.4"): void {
+  accept(version = "3.7.5"): void {
     this.head(200, { "X-Server-Version": version });
   }
 
@@ -234,7 +234,7 @@ export const peerId = 0xbbn;
 /** Headers with which another member of the same cluster would ask. */
 export const peerHeaders: HeaderFields = {
   "X-Server-From": "bb",
-  "X-Server-Version": "3.7.4",
+  "X-Server-Version": "3.7.5",
   "X-Min-Cluster-Version": "3.0.0",
   "X-Etcd-Cluster-ID": "cc",
   "X-Raft-To": "aa",
@@ -267,7 +267,7 @@ export function handTransport(
       receiveDatabase: more.receiveDatabase ?? noDatabase,
       ...(freeBytes === undefined ? {} : { freeBytes }),
     },
-    serverVersion: "3.7.4",
+    serverVersion: "3.7.5",
     limits: more.limits ?? {},
   });
   return { transport, clock, dialer, raft };

@@ -71,7 +71,7 @@ test("a post says what it is and from whom", () => {
   assert.deepEqual(request.headers, {
     "Content-Type": "application/protobuf",
     "X-Server-From": "aa",
-    "X-Server-Version": "3.7.4",
+    "X-Server-Version": "3.7.5",
     "X-Min-Cluster-Version": "3.0.0",
     "X-Etcd-Cluster-ID": "cc",
     "X-PeerURLs": "http://10.0.0.1:2380",

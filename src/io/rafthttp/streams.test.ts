@@ -55,7 +55,7 @@ test("a stream is asked for with the headers by which etcd knows its members", (
   assert.equal(request.connection, "own");
   assert.deepEqual(request.headers, {
     "X-Server-From": "aa",
-    "X-Server-Version": "3.7.4",
+    "X-Server-Version": "3.7.5",
     "X-Min-Cluster-Version": "3.0.0",
     "X-Etcd-Cluster-ID": "cc",
     "X-Raft-To": "bb",
@@ -69,7 +69,7 @@ test("after a refusal the next URL is tried, at once and then ten times a second
   for (let round = 0; round < 4; round++) {
     const call = lastCall(hand, messagePath);
     ats.push(`${hand.clock.nowMs()} ${call.request.url.slice(0, 15)}`);
-    call.answer(404, "error sender not found\n", { "X-Server-Version": "3.7.4" });
+    call.answer(404, "error sender not found\n", { "X-Server-Version": "3.7.5" });
     hand.clock.advance(round === 0 ? 0 : 100);
   }
   assert.deepEqual(ats, [
@@ -145,7 +145,7 @@ test("the end of a stream is told to raft, with how it came; an end in order is 
 
 test("status 410 means that this member was removed", () => {
   const hand = withPeer();
-  lastCall(hand, messagePath).answer(410, "removed member\n", { "X-Server-Version": "3.7.4" });
+  lastCall(hand, messagePath).answer(410, "removed member\n", { "X-Server-Version": "3.7.5" });
   assert.deepEqual(hand.raft.notes, ["removed"]);
 });
 

@@ -197,7 +197,7 @@ function answerVersion(request: PeerRequest, response: PeerResponse): void {
   const isVersion = request.path === "/version";
   response.head(isVersion ? 200 : 404, { "Content-Type": "application/json" });
   if (isVersion) {
-    const versions = `{"etcdserver":"3.7.4","etcdcluster":"3.7.0","storage":"3.7.0"}`;
+    const versions = `{"etcdserver":"3.7.5","etcdcluster":"3.7.0","storage":"3.7.0"}`;
     response.write(Buffer.from(versions));
   }
   response.end();

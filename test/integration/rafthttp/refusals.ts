@@ -19,7 +19,7 @@ export interface Case {
 
 const identity = (target: Target): Record<string, string> => ({
   "X-Server-From": "77",
-  "X-Server-Version": "3.7.4",
+  "X-Server-Version": "3.7.5",
   "X-Min-Cluster-Version": "3.0.0",
   "X-Etcd-Cluster-ID": target.clusterHex,
   "X-Raft-To": target.idHex,

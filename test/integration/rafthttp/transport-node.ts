@@ -91,7 +91,7 @@ export class TransportNode {
       clock: nodeClock,
       log: options.log ?? silentLog,
       snapshots: snapshotter,
-      serverVersion: "3.7.4",
+      serverVersion: "3.7.5",
       ...(options.limits === undefined ? {} : { limits: options.limits }),
     });
     return new TransportNode(options.id, url, transport, mux, snapshotter, directory);

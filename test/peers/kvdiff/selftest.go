@@ -135,7 +135,7 @@ func madeUpAnswers() []recorded {
 	header := &pb.ResponseHeader{Revision: 9}
 	made := map[string]proto.Message{
 		"HashKV":     &pb.HashKVResponse{Header: header, Hash: 7, HashRevision: 9},
-		"Status":     &pb.StatusResponse{Header: header, Version: "3.7.4", StorageVersion: "3.7.0"},
+		"Status":     &pb.StatusResponse{Header: header, Version: "3.7.5", StorageVersion: "3.7.0"},
 		"MemberList": &pb.MemberListResponse{Header: header, Members: []*pb.Member{{ID: 1, Name: "m"}}},
 	}
 	var answers []recorded

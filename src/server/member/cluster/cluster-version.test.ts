@@ -14,7 +14,7 @@ const recordsAt = (term: number): ClusterRecords => {
 test("a database says its version from 3.6 on: etcd refuses one that says 3.0", () => {
   const records = recordsAt(2);
   const place = {
-    options: { serverVersion: "3.7.4" },
+    options: { serverVersion: "3.7.5" },
     log: silentLog,
     clusterId: 1n,
     memberId: 2n,

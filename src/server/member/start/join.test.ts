@@ -11,7 +11,7 @@ const ask: AskPeer = ({ url }, done) => {
   const members =
     `[{"id":10,"peerURLs":["http://m1:1"],"name":"a","clientURLs":["http://m1:2"]},` +
     `{"id":11,"peerURLs":["http://10.0.0.2:1"]}]`;
-  const version = `{"etcdserver":"3.7.4","etcdcluster":"3.7.0"}`;
+  const version = `{"etcdserver":"3.7.5","etcdcluster":"3.7.0"}`;
   const said = url.endsWith("/members") ? members : url.endsWith("/version") ? version : "false";
   done({ status: 200, header: () => "cafe", body: encodeUtf8(said) });
   return () => {};
@@ -26,7 +26,7 @@ const join = (initialCluster: string): Promise<JoinedCluster> =>
     name: "b",
     initialCluster,
     token: "t",
-    serverVersion: "3.7.4",
+    serverVersion: "3.7.5",
     maxLearners: 1,
     requestTimeoutMs: 1,
   });
