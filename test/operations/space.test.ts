@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { suite, test } from "node:test";
 import { connect, type Etcd } from "../../src/client/index.ts";
-import { planRecovery } from "../../src/ctl/quorate/recovery/index.ts";
+import { planRecovery } from "../../src/operations/space/index.ts";
 import { kinds } from "../client/servers.ts";
 import { diskFor } from "../e2e/loop-disk.ts";
 import { ServerProcess } from "../e2e/server-process.ts";

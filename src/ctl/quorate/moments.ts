@@ -1,7 +1,7 @@
 // Revisions and times in flags and in output.
 import { Code, type Etcd, EtcdError, type RevisionSpan } from "../../client/index.ts";
 import { type Call, ExitError, momentForms, parseMoment } from "../command-line/index.ts";
-import { memberPatienceMs } from "./members.ts";
+import { memberPatienceMs } from "../../operations/members/index.ts";
 import { shownText } from "./shown.ts";
 
 export const noTimes = "this server does not record when revisions were made (Go's etcd does not)";

@@ -1,18 +1,21 @@
 import { errorText, shownJson } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
+import {
+  backupFindings,
+  clusterFindings,
+  type ConfiguredMember,
+  fileCertificateFindings,
+  type Finding,
+  flagFindings,
+  memberFindings,
+  type MemberMetrics,
+  servedCertificateFindings,
+  severities,
+} from "../../../operations/doctor/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { fetchMetrics, type Settings } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
-import { backupFindings, type MemberMetrics } from "../findings/backup-findings.ts";
-import {
-  fileCertificateFindings,
-  servedCertificateFindings,
-} from "../findings/certificate-findings.ts";
-import { clusterFindings } from "../findings/cluster-findings.ts";
-import { type Finding, severities } from "../findings/finding.ts";
-import { type ConfiguredMember, flagFindings } from "../findings/flag-findings.ts";
-import { memberFindings } from "../findings/member-findings.ts";
-import { nameOf, type SeenMember, seenMembers } from "../members.ts";
+import { nameOf, type SeenMember, seenMembers } from "../../../operations/members/index.ts";
 import { shownText } from "../shown.ts";
 
 /** The exit codes that Nagios and its successors expect. */

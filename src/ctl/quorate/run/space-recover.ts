@@ -2,7 +2,7 @@ import { errorText } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { revisionOf } from "../moments.ts";
-import { planRecovery } from "../recovery/index.ts";
+import { planRecovery } from "../../../operations/space/index.ts";
 import { shownText } from "../shown.ts";
 
 export const recover = (call: Call): Promise<number | void> =>

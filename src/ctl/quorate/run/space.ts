@@ -2,7 +2,7 @@ import { humanSize } from "../../../base/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
-import { nameOf, seenMembers } from "../members.ts";
+import { nameOf, seenMembers } from "../../../operations/members/index.ts";
 import { type StoredSize, storedSizes } from "../stored-sizes.ts";
 import { sizesTable } from "./top.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { addBackupMetrics, BackupStatus } from "../../../backup/index.ts";
-import { MetricsRegistry } from "../../../server/metrics/index.ts";
+import { addBackupMetrics, BackupStatus } from "../../backup/index.ts";
+import { MetricsRegistry } from "../../server/metrics/index.ts";
 import { backupFindings } from "./backup-findings.ts";
 
 const nowMs = Date.UTC(2026, 0, 1);
@@ -38,10 +38,7 @@ test("the doctor judges the leader's backup, and names members without the flags
 });
 
 test("the alerts name metrics that exist", () => {
-  const rules = readFileSync(
-    new URL("../../../../deploy/backup-alerts.yml", import.meta.url),
-    "utf8",
-  );
+  const rules = readFileSync(new URL("../../../deploy/backup-alerts.yml", import.meta.url), "utf8");
   for (const name of rules.match(/quorate_backup_\w+/g)!)
     assert.ok(metricsOf().includes(`\n${name} `), name);
 });

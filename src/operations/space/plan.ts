@@ -1,7 +1,7 @@
 // The order of the steps: compaction, the followers, the leader after a hand-over, the alarms.
-import type { Etcd } from "../../../client/index.ts";
-import { ExitError } from "../../command-line/index.ts";
-import { memberPatienceMs, nameOf } from "../members.ts";
+import type { Etcd } from "../../client/index.ts";
+import { ExitError } from "../../ctl/command-line/index.ts";
+import { memberPatienceMs, nameOf } from "../members/index.ts";
 import { heirOf, Recovery } from "./recovery.ts";
 
 interface RecoveryOptions {

@@ -1,5 +1,5 @@
 // What a member's metrics and clock say.
-import type { MetricsAnswer } from "../../etcdctl/cluster/index.ts";
+import type { MetricsAnswer } from "../../ctl/etcdctl/cluster/index.ts";
 import type { Finding } from "./finding.ts";
 import { quantile } from "./quantile.ts";
 

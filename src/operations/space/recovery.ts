@@ -1,9 +1,9 @@
 // What each step of a recovery does.
-import { humanSize } from "../../../base/index.ts";
-import { type Etcd, isCompacted, type MemberStatus } from "../../../client/index.ts";
-import { ExitError } from "../../command-line/index.ts";
-import { pause } from "../../etcdctl/cluster/index.ts";
-import { nameOf, type SeenMember, seenMembers } from "../members.ts";
+import { humanSize } from "../../base/index.ts";
+import { type Etcd, isCompacted, type MemberStatus } from "../../client/index.ts";
+import { ExitError } from "../../ctl/command-line/index.ts";
+import { pause } from "../../ctl/etcdctl/cluster/index.ts";
+import { nameOf, type SeenMember, seenMembers } from "../members/index.ts";
 
 type HealthyMember = SeenMember & { readonly status: MemberStatus };
 

@@ -1,11 +1,11 @@
 // Each member of a cluster, where it answers and what it says of itself.
+import { escapeForTerminal } from "../../base/index.ts";
 import {
   type ClusterMember,
   type Etcd,
   isPermissionDenied,
   type MemberStatus,
 } from "../../client/index.ts";
-import { shownText } from "./shown.ts";
 
 export interface SeenMember {
   readonly member: ClusterMember;
@@ -18,7 +18,8 @@ export interface SeenMember {
 
 export const memberPatienceMs = 3000;
 
-export const nameOf = ({ name, id }: ClusterMember): string => shownText(name) || id.toString(16);
+export const nameOf = ({ name, id }: ClusterMember): string =>
+  escapeForTerminal(name) || id.toString(16);
 
 /**
  * Asks the endpoints that the command was given, and for members that are not among them the URLs that they

@@ -1,5 +1,5 @@
 // What the members' metrics say about the backup that the cluster writes.
-import { formatDuration } from "../../../base/index.ts";
+import { formatDuration } from "../../base/index.ts";
 import type { Finding } from "./finding.ts";
 
 const lateSeconds = 60;

@@ -1,6 +1,6 @@
 // What members say of themselves and of each other, held against what a healthy cluster is like.
-import type { MemberStatus, RaisedAlarm } from "../../../client/index.ts";
-import { nameOf, type SeenMember } from "../members.ts";
+import type { MemberStatus, RaisedAlarm } from "../../client/index.ts";
+import { nameOf, type SeenMember } from "../members/index.ts";
 import type { Finding } from "./finding.ts";
 
 const applyGapMax = 5000;
