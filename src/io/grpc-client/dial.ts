@@ -1,5 +1,5 @@
 // Sockets to endpoints.
-import { connect, type Socket } from "node:net";
+import { connect, isIP, type Socket } from "node:net";
 import type { ClientTls } from "../http/index.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { after } from "./timers.ts";
@@ -48,8 +48,12 @@ function dialPlain({ address }: Endpoint, onBytes: OnBytes): Socket {
 function dialTls({ address }: Endpoint, tls: ClientTls | undefined, onBytes: OnBytes): Socket {
   const { connect: connectTls } = process.getBuiltinModule("node:tls");
   // A file has no name that a certificate could be held against.
-  const name = "path" in address ? { host: "localhost" } : {};
+  const name = "path" in address ? { host: "localhost" } : serverNameOf(address.host);
   const socket = connectTls({ ...name, ...tls?.(), ...address, ALPNProtocols: ["h2"] });
   socket.on("data", (bytes: Buffer) => onBytes(bytes, bytes.length));
   return socket;
 }
+
+/** Node sends no SNI unless it is given a name. RFC 6066 allows no address there, and no final dot. */
+const serverNameOf = (host: string): { servername?: string } =>
+  isIP(host) === 0 ? { servername: host.replace(/\.$/, "") } : {};
