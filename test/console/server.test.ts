@@ -10,7 +10,7 @@ import { runInNewContext } from "node:vm";
 import { gzipSync } from "node:zlib";
 import { connect, op, when } from "../../src/client/index.ts";
 import type { ChangeSet, TreeEntry } from "../../src/console/server/index.ts";
-import { shown } from "../../src/ctl/quorate/operations/index.ts";
+import { shown } from "../../src/operations/values/index.ts";
 import { run } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { patienceMs } from "../patience.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect, type Etcd } from "../../src/client/index.ts";
-import { oldestRevision } from "../../src/ctl/quorate/versions.ts";
+import { oldestRevision } from "../../src/operations/history/index.ts";
 import { startTestCluster, startTestEtcd, type TestEtcd } from "../../src/testing/index.ts";
 import { patienceMs as timeoutMs } from "../patience.ts";
 import { until } from "../until.ts";

@@ -1,6 +1,6 @@
 // The console's connections to the cluster: one client for each token that pages use.
 import type { Etcd } from "../../client/index.ts";
-import { type ClusterAccess, connectWith } from "../../ctl/quorate/operations/index.ts";
+import { type ClusterAccess, connectWith } from "../../operations/connection/index.ts";
 
 const clientsMax = 32;
 

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import type { LoopbackAddress } from "../../base/index.ts";
-import type { ClusterAccess } from "../../ctl/quorate/operations/index.ts";
+import type { ClusterAccess } from "../../operations/connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { answerLines } from "./calls.ts";
 import { Clients } from "./clients.ts";

@@ -2,9 +2,9 @@
 import { compareBytes, concatBytes, emptyBytes, equalBytes } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { openEnd, prefixEnd } from "../../client/wire/index.ts";
-import type { ClusterAccess } from "../../ctl/quorate/operations/index.ts";
+import type { ClusterAccess } from "../../operations/connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import { unescaped } from "../values/index.ts";
+import { unescaped } from "../../operations/values/index.ts";
 import type { Downloads } from "./downloads.ts";
 
 export type Selection = { readonly key: string } | { readonly prefix: string };

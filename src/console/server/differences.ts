@@ -1,7 +1,7 @@
 // The keys whose values differ between two revisions.
 import { bytesFromLatin1, equalBytes, latin1FromBytes } from "../../base/index.ts";
 import type { Pair, WatchEvent } from "../../client/index.ts";
-import { changesBetween } from "../../ctl/quorate/operations/index.ts";
+import { changesBetween } from "../../operations/history/index.ts";
 import type { Context, KeyRange } from "./context.ts";
 
 export type Difference = readonly [before: Pair | undefined, after: Pair | undefined];

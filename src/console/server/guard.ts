@@ -2,7 +2,7 @@
 import { randomUUID, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { isLoopbackHost } from "../../base/index.ts";
-import type { ClusterAccess } from "../../ctl/quorate/operations/index.ts";
+import type { ClusterAccess } from "../../operations/connection/index.ts";
 
 export const securityHeaders = new Map([
   [

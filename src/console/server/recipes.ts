@@ -1,6 +1,11 @@
 // Reads and writes of keys, as commands to copy.
 import { id64Hex, id64Signed, quoteBytes } from "../../base/index.ts";
-import { bytesLiteral, type Commands, commandsOf, type Recipe } from "../values/index.ts";
+import {
+  bytesLiteral,
+  type Commands,
+  commandsOf,
+  type Recipe,
+} from "../../operations/values/index.ts";
 import { type Context, isOneKey, isOpenEnd, type KeyRange, prefixOf } from "./context.ts";
 
 export const commandsFor = (

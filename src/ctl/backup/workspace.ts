@@ -14,13 +14,8 @@ import {
 import { errorText } from "../../base/index.ts";
 import { Wire } from "../../client/wire/index.ts";
 import { nodeHost, nodeLog } from "../../io/host/node/index.ts";
-import {
-  type Call,
-  ExitError,
-  momentForms,
-  parseMoment,
-  variableOf,
-} from "../command-line/index.ts";
+import { type Call, ExitError, variableOf } from "../command-line/index.ts";
+import { momentForms, parseMoment } from "../../operations/history/index.ts";
 import { loadTls, pause, readSettings } from "../etcdctl/cluster/index.ts";
 
 /** A command that ends by itself gives up after so many transient failures of one request. */

@@ -18,4 +18,3 @@ export { FlagSet, flagSetOf, parseArguments, type ParsedArguments } from "./flag
 export * as flags from "./flag-specs.ts";
 export { flagUsages } from "./help-text.ts";
 export { type Program, runProgram } from "./run.ts";
-export { momentForms, parseMoment } from "./moment.ts";

@@ -1,27 +1,10 @@
 // The cluster a command is about.
-import { connect, type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
+import { type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
 import { readSettings, type Settings } from "../etcdctl/cluster/index.ts";
-import { shownText } from "./shown.ts";
-import { oldestRevision } from "./versions.ts";
-
-export type ClusterAccess = Pick<Settings, "endpoints" | "tls" | "login" | "commandTimeoutMs">;
-
-export const connectWith = ({ endpoints, login, tls, commandTimeoutMs }: ClusterAccess): Etcd =>
-  connect({
-    endpoints,
-    username: login.username || undefined,
-    password: login.password || undefined,
-    token: login.token || undefined,
-    timeoutMs: commandTimeoutMs,
-    tls: tls && {
-      caFile: tls.cacert || undefined,
-      certFile: tls.cert || undefined,
-      keyFile: tls.key || undefined,
-      serverName: tls.serverName || undefined,
-      insecureSkipVerify: tls.skipsVerification,
-    },
-  });
+import { shownText } from "../../operations/values/index.ts";
+import { oldestRevision } from "../../operations/history/index.ts";
+import { connectWith, OperationError } from "../../operations/connection/index.ts";
 
 /** Runs `work` with a client. A failure prints one line, with advice where possible. */
 export async function withEtcd(
@@ -37,6 +20,7 @@ export async function withEtcd(
       throw new ExitError(1, `that history is compacted; the oldest revision left is ${oldest}`);
     });
   } catch (error) {
+    if (error instanceof OperationError) throw new ExitError(1, error.message);
     throw error instanceof EtcdError ? new ExitError(1, shownText(error.message)) : error;
   }
 }

@@ -1,6 +1,6 @@
 // The same request for etcdctl, curl or TypeScript.
 import { useState } from "preact/hooks";
-import type { Commands } from "../../values/index.ts";
+import type { Commands } from "../../../operations/values/index.ts";
 import { Choice } from "./basics.tsx";
 import { announceError } from "./toast.tsx";
 

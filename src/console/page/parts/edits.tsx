@@ -1,6 +1,6 @@
 // Differences between values.
 import type { Edit } from "../../server/index.ts";
-import type { DiffLine } from "../../values/index.ts";
+import type { DiffLine } from "../../../operations/values/index.ts";
 import { counted, KeyLink } from "./basics.tsx";
 
 const tones = { created: "good", changed: "accent", deleted: "bad" };

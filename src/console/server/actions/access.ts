@@ -1,6 +1,6 @@
 // Changes to users, roles and permissions.
 import type { Access, Target } from "../../../client/index.ts";
-import { unescaped } from "../../values/index.ts";
+import { unescaped } from "../../../operations/values/index.ts";
 import { type Context, isOneKey, type KeyRange, rangeOf } from "../context.ts";
 import { rangeForms } from "../recipes.ts";
 import type { Plan } from "./plan.ts";

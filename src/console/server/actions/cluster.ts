@@ -1,11 +1,8 @@
 // Changes to members and their space, and the snapshot.
 import { id64FromHex } from "../../../base/index.ts";
 import type { Alarm } from "../../../client/index.ts";
-import {
-  planRecovery,
-  type SeenMember,
-  seenMembers,
-} from "../../../ctl/quorate/operations/index.ts";
+import { planRecovery } from "../../../operations/space/index.ts";
+import { type SeenMember, seenMembers } from "../../../operations/members/index.ts";
 import type { Context } from "../context.ts";
 import type { Plan } from "./plan.ts";
 

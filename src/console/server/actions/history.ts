@@ -1,11 +1,7 @@
 // Taking changes back. Each of these is a new, guarded write, so it can be undone too.
 import { errorText } from "../../../base/index.ts";
-import {
-  applyGuarded,
-  batchesOf,
-  type GuardedChange,
-  shown,
-} from "../../../ctl/quorate/operations/index.ts";
+import { applyGuarded, batchesOf, type GuardedChange } from "../../../operations/history/index.ts";
+import { shown } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { type Difference, differences, differencesOf, eventsBetween } from "../differences.ts";
 import { editOf } from "../reads/edit.ts";

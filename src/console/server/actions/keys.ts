@@ -1,7 +1,7 @@
 // Writing and deleting keys. Nothing is overwritten that the user has not seen.
 import { id64FromHex } from "../../../base/index.ts";
 import { op, when } from "../../../client/index.ts";
-import { bytesOfDraft, type Draft, isJson, unescaped } from "../../values/index.ts";
+import { bytesOfDraft, type Draft, isJson, unescaped } from "../../../operations/values/index.ts";
 import { type Context, rangeOf, type Selection } from "../context.ts";
 import { editOf } from "../reads/edit.ts";
 import { deleteRecipe, writesRecipe } from "../recipes.ts";

@@ -1,4 +1,4 @@
-import type { Recipe } from "../../values/index.ts";
+import type { Recipe } from "../../../operations/values/index.ts";
 import type { Edit } from "../reads/edit.ts";
 
 export const previewedKeysMax = 20;

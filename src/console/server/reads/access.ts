@@ -2,8 +2,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { type Etcd, type Granted, isPermissionDenied, op } from "../../../client/index.ts";
-import { shown } from "../../../ctl/quorate/operations/index.ts";
-import { unescaped } from "../../values/index.ts";
+import { shown, unescaped } from "../../../operations/values/index.ts";
 import {
   contains,
   type Context,

@@ -1,6 +1,6 @@
 // Changes by revision, newest first, from history and as they happen.
 import { isCompacted, type WatchEvent } from "../../../client/index.ts";
-import { shown } from "../../../ctl/quorate/operations/index.ts";
+import { shown } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { eventsBetween } from "../differences.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";

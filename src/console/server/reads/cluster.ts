@@ -1,13 +1,9 @@
 // Members, alarms and what fills the database.
 import { id64Hex } from "../../../base/index.ts";
 import type { MemberStatus } from "../../../client/index.ts";
-import {
-  alarmsOf,
-  clusterFindings,
-  nameOf,
-  seenMembers,
-  storedSizes,
-} from "../../../ctl/quorate/operations/index.ts";
+import { alarmsOf, clusterFindings } from "../../../operations/doctor/index.ts";
+import { nameOf, seenMembers } from "../../../operations/members/index.ts";
+import { storedSizes } from "../../../operations/sizes/index.ts";
 import type { Context } from "../context.ts";
 
 const prefixesMax = 20;

@@ -1,7 +1,11 @@
 // What differs between two revisions.
-import { momentForms, parseMoment } from "../../../ctl/command-line/index.ts";
-import { oldestRevision, revisionAt, shown } from "../../../ctl/quorate/operations/index.ts";
-import { unescaped } from "../../values/index.ts";
+import {
+  momentForms,
+  oldestRevision,
+  parseMoment,
+  revisionAt,
+} from "../../../operations/history/index.ts";
+import { shown, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { differences } from "../differences.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";

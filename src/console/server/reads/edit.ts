@@ -1,6 +1,5 @@
 // What happened to one key, or is about to.
-import { shown } from "../../../ctl/quorate/operations/index.ts";
-import { type DiffLine, difference } from "../../values/index.ts";
+import { difference, type DiffLine, shown } from "../../../operations/values/index.ts";
 
 export interface Edit {
   readonly key: string;

@@ -1,7 +1,13 @@
 // Finding keys and reading their values.
 import { id64Hex } from "../../../base/index.ts";
-import { shown } from "../../../ctl/quorate/operations/index.ts";
-import { csvLine, draftOf, type Format, formatted, unescaped } from "../../values/index.ts";
+import {
+  csvLine,
+  draftOf,
+  type Format,
+  formatted,
+  shown,
+  unescaped,
+} from "../../../operations/values/index.ts";
 import { type Context, currentRevision, keyAfter, rangeOf } from "../context.ts";
 import { commandsFor, getRecipe } from "../recipes.ts";
 import type { TreeEntry } from "./tree.ts";

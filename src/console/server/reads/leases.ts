@@ -1,7 +1,7 @@
 // Leases with their time left and their keys.
 import { compareBytes, id64Hex } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
-import { shown } from "../../../ctl/quorate/operations/index.ts";
+import { shown } from "../../../operations/values/index.ts";
 import type { Context } from "../context.ts";
 
 const leasesMax = 50;

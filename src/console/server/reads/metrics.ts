@@ -1,7 +1,7 @@
 // The few metrics that the charts need, from every member.
 import { errorText } from "../../../base/index.ts";
 import { fetchMetrics } from "../../../ctl/etcdctl/cluster/index.ts";
-import { nameOf, seenMembers } from "../../../ctl/quorate/operations/index.ts";
+import { nameOf, seenMembers } from "../../../operations/members/index.ts";
 import type { Context } from "../context.ts";
 
 const families = {

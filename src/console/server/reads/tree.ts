@@ -1,7 +1,6 @@
 // One level of the key tree. etcd has no folders, so the listing jumps over the keys inside each one.
 import { prefixEnd } from "../../../client/wire/index.ts";
-import { shown } from "../../../ctl/quorate/operations/index.ts";
-import { unescaped } from "../../values/index.ts";
+import { shown, unescaped } from "../../../operations/values/index.ts";
 import { contains, type Context, isOpenEnd, keyAfter, rangeOf } from "../context.ts";
 
 export interface TreeEntry {

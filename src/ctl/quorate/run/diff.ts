@@ -1,9 +1,9 @@
-import { compareBytes, equalBytes } from "../../../base/index.ts";
-import type { Etcd, Pair, Target } from "../../../client/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { neededRevisionOf, revisionOf } from "../moments.ts";
-import { shown, valueShower } from "../shown.ts";
+import { shown } from "../../../operations/values/index.ts";
+import { valueShower } from "../arguments.ts";
+import { changesBetween } from "../../../operations/history/index.ts";
 
 /** Exits with 1 where something differs, like diff(1). */
 export const diff = (call: Call): Promise<number | void> =>
@@ -13,7 +13,7 @@ export const diff = (call: Call): Promise<number | void> =>
     const to = await revisionOf(call, etcd, "to");
     const show = valueShower(call);
     let status = 0;
-    for await (const [before, after] of changes(etcd, { prefix }, from, to)) {
+    for await (const [before, after] of changesBetween(etcd, { prefix }, from, to)) {
       status = 1;
       const key = shown((before ?? after)!.keyBytes);
       if (before !== undefined) call.out(`- ${key}  ${show(before.bytes, after?.bytes)}\n`);
@@ -21,32 +21,3 @@ export const diff = (call: Call): Promise<number | void> =>
     }
     return status;
   });
-
-type Change = readonly [before: Pair | undefined, after: Pair | undefined];
-
-/** Both states are walked side by side, in the order of keys; neither is held whole. */
-export async function* changes(
-  etcd: Etcd,
-  target: Target,
-  from: number,
-  to: number | undefined,
-): AsyncGenerator<Change, void, undefined> {
-  const older = etcd.list(target, { revision: from })[Symbol.asyncIterator]();
-  const newer = etcd.list(target, { revision: to })[Symbol.asyncIterator]();
-  let before = (await older.next()).value ?? undefined;
-  let after = (await newer.next()).value ?? undefined;
-  while (before !== undefined || after !== undefined) {
-    const order = orderOf(before, after);
-    const change: Change = [order <= 0 ? before : undefined, order >= 0 ? after : undefined];
-    if (order !== 0 || !equalBytes(before!.bytes, after!.bytes)) yield change;
-    if (order <= 0) before = (await older.next()).value ?? undefined;
-    if (order >= 0) after = (await newer.next()).value ?? undefined;
-  }
-}
-
-/** Below 0 when the key of `before` comes first or alone. */
-function orderOf(before: Pair | undefined, after: Pair | undefined): number {
-  if (before === undefined) return 1;
-  if (after === undefined) return -1;
-  return compareBytes(before.keyBytes, after.keyBytes);
-}

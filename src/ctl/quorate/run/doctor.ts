@@ -16,7 +16,7 @@ import type { Call } from "../../command-line/index.ts";
 import { fetchMetrics, type Settings } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { nameOf, type SeenMember, seenMembers } from "../../../operations/members/index.ts";
-import { shownText } from "../shown.ts";
+import { shownText } from "../../../operations/values/index.ts";
 
 /** The exit codes that Nagios and its successors expect. */
 const exitCodes = { critical: 2, warning: 1, note: 0 } as const;

@@ -2,7 +2,7 @@ import { shownJson } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { revisionOf } from "../moments.ts";
-import { exportedPair, type ExportedPair } from "../exported.ts";
+import { exportedPair, type ExportedPair } from "../../../operations/transfer/index.ts";
 
 export const exportKeys = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {

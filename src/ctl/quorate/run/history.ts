@@ -1,9 +1,15 @@
 import type { Pair, WatchEvent } from "../../../client/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
-import { noTimes, sinceOf, timesFrom } from "../moments.ts";
-import { shown, valueShower } from "../shown.ts";
-import { oldestRevision, survivors, targetOf } from "../versions.ts";
+import {
+  noTimes,
+  oldestRevision,
+  survivors,
+  timesFrom,
+} from "../../../operations/history/index.ts";
+import { sinceOf } from "../moments.ts";
+import { shown } from "../../../operations/values/index.ts";
+import { targetOf, valueShower } from "../arguments.ts";
 
 /** Lines are written together: a write for each takes longer than reading the history. */
 const outputCharacters = 64 * 1024;

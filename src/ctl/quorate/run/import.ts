@@ -1,11 +1,10 @@
 import { latin1FromBytes } from "../../../base/index.ts";
 import { type Etcd, op, when } from "../../../client/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { batchesOf } from "../batches.ts";
+import { batchesOf } from "../../../operations/history/index.ts";
 import { withEtcd } from "../cluster.ts";
-import type { ImportedPair } from "../exported.ts";
-import { readImportFile } from "../import-file.ts";
-import { shown } from "../shown.ts";
+import { type ImportedPair, readImportFile } from "../../../operations/transfer/index.ts";
+import { shown } from "../../../operations/values/index.ts";
 
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>

@@ -1,7 +1,8 @@
 import type { Call } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { revisionOf } from "../moments.ts";
-import { shown, valueShower } from "../shown.ts";
+import { shown } from "../../../operations/values/index.ts";
+import { valueShower } from "../arguments.ts";
 
 export const show = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {

@@ -3,7 +3,7 @@ import { type Call, ExitError } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { revisionOf } from "../moments.ts";
 import { planRecovery } from "../../../operations/space/index.ts";
-import { shownText } from "../shown.ts";
+import { shownText } from "../../../operations/values/index.ts";
 
 export const recover = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, { commandTimeoutMs: patienceMs }) => {

@@ -3,7 +3,7 @@ import type { Call } from "../../command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";
-import { type StoredSize, storedSizes } from "../stored-sizes.ts";
+import { type StoredSize, storedSizes } from "../../../operations/sizes/index.ts";
 import { sizesTable } from "./top.ts";
 
 const prefixesShown = 5;

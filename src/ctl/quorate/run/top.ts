@@ -2,7 +2,7 @@ import { humanSize } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
-import { type StoredSize, storedSizes } from "../stored-sizes.ts";
+import { type StoredSize, storedSizes } from "../../../operations/sizes/index.ts";
 
 export const top = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {

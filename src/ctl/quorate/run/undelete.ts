@@ -3,7 +3,8 @@ import type { Pair } from "../../../client/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { sinceOf } from "../moments.ts";
-import { oldestRevision, targetOf } from "../versions.ts";
+import { oldestRevision } from "../../../operations/history/index.ts";
+import { targetOf } from "../arguments.ts";
 import { carryOut } from "../guarded-changes.ts";
 
 export const undelete = (call: Call): Promise<number | void> =>

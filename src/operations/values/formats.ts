@@ -1,6 +1,6 @@
 // The ways to look at a value.
 import { isCollection, parseDocument, stringify, visit } from "yaml";
-import { shownText, textOf } from "../../ctl/quorate/operations/index.ts";
+import { shownText, textOf } from "./escape.ts";
 import { decodeKubernetes } from "./kubernetes.ts";
 
 export type Format = "Kubernetes" | "JSON" | "Text" | "YAML" | "Hex";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseMoment } from "./moment.ts";
+import { parseMoment, timeText } from "./moment.ts";
 
 const nowMs = Date.UTC(2026, 2, 1, 14, 30);
 
@@ -33,4 +33,26 @@ test("what is no moment is refused, not guessed", () => {
   for (const text of [...numbers, ...durations, "2026-02-30", "2026-03-01 25:00", "03/01/2026"]) {
     assert.equal(parseMoment(text, nowMs), undefined, text);
   }
+});
+
+test("a time without a zone is read in the zone that is given, and shown in it", () => {
+  const expected = {
+    "America/Los_Angeles": "2026-03-01T06:30:00-08:00",
+    "Asia/Kathmandu": "2026-03-01T20:15:00+05:45",
+    "Europe/London": "2026-03-01T14:30:00Z",
+  };
+  for (const [zone, text] of Object.entries(expected)) {
+    assert.equal(timeText(nowMs, zone), text);
+    assert.deepEqual(parseMoment(text.slice(0, 19), 0, zone), { timeMs: nowMs });
+    assert.deepEqual(parseMoment(text, 0, "Asia/Tokyo"), { timeMs: nowMs });
+  }
+  assert.throws(() => parseMoment("2026-03-01", 0, "Mars/Olympus"), /unknown time zone "Mars/);
+});
+
+test("a time that a change of the clocks skipped or repeated is not guessed", () => {
+  const read = (text: string) => parseMoment(text, nowMs, "Europe/Berlin");
+  assert.throws(() => read("2026-03-29 02:30"), /set forward/);
+  assert.throws(() => read("2026-10-25 02:30"), /T02:30:00\+02:00 or 2026-10-25T02:30:00\+01:00/);
+  assert.deepEqual(read("2026-03-29 03:00"), { timeMs: Date.UTC(2026, 2, 29, 1) });
+  assert.deepEqual(read("2026-10-25 03:00"), { timeMs: Date.UTC(2026, 9, 25, 2) });
 });

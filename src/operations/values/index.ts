@@ -1,6 +1,7 @@
-// console/values: stored bytes as text for people: formats, differences, input, commands to copy and CSV.
+// operations/values: stored bytes as text for people: formats, differences, input, commands to copy and CSV.
 // What users stored stays data in each of them, and text that was edited becomes exactly the bytes it names.
 export { bytesLiteral, type Commands, commandsOf, csvLine, type Recipe } from "./commands.ts";
 export { type DiffLine, difference } from "./difference.ts";
 export { bytesOfDraft, type Draft, draftOf, unescaped } from "./drafts.ts";
+export { shown, shownText, shownValue, textOf } from "./escape.ts";
 export { type Format, formatted, isJson } from "./formats.ts";

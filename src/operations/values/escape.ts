@@ -1,23 +1,10 @@
 // Escapes stored data as one line of text. It cannot move the cursor, hide anything or pass for our own
 // output.
-import { hexOf } from "../../base/index.ts";
-import type { Call } from "../command-line/index.ts";
+import { escapeForTerminal, hexOf } from "../../base/index.ts";
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Control characters, and those that turn the direction of writing. */
-const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\\]/gu;
-const named: Readonly<Record<string, string>> = {
-  "\n": String.raw`\n`,
-  "\r": String.raw`\r`,
-  "\t": String.raw`\t`,
-  "\\": "\\\\",
-};
-
-const escaped = (character: string): string =>
-  named[character] ?? `\\u{${character.codePointAt(0)!.toString(16)}}`;
-
-export const shownText = (text: string): string => text.replaceAll(unseen, escaped);
+export const shownText = escapeForTerminal;
 
 /** Undefined for bytes that are not UTF-8. */
 export function textOf(bytes: Uint8Array): string | undefined {
@@ -46,10 +33,6 @@ export function shownValue(bytes: Uint8Array, other?: Uint8Array): string {
   const part = shown(bytes.subarray(start, end));
   return `${start > 0 ? "…" : ""}${part}${end < bytes.length ? "…" : ""} (${bytes.length} bytes)`;
 }
-
-/** How a command shows values: whole with `--full`. */
-export const valueShower = ({ flags }: Call): typeof shownValue =>
-  flags.bool("full") ? shown : shownValue;
 
 function commonLength(a: Uint8Array, b: Uint8Array): number {
   let length = 0;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { parse } from "yaml";
-import { shown } from "../../ctl/quorate/operations/index.ts";
+import { shown } from "./escape.ts";
 import { bytesOfDraft, csvLine, difference, draftOf, formatted, unescaped } from "./index.ts";
 
 const bytes = (text: string): Buffer => Buffer.from(text);

@@ -1,7 +1,7 @@
 // What keys and their versions take in the database, by prefix.
 import type { Etcd } from "../../client/index.ts";
-import { shown } from "./shown.ts";
-import { oldestRevision, survivors } from "./versions.ts";
+import { shown } from "../values/index.ts";
+import { oldestRevision, survivors } from "../history/index.ts";
 
 export interface StoredSize {
   /** The prefix, escaped for display. */

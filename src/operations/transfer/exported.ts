@@ -1,8 +1,8 @@
 // A key with its value in an exported file: as text where it is text, else in base64, so that every byte
 // comes back.
 import { shownJson } from "../../base/index.ts";
-import { ExitError } from "../command-line/index.ts";
-import { textOf } from "./shown.ts";
+import { OperationError } from "../connection/index.ts";
+import { textOf } from "../values/index.ts";
 
 export interface ExportedPair {
   readonly key: string;
@@ -37,7 +37,7 @@ export function importedPair(pair: unknown, place: string): ImportedPair {
     Object.entries(pair ?? {}).map(([name, field]) => [nameOf(name), field as unknown]),
   );
   const refuse = (why: string): never => {
-    throw new ExitError(1, `${place}: ${why}`);
+    throw new OperationError(`${place}: ${why}`);
   };
   const [key, value] = [fields.get("key"), fields.get("value")];
   if (typeof key !== "string" || key === "") return refuse("the key is missing or not a string");

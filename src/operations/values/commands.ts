@@ -1,5 +1,5 @@
 // Text that leaves the page: commands to paste into bash or a program, and lines of CSV.
-import { textOf } from "../../ctl/quorate/operations/index.ts";
+import { textOf } from "./escape.ts";
 
 /** One request, as each tool names it. */
 interface Request {

@@ -7,11 +7,6 @@ import {
   type Pair,
   type Target,
 } from "../../client/index.ts";
-import type { Call } from "../command-line/index.ts";
-
-/** The key that a command names, or its prefix with `--prefix`. */
-export const targetOf = ({ arguments: [key = ""], flags }: Call): Target =>
-  flags.bool("prefix") ? { prefix: key } : key;
 
 /** The oldest revision that can be read. `key` is one that the user may read: only a watch tells. */
 export async function oldestRevision(etcd: Etcd, key: Bytes = ""): Promise<number> {

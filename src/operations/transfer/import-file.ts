@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { buffer } from "node:stream/consumers";
 import { errorText } from "../../base/index.ts";
-import { ExitError } from "../command-line/index.ts";
+import { OperationError } from "../connection/index.ts";
 import { type ImportedPair, importedPair } from "./exported.ts";
-import { shownText } from "./shown.ts";
+import { shownText } from "../values/index.ts";
 
 /** `-` is standard input. Throws at the first mistake, with its place. */
 export async function readImportFile(file: string): Promise<ImportedPair[]> {
@@ -13,7 +13,7 @@ export async function readImportFile(file: string): Promise<ImportedPair[]> {
   try {
     text = decode(file === "-" ? await buffer(process.stdin) : readFileSync(file));
   } catch (error) {
-    throw new ExitError(1, `${name}: ${shownText(errorText(error))}`);
+    throw new OperationError(`${name}: ${shownText(errorText(error))}`);
   }
   // Files that were joined have a byte order mark in the middle.
   const lines = text.replaceAll(/\r\n?/g, "\n").replaceAll("\n\uFEFF", "\n");
@@ -36,7 +36,7 @@ const fromJsonLines = (text: string, name: string): ImportedPair[] =>
     try {
       pair = JSON.parse(line);
     } catch {
-      throw new ExitError(1, `${place}: this line is not whole JSON`);
+      throw new OperationError(`${place}: this line is not whole JSON`);
     }
     return importedPair(pair, place);
   });
@@ -52,9 +52,9 @@ async function fromYaml(text: string, name: string): Promise<ImportedPair[]> {
       list = document.toJS() || [];
     } catch (error) {
       const why = shownText(errorText(error).replace(/:?\n[^]*/, ""));
-      throw new ExitError(1, `${name}: neither lines of JSON nor YAML: ${why}`);
+      throw new OperationError(`${name}: neither lines of JSON nor YAML: ${why}`);
     }
-    if (!Array.isArray(list)) throw new ExitError(1, `${name}: there is no list of keys in it`);
+    if (!Array.isArray(list)) throw new OperationError(`${name}: there is no list of keys in it`);
     return list;
   });
   return items.map((pair, at) => importedPair(pair, `${name}, item ${at + 1}`));

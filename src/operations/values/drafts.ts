@@ -1,5 +1,5 @@
 // Bytes as text that can be edited, and back.
-import { shownText, textOf } from "../../ctl/quorate/operations/index.ts";
+import { shownText, textOf } from "./escape.ts";
 
 export interface Draft {
   readonly encoding: "text" | "escaped" | "hex";

@@ -1,0 +1,66 @@
+// When revisions were made, as far as the members know.
+import { Code, type Etcd, EtcdError, type RevisionSpan } from "../../client/index.ts";
+import { OperationError } from "../connection/index.ts";
+import { timeText } from "./moment.ts";
+
+const memberTimeoutMs = 3000;
+
+export const noTimes = "this server does not record when revisions were made (Go's etcd does not)";
+
+export async function revisionAt(etcd: Etcd, timeMs: number): Promise<number> {
+  const answers = await askEach(etcd, (at) => etcd.times.revisionAt(timeMs, at));
+  const [best] = answers.toSorted(
+    (a, b) => a.revisionMax - a.revision - (b.revisionMax - b.revision),
+  );
+  if (best === undefined) throw new OperationError(`${noTimes}: give a revision`);
+  if (best.revision === best.revisionMax) return best.revision;
+  throw new OperationError(
+    `the revision at ${timeText(timeMs)} is not known: it is one from ${best.revision} to ` +
+      `${best.revisionMax}. Give a revision, or name more members in --endpoints`,
+  );
+}
+
+/** Gives the time of a revision from `first` on, as text. Undefined if no endpoint records times. */
+export async function timesFrom(
+  etcd: Etcd,
+  first: number,
+): Promise<((revision: number) => string) | undefined> {
+  const answers = await askEach(etcd, (at) => etcd.times.spans({ first }, at));
+  if (answers.length === 0) return undefined;
+  return (revision) => {
+    const spans = answers.flatMap((all) => spanOf(all, revision) ?? []);
+    if (spans.length === 0) return "time unknown";
+    const latestMs = Math.min(...spans.map((span) => span.latestMs));
+    return spans.some(({ isExact }) => isExact)
+      ? timeText(latestMs)
+      : `before ${timeText(latestMs + 1000)}`;
+  };
+}
+
+function spanOf(spans: readonly RevisionSpan[], revision: number): RevisionSpan | undefined {
+  let [low, high] = [0, spans.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (spans[middle]!.lastRevision >= revision) high = middle;
+    else low = middle + 1;
+  }
+  return spans[low];
+}
+
+/** Members know different times, and Go's know none. Fails only if no endpoint can be asked. */
+async function askEach<Answer>(
+  { endpoints }: Etcd,
+  ask: (at: { endpoint: string; timeoutMs: number | undefined }) => Promise<Answer>,
+): Promise<Answer[]> {
+  const timeoutMs = endpoints.length > 1 ? memberTimeoutMs : undefined;
+  const results = await Promise.allSettled(
+    endpoints.map((endpoint) => ask({ endpoint, timeoutMs })),
+  );
+  const answers = results.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+  const errors = results.flatMap((one) => (one.status === "rejected" ? [one.reason as Error] : []));
+  const isGo = errors.some(
+    (error) => error instanceof EtcdError && error.code === Code.Unimplemented,
+  );
+  if (answers.length === 0 && !isGo) throw errors[0]!;
+  return answers;
+}
