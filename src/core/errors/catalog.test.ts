@@ -1,10 +1,7 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { test } from "node:test";
 import { Code, codeName, errorByMessage, errors, EtcdError, statusText } from "./index.ts";
 
-const specification = join(import.meta.dirname, "../../../../shared/spec/surface.md");
 const all = Object.values(errors).map((make) => make());
 
 test("an error of the catalogue is one frozen object with a code and a text", () => {
@@ -39,19 +36,4 @@ test("clients know an error by its text, except those that etcd's table leaves o
   assert.equal(errorByMessage("etcdserver: no leader"), errors.noLeader());
   assert.equal(errorByMessage(errors.watchCanceled().message), undefined);
   assert.equal(errorByMessage("not a primary lessor"), undefined);
-});
-
-test("the catalogue has every error of the surface description, with its code", () => {
-  // The description is not part of the project; where it is absent the literal tests above remain.
-  const text = existsSync(specification) ? readFileSync(specification, "utf8") : "";
-  const rows = text.matchAll(
-    /^\| (\w+) \| (\w+) \(\d+\) \| `(etcdserver: .*?)` \|.*\| (.*?) \|$/gm,
-  );
-  for (const [, name = "", code = "", message = "", known = ""] of rows) {
-    const error = all.find((candidate) => candidate.message === message);
-    assert.ok(error, `${name} is missing`);
-    const lost = name === "MemberNotEnoughStarted" || name === "RequestTooManyRequests";
-    assert.equal(codeName(error.code), lost ? "Unknown" : code, name);
-    assert.equal(errorByMessage(message), known === "yes" ? error : undefined, name);
-  }
 });

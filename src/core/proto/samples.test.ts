@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { test } from "node:test";
 import { bytesFromHex, hexOf } from "../../base/index.ts";
 import {
@@ -23,8 +21,6 @@ import {
   encodeMetadata,
   encodeWalRecord,
   encodeWalSnapshot,
-  EntryType,
-  MessageType,
 } from "./index.ts";
 
 /** Reads what Go etcd wrote and writes it again: the same bytes. */
@@ -99,52 +95,6 @@ test("raft messages carry the zeroes that Go's carry", () => {
   same("080510021801200128003000", decodeMessage, encodeMessage);
   same("0806100218012001", decodeMessage, encodeMessage);
   same("08101002180120013000", decodeMessage, encodeMessage);
-});
-
-const samples = join(import.meta.dirname, "../../../../shared/spec/samples");
-const sample = (name: string): string => {
-  const file = join(samples, name);
-  return existsSync(file) ? readFileSync(file, "utf8") : "";
-};
-
-function rewriteData(type: number, data: string): void {
-  if (type === 1) same(data, decodeMetadata, encodeMetadata);
-  else if (type === 3) same(data, decodeHardState, encodeHardState);
-  else if (type === 5) same(data, decodeWalSnapshot, encodeWalSnapshot);
-  else if (type === 2) {
-    const entry = same(data, decodeEntry, encodeEntry);
-    if (entry.data.length === 0) return;
-    const inner = hexOf(entry.data);
-    if (entry.type === EntryType.EntryConfChange) same(inner, decodeConfChange, encodeConfChange);
-    else same(inner, decodeInternalRaftRequest, encodeInternalRaftRequest);
-  }
-}
-
-test("every record of the recorded WALs is written again byte for byte", () => {
-  let records = 0;
-  for (const name of ["single_node_wal.annotated.txt", "learner_joiner_wal.annotated.txt"]) {
-    const lines = sample(name).matchAll(/ len=(\d+) .*raw=((?:[0-9a-f]{2})+)$/gm);
-    for (const [, length, hex = ""] of lines) {
-      if (hex.length !== 2 * Number(length)) continue; // The recording cuts long records short.
-      const record = same(hex, decodeWalRecord, encodeWalRecord);
-      rewriteData(record.type, hexOf(record.data));
-      records++;
-    }
-  }
-  assert.ok(records > 20 || !existsSync(samples));
-});
-
-test("every recorded message between members is written again byte for byte", () => {
-  let messages = 0;
-  for (const line of sample("peer_streams.decoded.txt").split("\n")) {
-    const [, hex = ""] = / raw=((?:[0-9a-f]{2})+)$/.exec(line) ?? [];
-    // The recording cuts long messages short.
-    if (hex === "" || !line.includes(` len=${hex.length / 2} `)) continue;
-    const message = same(hex, decodeMessage, encodeMessage);
-    assert.ok(Object.values<number>(MessageType).includes(message.type));
-    messages++;
-  }
-  assert.ok(messages > 20 || !existsSync(samples));
 });
 
 test("a stored record of a key is written again byte for byte", () => {

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { seedOf } from "../../../test/seed.ts";
-import { diskHost } from "../../../sim/disk/disk-host.ts";
 import {
   bytesFromHex,
   concatBytes,
@@ -11,47 +9,12 @@ import {
   hexOf,
   seededRandom,
 } from "../../base/index.ts";
-import {
-  decodeMetadata,
-  encodeMetadata,
-  encodeWalSnapshot,
-  type Entry,
-} from "../../core/proto/index.ts";
-import { readEntry, readHardState, readSnapshot } from "./payload.ts";
+import type { Entry } from "../../core/proto/index.ts";
+import { readEntry } from "./payload.ts";
 import { RecordType } from "./record.ts";
 import { fuzzRecordDecoder, mutatedLog } from "./record-decoder.fuzz.ts";
-import { RecordDecoder } from "./record-decoder.ts";
 import { RecordEncoder } from "./record-encoder.ts";
-
-const samples = new URL("../../../../shared/spec/samples/", import.meta.url);
-
-/** A decoder over one file with these bytes. */
-function decoderOf(bytes: Uint8Array): RecordDecoder {
-  const { disk } = diskHost();
-  const file = disk.open("/wal", { create: true });
-  file.write(bytes, 0);
-  return new RecordDecoder([file]);
-}
-
-/** Reads all records and writes them again. */
-function rewritten(bytes: Uint8Array): Uint8Array {
-  const decoder = decoderOf(bytes);
-  const encoder = new RecordEncoder(0);
-  while (decoder.next()) {
-    if (decoder.type === RecordType.crc) {
-      decoder.acceptCrc();
-      encoder.appendCrc();
-    } else if (decoder.type === RecordType.entry) encoder.appendEntry(readEntry(decoder));
-    else if (decoder.type === RecordType.hardState) encoder.appendHardState(readHardState(decoder));
-    else if (decoder.type === RecordType.snapshot) {
-      encoder.appendPayload(decoder.type, encodeWalSnapshot(readSnapshot(decoder)));
-    } else {
-      const metadata = encodeMetadata(decodeMetadata(decoder.payload()));
-      encoder.appendPayload(RecordType.metadata, metadata);
-    }
-  }
-  return concatBytes(encoder.pieces());
-}
+import { decoderOf, rewritten } from "./record.fixture.ts";
 
 // The head of a log of etcd 3.7 with one member, as its bytes lie in the file.
 const head = bytesFromHex(
@@ -83,15 +46,6 @@ test("entries and states have the presence of fields that etcd gives them", () =
   const payloads: string[] = [];
   while (decoder.next()) payloads.push(hexOf(decoder.payload()));
   assert.deepEqual(payloads, ["10021802", "0801100118012201aa", "0802100018ac02"]);
-});
-
-test("the sample log of etcd is written again byte for byte", () => {
-  const path = new URL("single_node_head.wal.bin", samples);
-  if (!existsSync(path)) return;
-  const bytes = readFileSync(path);
-  const again = rewritten(bytes);
-  assert.equal(again.length, 0xe08);
-  assert.ok(equalBytes(again, bytes.subarray(0, again.length)));
 });
 
 test("random entries of every size come back, and the chain of sums goes on over all of them", () => {

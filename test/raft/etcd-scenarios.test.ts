@@ -1,0 +1,18 @@
+// The data-driven tests of etcd-io/raft, read from its Go module.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { test } from "node:test";
+import { goModuleFolder } from "../peers/go-module.ts";
+import { replayFolder } from "./replay-folder.ts";
+
+const raft = goModuleFolder("go.etcd.io/raft/v3");
+
+for (const [kind, folder, count] of [
+  ["interaction", "testdata", 28],
+  ["quorum", "quorum/testdata", 4],
+  ["confchange", "confchange/testdata", 9],
+] as const) {
+  test(`every ${kind} scenario of etcd's raft goes the same way here`, () => {
+    assert.equal(replayFolder(kind, join(raft, folder)), count);
+  });
+}

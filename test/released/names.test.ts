@@ -1,0 +1,44 @@
+// Programs and command lines that were written for release 0.2 keep working.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+
+const root = join(import.meta.dirname, "../..");
+const linesOf = (file: string): string[] =>
+  readFileSync(join(import.meta.dirname, "f5d0398", file), "utf8")
+    .trim()
+    .split("\n");
+
+test("the three entry points export every name that they exported", () => {
+  const folder = join(root, ".cache/released-names");
+  mkdirSync(folder, { recursive: true });
+  const exports = linesOf("exports.txt").map((line, at) => {
+    const [entry = "", name, member] = line.split(/[ .]/);
+    const path = `${entry.replace("quorate", "../../src")}/index.ts`;
+    return member === undefined
+      ? `export type { ${name} as name${at} } from "${path}";`
+      : `export type Member${at} = import("${path}").${name}["${member}"];`;
+  });
+  assert.equal(exports.length, 119);
+  writeFileSync(join(folder, "names.ts"), exports.join("\n"));
+  const config = {
+    extends: "../../tsconfig.json",
+    include: ["names.ts", "../../src/**/*.d.ts"],
+    exclude: [],
+  };
+  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
+  const tsc = join(root, "node_modules/typescript/bin/tsc");
+  const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", folder], { encoding: "utf8" });
+  assert.equal(status, 0, stdout);
+});
+
+test("the server has every flag of ours that it had", () => {
+  const { stdout, stderr } = spawnSync(join(root, "bin/etcd"), ["--help"], { encoding: "utf8" });
+  const flags = new Set((stdout + stderr).match(/--[\w-]+/g));
+  assert.deepEqual(
+    linesOf("flags.txt").filter((flag) => !flags.has(flag)),
+    [],
+  );
+});

@@ -1,0 +1,38 @@
+// Starts servers on copies of released data, and reads them with Go's etcdctl.
+import assert from "node:assert/strict";
+import { mkdirSync } from "node:fs";
+import { etcdctl, run } from "../e2e/command.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+
+/** Unpacks the contents of an archive's one folder. */
+export async function unpack(archive: string, folder: string): Promise<void> {
+  mkdirSync(folder, { mode: 0o700, recursive: true });
+  const done = await run("tar", ["-xzf", archive, "-C", folder, "--strip-components=1"]);
+  assert.equal(done.code, 0, done.stderr);
+}
+
+/** Starts ours on the data directory in an archive. */
+export const startOn = (archive: string): Promise<ServerProcess> =>
+  ServerProcess.start({
+    kind: "quorate",
+    flags: ["--name=r"],
+    prepare: ({ dataDirectory }) => unpack(archive, dataDirectory),
+  });
+
+export async function ctl(server: ServerProcess, ...args: string[]): Promise<string> {
+  const done = await etcdctl(server.endpoint, args);
+  assert.equal(done.code, 0, `${server.kind}, etcdctl ${args.join(" ")}: ${done.stderr}`);
+  return done.stdout;
+}
+
+/** Reads HashKV's answer in the JSON of etcdctl or of the gateway. */
+export const hashOf = (text: string): { hash: number; revision: number } => ({
+  hash: Number(/"hash":(\d+)/.exec(text)?.[1]),
+  revision: Number(/"hash_?[rR]evision":(\d+)/.exec(text)?.[1]),
+});
+
+/** Cuts the header off a range's JSON. It stays text, because lease ids are too large for numbers. */
+export const keysOf = (text: string): string => text.trim().slice(text.indexOf('"kvs":'));
+
+export const allKeys = async (server: ServerProcess): Promise<string> =>
+  keysOf(await ctl(server, "get", "--prefix", "", "-w", "json"));
