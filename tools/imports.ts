@@ -1,5 +1,5 @@
 // Finds the static imports of source files, and import cycles.
-import { dirname, join } from "node:path";
+import { dirname, join } from "node:path/posix";
 
 export interface Import {
   readonly file: string;

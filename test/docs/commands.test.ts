@@ -60,12 +60,12 @@ function run(blocks: readonly Block[]): Ran[] {
 }
 
 const hasNamespaces = spawnSync("unshare", [...alone, "ip link set lo up"]).status === 0;
-if (!hasNamespaces) console.log("not run: commands of the pages need root and iproute2");
+const skip = !hasNamespaces && "a network namespace needs root and iproute2";
 
-for (const page of hasNamespaces ? globSync(["README.md", "docs/*.md"]).toSorted() : []) {
+for (const page of globSync(["README.md", "docs/*.md"]).toSorted()) {
   const blocks = blocksOf(page);
   if (blocks.length === 0) continue;
-  test(`the commands of ${page} do what it says`, () => {
+  test(`the commands of ${page} do what it says`, { skip }, () => {
     for (const [at, { status, printed, complained }] of run(blocks).entries()) {
       const { line, prints } = blocks[at]!;
       const place = `${page}:${line}`;

@@ -1,5 +1,5 @@
 // A program that uses etcd through `etcd3`, the client of npm, as such programs do: it must see the same
-// of real etcd and of ours. What clients of Python, Rust and Java see: test/clients.
+// of real etcd and of ours. What clients of Python, Rust and Java see: test/long/clients.
 import assert from "node:assert/strict";
 import { type EventEmitter, once } from "node:events";
 import { test } from "node:test";

@@ -46,9 +46,7 @@ test("services are asked for by the resolver's search list, in Go's order", asyn
   writeFileSync(empty, "");
   const tried = spawnSync("unshare", [...alone, empty, "true"], { encoding: "utf8" });
   if (tried.status !== 0) {
-    t.diagnostic(
-      `not run, for want of a namespace (that needs root and iproute2): ${tried.stderr}`,
-    );
+    t.skip(`a network namespace needs root and iproute2: ${tried.stderr}`);
     return;
   }
   const kubernetes =

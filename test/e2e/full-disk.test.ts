@@ -23,7 +23,7 @@ async function smallDisk(t: TestContext): Promise<string | undefined> {
     (error: Error) => ({ code: -1, stderr: error.message }),
   );
   if (mounted.code !== 0) {
-    t.diagnostic(`not run: no small disk can be mounted here: ${mounted.stderr.trim()}`);
+    t.skip(`no small disk can be mounted here: ${mounted.stderr.trim()}`);
     rmSync(directory, { recursive: true });
     return undefined;
   }

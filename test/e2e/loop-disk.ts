@@ -77,7 +77,7 @@ export async function diskFor(t: TestContext): Promise<LoopDisk | undefined> {
   const disk = new LoopDisk();
   const refused = await disk.make();
   if (refused === undefined) return disk;
-  t.diagnostic(`not run: no ext4 on a loop device here: ${refused}`);
+  t.skip(`no ext4 on a loop device here: ${refused}`);
   await disk[Symbol.asyncDispose]();
   return undefined;
 }

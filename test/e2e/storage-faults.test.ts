@@ -142,7 +142,7 @@ class Patient {
 async function patientFor(t: TestContext): Promise<Patient | undefined> {
   const reason = whyNot();
   if (reason === undefined) return new Patient(await freePorts(2));
-  t.diagnostic(`not run: ${reason}`);
+  t.skip(reason);
   return undefined;
 }
 

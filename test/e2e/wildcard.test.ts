@@ -10,7 +10,7 @@ import { executable, type Kind } from "./server-process.ts";
 
 const alone = ["--net", "--pid", "--fork", "--kill-child", "bash", "-c"];
 const hasNamespaces = spawnSync("unshare", [...alone, "ip link set lo up"]).status === 0;
-if (!hasNamespaces) console.log("not run: networks of their own need root and iproute2");
+const skip = !hasNamespaces && "a network namespace needs root and iproute2";
 
 const script = `
 ip link set lo up
@@ -52,14 +52,12 @@ function visits(kind: Kind, isOldFashioned = false): string {
   }
 }
 
-if (hasNamespaces) {
-  test("0.0.0.0 is every address of both families, as for etcd", () => {
-    const theirs = visits("etcd");
-    assert.equal(visits("quorate"), theirs);
-    assert.equal(theirs.match(/ 200$/gm)?.length, 6, theirs);
-    assert.match(theirs, /asked after 30 s/);
-    const old = visits("quorate", true);
-    assert.equal(old, visits("etcd", true));
-    assert.equal(old.match(/ 200$/gm)?.length, 3, old);
-  });
-}
+test("0.0.0.0 is every address of both families, as for etcd", { skip }, () => {
+  const theirs = visits("etcd");
+  assert.equal(visits("quorate"), theirs);
+  assert.equal(theirs.match(/ 200$/gm)?.length, 6, theirs);
+  assert.match(theirs, /asked after 30 s/);
+  const old = visits("quorate", true);
+  assert.equal(old, visits("etcd", true));
+  assert.equal(old.match(/ 200$/gm)?.length, 3, old);
+});

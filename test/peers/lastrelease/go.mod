@@ -1,5 +1,5 @@
 // etcd of the minor release before ours: clusters of mixed versions, upgrades and downgrades are tested with
-// it (test/e2e/suites.ts builds it). There is no code here.
+// it (test/long/etcd-suites/main.ts builds it). There is no code here.
 module quorate.dev/test/peers/lastrelease
 
 go 1.26.0

@@ -1,4 +1,4 @@
-// etcd's own black-box tests, which test/e2e/suites.ts compiles and runs against any etcd executable. There
+// etcd's own black-box tests, which test/long/etcd-suites/main.ts compiles and runs against any etcd executable. There
 // is no code here; the requirements come from `go get -t go.etcd.io/etcd/tests/v3/{e2e,common}@v3.7.4`, and
 // `go mod tidy` would take them away.
 module quorate.dev/test/peers/suites

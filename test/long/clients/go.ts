@@ -1,0 +1,64 @@
+// Suites in Go that look for an etcd that runs already: CoreDNS' plugin, Go kit's registry of services.
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Kind } from "../../e2e/server-process.ts";
+import { done, memberAtFixedPort, type Outcomes, outcomes, program, type Suite } from "./suite.ts";
+
+const verdictLine = /^ *--- (?<word>PASS|FAIL|SKIP): (?<name>\S+)/gm;
+
+/** Runs Go in a module that it may complete as it goes. */
+const go = (folder: string, ...args: string[]): Promise<string> =>
+  done("go", args, { directory: folder, environment: { GOFLAGS: "-mod=mod" } });
+
+/** A module of its own that requires one package and what the package's tests want. */
+async function require(folder: string, wanted: string): Promise<void> {
+  if (existsSync(join(folder, "go.sum"))) return;
+  writeFileSync(join(folder, "go.mod"), "module others\n\ngo 1.26.0\n");
+  await go(folder, "get", "-t", wanted);
+}
+
+interface GoPackage {
+  name: string;
+  module: string;
+  path: string;
+  version: string;
+  tags: string;
+}
+
+/** A package whose tests are run where they lie, in the module cache. */
+function packageSuite({ name, module, path, version, tags }: GoPackage): Suite {
+  return {
+    language: "go",
+    name: `${name} ${version}`,
+    tools: ["go"],
+    fetch: async (folder) => {
+      await require(folder, `${module}${path}@${version}`);
+      const output = join(folder, "suite");
+      await go(folder, "test", `-tags=${tags}`, "-c", "-o", output, `${module}${path}`);
+    },
+    run: async (kind: Kind, folder: string): Promise<Outcomes> => {
+      await using server = await memberAtFixedPort(kind);
+      const environment = { ETCD_ADDR: `http://${server.endpoint}` };
+      const args = ["-test.v", "-test.count=1"];
+      const ran = await program(join(folder, "suite"), args, { directory: folder, environment });
+      return outcomes(ran.stdout, verdictLine, ["PASS"]);
+    },
+  };
+}
+
+export const goSuites: readonly Suite[] = [
+  packageSuite({
+    name: "CoreDNS plugin",
+    module: "github.com/coredns/coredns",
+    path: "/plugin/etcd",
+    version: "v1.15.0",
+    tags: "etcd",
+  }),
+  packageSuite({
+    name: "Go kit registry",
+    module: "github.com/go-kit/kit",
+    path: "/sd/etcdv3",
+    version: "v0.13.0",
+    tags: "flaky_integration",
+  }),
+];

@@ -1,0 +1,59 @@
+// What a member holds, by name: memory, files, and what it keeps for clients.
+import { globSync, readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { connect } from "../../../src/client/index.ts";
+import type { ServerProcess } from "../../e2e/server-process.ts";
+import { patienceMs } from "../../patience.ts";
+
+interface Gauge {
+  /** Less is chance. */
+  readonly chance: number;
+  /** Nothing of it is left once all clients have gone. */
+  readonly goesWithClients: boolean;
+}
+
+const mib = 1024 * 1024;
+
+export const gauges: Readonly<Record<string, Gauge>> = {
+  "resident memory": { chance: 32 * mib, goesWithClients: false },
+  "open files": { chance: 32, goesWithClients: false },
+  "bytes on disk": { chance: 80 * mib, goesWithClients: false },
+  leases: { chance: 128, goesWithClients: true },
+  watchers: { chance: 32, goesWithClients: true },
+  "watch streams": { chance: 16, goesWithClients: true },
+  "proposals that wait": { chance: 64, goesWithClients: true },
+};
+
+const families: Readonly<Record<string, string>> = {
+  watchers: "etcd_debugging_mvcc_watcher_total",
+  "watch streams": "etcd_debugging_mvcc_watch_stream_total",
+  "proposals that wait": "etcd_server_proposals_pending",
+};
+
+/** The value of each gauge. */
+export async function read(member: ServerProcess): Promise<Readonly<Record<string, number>>> {
+  const url = `http://${member.endpoint}/metrics`;
+  const text = await (await fetch(url, { signal: AbortSignal.timeout(patienceMs) })).text();
+  const told = Object.entries(families).map(([name, family]) => [
+    name,
+    Number(new RegExp(`^${family} (.*)$`, "m").exec(text)?.[1] ?? Number.NaN),
+  ]);
+  await using etcd = connect(member.endpoint);
+  return {
+    leases: (await etcd.leases.ids()).length,
+    "resident memory": member.usage().residentBytes,
+    "open files": readdirSync(`/proc/${member.pid}/fd`).length,
+    "bytes on disk": bytesBelow(member.dataDirectory),
+    ...Object.fromEntries(told),
+  };
+}
+
+function bytesBelow(directory: string): number {
+  let bytes = 0;
+  for (const file of globSync("**", { cwd: directory })) {
+    // Old segments and snapshots go at any moment.
+    const found = statSync(join(directory, file), { throwIfNoEntry: false });
+    if (found?.isFile() === true) bytes += found.blocks * 512;
+  }
+  return bytes;
+}

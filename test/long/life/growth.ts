@@ -1,0 +1,21 @@
+// Whether a figure grows for as long as it is looked at. What warms up at the beginning does not count.
+import { median } from "../../../bench/report.ts";
+
+export interface Growth {
+  readonly before: number;
+  readonly after: number;
+}
+
+/** The second quarter of the readings and the last; undefined when there are too few to say. */
+export function growthOf(readings: readonly number[]): Growth | undefined {
+  const quarter = Math.floor(readings.length / 4);
+  if (quarter < 2) return undefined;
+  return {
+    before: median(readings.slice(quarter, 2 * quarter)),
+    after: median(readings.slice(-quarter)),
+  };
+}
+
+/** Grown by a third, and by more than chance gives. */
+export const isGrowing = ({ before, after }: Growth, chance: number): boolean =>
+  after > before * 1.33 && after - before > chance;

@@ -1,0 +1,76 @@
+// Clients as they are: each does its thing again and again, through breaks and restarts.
+import { setTimeout as pause } from "node:timers/promises";
+import { connect, type ConnectOptions, type Etcd } from "../../../src/client/index.ts";
+
+type Round = (etcd: Etcd, round: number) => Promise<unknown>;
+
+const keys = 200;
+const ttlSeconds = 5;
+
+/** Each by its name, with a client of its own. */
+export const habits: Readonly<Record<string, Round>> = {
+  writes: (etcd, round) => etcd.put(`config/${round % keys}`, "x".repeat(500)),
+  "writes and deletes": async (etcd, round) => {
+    await etcd.put(`short/${round}`, "x");
+    await etcd.delete(`short/${round}`);
+  },
+  "reads all": (etcd) => etcd.list({ prefix: "config/" }).all(),
+  "watches for a moment": async (etcd) => {
+    await using watch = etcd.watch({ prefix: "config/" });
+    await watch.ready;
+    for await (const _event of watch) break;
+  },
+  "holds a lease and gives it back": async (etcd, round) => {
+    await using lease = await etcd.lease({ ttlSeconds });
+    await etcd.put(`member/${round}`, "here", { lease });
+  },
+  locks: async (etcd) => {
+    await using _lock = await etcd.lock("one at a time");
+  },
+};
+
+/** A program that is killed: its lease and its watch are left behind. */
+async function dies(options: ConnectOptions, round: number): Promise<void> {
+  const etcd = connect(options);
+  try {
+    const lease = await etcd.lease({ ttlSeconds });
+    await etcd.put(`killed/${round}`, "here", { lease });
+    await etcd.watch({ prefix: "config/" }).ready;
+  } finally {
+    etcd.close();
+  }
+}
+
+const pauseMs = 20;
+
+/** All of them side by side until the signal; how often each succeeded. */
+export async function live(
+  options: ConnectOptions,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, number>> {
+  const done = new Map<string, number>();
+  const repeat = async (name: string, run: (round: number) => Promise<unknown>): Promise<void> => {
+    for (let round = 0; !signal.aborted; round++) {
+      try {
+        await run(round);
+        done.set(name, (done.get(name) ?? 0) + 1);
+      } catch {
+        // A member is restarted, or all of them are busy: programs try again.
+      }
+      await pause(pauseMs);
+    }
+  };
+  const client = async (name: string, round: Round): Promise<void> => {
+    const etcd = connect(options);
+    // The last round may wait for what does not come any more.
+    const leave = (): void => etcd.close();
+    signal.addEventListener("abort", leave);
+    await repeat(name, (at) => round(etcd, at));
+    etcd.close();
+  };
+  await Promise.all([
+    ...Object.entries(habits).map(([name, round]) => client(name, round)),
+    repeat("is killed", (round) => dies(options, round)),
+  ]);
+  return done;
+}

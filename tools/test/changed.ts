@@ -1,0 +1,94 @@
+// npm run test:changed: the tests that import what is being edited, the nearest first.
+import { execFileSync } from "node:child_process";
+import { readFileSync, watch } from "node:fs";
+import { join, relative } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { dependentsOf, projectImports } from "./import-graph.ts";
+import { conclude, root, runStages } from "./stages.ts";
+import { integrationTests, longTests, nodeTest, unitTests } from "./test-files.ts";
+
+const usage = `npm run test:changed -- [FILE…] [FLAGS]
+Runs the unit tests that import these files. The default is the files that differ from the last commit.
+
+  --all        also the tests in test/ that import them
+  --name TEXT  only the tests whose name contains this text; without FILE, from any test file
+  --watch      again for each file that is saved`;
+
+const { values: flags, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    all: { type: "boolean" },
+    name: { type: "string" },
+    watch: { type: "boolean" },
+    help: { type: "boolean" },
+  },
+});
+
+/** An editor's save, or a formatter's run, is a burst of events. */
+const debounceMs = 200;
+
+const fromRoot = (path: string): string => relative(root, path).replaceAll("\\", "/");
+const git = (...args: string[]): string[] =>
+  execFileSync("git", args, { cwd: root, encoding: "utf8" }).split("\n").filter(Boolean);
+const allTests = (): string[] => [...unitTests(), ...integrationTests(), ...longTests()];
+
+function testsFor(changed: readonly string[]): string[] {
+  const candidates = new Set([
+    ...unitTests(),
+    ...(flags.all ? integrationTests() : []),
+    ...allTests().filter((file) => changed.includes(file)),
+  ]);
+  return [...dependentsOf(changed, projectImports())].filter((file) => candidates.has(file));
+}
+
+function chosenTests(changed: () => readonly string[]): string[] {
+  const { name } = flags;
+  if (name === undefined) return testsFor(changed());
+  const files = positionals.length > 0 ? testsFor(changed()) : allTests();
+  return files.filter((file) => readFileSync(join(root, file), "utf8").includes(name));
+}
+
+async function run(changed: () => readonly string[]): Promise<void> {
+  const files = chosenTests(changed);
+  if (files.length === 0) {
+    console.log(flags.name ? `no test is named "${flags.name}"` : "no test imports a changed file");
+    process.exitCode = flags.name ? 2 : 0;
+    return;
+  }
+  const pattern = flags.name?.replaceAll(/[$()*+./?[\\\]^{|}]/g, String.raw`\$&`);
+  const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
+  // One stage for each file keeps the order; `node --test` would sort them by name.
+  const stages = files.map((file) => nodeTest(file, [file], ...filter));
+  conclude(stages.length, await runStages(stages, 2));
+}
+
+function editedFiles(): string[] {
+  if (positionals.length > 0) return positionals.map(fromRoot);
+  return [
+    ...git("diff", "--name-only", "HEAD"),
+    ...git("ls-files", "--others", "--exclude-standard"),
+  ];
+}
+
+async function runOnSave(): Promise<never> {
+  const saved = new Set<string>();
+  for (const folder of ["src", "sim", "test", "tools"]) {
+    watch(join(root, folder), { recursive: true }, (_event, name) => {
+      if (name !== null && /\.tsx?$/.test(name)) saved.add(fromRoot(join(root, folder, name)));
+    });
+  }
+  await run(editedFiles);
+  for (;;) {
+    console.log("Waiting for changes; Ctrl-C ends.");
+    while (saved.size === 0) await sleep(debounceMs);
+    await sleep(debounceMs);
+    const changed = [...saved];
+    saved.clear();
+    await run(positionals.length > 0 ? editedFiles : () => changed);
+  }
+}
+
+if (flags.help) console.log(usage);
+else if (flags.watch) await runOnSave();
+else await run(editedFiles);
