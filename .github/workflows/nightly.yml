@@ -1,0 +1,37 @@
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    strategy:
+      fail-fast: false
+      matrix:
+        stages: [search, test/long]
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    container:
+      image: node:20-bookworm
+      options: --privileged
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: test/peers/go.mod
+          cache-dependency-path: test/peers/**/go.sum
+      - uses: dtolnay/rust-toolchain@stable
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Install the programs that the long tests run
+        env:
+          DEBIAN_FRONTEND: noninteractive
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends chromium iproute2 maven default-jdk-headless \
+            nghttp2-client postgresql protobuf-compiler python3-pip python3-pytest python3-venv strace wine wine64
+      - run: npm run test:long -- ${{ matrix.stages }}
