@@ -1,7 +1,7 @@
 // How fast Chromium runs the playground's five members: it replays a link with puts and restarts.
 import { parseArgs } from "node:util";
-import type { TimedAction } from "../sim/playground/engine/actions.ts";
-import { planText } from "../sim/playground/engine/plan-text.ts";
+import type { TimedAction } from "../src/playground/engine/actions.ts";
+import { planText } from "../src/playground/engine/plan-text.ts";
 import { launchBrowser, openPage } from "../test/browser.ts";
 
 const { values } = parseArgs({ options: { seconds: { type: "string", default: "300" } } });

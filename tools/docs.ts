@@ -9,7 +9,7 @@ const found: string[] = [];
 /** File paths in the docs are relative to one of these folders. */
 const roots = ["", "src", "test", "docs", "src/io", "src/io/bbolt", "src/core/raft"];
 const link = /\]\(([^)\s]+)\)/g;
-const place = /`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|mjs|json|txt|sh|proto|wat))(?:: (#?\w+))?`/g;
+const reference = /`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|mjs|json|txt|sh|proto|wat))(?:: (#?\w+))?`/g;
 
 /** Returns a heading's anchor, by GitHub's rule. */
 const anchorOf = (heading: string): string =>
@@ -33,7 +33,7 @@ function checkLink(page: string, target: string): string | undefined {
   return undefined;
 }
 
-function checkPlace(file: string, name: string | undefined): string | undefined {
+function checkReference(file: string, name: string | undefined): string | undefined {
   const path = roots.map((root) => join(root, file)).find((candidate) => existsSync(candidate));
   if (path === undefined) return `no file ${file}`;
   if (name === undefined) return undefined;
@@ -45,7 +45,7 @@ for (const page of pages) {
   for (const [at, line] of readFileSync(page, "utf8").split("\n").entries()) {
     const problems = [
       ...[...line.matchAll(link)].map(([, target = ""]) => checkLink(page, target)),
-      ...[...line.matchAll(place)].map(([, file = "", name]) => checkPlace(file, name)),
+      ...[...line.matchAll(reference)].map(([, file = "", name]) => checkReference(file, name)),
     ];
     for (const problem of problems) {
       if (problem !== undefined) found.push(`${page}:${at + 1}: ${problem}`);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { circlesIn, importsOf } from "./imports.ts";
+import { cyclesIn, importsOf } from "./imports.ts";
 
 const edges = (...pairs: string[]): { file: string; target: string }[] =>
   pairs.map((pair) => ({ file: pair.charAt(0), target: pair.charAt(1) }));
@@ -16,10 +16,10 @@ test("imports and re-exports are found, also over several lines", () => {
   ]);
 });
 
-test("two ways to one file are no circle", () => {
-  assert.deepEqual(circlesIn(edges("ab", "ac", "bd", "cd")), []);
+test("two ways to one file are no cycle", () => {
+  assert.deepEqual(cyclesIn(edges("ab", "ac", "bd", "cd")), []);
 });
 
-test("a circle is reported without the files that only lead to it", () => {
-  assert.deepEqual(circlesIn(edges("ab", "bc", "cd", "db")), [["b", "c", "d", "b"]]);
+test("a cycle is reported without the files that only lead to it", () => {
+  assert.deepEqual(cyclesIn(edges("ab", "bc", "cd", "db")), [["b", "c", "d", "b"]]);
 });

@@ -20,16 +20,16 @@ export function importsOf(file: string, source: string): Import[] {
 }
 
 /** Returns cycles as paths that end where they begin. The list is empty only if there is no cycle. */
-export function circlesIn(edges: readonly Pick<Import, "file" | "target">[]): string[][] {
+export function cyclesIn(edges: readonly Pick<Import, "file" | "target">[]): string[][] {
   const outgoing = Map.groupBy(edges, ({ file }) => file);
-  const circles: string[][] = [];
+  const cycles: string[][] = [];
   const visited = new Set<string>();
   const visit = (file: string, path: readonly string[]): void => {
-    if (path.includes(file)) circles.push([...path.slice(path.indexOf(file)), file]);
+    if (path.includes(file)) cycles.push([...path.slice(path.indexOf(file)), file]);
     if (visited.has(file)) return;
     visited.add(file);
     for (const { target } of outgoing.get(file) ?? []) visit(target, [...path, file]);
   };
   for (const file of outgoing.keys()) visit(file, []);
-  return circles;
+  return cycles;
 }

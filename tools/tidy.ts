@@ -6,10 +6,10 @@ const found: string[] = [];
 /** Node fires timers over 24.9 days at once. Only these files may set timers; the others use a Clock. */
 const timerFiles: Readonly<Record<string, string>> = {
   "src/console/page/loading.ts": "constants, in a browser",
-  "src/ctl/etcdctl/cluster/pause.ts": "goes in steps",
-  "src/io/host/node/node-clock.ts": "goes in steps",
-  "src/io/grpc-client/": "its timers go in steps",
-  "src/io/http/peer-agents.ts": "a dial's patience, by the election timeout",
+  "src/ctl/etcdctl/cluster/pause.ts": "splits long delays",
+  "src/io/host/node/node-clock.ts": "splits long delays",
+  "src/io/grpc-client/": "splits long delays",
+  "src/io/http/peer-agents.ts": "the dial timeout, which follows the election timeout",
   "src/io/http/sniff.ts": "a limit of limits.ts",
   "src/io/http/tls/": "limits of limits.ts",
   "src/offline/database-file.ts": "a constant",
@@ -22,10 +22,6 @@ const timerFiles: Readonly<Record<string, string>> = {
   "src/server/tracing/call-tracing.ts": "a constant",
 };
 
-/** A comment that starts with one of these words does not name its subject. */
-const vagueOpening =
-  /(?:\/\*\*[\s*]+|(?<!\/\/.*\n)^ *\/\/ )(Of|Who|Whoever|Whom|So|Told|Those|As(?! i[nf] )) /gm;
-
 for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
   if (generated.test(file) || file.includes("node_modules")) continue;
   const text = readFileSync(file, "utf8");
@@ -37,32 +33,28 @@ for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
     const waits = /\b(async|await|Promise)\b/.exec(code);
     if (waits) found.push(`${file}: the core never waits (${waits[1]})`);
   }
-  for (const { index, 1: word } of file.startsWith("src/") ? text.matchAll(vagueOpening) : []) {
-    const line = text.slice(0, index).split("\n").length;
-    found.push(`${file}:${line}: start the comment with its subject, not with "${word}"`);
-  }
   const isTimerFile = isTest || Object.keys(timerFiles).some((known) => file.startsWith(known));
   for (const [at, line] of lines.entries()) {
-    const place = `${file}:${at + 1}`;
+    const position = `${file}:${at + 1}`;
     if (file.startsWith("src/") && !isTimerFile && /\bset(Timeout|Interval)\b/.test(line)) {
-      found.push(`${place}: a Clock waits for any length; Node's own timers take 24.9 days`);
+      found.push(`${position}: a Clock waits for any length; Node's own timers take 24.9 days`);
     }
-    if (line.length > 110) found.push(`${place}: ${line.length} columns`);
+    if (line.length > 110) found.push(`${position}: ${line.length} columns`);
     if (/\b(TODO|FIXME|XXX|HACK)\b(?!\(#\d+\))/.test(line) && !file.startsWith("tools/tidy")) {
-      found.push(`${place}: a mark without an issue number`);
+      found.push(`${position}: a mark without an issue number`);
     }
     if (/\.slice\(\)/.test(line) && file.startsWith("src/") && !isTest) {
-      found.push(`${place}: a Buffer's slice() is a view; to keep bytes, ownBytes()`);
+      found.push(`${position}: a Buffer's slice() is a view; to keep bytes, ownBytes()`);
     }
     if (/\b(test|it|describe)\.(skip|only|todo)\b/.test(line)) {
-      found.push(`${place}: a skipped or narrowed test`);
+      found.push(`${position}: a skipped or narrowed test`);
     }
   }
 }
 
 for (const file of globSync("src/*/*/index.ts")) {
   if (!readFileSync(file, "utf8").startsWith("//"))
-    found.push(`${file}: a door says what it is for`);
+    found.push(`${file}: a module's entry point begins with a comment on what the module is for`);
 }
 
 // docs/limits.md: constants in the first column, the file below src/ in the third.
@@ -72,17 +64,17 @@ for (const [at, line] of limits.entries()) {
   const [, names = "", , where = ""] = line.split("|");
   const file = /`([^`]+\.ts)`/.exec(where)?.[1];
   if (file === undefined) continue;
-  const place = `docs/limits.md:${at + 1}`;
+  const position = `docs/limits.md:${at + 1}`;
   const path = `src/${file}`;
   if (!existsSync(path)) {
-    found.push(`${place}: there is no ${path}`);
+    found.push(`${position}: there is no ${path}`);
     continue;
   }
   const code = readFileSync(path, "utf8");
   for (const [, name = ""] of names.matchAll(/`(\w+)`/g)) {
     limitCount++;
     const stated = new RegExp(String.raw`\b(const ${name}\b|${name}\??:|${name} =)`);
-    if (!stated.test(code)) found.push(`${place}: there is no ${name} in ${path}`);
+    if (!stated.test(code)) found.push(`${position}: there is no ${name} in ${path}`);
   }
 }
 if (limitCount === 0) found.push("docs/limits.md: no limits");

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, test } from "node:test";
-import { perform, scenes } from "../../sim/playground/scenes/index.ts";
+import { perform, scenes } from "../../src/playground/scenes/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-playground-"));

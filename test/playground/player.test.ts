@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { actionsMax } from "../../sim/playground/engine/actions.ts";
-import { Player } from "../../sim/playground/player.ts";
+import { actionsMax } from "../../src/playground/engine/actions.ts";
+import { Player } from "../../src/playground/player.ts";
 
 const put = (value: string) => ({ kind: "put", member: 0, key: "a", value }) as const;
 const values = (player: Player) => player.members.value[0]!.versions.map(({ value }) => value);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Action, faults } from "../../sim/playground/engine/actions.ts";
-import { parsePlan, planText } from "../../sim/playground/engine/plan-text.ts";
-import { leaderOf } from "../../sim/playground/engine/recording.ts";
-import { Run } from "../../sim/playground/engine/run.ts";
+import { type Action, faults } from "../../src/playground/engine/actions.ts";
+import { parsePlan, planText } from "../../src/playground/engine/plan-text.ts";
+import { leaderOf } from "../../src/playground/engine/recording.ts";
+import { Run } from "../../src/playground/engine/run.ts";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 
 function anyAction(random: RandomSource, members: number): Action {

@@ -1,8 +1,8 @@
 // Each caption of each scene is held against the recording at the moment where the scene pauses.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { MemberView } from "../../sim/playground/engine/recording.ts";
-import { perform, scenes } from "../../sim/playground/scenes/index.ts";
+import type { MemberView } from "../../src/playground/engine/recording.ts";
+import { perform, scenes } from "../../src/playground/scenes/index.ts";
 
 function play(id: string) {
   const { run, steps, leader, follower } = perform(scenes.find((scene) => scene.id === id)!);
@@ -70,7 +70,7 @@ test("a put is forwarded, appended, synced, committed, applied and then answered
 
 test("a dead leader is replaced after a pre-vote and a vote, and returns as a follower", () => {
   const { at } = play("leader");
-  const { term } = at("Heartbeats keep the peace").leader;
+  const { term } = at("Heartbeats prevent elections").leader;
   const silent = at("The leader loses power");
   assert.equal(silent.leader.role, "stopped");
   assert.ok(silent.follower.timeoutShare > 0.5);

@@ -23,16 +23,16 @@ const pages = [
   },
   {
     folder: "console/playground",
-    script: "sim/playground/page/main.tsx",
+    script: "src/playground/page/main.tsx",
     styles: [
       theme,
-      ...["layout", "cluster", "panels"].map((name) => `sim/playground/page/styles/${name}.css`),
+      ...["layout", "cluster", "panels"].map((name) => `src/playground/page/styles/${name}.css`),
     ],
-    files: ["sim/playground/page/index.html", "src/console/page/icon.svg"],
+    files: ["src/playground/page/index.html", "src/console/page/icon.svg"],
     options: {
       // Browsers load no ES modules from a file: URL.
       format: "iife",
-      resolve: { alias: { "node:crypto": join(root, "sim/playground/page/crypto.ts") } },
+      resolve: { alias: { "node:crypto": join(root, "src/playground/page/crypto.ts") } },
       treeshake: { moduleSideEffects: (id) => id.includes("preact") },
       transform: { inject: { Buffer: ["buffer", "Buffer"] } },
     },

@@ -5,13 +5,14 @@
 // replicates.
 export { type AnyConfChange, asV2, decodeChange } from "./conf-change/change.ts";
 export type { Peer } from "./bootstrap.ts";
+export { electionTimeoutTicks } from "./election-timeout.ts";
 export type { Config, ReadOnlyOption } from "./host/config.ts";
 export type { RaftEvent, RaftObserver, Role } from "./host/events.ts";
 export type { Ready, SoftState } from "./host/ready.ts";
 export type { DropReason, Refusal } from "./host/refusal.ts";
 export type { BasicStatus, ProgressStatus, Status } from "./host/status.ts";
 export { encodedSize, noLimit, payloadSize } from "./log/entry-size.ts";
-export { LostEntriesError } from "./log/log.ts";
+export { LostEntriesError, type RaftLog } from "./log/log.ts";
 export { MemoryStorage } from "./log/memory-storage.ts";
 export { type Storage, type StorageRefusal } from "./log/storage.ts";
 export {

@@ -1,6 +1,6 @@
 // Everything a run has shown so far. The page draws any past moment from it without running a member.
-import type { Role } from "../../../src/core/raft/index.ts";
-import type { Channel } from "../../../src/io/rafthttp/index.ts";
+import type { Role } from "../../core/raft/index.ts";
+import type { Channel } from "../../io/rafthttp/index.ts";
 import type { Fault } from "./actions.ts";
 
 export interface LogEntry {

@@ -1,13 +1,17 @@
 // The network between the members. It applies their faults and records each message of the real transport.
-import { hexOf, seededRandom } from "../../../src/base/index.ts";
-import { type Message, MessageType } from "../../../src/core/raft/index.ts";
-import type { PeerRequest, PeerResponse } from "../../../src/io/http/index.ts";
-import { type Transport, typeName } from "../../../src/io/rafthttp/index.ts";
-import type { Loop } from "../../loop.ts";
-import type { SimMember } from "../../member/member.ts";
-import { ByteNetwork } from "../../network/rafthttp/network.ts";
-import { byteTransport, type TransportPlace } from "../../network/rafthttp/transport.ts";
-import { type Plan, seedFor } from "../../plan.ts";
+import { hexOf, seededRandom } from "../../base/index.ts";
+import { type Message, MessageType } from "../../core/raft/index.ts";
+import type { PeerRequest, PeerResponse } from "../../io/http/index.ts";
+import { type Transport, typeName } from "../../io/rafthttp/index.ts";
+import {
+  ByteNetwork,
+  byteTransport,
+  type Loop,
+  type Plan,
+  seedFor,
+  type SimMember,
+  type TransportPlace,
+} from "../../../sim/index.ts";
 import type { Fault } from "./actions.ts";
 import { entriesText } from "./notes.ts";
 import type { Flight, Recording } from "./recording.ts";

@@ -10,9 +10,10 @@ function script(scene: Director): void {
   scene.say(
     "cluster",
     leader,
-    "Heartbeats keep the peace",
-    `${nameOf(leader)} leads term ${scene.view(leader).term} and has committed fruit = apple. The
-    ring around each follower is its election timer. Every heartbeat resets it.`,
+    "Heartbeats prevent elections",
+    `${nameOf(leader)} leads term ${scene.view(leader).term} and has committed fruit = apple. A
+    term is the time from one election to the next. The ring around each follower is its election
+    timer. Every heartbeat resets it.`,
   );
 
   scene.begin(leader, "stopped");

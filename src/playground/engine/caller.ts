@@ -1,5 +1,5 @@
 // The client's puts, gets, deletes and compactions, with their answers in words.
-import { encodeUtf8 } from "../../../src/base/index.ts";
+import { encodeUtf8 } from "../../base/index.ts";
 import {
   decodeDeleteRangeResponse,
   decodePutResponse,
@@ -8,10 +8,8 @@ import {
   makeDeleteRangeRequest,
   makePutRequest,
   makeRangeRequest,
-} from "../../../src/core/proto/index.ts";
-import { callMember } from "../../load/calls.ts";
-import type { Request } from "../../load/request.ts";
-import type { SimMember } from "../../member/member.ts";
+} from "../../core/proto/index.ts";
+import { callMember, type Request, type SimMember } from "../../../sim/index.ts";
 import type { Call } from "./actions.ts";
 import type { ClientLink } from "./client-link.ts";
 import { keyVersionOf } from "./member-view.ts";

@@ -1,8 +1,13 @@
 // One run of a cluster of real members on the simulator's loop, disks and network. It only moves forward.
-import { assert } from "../../../src/base/index.ts";
-import { RaftChecks } from "../../judge/raft-checks.ts";
-import { Loop, runEvent } from "../../loop.ts";
-import { founderOf, type MemberScope, SimMember } from "../../member/member.ts";
+import { assert } from "../../base/index.ts";
+import {
+  founderOf,
+  Loop,
+  type MemberScope,
+  RaftChecks,
+  runEvent,
+  SimMember,
+} from "../../../sim/index.ts";
 import { type Action, type Fault, nameOf, type PlayPlan, type TimedAction } from "./actions.ts";
 import { Caller } from "./caller.ts";
 import { ClientLink } from "./client-link.ts";

@@ -1,6 +1,6 @@
 // The page's state: which run is shown, at which moment, and how time moves. It uses no browser API.
 import { computed, signal } from "@preact/signals";
-import { errorText } from "../../src/base/index.ts";
+import { errorText } from "../base/index.ts";
 import { type Action, actionsMax, type PlayPlan, runMsMax } from "./engine/actions.ts";
 import { parsePlan, planText } from "./engine/plan-text.ts";
 import { countUntil, leaderOf, type MemberView } from "./engine/recording.ts";

@@ -1,7 +1,6 @@
 // The client's link to the members. Partitions and slow links do not affect it.
-import type { EtcdMember } from "../../../src/server/member/index.ts";
-import type { Loop } from "../../loop.ts";
-import type { SimMember } from "../../member/member.ts";
+import type { EtcdMember } from "../../server/member/index.ts";
+import type { Loop, SimMember } from "../../../sim/index.ts";
 import type { Flight, Recording } from "./recording.ts";
 import { clientLinkMs } from "./settings.ts";
 

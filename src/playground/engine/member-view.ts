@@ -1,17 +1,21 @@
 // Reads what the page shows out of a running member.
-import { decodeUtf8 } from "../../../src/base/index.ts";
-import type { Store } from "../../../src/core/mvcc/index.ts";
+import { decodeUtf8 } from "../../base/index.ts";
+import type { Store } from "../../core/mvcc/index.ts";
 import {
   decodeCompactionRequest,
   decodeDeleteRangeRequest,
   decodeInternalRaftRequest,
   decodeKeyValue,
   decodePutRequest,
-} from "../../../src/core/proto/index.ts";
-import { electionTimeoutTicks } from "../../../src/core/raft/election-timeout.ts";
-import { type Entry, isConfChange, noLimit } from "../../../src/core/raft/index.ts";
-import type { RaftLog } from "../../../src/core/raft/log/log.ts";
-import type { SimMember } from "../../member/member.ts";
+} from "../../core/proto/index.ts";
+import {
+  electionTimeoutTicks,
+  type Entry,
+  isConfChange,
+  noLimit,
+  type RaftLog,
+} from "../../core/raft/index.ts";
+import type { SimMember } from "../../../sim/index.ts";
 import type { KeyVersion, LogEntry, MemberView } from "./recording.ts";
 
 export const unstartedView: MemberView = {

@@ -1,7 +1,7 @@
 import { nameOf } from "../engine/actions.ts";
 import type { Director, Scene } from "./scene.ts";
 
-export const put: Scene = { id: "put", title: "A put’s way", members: 3, script };
+export const put: Scene = { id: "put", title: "The path of a put", members: 3, script };
 
 function script(scene: Director): void {
   const { run, leader, follower } = scene;
@@ -11,8 +11,9 @@ function script(scene: Director): void {
     "cluster",
     leader,
     "Three members, one leader",
-    `${nameOf(leader)} is the leader. It sends a heartbeat to each follower ten times a second.
-    The solid lines are Streams: connections that stay open for such small, frequent messages.`,
+    `Raft is the algorithm by which members agree on one order of writes. They elect a leader for
+    a term, a numbered period that lasts until the next election. ${nameOf(leader)} leads, and sends
+    heartbeats over Streams, the solid lines: connections that stay open for small messages.`,
   );
 
   const exchange = scene.send({ kind: "put", member: follower, key: "fruit", value: "apple" });

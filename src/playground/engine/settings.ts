@@ -1,5 +1,5 @@
 // The playground's cluster. Timers are etcd's defaults. Links and disks are slow enough to watch.
-import { type BytesPlan, faultlessNetwork, type Plan } from "../../plan.ts";
+import { type BytesPlan, faultlessNetwork, type Plan } from "../../../sim/index.ts";
 import type { PlayPlan } from "./actions.ts";
 
 export const linkMs = 30;
