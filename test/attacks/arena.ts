@@ -19,6 +19,8 @@ const hasSchedstat = existsSync("/proc/self/schedstat");
 
 /** What one attack does, and what it is told. */
 export interface Attack {
+  /** What the member may hold for it, because honest clients could ask the same. */
+  readonly heldBytes?: number;
   readonly id: string;
   /** What came back, in a few words. */
   readonly run: (arena: Arena) => Promise<string>;
@@ -94,7 +96,7 @@ export class AttackedMember implements Arena {
   }
 
   /** Returns the other client's p99, in milliseconds. */
-  async #suffer({ id, run, answer }: Attack): Promise<number> {
+  async #suffer({ id, run, answer, heldBytes = 0 }: Attack): Promise<number> {
     const before = this.#residentBytes();
     const latencies: number[] = [];
     let isOver = false;
@@ -114,9 +116,9 @@ export class AttackedMember implements Arena {
     }
     assert.match(said, answer, id);
     assert.equal(this.#server.pid, this.#pid, id);
-    const grown = most - before;
+    const grown = most - before - heldBytes;
     assert.ok(grown <= growthMeanwhileMax, `${id}: ${(grown / MiB).toFixed(1)} MiB meanwhile`);
-    await this.#settled(id, before);
+    await this.#settled(id, before + heldBytes);
     assert.equal(await this.#raftTerm(), this.#term, `${id}: an election`);
     return percentile99(latencies);
   }

@@ -219,7 +219,8 @@ const blocks: readonly Attack[] = [
   ]),
 ];
 
-const floods: readonly Attack[] = [
+/** The guard allows as many calls as a client with short deadlines may have in flight. The heap grows for them. */
+const rapidResets: readonly Attack[] = [
   flood("rapid reset", (raw, at) =>
     Buffer.concat([
       watchHeaders(raw, 2 * at + 1),
@@ -232,6 +233,10 @@ const floods: readonly Attack[] = [
     const reset = frame(frameType.rstStream, 0, id, uint32(8));
     return Buffer.concat([rangeHeaders(raw, id), message, reset]);
   }),
+].map((attack) => ({ ...attack, heldBytes: 64 * 1024 * 1024 }));
+
+const floods: readonly Attack[] = [
+  ...rapidResets,
   flood("resets the server is driven to send", (raw, at) =>
     Buffer.concat([
       watchHeaders(raw, 2 * at + 1),
@@ -270,7 +275,7 @@ const floods: readonly Attack[] = [
       : frame(frameType.headers, isLast, 2 * at + 1, Buffer.alloc(16_000, 0xbe)),
   ),
   flood("frames of no known type", () => frame(0xf0, 0, 0)),
-  // One connection alone may hold 9 MiB of what has not ended, all together 20.
+  // They ignore their windows, so each is closed when it holds what one connection may.
   flood(
     "messages without end",
     ({ client }, at) => {

@@ -1,5 +1,5 @@
 // One HTTP/2 connection of a server, without a socket: bytes in by `receive`, bytes out of `output`.
-// RFC 9113, with the limits of this room. It never waits, never throws for what a peer sends, and
+// RFC 9113, with the limits of this module. It never waits, never throws for what a peer sends, and
 // calls the layer above only through the streams that layer makes.
 import { ConnectionError, type ErrorCode, errorCode } from "./error-code.ts";
 import { defaultFloodLimits, FloodGuard, type FloodLimits } from "./flood-guard.ts";
@@ -19,11 +19,11 @@ export interface ConnectionOptions {
   readonly maxConcurrentStreams: number;
   /** SETTINGS_MAX_HEADER_LIST_SIZE, and the limit of a compressed header block. */
   readonly headerListBytesMax: number;
-  /** Time limit for the client's SETTINGS, for finishing a header block, and for each SETTINGS ack. */
+  /** Time limit for the client's SETTINGS, for its first ack, and for finishing a header block. */
   readonly handshakeTimeoutMs: number;
   /** Silence of a peer that owes the rest of a message. */
   readonly bodyTimeoutMs: number;
-  /** Time limit for a complete answer or a socket that the client does not read. */
+  /** Time limit for a client that does not read an answer, its socket, or later SETTINGS. */
   readonly stallTimeoutMs: number;
   readonly keepalive: KeepalivePolicy;
   readonly receive: ReceiveLimits;
@@ -90,6 +90,7 @@ export class Http2Connection {
   #lastReadMs: number;
   #keepalivePingsOut = 0;
   #ackedMs: number;
+  #hasAcked = false;
   #sweptMs: number;
 
   constructor(host: ConnectionHost, options: ConnectionOptions, nowMs: number) {
@@ -162,7 +163,9 @@ export class Http2Connection {
     const { headers, isOpen } = this.#receiver;
     if (!isOpen && isLate(this.#openedMs)) return false;
     if (this.windows.settingsUnacked === 0) this.#ackedMs = nowMs;
-    if (isLate(this.#ackedMs)) {
+    // Later SETTINGS are sent under load, and their ack queues behind the client's uploads.
+    const { handshakeTimeoutMs, stallTimeoutMs } = this.options;
+    if (nowMs - this.#ackedMs > (this.#hasAcked ? stallTimeoutMs : handshakeTimeoutMs)) {
       this.#fail(new ConnectionError(errorCode.settingsTimeout, "SETTINGS not acknowledged"));
     } else if (headers.continues !== 0 && isLate(headers.openedMs)) {
       this.#fail(new ConnectionError(errorCode.enhanceYourCalm, "headers without an end"));
@@ -199,7 +202,7 @@ export class Http2Connection {
     this.windows.budget.leave(this.windows);
   }
 
-  // What follows is for this room.
+  // What follows is for this module.
 
   wake(): void {
     this.#host.wake(this);
@@ -218,6 +221,12 @@ export class Http2Connection {
     const stream = this.#host.openStream(this, streamId, head, isEnd);
     this.streams.add(stream);
     stream.onOpen(isEnd);
+  }
+
+  onSettingsAck(): void {
+    this.#ackedMs = this.nowMs;
+    this.#hasAcked = true;
+    this.windows.onSettingsAck();
   }
 
   /** Whether the ack was one we wait for. */
@@ -282,6 +291,8 @@ export class Http2Connection {
     if (nowMs - this.#sweptMs < Math.min(streamSweepMs, bodyTimeoutMs, stallTimeoutMs)) return;
     this.#sweptMs = nowMs;
     for (const stream of this.streams.all()) {
+      // A client that waits for window is not silent by its own fault.
+      if (stream.waitsForGrant || stream.receiveWindow <= 0) stream.receivedMs = nowMs;
       const isSilent = stream.awaitsBody && nowMs - stream.receivedMs > bodyTimeoutMs;
       const waits = stream.finishing && stream.queuedBytes > 0;
       if (!isSilent && !(waits && nowMs - stream.sentMs > stallTimeoutMs)) continue;

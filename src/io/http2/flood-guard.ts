@@ -1,12 +1,13 @@
-// Frames that are legal one by one and an attack in numbers. Each kind draws from a bucket of
-// tokens that refills with time; an empty bucket ends the connection with ENHANCE_YOUR_CALM.
+// Detects floods of frames that are legal one by one. Frames that follow from a client's calls are paid
+// for by those calls, so their rate has no limit. Other frames draw from a token bucket, and an empty
+// bucket ends the connection with ENHANCE_YOUR_CALM.
 import { ConnectionError, errorCode } from "./error-code.ts";
 
 export interface FloodLimits {
-  /** Streams reset young and unanswered (CVE-2023-44487), and resets we were driven to send. */
+  /** Resets that we send for a peer's protocol errors. */
   readonly resetBurst: number;
   readonly resetsPerSecond: number;
-  /** SETTINGS, PRIORITY, unknown and empty frames, and WINDOW_UPDATEs nobody had reason to send. */
+  /** SETTINGS, unknown frames, and control frames that no call accounts for. */
   readonly controlBurst: number;
   readonly controlsPerSecond: number;
 }
@@ -18,10 +19,18 @@ export const defaultFloodLimits: FloodLimits = {
   controlsPerSecond: 100,
 };
 
-// A WINDOW_UPDATE answers data, or makes room for an answer: gRPC's C core sends two with each request.
-// A peer that sends two for a stream and two for the connection with each of these is still a good one.
-const windowUpdatesPerFrame = 4;
-const windowUpdateCreditMax = 10_000;
+/**
+ * Control frames that each request and each DATA frame of ours pays for. gRPC's C core sends a
+ * WINDOW_UPDATE for the stream and one for the connection. grpc-go, grpc-java, the C core and hyper
+ * may add a PING, to estimate the bandwidth-delay product.
+ */
+const creditPerFrame = 4;
+/** Enough for one message to each stream of a full connection. */
+const creditMax = 262_144;
+/** After this many early resets the peer is pinged, to see whether it reads what we send. */
+const resetsBeforePing = 1000;
+/** More than a client can have in the kernel's buffers ahead of its acknowledgement. */
+export const unconfirmedResetsMax = 100_000;
 
 class TokenBucket {
   readonly #burst: number;
@@ -45,73 +54,56 @@ class TokenBucket {
     this.#tokens--;
     return true;
   }
-
-  /** Once more than it holds when it is full. */
-  add(tokens: number): void {
-    this.#tokens += tokens;
-  }
 }
 
 export class FloodGuard {
   readonly #resets: TokenBucket;
   readonly #controls: TokenBucket;
-  #windowUpdateCredit = 100;
-  #requests = 0;
-  #resetsReceived = 0;
-  /** The largest number of open streams for which free resets were granted. */
-  #openAllowed = 1;
+  #credit = 100;
+  /** Streams that ended early since the peer last acknowledged a ping. */
+  #unconfirmedResets = 0;
 
   constructor(limits: FloodLimits) {
     this.#resets = new TokenBucket(limits.resetBurst, limits.resetsPerSecond);
     this.#controls = new TokenBucket(limits.controlBurst, limits.controlsPerSecond);
   }
 
-  /** HEADERS that open a stream. */
-  onRequest(): void {
-    this.#requests++;
-    this.#creditWindowUpdates();
+  /** Adds the credit for a request, or for a DATA frame that we sent. */
+  onTraffic(): void {
+    if (this.#credit < creditMax) this.#credit += creditPerFrame;
   }
 
-  /** A reset that we were driven to send. */
+  /** Counts a reset that we sent for a protocol error. */
   onResetSent(nowMs: number): void {
     if (!this.#resets.take(nowMs)) throw calm("too many resets");
   }
 
   /**
-   * Counts an early reset. A client may cancel all its open calls once. A flood of alternating opens
-   * and resets keeps few streams open, so it earns no such credit.
+   * Counts a stream that was cancelled or refused before its answer, and returns true if the peer must
+   * be pinged. Clients with short deadlines cancel at any rate. A rapid-reset flood (CVE-2023-44487)
+   * differs in that it never waits for a round trip, and so evades the limit on concurrent streams.
    */
-  onYoungReset(nowMs: number, openStreams: number): void {
-    this.#resetsReceived++;
-    if (openStreams > this.#openAllowed) {
-      this.#resets.add(openStreams - this.#openAllowed);
-      this.#openAllowed = openStreams;
-    }
-    this.onResetSent(nowMs);
+  onEarlyReset(): boolean {
+    if (++this.#unconfirmedResets > unconfirmedResetsMax) throw calm("too many resets");
+    return this.#unconfirmedResets === resetsBeforePing;
   }
 
-  /** A stream was reset that has ended: the two crossed, which happens once to a stream (RFC 9113 §5.1). */
-  onLateReset(nowMs: number): void {
-    if (++this.#resetsReceived > this.#requests) this.onControlFrame(nowMs);
+  /** Takes the acknowledgement of that ping. Returns false if none was due. */
+  confirmResets(): boolean {
+    if (this.#unconfirmedResets < resetsBeforePing) return false;
+    this.#unconfirmedResets = 0;
+    return true;
   }
 
+  /** Counts a frame that calls give no reason for. */
   onControlFrame(nowMs: number): void {
     if (!this.#controls.take(nowMs)) throw calm("too many control frames");
   }
 
-  onWindowUpdate(nowMs: number): void {
-    if (this.#windowUpdateCredit > 0) this.#windowUpdateCredit--;
+  /** Counts a frame that clients send in response to traffic. */
+  onFlowFrame(nowMs: number): void {
+    if (this.#credit > 0) this.#credit--;
     else this.onControlFrame(nowMs);
-  }
-
-  onDataFrameSent(): void {
-    this.#creditWindowUpdates();
-  }
-
-  #creditWindowUpdates(): void {
-    if (this.#windowUpdateCredit < windowUpdateCreditMax) {
-      this.#windowUpdateCredit += windowUpdatesPerFrame;
-    }
   }
 }
 

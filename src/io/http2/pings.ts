@@ -29,7 +29,7 @@ export class Pings {
   #strikes = 0;
   #lastPingMs = -Infinity;
   #sentAtMs: number | undefined;
-  /** Where etcd's server does not count them: they are then frames like others. */
+  /** True where etcd's server has no keepalive policy. Only the flood guard then counts pings. */
   areFree = false;
   /** Set whenever we send HEADERS or DATA: a ping that answers traffic is never a strike. */
   forgiven = false;
@@ -43,8 +43,7 @@ export class Pings {
     const { minTimeMs, permitWithoutStream } = this.#policy;
     const since = nowMs - this.#lastPingMs;
     this.#lastPingMs = nowMs;
-    if (minTimeMs === 0) return;
-    if (this.forgiven) {
+    if (this.forgiven || this.areFree || minTimeMs === 0) {
       this.forgiven = false;
       this.#strikes = 0;
       return;

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ErrorCode, errorCode } from "./error-code.ts";
 import { FieldList } from "./field-list.ts";
-import { defaultFloodLimits, FloodGuard } from "./flood-guard.ts";
+import { defaultFloodLimits, FloodGuard, unconfirmedResetsMax } from "./flood-guard.ts";
 import { frameFlag, frameType, setting } from "./frame.ts";
 import { blockBytesMax, continuationsMax } from "./header-reader.ts";
 import { defaultBudgetLimits, ReceiveBudget } from "./receive-budget.ts";
 import { defaultKeepalive } from "./pings.ts";
-import { placeOf, stateAfter, streamEvent, streamState, verdicts } from "./stream-state.ts";
+import { phaseOf, stateAfter, streamEvent, streamState, verdicts } from "./stream-state.ts";
 import {
   frame,
   goodRequest,
@@ -57,7 +57,7 @@ test("the state table leads every stream to closed and nothing out of it", () =>
     new Set(Object.values(verdicts.open).map(({ act }) => act)),
     new Set(["accept"]),
   );
-  assert.equal(verdicts[placeOf(streamState.halfClosedRemote)].data.act, "reset");
+  assert.equal(verdicts[phaseOf(streamState.halfClosedRemote)].data.act, "reset");
 });
 
 const connectionErrors: [string, ErrorCode, (client: TestClient) => Uint8Array[]][] = [
@@ -195,7 +195,7 @@ test("stream errors reset the stream and leave the connection alone", () => {
   }
 });
 
-test("resets of young requests have a limit, and those of answered ones do not", () => {
+test("early resets have a limit for a peer that acknowledges no ping, and late ones have none", () => {
   const { peer, client } = opened();
   const reset = (id: number): Buffer => frame(frameType.rstStream, 0, id, uint32(8));
   const head = new FieldList([[":status", "200"]]);
@@ -208,10 +208,10 @@ test("resets of young requests have a limit, and those of answered ones do not",
   }
   assert.ok(!peer.connection.isFailed, "cancelling answered streams is a client's right");
   const before = peer.streams.length;
-  for (let round = 0; round < 5000; round++, id += 2)
+  for (let round = 0; !peer.connection.isFailed && round < 200_000; round++, id += 2)
     peer.receive(client.headers(id, true), reset(id));
   assert.equal(goAway(peer), errorCode.enhanceYourCalm);
-  assert.equal(peer.streams.length - before, defaultFloodLimits.resetBurst + 1);
+  assert.equal(peer.streams.length - before, unconfirmedResetsMax + 1);
 });
 
 test("a client that makes room with each call, or gives up all of them, is no flood", () => {
@@ -237,7 +237,8 @@ test("a client that makes room with each call, or gives up all of them, is no fl
   }
   for (const id of idsOf(5000)) crosses.peer.receive(reset(id));
   assert.ok(!crosses.peer.connection.isFailed, "resets that cross answers");
-  for (const id of idsOf(5000)) crosses.peer.receive(reset(id));
+  for (let round = 0; round < 4; round++)
+    for (const id of idsOf(5000)) crosses.peer.receive(reset(id));
   assert.equal(goAway(crosses.peer), errorCode.enhanceYourCalm);
 });
 
@@ -299,12 +300,12 @@ test("pings as grpc-go counts them: three that nothing called for are too many",
   assert.ok(!idle.connection.isFailed);
 });
 
-test("where pings are free they are frames like others, of which too many are a flood", () => {
+test("without a keepalive policy, pings that follow no traffic are still a flood", () => {
   const { peer } = opened();
   peer.connection.freePings();
   for (let round = 0; round < 900; round++) peer.receive(ping);
   assert.ok(!peer.connection.isFailed);
-  for (let round = 0; round < 200; round++) peer.receive(ping);
+  for (let round = 0; round < 300; round++) peer.receive(ping);
   assert.equal(goAway(peer), errorCode.enhanceYourCalm);
 });
 

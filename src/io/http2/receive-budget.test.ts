@@ -10,6 +10,7 @@ const KiB = 1024;
 const limits: BudgetLimits = {
   ...defaultBudgetLimits,
   grantedBytesMax: 1024 * KiB,
+  overdueBytesMax: 0,
   scarceBytes: 512 * KiB,
   scarceHeldBytes: 64 * KiB,
   looseBytesMax: 2048 * KiB,
@@ -138,7 +139,48 @@ test("one large message of each of a hundred clients arrives whole, in turns", (
   assert.deepEqual([budget.loose, budget.granted, budget.isAwaited], [0, 0, false]);
 });
 
-test("who is silent on its grant loses it once others wait, and they are granted theirs", () => {
+test("a client that pauses in a message lets others pass, and finishes it later", () => {
+  const budget = new ReceiveBudget({ ...limits, overdueBytesMax: 1024 * KiB });
+  const [paused, other] = [new Sender(budget), new Sender(budget)];
+  const kept = paused.open(1, 900 * KiB);
+  paused.push(kept, 1_000);
+  const waiting = other.open(1, 500 * KiB);
+  other.push(waiting, 1_000);
+  for (let nowMs = 1_000; nowMs <= 20_000; nowMs += 1_000) paused.peer.connection.tick(nowMs);
+  assert.ok(waiting.granted > 0);
+  paused.listen();
+  paused.push(kept, 1e6);
+  assert.deepEqual([kept.missing, kept.events, budget.overdue], [0, ["open"], 0]);
+});
+
+test("a message that waits for window does not time out, however long that takes", () => {
+  const budget = new ReceiveBudget(limits);
+  const [other, sender] = [new Sender(budget), new Sender(budget)];
+  other.push(other.open(1, 900 * KiB), 1_000);
+  const second = sender.open(1, 900 * KiB);
+  sender.push(second, 1_000);
+  second.awaitsBody = true;
+  for (let nowMs = 1_000; nowMs <= 120_000; nowMs += 1_000) {
+    sender.listen();
+    sender.peer.connection.tick(nowMs);
+  }
+  assert.deepEqual([second.waitsForGrant, second.events], [true, ["open"]]);
+});
+
+test("fifty clients that each upload twenty large messages at once lose none", () => {
+  const budget = new ReceiveBudget();
+  const uploads = Array.from({ length: 50 }, () => new Sender(budget)).flatMap((sender) =>
+    Array.from({ length: 20 }, (_, at) => ({ sender, stream: sender.open(2 * at + 1, 70 * KiB) })),
+  );
+  for (let round = 0; uploads.some(({ stream }) => stream.missing > 0); round++) {
+    assert.ok(round < 1000, "the uploads are stuck");
+    for (const { sender, stream } of uploads) sender.push(stream, 48 * KiB);
+    for (const { sender } of uploads) sender.listen();
+    assert.ok(uploads.every(({ stream }) => stream.events.length === 1));
+  }
+});
+
+test("without a reserve, a silent message loses its grant to those that wait", () => {
   const budget = new ReceiveBudget(limits);
   const [lazy, other] = [new Sender(budget), new Sender(budget)];
   const kept = lazy.open(1, 900 * KiB);
@@ -154,7 +196,7 @@ test("who is silent on its grant loses it once others wait, and they are granted
   assert.ok(waiting.granted > 0);
 });
 
-test("who sends a little now and then loses its grant after some seconds, and its next turn", () => {
+test("without a reserve, a trickling message loses its grant, and its client the next turn", () => {
   const budget = new ReceiveBudget(limits);
   const [slow, others] = [new Sender(budget), [new Sender(budget), new Sender(budget)]];
   const [kept, next] = [slow.open(1, 900 * KiB), slow.open(3, 900 * KiB)];
@@ -208,7 +250,7 @@ test("a connection that holds much is not starved by others that keep asking", (
   const served: number[] = [];
   const users = [1, 2, 3, 1000].map((loose) => ({
     loose,
-    refusals: 0,
+    slowMessages: 0,
     giveUp: () => {},
     grantNext(): void {
       while (budget.grant(this, 1)) served.push(loose);

@@ -1,14 +1,15 @@
 // Limits the incomplete messages of all connections together.
 //
 // - `granted` is window promised to messages past their first one. Connections queue for it, one
-//   message at a time. While any wait, a granted message is refused after `silentTicksMax` silent
-//   seconds, or after `grantTimeoutMs` plus its transfer time at `slowestBytesPerMs`. The queue prefers
-//   the fewest refusals, then the fewest held bytes, then the longest wait. Every other grant ignores
-//   held bytes, or busy connections would starve.
+//   message at a time. The queue prefers the fewest slow messages, then the fewest held bytes, then the
+//   longest wait. Every other grant ignores held bytes, or busy connections would starve.
+// - While any wait, a granted message is slow after `silentTicksMax` silent seconds, or after
+//   `grantTimeoutMs` plus its transfer time at `slowestBytesPerMs`. It then counts as `overdue`
+//   instead, and is refused only if that would exceed `overdueBytesMax`.
 // - `loose` is data within first windows. Above `scarceBytes`, each connection is limited to
-//   `scarceHeldBytes`. Above `looseBytesMax`, the largest holder loses its newest messages, down to
-//   `sparedBytes`. That protects a thousand clients that each begin one large message. Above
-//   `looseBytesEver`, nothing is spared.
+//   `scarceHeldBytes` and `scarceWindowBytes`. Above `looseBytesMax`, the largest holder loses its
+//   newest messages, down to `sparedBytes`. That protects a thousand clients that each begin one large
+//   message. Above `looseBytesEver`, nothing is spared.
 import { assert } from "../../base/index.ts";
 
 export interface BudgetLimits {
@@ -16,7 +17,9 @@ export interface BudgetLimits {
   readonly grantTimeoutMs: number;
   readonly slowestBytesPerMs: number;
   readonly silentTicksMax: number;
+  readonly overdueBytesMax: number;
   readonly scarceBytes: number;
+  readonly scarceWindowBytes: number;
   readonly scarceHeldBytes: number;
   readonly looseBytesMax: number;
   readonly looseBytesEver: number;
@@ -32,10 +35,12 @@ export const defaultBudgetLimits: BudgetLimits = {
   grantTimeoutMs: 10_000,
   slowestBytesPerMs: 256,
   silentTicksMax: 2,
+  overdueBytesMax: 32 * MiB,
   scarceBytes: 4 * MiB,
+  scarceWindowBytes: 128 * KiB,
   scarceHeldBytes: 256 * KiB,
-  looseBytesMax: 12 * MiB,
-  looseBytesEver: 80 * MiB,
+  looseBytesMax: 96 * MiB,
+  looseBytesEver: 160 * MiB,
   sparedBytes: 128 * KiB,
   longHeadBytesMax: 16 * MiB,
 };
@@ -46,8 +51,8 @@ const lookAgainBytes = MiB;
 export interface BudgetUser {
   /** What it holds of messages that were promised nothing. */
   readonly loose: number;
-  /** Messages it was refused for being slow. */
-  readonly refusals: number;
+  /** How many of its granted messages were slow. */
+  readonly slowMessages: number;
   /** Ends its newest messages until it holds no more than this of them. */
   giveUp(looseBytesMax: number): void;
   /** Called when this connection may be next for a grant. */
@@ -62,6 +67,7 @@ export class ReceiveBudget {
   #prefersSmall = true;
   #lookAt: number;
   granted = 0;
+  overdue = 0;
   loose = 0;
   /** Kept by the readers of headers. */
   longHeads = 0;
@@ -115,6 +121,14 @@ export class ReceiveBudget {
     if (bytes > 0) this.#serve();
   }
 
+  /** Frees a slow message's grant for others. Returns false if too many are slow already. */
+  moveToOverdue(bytes: number): boolean {
+    if (this.overdue + bytes > this.limits.overdueBytesMax) return false;
+    this.overdue += bytes;
+    this.giveBack(bytes);
+    return true;
+  }
+
   addLoose(bytes: number): void {
     this.loose += bytes;
   }
@@ -151,8 +165,12 @@ export class ReceiveBudget {
   #first(): BudgetUser | undefined {
     let first: BudgetUser | undefined;
     for (const user of this.#queue) {
-      if (first === undefined || user.refusals < first.refusals) first = user;
-      else if (this.#prefersSmall && user.refusals === first.refusals && user.loose < first.loose)
+      if (first === undefined || user.slowMessages < first.slowMessages) first = user;
+      else if (
+        this.#prefersSmall &&
+        user.slowMessages === first.slowMessages &&
+        user.loose < first.loose
+      )
         first = user;
     }
     return first;

@@ -45,7 +45,6 @@ export class ReceiveWindows implements BudgetUser {
   readonly #limits: ReceiveLimits;
   readonly #host: WindowsHost;
   #connectionWindow = defaultWindowBytes;
-  #connectionOwed = 0;
   #granted = 0;
   #sweptMs = 0;
   readonly #waiting = new Set<Http2Stream>();
@@ -57,7 +56,7 @@ export class ReceiveWindows implements BudgetUser {
   held = 0;
   /** What of that the budget knows as loose. */
   loose = 0;
-  refusals = 0;
+  slowMessages = 0;
 
   constructor(sender: Sender, limits: ReceiveLimits, budget: ReceiveBudget, host: WindowsHost) {
     this.#sender = sender;
@@ -70,7 +69,6 @@ export class ReceiveWindows implements BudgetUser {
   /** Widens the connection's window from what the RFC gives it. */
   open(): void {
     this.#settingsUnacked = 1;
-    this.#connectionOwed = this.#limits.connectionWindowBytes - defaultWindowBytes;
     this.#refillConnection();
   }
 
@@ -80,8 +78,7 @@ export class ReceiveWindows implements BudgetUser {
       throw new ConnectionError(errorCode.flowControlError, "connection window exceeded");
     }
     this.#connectionWindow -= length;
-    this.#connectionOwed += length;
-    if (this.#connectionOwed * 2 >= this.#limits.connectionWindowBytes) this.#refillConnection();
+    if (this.#connectionWindow * 2 <= this.#fullConnectionWindow) this.#refillConnection();
   }
 
   /** The stream's share of that; false when it went past its window. */
@@ -153,21 +150,22 @@ export class ReceiveWindows implements BudgetUser {
     if (freed) this.#liftWhenEased();
   }
 
-  /** About once a second: ends grants that others have waited for long enough. */
+  /** About once a second: takes slow messages out of the way of those that wait. */
   sweepGrants(nowMs: number): void {
     const sweptMs = this.#sweptMs;
     this.#sweptMs = nowMs;
     if (this.#granted === 0) return;
     const { grantTimeoutMs, slowestBytesPerMs, silentTicksMax } = this.budget.limits;
     for (const stream of this.#host.all()) {
-      if (stream.granted === 0) continue;
+      if (stream.granted === 0 || stream.isOverdue) continue;
       // Count ticks instead of reading the clock, so that our own stall is not the client's silence.
       stream.silentTicks = stream.receivedMs > sweptMs ? 0 : stream.silentTicks + 1;
       const patienceMs = grantTimeoutMs + stream.granted / slowestBytesPerMs;
       const isSlow = nowMs - stream.grantedMs > patienceMs || stream.silentTicks > silentTicksMax;
       if (!isSlow || !this.budget.isAwaited) continue;
-      this.refusals++;
-      this.#host.refuse(stream);
+      this.slowMessages++;
+      stream.isOverdue = this.budget.moveToOverdue(stream.granted);
+      if (!stream.isOverdue) this.#host.refuse(stream);
     }
   }
 
@@ -195,6 +193,7 @@ export class ReceiveWindows implements BudgetUser {
         stream.granted = stream.needs;
         stream.silentTicks = 0;
         stream.grantedMs = stream.connection.nowMs;
+        stream.receivedMs = stream.grantedMs;
         this.#widen(stream, lacks);
       }
       this.#stopWaiting(stream);
@@ -232,17 +231,25 @@ export class ReceiveWindows implements BudgetUser {
     return Math.min(heldBytesHigh, this.budget.limits.scarceHeldBytes);
   }
 
+  get #fullConnectionWindow(): number {
+    const { connectionWindowBytes } = this.#limits;
+    if (!this.budget.isScarce) return connectionWindowBytes;
+    return Math.min(connectionWindowBytes, this.budget.limits.scarceWindowBytes);
+  }
+
   #addLoose(bytes: number): void {
     this.loose += bytes;
     this.budget.addLoose(bytes);
   }
 
   #endGrant(stream: Http2Stream): void {
-    const { granted } = stream;
+    const { granted, isOverdue } = stream;
     stream.granted = 0;
+    stream.isOverdue = false;
     this.#granted -= granted;
     this.#addLoose(stream.retained);
-    this.budget.giveBack(granted);
+    if (isOverdue) this.budget.overdue -= granted;
+    else this.budget.giveBack(granted);
   }
 
   #stopWaiting(stream: Http2Stream): void {
@@ -278,10 +285,10 @@ export class ReceiveWindows implements BudgetUser {
 
   #refillConnection(): void {
     const waitsForAck = this.#pressure === "wanted" || this.#pressure === "announced";
-    if (waitsForAck || this.#connectionOwed === 0) return;
-    this.#sender.writeWindowUpdate(0, this.#connectionOwed);
-    this.#connectionWindow += this.#connectionOwed;
-    this.#connectionOwed = 0;
+    const increment = this.#fullConnectionWindow - this.#connectionWindow;
+    if (waitsForAck || increment <= 0) return;
+    this.#sender.writeWindowUpdate(0, increment);
+    this.#connectionWindow += increment;
   }
 
   #widen(stream: Http2Stream, bytes: number): void {

@@ -10,10 +10,11 @@ import { checkTrailers } from "./request-head.ts";
 import { isWindowOverflow } from "./sender.ts";
 import { readSettings } from "./settings.ts";
 import type { Http2Stream } from "./stream.ts";
-import { placeOf, type ReceivedFrame, streamEvent, streamState, verdicts } from "./stream-state.ts";
+import { phaseOf, type ReceivedFrame, streamEvent, streamState, verdicts } from "./stream-state.ts";
 
 // A reset of an older stream, or of one we have begun to answer, is a client giving up.
 const youngStreamMs = 250;
+const resetsPing = Uint8Array.of(4, 4, 4, 8, 7, 0, 0, 0);
 
 const { protocolError, frameSizeError, flowControlError } = errorCode;
 
@@ -106,8 +107,8 @@ export class Receiver implements FrameSink {
       if (from > to) throw failure(protocolError, "DATA padding longer than the frame");
     }
     const isEnd = (flags & frameFlag.endStream) !== 0;
-    if (from === to && !isEnd) this.#guard.onControlFrame(connection.nowMs);
     const stream = this.#streamFor("data", id);
+    if (from === to && (!isEnd || stream === undefined)) this.#guard.onFlowFrame(connection.nowMs);
     if (stream === undefined) return;
     if (!connection.windows.onStreamData(stream, length)) {
       return this.#abort(stream, flowControlError);
@@ -145,7 +146,7 @@ export class Receiver implements FrameSink {
     const connection = this.#connection;
     const { streamId, isEnd } = section;
     this.lastStreamId = streamId;
-    this.#guard.onRequest();
+    this.#guard.onTraffic();
     const head = this.headers.requestHead(section);
     const refusal = connection.refusalOf(streamId);
     if (refusal === "silently") return;
@@ -166,26 +167,33 @@ export class Receiver implements FrameSink {
     const connection = this.#connection;
     connection.streams.noteEnded(streamId, true);
     connection.sender.writeReset(streamId, code);
-    this.#guard.onResetSent(connection.nowMs);
+    // A client may open streams before it has read our limits.
+    if (code === protocolError) this.#guard.onResetSent(connection.nowMs);
+    else this.#onEarlyReset();
+  }
+
+  #onEarlyReset(): void {
+    if (this.#guard.onEarlyReset()) this.#connection.sender.writePing(resetsPing);
   }
 
   #onReset(id: number, bytes: Uint8Array, start: number, end: number): void {
     if (id === 0) throw failure(protocolError, "RST_STREAM on stream 0");
     if (end - start !== 4) throw failure(frameSizeError, "RST_STREAM of a wrong length");
     const stream = this.#streamFor("rstStream", id);
-    const { nowMs, openStreams } = this.#connection;
-    if (stream === undefined) return this.#guard.onLateReset(nowMs);
+    const { nowMs } = this.#connection;
+    // Netty and hyper answer each frame of a stream that they have forgotten with a reset.
+    if (stream === undefined) return this.#guard.onFlowFrame(nowMs);
     const isYoung = !stream.headSent && nowMs - stream.openedMs < youngStreamMs;
     this.#connection.remove(stream, false);
     stream.onAborted("reset", readUint32(bytes, start));
-    if (isYoung) this.#guard.onYoungReset(nowMs, openStreams);
+    if (isYoung) this.#onEarlyReset();
   }
 
   #onWindowUpdate(id: number, bytes: Uint8Array, start: number, end: number): void {
     const { sender, nowMs } = this.#connection;
     if (end - start !== 4) throw failure(frameSizeError, "WINDOW_UPDATE of a wrong length");
     const increment = readUint31(bytes, start);
-    this.#guard.onWindowUpdate(nowMs);
+    this.#guard.onFlowFrame(nowMs);
     if (id === 0) {
       if (increment === 0) throw failure(protocolError, "WINDOW_UPDATE of 0");
       if (isWindowOverflow(sender.window, increment)) {
@@ -208,12 +216,13 @@ export class Receiver implements FrameSink {
   #onSettings(flags: number, id: number, bytes: Uint8Array, start: number, end: number): void {
     const connection = this.#connection;
     if (id !== 0) throw failure(protocolError, "SETTINGS on a stream");
-    this.#guard.onControlFrame(connection.nowMs);
     if (flags & frameFlag.ack) {
       if (end > start) throw failure(frameSizeError, "a SETTINGS ack with a payload");
-      connection.windows.onSettingsAck();
+      if (connection.windows.settingsUnacked > 0) connection.onSettingsAck();
+      else this.#guard.onControlFrame(connection.nowMs);
       return;
     }
+    this.#guard.onControlFrame(connection.nowMs);
     const settings = readSettings(bytes, start, end);
     const { sender } = connection;
     if (settings.headerTableSize !== undefined) sender.limitHeaderTable(settings.headerTableSize);
@@ -243,18 +252,20 @@ export class Receiver implements FrameSink {
     if (id !== 0) throw failure(protocolError, "PING on a stream");
     if (end - start !== 8) throw failure(frameSizeError, "PING of a wrong length");
     if (flags & frameFlag.ack) {
-      if (!connection.onPingAck(bytes, start)) this.#guard.onControlFrame(connection.nowMs);
+      const isOfResets = resetsPing.every((byte, at) => bytes[start + at] === byte);
+      const wasDue = isOfResets ? this.#guard.confirmResets() : connection.onPingAck(bytes, start);
+      if (!wasDue) this.#guard.onControlFrame(connection.nowMs);
       return;
     }
     connection.sender.writePingAck(bytes, start);
-    if (this.#pings.areFree) this.#guard.onControlFrame(connection.nowMs);
-    else this.#pings.onPing(connection.nowMs, connection.openStreams);
+    if (this.#pings.areFree) this.#guard.onFlowFrame(connection.nowMs);
+    this.#pings.onPing(connection.nowMs, connection.openStreams);
   }
 
   /** RFC 9113 §5.3.2: checked and then ignored. */
   #onPriority(id: number, bytes: Uint8Array, start: number, end: number): void {
     if (id === 0) throw failure(protocolError, "PRIORITY on stream 0");
-    this.#guard.onControlFrame(this.#connection.nowMs);
+    this.#guard.onFlowFrame(this.#connection.nowMs);
     const stream = this.#connection.streams.get(id);
     if (end - start !== 5) {
       if (stream === undefined) throw failure(frameSizeError, "PRIORITY of a wrong length");
@@ -271,8 +282,8 @@ export class Receiver implements FrameSink {
     const stream = streams.get(id);
     // An open stream takes every frame; the table below says so too.
     if (stream !== undefined && stream.state === streamState.open) return stream;
-    const place = stream === undefined ? this.#placeOfId(id) : placeOf(stream.state);
-    const verdict = verdicts[place][frame];
+    const phase = stream === undefined ? this.#phaseOfId(id) : phaseOf(stream.state);
+    const verdict = verdicts[phase][frame];
     switch (verdict.act) {
       case "accept":
         return stream;
@@ -292,7 +303,7 @@ export class Receiver implements FrameSink {
     }
   }
 
-  #placeOfId(id: number): "idle" | "ended" | "ended long ago" | "reset by us" {
+  #phaseOfId(id: number): "idle" | "ended" | "ended long ago" | "reset by us" {
     if ((id & 1) === 0 || id > this.lastStreamId) return "idle";
     const ended = this.#connection.streams.endedLately(id);
     if (ended === "no") return "ended long ago";

@@ -109,7 +109,7 @@ export class Sender {
     stream.headSent = true;
     stream.sendWindow -= size;
     this.window -= size;
-    this.#guard.onDataFrameSent();
+    this.#guard.onTraffic();
     this.#pings.forgiven = true;
     this.#events.wake();
     this.#events.onLocalEnd(stream);
@@ -278,7 +278,7 @@ export class Sender {
   #spend(stream: Http2Stream, bytes: number, frames: number): void {
     stream.sendWindow -= bytes;
     this.window -= bytes;
-    for (let frame = 0; frame < frames; frame++) this.#guard.onDataFrameSent();
+    for (let frame = 0; frame < frames; frame++) this.#guard.onTraffic();
     this.#pings.forgiven = true;
   }
 

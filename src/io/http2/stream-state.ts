@@ -43,7 +43,7 @@ const failClosed: Verdict = { act: "fail", code: errorCode.streamClosed };
 const failProtocol: Verdict = { act: "fail", code: errorCode.protocolError };
 
 /** Where a frame may arrive: live states, and what is left of a stream after its end. */
-export type Place =
+export type StreamPhase =
   | "idle"
   | "open"
   | "halfClosedRemote"
@@ -57,7 +57,7 @@ export type ReceivedFrame = "data" | "headers" | "rstStream" | "windowUpdate";
  * RFC 9113 §5.1. HEADERS on an idle id open a stream; ids that were skipped became closed without
  * ever being used (§5.1.1), which is what "ended long ago" means for HEADERS.
  */
-export const verdicts: Readonly<Record<Place, Readonly<Record<ReceivedFrame, Verdict>>>> = {
+export const verdicts: Readonly<Record<StreamPhase, Readonly<Record<ReceivedFrame, Verdict>>>> = {
   idle: {
     data: failProtocol,
     headers: accept,
@@ -74,7 +74,8 @@ export const verdicts: Readonly<Record<Place, Readonly<Record<ReceivedFrame, Ver
   },
   ended: { data: resetClosed, headers: failClosed, rstStream: ignore, windowUpdate: ignore },
   "ended long ago": {
-    data: resetClosed,
+    // We may have reset it: grpc-js and tonic send END_STREAM apart, and the answer can overtake that.
+    data: ignore,
     headers: failProtocol,
     rstStream: ignore,
     windowUpdate: ignore,
@@ -82,11 +83,11 @@ export const verdicts: Readonly<Record<Place, Readonly<Record<ReceivedFrame, Ver
   "reset by us": { data: ignore, headers: ignore, rstStream: ignore, windowUpdate: ignore },
 };
 
-const liveNames: readonly Place[] = [
+const liveNames: readonly StreamPhase[] = [
   "idle",
   "open",
   "halfClosedRemote",
   "halfClosedLocal",
   "ended",
 ];
-export const placeOf = (state: number): Place => liveNames[state]!;
+export const phaseOf = (state: number): StreamPhase => liveNames[state]!;

@@ -43,6 +43,8 @@ export abstract class Http2Stream {
   granted = 0;
   grantedMs = 0;
   silentTicks = 0;
+  /** Its grant took too long, and counts against the reserve for slow clients instead. */
+  isOverdue = false;
   /** Bytes received that the layer above holds and has not used. */
   retained = 0;
   /** Bytes missing of the message in arrival. */

@@ -1,0 +1,113 @@
+// The frames that gRPC libraries send at full load. No time passes here, so no token bucket refills.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { ConnectionOptions } from "./connection.ts";
+import { FieldList } from "./field-list.ts";
+import { unconfirmedResetsMax } from "./flood-guard.ts";
+import { frameFlag, frameType, setting } from "./frame.ts";
+import {
+  frame,
+  settingsAck,
+  settingsFrame,
+  TestClient,
+  TestConnection,
+  uint32,
+} from "./http2.fixture.ts";
+
+const head = new FieldList([[":status", "200"]]);
+const trailers = new FieldList([["grpc-status", "0"]]);
+const none = new Uint8Array(0);
+const message = new Uint8Array(5);
+const ping = frame(frameType.ping, 0, 0, new Uint8Array(8));
+const reset = (id: number): Buffer => frame(frameType.rstStream, 0, id, uint32(8));
+const windowUpdate = (id: number): Buffer => frame(frameType.windowUpdate, 0, id, uint32(5));
+const ids = (count: number): number[] => Array.from({ length: count }, (_, at) => 2 * at + 1);
+
+function connect(options?: Partial<ConnectionOptions>): [TestConnection, TestClient] {
+  const [peer, client] = [new TestConnection(options), new TestClient()];
+  const wide = frame(frameType.windowUpdate, 0, 0, uint32(1 << 30));
+  peer.receive(client.preface, settingsAck, settingsFrame([setting.initialWindowSize, 1e6]), wide);
+  peer.written();
+  return [peer, client];
+}
+
+function acknowledge(peer: TestConnection): void {
+  for (const { type, flags, payload } of peer.written()) {
+    if (flags & frameFlag.ack) continue;
+    if (type === frameType.ping) peer.receive(frame(type, frameFlag.ack, 0, payload));
+    if (type === frameType.settings) peer.receive(settingsAck);
+  }
+}
+
+for (const port of ["a TLS port", "a plain port"]) {
+  test(`a client may ping and widen its windows after each answer on ${port}`, () => {
+    const [peer, client] = connect();
+    if (port === "a TLS port") peer.connection.freePings();
+    for (const id of ids(5000)) {
+      peer.receive(client.headers(id, true), windowUpdate(id));
+      peer.streams.at(-1)!.respond(head, none, message, trailers);
+      peer.receive(ping, windowUpdate(id), windowUpdate(0));
+      peer.written();
+    }
+    assert.equal(peer.connection.failure, undefined);
+  });
+}
+
+test("a client may cancel any number of calls while it acknowledges pings", () => {
+  const [peer, client] = connect();
+  for (const id of ids(unconfirmedResetsMax + 10_000)) {
+    peer.receive(client.headers(id, true), reset(id));
+    if (id % 10_000 === 1) acknowledge(peer);
+  }
+  assert.equal(peer.connection.failure, undefined);
+});
+
+test("a client may open thousands of streams before it has read their limit", () => {
+  const [peer, client] = connect({ maxConcurrentStreams: 10 });
+  for (const id of ids(5000)) peer.receive(client.headers(id, false));
+  for (const id of ids(5000)) peer.receive(client.data(id, message, true));
+  assert.equal(peer.connection.failure, undefined);
+});
+
+test("thousands of answers may overtake the END_STREAM of their requests", () => {
+  const [peer, client] = connect();
+  for (const id of ids(5000)) {
+    peer.receive(client.headers(id, false), client.data(id, message, false));
+    peer.streams.at(-1)!.respond(head, none, message, trailers);
+    peer.written();
+  }
+  for (const id of ids(5000)) peer.receive(client.data(id, none, true));
+  assert.deepEqual([peer.connection.failure, peer.written()], [undefined, []]);
+});
+
+test("a client may reset each frame of a stream that it has cancelled", () => {
+  const [peer, client] = connect();
+  peer.receive(client.headers(1, false));
+  peer.streams[0]!.sendHead(head, false);
+  for (let sent = 0; sent < 5000; sent++) peer.streams[0]!.sendBody(none, message, false);
+  for (let sent = 0; sent < 5000; sent++) peer.receive(reset(1));
+  assert.equal(peer.connection.failure, undefined);
+});
+
+test("twenty thousand streams may each widen their window after one event", () => {
+  const [peer, client] = connect();
+  for (const id of ids(20_000)) peer.receive(client.headers(id, false));
+  for (const stream of peer.streams) stream.sendBody(none, message, false);
+  for (const id of ids(20_000)) peer.receive(windowUpdate(id));
+  assert.equal(peer.connection.failure, undefined);
+});
+
+test("acknowledgements of our SETTINGS are no flood, and each restarts their time limit", () => {
+  const [peer, client] = connect();
+  peer.receive(client.headers(1, false));
+  const { windows, options } = peer.connection;
+  for (let round = 0; round < 2000; round++) {
+    windows.hold(peer.streams[0]!, options.receive.heldBytesHigh);
+    // Each tick finds SETTINGS outstanding.
+    if (round >= 1900) peer.connection.tick((peer.nowMs += 1000));
+    acknowledge(peer);
+    windows.release(peer.streams[0]!, options.receive.heldBytesHigh);
+    acknowledge(peer);
+  }
+  assert.equal(peer.connection.failure, undefined);
+});
