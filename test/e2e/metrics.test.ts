@@ -126,6 +126,30 @@ test("what was done alike is counted alike", async () => {
   assert.ok(count > 200, `${count} compared`);
 });
 
+test("previous values of puts, deletions and watch events count as ranges, as in etcd", async () => {
+  const counted = async (kind: Kind): Promise<number> => {
+    const post = (path: string, body: string): Promise<string> =>
+      get(kind, `/v3/${path}`, { method: "POST", body });
+    const ranges = async (): Promise<number> =>
+      read(await get(kind, "/metrics")).samples.get("etcd_mvcc_range_total")!;
+    await post("maintenance/alarm", '{"action":2,"memberID":9,"alarm":1}');
+    const before = await ranges();
+    const body = '{"create_request":{"key":"cA==","prev_kv":true}}';
+    const watch = await fetch(`http://${servers[kind].endpoint}/v3/watch`, {
+      method: "POST",
+      body,
+    });
+    const reader = watch.body!.pipeThrough(new TextDecoderStream()).getReader();
+    let heard = (await reader.read()).value!;
+    for (let round = 0; round < 3; round++) await post("kv/put", '{"key":"cA==","prev_kv":true}');
+    await post("kv/deleterange", '{"key":"cA==","prev_kv":true}');
+    while (!heard.includes("DELETE")) heard += (await reader.read()).value!;
+    await reader.cancel();
+    return (await ranges()) - before;
+  };
+  assert.deepEqual([await counted("quorate"), await counted("etcd")], [7, 7]);
+});
+
 /** What etcd's alerts and Grafana boards read (contrib/mixin; grafana.json of its documentation). */
 const readByOperators = `
   etcd_cluster_version etcd_server_version etcd_server_id

@@ -74,6 +74,7 @@ export function runDeleteRange(
 ): void {
   const { key } = request;
   const end = rangeEndOf(request.rangeEnd);
+  if (request.prevKv) store.counts.ranges++;
   if (body !== undefined && request.prevKv) {
     body.countField(deletedTag, store.ranges.count(key, end, tx.revision));
     store.ranges.writeRecords({ key, end }, prevKvsTag, body);

@@ -37,6 +37,7 @@ export function runPut(
 ): void {
   let { value, lease } = request;
   if (request.prevKv || request.ignoreValue || request.ignoreLease) {
+    store.counts.ranges++;
     const previous = store.recordAt(request.key, tx.revision);
     if (previous !== undefined) {
       if (request.prevKv) body?.bytesField(prevKvTag, previous, 0, previous.length);

@@ -65,6 +65,7 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     fragmentBytesMax: options.maxRequestBytes + grpcOverheadBytes,
     place: options.watchPlace,
     pace: context.pace,
+    countRanges: (count) => (server.store.counts.ranges += count),
   });
   const late = new LateTokens(context);
   const guarded = [

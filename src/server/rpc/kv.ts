@@ -102,6 +102,7 @@ const range =
       const times = { startedMs, readFromMs };
       try {
         const { store } = server;
+        const { ranges } = store.counts;
         const short = readShortRange(store, request, wholeBytesMax);
         if (short !== undefined) {
           tellRange(server, request, short, times);
@@ -110,6 +111,8 @@ const range =
           if (isLongValue) keyPace.spend(server.clock.nowMs() - readFromMs);
           return;
         }
+        // The range starts over, and counts once.
+        store.counts.ranges = ranges;
         const told = (outcome: ReadOutcome): void => tellRange(server, request, outcome, times);
         replySliced(context, call, SlicedRange.of(store, request), told);
       } catch (error) {
@@ -256,11 +259,13 @@ function txn(context: RpcContext, options: KvOptions): MethodHandler {
       requireReadTxn(context, call, own);
       try {
         const { store } = server;
+        const { ranges } = store.counts;
         const short = readShortTxn(store, own, wholeBytesMax);
         if (short !== undefined) {
           told(short);
           return replyShort(context, call, short);
         }
+        store.counts.ranges = ranges;
         replySliced(context, call, new SlicedTxn(store, own), told);
       } catch (error) {
         if (error instanceof EtcdError) told(error);

@@ -92,6 +92,7 @@ export class WatchCall implements WatchSink {
   events(watchId: number, run: EventRun, fragment: boolean): void {
     const { place } = this.#service.options;
     place?.reach("beforeSendWatchResponse", (ms) => this.#hold(place, ms));
+    if (run.previousReads > 0) this.#service.options.countRanges?.(run.previousReads);
     const { carried } = run;
     let responses: RunResponses;
     if (carried instanceof RunResponses) responses = carried;

@@ -33,6 +33,8 @@ export interface WatchServiceOptions {
   readonly place?: WatchPlace | undefined;
   /** Long responses take turns here. */
   readonly pace: ReadPace;
+  /** etcd counts each previous value of an event in etcd_mvcc_range_total. */
+  readonly countRanges?: (count: number) => void;
   /** A request of no kind this version knows; it is otherwise ignored. */
   readonly onUnknownRequest?: (call: ServerCall) => void;
 }

@@ -27,6 +27,7 @@ function runOf(sizes: readonly number[]): { run: EventRun; events: Uint8Array[] 
     headerRevision: 300,
     frames,
     byteLength,
+    previousReads: 0,
     isLong: false,
     carried: undefined,
   };

@@ -9,6 +9,7 @@ import { option, variantMask } from "./watcher.ts";
 export interface EncodedEvent {
   readonly revision: number;
   readonly tombstone: boolean;
+  readonly created: boolean;
   /** Without prev_kv; undefined when no receiver wanted it so. */
   readonly plain: Uint8Array | undefined;
   /** The frame with prev_kv; undefined if no watcher wants it. */
@@ -25,6 +26,8 @@ export interface EventRun {
   readonly frames: readonly Uint8Array[];
   /** The sum of the frames. */
   readonly byteLength: number;
+  /** Events for which etcd would read the previous value, once for each watcher. */
+  readonly previousReads: number;
   /** True if the bytes are too large to be reused, so the sink may keep them. */
   readonly isLong: boolean;
   /** Room for what a carrier made of this run and may use again for its other watchers. */
@@ -59,7 +62,8 @@ export function encodeEvent(
     : previous === undefined && plain !== undefined
       ? plain
       : frame(memory, event, previous);
-  return { revision: event.mainRevision, tombstone: event.tombstone, plain, withPrevious };
+  const { mainRevision: revision, tombstone, created } = event;
+  return { revision, tombstone, created, plain, withPrevious };
 }
 
 function frame(
@@ -105,7 +109,7 @@ export function runsOf(
 ): EventRun[] {
   const runs: EventRun[] = [];
   let frames: Uint8Array[] = [];
-  let [byteLength, firstRevision, lastRevision] = [0, 0, 0];
+  let [byteLength, firstRevision, lastRevision, previousReads] = [0, 0, 0, 0];
   const variant = options & variantMask;
   for (const event of events) {
     if (event.revision < from) continue;
@@ -114,16 +118,19 @@ export function runsOf(
     assert(bytes !== undefined, "an event was encoded for each of its receivers");
     const full = event.revision !== lastRevision && byteLength + bytes.length > sharedRunBytesMax;
     if (full && frames.length > 0) {
-      runs.push(run(firstRevision, lastRevision, frames, byteLength));
-      [frames, byteLength] = [[], 0];
+      runs.push(run(firstRevision, lastRevision, frames, byteLength, previousReads));
+      [frames, byteLength, previousReads] = [[], 0, 0];
     }
     if (frames.length === 0) firstRevision = event.revision;
     lastRevision = event.revision;
     frames.push(bytes);
     byteLength += bytes.length;
+    if ((variant & option.previous) !== 0 && !event.created) previousReads++;
   }
   if (frames.length > 0) {
-    runs.push(run(firstRevision, coveredRevision ?? lastRevision, frames, byteLength));
+    runs.push(
+      run(firstRevision, coveredRevision ?? lastRevision, frames, byteLength, previousReads),
+    );
   }
   return runs;
 }
@@ -133,11 +140,13 @@ const run = (
   headerRevision: number,
   frames: readonly Uint8Array[],
   byteLength: number,
+  previousReads: number,
 ): EventRun => ({
   firstRevision,
   headerRevision,
   frames,
   byteLength,
+  previousReads,
   isLong: byteLength > longRunBytes,
   carried: undefined,
 });
