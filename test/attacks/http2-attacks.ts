@@ -219,7 +219,7 @@ const blocks: readonly Attack[] = [
   ]),
 ];
 
-/** The guard allows as many calls as a client with short deadlines may have in flight. The heap grows for them. */
+/** The guard allows as many calls as a client with short deadlines may have in flight. */
 const rapidResets: readonly Attack[] = [
   flood("rapid reset", (raw, at) =>
     Buffer.concat([
