@@ -1,7 +1,15 @@
 // node tools/package/build.mjs [--types]: bundles every program and library entry point from src/
 // into dist/. `--types` adds type declarations. This is plain JavaScript, because an install from
 // git runs it on the user's Node.
-import { existsSync, mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { root } from "../runtime.mjs";
 import { bundle, madeApart } from "./bundle.mjs";
@@ -69,6 +77,7 @@ function write(directory, chunks, pageChunks) {
   for (const { fileName, code } of chunks) {
     put(fileName, code.replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n"));
   }
+  cpSync(join(root, "src/io/host/node/addon"), join(directory, "addon"), { recursive: true });
   put("client.js", facadeOf(client));
   put("etcdctl-script.js", etcdctlScript);
   put("log-callers.json", JSON.stringify(logCallers(chunks)));

@@ -4,6 +4,9 @@ import { basename, dirname, join, relative } from "node:path";
 
 const form = /new URL\("([^"]+)", import\.meta\.url\)/g;
 
+/** The build puts these into dist/. */
+const besideScripts = ["log-callers.json", "addon"];
+
 /** A plugin for the bundler. */
 export const ownUrls = (root) => ({
   name: "own-urls",
@@ -11,7 +14,7 @@ export const ownUrls = (root) => ({
     if (!code.includes("new URL(") || id.includes("node_modules")) return null;
     const named = code.replace(form, (_whole, name) => {
       const path = join(dirname(id), name);
-      if (name === "log-callers.json") return urlOf(name);
+      if (besideScripts.includes(name)) return urlOf(name);
       if (!path.endsWith(".ts")) return urlOf(relative(join(root, "dist"), path));
       const fileName = `${basename(path, ".ts")}.js`;
       this.emitFile({ type: "chunk", id: path, fileName });

@@ -15,11 +15,13 @@ const wordsOf: Readonly<Record<string, string>> = {
   ENFILE: "too many open files in system",
   ENODEV: "no such device",
   ENOENT: "no such file or directory",
+  ENOLCK: "no locks available",
   ENOSPC: "no space left on device",
   ENOTDIR: "not a directory",
   ENOTEMPTY: "directory not empty",
   EPERM: "operation not permitted",
   EROFS: "read-only file system",
+  EWOULDBLOCK: "resource temporarily unavailable",
   EXDEV: "invalid cross-device link",
 };
 

@@ -15,6 +15,8 @@ export interface OpenOptions {
   readonly truncate?: boolean;
   /** Permission bits of a new file, before the umask. Default: 0o600. */
   readonly mode?: number;
+  /** Keeps Go's etcd off this WAL segment while it is open. Fails with EWOULDBLOCK if etcd holds it. */
+  readonly recordLock?: boolean;
 }
 
 export interface FileStat {
@@ -58,7 +60,7 @@ export interface Disk {
   freeBytes(path: string): number;
   /**
    * Locks an existing file or directory. Returns undefined if it is already locked, even by this
-   * process. See docs/adr/0008-file-locks.md.
+   * process. Throws ENOLCK where no lock can be had. See docs/adr/0008-file-locks.md.
    */
   tryLock(path: string, mode?: "exclusive" | "shared"): DiskLock | undefined;
 }

@@ -318,7 +318,7 @@ export class LogWriter {
     try {
       disk.rename(newborn.temporaryPath, newborn.path);
       // Reopened so that errors show the file's final name.
-      const file = disk.open(newborn.path);
+      const file = disk.open(newborn.path, { recordLock: true });
       this.#file.close();
       this.#file = file;
       if (this.#policy.inline && !unsafeNoFsync) disk.syncDirectoryNow(directory);

@@ -22,7 +22,7 @@ export function repairWal(place: WalPlace): boolean {
   try {
     path = `${directory}/${listSegments(disk, directory, log).at(-1)!.name}`;
     log.info("repairing", { path });
-    file = disk.open(path);
+    file = disk.open(path, { recordLock: true });
     const goodBytes = endOfGoodRecords(file, readSyncedMark(disk, directory));
     if (goodBytes === undefined) {
       log.info("repaired", { path, error: "EOF" });

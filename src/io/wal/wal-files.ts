@@ -48,7 +48,7 @@ export function createWal(options: WalOptions, metadata: Uint8Array): Wal {
     return new Wal(options, {
       lock,
       segments: [first],
-      file: disk.open(`${directory}/${first.name}`),
+      file: disk.open(`${directory}/${first.name}`, { recordLock: true }),
       offset: encoder.length,
       crc: encoder.crc,
       metadata,
@@ -108,7 +108,9 @@ export function openWal(options: WalOptions, start: WalStart): { wal: Wal; conte
   const files: DiskFile[] = [];
   let tail: DiskFile | undefined;
   try {
-    for (const { name } of segments) files.push(disk.open(`${directory}/${name}`));
+    for (const { name } of segments) {
+      files.push(disk.open(`${directory}/${name}`, { recordLock: true }));
+    }
     const mark = readSyncedMark(disk, directory);
     const decoder = new RecordDecoder(files, mark);
     const content = readRecords(decoder, start, false);

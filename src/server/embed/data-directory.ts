@@ -2,7 +2,14 @@
 // folders that a member needs (etcdmain.identifyDataDirOrDie, fileutil.TouchDirAll).
 import { errorText } from "../../base/index.ts";
 import { dirname, join, resolve } from "node:path";
-import { type Disk, type FileStat, hasNoRoom, isDiskError, type Log } from "../../io/host/index.ts";
+import {
+  type Disk,
+  type FileStat,
+  hasNoRoom,
+  isDiskError,
+  type Log,
+  unlinkIfThere,
+} from "../../io/host/index.ts";
 
 /** Logs whether the directory holds a member. Throws if it is unreadable, so it cannot pass for empty. */
 export function logDirectory(directory: string, disk: Disk, log: Log): void {
@@ -47,7 +54,8 @@ export function makeDirectories(dataDirectory: string, disk: Disk, log: Log): vo
 /** The data directory and its parents, as far as they are missing. */
 function missingAbove(directory: string, disk: Disk): string[] {
   if (disk.stat(directory) !== undefined) return [];
-  return [directory, ...missingAbove(dirname(directory), disk)];
+  const parent = dirname(directory);
+  return parent === directory ? [] : [directory, ...missingAbove(parent, disk)];
 }
 
 /** A parent of the data directory may be inaccessible or may not support sync. */
@@ -55,7 +63,7 @@ function syncIfPossible(directory: string, disk: Disk): void {
   try {
     disk.syncDirectoryNow(directory);
   } catch (error) {
-    if (!isDiskError(error, "EACCES") && !isDiskError(error, "EINVAL")) throw error;
+    if (!["EACCES", "EPERM", "EINVAL"].some((code) => isDiskError(error, code))) throw error;
   }
 }
 
@@ -65,7 +73,8 @@ const privateMode = 0o700;
 function checkDirectory(directory: string, disk: Disk, log: Log): boolean {
   const found = disk.stat(directory);
   if (found === undefined) return false;
-  if ((found.mode & 0o777) !== privateMode) {
+  // Windows has no permission bits.
+  if ((found.mode & 0o777) !== privateMode && process.platform !== "win32") {
     const error =
       `directory ${JSON.stringify(directory)} exist, but the permission is "${modeText(found)}". ` +
       'The recommended permission is "-rwx------" to prevent possible unprivileged access to the data';
@@ -74,7 +83,8 @@ function checkDirectory(directory: string, disk: Disk, log: Log): boolean {
   const probe = join(directory, ".touch");
   try {
     disk.open(probe, { create: true }).close();
-    disk.unlink(probe);
+    // A second server may probe the same directory at the same moment.
+    unlinkIfThere(disk, probe);
   } catch (error) {
     // A member handles a full disk itself, and still answers reads.
     if (hasNoRoom(error)) return true;

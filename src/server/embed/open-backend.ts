@@ -3,7 +3,15 @@ import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { formatDuration } from "../../base/index.ts";
 import { type BackendOptions, FileBackend, IndexFile } from "../../io/backend/index.ts";
-import { type Clock, type Disk, type Host, isDiskError, type Log } from "../../io/host/index.ts";
+import {
+  type Clock,
+  type Disk,
+  DiskError,
+  type DiskLock,
+  type Host,
+  isDiskError,
+  type Log,
+} from "../../io/host/index.ts";
 import type { BackendHost, ReceivedReader } from "../member/index.ts";
 import type { Config } from "../config/index.ts";
 
@@ -118,12 +126,7 @@ export async function openBackend(
       sumsPath: origin === "own" ? sumsPath : undefined,
       ...hooks,
     });
-  const file = await whenUnlocked(
-    () => open("own"),
-    () => {
-      log.info("db file is flocked by another process, or taking too long", { path });
-    },
-  );
+  const file = await whenUnlocked(() => open("own"), path, log);
   if (file.pendingOperations > 0) await commitBuckets(file, clock);
   log.info("opened backend db", { path, took: formatDuration(clock.nowMs() - startedMs) });
   return new OpenedBackend(path, host, log, open, file);
@@ -167,14 +170,30 @@ function fullnessOf(
   };
 }
 
-async function whenUnlocked<Opened>(open: () => Opened, warn: () => void): Promise<Opened> {
+/**
+ * Waits for the lock of the data directory. The database's own lock is not enough: its file does not
+ * exist at the first start, and a snapshot from the leader replaces it.
+ */
+export function lockDataDirectory(directory: string, disk: Disk, log: Log): Promise<DiskLock> {
+  const lock = (): DiskLock => {
+    const taken = disk.tryLock(directory);
+    if (taken === undefined) throw new DiskError("flock", directory, "EWOULDBLOCK");
+    return taken;
+  };
+  return whenUnlocked(lock, join(directory, "member/snap/db"), log);
+}
+
+async function whenUnlocked<Opened>(open: () => Opened, path: string, log: Log): Promise<Opened> {
   for (let waitedMs = 0; ; waitedMs += lockRetryMs) {
     try {
       return open();
     } catch (error) {
       if (!isDiskError(error, "EWOULDBLOCK")) throw error;
     }
-    if (waitedMs === lockWarningMs) warn();
+    if (waitedMs === 0) log.warn("another process uses the data; waiting for the lock", { path });
+    if (waitedMs === lockWarningMs) {
+      log.info("db file is flocked by another process, or taking too long", { path });
+    }
     await pause(lockRetryMs);
   }
 }

@@ -33,7 +33,7 @@ import {
 } from "./listeners.ts";
 import type { MemberRun } from "./member-run.ts";
 import { ServerMetrics } from "./metrics.ts";
-import { type OpenedBackend, openBackend } from "./open-backend.ts";
+import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
 import { openRevisionTimes } from "./revision-times.ts";
 import { linkOfRun, prepareRepair, refusingDoubtful } from "./repair.ts";
 import { logClientTls } from "./security.ts";
@@ -92,6 +92,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   let flush = (): void => {};
   const metrics = new ServerMetrics(config, log, listening);
   const wake = (): void => server?.member.wake();
+  makeDirectories(config.dataDirectory, host.disk, log);
+  const directoryLock = await lockDataDirectory(config.dataDirectory, host.disk, log);
   const files = await openFiles({ config, host, log, meter: metrics.disk, wake, fail, failpoint });
   const { backend, snapshotter } = files;
   const login = run.owned(openCredentials(config, clock, log));
@@ -138,6 +140,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
     await new Promise<void>((done) => server!.stop(() => done()));
     await Promise.all([clients, peers, probes, login, times].map((each) => each.close()));
     await Promise.all([endTraces(), audit.close()]);
+    directoryLock.release();
     clearInterval(background.alive);
     log.info("closed etcd server", fields);
   }
@@ -151,7 +154,6 @@ interface FilePlace
 
 async function openFiles(place: FilePlace): Promise<Pick<Place, "backend" | "snapshotter">> {
   const { config, host, log, meter, wake, fail, failpoint } = place;
-  makeDirectories(config.dataDirectory, host.disk, log);
   const directory = join(config.dataDirectory, "member", "snap");
   const hooks = { meter, wake, onFailure: fail, failpoint };
   const backend = await openBackend(join(directory, "db"), place, hooks);

@@ -51,6 +51,8 @@ export class Supervisor implements RunningServer {
     this.#run = run;
     const started = this.#start(run).catch((error: unknown) => {
       if (run.endsForRepair(error)) return run.damaged;
+      // The program that embeds the server may try again, so release the ports and locks.
+      run.abort();
       throw error;
     });
     const outcome = await Promise.race([started, run.damaged]);

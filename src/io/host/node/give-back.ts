@@ -26,7 +26,8 @@ function closeNext(descriptor: number): void {
 
 /** What `run` takes the name `path` away from goes at once, and its room by and by. */
 export function freeing(path: string, run: () => void): void {
-  const held = hold(path);
+  // Windows refuses to replace an open file.
+  const held = process.platform === "win32" ? undefined : hold(path);
   try {
     run();
   } finally {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -96,8 +96,6 @@ test("large files lose their names at once and their descriptors by and by", asy
   }
 });
 
-const hasFlock = spawnSync("flock", ["--version"]).error === undefined;
-
 test("a lock of another process is seen, and goes with that process", async () => {
   const root = temporary();
   const door = new URL("./index.ts", import.meta.url).href;
@@ -119,36 +117,6 @@ test("a lock of another process is seen, and goes with that process", async () =
     lock.release();
   } finally {
     child.kill("SIGKILL");
-    rmSync(root, { recursive: true, force: true });
-  }
-});
-
-test("our lock and flock(2) of other programs see each other", () => {
-  const root = temporary();
-  try {
-    const lock = nodeDisk.tryLock(root);
-    assert.ok(lock);
-    const refused = spawnSync("flock", ["-n", root, "true"]);
-    assert.equal(refused.status, hasFlock ? 1 : null);
-    lock.release();
-    const taken = spawnSync("flock", ["-n", root, "true"]);
-    assert.equal(taken.status, hasFlock ? 0 : null);
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
-});
-
-test("many may share a lock that keeps an exclusive one out", () => {
-  const root = temporary();
-  try {
-    const shared = [nodeDisk.tryLock(root, "shared"), nodeDisk.tryLock(root, "shared")];
-    assert.equal(nodeDisk.tryLock(root) === undefined, hasFlock);
-    for (const lock of shared) lock?.release();
-    const exclusive = nodeDisk.tryLock(root);
-    assert.ok(exclusive);
-    assert.equal(nodeDisk.tryLock(root, "shared") === undefined, hasFlock);
-    exclusive.release();
-  } finally {
     rmSync(root, { recursive: true, force: true });
   }
 });

@@ -19,7 +19,8 @@ import type { Disk, DiskFile, DiskLock, FileStat, OpenOptions, Synced } from "..
 import { freeing } from "./give-back.ts";
 import { NodeDiskFile } from "./node-disk-file.ts";
 import { asDiskError, refusing } from "./node-error.ts";
-import { tryLockPath } from "./node-lock.ts";
+import { openWithRecordLock, tryLockPath } from "./node-lock.ts";
+import { windowsDisk } from "./windows-disk.ts";
 
 function flagsOf(options: OpenOptions): number {
   let flags = options.readOnly ? constants.O_RDONLY : constants.O_RDWR;
@@ -40,11 +41,15 @@ function statOf(path: string): FileStat | undefined {
   };
 }
 
+const isWindows = process.platform === "win32";
+/** Windows flushes only handles that may write. */
+const directoryAccess = isWindows ? constants.O_RDWR : constants.O_RDONLY;
+
 /** fsync of a directory: names are not covered by fdatasync everywhere. */
 function syncDirectory(path: string, done: Synced): void {
   let descriptor: number;
   try {
-    descriptor = openSync(path, constants.O_RDONLY);
+    descriptor = openSync(path, directoryAccess);
   } catch (error) {
     queueMicrotask(() => done(asDiskError("open", path, error)));
     return;
@@ -56,7 +61,7 @@ function syncDirectory(path: string, done: Synced): void {
 }
 
 function syncDirectoryNow(path: string): void {
-  const descriptor = refusing("open", path, () => openSync(path, constants.O_RDONLY));
+  const descriptor = refusing("open", path, () => openSync(path, directoryAccess));
   try {
     refusing("sync", path, () => fsyncSync(descriptor));
   } finally {
@@ -68,26 +73,30 @@ function byteOrder(a: string, b: string): number {
   return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }
 
-/** The machine's own files. */
-/** Node's own recursion never ends where a folder that is there takes none, as /proc. */
-function makeFolders(path: string, mode: number): void {
+/** Node's recursive mkdir never returns below a folder that accepts no entries, such as /proc. */
+function makeFolders(path: string, mode: number, hasMadeParent = false): void {
   try {
     mkdirSync(path, { mode });
   } catch (error) {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return;
     const parent = dirname(path);
-    if (statSync(parent, { throwIfNoEntry: false }) !== undefined) throw error;
+    const isParentMissing = (error as NodeJS.ErrnoException).code === "ENOENT" && parent !== path;
+    if (hasMadeParent || !isParentMissing) throw error;
     makeFolders(parent, mode);
-    mkdirSync(path, { mode });
+    makeFolders(path, mode, true);
   }
 }
 
-export const nodeDisk: Disk = {
-  open: (path: string, options: OpenOptions = {}): DiskFile =>
-    new NodeDiskFile(
-      path,
-      refusing("open", path, () => openSync(path, flagsOf(options), options.mode ?? 0o600)),
-    ),
+function openFile(path: string, options: OpenOptions = {}): DiskFile {
+  const open = options.recordLock ? openWithRecordLock : openSync;
+  const descriptor = refusing("open", path, () =>
+    open(path, flagsOf(options), options.mode ?? 0o600),
+  );
+  return new NodeDiskFile(path, descriptor);
+}
+
+const posixDisk: Disk = {
+  open: openFile,
   rename: (from, to) => refusing("rename", from, () => freeing(to, () => renameSync(from, to))),
   unlink: (path) => refusing("remove", path, () => freeing(path, () => unlinkSync(path))),
   mkdir: (path, mode = 0o700) => {
@@ -104,3 +113,6 @@ export const nodeDisk: Disk = {
   },
   tryLock: (path, mode = "exclusive"): DiskLock | undefined => tryLockPath(path, mode),
 };
+
+/** The machine's own files. */
+export const nodeDisk: Disk = isWindows ? windowsDisk(posixDisk) : posixDisk;

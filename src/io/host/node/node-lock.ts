@@ -1,56 +1,130 @@
-// Locks without a native addon (docs/adr/0008-file-locks.md): the name of an abstract socket made of
-// device and inode, which the kernel takes back with the process, and flock(2) taken by flock(1) on
-// a descriptor it inherits, so that bbolt's own lock and ours see each other.
-import { spawnSync } from "node:child_process";
-import { closeSync, constants, fstatSync, openSync } from "node:fs";
-import { createServer, type Server } from "node:net";
-import { platform } from "node:process";
+// The kernel's file locks, of the kinds that bbolt and etcd take (docs/adr/0008-file-locks.md).
+// A lock is either taken or held by somebody else. Every other outcome is an error.
+import { closeSync, constants, openSync, statSync } from "node:fs";
+import { errorText } from "../../../base/index.ts";
+import { DiskError } from "../disk-error.ts";
 import type { DiskLock } from "../disk.ts";
+import { errorCodeOf, loadAddon } from "./addon.ts";
 import { giveBack } from "./give-back.ts";
-import { refusing } from "./node-error.ts";
+import { asDiskError, refusing } from "./node-error.ts";
 
-type Flocked = "taken" | "refused" | "unavailable";
+type LockMode = "exclusive" | "shared";
 
-export function tryLockPath(path: string, mode: "exclusive" | "shared"): DiskLock | undefined {
-  const descriptor = refusing("open", path, () => openSync(path, constants.O_RDONLY));
-  const { dev, ino } = fstatSync(descriptor, { bigint: true });
-  const socket = mode === "exclusive" ? bindName(`${dev}:${ino}`) : undefined;
-  const free = mode === "shared" || socket !== undefined;
-  const flocked = free ? flock(descriptor, mode) : "refused";
-  if (flocked === "refused") {
-    socket?.close();
-    closeSync(descriptor);
-    return undefined;
-  }
-  let held = true;
+/** These systems take flock(2)'s lock in open(2), with flags that Node passes on but does not name. */
+const locksAtOpen = ["darwin", "freebsd", "netbsd", "openbsd"].includes(process.platform);
+const openLockFlags = {
+  shared: 0x10 | constants.O_NONBLOCK,
+  exclusive: 0x20 | constants.O_NONBLOCK,
+};
+
+/** Windows reports a lock violation, which libuv calls EBUSY. */
+const heldCodes = new Set(["EAGAIN", "EBUSY"]);
+
+/** Returns undefined if the path is locked already. Throws ENOLCK if it cannot be locked at all. */
+export function tryLockPath(path: string, mode: LockMode): DiskLock | undefined {
+  let descriptor = locksAtOpen ? openAndLock(path, mode) : openThenLock(path, mode);
+  if (descriptor === undefined) return undefined;
   return {
     release: () => {
-      if (!held) return;
-      held = false;
-      socket?.close();
-      giveBack(descriptor);
+      if (descriptor !== undefined) giveBack(descriptor);
+      descriptor = undefined;
     },
   };
 }
 
-/** Undefined when the name is taken. `listening` is set at once: binding a local name is immediate. */
-function bindName(identity: string): Server | undefined {
-  const server = createServer((connection) => connection.destroy());
-  server.on("error", () => {});
-  // Elsewhere than on Linux there are no abstract names; flock(1) alone must do.
-  if (platform !== "linux") return server;
-  server.listen(`\0quorate-lock-${identity}`);
-  if (!server.listening) return undefined;
-  server.unref();
-  return server;
+/**
+ * Opens a WAL segment with a shared lock, which conflicts with the exclusive one of Go's etcd.
+ * Throws EWOULDBLOCK if etcd holds the file. Without the addon, only the database's lock keeps etcd out.
+ */
+export function openWithRecordLock(path: string, flags: number, mode: number): number {
+  const held = (): DiskError => new DiskError("lock", path, "EWOULDBLOCK");
+  let descriptor: number;
+  try {
+    descriptor = openSync(path, flags | (locksAtOpen ? openLockFlags.shared : 0), mode);
+  } catch (error) {
+    const failure = asDiskError("open", path, error);
+    throw failure.code === "EAGAIN" ? held() : failure;
+  }
+  const addon = process.platform === "linux" ? loadAddon() : undefined;
+  if (addon === undefined || addon instanceof Error) return descriptor;
+  // etcd itself falls back to another kind of lock where the kernel lacks this one.
+  if (errorCodeOf(addon.lockRecords(descriptor)) !== "EAGAIN") return descriptor;
+  closeSync(descriptor);
+  throw held();
 }
 
-/** A lock of flock(2) belongs to the open file, so it stays with us when the helper has ended. */
-function flock(descriptor: number, mode: "exclusive" | "shared"): Flocked {
-  const run = spawnSync("flock", ["-n", mode === "exclusive" ? "-x" : "-s", "3"], {
-    stdio: ["ignore", "ignore", "ignore", descriptor],
-    timeout: 5_000,
-  });
-  if (run.error !== undefined || run.status === null) return "unavailable";
-  return run.status === 0 ? "taken" : run.status === 1 ? "refused" : "unavailable";
+/** NFS grants an exclusive lock only on a file that is open for writing. */
+function accessFor(path: string, mode: LockMode): number {
+  const isFile = refusing("open", path, () => statSync(path)).isFile();
+  return isFile && mode === "exclusive" ? constants.O_RDWR : constants.O_RDONLY;
+}
+
+function openThenLock(path: string, mode: LockMode): number | undefined {
+  const descriptor = refusing("open", path, () => openSync(path, accessFor(path, mode)));
+  let isLocked = false;
+  try {
+    isLocked = lockDescriptor(descriptor, mode);
+  } catch (error) {
+    throw cannotLock(path, errorText(error));
+  } finally {
+    if (!isLocked) closeSync(descriptor);
+  }
+  return isLocked ? descriptor : undefined;
+}
+
+function lockDescriptor(descriptor: number, mode: LockMode): boolean {
+  const addon = loadAddon();
+  if (addon instanceof Error) return lockByProgram(descriptor, mode, addon);
+  const code = errorCodeOf(addon.lockFile(descriptor, mode === "exclusive" ? 1 : 0));
+  if (code === undefined || heldCodes.has(code)) return code === undefined;
+  throw new Error(`the file system answers ${code}`);
+}
+
+/** The lock belongs to the open file, so it stays with this process after flock(1) has exited. */
+function lockByProgram(descriptor: number, mode: LockMode, addonError: Error): boolean {
+  const { status, error, stderr } = process
+    .getBuiltinModule("node:child_process")
+    .spawnSync("flock", ["-n", mode === "exclusive" ? "-x" : "-s", "3"], {
+      stdio: ["ignore", "ignore", "pipe", descriptor],
+      encoding: "utf8",
+      timeout: 5_000,
+    });
+  // BusyBox exits with 1 for errors too, but it is silent only about a held lock.
+  if (status === 0 || (status === 1 && stderr === "")) return status === 0;
+  const failure = error?.message ?? `exit status ${status} ${stderr}`.trim();
+  throw new Error(`${addonError.message}; and flock(1) failed: ${failure}`);
+}
+
+function openAndLock(path: string, mode: LockMode): number | undefined {
+  const descriptor = tryOpenLocked(path, mode);
+  if (descriptor === undefined) return undefined;
+  // open(2) may ignore flags that it does not know, so prove that the lock excludes.
+  const second = tryOpenLocked(path, "exclusive", constants.O_RDONLY);
+  if (second === undefined) return descriptor;
+  closeSync(second);
+  closeSync(descriptor);
+  throw cannotLock(path, "the file system ignores O_EXLOCK");
+}
+
+function tryOpenLocked(
+  path: string,
+  mode: LockMode,
+  access = accessFor(path, mode),
+): number | undefined {
+  try {
+    return openSync(path, access | openLockFlags[mode]);
+  } catch (error) {
+    const failure = asDiskError("open", path, error);
+    if (failure.code === "EAGAIN") return undefined;
+    // Node has no name for macOS's EOPNOTSUPP.
+    const isUnsupported = failure.code === "ENOTSUP" || !/^E[A-Z]+$/.test(failure.code);
+    throw isUnsupported ? cannotLock(path, `the file system answers ${failure.code}`) : failure;
+  }
+}
+
+/** The error for a lock that is neither taken nor held by somebody else. */
+export function cannotLock(path: string, reason: string): DiskError {
+  const error = new DiskError("flock", path, "ENOLCK");
+  error.message += ` (${reason}); refusing to go on, because a second writer would destroy the data`;
+  return error;
 }

@@ -1,0 +1,36 @@
+// Loads the addon with the system calls that Node lacks (addon/addon.c).
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { getSystemErrorName } from "node:util";
+import { errorText } from "../../../base/index.ts";
+
+/** A negative result is a libuv error number. */
+export interface Addon {
+  lockFile(descriptor: number, isExclusive: 0 | 1): number;
+  // Only on Linux.
+  lockRecords(descriptor: number): number;
+  sendDatagram(address: Buffer, message: Buffer): number;
+  // Only on Windows.
+  createMutex(name: Buffer): number;
+  closeHandle(handle: number): number;
+}
+
+let loaded: Addon | Error | undefined;
+
+/** Returns an error if there is no binary for this machine, or if Node may not load it. */
+export const loadAddon = (): Addon | Error => (loaded ??= open());
+
+function open(): Addon | Error {
+  const module = { exports: {} };
+  try {
+    const folder = fileURLToPath(new URL("addon", import.meta.url));
+    process.dlopen(module, join(folder, `${process.platform}-${process.arch}.node`));
+    return module.exports as Addon;
+  } catch (error) {
+    return new Error(`the addon did not load: ${errorText(error)}`, { cause: error });
+  }
+}
+
+/** Turns an addon function's result into an errno name such as "EAGAIN". Success is undefined. */
+export const errorCodeOf = (result: number): string | undefined =>
+  result >= 0 ? undefined : getSystemErrorName(result);
