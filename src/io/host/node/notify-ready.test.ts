@@ -1,34 +1,43 @@
 import assert from "node:assert/strict";
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { test } from "node:test";
-import { type Log, silentLog } from "../index.ts";
+import { silentLog } from "../index.ts";
 import { notifyReady } from "./notify-ready.ts";
 
-test("systemd is told when it waits, and nobody is called when it does not", async (t) => {
+/** Node has no Unix datagram sockets, so Perl stands in for systemd. It prints one datagram. */
+const listener = String.raw`use Socket; $| = 1; ($name = shift) =~ s/^@/\0/;
+  socket(S, AF_UNIX, SOCK_DGRAM, 0);
+  bind(S, pack("S", AF_UNIX) . $name) or die $!;
+  print "bound\n"; recv(S, $message, 100, 0); print "$message\n"`;
+
+/** The path is empty, so no other program can send the message. */
+function notify(socket: string | undefined): string[] {
+  const lines: string[] = [];
+  const info = (line: string): void => void lines.push(line);
+  notifyReady({ ...silentLog, info, error: info }, { PATH: "", NOTIFY_SOCKET: socket });
+  return lines;
+}
+
+const succeeded = ["notifying init daemon", "successfully notified init daemon"];
+
+test("the process itself tells systemd that it is ready, by a path or an abstract name", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-notify-"));
   t.after(() => rmSync(folder, { recursive: true }));
-  const program = join(folder, "systemd-notify");
-  writeFileSync(program, `#!/bin/sh\necho "$NOTIFY_SOCKET $*" > ${folder}/told\n`);
-  chmodSync(program, 0o755);
-  const path = `${folder}:${process.env["PATH"]}`;
-  const said = (environment: NodeJS.ProcessEnv): Promise<string[]> =>
-    new Promise((resolve) => {
-      const lines: string[] = [];
-      const info = (line: string): void => {
-        lines.push(line);
-        if (lines.length === 2) resolve(lines);
-      };
-      const log: Log = { ...silentLog, info, error: info };
-      notifyReady(log, environment);
-    });
-  const wanted = ["notifying init daemon", "successfully notified init daemon"];
-  assert.deepEqual(await said({ PATH: path }), wanted);
-  assert.throws(() => readFileSync(join(folder, "told")), { code: "ENOENT" });
-  assert.deepEqual(await said({ PATH: path, NOTIFY_SOCKET: "/run/x" }), wanted);
-  const told = readFileSync(join(folder, "told"), "utf8");
-  assert.equal(told, `/run/x --ready --pid=${process.pid}\n`);
-  const failed = await said({ PATH: "/nowhere", NOTIFY_SOCKET: "/run/x" });
-  assert.equal(failed[1], "failed to notify systemd for readiness");
+  for (const socket of [join(folder, "notify"), `@${folder}`]) {
+    const systemd = spawn("perl", ["-e", listener, socket]);
+    t.after(() => systemd.kill());
+    const lines = createInterface(systemd.stdout)[Symbol.asyncIterator]();
+    assert.equal((await lines.next()).value, "bound");
+    assert.deepEqual(notify(socket), succeeded);
+    assert.equal((await lines.next()).value, "READY=1");
+  }
+  assert.equal(notify(join(folder, "missing"))[1], "failed to notify systemd for readiness");
+});
+
+test("without NOTIFY_SOCKET the log reads as etcd's", () => {
+  assert.deepEqual(notify(undefined), succeeded);
 });
