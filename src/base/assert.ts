@@ -1,11 +1,12 @@
-// Facts about our own program. They are always on: a member that contradicts itself must stop.
+// Assertions of our own invariants. They are always on, because a member that contradicts itself must
+// stop.
 
 /** Thrown when an invariant is broken. The member stops; nothing recovers from it. */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";
 }
 
-/** States a fact; `fact` is the sentence that holds. */
+/** Throws an InvariantError unless `condition` holds. `fact` states the invariant. */
 export function assert(condition: boolean, fact: string): asserts condition {
   if (!condition) throw new InvariantError(fact);
 }

@@ -1,6 +1,6 @@
 import { assert } from "./assert.ts";
 
-/** A first-in, first-out queue with a limit: `offer` says no instead of growing. */
+/** A first-in, first-out queue with a limit. When it is full, `offer` returns false. */
 export class BoundedQueue<Item> {
   readonly limit: number;
   #items: (Item | undefined)[] = [];
@@ -15,7 +15,7 @@ export class BoundedQueue<Item> {
     return this.#items.length - this.#head;
   }
 
-  /** Takes the item, or returns false when the queue is full. */
+  /** Adds the item, or returns false if the queue is full. */
   offer(item: Item): boolean {
     if (this.size >= this.limit) return false;
     this.#items.push(item);
@@ -38,7 +38,7 @@ export class BoundedQueue<Item> {
     return item;
   }
 
-  /** Takes everything at once. */
+  /** Removes and returns all items. */
   drain(): Item[] {
     const all = this.#items.slice(this.#head) as Item[];
     this.#items = [];

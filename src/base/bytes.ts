@@ -3,16 +3,16 @@
 
 export const emptyBytes: Uint8Array = new Uint8Array(0);
 
-/** A copy of its own that no pool will overwrite. */
+/** Returns a copy that the caller owns. */
 export const ownBytes = (view: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(view);
 
-/** Like `target.set`, which costs more than a loop for a few bytes. Returns the position behind them. */
+/** Copies a few bytes in a loop, which is faster than `target.set`. Returns the position after them. */
 export function copyFew(bytes: Uint8Array, target: Uint8Array, at: number): number {
   for (let index = 0; index < bytes.length; index++) target[at + index] = bytes[index]!;
   return at + bytes.length;
 }
 
-/** Byte order; a proper prefix comes first. */
+/** Compares bytewise. A proper prefix sorts first. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const shared = a.length < b.length ? a.length : b.length;
   for (let at = 0; at < shared; at++) {
@@ -40,7 +40,7 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return whole;
 }
 
-/** Text whose characters are the bytes 0..255, one each. */
+/** Converts each character, which must be in 0..255, to one byte. */
 export function bytesFromLatin1(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at) & 0xff;

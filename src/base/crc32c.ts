@@ -3,15 +3,15 @@
 import { constant, op, unsigned, wasmModule, wasmPageBytes } from "./wasm-module.ts";
 
 const polynomial = 0x82f63b78;
-/** Tables of 256, for as many bytes a step. */
+/** The number of lookup tables, which is also the number of bytes in one step. */
 const tableCount = 16;
 const tableBytes = 1024;
-/** Fewer bytes are summed here: to copy them to where they are summed quicker would cost more. */
+/** Shorter input is summed in JavaScript, because copying it into WebAssembly memory would cost more. */
 const wasmBytesMin = 200;
 /** Tables lie in the first page of the memory, the bytes to be summed in the second. */
 const bytesAt = wasmPageBytes;
 
-/** Parameters of the function; the last two are its own. */
+/** The indexes of the WebAssembly function's locals. */
 const [crc, at, end, word] = [0, 1, 2, 3];
 const together = (...parts: readonly number[][]): number[] => parts.flat();
 const get = (local: number): number[] => [op.localGet, local];
@@ -83,7 +83,7 @@ const code = together(
 const { memory, run } = wasmModule({ pages: 2, parameters: 4, results: 1, code });
 const held = new Uint8Array(memory.buffer, bytesAt);
 fillTables(new Uint32Array(memory.buffer, 0, (tableCount * tableBytes) / 4));
-/** A copy: what lies in a memory that might go away is read more slowly. */
+/** Copies a table out of WebAssembly memory, because V8 reads a detachable buffer more slowly. */
 const table = (index: number): Uint32Array =>
   Uint32Array.from(new Uint32Array(memory.buffer, index * tableBytes, 256));
 const [t0, t1, t2, t3] = [table(0), table(1), table(2), table(3)];

@@ -40,7 +40,7 @@ export function quoteText(text: string): string {
 export const quoteCharacter = (character: string): string =>
   character === "'" ? String.raw`'\''` : character === '"' ? `'"'` : `'${escaped(character)}'`;
 
-// One character of UTF-8, given one character an octet, or one octet that belongs to none.
+// Matches one UTF-8 sequence or one invalid byte, in text that has one character for each byte.
 const sequence = new RegExp(
   "[\\x00-\\x7f]|[\\xc2-\\xdf][\\x80-\\xbf]|\\xe0[\\xa0-\\xbf][\\x80-\\xbf]|" +
     "\\xed[\\x80-\\x9f][\\x80-\\xbf]|[\\xe1-\\xec\\xee\\xef][\\x80-\\xbf]{2}|" +
@@ -49,7 +49,7 @@ const sequence = new RegExp(
   "g",
 );
 
-/** Bytes that are no UTF-8 print as `\xNN`, each for itself. */
+/** Quotes bytes. Each byte that is not valid UTF-8 prints as `\xNN`. */
 export function quoteBytes(bytes: Uint8Array): string {
   const octets = latin1FromBytes(bytes);
   if (/^[ !#-[\]-~]*$/.test(octets)) return `"${octets}"`;

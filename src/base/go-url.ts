@@ -3,8 +3,8 @@
 const hostCharacters = /^[A-Za-z0-9\-_.~!$&'()*+,;=:[\]<>"\u0080-\uffff]*$/;
 
 /**
- * The URLs sorted and as etcd writes them down, or undefined when there is none or one is not of the form
- * that it takes (types.NewURLs).
+ * Returns the URLs sorted and normalised, as types.NewURLs does. Returns undefined if the list is empty
+ * or a URL is invalid.
  */
 export function peerUrls(texts: readonly string[]): string[] | undefined {
   const urls = texts.map((text) => text.trim());
@@ -12,13 +12,16 @@ export function peerUrls(texts: readonly string[]): string[] | undefined {
   return urls.map(printedUrl).toSorted();
 }
 
-/** What Go's URL.String makes of a URL: the scheme in small letters, all but ASCII in escapes. */
+/** Formats like Go's URL.String: the scheme in lower case, and non-ASCII characters escaped. */
 export const printedUrl = (url: string): string =>
   url
     .replace(/^[^:]*/, (scheme) => scheme.toLowerCase())
     .replaceAll(/[^\0-\u007F]+/g, (characters) => encodeURIComponent(characters.toWellFormed()));
 
-/** Undefined for a URL that etcd takes: http or https with a port and no path, unix or unixs. */
+/**
+ * Returns why etcd would refuse the URL, or undefined. It accepts unix, unixs, and http or https with a
+ * port and no path.
+ */
 export function urlProblem(text: string): string | undefined {
   const whole = text.split("#", 1)[0]!;
   const wrong = (why: string): string => `parse ${JSON.stringify(text)}: ${why}`;
@@ -76,7 +79,7 @@ const portProblem = (colonPort: string): string | undefined =>
     ? undefined
     : `invalid port ${JSON.stringify(colonPort)} after host`;
 
-/** Escapes are whole; in a host they stand for what is not ASCII. */
+/** Checks that escapes are complete. In a host, they may only stand for non-ASCII bytes. */
 function escapeProblem(text: string, isHost: boolean): string | undefined {
   const bad = /%(?![0-9a-fA-F]{2})[^]{0,2}/.exec(text)?.[0];
   if (bad !== undefined) return `invalid URL escape ${JSON.stringify(bad)}`;

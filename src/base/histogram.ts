@@ -2,7 +2,7 @@ import { assert } from "./assert.ts";
 
 /** A Prometheus histogram in plain fields, which are read at each scrape. */
 export class Histogram {
-  /** Upper bounds, ascending; what is above the last one falls into a place of its own. */
+  /** Upper bounds, ascending. Larger values go to one more bucket. */
   readonly bounds: readonly number[];
   /** Count per bucket, not cumulative. There is one more bucket than bounds. */
   readonly counts: number[];
@@ -21,7 +21,7 @@ export class Histogram {
   observe(value: number): void {
     const { bounds, counts } = this;
     let place = 0;
-    // Short and mostly over at once: durations are small.
+    // A linear search is fastest, because most durations fall in the first buckets.
     while (place < bounds.length && value > bounds[place]!) place++;
     counts[place]!++;
     this.sum += value;

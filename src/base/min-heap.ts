@@ -1,4 +1,4 @@
-/** A binary heap whose least item, by `before`, comes first. */
+/** A binary heap. `before` orders the items, and the least comes first. */
 export class MinHeap<Item> {
   readonly #before: (a: Item, b: Item) => boolean;
   readonly #items: Item[] = [];
@@ -36,7 +36,7 @@ export class MinHeap<Item> {
     return least;
   }
 
-  /** Drops the others. O(size). */
+  /** Removes every item for which `isKept` is false. O(size). */
   keep(isKept: (item: Item) => boolean): void {
     const items = this.#items;
     let kept = 0;

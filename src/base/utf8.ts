@@ -54,7 +54,7 @@ export function encodeUtf8(text: string): Uint8Array {
   return bytes;
 }
 
-/** How many bytes `writeUtf8` takes. */
+/** Returns the number of bytes that `writeUtf8` would write. */
 export function sizeUtf8(text: string): number {
   let length = text.length;
   for (let at = 0; at < text.length; at++) {
@@ -63,14 +63,14 @@ export function sizeUtf8(text: string): number {
     if (unit < 0x800) length += 1;
     else {
       length += 2;
-      // A pair is two units and four bytes; a half of its own is written as U+FFFD.
+      // A surrogate pair takes four bytes. A lone surrogate is written as U+FFFD.
       if (isPair(text, at)) at++;
     }
   }
   return length;
 }
 
-/** Writes the text and returns the position behind it. Halves of pairs become U+FFFD. */
+/** Writes the text and returns the position after it. Lone surrogates become U+FFFD. */
 export function writeUtf8(text: string, target: Uint8Array, start: number): number {
   let at = start;
   for (let index = 0; index < text.length; index++) {

@@ -2,7 +2,7 @@
 // core/proto and io/wal check bytes that come from outside.
 const two32 = 4_294_967_296;
 
-/** Bytes a count takes as a varint. */
+/** Returns the size of `value` as a varint. */
 export function sizeCount(value: number): number {
   if (value < 0x80) return 1;
   if (value < 0x4000) return 2;
@@ -13,7 +13,7 @@ export function sizeCount(value: number): number {
   return size;
 }
 
-/** Writes a count, below 2^53; returns the position behind it. */
+/** Writes a value below 2^53, and returns the position after it. */
 export function writeCount(value: number, target: Uint8Array, start: number): number {
   let at = start;
   let rest = value;
@@ -36,7 +36,7 @@ export function writeUint32(value: number, target: Uint8Array, start: number): n
   return at;
 }
 
-/** Bytes a 64-bit identity takes as a varint. */
+/** Returns the size of a 64-bit id as a varint. */
 export function sizeId(id: bigint): number {
   let size = 1;
   for (let rest = id >> 7n; rest > 0n; rest >>= 7n) size++;
@@ -59,7 +59,7 @@ export function encodeVarint(value: number | bigint): Uint8Array {
   return bytes;
 }
 
-/** Where the last read ended. Read it at once. */
+/** The position after the last varint that was read. The next read overwrites it. */
 export let readEnd = 0;
 
 /** Reads a varint that is below 2^53. */
@@ -71,7 +71,7 @@ export function readCount(bytes: Uint8Array, start: number): number {
     return byte;
   }
   let value = byte & 127;
-  // Behind the end there are no bytes, and what is not a number ends the loop.
+  // A read past the end gives undefined, which ends the loop.
   for (let scale = 128; byte >= 128; scale *= 128) {
     byte = bytes[at++]!;
     value += (byte & 127) * scale;

@@ -1,8 +1,8 @@
-// The little of WebAssembly that is written by hand here: one memory, one function (WebAssembly core
-// specification 2.0, §5.5). A loop over bytes takes there a third of its time in JavaScript.
+// Builds a minimal WebAssembly module with one memory and one function (WebAssembly core specification
+// 2.0, §5.5). A loop over bytes takes a third of its JavaScript time there.
 import { encodeVarint } from "./varint.ts";
 
-/** What the standard library's types for other hosts than browsers leave out. */
+/** TypeScript declares WebAssembly only for browsers. */
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (module: object) => { readonly exports: unknown };
@@ -36,7 +36,7 @@ export const op = {
 /** LEB128, unsigned: of lengths, indexes and offsets. */
 export const unsigned = (value: number): number[] => [...encodeVarint(value)];
 
-/** i32.const of a number that is not negative: LEB128 with a sign bit. */
+/** Encodes i32.const of a non-negative number, as signed LEB128. */
 export function constant(value: number): number[] {
   const bytes: number[] = [];
   let rest = value;

@@ -1,7 +1,6 @@
-// core/auth: users, roles and permissions (etcd's auth store). Errors, their order and the stored
-// records match etcd's. A failed change changes nothing. Passwords arrive hashed and tokens come from a
-// provider, so this room needs no cryptography, clock or randomness. With auth off, a check costs one
-// comparison.
+// core/auth: users, roles and permissions (etcd's auth store). Errors, their order and the stored records
+// match etcd's. A failed change changes nothing. Passwords arrive hashed and tokens come from a provider,
+// so this module needs no cryptography, clock or randomness. With auth off, a check costs one comparison.
 export { encodeBase64 } from "./base64.ts";
 export type { AuthBackend, AuthBucket, AuthInfo, AuthLog, TokenProvider } from "./ports.ts";
 export { SimpleTokens, tokenIndex, tokenPrefix } from "./simple-tokens.ts";

@@ -1,17 +1,16 @@
-// A red-black tree of intervals, for one odd question. Whether etcd permits a range without keys (its
-// end at or before its begin) hangs on where its tree (pkg/adt) happens to keep a grant: on the way down
-// it passes by some. Such a range shows nothing and changes nothing, but a transaction that holds one
-// must be applied, or refused, by every member alike, so the tree is grown as etcd grows it (Cormen et
-// al., Introduction to Algorithms, 13.3).
+// A red-black tree of intervals, needed only for empty ranges (end at or before begin). Whether etcd
+// permits such a range depends on the shape of its tree (pkg/adt), because the search skips some grants.
+// Every member must apply or refuse a transaction with one alike, so this tree is built exactly as etcd's
+// is (Cormen et al., Introduction to Algorithms, 13.3).
 import { compareBytes } from "../../base/index.ts";
 
-/** An end beyond every key. */
+/** An interval's end. Undefined is greater than every key. */
 export type End = Uint8Array | undefined;
 
 interface Node {
   readonly begin: Uint8Array;
   readonly end: End;
-  /** The furthest end below here, itself included. */
+  /** The greatest end in this subtree. */
   max: End;
   left: Node | undefined;
   right: Node | undefined;
@@ -77,7 +76,7 @@ export class IntervalTree {
     this.#root!.isRed = false;
   }
 
-  /** Turns `down` towards `side`; its child of the other side comes up in its place. */
+  /** Rotates `down` towards `side`. Its other child takes its position. */
   #rotate(down: Node, side: Side): void {
     const up = down[other(side)]!;
     const moved = up[side];

@@ -1,4 +1,4 @@
-// A set of keys as intervals: sorted, apart from each other, each [begin, end) or open at its end.
+// A set of keys, stored as sorted, disjoint intervals [begin, end). The last may have no end.
 import { compareBytes } from "../../base/index.ts";
 
 interface Interval {
@@ -7,11 +7,11 @@ interface Interval {
   end: Uint8Array | undefined;
 }
 
-/** Keys of one kind of permission; built once from all of a user's grants, then only asked. */
+/** The keys that a user may read, or may write. It is built once from the user's grants. */
 export class Intervals {
   readonly #merged: Interval[] = [];
 
-  /** `grants` in any order; those that touch become one, so that two may cover one request. */
+  /** Takes grants in any order. Adjacent ones are merged, so two together may cover one request. */
   constructor(grants: readonly (readonly [begin: Uint8Array, end: Uint8Array | undefined])[]) {
     const sorted = grants
       .filter(([begin, end]) => end === undefined || compareBytes(begin, end) < 0)
@@ -35,7 +35,7 @@ export class Intervals {
     return interval !== undefined && isBefore(key, interval.end);
   }
 
-  /** Whether every key of [begin, end) is in the set; there is at least one. */
+  /** Whether the set contains every key of [begin, end), which must not be empty. */
   covers(begin: Uint8Array, end: Uint8Array | undefined): boolean {
     const interval = this.#lastBeginningBy(begin);
     return interval !== undefined && isBefore(begin, interval.end) && !isBeyond(end, interval.end);
@@ -56,6 +56,6 @@ export class Intervals {
 const isBefore = (key: Uint8Array, end: Uint8Array | undefined): boolean =>
   end === undefined || compareBytes(key, end) < 0;
 
-/** Whether `a`, as an end, lies further out than `b`. */
+/** Whether the end `a` is greater than the end `b`. */
 const isBeyond = (a: Uint8Array | undefined, b: Uint8Array | undefined): boolean =>
   b !== undefined && (a === undefined || compareBytes(a, b) > 0);

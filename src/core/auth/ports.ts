@@ -1,4 +1,4 @@
-// What the store of users asks of its surroundings.
+// The interfaces that the auth store depends on.
 import type { EtcdError } from "../errors/index.ts";
 
 /** The caller's identity, and the auth revision at which it was established. */
@@ -23,9 +23,9 @@ export interface AuthBackend {
   delete(bucket: AuthBucket, key: Uint8Array): void;
 }
 
-/** Makes and knows tokens. Nothing of it is replicated state: members may differ. */
+/** Issues and verifies tokens. Its state is not replicated, so members may differ. */
 export interface TokenProvider {
-  /** Why no token can be made; undefined when one can. */
+  /** The reason why this provider cannot issue tokens, or undefined if it can. */
   readonly refusal: EtcdError | undefined;
   /** Whether the proposer must supply a random token prefix. */
   readonly wantsPrefix: boolean;

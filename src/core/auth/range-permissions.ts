@@ -6,7 +6,7 @@ import { Intervals } from "./intervals.ts";
 
 type Grant = readonly [begin: Uint8Array, end: Uint8Array | undefined];
 
-/** Whether a permission may be given on this range: a key, a range that is not empty, or open. */
+/** Whether a permission may be granted on this range: one key, a non-empty range, or an open one. */
 export const isValidPermissionRange = (key: Uint8Array, rangeEnd: Uint8Array): boolean =>
   key.length > 0 &&
   (rangeEnd.length === 0 || isOpenEnd(rangeEnd) || compareBytes(key, rangeEnd) < 0);
@@ -42,14 +42,14 @@ export class RangePermissions {
   }
 }
 
-/** An empty key is beyond every key for etcd, so that what old versions stored with one gives nothing. */
+/** etcd treats an empty key as greater than every key, so old grants with one permit nothing. */
 function grantOf({ key, rangeEnd }: Permission): Grant | undefined {
   if (key.length === 0) return undefined;
   if (rangeEnd.length === 0) return [key, successor(key)];
   return [key, isOpenEnd(rangeEnd) ? undefined : rangeEnd];
 }
 
-/** The first key behind `key`. */
+/** Returns the first key after `key`. */
 function successor(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);

@@ -1,4 +1,4 @@
-// Requests about roles, as they are applied: checked first, then changed (auth/store.go, Role*).
+// Applies requests about roles. Each is checked fully before anything changes (auth/store.go, Role*).
 import {
   compareBytes,
   encodeUtf8,
@@ -85,8 +85,8 @@ export function grantPermission(state: AuthState, request: AuthRoleGrantPermissi
 }
 
 /**
- * Sorted by key. etcd looks for the same range at the first permission of the key only: of several
- * with one key the others are granted once more, not replaced, and members must agree on that.
+ * Inserts a permission, sorted by key. Like etcd, it looks for an equal range only at the first
+ * permission with that key, so the others can be duplicated. All members must agree on this.
  */
 function withPermission(held: readonly Permission[], granted: Permission): Permission[] {
   const at = held.findIndex(({ key }) => compareBytes(key, granted.key) >= 0);

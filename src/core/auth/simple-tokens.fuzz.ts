@@ -15,7 +15,7 @@ const forgeries = [
   "aaaaaaaaaaaaaaaa.1e9",
 ];
 
-/** How one token ended; throws only when a promise was broken. */
+/** Tries one token and returns the outcome. Throws only if the provider misbehaves. */
 export function fuzzSimpleToken(seed: number): string {
   const random = seededRandom(seed);
   let nowMs = 0;

@@ -9,7 +9,7 @@ interface Token {
 
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const prefixLength = 16;
-/** How often those past their time are looked for. */
+/** How often expired tokens are removed. */
 const sweepIntervalMs = 1000;
 
 export interface SimpleTokenOptions {
@@ -79,7 +79,7 @@ export class SimpleTokens implements TokenProvider {
   }
 }
 
-/** The random part of a token: every letter is as likely as the others. */
+/** Makes the random part of a token, with uniformly distributed letters. */
 export function tokenPrefix(fill: (target: Uint8Array) => void): string {
   const bytes = new Uint8Array(2 * prefixLength);
   const fair = 256 - (256 % letters.length);
@@ -93,7 +93,7 @@ export function tokenPrefix(fill: (target: Uint8Array) => void): string {
   return prefix;
 }
 
-/** The log index a simple token names; undefined when it names none. */
+/** Returns the log index in a simple token, or undefined if it has none. */
 export function tokenIndex(token: string): number | undefined {
   const digits = /^[^.]*\.(\d{1,20})$/.exec(token)?.[1];
   return digits === undefined ? undefined : Number(digits);

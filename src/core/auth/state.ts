@@ -1,4 +1,4 @@
-// Users and roles in memory, with what is kept of them, and the revision that counts their changes.
+// Users and roles in memory, their stored records, and the auth revision.
 import { decodeUtf8, latin1FromBytes } from "../../base/index.ts";
 import type { Role, User } from "../proto/index.ts";
 import type { AuthBackend, AuthLog, TokenProvider } from "./ports.ts";
@@ -36,11 +36,11 @@ export class AuthState {
     this.tokens = tokens;
     this.log = log;
     this.recover(backend);
-    // Counting begins with the first start.
+    // The first start stores revision 1.
     if (this.revision === 0) this.commitRevision();
   }
 
-  /** Takes over what the backend holds: at the start, and when a snapshot has replaced it. */
+  /** Loads the state from the backend, at the start and after a snapshot. */
   recover(backend: AuthBackend): void {
     this.#records = new AuthRecords(backend);
     this.#users.clear();

@@ -33,7 +33,7 @@ export interface StoredPassword {
 export class AuthStore {
   readonly #state: AuthState;
 
-  /** On a backend that was never started on, the first revision is kept at once. */
+  /** Stores the first auth revision if the backend has none. */
   constructor(parts: {
     readonly backend: AuthBackend;
     readonly tokens: TokenProvider;
@@ -46,7 +46,7 @@ export class AuthStore {
     return this.#state.enabled;
   }
 
-  /** One more with every change of a user or role; permissions found earlier may hold no longer. */
+  /** Increases with every change of a user or role, which invalidates earlier permission checks. */
   get revision(): number {
     return this.#state.revision;
   }
@@ -83,9 +83,9 @@ export class AuthStore {
   }
 
   /**
-   * A token for a user whose password was checked before the request was proposed; what it returns
-   * gives the token's text. `index` is the last entry applied before this one.
-   * @throws authNotEnabled, authFailed, and why no token can be made
+   * Assigns a token to a user whose password was checked before the proposal. The returned function
+   * gives the token's text. `index` is the last entry applied before this one. Throws authNotEnabled,
+   * authFailed, or the provider's refusal.
    */
   authenticate(username: string, prefix: string, index: number): () => string {
     const { enabled, tokens, revision } = this.#state;
@@ -206,7 +206,7 @@ export class AuthStore {
     return user.roles.includes(rootRole) ? undefined : errors.permissionDenied();
   }
 
-  /** For what the member itself proposes; undefined while auth is off. */
+  /** Returns the identity for the member's own proposals, or undefined while auth is off. */
   rootInfo(): AuthInfo | undefined {
     const { enabled, revision } = this.#state;
     return enabled ? { username: rootUser, revision } : undefined;

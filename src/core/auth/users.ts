@@ -1,4 +1,4 @@
-// Requests about users, as they are applied: checked first, then changed (auth/store.go, User*).
+// Applies requests about users. Each is checked fully before anything changes (auth/store.go, User*).
 import { encodeUtf8 } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import {
@@ -23,8 +23,8 @@ export function userOf(state: AuthState, name: string): User {
 }
 
 /**
- * The hash that was made before the request was proposed. Entries with a plain password were made by
- * members before 3.5 alone: hashing takes salt, which would differ from member to member.
+ * Decodes the hash that the proposer made. Only members before 3.5 proposed plain passwords; hashing
+ * them here would give each member another salt.
  */
 function passwordOf(hashedPassword: string): Uint8Array {
   const password = decodeBase64(hashedPassword);

@@ -38,7 +38,7 @@ export class Cluster {
     return [...this.#removed].toSorted(compareId64);
   }
 
-  /** Takes over what the backend or a snapshot holds. */
+  /** Replaces the membership with that of the backend or a snapshot. */
   restore(members: readonly Member[], removed: readonly Id64[]): void {
     this.#members.clear();
     this.#removed.clear();
@@ -84,7 +84,7 @@ export class Cluster {
     }
   }
 
-  /** Makes a validated change; returns the member as it is now, or undefined when removed. */
+  /** Applies a validated change. Returns the updated member, or undefined if it was removed. */
   apply(change: MembershipChange): Member | undefined {
     if (change.kind === "remove") {
       this.#members.delete(change.id);

@@ -43,7 +43,7 @@ export const goString = (text: string): string =>
 
 const goList = (items: readonly string[]): string => `[${items.map(goString).join(",")}]`;
 
-/** Inside of a string a quotation mark has a backslash before it, so that this is a key and its number. */
+/** Matches an `id` key with its number. It cannot match inside a string, where quotes are escaped. */
 const idNumber = /("id"\s*:\s*)(0|[1-9]\d*)(?=\s*[,}])/gi;
 const idMark = "\0";
 const idText = new RegExp(`^${idMark}\\d+$`);
@@ -53,7 +53,7 @@ const keepId = (key: string, value: unknown): unknown =>
     ? BigInt(value.slice(idMark.length))
     : value;
 
-/** JSON whose `id` keeps its 64 bits; undefined when it is not a JSON object. */
+/** Parses a JSON object, keeping all 64 bits of `id`. Returns undefined for anything else. */
 export function parseWithIds(text: string): Record<string, unknown> | undefined {
   const marked = text.replaceAll(idNumber, String.raw`$1"\u0000$2"`);
   try {

@@ -1,4 +1,4 @@
-// Passwords by bcrypt, on threads of their own.
+// Hashes and compares passwords with bcrypt, in worker threads.
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { errors } from "../../core/errors/index.ts";
@@ -10,7 +10,7 @@ type Done<Result> = (result: Result | Error) => void;
 const threadsMax = 2;
 /** Passwords that may wait for a thread. More are refused, and the client may retry. */
 export const waitingPasswordsMax = 64;
-/** bcrypt takes these alone; etcd hashes with the default where another is configured. */
+/** The valid bcrypt costs. etcd uses the default if another is configured. */
 export const bcryptCosts = { min: 4, max: 31, default: 10 } as const;
 
 interface Waiting {
@@ -94,7 +94,7 @@ export class BcryptPasswords {
     this.#start();
   }
 
-  /** A thread that died takes its task with it; the next task gets a new one. */
+  /** Fails the task of a thread that died. The next task starts a new thread. */
   #lose(thread: Thread, error: Error): void {
     const at = this.#threads.indexOf(thread);
     if (at < 0) return;

@@ -33,7 +33,7 @@ async function answerOf(task: PasswordTask): Promise<PasswordAnswer> {
   }
 }
 
-/** bcrypt repeats a password and the zero behind it, so that none and one zero byte are the same to it. */
+/** bcrypt repeats a password with its terminating zero, so an empty password equals a single zero byte. */
 const keyOf = (password: string): Buffer =>
   password === "" ? Buffer.alloc(1) : Buffer.from(password, "utf8").subarray(0, passwordBytesMax);
 

@@ -43,7 +43,10 @@ export function jwtKeys(method: JwtMethod, files: JwtKeyFiles): JwtKeys {
   return { signingKey, verifyingKey: derived };
 }
 
-/** Node would take a private key here and derive the public one; that must not lie about openly. */
+/**
+ * Refuses a private key. Node would derive the public key from it, but a private key must not be kept in
+ * a public file.
+ */
 function publicKeyOf(pem: Uint8Array): KeyObject {
   const text = Buffer.from(pem);
   if (text.includes("PRIVATE KEY-----")) throw new Error("key is not a valid public key");

@@ -5,7 +5,7 @@ import { type JwtKey, type JwtMethod, signJwt, verifyJwt } from "./jwt.ts";
 
 export interface JwtTokenOptions {
   readonly method: JwtMethod;
-  /** Undefined where only a public key was given: others make the tokens. */
+  /** Undefined if only a public key was given. This member then verifies tokens but issues none. */
   readonly signingKey: JwtKey | undefined;
   readonly verifyingKey: JwtKey;
   readonly ttlMs: number;
@@ -14,7 +14,7 @@ export interface JwtTokenOptions {
   readonly warn: (message: string, fields?: Readonly<Record<string, unknown>>) => void;
 }
 
-/** A token that was found good; looking at the time is all that is left to do. */
+/** A token whose signature is verified. Only its times need checking again. */
 interface Known {
   readonly info: AuthInfo;
   readonly fromMs: number;
@@ -100,8 +100,8 @@ export class JwtTokens implements TokenProvider {
 }
 
 /**
- * A time claim in whole seconds, as milliseconds; undefined where it is no number. A missing one, and
- * 0, which golang-jwt reads as missing, bind nothing.
+ * Converts a time claim from seconds to milliseconds, or returns undefined if it is not a number. As in
+ * golang-jwt, a missing claim and 0 set no limit.
  */
 function dateOf(value: unknown, isThere: boolean, missing: number): number | undefined {
   if (!isThere || value === 0) return missing;

@@ -1,4 +1,4 @@
-// When a call that failed is made once more without a word to its caller.
+// Decides when a failed request is retried without telling its caller.
 import type { PeerCallRequest } from "./peer-exchange.ts";
 
 /**

@@ -19,17 +19,17 @@ export class ChunkReader {
   readonly #onBytes: (bytes: Uint8Array) => void;
   #state: State = "size";
   #lineBytes = 0;
-  /** Bytes of the chunk that are still to come. */
+  /** The bytes of the current chunk that are still unread. */
   #left = 0;
   #slab = Buffer.alloc(0);
   #used = 0;
 
-  /** The bytes given to `onBytes` are its own. */
+  /** `onBytes` owns the bytes that it is given. */
   constructor(onBytes: (bytes: Uint8Array) => void) {
     this.#onBytes = onBytes;
   }
 
-  /** Borrows bytes[0, length). Returns undefined while more must come. Trailers are not read. */
+  /** Borrows bytes[0, length). Returns undefined while more input is needed. Trailers are not read. */
   push(bytes: Uint8Array, length: number): Outcome | undefined {
     for (let at = 0; this.#state !== "ended" && this.#state !== "malformed";) {
       if (at === length) return undefined;
@@ -64,7 +64,7 @@ export class ChunkReader {
     return this.#state === "extension" || extensionStarts.includes(byte) ? "extension" : undefined;
   }
 
-  /** Not from Node's shared pool, where one kept entry of the log would keep much garbage alive. */
+  /** Copies outside Node's shared pool, where one retained log entry would keep a whole slab alive. */
   #copy(view: Uint8Array): Uint8Array {
     if (this.#used + view.length > this.#slab.length) {
       this.#slab = Buffer.allocUnsafeSlow(Math.max(view.length, slabBytes));

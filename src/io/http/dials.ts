@@ -2,18 +2,18 @@
 // at once, and only one after a failure. A dial outlives its call and serves the next one, as in Go's
 // http.Transport.
 
-/** Dials under way at once to one place. */
+/** The most concurrent dials to one address. */
 export const dialsMax = 16;
 
 /** A call that needs a connection. */
 export interface Caller {
   /** Sends the request. */
   readonly begin: () => void;
-  /** Whether it can be begun later: a body that comes in pieces cannot wait. */
+  /** Whether the call can be queued. A streamed body cannot wait. */
   readonly waits: boolean;
 }
 
-/** A dial under way, and the call that it was begun for, unless that was given up. */
+/** A running dial, and the call that started it unless that call was aborted. */
 export interface Dial {
   caller: Caller | undefined;
 }
@@ -31,7 +31,7 @@ export class Dials {
     return this.#open + this.#served.size + this.#dialling.size + this.#waiting.size === 0;
   }
 
-  /** Begins it at once or when a connection or a dial is free. */
+  /** Begins the call now, or when a connection or a dial becomes free. */
   enter(caller: Caller): void {
     if (!caller.waits || this.#hasRoom()) this.#begin(caller);
     else this.#waiting.add(caller);
@@ -43,7 +43,7 @@ export class Dials {
     for (const dial of this.#dialling) if (dial.caller === caller) dial.caller = undefined;
   }
 
-  /** What it had is free for others, or closed. */
+  /** Releases the caller's connection, which is now idle or closed. */
   leave(caller: Caller): void {
     this.giveUp(caller);
     if (this.#served.delete(caller)) this.#beginMore();

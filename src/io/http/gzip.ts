@@ -1,6 +1,6 @@
 import { gzip } from "node:zlib";
 
-/** Whether a client wants what it asked for compressed, by its `Accept-Encoding` (RFC 9110 §12.5.3). */
+/** Whether the `Accept-Encoding` header allows gzip (RFC 9110 §12.5.3). */
 export function wantsGzip(accepted = ""): boolean {
   const quality = (encoding: string): number => {
     const found = accepted.split(",").find((item) => item.split(";", 1)[0]!.trim() === encoding);
@@ -11,7 +11,7 @@ export function wantsGzip(accepted = ""): boolean {
   return quality("gzip") > Math.max(plain, 0);
 }
 
-/** Off the main thread. What cannot be compressed comes back as it is. */
+/** Compresses off the main thread. If that fails, the input is returned unchanged. */
 export function compressed(
   text: string,
   done: (body: Uint8Array | string, isCompressed: boolean) => void,

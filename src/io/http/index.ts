@@ -1,6 +1,6 @@
-// io/http: listens on a port, with TLS if configured. A connection's first bytes decide between HTTP/2
-// and Node's HTTP/1 server. Silent and half-open connections are closed, and their number is limited.
-// This room knows no paths.
+// io/http: listens on a port, with TLS if configured. A connection's first bytes decide between HTTP/2 and
+// Node's HTTP/1 server. Silent and half-open connections are closed, and their number is limited. This
+// module does no routing.
 export type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 export { gunzip } from "./gunzip.ts";
 export { compressed, wantsGzip } from "./gzip.ts";

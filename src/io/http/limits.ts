@@ -1,14 +1,14 @@
 // Limits on what unauthenticated clients can hold on one listener.
 
 export interface ListenerLimits {
-  /** Connections at once; further ones are closed as they are accepted. */
+  /** The most open connections. Further ones are closed as soon as they are accepted. */
   readonly connectionsMax: number;
   /** Time limit for the bytes that identify the protocol, from accept or from the TLS handshake's end. */
   readonly sniffTimeoutMs: number;
   readonly tlsHandshakeTimeoutMs: number;
   /** Concurrent handshakes. One more closes the oldest. */
   readonly tlsHandshakesMax: number;
-  /** Handshakes begun a second, and at once after a quiet time; others wait, by address. */
+  /** The rate and the burst of new handshakes. Others wait in a queue for their address. */
   readonly tlsHandshakesPerSecond: number;
   readonly tlsHandshakesBurst: number;
   readonly tlsHandshakesWaitingMax: number;

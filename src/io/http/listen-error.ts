@@ -18,7 +18,7 @@ const words: Readonly<Record<string, string>> = {
 /** A listen error with Go's text and Node's code. */
 export function listenError(address: ListenAddress, error: NodeJS.ErrnoException): Error {
   const isUnix = "path" in address;
-  // libuv says of a socket in a folder that is not there that it may not be made.
+  // libuv reports a missing folder as EACCES.
   const isNowhere = isUnix && error.code === "EACCES" && !existsSync(dirname(address.path));
   const code = isNowhere ? "ENOENT" : String(error.code);
   const why = words[code];

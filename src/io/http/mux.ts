@@ -29,30 +29,30 @@ export interface MuxOptions {
   readonly onHttp1?: RequestListener;
   /** Gets short, ordinary POSTs before `onHttp1` does, at a lower cost. */
   readonly onPlain?: PlainListener;
-  /** Takes over an HTTP/1 connection that asks to speak WebSocket where `upgrades` says so. */
+  /** Takes over an HTTP/1 connection whose WebSocket upgrade `upgrades` accepts. */
   readonly onUpgrade?: (request: IncomingMessage, stream: Duplex, first: Buffer) => void;
-  /** Other requests to upgrade are plain requests. */
+  /** Chooses the upgrade requests for `onUpgrade`. The others are served as plain requests. */
   readonly upgrades?: (request: IncomingMessage) => boolean;
-  /** Speaks TLS; ALPN is this listener's own affair. */
+  /** Enables TLS. The listener chooses the ALPN protocols. */
   readonly tls?: ServerTls;
   /** With `tls`: also serve clients that do not begin with a handshake. */
   readonly alsoInClear?: boolean;
   /** A TLS handshake failed, or its certificate was refused. */
   readonly onRejected?: (rejection: Rejection) => void;
-  /** Where its handshakes are counted; listeners may share it. */
+  /** The counters for TLS handshakes. Listeners may share them. */
   readonly handshakes?: HandshakeCounts;
   /** The listening socket failed. */
   readonly onError?: (error: Error) => void;
   readonly limits?: Partial<ListenerLimits>;
 }
 
-/** Connections not yet accepted: as many as the kernel allows (`net.core.somaxconn`), as with Go's. */
+/** The listen backlog. The kernel caps it at `net.core.somaxconn`, which is what Go uses. */
 const backlogMax = 65_535;
 
-// A watch may be silent for hours, and what stands between forgets silent connections after minutes: etcd has
-// the kernel ask every 30 s (client/pkg/transport/keepalive_listener.go). A client without a network has nine
-// probes' time to come back. Node before 26.4 would ask every second and give it up after ten: there the
-// kernel's own two hours stay.
+// The TCP keep-alive interval. A watch may be idle for hours, and NATs drop idle connections after
+// minutes, so etcd probes every 30 s (client/pkg/transport/keepalive_listener.go) and gives up after nine
+// probes. Node before 26.4 would probe every second and give up after ten, so there we keep the kernel's
+// default of two hours.
 const probeMs = 30_000;
 const probesMax = 9;
 interface ProbedSocket {
@@ -112,19 +112,19 @@ export class Mux {
     });
   }
 
-  /** Connections of either protocol, and those that have not said which. */
+  /** The number of open connections, including those whose protocol is not known yet. */
   get connections(): number {
     return this.#open.size;
   }
 
-  /** Accepts no more; what is open stays. */
+  /** Stops accepting. Open connections stay. */
   stopAccepting(): void {
     this.#server.close();
   }
 
   /**
-   * Accepts no more and ends what is open here: HTTP/1, and connections that said nothing yet.
-   * Resolves when those handed to `onHttp2` are closed too, which is their server's business.
+   * Stops accepting, and closes HTTP/1 connections and those of unknown protocol. Resolves once the
+   * HTTP/2 server has closed its connections too.
    */
   close(): Promise<void> {
     const closed = new Promise<void>((resolve) => {
@@ -172,7 +172,7 @@ export class Mux {
         keepAliveTimeout: this.#limits.http1KeepAliveTimeoutMs,
         connectionsCheckingInterval: Math.min(5_000, this.#limits.http1HeadersTimeoutMs),
         requireHostHeader: false,
-        // One that may not come in is answered as a plain request.
+        // An upgrade that is not accepted is served as a plain request.
         ...(upgrades !== undefined &&
           upgradeChoice((request) => enter(request) === undefined && upgrades(request))),
       },
@@ -204,7 +204,7 @@ export class Mux {
   }
 
   #onStream(stream: Socket): void {
-    // Read now: a socket that has been handed on no longer knows.
+    // Read the address now: a socket loses it once it is handed over.
     const peer = { address: remoteAddressOf(stream), commonName: commonNameOf(stream) };
     this.#own(stream);
     sniff(stream, this.#limits.sniffTimeoutMs, (protocol, first) =>
@@ -235,7 +235,7 @@ export class Mux {
   }
 }
 
-/** How a machine refuses an address of a family that it has not, or has switched off. */
+/** Whether the error means that the machine has no IPv6, or has it switched off. */
 const hasNoIpv6 = (error: unknown): boolean =>
   ["EAFNOSUPPORT", "EADDRNOTAVAIL", "EINVAL"].includes(
     String((error as NodeJS.ErrnoException).code),

@@ -1,5 +1,5 @@
-// node:tls and node:https when they are first needed: loading them is a tenth of a start, and a member
-// that speaks without TLS needs neither.
+// Loads node:tls and node:https on first use. They take a tenth of the start time, and a member without
+// TLS needs neither.
 import type * as https from "node:https";
 import type * as tls from "node:tls";
 

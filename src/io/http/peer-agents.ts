@@ -1,4 +1,4 @@
-// Node's pools of connections, with the limits that Go's http.Transport has for a new one.
+// Node's connection pools, with the dial limits of Go's http.Transport.
 import type { Agent as PlainAgent, AgentOptions, RequestOptions } from "node:http";
 import type { Agent as TlsAgent } from "node:https";
 import type { Socket } from "node:net";
@@ -19,13 +19,13 @@ export interface DialLimits {
 type Connected = (error: Error | null, stream: Duplex) => void;
 type Connecting = Duplex | null | undefined;
 
-/** Agents for calls of one kind: they share a connection, or each has its own. */
+/** The agents for one kind of call: on pooled connections, or on a connection each. */
 export class PeerAgents {
   readonly #options: AgentOptions;
   readonly #limits: DialLimits;
   readonly #tls: ClientTls | undefined;
   readonly #places = new Map<string, Dials>();
-  /** Not yet an agent's, so that it would not end them. */
+  /** Sockets that are still connecting. No agent owns them yet, so `close` must destroy them. */
   readonly #dialling = new Set<Socket>();
   readonly #plain: PlainAgent;
   #secure: TlsAgent | undefined;
@@ -59,7 +59,7 @@ export class PeerAgents {
     for (const socket of this.#dialling) socket.destroy();
   }
 
-  /** Asks for its options at each connection, and resumes no session: each is verified in full. */
+  /** Reads the TLS options anew for each connection, and resumes no session, so each is fully verified. */
   #tlsAgent(): TlsAgent {
     const { Agent: NodeTlsAgent } = nodeHttps();
     const tls = this.#tls;
@@ -75,7 +75,7 @@ export class PeerAgents {
     })({ ...this.#options, maxCachedSessions: 0 });
   }
 
-  /** A connection for one call ends with it; one that is kept is given out when it is there. */
+  /** A single-use connection goes to its call at once. A pooled one is handed out when it is connected. */
   #connect(to: RequestOptions, socket: Socket, done?: Connected): Connecting {
     if (this.#options.keepAlive !== true || done === undefined) {
       this.#limit(socket, () => {});
@@ -88,7 +88,8 @@ export class PeerAgents {
       this.#dialling.delete(socket);
       done(error ?? null, socket);
       if (error !== undefined) dials.failed(dial);
-      // When its call was given up, it is free for others in a moment.
+      // If its call was aborted, the connection becomes free for others on the next turn of the event
+      // loop.
       else setImmediate(() => this.#open(dials, dial, socket));
     });
     return undefined;
@@ -100,7 +101,7 @@ export class PeerAgents {
     dials.connected(dial);
   }
 
-  /** Calls back once: when it is connected, or with why it is not. */
+  /** Enforces the dial timeout. Calls `done` once, when the socket connects or fails. */
   #limit(socket: Socket, done: (error: Error | undefined) => void): void {
     const { dialTimeoutMs, handshakeTimeoutMs } = this.#limits;
     const isTls = "encrypted" in socket;
@@ -127,7 +128,7 @@ export class PeerAgents {
     const name = `${host}:${port}:${socketPath}`;
     let dials = this.#places.get(name);
     if (dials !== undefined) return dials;
-    // Members come and go; places that nobody calls are forgotten.
+    // Forget idle addresses, because members come and go.
     for (const [other, { isIdle }] of this.#places) if (isIdle) this.#places.delete(other);
     dials = new Dials();
     this.#places.set(name, dials);

@@ -1,4 +1,4 @@
-// The calls of one member to others, on Node's HTTP client.
+// Makes requests to other members with Node's HTTP client.
 import type { AgentOptions, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
 import { isAskedAgain } from "./ask-again.ts";
 import type { Caller, Dials } from "./dials.ts";
@@ -24,11 +24,11 @@ export interface PeerClientOptions {
   readonly handshakeTimeoutMs?: number;
   /** Idle time before a pooled connection is closed. It must be below the server's. */
   readonly idleTimeoutMs?: number;
-  /** Connections kept to one host. */
+  /** The most idle connections to one host. */
   readonly idleConnectionsMax?: number;
-  /** Asked for every new connection, so that renewed certificates count at once. */
+  /** Called for every new connection, so that renewed certificates apply at once. */
   readonly tls?: ClientTls;
-  /** Address to call from (the gate SetMemberLocalAddr). */
+  /** The local address to dial from (feature gate SetMemberLocalAddr). */
   readonly localAddress?: string;
 }
 
@@ -48,7 +48,7 @@ export class PeerClient implements PeerDialer {
       noDelay: true,
     };
     this.#pooled = new PeerAgents(settings, limits, tls);
-    // An agent that keeps nothing: an old stream's connection must never serve the next one.
+    // An agent without keep-alive: an old stream's connection must never serve the next stream.
     const once = { keepAlive: false, noDelay: true };
     this.#own = new PeerAgents(once, limits, tls);
   }
@@ -81,7 +81,7 @@ class NodePeerCall implements PeerCall {
   readonly #events: PeerCallEvents;
   readonly #dials: Dials | undefined;
   readonly #caller: Caller;
-  /** Undefined before it is begun, and when Node refused to. */
+  /** Undefined until the request begins, and if Node refused to create it. */
   #request: ClientRequest | undefined;
   #isOver = false;
   #isAgain = false;
@@ -129,7 +129,7 @@ class NodePeerCall implements PeerCall {
     try {
       request = this.#start();
     } catch (error) {
-      // A port out of range, a character that no header may have: this call failed, not its caller.
+      // Node throws for an invalid port or header. Report that as a failed call, not as an exception.
       queueMicrotask(() => {
         this.#dials?.leave(this.#caller);
         this.#fail(error as Error);
@@ -144,7 +144,7 @@ class NodePeerCall implements PeerCall {
       if (!this.#isOver) this.#events.onDrain();
     });
     request.on("error", (error) => this.#broke(error));
-    // The connection is free right behind this event.
+    // The connection returns to the pool right after this event.
     request.on("close", () => {
       if (this.#request === request) queueMicrotask(() => this.#dials?.leave(this.#caller));
     });
@@ -160,7 +160,7 @@ class NodePeerCall implements PeerCall {
       onEnd: () => {
         if (this.#isOver) return;
         this.#isOver = true;
-        // An answer before the body was sent leaves a connection that nobody can use.
+        // If the response came before the whole body was sent, the connection cannot be reused.
         if (this.#request?.writableFinished === false) this.#request.destroy();
         this.#events.onEnd();
       },

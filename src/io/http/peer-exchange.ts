@@ -1,5 +1,5 @@
-// How members ask each other over HTTP/1.1, as ports: the transport between members stands on these,
-// and so runs the same over Node's sockets and over the simulator's byte streams.
+// The interfaces for HTTP/1.1 between members. The transport uses only these, so it runs alike on Node's
+// sockets and in the simulator.
 
 /** Header fields by name; names are compared without regard to case. */
 export type HeaderFields = Readonly<Record<string, string>>;
@@ -7,12 +7,15 @@ export type HeaderFields = Readonly<Record<string, string>>;
 /** A request to another member. */
 export interface PeerCallRequest {
   readonly method: "GET" | "POST";
-  /** Whole, as `http://10.0.0.1:2380/raft`; also `https`, `unix` and `unixs`. */
+  /**
+   * An absolute URL, such as `http://10.0.0.1:2380/raft`. The scheme may also be `https`, `unix` or
+   * `unixs`.
+   */
   readonly url: string;
   readonly headers: HeaderFields;
   /** "own": a connection for this call alone; "pooled": one that is kept and used again. */
   readonly connection: "own" | "pooled";
-  /** The body, or the number of bytes that will be written piece by piece. */
+  /** The body, or its length if it is streamed with `write`. */
   readonly body?: Uint8Array | number;
 }
 
@@ -22,39 +25,41 @@ export interface PeerAnswerHead {
   header(name: string): string;
 }
 
-/** What becomes of a call. Nothing comes before `open` returned, or after `abort`. */
+/** The events of a call. None fires before `open` has returned, or after `abort`. */
 export interface PeerCallEvents {
   onHead(head: PeerAnswerHead): void;
   /** A piece of the answer's body; the bytes belong to the receiver. */
   onBytes(bytes: Uint8Array): void;
-  /** The answer is whole. Nothing follows. */
+  /** The response is complete. No event follows. */
   onEnd(): void;
-  /** The call failed, or the answer broke off. Nothing follows. */
+  /** The call failed, or the response was cut short. No event follows. */
   onError(error: Error): void;
-  /** After a `write` that said no: all has left, its bytes may be used again, there is room. */
+  /**
+   * Fires after `write` returned false, once everything is sent. The written buffers may then be reused.
+   */
   onDrain(): void;
 }
 
 export interface PeerCall {
   /**
-   * Sends a piece of the body, whose bytes must not change before the next `onDrain`. False asks to
-   * wait for that; the piece is taken anyway.
+   * Sends a chunk of the body, which must not change before the next `onDrain`. Returns false if the
+   * caller should wait for that event; the chunk is sent anyway.
    */
   write(bytes: Uint8Array): boolean;
-  /** The body is whole. */
+  /** Ends the body. */
   end(): void;
-  /** Gives up, at once and without a word. */
+  /** Destroys the connection. No event follows. */
   abort(): void;
 }
 
 export interface PeerDialer {
   /** Never throws. URL and network errors go to `onError`. */
   open(request: PeerCallRequest, events: PeerCallEvents): PeerCall;
-  /** Ends connections that are kept for later. */
+  /** Closes the pooled connections. */
   close(): void;
 }
 
-/** A request of another member. */
+/** A request from another member. */
 export interface PeerRequest {
   readonly method: string;
   /** Decoded, without the query. */
@@ -65,7 +70,7 @@ export interface PeerRequest {
   header(name: string): string;
   /** Begins to read the body. To be called once, or not at all. */
   read(events: PeerBodyEvents): void;
-  /** Asks for no more of the body until `resume`; a piece may still come. */
+  /** Pauses the body until `resume`. One more chunk may still arrive. */
   pause(): void;
   resume(): void;
 }
@@ -74,19 +79,19 @@ export interface PeerBodyEvents {
   /** A piece of the body; the bytes belong to the receiver. */
   onBytes(bytes: Uint8Array): void;
   onEnd(): void;
-  /** The body broke off. */
+  /** The body was cut short. */
   onError(error: Error): void;
 }
 
 export interface PeerResponse {
   /** Sends status and fields now. */
   head(status: number, headers: HeaderFields): void;
-  /** False asks to wait for `onDrain`; the bytes are taken anyway, and must not change. */
+  /** Sends bytes, which must not change. Returns false if the caller should wait for `onDrain`. */
   write(bytes: Uint8Array): boolean;
-  /** The answer is whole. */
+  /** Ends the response. */
   end(): void;
   /** Ends the connection, at once. */
   abort(): void;
-  /** Called when there is room again, and when the connection is gone before or after the end. */
+  /** Registers callbacks for the end of back-pressure, and for the connection's close. */
   watch(events: { onDrain(): void; onClose(): void }): void;
 }

@@ -1,4 +1,4 @@
-// The requests of other members, as Node's HTTP/1.1 server brings them.
+// Adapts requests of Node's HTTP/1.1 server to the peer interfaces.
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { writeAtOnce } from "../socket/index.ts";
 import { remoteAddressOf } from "./remote-address.ts";
@@ -11,10 +11,10 @@ export function peerListener(
   return (message, answer) => handle(new NodePeerRequest(message), new NodePeerResponse(answer));
 }
 
-/** Bytes up to here are copied behind their length, which is cheaper than to write them in pieces. */
+/** Chunks up to this size are copied after their length, which is cheaper than separate writes. */
 const joinedBytesMax = 16 * 1024;
 
-/** Bytes as a chunk of a body (RFC 9112 clause 7.1). */
+/** Frames bytes as one chunk of a body (RFC 9112 clause 7.1). */
 function chunkOf(bytes: Uint8Array): Buffer {
   const head = `${bytes.length.toString(16)}\r\n`;
   const chunk = Buffer.allocUnsafe(head.length + bytes.length + 2);
@@ -86,8 +86,8 @@ class NodePeerResponse implements PeerResponse {
   }
 
   /**
-   * At once, as one chunk made here: Node keeps what is written until the running callback has returned, and
-   * sends a chunk in four pieces.
+   * Frames the chunk and writes it to the socket directly. Node would hold it until the running callback
+   * returns, and send it in four pieces.
    */
   write(bytes: Uint8Array): boolean {
     const answer = this.#answer;

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { writeAtOnce } from "../socket/index.ts";
 import { STATUS_CODES } from "./node-http.ts";
 
-/** Names and values in turn. */
+/** Header names and values, alternating. */
 type Fields = readonly string[];
 
 const linesOf = (fields: Fields): string =>
@@ -11,7 +11,7 @@ const linesOf = (fields: Fields): string =>
 
 let lastStart = { status: 0, first: [] as Fields, fields: [] as Fields, text: "" };
 
-/** The status line and the fields. Nearly every answer has those of the answer before it. */
+/** Builds the status line and the headers. It caches them, because most responses repeat the last one's. */
 function startOf(status: number, first: Fields, fields: Fields): string {
   if (lastStart.status !== status || lastStart.first !== first || lastStart.fields !== fields) {
     const line = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? "unknown"}\r\n`;
@@ -33,14 +33,14 @@ function dateAndConnection(): string {
 
 export class PlainAnswer {
   onDrain: (() => void) | undefined = undefined;
-  /** The connection closed before the answer was whole. */
+  /** Called if the connection closes before the response is complete. */
   onGone: (() => void) | undefined = undefined;
   readonly #socket: Socket;
   readonly #first: Fields;
   readonly #done: () => void;
   #state: "new" | "begun" | "done" = "new";
 
-  /** The answer begins with the fields `first`. `done` is called when it is whole. */
+  /** The response begins with the headers `first`. `done` is called when it is complete. */
   constructor(socket: Socket, first: Fields, done: () => void) {
     this.#socket = socket;
     this.#first = first;
@@ -51,7 +51,7 @@ export class PlainAnswer {
     return this.#socket.writableLength;
   }
 
-  /** The whole answer, in one write. */
+  /** Sends the complete response in one write. */
   answer(status: number, fields: Fields, body: string): void {
     if (this.#state !== "new") return;
     const start = startOf(status, this.#first, fields);
@@ -81,7 +81,7 @@ export class PlainAnswer {
     this.#socket.destroy();
   }
 
-  /** What one callback writes leaves together. */
+  /** Corks the socket, so that the writes of one callback are sent together. */
   #gather(...pieces: (string | Uint8Array)[]): void {
     const socket = this.#socket;
     if (!socket.writable) return;

@@ -18,7 +18,7 @@ export type PlainListener = (
   done: () => void,
 ) => PlainAnswer | undefined;
 
-/** Many clients send head and body apart. Joining many more pieces would copy too much. */
+/** Many clients send the head and the body separately. Joining many more chunks would copy too much. */
 const piecesMax = 8;
 const headEnd = Buffer.from("\r\n\r\n");
 
@@ -75,7 +75,7 @@ export class PlainConnection {
     else if (this.#isAnswering) this.#answer = answer;
   }
 
-  /** Whether the bytes begin with a whole plain head, which is then `#last`. */
+  /** Whether the bytes begin with a complete, ordinary request head. If so, it is stored in `#last`. */
   #readHead(bytes: Buffer): boolean {
     const known = this.#last?.head;
     if (known?.compare(bytes, 0, Math.min(known.length, bytes.length)) === 0) return true;
@@ -92,7 +92,7 @@ export class PlainConnection {
   readonly #onAnswered = (): void => {
     this.#isAnswering = false;
     this.#answer = undefined;
-    // The client did not wait for this answer before it asked again.
+    // The client sent its next request without waiting for this response.
     if (this.#unread !== undefined) this.#handOver();
   };
 

@@ -1,9 +1,9 @@
-// What Go's net/http sees to before any handler is asked (net/http/server.go, readRequest): one Host, and the
-// target as a path, whatever form it came in.
+// The checks that Go's net/http makes before any handler runs (net/http/server.go, readRequest): exactly
+// one Host, and a target that is reduced to a path.
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 
 const slash = 0x2f;
-/** An octet that is part of no host and port (httpguts.ValidHostHeader). */
+/** Matches a byte that is invalid in a Host header (httpguts.ValidHostHeader). */
 const noHostOctet = /[^A-Za-z0-9!$%&()*+,\-.:;=[\]'_~]/;
 /** The absolute form, which a server must take (RFC 9112 §3.2.2): `http://host/path`. */
 const wholeUrl = /^[a-z][a-z0-9+.-]*:\/\/([^/?#]*)(.*)$/i;

@@ -6,7 +6,7 @@ export type Protocol = "http1" | "http2";
 
 const preface = [0x50, 0x52, 0x49];
 
-/** What these first bytes are; undefined while they may still become either. */
+/** Returns the protocol that these bytes begin, or undefined if more bytes are needed. */
 export function protocolOf(bytes: Uint8Array): Protocol | undefined {
   for (const [at, expected] of preface.entries()) {
     if (at >= bytes.length) return undefined;
@@ -35,7 +35,7 @@ export function sniff(
   });
 }
 
-/** The same for a port that takes TLS and clear text; what was read is put back. */
+/** Like `sniff`, for a port that takes both TLS and clear text. The bytes read are put back. */
 export function sniffTls(
   stream: Duplex,
   timeoutMs: number,
@@ -47,7 +47,7 @@ export function sniffTls(
   });
 }
 
-/** Hands chunks to `look` until it knows what to do; then leaves the stream and does that. */
+/** Passes chunks to a callback until it returns an action. Then stops reading and runs the action. */
 function readFirst(
   stream: Duplex,
   timeoutMs: number,

@@ -9,13 +9,13 @@ export interface Target {
   readonly options: RequestOptions;
 }
 
-/** Never throws: what leads nowhere fails when it is dialled. */
+/** Never throws. An unusable URL fails when it is dialled. */
 export function targetOf(url: string): Target {
   const [, scheme = "", authority = "", path = ""] =
     /^([^:]*):\/\/([^/?#]*)([^#]*)/.exec(url) ?? [];
   const isTls = /^(?:https|unixs)$/i.test(scheme);
   const below = path.startsWith("/") ? path : `/${path}`;
-  // The host of a unix URL is the socket's file, as etcd has it (client/pkg/transport).
+  // The host of a unix URL is the path of the socket, as in etcd (client/pkg/transport).
   if (/^unix/i.test(scheme)) {
     return { isTls, options: { socketPath: authority || nowhere, path: below, host: "localhost" } };
   }
@@ -24,7 +24,7 @@ export function targetOf(url: string): Target {
   return { isTls, options: { host, port: port || (isTls ? 443 : 80), path: below } };
 }
 
-/** A file that cannot be: an empty path would have Node call localhost by TCP. */
+/** A path that cannot exist. With an empty path, Node would dial localhost by TCP. */
 const nowhere = "/dev/null/no-socket";
 
 /** Escapes stand for what is not ASCII, and for the % before the zone of an IPv6 address. */

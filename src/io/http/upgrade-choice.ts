@@ -1,5 +1,5 @@
-// Which HTTP/1 requests leave for another protocol. Many clients offer HTTP/2 by an upgrade, and are content
-// with a plain answer.
+// Chooses which HTTP/1 upgrade requests are accepted. Many clients offer an upgrade to HTTP/2, and accept
+// a plain response.
 import type { IncomingMessage as Message, ServerOptions } from "node:http";
 import { IncomingMessage } from "./node-http.ts";
 
@@ -15,7 +15,7 @@ export function upgradeChoice(choose: Choose): ServerOptions {
   return options as ServerOptions;
 }
 
-/** Older Nodes upgrade whatever request says `upgrade` when its head is there. */
+/** Older Nodes upgrade every request whose `upgrade` property is set once its head is parsed. */
 export function choosing(choose: Choose): typeof Message {
   return class extends IncomingMessage {
     declare isAsked: boolean | null;

@@ -5,7 +5,7 @@ export const opcode = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, 
 /** Close codes (RFC 6455 §7.4.1). */
 export const closeCode = { normal: 1000, protocol: 1002, invalidData: 1007, tooBig: 1009 } as const;
 
-/** What makes the connection fail; its code goes into the close frame. */
+/** A protocol error. Its code goes into the close frame. */
 export class WebSocketError extends Error {
   readonly code: number;
 
@@ -23,7 +23,7 @@ export interface FrameSink {
 
 const controlBytesMax = 125;
 
-/** Takes a client's bytes apart; a message is given on when its last fragment is there. */
+/** Parses a client's frames, and delivers each message when its last fragment has arrived. */
 export class FrameReader {
   readonly #sink: FrameSink;
   readonly #bytesMax: number;
@@ -49,7 +49,7 @@ export class FrameReader {
     while (this.#takeFrame());
   }
 
-  // Pieces of a frame that is not whole: joined once it is.
+  // The chunks of an incomplete frame.
   #pieces: Buffer[] = [];
   #pieceBytes = 0;
 

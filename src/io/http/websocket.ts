@@ -1,4 +1,4 @@
-// The server side of a WebSocket (RFC 6455) on a stream that Node's HTTP/1.1 server gave away.
+// The server side of a WebSocket (RFC 6455), on a stream taken over from Node's HTTP/1.1 server.
 import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
@@ -93,7 +93,7 @@ export class WebSocketConnection {
     this.#write(frame(opcode.text, Buffer.from(text)));
   }
 
-  /** A fragment of a message in UTF-8; nothing else may be sent before the last. */
+  /** Sends one fragment of a text message. No other message may be sent before the last fragment. */
   sendPart(part: Uint8Array, isLast: boolean): void {
     this.#write(frame(this.#isInMessage ? opcode.continuation : opcode.text, part, isLast));
     this.#isInMessage = !isLast;
@@ -135,7 +135,7 @@ export class WebSocketConnection {
 export function refuseUpgrade(stream: Duplex, status: number, name: string, text: string): void {
   stream.on("error", () => stream.destroy());
   const body = `${text}\n`;
-  // What is wrong with a handshake may be its version.
+  // Name the supported version, in case that is what the client got wrong.
   const version = text === name ? "Sec-Websocket-Version: 13\r\n" : "";
   stream.end(
     `HTTP/1.1 ${status} ${name}\r\nContent-Type: text/plain; charset=utf-8\r\n` +

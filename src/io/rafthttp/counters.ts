@@ -1,4 +1,4 @@
-// What etcd's metrics of the transport count, as plain fields that are read when someone asks.
+// The counters behind etcd's transport metrics. They are plain fields, read at each scrape.
 
 /** Counters for one peer. The names in parentheses are etcd's, under `etcd_network_`. */
 export class PeerCounters {
@@ -24,11 +24,11 @@ export class PeerCounters {
   snapshotReceiveFailures = 0;
 }
 
-/** Anyone may claim any name, so names are counted up to here and then together. */
+/** A caller can claim any id, so labels beyond this number share one counter. */
 const labelsMax = 1_024;
 const otherLabel = "OTHER";
 
-/** Counters by label: the hex id of a member, or where an unknown one calls from. */
+/** Counters by label. A label is a member's hex id, or the address of an unknown caller. */
 export class TransportCounters {
   readonly #byLabel = new Map<string, PeerCounters>();
 

@@ -1,6 +1,7 @@
 // io/rafthttp: etcd's peer protocol. Frequent messages use streams, POST is the fallback, and databases
-// go in pieces. Messages of one stream arrive in order, at most once. Possible losses are reported to
-// raft. Every queue, buffer and wait has a limit. This room owns no socket and makes no raft decisions.
+// are sent in chunks. Messages of one stream arrive in order, at most once. Possible losses are reported
+// to raft. Every queue, buffer and wait has a limit. This module owns no socket and makes no raft
+// decisions.
 export { PeerCounters, TransportCounters } from "./counters.ts";
 export { type AskPeer, type PeerAnswer, peerAsker, type PeerQuestion } from "./peer-asker.ts";
 export {

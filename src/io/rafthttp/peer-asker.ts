@@ -1,11 +1,12 @@
-// Plain questions to other members: who is in the cluster, which version runs, how long a lease lives.
+// Plain HTTP requests to other members, such as for the member list, the version, or a lease's time to
+// live.
 import { concatBytes } from "../../base/index.ts";
 import type { Cancel, Clock } from "../host/index.ts";
 import type { HeaderFields, PeerAnswerHead, PeerDialer } from "../http/index.ts";
 
 export interface PeerQuestion {
   readonly method: "GET" | "POST";
-  /** Whole, as `http://10.0.0.1:2380/members`. */
+  /** An absolute URL, such as `http://10.0.0.1:2380/members`. */
   readonly url: string;
   readonly headers?: HeaderFields;
   readonly body?: Uint8Array;
@@ -19,16 +20,16 @@ export interface PeerAnswer {
   readonly body: Uint8Array;
 }
 
-/** Calls back once, never before it returned: with the answer, whatever its status, or an error. */
+/** Calls back exactly once, asynchronously, with an error or with a response of any status. */
 export type AskPeer = (
   question: PeerQuestion,
   done: (answer: PeerAnswer | Error) => void,
 ) => Cancel;
 
-// The keys of one lease are the largest thing that is asked for.
+// The largest response is the list of one lease's keys.
 const answerBytesMax = 64 * 1024 * 1024;
 
-/** Asks by kept connections; redirects are answers like others. */
+/** Makes requests on pooled connections. Redirects are returned, not followed. */
 export function peerAsker(dialer: PeerDialer, clock: Clock): AskPeer {
   return (question, done) => {
     const { method, url, headers = {}, body, timeoutMs } = question;

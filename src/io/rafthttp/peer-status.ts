@@ -1,4 +1,4 @@
-// Whether another member is there (peer_status.go): from the first success to the next failure.
+// Tracks whether a peer is active: from its first success to its next failure (peer_status.go).
 import type { Id64 } from "../../base/index.ts";
 import { id64Hex } from "../../base/index.ts";
 import type { PeerCounters } from "./counters.ts";
@@ -9,7 +9,7 @@ export class PeerStatus {
   readonly #counters: PeerCounters;
   readonly #hex: string;
   #sinceMs: number | undefined;
-  /** Called whenever a stream is there, also beside another. */
+  /** Called each time a stream is established, even if another is open already. */
   onStream: () => void = () => {};
 
   constructor(context: TransportContext, id: Id64) {
@@ -53,7 +53,7 @@ export class PeerStatus {
     this.#counters.disconnected++;
   }
 
-  /** The member is no longer ours to watch. */
+  /** Stops tracking a peer that was removed. */
   forget(): void {
     this.#sinceMs = undefined;
     this.#counters.active = 0;

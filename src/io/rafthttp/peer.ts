@@ -1,6 +1,5 @@
-// One other member of the cluster: which message takes which way to it, and what comes from it
-// (peer.go). Appends go by the msgapp stream, the rest by the message stream; what finds no stream
-// goes by the pipeline, databases go by requests of their own.
+// Sends to and receives from one other member (peer.go). Appends use the msgapp stream and other messages
+// the message stream. Without a stream they use the pipeline. A snapshot has a request of its own.
 import { type Id64, id64Hex } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerResponse } from "../http/index.ts";
@@ -15,7 +14,7 @@ import { StreamWriter } from "./stream/stream-writer.ts";
 import { typeName } from "./type-name.ts";
 import { UrlPicker } from "./url-picker.ts";
 
-/** Messages of one member that raft has not looked at yet; proposals are counted by themselves. */
+/** The most messages from one member that may wait for raft. Proposals are counted separately. */
 const receiveQueueMax = 4_096;
 
 export type Channel = StreamType | "pipeline";
@@ -32,7 +31,7 @@ export class Peer {
   readonly #snapshots: SnapshotSender;
   readonly #readers: readonly StreamReader[];
   #isPaused = false;
-  /** Handed to raft and not settled. */
+  /** The number of messages that raft has been given and has not yet stepped. */
   #received = 0;
   #proposed = 0;
 
@@ -68,7 +67,7 @@ export class Peer {
     return this.#status.activeSinceMs;
   }
 
-  /** Queues the message; `flush` sends it. When there is no room it is lost, and raft is told. */
+  /** Queues the message for `flush`. If the queue is full, drops it and reports that to raft. */
   send(message: Message): void {
     if (this.#isPaused || this.#pick(message)) return;
     const { log, raft } = this.#context.options;
@@ -97,12 +96,12 @@ export class Peer {
     this.#picker.update(urls);
   }
 
-  /** Gives the peer a connection it has dialled; the head of the response is sent. */
+  /** Attaches a stream connection that the peer has dialled. The response headers are already sent. */
   attach(type: StreamType, response: PeerResponse): void {
     (type === "msgapp" ? this.#msgAppWriter : this.#writer).attach(response);
   }
 
-  /** Loses all that goes out and comes in by streams, until `resume`. For tests of partitions. */
+  /** Drops all stream traffic in both directions until `resume`. For tests of partitions. */
   pause(): void {
     this.#isPaused = true;
     for (const reader of this.#readers) reader.pause();
@@ -139,8 +138,8 @@ export class Peer {
   }
 
   /**
-   * Proposals are counted by themselves: while there is no leader they may be held up, and must not
-   * hold up the votes for one.
+   * Proposals have their own limit. They can pile up without a leader, and must not block the votes that
+   * elect one.
    */
   #receive(message: Message): void {
     const { raft } = this.#context.options;

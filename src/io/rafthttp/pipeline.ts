@@ -1,6 +1,5 @@
-// Messages that find no stream go one by one as POST requests, four at a time (pipeline.go). To a peer that
-// does not answer one at a time: more would only be as many connections that lead nowhere, and what stands
-// between (a proxy, a firewall) may count them.
+// Sends messages as POST requests when there is no stream, four at a time (pipeline.go). An unresponsive
+// peer gets one at a time, so that dead connections do not pile up in a proxy or firewall.
 import { BoundedQueue, type Id64, id64Hex } from "../../base/index.ts";
 import { encodeMessage } from "../../core/proto/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
@@ -40,10 +39,10 @@ export class Pipeline {
     context.options.log.info("started HTTP pipelining with remote peer", this.#fields());
   }
 
-  /** Sends the message, now or when its turn comes; false when too many wait. */
+  /** Sends or queues the message. Returns false if the queue is full. */
   offer(message: Message): boolean {
     if (this.#isStopped) return true;
-    // What waits goes first: the member may have begun to answer in the meantime.
+    // Send the queued messages first, since the peer may have recovered meanwhile.
     this.#next();
     if (this.#isBusy()) return this.#queue.offer(message);
     this.#post(message);

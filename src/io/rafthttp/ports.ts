@@ -6,14 +6,14 @@ import type { PeerDialer } from "../http/index.ts";
 import type { DatabaseReceiver } from "../snap/index.ts";
 import type { TransportCounters } from "./counters.ts";
 
-/** Called once: with why a message was not taken, or with nothing when raft has stepped it. */
+/** Called once: without an error when raft has stepped the message, or with the reason for refusing it. */
 export type Settled = (error: Error | undefined) => void;
 
 /** The member behind the transport (interface Raft of transport.go). */
 export interface RaftPort {
   /**
-   * Takes in a message of another member; it and its bytes are the receiver's. Whether the sender
-   * may send it and whether it is for this member is checked here, as in EtcdServer.Process.
+   * Takes ownership of a message from another member. It checks sender and recipient, as
+   * EtcdServer.Process does.
    */
   process(message: Message, settled: Settled): void;
   /** Whether this member was once in the cluster and no longer is. */
@@ -21,7 +21,7 @@ export interface RaftPort {
   /** Messages to this member may have been lost. */
   reportUnreachable(id: Id64): void;
   reportSnapshot(id: Id64, outcome: "finished" | "failed"): void;
-  /** Another member says that this one was removed: the server is to stop. */
+  /** Called when a peer reports that this member was removed. The server must stop. */
   localMemberRemoved(): void;
   /**
    * The other side ended a stream. `isReset` means that its process or machine closed it, which hints
@@ -30,7 +30,7 @@ export interface RaftPort {
   connectionLost?(id: Id64, isReset: boolean): void;
 }
 
-/** Where databases of others are kept: `Snapshotter` of io/snap is one. */
+/** Stores databases received from other members. `Snapshotter` of io/snap implements it. */
 export interface SnapshotStore {
   receiveDatabase(index: number): DatabaseReceiver;
   /** Free disk space. Without this method, space is not checked. */
@@ -39,7 +39,7 @@ export interface SnapshotStore {
 
 /** Receives events for histograms and traces. */
 export interface TransportObserver {
-  /** Smoothed, once in a while (etcd_network_peer_round_trip_time_seconds). */
+  /** Reports the smoothed round-trip time periodically (etcd_network_peer_round_trip_time_seconds). */
   roundTrip?(id: Id64, seconds: number): void;
   snapshotSent?(id: Id64, seconds: number): void;
   snapshotReceived?(from: Id64, seconds: number): void;
@@ -68,21 +68,21 @@ export interface TransportLimits {
   readonly writeTimeoutMs: number;
   /** Time limit from dialling a stream to its answer: etcd's limits for a dial and for a read. */
   readonly dialTimeoutMs: number;
-  /** One dial of a stream in such a time, as an average; a burst of one. */
+  /** The shortest average interval between two dials of a stream. */
   readonly dialIntervalMs: number;
   /** Time limit from a pipeline post to its answer. */
   readonly postTimeoutMs: number;
   readonly probeIntervalMs: number;
-  /** Bytes a second of one snapshot. */
+  /** The rate limit for sending one snapshot. */
   readonly snapshotBytesPerSecond: number;
   /** A snapshot that makes no progress for this long has failed. */
   readonly snapshotStallMs: number;
   /** Time limit from a snapshot's last byte to its answer: the receiver syncs its disk in this time. */
   readonly snapshotAnswerMs: number;
   readonly snapshotReceptionsMax: number;
-  /** Left free on the disk by the reception of snapshots. */
+  /** The disk space that receiving a snapshot must leave free. */
   readonly snapshotReserveBytes: number;
-  /** Bodies of POST /raft: of one, and of all that are being read. */
+  /** Size limits for bodies of POST /raft: for each one, and for all that are being read. */
   readonly postBytesMax: number;
   readonly postBytesMaxTogether: number;
   readonly remotesMax: number;
@@ -110,7 +110,7 @@ export interface TransportContext {
   readonly options: TransportOptions;
   readonly limits: TransportLimits;
   readonly counters: TransportCounters;
-  /** Id and cluster id as they stand in headers. */
+  /** The member id and cluster id, formatted for headers. */
   readonly localHex: string;
   readonly clusterHex: string;
 }

@@ -1,5 +1,5 @@
-// Asks another member every few seconds how long the way to it is and what its clock says, for log
-// and metrics only (github.com/xiang90/probing, probing_status.go).
+// Measures a peer's round-trip time and clock drift every few seconds, for the log and metrics only
+// (github.com/xiang90/probing, probing_status.go).
 import { type Id64, id64Hex } from "../../base/index.ts";
 import type { Cancel } from "../host/index.ts";
 import type { PeerCall } from "../http/index.ts";
@@ -12,7 +12,7 @@ const errorIntervalMs = 5_000;
 const statusIntervalMs = 30_000;
 const driftMaxMs = 1_000;
 
-/** Over which connections a probe goes, and etcd's name for them. */
+/** Which connections a probe uses: the pipeline's pool, or one of its own. */
 export type ProbeKind = "pooled" | "own";
 
 const roundTripperName: Readonly<Record<ProbeKind, string>> = {
@@ -44,12 +44,12 @@ export class Probe {
     this.#reportLater(errorIntervalMs);
   }
 
-  /** Milliseconds there and back, smoothed; 0 while none is known. */
+  /** The smoothed round-trip time, or 0 before the first response. */
   get smoothedRoundTripMs(): number {
     return this.#smoothedMs;
   }
 
-  /** How far the other clock is behind ours, about. */
+  /** An estimate of how far the peer's clock is behind ours. */
   get clockDriftMs(): number {
     return this.#driftMs;
   }
@@ -127,7 +127,7 @@ export class Probe {
   }
 }
 
-/** Undefined when the answer is no health, or no good one. */
+/** Returns the peer's time, or undefined if the body is not a healthy probe response. */
 function remoteTimeOf(body: string): number | undefined {
   try {
     const health = JSON.parse(body) as { OK?: unknown; Now?: unknown } | null;

@@ -1,5 +1,4 @@
-// Hand-driven ports for the tests of this room: time moves when a test says so, and calls are
-// answered when it answers them.
+// Fake ports for this module's tests. The test advances the clock and answers each call.
 import { assert, concatBytes, encodeUtf8 } from "../../base/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import { type Cancel, type Clock, type Log, silentLog } from "../host/index.ts";
@@ -57,7 +56,7 @@ class HandClock implements Clock {
   }
 }
 
-/** One call as the other side would see it. */
+/** An outgoing request, which the test answers. */
 export class HandCall implements PeerCall {
   readonly request: PeerCallRequest;
   readonly events: PeerCallEvents;
@@ -89,7 +88,7 @@ export class HandCall implements PeerCall {
     this.events.onHead({ status, header: (name) => fields.get(name.toLowerCase()) ?? "" });
   }
 
-  /** A whole answer. */
+  /** Sends a complete response. */
   answer(status: number, text = "", headers: HeaderFields = {}): void {
     this.head(status, headers);
     if (this.isAborted) return;
@@ -97,7 +96,7 @@ export class HandCall implements PeerCall {
     this.events.onEnd();
   }
 
-  /** The stream is there: what an etcd of this version says first. */
+  /** Accepts the stream with the headers that this version of etcd sends. */
   accept(version = "3.7.5"): void {
     this.head(200, { "X-Server-Version": version });
   }
@@ -120,7 +119,7 @@ class HandDialer implements PeerDialer {
     this.isClosed = true;
   }
 
-  /** Calls to paths that hold this, the oldest first. */
+  /** Returns the calls whose path contains `part`, oldest first. */
   to(part: string): HandCall[] {
     return this.calls.filter(({ request }) => request.url.includes(part));
   }
@@ -189,7 +188,7 @@ export class HandResponse implements PeerResponse {
   }
 }
 
-/** A member that writes down what it is told. */
+/** A fake member that records the calls it gets. */
 class NotedRaft implements RaftPort {
   readonly notes: string[] = [];
   readonly messages: Message[] = [];
@@ -273,7 +272,7 @@ export function handTransport(
   return { transport, clock, dialer, raft };
 }
 
-/** Asks the transport as another member would; what it answers is in the response. */
+/** Sends the transport a request as a peer would, and returns the response. */
 export function ask(
   { transport }: HandTransport,
   method: string,

@@ -1,5 +1,5 @@
-// A member we do not know yet, which introduced itself by a request: it is answered by POST, so
-// that a newcomer may catch up until the log tells who it is (remote.go).
+// A member that we know only from its requests. We answer it by POST, so that a new member can catch up
+// before its addition reaches our log (remote.go).
 import { type Id64, id64Hex } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import { PeerStatus } from "./peer-status.ts";
@@ -22,7 +22,7 @@ export class Remote {
     this.#pipeline = new Pipeline(context, id, new UrlPicker(urls), this.#status);
   }
 
-  /** Raft is not told when this fails: it does not count on a remote. */
+  /** Failures are not reported to raft, which does not track a remote. */
   send(message: Message): void {
     if (this.#isPaused || this.#pipeline.offer(message)) return;
     const { log } = this.#context.options;

@@ -1,4 +1,4 @@
-// The requests this member makes of others, and what their answers mean (rafthttp util.go).
+// Makes requests to other members and interprets their responses (rafthttp util.go).
 import { latin1FromBytes } from "../../base/index.ts";
 import { minClusterVersion } from "../../release/index.ts";
 import type { HeaderFields, PeerAnswerHead, PeerCall, PeerCallRequest } from "../http/index.ts";
@@ -29,7 +29,7 @@ export function postHeaders(context: TransportContext, contentType: string): Hea
   return { "Content-Type": contentType, ...identityHeaders(context) };
 }
 
-/** An answer that is small, or else not of interest. */
+/** A response with a short body. */
 export interface Answer {
   readonly head: PeerAnswerHead;
   readonly body: string;
@@ -40,8 +40,8 @@ export type Answered = (error: Error | undefined, answer: Answer | undefined) =>
 const answerBytesMax = 64 * 1024;
 
 /**
- * Makes a call whose answer is small; `done` is called once, never before this returned. Written
- * bodies ask for `onDrain`. Infinity is no timeout. Returns the call, whose `abort` leaves `done` uncalled.
+ * Makes a request that has a short response, and calls `done` once, asynchronously. A timeout of
+ * Infinity means none. After `abort` on the returned call, `done` is not called.
  */
 export function ask(
   context: TransportContext,
@@ -96,7 +96,7 @@ export class MemberRemovedError extends Error {
   }
 }
 
-/** What is wrong with the answer to a POST of a raft message; undefined when nothing is. */
+/** Returns the error that a response to POST /raft stands for, or undefined on success. */
 export function postFailure(
   context: TransportContext,
   answer: Answer,

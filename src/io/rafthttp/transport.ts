@@ -1,4 +1,4 @@
-// Everything between this member and the others (rafthttp transport.go).
+// The transport between this member and its peers (rafthttp transport.go).
 import { assert, type Id64, id64Hex, peerUrls, zeroId } from "../../base/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import type { PeerRequest, PeerResponse } from "../http/index.ts";
@@ -69,14 +69,14 @@ export class Transport {
     return this.#peers.get(id)?.channelOf(type) ?? "pipeline";
   }
 
-  /** Sends a database beside everything else; its outcome is reported to raft. */
+  /** Sends a snapshot on its own connection, and reports the outcome to raft. */
   sendSnapshot(snapshot: OutgoingSnapshot): void {
     const peer = this.#peers.get(snapshot.message.to);
     if (peer !== undefined) peer.sendSnapshot(snapshot);
     else snapshot.source.close(new Error("member not found"));
   }
 
-  /** A member of the cluster. One that is known stays as it is. */
+  /** Adds a member of the cluster. Does nothing if it is known already. */
   addPeer(id: Id64, urls: readonly string[]): void {
     assert(!this.#isStopped, "transport stopped");
     if (this.#peers.has(id)) return;
@@ -92,7 +92,7 @@ export class Transport {
     });
   }
 
-  /** Someone who may become a member; it is posted to until it is added as a peer. */
+  /** Adds a member that is not in our membership yet. It gets messages by POST until `addPeer`. */
   addRemote(id: Id64, urls: readonly string[]): void {
     this.#addRemote(id, checkedUrls(urls));
   }
@@ -137,7 +137,7 @@ export class Transport {
     return this.#peers.get(id)?.activeSinceMs;
   }
 
-  /** What the probe of a peer knows, for metrics; undefined before its first answer. */
+  /** Returns a peer's probe results for the metrics, or undefined before its first response. */
   roundTrip(id: Id64): { readonly smoothedMs: number; readonly clockDriftMs: number } | undefined {
     const probe = this.#probes.get(id)?.find(({ isHealthy }) => isHealthy);
     if (probe === undefined) return undefined;
@@ -150,7 +150,7 @@ export class Transport {
     return count;
   }
 
-  /** Loses what goes to and comes from a member by streams, until `mendPeer`. */
+  /** Drops all stream traffic to and from a peer until `mendPeer`. */
   cutPeer(id: Id64): void {
     this.#peers.get(id)?.pause();
     this.#remotes.get(id)?.pause();
@@ -205,7 +205,7 @@ export class Transport {
     });
   }
 
-  /** What strangers say of themselves is checked, and is forgotten when there are too many. */
+  /** Validates the URLs that an unknown member claims, and keeps a bounded number of such members. */
   #introduce(id: Id64, texts: readonly string[]): void {
     const urls = texts.length > urlsMax ? undefined : peerUrls(texts);
     const { remotesMax } = this.#context.limits;
@@ -247,8 +247,8 @@ function checkedUrls(urls: readonly string[]): string[] {
   return checked.map(withoutQuery);
 }
 
-/** A stranger names no more. */
+/** The most URLs that an unknown member may claim. */
 const urlsMax = 32;
 
-/** Paths are put behind them. */
+/** Cuts off the query, because paths are appended to the URL. */
 const withoutQuery = (url: string): string => url.replace(/[?#].*$/, "");

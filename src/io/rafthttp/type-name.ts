@@ -1,4 +1,4 @@
-// How a message's type reads in the log.
+// Names message types for the log.
 import { MessageType } from "../../core/raft/index.ts";
 
 const names = new Map<number, string>(

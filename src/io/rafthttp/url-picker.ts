@@ -1,4 +1,4 @@
-// Which of a member's URLs is tried: the one that worked last, else the next (urlpick.go).
+// Picks which of a member's URLs to dial: the last that worked, or else the next (urlpick.go).
 import { assert } from "../../base/index.ts";
 
 export class UrlPicker {
@@ -20,7 +20,7 @@ export class UrlPicker {
     return this.#urls[this.#picked]!;
   }
 
-  /** Turns to the next URL, unless someone did already. */
+  /** Moves on to the next URL, unless another failure has done so already. */
   unreachable(url: string): void {
     if (url === this.pick()) this.#picked = (this.#picked + 1) % this.#urls.length;
   }

@@ -15,7 +15,7 @@ export function parsePeerVersion(text: string): MajorMinor | undefined {
   return shape.test(text) ? parseVersion(text) : undefined;
 }
 
-/** Negative when `a` is older, 0 when they are alike. */
+/** Returns a negative number if `a` is older, and 0 if the versions are equal. */
 export const compareVersions = (a: MajorMinor, b: MajorMinor): number =>
   a.major - b.major || a.minor - b.minor;
 

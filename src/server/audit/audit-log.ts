@@ -129,7 +129,7 @@ interface KeptAnswer {
   answer?: Uint8Array;
 }
 
-/** A whole answer is borrowed, because the call ends within `reply`. */
+/** A complete response can be borrowed, because the call ends within `reply`. */
 function keepAnswer(call: ServerCall): KeptAnswer {
   const kept: KeptAnswer = {};
   const reply = call.reply.bind(call);

@@ -1,7 +1,7 @@
-// What a failpoint is told to do, in gofail's own language: `2*off->25.0%sleep("1s")->return("why")`.
+// Parses gofail's terms, such as `2*off->25.0%sleep("1s")->return("why")`.
 import { parseDuration } from "../../base/index.ts";
 
-/** A term's value: nothing, text, a number or a truth value. */
+/** A term's value: nothing, text, a number or a boolean. */
 export type TermValue = string | number | boolean | undefined;
 
 const acts = ["off", "return", "sleep", "panic", "break", "print"] as const;

@@ -1,6 +1,5 @@
-// gofail's runtime: named places in the write path that an outside fault suite may stop, delay or break,
-// by environment (GOFAIL_FAILPOINTS) and over HTTP (GOFAIL_HTTP). Without these variables nothing of it
-// is loaded.
+// gofail's runtime. A fault suite can stop, delay or break named points in the write path, by
+// GOFAIL_FAILPOINTS or over HTTP (GOFAIL_HTTP). Without these variables it is not loaded.
 import { createServer, type Server as HttpServer } from "node:http";
 import type { Failpoint } from "../../io/host/index.ts";
 import { logPipe } from "../../io/host/node/index.ts";
@@ -87,7 +86,7 @@ export class Gofail {
     this.#host = host;
   }
 
-  /** The error's text when it cannot be. */
+  /** Sets a failpoint's terms. Returns an error text if that fails. */
   enable(name: string, description: string): string | undefined {
     if (!this.#known.has(name)) return missing;
     const terms = parseTerms(description, this.#host.chance);
@@ -110,7 +109,7 @@ export class Gofail {
     return [...this.#known].toSorted();
   }
 
-  /** A failpoint is reached; the text of its `return`, if it has one. */
+  /** Evaluates a failpoint. Returns the text of its `return` action, if that fires. */
   readonly reach: Failpoint = (name, sleep) => {
     const armed = this.#armed.get(name);
     if (armed === undefined) return undefined;

@@ -13,7 +13,7 @@ export class MemberHold implements Clock {
     this.#clock = clock;
   }
 
-  /** The clock below, which nothing holds up. */
+  /** The underlying clock, which is never held. */
   get free(): Clock {
     return this.#clock;
   }

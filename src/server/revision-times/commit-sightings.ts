@@ -1,5 +1,6 @@
 // Lower bounds for the times of changes. If the leader's commit index was C at some time, then every entry
-// after C was committed later. A member that replays or catches up has no such sighting for what it applies.
+// after C was committed later. A member that replays or catches up has no such observation for what it
+// applies.
 
 interface Sighting {
   readonly commit: number;

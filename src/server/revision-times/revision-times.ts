@@ -33,7 +33,7 @@ export class RevisionTimes {
   readonly #parts: Parts;
   readonly #file: TimesFile;
   readonly #sightings = new CommitSightings();
-  // The member at the end of its previous turn.
+  // The store's revision at the end of the previous turn.
   #revision = 0;
   #appliedIndex = 0;
   #appliedTerm = 0;

@@ -1,5 +1,5 @@
-// Every sampled call is a span of its own, of the client's trace when it names one; what the call asks
-// of the member is a span within it.
+// Makes a span for every sampled call, within the client's trace if it names one. The member's work for
+// the call is a child span.
 import { Code } from "../../core/errors/index.ts";
 import {
   type MethodHandler,
@@ -19,7 +19,7 @@ export interface TracingOptions {
   readonly serviceName: string;
   /** "" when it has none. */
   readonly instanceId: string;
-  /** Traces begun here that are sampled; a client's own decision goes before. */
+  /** The sampling rate for traces that begin here. A client's own decision takes precedence. */
   readonly samplesPerMillion: number;
 }
 
@@ -28,7 +28,7 @@ const million = 1_000_000;
 const closePatienceMs = 2000;
 const keepAlivePath = "/etcdserverpb.Lease/LeaseKeepAlive";
 
-/** Failures of the server's own (OpenTelemetry's rules for gRPC). */
+/** The codes that count as server errors, by OpenTelemetry's rules for gRPC. */
 const serverFaults: ReadonlySet<number> = new Set([
   Code.Unknown,
   Code.DeadlineExceeded,
@@ -109,7 +109,7 @@ export class CallTracing {
     };
   }
 
-  /** Requests of a stream are spans within it. */
+  /** Makes a child span for each request of a stream. */
   #watched(sink: RequestSink, call: ServerCall, outer: Span, inner: Span[]): RequestSink {
     return {
       message: (bytes) => {
@@ -174,7 +174,7 @@ export class CallTracing {
     return id;
   }
 
-  /** A renewal ends with the answer to it; they come in order. */
+  /** Ends a renewal's span at its response. Responses come in the order of the requests. */
   #endAtAnswer(call: ServerCall, inner: Span[]): void {
     const send = call.send.bind(call);
     call.send = (message) => {

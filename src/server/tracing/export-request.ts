@@ -5,7 +5,7 @@ import type { Attributes, Span } from "./span.ts";
 const nanosecondsPerMillisecond = 1_000_000;
 const errorCode = 2;
 
-/** `resource` says who sends them. */
+/** Encodes spans. `resource` identifies the sender. */
 export function exportRequest(resource: Attributes, spans: readonly Span[]): Uint8Array {
   const scope = new ProtobufFields().message(1, new ProtobufFields().text(1, "quorate"));
   for (const span of spans) scope.message(2, fieldsOf(span));
@@ -48,7 +48,7 @@ function anyValue(value: string | number | boolean): ProtobufFields {
   return Number.isInteger(value) ? fields.varint(3, value) : fields.double(4, value);
 }
 
-/** A double does not hold today's time in nanoseconds: the fraction is added apart. */
+/** A double cannot hold today's time in nanoseconds, so the fraction is added separately. */
 function nanoseconds(ms: number): bigint {
   const whole = Math.floor(ms);
   const fraction = Math.round((ms - whole) * nanosecondsPerMillisecond);

@@ -126,7 +126,7 @@ export function describe(path: string, request: Uint8Array): Described | undefin
   try {
     return { name, attributes: attributesOf(request) };
   } catch {
-    // The method says what is wrong with it.
+    // The handler reports the malformed request.
     return undefined;
   }
 }

@@ -40,7 +40,7 @@ export class SpanSender {
     else this.#cancelTimer ??= this.#clock.after(batchDelayMs, () => void this.flush());
   }
 
-  /** Sends what waits; answers when nothing does. What a collector refuses is lost. */
+  /** Sends the queued spans, and resolves when none is left. Spans that the collector refuses are lost. */
   flush(): Promise<void> {
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;

@@ -1,8 +1,8 @@
-// What a trace is made of, as OpenTelemetry has it.
+// OpenTelemetry's spans.
 
 export type Attributes = Readonly<Record<string, string | number | boolean>>;
 
-/** What of a span others refer to, within this process or from another. */
+/** The identity of a span, by which other spans refer to it. */
 export interface SpanContext {
   /** 16 bytes. */
   readonly traceId: Uint8Array;
@@ -21,7 +21,7 @@ export interface Span {
   readonly parent: SpanContext | undefined;
   readonly name: string;
   readonly kind: (typeof SpanKind)[keyof typeof SpanKind];
-  /** Since 1970. */
+  /** Milliseconds since 1970. */
   readonly beganMs: number;
   /** The start on the monotonic clock, for measuring the duration. */
   readonly beganAt: number;

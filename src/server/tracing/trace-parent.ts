@@ -1,4 +1,4 @@
-// Whose trace a call belongs to: the header fields `traceparent` and `tracestate` (W3C Trace Context).
+// Parses the headers `traceparent` and `tracestate` (W3C Trace Context).
 import { bytesFromHex } from "../../base/index.ts";
 import type { Metadata } from "../../io/grpc/index.ts";
 import type { SpanContext } from "./span.ts";

@@ -9,7 +9,7 @@ const badCertificate = Uint8Array.of(2, 42, 21);
 const tagBytes = 16;
 const nonceBytes = 12;
 
-/** A suite of TLS 1.3 as node:crypto knows it. */
+/** The cipher and hash of each TLS 1.3 suite, by node:crypto's names. */
 const suites: Readonly<Record<string, readonly [cipher: string, keyBytes: number, hash: string]>> =
   {
     TLS_AES_128_GCM_SHA256: ["aes-128-gcm", 16, "sha256"],
@@ -24,7 +24,7 @@ function expandLabel(hash: string, secret: Uint8Array, label: string, length: nu
   return createHmac(hash, secret).update(Buffer.concat(info)).digest().subarray(0, length);
 }
 
-/** The alert as a record of TLS 1.3; undefined for a suite that has no such records. */
+/** Encrypts the alert as a TLS 1.3 record. Returns undefined for other suites. */
 export function badCertificateRecord(
   suite: string,
   secret: Uint8Array,
@@ -42,15 +42,18 @@ export function badCertificateRecord(
   return Buffer.concat([header, body, sealed.final(), sealed.getAuthTag()]);
 }
 
-/** The socket below, as node:tls keeps it. */
+/** The private field in which node:tls keeps the underlying socket. */
 interface Wrapped {
   readonly _parent?: { write(bytes: Uint8Array): unknown; end(): unknown } | null;
 }
 
-/** What OpenSSL has sent with these keys when a handshake is over: the session tickets. */
+/**
+ * The number of records that OpenSSL has sent with these keys by the end of the handshake: the session
+ * tickets.
+ */
 const recordsSent = (socket: TLSSocket): number => (socket.isSessionReused() ? 1 : 2);
 
-/** How long a client has to take leave. */
+/** How long the client has to close the connection after the alert. */
 const lingerMs = 1000;
 
 export class BadCertificateAlerts {
@@ -66,7 +69,7 @@ export class BadCertificateAlerts {
     });
   }
 
-  /** Says why, where the protocol allows it, and closes. To be called when a handshake ends. */
+  /** Sends the alert, if the protocol allows it, and closes. Call it right after the handshake. */
   refuse(socket: TLSSocket): void {
     const secret = this.#secrets.get(socket);
     const raw = (socket as Wrapped)._parent;
@@ -78,7 +81,7 @@ export class BadCertificateAlerts {
     socket.once("close", () => clearTimeout(since));
     socket.once("end", () => socket.destroy());
     socket.resume();
-    // Behind the tickets, which OpenSSL has made but node:tls not yet written.
+    // Send the alert after the session tickets, which node:tls has not written yet.
     setImmediate(() => {
       if (socket.destroyed) return;
       raw.write(record);

@@ -1,4 +1,4 @@
-// Writes X.509 certificates (RFC 5280 §4.1): what node:crypto reads but cannot make.
+// Writes X.509 certificates (RFC 5280 §4.1), which node:crypto can only read.
 import { type KeyObject, sign } from "node:crypto";
 import { isIP } from "node:net";
 import type * as Asn1 from "asn1js";
@@ -101,7 +101,7 @@ function signed(
   return Buffer.from(writers(asn1).seq(body, identifier, bits).toBER());
 }
 
-/** Short hands for what is written all the time. */
+/** Shorthands for the common ASN.1 types. */
 function writers(asn1: typeof Asn1): {
   readonly seq: (...value: Asn1.AsnType[]) => Asn1.Sequence;
   readonly oid: (value: string) => Asn1.ObjectIdentifier;
@@ -133,7 +133,10 @@ function timeOf(valueDate: Date, asn1: typeof Asn1): Asn1.AsnType {
 
 const purposes = { serverAuth: "1.3.6.1.5.5.7.3.1", clientAuth: "1.3.6.1.5.5.7.3.2" };
 
-/** Key usage, what for, whether it is a CA, and its names (RFC 5280 §4.2.1). */
+/**
+ * Builds the extensions: key usage, extended key usage, basic constraints and alternative names (RFC
+ * 5280 §4.2.1).
+ */
 function extensionsOf(template: CertificateTemplate, asn1: typeof Asn1): Asn1.Sequence[] {
   const { isAuthority, usages, hosts } = template;
   const { seq, oid } = writers(asn1);

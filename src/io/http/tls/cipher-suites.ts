@@ -1,6 +1,9 @@
 // Go's names of cipher suites, and OpenSSL's (client/pkg/tlsutil/cipher_suites.go; crypto/tls).
 
-/** TLS 1.2 and older, in the order we prefer them; those after the gap only when asked for. */
+/**
+ * The suites of TLS 1.2 and older, in order of preference. Those after the blank line are used only on
+ * request.
+ */
 const goNames: Readonly<Record<string, string>> = {
   TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256: "ECDHE-ECDSA-AES128-GCM-SHA256",
   TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256: "ECDHE-RSA-AES128-GCM-SHA256",
@@ -23,7 +26,7 @@ const onlyWhenNamed: Readonly<Record<string, string>> = {
   TLS_RSA_WITH_AES_128_CBC_SHA256: "AES128-SHA256",
   TLS_RSA_WITH_AES_128_CBC_SHA: "AES128-SHA",
   TLS_RSA_WITH_AES_256_CBC_SHA: "AES256-SHA",
-  // Known to Go; this OpenSSL has them no more, so nobody can choose them.
+  // Go knows these names, but Node's OpenSSL lacks the suites, so they are never negotiated.
   TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA: "",
   TLS_RSA_WITH_3DES_EDE_CBC_SHA: "",
   TLS_ECDHE_ECDSA_WITH_RC4_128_SHA: "",
@@ -31,7 +34,7 @@ const onlyWhenNamed: Readonly<Record<string, string>> = {
   TLS_RSA_WITH_RC4_128_SHA: "",
 };
 
-/** TLS 1.3 has these and no choice: Go offers none, and neither do we. */
+/** The suites of TLS 1.3 are not configurable, as in Go. */
 const tls13Suites = [
   "TLS_AES_128_GCM_SHA256",
   "TLS_AES_256_GCM_SHA384",
@@ -62,6 +65,7 @@ export function openSslCiphers(names: readonly string[]): string {
   const chosen = new Set(names.map((name) => known.get(name)));
   const older = names.length === 0 ? Object.values(goNames) : [...new Set(known.values())];
   const taken = older.filter((name) => name !== "" && (names.length === 0 || chosen.has(name)));
-  // OpenSSL reads the level in the list of older suites, and takes none that is a level alone.
+  // OpenSSL reads the security level from the list of older suites, and refuses a list that has nothing
+  // else.
   return [...tls13Suites, ...taken, ...(taken.length > 0 ? [securityLevel] : [])].join(":");
 }

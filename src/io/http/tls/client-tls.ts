@@ -54,7 +54,7 @@ export function clientTls(info: TlsInfo, log: Log): ClientTls {
   };
 }
 
-/** The name must be in the certificate, and the bearer one of those allowed. */
+/** Checks that the certificate is valid for the host, and that its subject is on the allow list. */
 function identityError(
   info: TlsInfo,
   host: string,
@@ -67,7 +67,7 @@ function identityError(
 }
 
 /**
- * Refuses a certificate with a common name: its bearer would act for others under that name
+ * Refuses a certificate with a common name, because all proxied clients would act under that name
  * (TLSInfo.EmptyCN; the gRPC proxy asks for this).
  */
 export function requireEmptyCommonName(info: TlsInfo): void {

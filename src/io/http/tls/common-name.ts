@@ -1,4 +1,4 @@
-// The name a client has proven: what authentication by certificate goes by.
+// Reads a client certificate's common name, which is the user name in authentication by certificate.
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";

@@ -1,7 +1,7 @@
-// OpenSSL's reasons with the texts of Go's crypto/tls and crypto/x509: operators and suites know those.
+// Translates OpenSSL's errors into the texts of Go's crypto/tls and crypto/x509, which operators know.
 import type { TLSSocket } from "node:tls";
 
-/** What verifying a certificate found wrong, by Node's code for it. */
+/** Returns Go's text for one of Node's certificate verification codes. */
 function verifyFailure(code: string): string | undefined {
   switch (code) {
     case "UNABLE_TO_GET_ISSUER_CERT":
@@ -62,7 +62,7 @@ const reasons: Readonly<Record<string, string>> = {
   ECONNRESET: "EOF",
 };
 
-/** A failed handshake, by Node's error and by what the socket says of the certificate. */
+/** Describes a failed handshake, from Node's error and the socket's verification result. */
 export function handshakeError(error: Error, socket: TLSSocket | undefined): Error {
   // Node says only "socket hang up" when it has refused a certificate.
   const refusal: unknown = socket?.authorizationError;
@@ -72,7 +72,7 @@ export function handshakeError(error: Error, socket: TLSSocket | undefined): Err
   return text === undefined ? error : new Error(text);
 }
 
-/** A connection of our own that failed; what TLS has no part in stays as it is. */
+/** Translates the error of an outgoing connection. Errors unrelated to TLS are returned unchanged. */
 export function dialError(error: Error): Error {
   const { code = "" } = error as NodeJS.ErrnoException;
   if (verifyFailure(code) !== undefined) return verifyError(code);

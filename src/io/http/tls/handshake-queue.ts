@@ -4,9 +4,9 @@ import { assert } from "../../../base/index.ts";
 
 export interface HandshakePace {
   readonly perSecond: number;
-  /** Begun at once after a quiet time. */
+  /** How many handshakes may begin at once after an idle period. */
   readonly burst: number;
-  /** More than that do not wait: the longest line loses its last. */
+  /** The most queued handshakes. Beyond it, the longest queue drops its newest entry. */
   readonly waitingMax: number;
 }
 
@@ -34,7 +34,7 @@ export class HandshakeQueue<T> {
     return this.#waiting;
   }
 
-  /** Admits a handshake now or queues it. `dropped` is the one evicted to make room. */
+  /** Admits a handshake now or queues it. `dropped` is the one that was evicted for it. */
   offer(item: T, address: string, nowMs: number): { isNow: boolean; dropped?: T } {
     this.#refill(nowMs);
     if (this.#waiting === 0 && this.#tokens >= 1) {
@@ -49,7 +49,7 @@ export class HandshakeQueue<T> {
     return { isNow: false, dropped: this.#dropLast() };
   }
 
-  /** The next that may begin, and since when it has waited; undefined when none may now. */
+  /** Returns the next handshake that may begin, or undefined if the rate allows none now. */
   next(nowMs: number): Waiting<T> | undefined {
     this.#refill(nowMs);
     if (this.#waiting === 0 || this.#tokens < 1) return undefined;

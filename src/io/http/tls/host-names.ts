@@ -3,7 +3,7 @@
 import { isIP, isIPv6 } from "node:net";
 import { commonNameIn } from "./subject-name.ts";
 
-/** What a certificate says of its bearer. */
+/** The names in a certificate. */
 export interface CertificateNames {
   readonly commonName: string;
   readonly dnsNames: readonly string[];
@@ -30,7 +30,7 @@ export function namesOf(certificate: NamedCertificate): CertificateNames {
   return { commonName: commonNameIn(certificate.raw), dnsNames, ipAddresses };
 }
 
-/** Undefined when the certificate is valid for `host`, else why not. */
+/** Returns why the certificate is not valid for `host`, or undefined if it is. */
 export function whyNotValidFor(names: CertificateNames, host: string): string | undefined {
   const bare = /^\[(.*)\]$/.exec(host)?.[1] ?? host;
   if (isIP(bare) !== 0) {
@@ -100,7 +100,7 @@ function unquoted(name: string): string {
   }
 }
 
-/** One text for one address, however it was written; a v4 address in v6 clothes is v4, as in Go. */
+/** Returns the canonical text of an address. An IPv4-mapped address becomes IPv4, as in Go. */
 export function canonicalIp(address: string): string {
   if (!isIPv6(address)) return address;
   const text = new URL(`http://[${address.replace(/%.*$/, "")}]`).hostname.slice(1, -1);

@@ -3,7 +3,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFile } from "./file-errors.ts";
 
-/** PEM texts that belong together. */
+/** A certificate and its key, as PEM. */
 export interface KeyPair {
   readonly cert: Buffer;
   readonly key: Buffer;
@@ -20,7 +20,7 @@ export function readPem(file: string): Buffer {
   return Buffer.from(lines.map((line) => line.trimEnd()).join("\n"), "latin1");
 }
 
-/** Throws as Go does when the files are missing, hold something else or do not fit. */
+/** Throws Go's errors if a file is missing or invalid, or if the key does not match. */
 export function readKeyPair(certFile: string, keyFile: string): KeyPair {
   const pair = { cert: readPem(certFile), key: readPem(keyFile) };
   checkKeyPair(pair);
@@ -89,7 +89,7 @@ function firstBlock(
   return { found: undefined, skipped };
 }
 
-/** The certificates of a CA file, each by itself as node:tls wants them. A file may hold none. */
+/** Returns the certificates of a CA file separately, as node:tls wants them. There may be none. */
 export function readPool(file: string): string[] {
   const text = readPem(file).toString("latin1");
   return Array.from(text.matchAll(block), ([pem]) => {

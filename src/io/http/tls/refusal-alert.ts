@@ -1,12 +1,12 @@
-// The alert `bad certificate` of a caller that refuses the server it called, as Go's crypto/tls sends it:
-// in place of the caller's last flight (RFC 8446 §4.4.2.4). node:tls looks at a certificate when the
-// handshake has ended within OpenSSL and closes without a word; nothing of that last flight has left the
-// process then, so the alert is the first record under the caller's handshake keys.
+// Sends the alert `bad certificate` when we refuse a server's certificate, as Go's crypto/tls does in
+// place of the client's last flight (RFC 8446 §4.4.2.4). node:tls checks the certificate after OpenSSL's
+// handshake, and closes silently. The last flight is still unsent then, so the alert is the first record
+// under the client's handshake keys.
 import { Socket, type SocketConstructorOpts } from "node:net";
 import type { ConnectionOptions, TLSSocket } from "node:tls";
 import { badCertificateRecord } from "./bad-certificate.ts";
 
-/** A TLS socket's handle and the one of TCP under it, as node:tls keeps them. */
+/** The private handles of a TLS socket and of its TCP socket. */
 interface Handles {
   readonly _handle?: {
     readonly _parent?: object;
@@ -42,7 +42,7 @@ export class RefusalAlert {
       const [label, , secret = ""] = Buffer.from(line).toString("latin1").trim().split(" ");
       if (label === "CLIENT_HANDSHAKE_TRAFFIC_SECRET") this.#secret = Buffer.from(secret, "hex");
     });
-    // What OpenSSL itself found wrong is known before node:tls acts on it.
+    // OpenSSL's own verdict is known before node:tls acts on it.
     socket.prependListener("secure", () => {
       if ((socket as Handles)._handle?.verifyError?.()) this.#send();
     });
@@ -56,7 +56,7 @@ export class RefusalAlert {
     if (socket.getProtocol() !== "TLSv1.3") return;
     const record = badCertificateRecord(socket.getCipher().standardName, secret, 0);
     if (record === undefined) return;
-    // The connection below, past TLS. It is closed with the TLS socket, in a moment.
+    // Write to the TCP socket directly. It is closed with the TLS socket in a moment.
     const options = { handle, manualStart: true, readable: false, writable: true };
     new Socket(options as SocketConstructorOpts).on("error", () => undefined).write(record);
   }

@@ -1,10 +1,10 @@
-// Whether a client comes from where its certificate says (client/pkg/transport/listener_tls.go,
-// checkCertSAN): by address, or by name through DNS in either direction.
+// Checks that a client's address matches its certificate: by IP address, or by forward or reverse DNS
+// (client/pkg/transport/listener_tls.go, checkCertSAN).
 import { errorText } from "../../../base/index.ts";
 import { promises as dns } from "node:dns";
 import { type CertificateNames, canonicalIp, whyNotValidFor } from "./host-names.ts";
 
-/** The resolver, as far as it is asked here. */
+/** The DNS lookups that the check needs. */
 export interface Resolver {
   reverse(address: string): Promise<string[]>;
   lookup(name: string): Promise<string[]>;
@@ -16,7 +16,7 @@ export const systemResolver: Resolver = {
   lookup: async (name) => (await dns.lookup(name, { all: true })).map(({ address }) => address),
 };
 
-/** Undefined when the certificate may come from `address`, else why not, with etcd's text. */
+/** Returns etcd's error text if the certificate does not match `address`, or undefined. */
 export async function whyNotFrom(
   names: CertificateNames,
   address: string | undefined,

@@ -15,12 +15,12 @@ export class RevocationFile {
     this.#asn1 = asn1;
   }
 
-  /** The parser is loaded only where there is a list. The file may come later, as for etcd. */
+  /** Loads the parser, which only listeners with a CRL need. As in etcd, the file may appear later. */
   static async at(path: string): Promise<RevocationFile> {
     return new RevocationFile(path, await import("asn1js"));
   }
 
-  /** Why none of these serial numbers (hex) may come in; undefined when all may. */
+  /** Returns an error text if one of these serial numbers (hex) is revoked or the list is unreadable. */
   whyRefused(serialNumbers: readonly string[]): string | undefined {
     try {
       const bytes = readFile(this.#path);
@@ -38,7 +38,7 @@ export class RevocationFile {
     return undefined;
   }
 
-  /** CertificateList of RFC 5280 §5.1; its signature is not asked for, as etcd does not. */
+  /** Parses a CertificateList (RFC 5280 §5.1). Like etcd, it does not verify the signature. */
   #parse(bytes: Buffer): ReadonlySet<string> {
     const { Integer, Sequence } = this.#asn1;
     const { result, offset } = this.#asn1.fromBER(bytes);
@@ -48,7 +48,7 @@ export class RevocationFile {
     // Version, when given, comes before the algorithm, the issuer and thisUpdate.
     const first = fields[0] instanceof Integer ? 4 : 3;
     if (fields.length < first) throw malformed();
-    // Behind those an optional nextUpdate, which is no sequence, the list, and the extensions.
+    // Then come an optional nextUpdate, which is not a sequence, the list, and the extensions.
     const list = fields.slice(first).find((field) => field instanceof Sequence);
     const serials = partsOf(list).map((entry) => {
       const [serial] = partsOf(entry);
@@ -61,7 +61,7 @@ export class RevocationFile {
 
 const malformed = (): Error => new Error("x509: malformed crl");
 
-/** The parts of something constructed; none of anything else. */
+/** Returns the children of a constructed value, and none for a primitive one. */
 function partsOf(block: unknown): readonly Asn1.AsnType[] {
   const value = (block as Asn1.Sequence | undefined)?.valueBlock?.value;
   return Array.isArray(value) ? value : [];

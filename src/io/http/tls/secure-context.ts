@@ -13,7 +13,7 @@ const versions: Readonly<Record<Exclude<TlsVersion, "">, SecureVersion>> = {
   "TLS1.3": "TLSv1.3",
 };
 
-/** Protocol, suites and the rest that files have no part in. */
+/** The options that do not come from files, such as versions and cipher suites. */
 export function protocolOptions(
   info: TlsInfo,
 ): SecureContextOptions & { readonly secureOptions: number } {
@@ -22,13 +22,16 @@ export function protocolOptions(
     maxVersion: info.maxVersion === "" ? "TLSv1.3" : versions[info.maxVersion],
     ciphers: openSslCiphers(info.cipherSuites),
     honorCipherOrder: true,
-    // Go takes any certificate of the pool for an anchor, an intermediate one too.
+    // Go treats every certificate of the pool as a trust anchor, even an intermediate one.
     allowPartialTrustChain: true,
     secureOptions: constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_COMPRESSION,
   };
 }
 
-/** Files read at each handshake. What cannot be read or used leaves what was there before. */
+/**
+ * Files that are read again at each handshake. If one is unreadable or invalid, the previous contents
+ * stay.
+ */
 export class WatchedFiles {
   readonly #certFile: string;
   readonly #keyFile: string;
@@ -103,7 +106,8 @@ export class WatchedFiles {
     const bytes = readFile(this.#trustedCaFile);
     if (this.#poolBytes?.equals(bytes) === true) return false;
     const pool = readPool(this.#trustedCaFile);
-    // A file being written holds nothing for a moment; at the start it may be so for good.
+    // A file is empty for a moment while it is rewritten, so keep the old pool. Only at the start is an
+    // empty pool accepted.
     if (pool.length === 0 && this.#poolBytes !== undefined) return false;
     this.#pool = pool;
     this.#poolBytes = bytes;

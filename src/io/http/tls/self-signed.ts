@@ -1,5 +1,5 @@
-// A certificate of our own making for --auto-tls (client/pkg/transport/listener.go, SelfCert): ECDSA on
-// P-521, organization "etcd", valid for years, kept in the data directory and used again.
+// A self-signed certificate for --auto-tls (client/pkg/transport/listener.go, SelfCert): ECDSA on P-521,
+// organization "etcd". It is kept in the data directory and reused.
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";

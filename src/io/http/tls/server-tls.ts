@@ -1,4 +1,4 @@
-// One listener's TLS: who must show a certificate, and who may come in with it.
+// One listener's TLS configuration, and its rules for client certificates.
 import { constants } from "node:crypto";
 import type { PeerCertificate, TLSSocket, TlsOptions } from "node:tls";
 import type { Log } from "../../host/index.ts";
@@ -12,7 +12,7 @@ import { checkTlsInfo, type TlsInfo, tlsInfoText } from "./tls-info.ts";
 
 export interface ServerTlsOptions {
   readonly log: Log;
-  /** Holds a client's address against its certificate: peer and metrics ports do, client ports not. */
+  /** Checks a client's address against its certificate. Peer and metrics ports do; client ports do not. */
   readonly checksRemoteAddress?: boolean;
   readonly resolver?: Resolver;
 }
@@ -27,7 +27,7 @@ export class NotAllowed extends Error {}
  */
 const withoutSessions = constants.SSL_OP_NO_TICKET;
 
-/** Undefined: come in. Else why not. */
+/** Undefined admits the client. An error refuses it. */
 type Verdict = Error | undefined;
 
 export class ServerTls {
@@ -95,7 +95,7 @@ export class ServerTls {
     return this.#files.refresh();
   }
 
-  /** After a handshake that succeeded: the rules node:tls knows nothing of. */
+  /** Applies the rules that node:tls does not know, after a successful handshake. */
   admit(socket: TLSSocket): Verdict | Promise<Verdict> {
     const certificate = this.wantsCertificate ? socket.getPeerX509Certificate() : undefined;
     if (certificate === undefined) return undefined;
@@ -118,7 +118,7 @@ export class ServerTls {
   }
 }
 
-/** Whether the bearer of these names is one of those allowed, when there is such a list. */
+/** Whether these names pass the allow list. Without a list, all do. */
 export function isAllowed(info: TlsInfo, names: CertificateNames): boolean {
   const { allowedCommonNames, allowedHostnames } = info;
   if (allowedCommonNames.length > 0) return allowedCommonNames.includes(names.commonName);

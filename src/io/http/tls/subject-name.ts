@@ -1,9 +1,8 @@
-// The common name in a certificate's subject, read from its DER (RFC 5280 §4.1) as Go's crypto/x509 does.
-// Node prints a subject as text, in which several values of one part and odd characters cannot be told
-// from what a name may hold itself.
+// Reads the common name of a certificate's subject from its DER (RFC 5280 §4.1), as Go's crypto/x509 does.
+// Node's text form of a subject is ambiguous for multi-valued and unusual names.
 
 const tag = { sequence: 0x30, set: 0x31, version: 0xa0 };
-/** The strings a name may be (RFC 5280 §4.1.2.4), by tag: how their octets are read. */
+/** The encoding of each string type that a name may have (RFC 5280 §4.1.2.4), by tag. */
 const encodings: ReadonlyMap<number, string> = new Map([
   [0x0c, "utf-8"],
   [0x12, "latin1"],
@@ -50,11 +49,14 @@ const textOf = ({ tag: kind, bytes }: Value): string => {
 
 const only = (bytes: Uint8Array): Value | undefined => valuesIn(bytes)[0];
 
-/** The values within a constructed one; none within anything else. */
+/** Returns the children of a constructed value, and none for a primitive one. */
 const partsOf = (value: Value | undefined): readonly Value[] =>
   value === undefined || (value.tag & 0x20) === 0 ? [] : valuesIn(value.bytes);
 
-/** Values one after another (X.690 §8.1); OpenSSL has read the certificate before, so lengths are right. */
+/**
+ * Splits consecutive DER values (X.690 §8.1). OpenSSL has parsed the certificate, so the lengths are
+ * valid.
+ */
 function valuesIn(bytes: Uint8Array): Value[] {
   const values: Value[] = [];
   for (let at = 0; at + 2 <= bytes.length;) {

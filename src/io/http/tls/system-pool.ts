@@ -3,7 +3,7 @@ import { readPool } from "./pem-files.ts";
 
 let system: string[] | undefined;
 
-/** The machine's own roots, as Go takes them where no pool is given. */
+/** The system's root certificates, which Go uses when no CA file is given. */
 export function systemPool(): string[] {
   const { getCACertificates, rootCertificates } = nodeTls() as Roots;
   system ??= getCACertificates?.("system") ?? poolOfFiles(systemPoolFiles());
@@ -28,13 +28,13 @@ const systemPoolFiles = (): string[] => [
   "/etc/ssl/cert.pem",
 ];
 
-/** What the first of them that can be read holds. */
+/** Returns the certificates in the first readable file. */
 export function poolOfFiles(paths: readonly string[]): string[] {
   for (const path of paths) {
     try {
       return readPool(path);
     } catch {
-      // Another distribution's.
+      // This path belongs to another distribution.
     }
   }
   return [];

@@ -1,4 +1,4 @@
-// Handshakes on sockets that were accepted elsewhere.
+// Runs TLS handshakes on sockets that another server accepted.
 import type { Socket } from "node:net";
 import type { Server, TLSSocket } from "node:tls";
 import { nodeTls } from "../node-tls.ts";
@@ -9,16 +9,16 @@ import { type HandshakePace, HandshakeQueue } from "./handshake-queue.ts";
 import { namesOf } from "./host-names.ts";
 import { NotAllowed, type ServerTls } from "./server-tls.ts";
 
-/** A connection that came to nothing: what etcd logs of it. */
+/** The fields that etcd logs for a rejected connection. */
 export interface Rejection {
   readonly error: Error;
-  /** `host:port`, "@" of a unix socket. */
+  /** `host:port`, or "@" for a unix socket. */
   readonly remoteAddress: string;
   /** The name the client asked for. */
   readonly serverName: string;
   /** Names in the client's certificate, if it sent one. */
   readonly names: { readonly ipAddresses: string[]; readonly dnsNames: string[] } | undefined;
-  /** It left without a word: a port scan or a probe, not worth a warning. */
+  /** The client closed without sending anything, as port scans and probes do. That deserves no warning. */
   readonly isEof: boolean;
 }
 
@@ -27,7 +27,7 @@ export interface HandshakeCounts {
   completed: number;
   /** Handshakes that failed by bad data, a bad certificate, a timeout or a disconnect. */
   failed: number;
-  /** Ended by us, because too many were under way or waited. */
+  /** Handshakes that we ended because too many were running or queued. */
   crowdedOut: number;
 }
 
@@ -50,7 +50,7 @@ export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   readonly #server: Server;
   readonly #alerts: BadCertificateAlerts | undefined;
-  /** A socket that is gone no longer tells where it came from. */
+  /** Remote addresses, saved because a closed socket no longer has one. */
   readonly #addresses = new WeakMap<object, string>();
   /** Sockets whose handshakes are under way, the oldest first. */
   readonly #pending = new Set<Socket>();
@@ -112,7 +112,7 @@ export class TlsAcceptor {
     this.#makeRoom();
     this.#pending.add(socket);
     socket.once("close", () => this.#pending.delete(socket));
-    // node:tls has no other way in for a socket from elsewhere; STARTTLS servers all do this.
+    // This is the only way to give node:tls a foreign socket. STARTTLS servers do the same.
     this.#server.emit("connection", socket);
   }
 
@@ -129,7 +129,7 @@ export class TlsAcceptor {
     this.#crowdOut(oldest);
   }
 
-  /** Whether it was under way until now. */
+  /** Removes the socket from the pending ones. Returns false if it was not pending. */
   #handshakeEnded(socket: TLSSocket): boolean {
     const raw = rawOf(socket);
     return raw !== undefined && this.#pending.delete(raw);
@@ -190,8 +190,8 @@ interface ContextHolder {
 }
 
 /**
- * Takes any certificate of the pool for an anchor, an intermediate one too, as Go does. node:tls has
- * `allowPartialTrustChain` for contexts, but its server does not hand the option on.
+ * Treats every certificate of the pool as a trust anchor, as Go does. node:tls has
+ * `allowPartialTrustChain` for contexts, but its server does not pass the option on.
  */
 function trustIntermediates(server: Server): void {
   (server as ContextHolder)._sharedCreds?.context?.setAllowPartialTrustChain?.();

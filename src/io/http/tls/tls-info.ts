@@ -1,4 +1,4 @@
-// What an operator says about one side's TLS: etcd's transport.TLSInfo (client/pkg/transport).
+// The TLS settings of one side of a connection: etcd's transport.TLSInfo (client/pkg/transport).
 
 /** A value of `--tls-min-version` or `--tls-max-version`. Empty means the library's default. */
 export type TlsVersion = "" | "TLS1.2" | "TLS1.3";
@@ -16,9 +16,9 @@ export interface TlsInfo {
   readonly crlFile: string;
   /** The other end must have one of these common names. Excludes `allowedHostnames`. */
   readonly allowedCommonNames: readonly string[];
-  /** Names or addresses one of which the other end's certificate must be valid for. */
+  /** The other end's certificate must be valid for one of these names or addresses. */
   readonly allowedHostnames: readonly string[];
-  /** Do not hold a client's address against the names of its certificate. */
+  /** Skips the check of a client's address against its certificate. */
   readonly skipClientSanVerify: boolean;
   /** Trust any server. */
   readonly insecureSkipVerify: boolean;
@@ -26,7 +26,7 @@ export interface TlsInfo {
   readonly cipherSuites: readonly string[];
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
-  /** Made by ourselves (`--auto-tls`): whoever dials with it trusts any server. */
+  /** Set by `--auto-tls`. Outgoing connections then trust any server. */
   readonly isSelfSigned: boolean;
   /** The name a server must prove, instead of the one that was dialled. */
   readonly serverName: string;
@@ -51,7 +51,7 @@ export const noTls: TlsInfo = {
   serverName: "",
 };
 
-/** Neither certificate nor key: nothing to serve with. */
+/** Whether neither a certificate nor a key is configured. */
 export const isEmptyTls = (info: TlsInfo): boolean => info.certFile === "" && info.keyFile === "";
 
 /** Formats the settings as etcd logs them (TLSInfo.String). */
@@ -63,7 +63,7 @@ export const tlsInfoText = (info: TlsInfo): string =>
 const quotedList = (names: readonly string[]): string =>
   `[${names.map((name) => JSON.stringify(name)).join(" ")}]`;
 
-/** What must hold before any file is read (TLSInfo.baseConfig); throws with etcd's text. */
+/** Validates the settings before any file is read (TLSInfo.baseConfig). Throws with etcd's text. */
 export function checkTlsInfo(info: TlsInfo): void {
   if (info.certFile === "" || info.keyFile === "") {
     throw new Error(

@@ -1,13 +1,16 @@
-// Cuts runs of bytes out of chunks that were cut elsewhere. What lies in one chunk is not copied.
+// Reads fixed numbers of bytes from a sequence of chunks. Bytes that lie within one chunk are not copied.
 import { assert, emptyBytes } from "../../../base/index.ts";
 
-/** Room taken at first for a run whose length is only a claim of the other side. */
+/**
+ * The first allocation for bytes that span chunks. It is small, because the peer may lie about the
+ * length.
+ */
 const roomAtFirst = 64 * 1024;
-/** Once that has come, a run gets room for the largest ordinary entry. Doubling would copy it twice. */
+/** The second allocation fits the largest ordinary entry. Doubling would copy that entry twice. */
 const roomAtSecond = 2 * 1024 * 1024;
 
 export class ByteAssembler {
-  /** Where the run claimed last lies. It is never written to again, so views into it may be kept. */
+  /** The buffer of the last `claim`. It is never written again, so views into it may be kept. */
   bytes: Uint8Array = emptyBytes;
   start = 0;
   #chunk: Uint8Array = emptyBytes;
@@ -15,21 +18,21 @@ export class ByteAssembler {
   #partial: Uint8Array = emptyBytes;
   #filled = 0;
 
-  /** Takes the next chunk, for good. What was fed before must have been claimed. */
+  /** Takes ownership of the next chunk. The previous chunk must be used up. */
   feed(chunk: Uint8Array): void {
     assert(this.#at === this.#chunk.length, "a chunk is used up before the next one comes");
     this.#chunk = chunk;
     this.#at = 0;
   }
 
-  /** Whether nothing of a run has come yet that was asked for and not claimed. */
+  /** True unless a `claim` has received only part of its bytes. */
   get isBetweenRuns(): boolean {
     return this.#filled === 0 && this.#at === this.#chunk.length;
   }
 
   /**
-   * Puts the next `length` bytes at `bytes[start, +length)`, or returns false when more must come;
-   * then the same length is to be claimed again.
+   * Makes the next `length` bytes available at `bytes[start, +length)`. Returns false if more input is
+   * needed; the caller then claims the same length again.
    */
   claim(length: number): boolean {
     const available = this.#chunk.length - this.#at;
@@ -54,7 +57,7 @@ export class ByteAssembler {
     return true;
   }
 
-  /** Everything that is left of the chunk. */
+  /** Returns the unread bytes of the current chunk. */
   rest(): Uint8Array {
     assert(this.#filled === 0, "between runs");
     const rest = this.#chunk.subarray(this.#at);
@@ -62,7 +65,7 @@ export class ByteAssembler {
     return rest;
   }
 
-  /** Memory grows with what has come, not with what was announced. */
+  /** Grows the buffer with the bytes received, not with the announced length. */
   #reserve(needed: number, length: number): void {
     if (needed <= this.#partial.length) return;
     const least = needed <= roomAtFirst ? roomAtFirst : roomAtSecond;

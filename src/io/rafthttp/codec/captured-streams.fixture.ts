@@ -1,7 +1,9 @@
 // Two streams as etcd 3.7.1 wrote them, for tests: the bodies of GET /raft/stream/… from the start
 // of a cluster of three, whose leader is 2c983075095a0da3.
 
-/** To c770811c608af48b by msgapp v2: whole messages, linked entries with and without entries. */
+/**
+ * The msgapp v2 stream to c770811c608af48b: whole messages, and linked appends with and without entries.
+ */
 export const capturedMsgApp = [
   "0200000000000000250803108be9ab84c6a3a0b8c70118a39be8cad08e8ccc2c2002280130033a0410021804",
   "4003010000000000000003000000000000003e100218052238a2060a0881cc98adb4c0e8d10daa512808a39b",
@@ -17,7 +19,7 @@ export const capturedMsgApp = [
   "00000000000000080000000000",
 ].join("");
 
-/** To fc443e7849812f9f by the general stream: votes, heartbeats, and a link heartbeat at the end. */
+/** The message stream to fc443e7849812f9f: votes, heartbeats, and a link heartbeat at the end. */
 export const capturedMessages = [
   "000000000000001d0811109fdf84cc84cf8fa2fc0118a39be8cad08e8ccc2c200228013003",
   "000000000000001d0805109fdf84cc84cf8fa2fc0118a39be8cad08e8ccc2c200228013003",

@@ -1,5 +1,5 @@
-// Any bytes at all must come to messages, a refusal, or a wait for more; and the same wherever they
-// are cut.
+// Any input must decode to messages, an error, or a request for more bytes, however it is split into
+// chunks.
 import {
   assert,
   bytesFromHex,
@@ -18,7 +18,7 @@ interface Reading {
   readonly messages: Uint8Array;
 }
 
-/** Throws only when a decoder broke a promise. Returns how the two decoders ended. */
+/** Returns how the two decoders ended. Throws only if a decoder misbehaves. */
 export function fuzzStreamDecoders(bytes: Uint8Array, seed: number): string {
   const random = seededRandom(seed);
   const ends = [() => new MsgAppDecoder(1n, 2n), () => new MessageDecoder(1 << 20)].map((make) => {

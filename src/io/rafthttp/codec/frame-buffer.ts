@@ -1,10 +1,10 @@
-// Where frames are written one after another until they are sent together.
+// Collects encoded frames until they are sent together.
 import { emptyBytes } from "../../../base/index.ts";
 
 const slabBytes = 64 * 1024;
 
 export class FrameBuffer {
-  /** Where `reserve` gave room. Read it after each call: it may be another one. */
+  /** The buffer that `reserve`'s offset refers to. Each call of `reserve` may replace it. */
   target: Uint8Array = emptyBytes;
   #slab: Uint8Array = emptyBytes;
   /** Offsets in the slab: the end of the taken bytes, and of the filled ones. */
@@ -13,12 +13,12 @@ export class FrameBuffer {
   #pieces: Uint8Array[] = [];
   #size = 0;
 
-  /** Bytes that wait to be taken. */
+  /** The number of bytes that `take` would return. */
   get size(): number {
     return this.#size;
   }
 
-  /** Room for `size` bytes at `target[returned, +size)`, all of which are to be written. */
+  /** Reserves `size` bytes of `target` and returns their offset. The caller must write all of them. */
   reserve(size: number): number {
     this.#size += size;
     if (this.#slab.length - this.#filled < size) {
@@ -38,7 +38,7 @@ export class FrameBuffer {
     return start;
   }
 
-  /** Hands over all that was written, in order; the bytes are not touched again. */
+  /** Returns everything written so far, in order. The caller owns these bytes. */
   take(): Uint8Array[] {
     this.#cut();
     const pieces = this.#pieces;

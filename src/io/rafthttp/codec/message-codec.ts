@@ -1,5 +1,5 @@
-// The encoding of the general stream, and of the envelope before a snapshot's database: a length of
-// eight bytes and a raftpb.Message, again and again (rafthttp msg_codec.go).
+// Encodes the message stream, and the envelope before a snapshot's database. Each frame is an 8-byte
+// length and a raftpb.Message (rafthttp msg_codec.go).
 import { assert } from "../../../base/index.ts";
 import { decodeMessage, sizeMessage, writeMessage } from "../../../core/proto/index.ts";
 import type { Message } from "../../../core/raft/index.ts";

@@ -28,11 +28,11 @@ import { readUint64, writeUint64 } from "./uint64.ts";
 
 const Kind = { linkHeartbeat: 0, linkedEntries: 1, message: 2 } as const;
 
-/** Entries of one append: raft sends at most 1 MiB of them, and none is smaller than four bytes. */
+/** The most entries in one append. Raft sends at most 1 MiB, and an entry takes at least four bytes. */
 const entriesMax = 1024 * 1024;
 
 export class MsgAppEncoder implements StreamEncoder {
-  /** Term and index the next linked append would follow on. */
+  /** The term and index that the next linked append must continue from. */
   #term = 0;
   #index = 0;
 
@@ -82,7 +82,7 @@ export class MsgAppEncoder implements StreamEncoder {
   }
 }
 
-/** What the next bytes are. */
+/** The field that the decoder expects next. */
 type Awaited = "kind" | "count" | "entry size" | "entry" | "commit" | "message size" | "message";
 
 export class MsgAppDecoder implements StreamDecoder {
@@ -90,9 +90,9 @@ export class MsgAppDecoder implements StreamDecoder {
   readonly #local: Id64;
   readonly #remote: Id64;
   #awaited: Awaited = "kind";
-  /** Bytes in the entry or message that comes. */
+  /** The size of the entry or message being read. */
   #size = 0;
-  /** Entries that are to come, those that came, and their bytes. */
+  /** The entries still expected, the entries read, and their total size. */
   #missing = 0;
   #entries: Entry[] = [];
   #entriesBytes = 0;
@@ -146,7 +146,7 @@ export class MsgAppDecoder implements StreamDecoder {
     }
   }
 
-  /** True for a frame that is over already. */
+  /** Begins a frame. Returns true if the frame has no body. */
   #begin(kind: number): boolean {
     switch (kind) {
       case Kind.linkHeartbeat:

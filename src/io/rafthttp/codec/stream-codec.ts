@@ -1,24 +1,24 @@
-// What the two encodings of a stream have in common.
+// The interfaces and limits that both stream encodings share.
 import { zeroId } from "../../../base/index.ts";
 import { type Message, MessageType, newMessage } from "../../../core/raft/index.ts";
 import type { FrameBuffer } from "./frame-buffer.ts";
 
-/** One direction of one connection: frames refer to those before them. */
+/** Encodes one direction of one connection. It has state, because frames refer to earlier frames. */
 export interface StreamEncoder {
   append(message: Message, frames: FrameBuffer): void;
 }
 
 export interface StreamDecoder {
-  /** Takes the next chunk, for good; `next` must have returned undefined before. */
+  /** Takes ownership of the next chunk. Call it only after `next` has returned undefined. */
   feed(chunk: Uint8Array): void;
   /**
-   * The next message, or undefined when more must come. Its bytes are views into chunks fed, or
-   * into bytes of its own. Throws StreamError or MalformedError; nothing may be asked after that.
+   * Returns the next message, or undefined if more input is needed. The message may hold views into the
+   * chunks. Throws StreamError or MalformedError, after which the decoder is unusable.
    */
   next(): Message | undefined;
 }
 
-/** The bytes of a stream are not what they should be. The texts are rafthttp's. */
+/** A malformed stream. The messages are rafthttp's. */
 export class StreamError extends Error {
   override readonly name = "StreamError";
 }

@@ -7,7 +7,7 @@ export function writeUint64(value: number, target: Uint8Array, start: number): v
   writeUint32(value % two32, target, start + 4);
 }
 
-/** One that a number cannot count exactly becomes Infinity. */
+/** Returns Infinity for a value above Number.MAX_SAFE_INTEGER. */
 export function readUint64(bytes: Uint8Array, start: number): number {
   const value = readUint32(bytes, start) * two32 + readUint32(bytes, start + 4);
   return Number.isSafeInteger(value) ? value : Infinity;

@@ -1,4 +1,4 @@
-// Whether a request may be answered at all (checkClusterCompatibilityFromHeader of http.go).
+// Checks a request's cluster id and versions (checkClusterCompatibilityFromHeader in http.go).
 import { minClusterVersion } from "../../../release/index.ts";
 import type { PeerRequest } from "../../http/index.ts";
 import type { TransportContext } from "../ports.ts";

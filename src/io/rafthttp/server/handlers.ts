@@ -32,7 +32,7 @@ export class Handlers {
     this.#snapshots = new SnapshotHandler(context);
   }
 
-  /** Answers everything under /raft; what it does not know it does not find. */
+  /** Handles every path under /raft. Unknown paths get 404. */
   handle(request: PeerRequest, response: PeerResponse): void {
     const { path } = request;
     if (path === raftPath) this.#post(request, response);

@@ -8,7 +8,7 @@ import { replyError, replyNoContent } from "./replies.ts";
 export class PostHandler {
   readonly #context: TransportContext;
   readonly #headers: HeaderFields;
-  /** Bytes of bodies that are not whole yet. */
+  /** The total size of the bodies that are still being read. */
   #reading = 0;
 
   constructor(context: TransportContext) {
@@ -16,7 +16,7 @@ export class PostHandler {
     this.#headers = { "X-Etcd-Cluster-ID": context.clusterHex };
   }
 
-  /** The request is one we may answer. */
+  /** Handles a request that has passed the compatibility check. */
   handle(request: PeerRequest, response: PeerResponse): void {
     const { postBytesMax, postBytesMaxTogether } = this.#context.limits;
     const chunks: Uint8Array[] = [];
@@ -66,12 +66,12 @@ export class PostHandler {
     counters.of(id64Hex(message.from)).receivedBytes += body.length;
     options.raft.process(message, (error) => {
       if (error === undefined) {
-        // Only now, so that the sender may take it for done.
+        // Reply only after raft has stepped the message, so that success means delivered.
         replyNoContent(response, this.#headers);
         return;
       }
       this.#warn("failed to process Raft message", error);
-      // Not 403, whatever the reason: a Go sender would take itself for removed and stop.
+      // Never answer 403: a Go sender would conclude that it was removed, and stop.
       replyError(response, 500, "error processing raft message", {
         ...this.#headers,
         Connection: "close",

@@ -2,7 +2,7 @@
 import type { HeaderFields, PeerResponse } from "../../http/index.ts";
 import { encodeUtf8 } from "../../../base/index.ts";
 
-/** `text` and a line's end, as plain text. */
+/** Replies with `text` and a newline, as plain text. */
 export function replyError(
   response: PeerResponse,
   status: number,

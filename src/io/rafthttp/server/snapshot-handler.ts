@@ -1,6 +1,5 @@
-// POST /raft/snapshot: a MsgSnap and the database it is about (snapshotHandler of http.go). The
-// database goes to a temporary file, gets its name when it is whole and durable, and only then
-// does raft hear of it.
+// POST /raft/snapshot carries a MsgSnap and its database (snapshotHandler in http.go). The database is
+// written to a temporary file, synced and renamed. Only then does raft get the message.
 import { type Id64, id64Hex, humanSize } from "../../../base/index.ts";
 import { type Message, sizeMessage } from "../../../core/proto/index.ts";
 import { MessageType, snapshotIndex } from "../../../core/raft/index.ts";
@@ -26,7 +25,7 @@ export class SnapshotHandler {
     this.#headers = { "X-Etcd-Cluster-ID": context.clusterHex };
   }
 
-  /** The request is one we may answer. */
+  /** Handles a request that has passed the compatibility check. */
   handle(request: PeerRequest, response: PeerResponse): void {
     if (this.#receptions.size >= this.#context.limits.snapshotReceptionsMax) {
       this.#context.counters.of(unknownSender).snapshotReceiveFailures++;
@@ -46,7 +45,7 @@ export class SnapshotHandler {
   }
 }
 
-/** One snapshot on its way in. */
+/** One incoming snapshot. */
 class Reception {
   readonly #context: TransportContext;
   readonly #request: PeerRequest;
@@ -60,7 +59,7 @@ class Reception {
   #checkedBytes = 0;
   #isOver = false;
   #isPaused = false;
-  /** Among the snapshots being received. */
+  /** True while this counts towards the snapshots in flight. */
   #isCounted = false;
   #heardMs: number;
   #cancelStall: Cancel = () => {};
@@ -113,7 +112,7 @@ class Reception {
     if (this.#message !== undefined) this.#begin(this.#message);
   }
 
-  /** The message is here; what follows is the database. */
+  /** Starts to receive the database, which follows the message. */
   #begin(message: Message): void {
     const { counters, options } = this.#context;
     const fromHex = id64Hex(message.from);
@@ -157,7 +156,7 @@ class Reception {
     const { limits, options } = this.#context;
     const intake = this.#intake!;
     intake.add(bytes);
-    // The disk is asked once for every half of what must stay free on it.
+    // Check the free space again each time half of the reserve has been written.
     if (intake.bytes - this.#checkedBytes < limits.snapshotReserveBytes / 2) return;
     this.#checkedBytes = intake.bytes;
     const freeBytes = options.snapshots.freeBytes?.() ?? Infinity;

@@ -1,4 +1,4 @@
-// GET /raft/stream/<type>/<id>: a member asks for what there is for it (streamHandler of http.go).
+// GET /raft/stream/<type>/<id>: a peer opens the stream on which we send to it (streamHandler in http.go).
 import { type Id64, id64Hex } from "../../../base/index.ts";
 import type { HeaderFields, PeerRequest, PeerResponse } from "../../http/index.ts";
 import type { TransportContext } from "../ports.ts";
@@ -27,7 +27,7 @@ export class StreamHandler {
     this.#headers = headers;
   }
 
-  /** The request is one we may answer. */
+  /** Handles a request that has passed the compatibility check. */
   handle(request: PeerRequest, response: PeerResponse): void {
     const refuse = (status: number, text: string): void =>
       replyError(response, status, text, this.#headers);

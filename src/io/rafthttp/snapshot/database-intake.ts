@@ -1,15 +1,15 @@
-// Writes a database to disk as it comes: a bounded amount waits in memory while the disk works,
-// and the sender is held back meanwhile.
+// Writes an incoming database to disk. It buffers a bounded amount, and pauses the sender while the disk
+// is busy.
 import type { DatabaseReceiver } from "../../snap/index.ts";
 
 /** Bytes that may wait for the disk before the sender is paused. Also the size of one write. */
 const waitingBytesMax = 1024 * 1024;
 
 export interface IntakeEvents {
-  /** Too much waits: bring no more until `onRoom`. */
+  /** Called when the buffer is full. The caller must pause until it drains. */
   onFull(): void;
   onRoom(): void;
-  /** Nothing follows. */
+  /** Called at most once. No callback follows it. */
   onFailed(error: Error): void;
 }
 
@@ -18,7 +18,7 @@ export class DatabaseIntake {
   readonly #events: IntakeEvents;
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
-  /** Where pieces are put together; free while nothing is written. */
+  /** The buffer in which chunks are joined for one write. It is free while no write is running. */
   #joined = new Uint8Array(0);
   #isWriting = false;
   #isFull = false;
@@ -36,7 +36,7 @@ export class DatabaseIntake {
     return this.#bytes;
   }
 
-  /** The bytes are the intake's. */
+  /** Takes ownership of the bytes. */
   add(bytes: Uint8Array): void {
     if (this.#isOver || bytes.length === 0) return;
     this.#waiting.push(bytes);
@@ -49,7 +49,7 @@ export class DatabaseIntake {
     }
   }
 
-  /** Nothing more comes: `done` is called when the database has its name and is durable. */
+  /** Ends the input. `done` is called when the file is synced and has its final name. */
   finish(done: (error: Error | undefined) => void): void {
     this.#whenDrained = () => {
       this.#isOver = true;
@@ -58,7 +58,7 @@ export class DatabaseIntake {
     if (!this.#isWriting) this.#whenDrained();
   }
 
-  /** Gives up; the file goes once the disk has released it. */
+  /** Aborts, and deletes the file once no write is running. */
   abort(): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -89,7 +89,7 @@ export class DatabaseIntake {
     });
   }
 
-  /** Into the same memory each time: V8 answers new megabytes by collecting all it has. */
+  /** Reuses one buffer, because allocating megabytes makes V8 run full collections. */
   #join(): Uint8Array {
     const size = this.#waitingBytes;
     if (this.#joined.length < size) this.#joined = new Uint8Array(Math.max(size, waitingBytesMax));

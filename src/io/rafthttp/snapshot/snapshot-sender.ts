@@ -39,7 +39,7 @@ export interface OutgoingSnapshot {
   readonly source: SnapshotSource;
 }
 
-/** Read at a time: more than a connection takes at once, so that it asks for each. */
+/** The size of one read. It exceeds a socket's buffer, so back-pressure paces each chunk. */
 const pieceBytes = 256 * 1024;
 const progressIntervalMs = 10_000;
 
@@ -75,7 +75,7 @@ export class SnapshotSender {
     };
   }
 
-  /** How it went is reported to raft; until then others may be sent beside it. */
+  /** Starts the transfer, and reports its outcome to raft. Several transfers may run at once. */
   send(snapshot: OutgoingSnapshot): void {
     const { options, counters } = this.#context;
     const { log, raft, clock } = options;
@@ -112,7 +112,7 @@ export class SnapshotSender {
   #failed(counters: PeerCounters, error: Error): void {
     const { raft } = this.#context.options;
     if (error instanceof MemberRemovedError) raft.localMemberRemoved();
-    // The member is there, only this connection is not.
+    // A stalled connection does not mean that the peer is down.
     if (!(error instanceof StandstillError)) {
       this.#status.deactivate("sendMsgSnap", "post", error.message);
       raft.reportUnreachable(this.#peer);
@@ -123,7 +123,7 @@ export class SnapshotSender {
   }
 }
 
-/** One database on its way. */
+/** One outgoing snapshot. */
 class Sending {
   readonly size: number;
   readonly fields: Record<string, unknown>;
@@ -140,7 +140,7 @@ class Sending {
   #progressMs = 0;
   #isOver = false;
   #awaitsDrain = false;
-  /** When the connection last took something after it had no room, or was given the last piece. */
+  /** When the connection last drained, or was given the last chunk. */
   #movedMs = 0;
   #isWhole = false;
   #cancelDoubt: Cancel | undefined;
@@ -182,7 +182,7 @@ class Sending {
     this.#call = ask(
       this.#context,
       { method: "POST", url: this.#url, headers, connection: "pooled", body: this.size },
-      // The whole of it may take its time; standing still is watched for below.
+      // The transfer has no total timeout. Stalls are detected below.
       Infinity,
       (error, answer) => {
         this.#end(error ?? postFailure(this.#context, answer as Answer, this.#url, this.#hex));
@@ -211,7 +211,7 @@ class Sending {
     });
   }
 
-  /** Sends one piece, and sees to the one after it: other work goes between them. */
+  /** Sends one chunk and schedules the next, so that other work runs between them. */
   #next(): void {
     if (this.#isOver) return;
     const { source } = this.#snapshot;
@@ -262,7 +262,7 @@ class Sending {
     this.#context.options.clock.later(() => this.#next());
   }
 
-  /** How long to wait so that the rate is kept. */
+  /** Returns the delay that keeps the transfer within its rate limit. */
   #paceMs(): number {
     const { clock } = this.#context.options;
     const { snapshotBytesPerSecond } = this.#context.limits;

@@ -97,7 +97,7 @@ test("the rate is kept, whether or not there is room", () => {
     hand.clock.advance(1_000);
     sentAt.push(Math.round(bytesOf(call) / 262_144));
   }
-  // A piece is sent when those before it are paid for.
+  // A chunk is sent once the rate limit has allowed the earlier ones.
   assert.deepEqual(sentAt, [2, 3, 4, 4]);
 });
 

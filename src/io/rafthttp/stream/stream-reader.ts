@@ -21,16 +21,16 @@ import { newDecoder, streamName, type StreamType } from "./stream-type.ts";
 
 const refusalBytesMax = 4_096;
 
-/** One dial, and the stream that may come of it. */
+/** One connection attempt, and the stream if it succeeds. */
 interface Dial {
   readonly url: string;
   call: PeerCall;
-  /** Set once the stream is there. */
+  /** Set once the stream is established. */
   decoder: StreamDecoder | undefined;
   /** Status and headers of a refusal. */
   head: PeerAnswerHead | undefined;
   refusal: string;
-  /** When something was last heard, on the monotonic clock. */
+  /** When bytes last arrived, on the monotonic clock. */
   heardMs: number;
   cancelSilence: Cancel;
 }
@@ -41,7 +41,7 @@ export interface StreamReaderParts {
   readonly type: StreamType;
   readonly picker: UrlPicker;
   readonly status: PeerStatus;
-  /** Takes what was read. */
+  /** Receives each decoded message. */
   readonly receive: (message: Message) => void;
 }
 
@@ -74,7 +74,7 @@ export class StreamReader {
     this.#context.options.log.info("stopped stream reader with remote peer", this.#fields());
   }
 
-  /** Drops what comes, until `resume`. */
+  /** Drops incoming messages until `resume`. */
   pause(): void {
     this.#isPaused = true;
   }
@@ -151,7 +151,7 @@ export class StreamReader {
       for (let message = decoder.next(); message !== undefined; message = decoder.next()) {
         if (this.#isPaused || isLinkHeartbeat(message)) continue;
         this.#parts.receive(message);
-        // What was received may have ended this very stream.
+        // Handling a message may have closed this stream.
         if (this.#dial !== dial) return;
       }
     } catch (error) {
@@ -208,7 +208,7 @@ export class StreamReader {
     this.#openLater();
   }
 
-  /** A stream that was there is no more. When the other side ended it, that is no failure. */
+  /** Handles the end of an established stream. An orderly end by the peer is not a failure. */
   #lost(dial: Dial, error: Error, how: "ended" | "reset" | "broken"): void {
     const { context, status, type, peer } = this.#parts;
     const words = "lost TCP streaming connection with remote peer";
@@ -264,7 +264,7 @@ export class StreamReader {
   }
 }
 
-/** The other side's process closed its end, or its machine knows no such connection. */
+/** Whether the peer's process closed the connection, or its machine reset it. */
 const isReset = (error: Error): boolean =>
   ["ECONNRESET", "EPIPE", "ECONNREFUSED"].includes(String((error as { code?: unknown }).code));
 

@@ -15,7 +15,7 @@ const streamQueueMax = 4_096;
 /** Frames are flushed to the connection at this size. */
 const batchBytes = 256 * 1024;
 
-/** One connection and what belongs to it. */
+/** The state of one connection. */
 interface Attached {
   readonly response: PeerResponse;
   readonly encoder: StreamEncoder;
@@ -30,7 +30,7 @@ export class StreamWriter {
   readonly #queue = new BoundedQueue<Message>(streamQueueMax);
   readonly #frames = new FrameBuffer();
   #attached: Attached | undefined;
-  /** The connection takes no more for now. */
+  /** True while the connection applies back-pressure. */
   #isBlocked = false;
   #cancelHeartbeat: Cancel = () => {};
   #cancelDeadline: Cancel = () => {};
@@ -53,13 +53,13 @@ export class StreamWriter {
     return this.#attached !== undefined;
   }
 
-  /** Takes a message for the next `flush`, or returns false when too many wait. */
+  /** Queues a message for the next `flush`. Returns false if the queue is full. */
   offer(message: Message): boolean {
     assert(this.isWorking, "messages are offered to streams that are there");
     return this.#queue.offer(message);
   }
 
-  /** Sends what waits, as far as the connection takes it. */
+  /** Sends queued messages until the connection applies back-pressure. */
   flush(): void {
     while (!this.#isBlocked && this.#queue.size > 0) {
       const encoder = this.#attached!.encoder;
@@ -69,7 +69,7 @@ export class StreamWriter {
     }
   }
 
-  /** Takes over a connection whose head is sent; one that is there already ends. */
+  /** Switches to a new connection, whose headers are already sent, and ends the old one. */
   attach(response: PeerResponse): void {
     if (this.#isStopped) {
       response.end();
@@ -135,7 +135,7 @@ export class StreamWriter {
     });
   }
 
-  /** What was written may not have arrived, and nobody else will tell raft so. */
+  /** Reports the peer as unreachable, because written messages may not have arrived. */
   #lost(action: string, reason: string): void {
     const { log, raft } = this.#context.options;
     this.#status.deactivate(streamName[this.#type], action, reason);
@@ -145,14 +145,14 @@ export class StreamWriter {
     raft.reportUnreachable(this.#peer);
   }
 
-  /** True when there was a connection. */
+  /** Ends the connection. Returns false if there was none. */
   #detach(): boolean {
     const attached = this.#attached;
     if (attached === undefined) return false;
     this.#attached = undefined;
     this.#cancelHeartbeat();
     this.#cancelDeadline();
-    // The end of a stream would wait behind bytes that nobody takes.
+    // An orderly end would wait behind bytes that the peer is not reading.
     if (this.#isBlocked) attached.response.abort();
     else attached.response.end();
     this.#isBlocked = false;

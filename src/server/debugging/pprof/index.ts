@@ -62,7 +62,7 @@ export async function serveProfiles(): Promise<RequestListener> {
       case "profile":
         return void answer(response, "cpu", profiler.processor(secondsOf(searchParams)));
       case "symbol":
-        // Names are in the profiles: there are none to ask for.
+        // Profiles include their symbols, so there are none to look up.
         response.setHeader("Content-Type", "text/plain; charset=utf-8");
         return void response.end("num_symbols: 0\n");
       case "allocs":

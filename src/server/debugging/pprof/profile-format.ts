@@ -33,7 +33,7 @@ export function encodeProfile(head: ProfileHead, samples: Iterable<Sample>): Buf
     new Writer().number(1, strings.of(type)).number(2, strings.of(unit));
   for (const type of head.types) profile.message(1, typeOf(type));
   const locations = new Writer();
-  // A function and its place are one number here: V8 tells lines of functions, not of calls.
+  // A function and its location share one id, because V8 gives lines of functions, not of calls.
   const locationOf = (frame: Frame): number => {
     const key = `${frame.functionName}\0${frame.url}\0${frame.lineNumber}`;
     const known = functions.get(key);
@@ -73,7 +73,7 @@ export function encodeProfile(head: ProfileHead, samples: Iterable<Sample>): Buf
   return gzipSync(profile.finish());
 }
 
-/** Values in the order they came, each with its number. */
+/** Numbers distinct values in the order of their first use. */
 class Numbered<Value> {
   readonly #numbers = new Map<Value, number>();
 
@@ -93,7 +93,7 @@ class Numbered<Value> {
   }
 }
 
-/** A protobuf message in the making. Zero may be written: a repeated field needs it. */
+/** Builds a protobuf message. It writes zeros too, because repeated fields need them. */
 class Writer {
   readonly #parts: Uint8Array[] = [];
 

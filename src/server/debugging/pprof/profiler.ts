@@ -82,7 +82,7 @@ function processorSamples({ nodes, samples = [], timeDeltas = [] }: Profiler.Pro
       const frame = byId.get(at)?.callFrame;
       if (frame !== undefined && frame.functionName !== "(root)") stack.push(frame);
     }
-    // Waiting for sockets is no use of the processor.
+    // Idle time is not processor time.
     if (stack.length > 0 && stack[0]!.functionName !== "(idle)") {
       found.push({ stack, values: [count, us * nsPerUs] });
     }
