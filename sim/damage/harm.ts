@@ -1,4 +1,4 @@
-// One fault in one file of a member.
+// Damages one file of a member.
 import type { RandomSource } from "../../src/base/index.ts";
 import { existsOn, parentDirectory } from "../../src/io/host/index.ts";
 import { readSyncedMark } from "../../src/io/wal/synced-mark.ts";

@@ -65,7 +65,7 @@ export class SimDisk implements Disk {
 
   // The machine -------------------------------------------------------------------------------
 
-  /** The power is gone: every further call fails and no `done` is called any more. */
+  /** Cuts the power. Every further call fails, and no pending callback runs. */
   halt(): void {
     this.#halted = true;
   }

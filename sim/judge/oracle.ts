@@ -114,7 +114,7 @@ export class Oracle {
     this.#minTtl = Math.ceil((1.5 * options.electionMs) / 1000);
   }
 
-  /** The last entry anybody has applied. */
+  /** The highest index that any member has applied. */
   get lastIndex(): number {
     return this.#history.length - 1;
   }
@@ -275,7 +275,10 @@ export class Oracle {
     else if (action === AlarmAction.DEACTIVATE) this.model.full.delete(memberID);
   }
 
-  /** The answer that a call would have had; undefined when it is not in the log, or was refused. */
+  /**
+   * Returns the response that a call would have got, or undefined if it is not in the log or was
+   * refused.
+   */
   effectOf({ requestId }: Call): Uint8Array | undefined {
     const index = requestId === zeroId ? undefined : this.#indexOf.get(requestId);
     const expected = index === undefined ? undefined : this.#history[index]!.expected;
@@ -286,7 +289,7 @@ export class Oracle {
     return makeResponseHeader({ revision: this.model.revision });
   }
 
-  /** A client got an answer. Returns the revision it has seen now, or undefined. */
+  /** Checks a response. Returns the revision that the client has now seen, if any. */
   answered(call: Call, by: Answering, reply: Reply): number | undefined {
     this.answersChecked++;
     const { request } = call;

@@ -144,7 +144,7 @@ export class SimMember implements Endpoint {
     return this.#disk;
   }
 
-  /** A fault of its disk is planned or has struck. */
+  /** Whether a disk fault is planned or has occurred. */
   get hasDiskTrouble(): boolean {
     return this.hasFailedDisk || this.#nextError !== undefined || this.#crashAt < Infinity;
   }

@@ -18,7 +18,7 @@ export interface HuntResult {
 const main = join(import.meta.dirname, "../main.ts");
 const timeoutMs = 900_000;
 
-/** Runs seeds from 1 on with this bug planted, until one notices. */
+/** Runs seeds from 1 with this bug planted, until one fails. */
 export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
   const args =
     mutant.net === "crash suite" ? ["--crash-suite"] : ["--seeds", String(seedsMax), "--brief"];

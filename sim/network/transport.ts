@@ -85,7 +85,7 @@ export class SimTransport implements PeerTransport {
   }
 }
 
-/** One database on its way to another member, a piece at a time. */
+/** One outgoing snapshot, sent a chunk at a time. */
 class Sending {
   readonly #from: LinkedMember;
   readonly #to: LinkedMember | undefined;
@@ -162,7 +162,7 @@ class Sending {
   }
 }
 
-/** One database on its way to this member's disk. */
+/** One incoming snapshot. */
 export class Reception {
   readonly #message: Message;
   readonly #port: RaftPort;

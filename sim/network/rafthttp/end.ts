@@ -26,7 +26,7 @@ export interface EndEvents {
   onBytes(bytes: Uint8Array): void;
   /** The other end writes no more. */
   onEnd(): void;
-  /** All that was written has left this process. */
+  /** Everything written has been sent. */
   onDrain(): void;
   onClosed(error: Error): void;
 }
@@ -125,7 +125,7 @@ export class ByteEnd {
     this.#flushSoon();
   }
 
-  /** Closes it for good once everything is on its way (`Socket.destroySoon`). */
+  /** Closes the connection once everything is sent (`Socket.destroySoon`). */
   endThenDestroy(): void {
     this.end();
     this.#isLeaving = true;

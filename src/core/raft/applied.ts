@@ -1,4 +1,4 @@
-// The host has applied entries or a snapshot.
+// Handles the host's report that entries or a snapshot are applied.
 import { type Snapshot, snapshotIndex } from "./messages.ts";
 import { changeEntry } from "./conf-change/change.ts";
 import { propose } from "./proposal.ts";

@@ -99,7 +99,7 @@ function forwardProposal(raft: RaftState, message: Message): Refusal | undefined
   return undefined;
 }
 
-/** Reports a dropped proposal and gives its reason back. */
+/** Reports a dropped proposal, and returns the reason. */
 export function drop(raft: RaftState, refusal: DroppedProposal): Refusal {
   raft.settings.observer?.({ kind: "proposal dropped", reason: refusal.reason });
   return refusal;

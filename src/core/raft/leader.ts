@@ -38,7 +38,7 @@ export function stepLeader(raft: RaftState, message: Message): Refusal | undefin
   }
 }
 
-/** A message about one member of the group. */
+/** Handles a message that concerns one follower's progress. */
 function stepFor(raft: RaftState, progress: Progress, message: Message): void {
   switch (message.type) {
     case MessageType.MsgAppResp:

@@ -1,4 +1,4 @@
-// Where messages wait for the next Ready.
+// Queues outgoing messages for the next Ready.
 import { assert, zeroId } from "../../base/index.ts";
 import { type Message, MessageType } from "./messages.ts";
 import type { RaftState } from "./state.ts";

@@ -1,5 +1,5 @@
-// The two forms of a configuration change, and what an entry holds of them. The first form makes
-// one change at a time; the second makes several through a joint configuration.
+// Encodes and decodes configuration changes. Version 1 makes one change at a time; version 2 makes several
+// through a joint configuration.
 import { emptyBytes, unreachable } from "../../../base/index.ts";
 import {
   type ConfChange,

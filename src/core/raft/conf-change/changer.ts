@@ -186,7 +186,7 @@ function brokenRule(config: Configuration, progress: ProgressMap): string | unde
   return undefined;
 }
 
-/** How many ids are in one of the sets only. */
+/** Returns the size of the symmetric difference of two sets. */
 function difference(a: ReadonlySet<Id64>, b: ReadonlySet<Id64>): number {
   let count = 0;
   for (const id of a) if (!b.has(id)) count++;

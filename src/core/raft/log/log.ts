@@ -204,7 +204,7 @@ export class RaftLog {
     return this.#extend(stable, high, sizeMax);
   }
 
-  /** Adds unstable entries up to `high` to stable ones while they fit. */
+  /** Appends unstable entries up to `high` to the stable ones, within the size limit. */
   #extend(entries: Entry[], high: number, sizeMax: number): Entry[] {
     let room = sizeMax === noLimit ? noLimit : sizeMax - encodedSize(entries);
     if (room <= 0) return entries;
@@ -221,5 +221,5 @@ export class RaftLog {
   }
 }
 
-/** The leader counts on entries that this node acknowledged once and no longer has. */
+/** Thrown when the leader relies on entries that this node acknowledged and has since lost. */
 export class LostEntriesError extends InvariantError {}
