@@ -11,7 +11,7 @@ import type { RaftWitness } from "../judge/raft-checks.ts";
 
 const pieceBytes = 16 * 1024;
 /** How long a sender waits for a chunk to be acknowledged. */
-const patienceMs = 10_000;
+const timeoutMs = 10_000;
 
 /** A member, as its transport sees it. */
 export interface LinkedMember {
@@ -118,7 +118,7 @@ class Sending {
   next(): void {
     const begun = this.#position;
     // The receiver may die before it acknowledges the chunk.
-    this.#from.clock?.after(patienceMs, () => {
+    this.#from.clock?.after(timeoutMs, () => {
       if (this.#asked === begun) this.#broken();
     });
     this.#asked = begun;

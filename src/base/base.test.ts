@@ -24,7 +24,7 @@ test("crc32c has the published check value and continues across pieces", () => {
   }
 });
 
-test("crc32c of many bytes is what it is byte by byte, at any length and place", () => {
+test("crc32c of a buffer equals the bytewise sum, at any length and offset", () => {
   const random = seededRandom(20_261_123);
   const bytes = Uint8Array.from({ length: 200_000 }, () => random.below(256));
   const lengths = [...Array.from({ length: 600 }, (_, at) => at), 65_535, 65_536, 65_537, 199_000];

@@ -19,7 +19,7 @@ test("text is quoted as Go's %q quotes it, and so are its bytes", () => {
   }
 });
 
-test("octets that are no UTF-8 are printed each for itself", () => {
+test("each invalid UTF-8 byte is escaped separately", () => {
   const octets = bytesFromLatin1("\xff\xc3(\xe0\x80\x80\xed\xa0\x80");
   assert.equal(quoteBytes(octets), String.raw`"\xff\xc3(\xe0\x80\x80\xed\xa0\x80"`);
 });

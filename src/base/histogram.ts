@@ -20,10 +20,10 @@ export class Histogram {
 
   observe(value: number): void {
     const { bounds, counts } = this;
-    let place = 0;
+    let bucket = 0;
     // A linear search is fastest, because most durations fall in the first buckets.
-    while (place < bounds.length && value > bounds[place]!) place++;
-    counts[place]!++;
+    while (bucket < bounds.length && value > bounds[bucket]!) bucket++;
+    counts[bucket]!++;
     this.sum += value;
   }
 }

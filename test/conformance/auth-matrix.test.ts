@@ -9,7 +9,7 @@ import { peer } from "../peers/peers.ts";
 
 const flags = ["--bcrypt-cost=4", "--unsafe-no-fsync"];
 
-test("whoever etcd lets in is let in here, and nobody else, with the same words", async (t) => {
+test("exactly the callers that etcd permits are permitted, with the same errors", async (t) => {
   await using reference = await ServerProcess.start({ kind: "etcd", flags });
   await using subject = await ServerProcess.start({ kind: targetKind(), flags });
   const forms = process.env["QUORATE_FORMS"] ?? "5";

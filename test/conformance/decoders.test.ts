@@ -13,7 +13,7 @@ import { isKnown } from "./decoder-differences.ts";
 const inputs = Number(process.env["QUORATE_INPUTS"] ?? 500);
 const seed = Number(process.env["QUORATE_SEED"] ?? 20261123);
 
-test("what etcd's decoders take ours take, and what they refuse ours refuse", async (t) => {
+test("our decoders accept and refuse the same inputs as etcd's", async (t) => {
   t.diagnostic(`seed ${seed}, ${inputs} inputs of each of ${comparisons.size} targets`);
   const only = process.env["QUORATE_ONLY"];
   // etcd opens what `log-outputs` names as it reads a configuration.

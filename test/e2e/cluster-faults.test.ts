@@ -135,7 +135,7 @@ for (const kinds of [
   ["quorate", "quorate", "quorate"],
   ...(seconds > 60 ? [["quorate", "etcd", "quorate"] as const] : []),
 ] as readonly (readonly Kind[])[]) {
-  test(`${kinds.join(", ")}: what clients see under faults has an order that explains it`, async (t) => {
+  test(`${kinds.join(", ")}: the clients' history under faults is linearizable`, async (t) => {
     const done = await withFaults(kinds, (line) => t.diagnostic(line));
     t.diagnostic(done.stdout.trim().replaceAll("\n", "; "));
     assert.equal(done.code, 0, done.stdout);

@@ -82,7 +82,7 @@ test("the crash checker finds what is planted in its record", async () => {
   }
 });
 
-test("a concurrent history under kill -9 has an order that explains every answer", async (t) => {
+test("a concurrent history under kill -9 is linearizable", async (t) => {
   const seconds = Number(process.env["QUORATE_LINEARIZABLE_SECONDS"] ?? 8);
   await using server = await ServerProcess.start({ kind: targetKind() });
   let running = true;

@@ -45,7 +45,7 @@ function fill(directory: string): string {
   }
 }
 
-test("a full disk refuses writes with NOSPACE and answers reads, and goes on with room again", async (t) => {
+test("a full disk refuses writes with NOSPACE, answers reads, and recovers when space is free", async (t) => {
   const disk = await smallDisk(t);
   if (disk === undefined) return;
   try {

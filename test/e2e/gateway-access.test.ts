@@ -157,7 +157,7 @@ test("handshakes of WebSockets are taken and refused as etcd takes and refuses t
   await same(["GET /v3/watch HTTP/1.1", "Host: evil", ...upgrade, version, key]);
 });
 
-test("a page of elsewhere gets no WebSocket, which etcd gives it", async () => {
+test("a page of another origin gets no WebSocket, although etcd gives it one", async () => {
   const shake = (origin: string): Promise<Answer> =>
     ask(
       "quorate",

@@ -252,7 +252,7 @@ test("a malformed Host is refused in Go's words before anything is looked at", a
   }
 });
 
-test("/metrics is compressed for whom etcd compresses it", async () => {
+test("/metrics is compressed for the same clients as by etcd", async () => {
   const accepted = [
     "gzip",
     "gzip, deflate",

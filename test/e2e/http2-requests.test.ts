@@ -160,7 +160,7 @@ test("one connection carries calls, large requests and answers, and a watch, sid
   session.destroy();
 });
 
-test("who offers both protocols gets HTTP/2, who offers HTTP/1.1 alone gets that", async () => {
+test("a client that offers both protocols gets HTTP/2, and one with HTTP/1.1 alone gets that", async () => {
   const { client, metrics, member } = await start("quorate", false);
   await using _member = member;
   const chosen = (port: number, offered: string[]): Promise<string | false | null> =>

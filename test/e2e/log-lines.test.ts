@@ -111,7 +111,7 @@ const unsaid: readonly (readonly [line: RegExp, why: string])[] = [
 /** etcd says the first only of a proposal that others let pass, and of alarms nothing. */
 const ours = /message exceeded backend quota; raising alarm|alarm (raised|disarmed)/;
 
-test("both say the same of one life, but for what is known", async () => {
+test("both servers log the same lines for one scenario, except for known differences", async () => {
   const [theirLog, ourLog] = await Promise.all([life("etcd"), life("quorate")]);
   const theirs = shapes(theirLog);
   const more = ",quorate-version";

@@ -100,7 +100,7 @@ test("every metric of etcd is there, of the same kind, with the same labels and 
   ]);
 });
 
-test("what was done alike is counted alike", async () => {
+test("the same requests give the same counts", async () => {
   const theirs = read(await get("etcd", "/metrics")).samples;
   const ours = read(await get("quorate", "/metrics")).samples;
   const compared = [

@@ -90,7 +90,11 @@ test("one member on TLS, clear text, unix sockets and ports of their own", async
   assert.equal(await ask(`https://127.0.0.1:${http}/health`), healthy);
   assert.equal(await ask(`https://127.0.0.1:${metrics}/health`), healthy);
   assert.match(await ask(`https://127.0.0.1:${metrics}/version`), /^404/);
-  await assert.rejects(ask(`https://127.0.0.1:${secure}/health`), "gRPC alone");
+  await assert.rejects(
+    ask(`https://127.0.0.1:${secure}/health`),
+    { code: "ECONNRESET" },
+    "gRPC alone",
+  );
   const securely = [
     ...member.log.matchAll(/"serving client traffic securely","traffic":"(\S+?)"/g),
   ];

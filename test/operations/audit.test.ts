@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { connect, op, when } from "../../src/client/index.ts";
+import { connect, EtcdError, op, when } from "../../src/client/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { patienceMs as timeoutMs } from "../patience.ts";
@@ -136,7 +136,7 @@ test("a write whose client stops waiting has an unknown result", async () => {
   await cluster.members[1]!.kill();
   await using alone = connect({ endpoints: cluster.members[0]!.endpoint, timeoutMs: 200 });
   await until("the member has seen the write", async () => {
-    await assert.rejects(alone.put("late", ""));
+    await assert.rejects(alone.put("late", ""), EtcdError);
     return readFileSync(file, "utf8") || undefined;
   });
   assert.equal((await lineWith("late", file))["result"], "unknown");

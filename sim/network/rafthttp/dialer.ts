@@ -2,7 +2,7 @@
 // the same way.
 import type { Cancel } from "../../../src/io/host/index.ts";
 // The folder's index needs Node's sockets, and the playground runs this file in a browser.
-import { isAskedAgain } from "../../../src/io/http/ask-again.ts";
+import { isRetryable } from "../../../src/io/http/retry.ts";
 import type {
   PeerAnswerHead,
   PeerCall,
@@ -75,7 +75,7 @@ class ClientConnection {
   readonly #parser: HttpParser;
   #call: SimPeerCall | undefined;
   /** Whether it has carried a call before this one. */
-  isUsedAgain = false;
+  isReused = false;
   #isGone = false;
   #closesAfter = false;
   #isHeard = false;
@@ -163,7 +163,7 @@ class ClientConnection {
       this.#gone();
       this.#end.destroy();
     } else {
-      this.isUsedAgain = true;
+      this.isReused = true;
       this.#cancelIdle = this.#dialer.place.clock.after(idleTimeoutMs, () => {
         this.destroy(new Error("idle"));
       });
@@ -182,7 +182,7 @@ class SimPeerCall implements PeerCall {
   readonly #request: PeerCallRequest;
   #connection: ClientConnection;
   #isOver = false;
-  #isAgain = false;
+  #isRetry = false;
 
   constructor(dialer: SimPeerDialer, request: PeerCallRequest, events: PeerCallEvents) {
     this.#dialer = dialer;
@@ -224,10 +224,10 @@ class SimPeerCall implements PeerCall {
 
   broke(error: Error, isUnheard: boolean): void {
     if (this.#isOver) return;
-    const { isUsedAgain } = this.#connection;
+    const { isReused } = this.#connection;
     const { code } = error as { code?: string };
-    if (isUnheard && isUsedAgain && !this.#isAgain && isAskedAgain(this.#request, code)) {
-      this.#isAgain = true;
+    if (isUnheard && isReused && !this.#isRetry && isRetryable(this.#request, code)) {
+      this.#isRetry = true;
       this.#connection = this.#begin();
       return;
     }

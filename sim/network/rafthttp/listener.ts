@@ -156,13 +156,13 @@ class SimPeerResponse implements PeerResponse {
     this.#isOver = true;
     if (this.#isChunked) this.#connection.end.write(lastChunk);
     this.#connection.answered(this.#isLast);
-    this.#tellClosed();
+    this.#emitClose();
   }
 
   abort(): void {
     this.#isOver = true;
     this.#connection.gone(new Error("aborted"));
-    this.#tellClosed();
+    this.#emitClose();
   }
 
   watch(events: { onDrain(): void; onClose(): void }): void {
@@ -179,7 +179,7 @@ class SimPeerResponse implements PeerResponse {
   }
 
   /** Calls `onClose` asynchronously, also after a normal end. */
-  #tellClosed(): void {
+  #emitClose(): void {
     const { loop, process } = this.#connection.place;
     if (this.watcher !== undefined) {
       loop.after(0, process, "closed", () => this.watcher!.onClose());

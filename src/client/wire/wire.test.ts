@@ -191,7 +191,7 @@ test("a request above the limit is not sent", async (t) => {
   await assert.rejects(put, { code: Code.ResourceExhausted, message });
 });
 
-test("closing ends what waits, and later calls fail at once", async (t) => {
+test("closing fails the queued passwords, and later calls fail at once", async (t) => {
   const { wire } = wireTo(t, ["127.0.0.1:1"]);
   const waits = wire.call(methods.put, { key });
   wire.close();

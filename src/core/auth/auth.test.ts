@@ -134,7 +134,7 @@ test("records are etcd's bytes, and a store that begins on them is the same", ()
   assert.deepEqual(again.rolesOf("u"), ["r1"]);
 });
 
-test("after another backend has taken its place, only what it holds is known", () => {
+test("after a snapshot replaces the backend, only its users and roles are known", () => {
   enable();
   addUser("here");
   const other = new MemoryBackend();
@@ -145,7 +145,7 @@ test("after another backend has taken its place, only what it holds is known", (
   assert.equal(auth.revision, 2);
 });
 
-test("after another backend has taken its place, nobody is let in by a token of before", () => {
+test("after a snapshot replaces the backend, earlier tokens are invalid", () => {
   enable();
   const token = auth.authenticate("root", "a".repeat(16), 7)();
   assert.ok(tokens.infoOf(token, 1));
@@ -273,7 +273,7 @@ test("ranges of several grants that touch cover one request, and a gap of one ke
   assert.equal(reads("u", "a", "\0"), "ok");
 });
 
-test("random grants and requests are decided as key by key", () => {
+test("random grants and requests agree with a check of each key", () => {
   const letters = ["a", "b", "c", "d", "e", "f", "g", "h", "i", "j"];
   enable();
   for (let round = 0; round < 60; round++) {
@@ -301,7 +301,7 @@ test("random grants and requests are decided as key by key", () => {
   }
 });
 
-test("who asks is checked in etcd's order: nobody, old, gone, root, permitted", () => {
+test("callers are checked in etcd's order: anonymous, old revision, deleted, root, permitted", () => {
   enable();
   addUser("u");
   const ask = (username: string, revision: number): string =>
@@ -326,7 +326,7 @@ test("who asks is checked in etcd's order: nobody, old, gone, root, permitted", 
   );
 });
 
-test("a token lives for its time after its last use", () => {
+test("a token expires one TTL after its last use", () => {
   enable();
   const token = auth.authenticate("root", "p".repeat(16), 7)();
   assert.equal(token, "pppppppppppppppp.7");
@@ -360,7 +360,7 @@ test("tokens of a user end with a new password, the user, and auth", () => {
   }
 });
 
-test("nobody without a password is given a token, and none while auth is off", () => {
+test("no token is issued to a user without a password, or while auth is off", () => {
   const options = makeUserAddOptions({ noPassword: true });
   auth.addUser(makeAuthUserAddRequest({ name: "cert", options }));
   assert.equal(
@@ -379,7 +379,7 @@ test("nobody without a password is given a token, and none while auth is off", (
   );
 });
 
-test("a token's letters are fair and its index is a whole number", () => {
+test("a token's letters are uniformly distributed, and its index is an integer", () => {
   const random = seededRandom(7);
   const counts = new Map<string, number>();
   const fill = (target: Uint8Array): void => {

@@ -84,7 +84,7 @@ test("only a learner that is known is promoted", () => {
   assert.equal(refusal(cluster, promote(memberOf(2n))), undefined);
 });
 
-test("who was removed never comes back, under any change", () => {
+test("a removed member id cannot return by any change", () => {
   const cluster = clusterOf(memberOf(1n), memberOf(2n));
   cluster.apply({ kind: "remove", id: 2n });
   for (const change of [add, promote, update]) {
@@ -119,7 +119,7 @@ test("members are listed by id as unsigned numbers", () => {
   );
 });
 
-test("attributes of an unknown or removed member are passed over", () => {
+test("attributes of an unknown or removed member are ignored", () => {
   const cluster = clusterOf(memberOf(1n));
   cluster.apply({ kind: "remove", id: 1n });
   assert.equal(cluster.setAttributes(1n, "a", []), undefined);
@@ -160,7 +160,7 @@ test("every record comes back as it was written, with all 64 bits of its id", ()
   assert.deepEqual(parseConfChangeContext(text), { member, isPromote: false });
 });
 
-test("keys are read in any case, as Go reads them; what is no member is not one", () => {
+test("JSON keys match in any case, as in Go, and other records are refused", () => {
   const parsed = parseConfChangeContext(`{"ID":18446744073709551615,"PEERURLS":["a",1]}`);
   assert.equal(parsed?.member.id, 0xffff_ffff_ffff_ffffn);
   assert.deepEqual(parsed?.member.peerUrls, ["a"]);

@@ -24,8 +24,8 @@ function rankedTicks({ id, lead, settings, tracker }: RaftState): number {
   const { electionTicks } = settings;
   const followers = votersOf(tracker.config).filter((voter) => voter !== lead);
   const [first, last] = [electionTicks + 1, 2 * electionTicks - 1];
-  const room = Math.floor((last - first) / Math.max(followers.length - 1, 1));
-  const apart = Math.max(Math.min(Math.floor(electionTicks / 5), room), 1);
+  const gapMax = Math.floor((last - first) / Math.max(followers.length - 1, 1));
+  const apart = Math.max(Math.min(Math.floor(electionTicks / 5), gapMax), 1);
   const rank = followers.filter((follower) => follower < id).length;
   return Math.min(first + rank * apart, last);
 }

@@ -58,7 +58,7 @@ test("hashes that Go made of an empty and of the longest password are known", as
   }
 });
 
-test("nobody's password is never right, and what is no hash is nobody's", async () => {
+test("no password matches an unknown user or an invalid hash", async () => {
   await using passwords = opened();
   for (const of of [
     undefined,
@@ -71,14 +71,14 @@ test("nobody's password is never right, and what is no hash is nobody's", async 
   }
 });
 
-test("nobody's password takes the work of a real one: its hash is a whole one of the same cost", () => {
+test("an unknown user's dummy hash is complete and has the configured cost", () => {
   for (const cost of [4, 10, 31]) {
     const digits = String(cost).padStart(2, "0");
     assert.equal(nobodysHash(cost), `$2a$${digits}$${".".repeat(53)}`);
   }
 });
 
-test("what waits beyond the limit is refused at once, and the rest is answered", async () => {
+test("passwords beyond the queue's limit are refused at once, and the rest are answered", async () => {
   await using passwords = opened();
   const asked = Array.from({ length: waitingPasswordsMax + 20 }, () =>
     verify(passwords, "wrong", undefined),
@@ -89,7 +89,7 @@ test("what waits beyond the limit is refused at once, and the rest is answered",
   assert.equal(refused, 19, "one runs, 64 wait");
 });
 
-test("closing ends what waits", async () => {
+test("closing fails the queued passwords", async () => {
   const passwords = opened(11);
   const asked = [verify(passwords, "a", undefined), verify(passwords, "b", undefined)];
   await passwords.close();

@@ -60,7 +60,7 @@ test("every method of etcd signs what the public key alone verifies", () => {
   }
 });
 
-test("a method etcd does not have is none", () => {
+test("a signing method that etcd lacks is refused", () => {
   for (const name of ["none", "", "RS128", "rs256", "HS", "ES256K", "ed25519"]) {
     assert.equal(jwtMethod(name), undefined, name);
   }
@@ -77,7 +77,7 @@ function signed(header: unknown, body: unknown): string {
   return `${text}.${sign("sha256", Buffer.from(text), rsa.privateKey).toString("base64url")}`;
 }
 
-test("a token that says otherwise of its method or key is no token", () => {
+test("a token with another method or key is refused", () => {
   const tokens = tokensOf("RS256", { ...rsa, privateKey: none });
   assert.ok(tokens.infoOf(signed(head, claims)));
   const text = (header: object): string => `${part(header)}.${part(claims)}`;
@@ -153,7 +153,7 @@ test("claims are those etcd reads: who, the revision, and when", () => {
   assert.equal(infoOf(twice)?.username, "bob");
 });
 
-test("a token that was good is good no longer once its time is over", () => {
+test("a cached token still expires", () => {
   const tokens = tokensOf("EdDSA", ed);
   const token = tokens.assign("alice", 3)();
   assert.ok(tokens.infoOf(token));

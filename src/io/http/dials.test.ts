@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Caller, type Dial, Dials, dialsMax } from "./dials.ts";
 
-/** A place whose dials end when the test says so. */
-function place(): {
+/** An address whose dials end when the test says so. */
+function dialsToOneAddress(): {
   dials: Dials;
   begun: string[];
   under: Dial[];
@@ -24,8 +24,8 @@ function place(): {
   return { dials, begun, under, call };
 }
 
-test("so many dials are under way at once, and one after a dial that failed", () => {
-  const { dials, begun, under, call } = place();
+test("concurrent dials are limited, and only one runs after a failure", () => {
+  const { dials, begun, under, call } = dialsToOneAddress();
   for (let at = 0; at < dialsMax + 3; at++) call(`${at}`);
   assert.equal(begun.length, dialsMax);
   dials.failed(under.shift()!);
@@ -38,8 +38,8 @@ test("so many dials are under way at once, and one after a dial that failed", ()
   assert.equal(begun.length, dialsMax + 3);
 });
 
-test("a dial whose call was given up serves the next", () => {
-  const { dials, begun, under, call } = place();
+test("the dial of an aborted call serves the next call", () => {
+  const { dials, begun, under, call } = dialsToOneAddress();
   dials.failed(dials.dial());
   const first = call("first");
   call("second", true);
@@ -50,7 +50,7 @@ test("a dial whose call was given up serves the next", () => {
 });
 
 test("a connection that is free is taken while dials fail, and one that closed is not", () => {
-  const { dials, begun, under, call } = place();
+  const { dials, begun, under, call } = dialsToOneAddress();
   const first = call("first");
   dials.connected(under.shift()!);
   dials.failed(dials.dial());

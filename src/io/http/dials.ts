@@ -33,7 +33,7 @@ export class Dials {
 
   /** Begins the call now, or when a connection or a dial becomes free. */
   enter(caller: Caller): void {
-    if (!caller.waits || this.#hasRoom()) this.#begin(caller);
+    if (!caller.waits || this.#isWritable()) this.#begin(caller);
     else this.#waiting.add(caller);
   }
 
@@ -83,14 +83,14 @@ export class Dials {
     this.#beginning = undefined;
   }
 
-  #hasRoom(): boolean {
+  #isWritable(): boolean {
     const isOneFree = this.#served.size < this.#open;
     return isOneFree || this.#dialling.size < (this.#hasFailed ? 1 : dialsMax);
   }
 
   #beginMore(): void {
     for (const caller of this.#waiting) {
-      if (!this.#hasRoom()) return;
+      if (!this.#isWritable()) return;
       this.#waiting.delete(caller);
       this.#begin(caller);
     }

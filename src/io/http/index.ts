@@ -21,7 +21,7 @@ export type {
 export { PlainAnswer } from "./plain-answer.ts";
 export type { PlainListener, PlainRequest } from "./plain-connection.ts";
 export { remoteAddressOf } from "./remote-address.ts";
-export { behindDoor } from "./request-door.ts";
+export { withNormalizedRequests } from "./normalize-request.ts";
 export type { Duplex as UpgradeStream } from "node:stream";
 export {
   refuseUpgrade,

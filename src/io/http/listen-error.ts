@@ -23,9 +23,9 @@ export function listenError(address: ListenAddress, error: NodeJS.ErrnoException
   const code = isNowhere ? "ENOENT" : String(error.code);
   const why = words[code];
   if (why === undefined) return error;
-  const place = isUnix ? `unix ${address.path}` : `tcp ${textOf(address)}`;
-  const told = new Error(`listen ${place}: bind: ${why}`, { cause: error });
-  return Object.assign(told, { code });
+  const where = isUnix ? `unix ${address.path}` : `tcp ${textOf(address)}`;
+  const wrapped = new Error(`listen ${where}: bind: ${why}`, { cause: error });
+  return Object.assign(wrapped, { code });
 }
 
 const textOf = ({ host, port }: { readonly host: string; readonly port: number }): string =>

@@ -134,7 +134,7 @@ test("a request body and a kept connection work behind the sniffing", async (con
   assert.equal(await bodyOf(message), "first second");
 });
 
-test("an upgrade goes to whoever wants it", async (context) => {
+test("an upgrade request reaches the upgrade handler", async (context) => {
   const { port } = await serve(context, {
     onUpgrade: (_incoming, stream) => {
       stream.write("HTTP/1.1 101 Switching\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n");
@@ -164,7 +164,7 @@ test("a port without HTTP/1 handlers closes HTTP/1 connections, and the other wa
   await onlyHttp1.close();
 });
 
-test("TLS: who offers h2 gets it, others http/1.1, and a verified name is known", async (context) => {
+test("TLS: a client that offers h2 gets it, others get http/1.1, and the verified name is known", async (context) => {
   const errors: string[] = [];
   const { port, peers } = await serve(context, {
     tls: await serverTls(context, serverIdentity, clientIdentity),
@@ -253,7 +253,7 @@ test("a unix socket serves too, and replaces the one a dead process left", async
   await mux.close();
 });
 
-test("silent connections are let go, and connections have a limit", async (context) => {
+test("silent connections are closed, and connections have a limit", async (context) => {
   const { mux, port } = await serve(context, {
     limits: { sniffTimeoutMs: 2000, connectionsMax: 3 },
   });
@@ -269,7 +269,7 @@ test("silent connections are let go, and connections have a limit", async (conte
   assert.equal(await http1(port, "/"), "h1 /");
 });
 
-test("listening where somebody listens is an error of listen", async (context) => {
+test("listening on a port in use fails with a listen error", async (context) => {
   const { port } = await serve(context);
   const second = new Mux({});
   await assert.rejects(second.listen({ host: "127.0.0.1", port }), {

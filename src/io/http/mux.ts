@@ -6,7 +6,7 @@ import type { Duplex } from "node:stream";
 import { defaultListenerLimits, type ListenerLimits } from "./limits.ts";
 import { PlainConnection, type PlainListener } from "./plain-connection.ts";
 import { remoteAddressOf } from "./remote-address.ts";
-import { behindDoor, enter } from "./request-door.ts";
+import { withNormalizedRequests, normalizeRequest } from "./normalize-request.ts";
 import { type ListenAddress, listenError } from "./listen-error.ts";
 import { type Protocol, sniff, sniffTls } from "./sniff.ts";
 import { createServer as createHttp1Server } from "./node-http.ts";
@@ -174,9 +174,9 @@ export class Mux {
         requireHostHeader: false,
         // An upgrade that is not accepted is served as a plain request.
         ...(upgrades !== undefined &&
-          upgradeChoice((request) => enter(request) === undefined && upgrades(request))),
+          upgradeChoice((request) => normalizeRequest(request) === undefined && upgrades(request))),
       },
-      behindDoor(onHttp1),
+      withNormalizedRequests(onHttp1),
     );
     if (onUpgrade !== undefined) server.on("upgrade", onUpgrade);
     // Node checks its time limits only after this event, and this server never listens by itself.

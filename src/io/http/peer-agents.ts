@@ -24,7 +24,7 @@ export class PeerAgents {
   readonly #options: AgentOptions;
   readonly #limits: DialLimits;
   readonly #tls: ClientTls | undefined;
-  readonly #places = new Map<string, Dials>();
+  readonly #dialsByAddress = new Map<string, Dials>();
   /** Sockets that are still connecting. No agent owns them yet, so `close` must destroy them. */
   readonly #dialling = new Set<Socket>();
   readonly #plain: PlainAgent;
@@ -126,12 +126,13 @@ export class PeerAgents {
 
   #placeOf({ host, port, socketPath }: RequestOptions): Dials {
     const name = `${host}:${port}:${socketPath}`;
-    let dials = this.#places.get(name);
+    let dials = this.#dialsByAddress.get(name);
     if (dials !== undefined) return dials;
     // Forget idle addresses, because members come and go.
-    for (const [other, { isIdle }] of this.#places) if (isIdle) this.#places.delete(other);
+    for (const [other, { isIdle }] of this.#dialsByAddress)
+      if (isIdle) this.#dialsByAddress.delete(other);
     dials = new Dials();
-    this.#places.set(name, dials);
+    this.#dialsByAddress.set(name, dials);
     return dials;
   }
 }

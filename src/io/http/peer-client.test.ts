@@ -86,7 +86,7 @@ test("pooled calls share connections, calls of their own do not", async () => {
   }
 });
 
-test("on a kept connection that was just closed only a question is asked again", async () => {
+test("on a reused connection that was just closed, only an idempotent request is retried", async () => {
   let connections = 0;
   const server = createTcpServer((socket) => {
     connections++;
@@ -139,7 +139,7 @@ test("calls come from the local address that was set", async () => {
   }
 });
 
-test("who does not listen is an error, and so is an answer that breaks off", async () => {
+test("a refused connection and a truncated response are errors", async () => {
   const { server, url } = await serve((_request, response) => {
     response.write("half");
     response.socket?.resetAndDestroy();
@@ -154,7 +154,7 @@ test("who does not listen is an error, and so is an answer that breaks off", asy
   client.close();
 });
 
-test("a large body is written as there is room, and read by a listener of ours", async () => {
+test("a large body respects back-pressure, and our listener reads it", async () => {
   let received = 0;
   let seen: PeerRequest | undefined;
   const mux = new Mux({
@@ -202,7 +202,7 @@ test("a large body is written as there is room, and read by a listener of ours",
   }
 });
 
-test("a call that is given up says nothing more", async () => {
+test("an aborted call emits no more events", async () => {
   const { server, url } = await serve((_request, response) => {
     response.write("first");
   });
@@ -270,7 +270,7 @@ test("members prove to each other who they are, with files read for each connect
   }
 });
 
-test("a URL that leads nowhere is an error of its call, not of its caller", async () => {
+test("an unusable URL fails the call and does not throw", async () => {
   const client = new PeerClient({ dialTimeoutMs: 1_000 });
   const errors: string[] = [];
   for (const url of [
@@ -295,7 +295,7 @@ test("a URL that leads nowhere is an error of its call, not of its caller", asyn
   assert.match(errors[0]!, /port/i);
 });
 
-test("who is slow to greet is dialled a few times, however often its callers ask again", async (context) => {
+test("a server with slow handshakes gets few dials, however often callers retry", async (context) => {
   const held: Socket[] = [];
   const tls = await serverTls(context, serverIdentity, clientIdentity);
   const mux = new Mux({

@@ -1,6 +1,6 @@
 // Makes requests to other members with Node's HTTP client.
 import type { AgentOptions, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
-import { isAskedAgain } from "./ask-again.ts";
+import { isRetryable } from "./retry.ts";
 import type { Caller, Dials } from "./dials.ts";
 import { type BodyEvents, DirectBody } from "./direct-body.ts";
 import { request as httpRequest } from "./node-http.ts";
@@ -84,7 +84,7 @@ class NodePeerCall implements PeerCall {
   /** Undefined until the request begins, and if Node refused to create it. */
   #request: ClientRequest | undefined;
   #isOver = false;
-  #isAgain = false;
+  #isRetry = false;
 
   constructor(
     start: () => ClientRequest,
@@ -174,8 +174,8 @@ class NodePeerCall implements PeerCall {
   #broke(error: Error): void {
     if (this.#isOver) return;
     const { code } = error as NodeJS.ErrnoException;
-    if (!this.#isAgain && this.#request?.reusedSocket && isAskedAgain(this.#asked, code)) {
-      this.#isAgain = true;
+    if (!this.#isRetry && this.#request?.reusedSocket && isRetryable(this.#asked, code)) {
+      this.#isRetry = true;
       this.#begin();
       this.#request?.end(this.#body);
       return;

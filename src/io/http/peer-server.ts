@@ -101,9 +101,9 @@ class NodePeerResponse implements PeerResponse {
     socket.cork();
     socket.write(`${bytes.length.toString(16)}\r\n`, "latin1");
     socket.write(bytes);
-    const hasRoom = socket.write("\r\n", "latin1");
+    const isWritable = socket.write("\r\n", "latin1");
     socket.uncork();
-    return hasRoom;
+    return isWritable;
   }
 
   end(): void {

@@ -69,7 +69,7 @@ for (const kind of ["in clear", "with TLS"]) {
   const line = async (context: TestContext): Promise<Line> =>
     open(context, kind === "in clear" ? {} : { tls: await serverTls(context, serverIdentity) });
 
-  test(`${kind}, a plain answer has the bytes of Node's, who then takes over`, async (context) => {
+  test(`${kind}, a plain response has the bytes of Node's server, which then takes over`, async (context) => {
     const client = await line(context);
     const ours = await client.ask(post("/echo", "é"), ">");
     assert.match(await client.ask(post("/echo", "ü"), ">"), /<ours ü>$/);

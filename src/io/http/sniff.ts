@@ -51,7 +51,7 @@ export function sniffTls(
 function readFirst(
   stream: Duplex,
   timeoutMs: number,
-  look: (chunk: Buffer) => (() => void) | undefined,
+  decide: (chunk: Buffer) => (() => void) | undefined,
 ): void {
   const giveUp = (): void => void stream.destroy();
   const timer = setTimeout(giveUp, timeoutMs);
@@ -65,7 +65,7 @@ function readFirst(
   const read = (): void => {
     const chunk = stream.read() as Buffer | null;
     if (chunk === null) return;
-    const act = look(chunk);
+    const act = decide(chunk);
     if (act === undefined) return;
     stop();
     act();

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { targetOf } from "./target.ts";
 
 test("host and port are taken as they stand, also where WHATWG's parser refuses them", () => {
-  const places: Readonly<Record<string, [string, string | number]>> = {
+  const targets: Readonly<Record<string, [string, string | number]>> = {
     "http://10.0.0.256:2380": ["10.0.0.256", "2380"],
     "http://10.0.0.1:72380": ["10.0.0.1", "72380"],
     "http://etcd.4:2380": ["etcd.4", "2380"],
@@ -15,7 +15,7 @@ test("host and port are taken as they stand, also where WHATWG's parser refuses 
     "https://etcd": ["etcd", 443],
     "HTTP://etcd:": ["etcd", 80],
   };
-  for (const [url, [host, port]] of Object.entries(places)) {
+  for (const [url, [host, port]] of Object.entries(targets)) {
     for (const path of ["/", "/raft?x=1"]) {
       const { isTls, options } = targetOf(url + (path === "/" ? "" : path));
       assert.deepEqual(options, { host, port, path }, url);

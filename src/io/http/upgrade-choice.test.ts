@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { choosing } from "./upgrade-choice.ts";
 
-test("who offers HTTP/2 by an upgrade that is not chosen gets a plain answer, body and all", async () => {
+test("a declined upgrade to HTTP/2 gets a plain response, and its body is read", async () => {
   const isSocket = ({ headers }: IncomingMessage): boolean => headers.upgrade === "websocket";
   const server = createServer({ IncomingMessage: choosing(isSocket) }, (request, response) => {
     void text(request).then((body) => response.end(`plain ${body}`));

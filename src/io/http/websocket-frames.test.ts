@@ -7,7 +7,7 @@ import { fuzzFrames, fuzzWebSocket } from "./websocket-frames.fuzz.ts";
 const text = (content: string): Buffer =>
   Buffer.concat([Buffer.from([0x81, 0x80 | content.length, 0, 0, 0, 0]), Buffer.from(content)]);
 
-test("a short message after a long one is given on when it comes", () => {
+test("a short message after a long one is delivered at once", () => {
   const [long, short] = ["a long message".repeat(8), "b"];
   const told = [long, short].map((each) => `message ${Buffer.from(each).toString("base64")};`);
   assert.equal(fuzzFrames([text(long), text(short)]), `${told.join("")}open`);

@@ -1,6 +1,6 @@
 // Measures a peer's round-trip time and clock drift every few seconds, for the log and metrics only
 // (github.com/xiang90/probing, probing_status.go).
-import { type Id64, id64Hex } from "../../base/index.ts";
+import { formatDuration, type Id64, id64Hex } from "../../base/index.ts";
 import type { Cancel } from "../host/index.ts";
 import type { PeerCall } from "../http/index.ts";
 import type { TransportContext } from "./ports.ts";
@@ -114,12 +114,12 @@ export class Probe {
     const fields = {
       "round-tripper-name": roundTripperName[this.#kind],
       "remote-peer-id": id64Hex(this.#id),
-      rtt: goDuration(this.#smoothedMs),
+      rtt: formatDuration(this.#smoothedMs),
       ...(this.#error === undefined ? {} : { error: this.#error }),
     };
     if (!this.#isHealthy) log.warn("prober detected unhealthy status", fields);
     if (this.#driftMs > driftMaxMs) {
-      const drift = { "clock-drift": goDuration(this.#driftMs) };
+      const drift = { "clock-drift": formatDuration(this.#driftMs) };
       log.warn("prober found high clock drift", { ...fields, ...drift });
     }
     observer?.roundTrip?.(this.#id, this.#smoothedMs / 1_000);
@@ -137,12 +137,4 @@ function remoteTimeOf(body: string): number | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Approximates Go's time.Duration format: `1.5s`, `820.1µs`, `0s`. */
-function goDuration(ms: number): string {
-  if (ms === 0) return "0s";
-  const round = (value: number): string => String(Number(value.toPrecision(9)));
-  if (Math.abs(ms) >= 1_000) return `${round(ms / 1_000)}s`;
-  return Math.abs(ms) >= 1 ? `${round(ms)}ms` : `${round(ms * 1_000)}µs`;
 }

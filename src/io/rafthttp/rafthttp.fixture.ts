@@ -1,7 +1,8 @@
 // Fake ports for this module's tests. The test advances the clock and answers each call.
+import { ManualClock } from "../../../test/manual-clock.ts";
 import { assert, concatBytes, encodeUtf8 } from "../../base/index.ts";
 import type { Message } from "../../core/raft/index.ts";
-import { type Cancel, type Clock, type Log, silentLog } from "../host/index.ts";
+import { type Log, silentLog } from "../host/index.ts";
 import type {
   HeaderFields,
   PeerBodyEvents,
@@ -15,53 +16,12 @@ import type {
 import type { RaftPort, Settled, TransportLimits } from "./ports.ts";
 import { Transport } from "./transport.ts";
 
-class HandClock implements Clock {
-  #now = 0;
-  #order = 0;
-  #timers: { readonly atMs: number; readonly order: number; readonly fn: () => void }[] = [];
-
-  nowMs(): number {
-    return this.#now;
-  }
-  wallMs(): number {
-    return 1_700_000_000_000 + this.#now;
-  }
-  after(ms: number, fn: () => void): Cancel {
-    const timer = { atMs: this.#now + ms, order: this.#order++, fn };
-    this.#timers.push(timer);
-    return () => {
-      this.#timers = this.#timers.filter((other) => other !== timer);
-    };
-  }
-  soon(fn: () => void): void {
-    this.after(0, fn);
-  }
-  later(fn: () => void): void {
-    this.after(0, fn);
-  }
-
-  /** Lets so much time go by; what comes due runs in its order. */
-  advance(ms: number): void {
-    const end = this.#now + ms;
-    for (;;) {
-      const due = this.#timers.filter(({ atMs }) => atMs <= end);
-      if (due.length === 0) break;
-      due.sort((a, b) => a.atMs - b.atMs || a.order - b.order);
-      const next = due[0]!;
-      this.#timers = this.#timers.filter((other) => other !== next);
-      this.#now = Math.max(this.#now, next.atMs);
-      next.fn();
-    }
-    this.#now = end;
-  }
-}
-
 /** An outgoing request, which the test answers. */
-export class HandCall implements PeerCall {
+export class FakeCall implements PeerCall {
   readonly request: PeerCallRequest;
   readonly events: PeerCallEvents;
   readonly written: Uint8Array[] = [];
-  hasRoom = true;
+  isWritable = true;
   isEnded = false;
   isAborted = false;
 
@@ -72,7 +32,7 @@ export class HandCall implements PeerCall {
 
   write(bytes: Uint8Array): boolean {
     this.written.push(bytes);
-    return this.hasRoom;
+    return this.isWritable;
   }
   end(): void {
     this.isEnded = true;
@@ -106,12 +66,12 @@ export class HandCall implements PeerCall {
   }
 }
 
-class HandDialer implements PeerDialer {
-  readonly calls: HandCall[] = [];
+class FakeDialer implements PeerDialer {
+  readonly calls: FakeCall[] = [];
   isClosed = false;
 
   open(request: PeerCallRequest, events: PeerCallEvents): PeerCall {
-    const call = new HandCall(request, events);
+    const call = new FakeCall(request, events);
     this.calls.push(call);
     return call;
   }
@@ -120,12 +80,12 @@ class HandDialer implements PeerDialer {
   }
 
   /** Returns the calls whose path contains `part`, oldest first. */
-  to(part: string): HandCall[] {
+  to(part: string): FakeCall[] {
     return this.calls.filter(({ request }) => request.url.includes(part));
   }
 }
 
-export class HandRequest implements PeerRequest {
+export class FakeRequest implements PeerRequest {
   readonly method: string;
   readonly path: string;
   readonly remoteAddress = "10.0.0.9:4711";
@@ -154,11 +114,11 @@ export class HandRequest implements PeerRequest {
   }
 }
 
-export class HandResponse implements PeerResponse {
+export class FakeResponse implements PeerResponse {
   status = 0;
   headers: HeaderFields = {};
   readonly written: Uint8Array[] = [];
-  hasRoom = true;
+  isWritable = true;
   isEnded = false;
   isAborted = false;
   events: { onDrain(): void; onClose(): void } | undefined;
@@ -171,7 +131,7 @@ export class HandResponse implements PeerResponse {
   write(bytes: Uint8Array): boolean {
     assert(!this.isEnded, "nothing is written after the end");
     this.written.push(bytes);
-    return this.hasRoom;
+    return this.isWritable;
   }
   end(): void {
     this.isEnded = true;
@@ -189,7 +149,7 @@ export class HandResponse implements PeerResponse {
 }
 
 /** A fake member that records the calls it gets. */
-class NotedRaft implements RaftPort {
+class RecordingRaft implements RaftPort {
   readonly notes: string[] = [];
   readonly messages: Message[] = [];
   readonly waiting: Settled[] = [];
@@ -220,11 +180,11 @@ class NotedRaft implements RaftPort {
   }
 }
 
-export interface HandTransport {
+export interface FakeTransport {
   readonly transport: Transport;
-  readonly clock: HandClock;
-  readonly dialer: HandDialer;
-  readonly raft: NotedRaft;
+  readonly clock: ManualClock;
+  readonly dialer: FakeDialer;
+  readonly raft: RecordingRaft;
 }
 
 export const localId = 0xaan;
@@ -239,17 +199,17 @@ export const peerHeaders: HeaderFields = {
   "X-Raft-To": "aa",
 };
 
-export function handTransport(
+export function fakeTransport(
   more: {
     readonly limits?: Partial<TransportLimits>;
     readonly log?: Log;
     readonly receiveDatabase?: (index: number) => never;
     readonly freeBytes?: () => number;
   } = {},
-): HandTransport {
-  const clock = new HandClock();
-  const dialer = new HandDialer();
-  const raft = new NotedRaft();
+): FakeTransport {
+  const clock = new ManualClock();
+  const dialer = new FakeDialer();
+  const raft = new RecordingRaft();
   const noDatabase = (): never => {
     throw new Error("no database is received here");
   };
@@ -274,13 +234,13 @@ export function handTransport(
 
 /** Sends the transport a request as a peer would, and returns the response. */
 export function ask(
-  { transport }: HandTransport,
+  { transport }: FakeTransport,
   method: string,
   path: string,
   headers: HeaderFields = peerHeaders,
-): { readonly request: HandRequest; readonly response: HandResponse } {
-  const request = new HandRequest(method, path, headers);
-  const response = new HandResponse();
+): { readonly request: FakeRequest; readonly response: FakeResponse } {
+  const request = new FakeRequest(method, path, headers);
+  const response = new FakeResponse();
   transport.handle(request, response);
   return { request, response };
 }

@@ -5,9 +5,9 @@ import { decodeMessage, encodeMessage } from "../../core/proto/index.ts";
 import { type Message, MessageType, newMessage } from "../../core/raft/index.ts";
 import {
   ask,
-  type HandCall,
-  type HandTransport,
-  handTransport,
+  type FakeCall,
+  type FakeTransport,
+  fakeTransport,
   localId,
   peerHeaders,
   peerId,
@@ -17,14 +17,14 @@ import { TransportCounters } from "./counters.ts";
 
 const url = "http://10.0.0.2:2380";
 
-function withPeer(...more: Parameters<typeof handTransport>): HandTransport {
-  const hand = handTransport(...more);
-  hand.transport.addPeer(peerId, [url]);
-  return hand;
+function withPeer(...more: Parameters<typeof fakeTransport>): FakeTransport {
+  const fake = fakeTransport(...more);
+  fake.transport.addPeer(peerId, [url]);
+  return fake;
 }
 
-const posts = (hand: HandTransport): HandCall[] =>
-  hand.dialer.calls.filter(({ request }) => request.url === `${url}/raft`);
+const posts = (fake: FakeTransport): FakeCall[] =>
+  fake.dialer.calls.filter(({ request }) => request.url === `${url}/raft`);
 
 function toPeer(index: number, type: MessageType = MessageType.MsgVote): Message {
   const message = newMessage(type, peerId);
@@ -36,36 +36,36 @@ function toPeer(index: number, type: MessageType = MessageType.MsgVote): Message
 const textOf = (bytes: Uint8Array): string => decodeUtf8(bytes)!;
 
 test("four posts are under way and 64 wait; the next one is lost", () => {
-  const hand = withPeer();
-  hand.transport.send([toPeer(0)]);
-  posts(hand)[0]!.answer(204);
-  hand.transport.send(Array.from({ length: 68 }, (_, index) => toPeer(1 + index)));
-  assert.equal(posts(hand).length, 1 + 4);
-  assert.deepEqual(hand.raft.notes, []);
-  hand.transport.send([toPeer(69)]);
-  assert.deepEqual(hand.raft.notes, ["unreachable 187"]);
-  for (let at = 1; at < 69; at++) posts(hand)[at]!.answer(204);
-  const sent = posts(hand).map(({ request }) => decodeMessage(request.body as Uint8Array).index);
+  const fake = withPeer();
+  fake.transport.send([toPeer(0)]);
+  posts(fake)[0]!.answer(204);
+  fake.transport.send(Array.from({ length: 68 }, (_, index) => toPeer(1 + index)));
+  assert.equal(posts(fake).length, 1 + 4);
+  assert.deepEqual(fake.raft.notes, []);
+  fake.transport.send([toPeer(69)]);
+  assert.deepEqual(fake.raft.notes, ["unreachable 187"]);
+  for (let at = 1; at < 69; at++) posts(fake)[at]!.answer(204);
+  const sent = posts(fake).map(({ request }) => decodeMessage(request.body as Uint8Array).index);
   assert.deepEqual(
     sent,
     Array.from({ length: 69 }, (_, index) => index),
   );
 });
 
-test("to a member that does not answer one post is under way; the first answer lets four go", () => {
-  const hand = withPeer();
-  hand.transport.send(Array.from({ length: 9 }, (_, index) => toPeer(index)));
-  assert.equal(posts(hand).length, 1);
-  posts(hand)[0]!.fail("ECONNREFUSED");
-  assert.equal(posts(hand).length, 2);
-  posts(hand)[1]!.answer(204);
-  assert.equal(posts(hand).length, 2 + 4);
+test("an unresponsive member gets one post at a time, and four after its first response", () => {
+  const fake = withPeer();
+  fake.transport.send(Array.from({ length: 9 }, (_, index) => toPeer(index)));
+  assert.equal(posts(fake).length, 1);
+  posts(fake)[0]!.fail("ECONNREFUSED");
+  assert.equal(posts(fake).length, 2);
+  posts(fake)[1]!.answer(204);
+  assert.equal(posts(fake).length, 2 + 4);
 });
 
-test("a post says what it is and from whom", () => {
-  const hand = withPeer();
-  hand.transport.send([toPeer(1)]);
-  const { request } = posts(hand)[0]!;
+test("a post has the content type and the sender's headers", () => {
+  const fake = withPeer();
+  fake.transport.send([toPeer(1)]);
+  const { request } = posts(fake)[0]!;
   assert.equal(request.method, "POST");
   assert.equal(request.connection, "pooled");
   assert.deepEqual(request.headers, {
@@ -78,47 +78,47 @@ test("a post says what it is and from whom", () => {
   });
 });
 
-test("what an answer to a post means for raft", () => {
+test("each status of a post's response is reported to raft correctly", () => {
   for (const [status, text, notes] of [
     [204, "", ["snapshot to 187 finished"]],
     [403, "", ["unreachable 187", "snapshot to 187 failed", "removed"]],
     [412, "cluster ID mismatch\n", ["unreachable 187", "snapshot to 187 failed"]],
     [500, "error processing raft message\n", ["unreachable 187", "snapshot to 187 failed"]],
   ] as const) {
-    const hand = withPeer();
-    hand.transport.send([toPeer(1, MessageType.MsgSnap)]);
-    posts(hand)[0]!.answer(status, text);
-    assert.deepEqual(hand.raft.notes, notes, String(status));
-    assert.equal(hand.transport.activePeers(), status === 204 ? 1 : 0);
+    const fake = withPeer();
+    fake.transport.send([toPeer(1, MessageType.MsgSnap)]);
+    posts(fake)[0]!.answer(status, text);
+    assert.deepEqual(fake.raft.notes, notes, String(status));
+    assert.equal(fake.transport.activePeers(), status === 204 ? 1 : 0);
   }
 });
 
 test("a post without an answer is given up", () => {
-  const hand = withPeer();
-  hand.transport.send([toPeer(1)]);
-  hand.clock.advance(30_000);
-  assert.equal(posts(hand)[0]!.isAborted, true);
-  assert.deepEqual(hand.raft.notes, ["unreachable 187"]);
+  const fake = withPeer();
+  fake.transport.send([toPeer(1)]);
+  fake.clock.advance(30_000);
+  assert.equal(posts(fake)[0]!.isAborted, true);
+  assert.deepEqual(fake.raft.notes, ["unreachable 187"]);
 });
 
 test("a message that is posted is answered when raft has taken it", () => {
-  const hand = withPeer();
-  hand.raft.isBusy = true;
-  const { request, response } = ask(hand, "POST", "/raft");
+  const fake = withPeer();
+  fake.raft.isBusy = true;
+  const { request, response } = ask(fake, "POST", "/raft");
   const bytes = encodeMessage(toPeer(7));
   request.body!.onBytes(bytes.slice(0, 2));
   request.body!.onBytes(bytes.slice(2));
   request.body!.onEnd();
-  assert.equal(hand.raft.messages[0]!.index, 7);
+  assert.equal(fake.raft.messages[0]!.index, 7);
   assert.equal(response.status, 0);
-  hand.raft.waiting[0]!(undefined);
+  fake.raft.waiting[0]!(undefined);
   assert.deepEqual([response.status, response.headers["X-Etcd-Cluster-ID"]], [204, "cc"]);
 });
 
 test("a refusal by raft is status 500, never 403, which would stop a Go sender", () => {
-  const hand = withPeer();
-  hand.raft.refusal = new Error("cannot process message from removed member");
-  const { request, response } = ask(hand, "POST", "/raft");
+  const fake = withPeer();
+  fake.raft.refusal = new Error("cannot process message from removed member");
+  const { request, response } = ask(fake, "POST", "/raft");
   request.body!.onBytes(encodeMessage(toPeer(7)));
   request.body!.onEnd();
   assert.equal(response.status, 500);
@@ -126,42 +126,42 @@ test("a refusal by raft is status 500, never 403, which would stop a Go sender",
 });
 
 test("bodies have a limit, one by one and together", () => {
-  const hand = withPeer({ limits: { postBytesMax: 100, postBytesMaxTogether: 150 } });
-  const tooLarge = ask(hand, "POST", "/raft");
+  const fake = withPeer({ limits: { postBytesMax: 100, postBytesMaxTogether: 150 } });
+  const tooLarge = ask(fake, "POST", "/raft");
   tooLarge.request.body!.onBytes(new Uint8Array(101));
   assert.deepEqual([tooLarge.response.status, tooLarge.response.isAborted], [400, true]);
-  const first = ask(hand, "POST", "/raft");
+  const first = ask(fake, "POST", "/raft");
   first.request.body!.onBytes(new Uint8Array(90));
-  const second = ask(hand, "POST", "/raft");
+  const second = ask(fake, "POST", "/raft");
   second.request.body!.onBytes(new Uint8Array(90));
   assert.equal(second.response.status, 400);
   assert.equal(textOf(second.response.bytes), "error reading raft message\n");
   first.request.body!.onError(new Error("gone"));
-  const third = ask(hand, "POST", "/raft");
+  const third = ask(fake, "POST", "/raft");
   third.request.body!.onBytes(new Uint8Array(90));
   assert.equal(third.response.status, 0);
 });
 
-test("a removed member is told so, and a version that is none is refused", () => {
-  const hand = withPeer();
-  hand.raft.removed = 0x77n;
-  const removed = ask(hand, "GET", "/raft/stream/message/77").response;
+test("a removed member is told so, and an invalid version is refused", () => {
+  const fake = withPeer();
+  fake.raft.removed = 0x77n;
+  const removed = ask(fake, "GET", "/raft/stream/message/77").response;
   assert.deepEqual([removed.status, textOf(removed.bytes)], [410, "removed member\n"]);
   const headers = { ...peerHeaders, "X-Server-Version": "three" };
-  const unreadable = ask(hand, "GET", "/raft/stream/message/bb", headers).response;
+  const unreadable = ask(fake, "GET", "/raft/stream/message/bb", headers).response;
   assert.deepEqual([unreadable.status, textOf(unreadable.bytes)], [412, "incompatible version\n"]);
 });
 
-test("strangers are answered by post, up to a number of them and if their URLs are some", () => {
-  const hand = handTransport({ limits: { remotesMax: 2 } });
+test("a bounded number of unknown members with valid URLs is answered by post", () => {
+  const fake = fakeTransport({ limits: { remotesMax: 2 } });
   const introduce = (id: string, urls: string): void => {
     const headers = { ...peerHeaders, "X-Server-From": id, "X-PeerURLs": urls };
-    ask(hand, "POST", "/raft", headers);
+    ask(fake, "POST", "/raft", headers);
   };
   const reach = (id: bigint): number => {
-    const before = hand.dialer.calls.length;
-    hand.transport.send([newMessage(MessageType.MsgHeartbeat, id)]);
-    return hand.dialer.calls.length - before;
+    const before = fake.dialer.calls.length;
+    fake.transport.send([newMessage(MessageType.MsgHeartbeat, id)]);
+    return fake.dialer.calls.length - before;
   };
   introduce("1", "ftp://10.0.0.7:1");
   introduce("2", "http://10.0.0.7:1/path");
@@ -185,21 +185,21 @@ test("URLs are sorted, and taken in turn only when the one in use failed", () =>
   assert.equal(picker.pick(), "unix://socket:1");
 });
 
-test("probes measure the way and the clock, and change the URL when one fails", () => {
-  const hand = handTransport();
-  hand.transport.addPeer(peerId, [url, "http://10.0.0.3:2380"]);
-  const probes = (): HandCall[] => hand.dialer.to("/raft/probing");
-  hand.clock.advance(4_000);
+test("probes measure round-trip time and clock drift, and change the URL after a failure", () => {
+  const fake = fakeTransport();
+  fake.transport.addPeer(peerId, [url, "http://10.0.0.3:2380"]);
+  const probes = (): FakeCall[] => fake.dialer.to("/raft/probing");
+  fake.clock.advance(4_000);
   assert.deepEqual(
     probes().map(({ request }) => request.connection),
     ["pooled", "own"],
   );
-  hand.clock.advance(80);
-  const now = new Date(hand.clock.wallMs() - 540).toISOString();
+  fake.clock.advance(80);
+  const now = new Date(fake.clock.wallMs() - 540).toISOString();
   probes()[0]!.answer(200, `{"OK":true,"Now":"${now}"}\n`);
-  assert.deepEqual(hand.transport.roundTrip(peerId), { smoothedMs: 80, clockDriftMs: 500 });
+  assert.deepEqual(fake.transport.roundTrip(peerId), { smoothedMs: 80, clockDriftMs: 500 });
   probes()[1]!.answer(503);
-  hand.clock.advance(4_000);
+  fake.clock.advance(4_000);
   assert.deepEqual(
     probes().map(({ request }) => request.url),
     [
@@ -209,7 +209,7 @@ test("probes measure the way and the clock, and change the URL when one fails", 
       "http://10.0.0.3:2380/raft/probing",
     ],
   );
-  const { response } = ask(hand, "POST", "/raft/probing", {});
+  const { response } = ask(fake, "POST", "/raft/probing", {});
   assert.match(textOf(response.bytes), /^\{"OK":true,"Now":"\d{4}-.*Z"\}\n$/);
 });
 

@@ -86,7 +86,7 @@ test("the log goes on after it could not be written", async () => {
   );
 });
 
-test("a line that a crash cut short does not spoil the next", async () => {
+test("a line that a crash truncated does not corrupt the next", async () => {
   writeFileSync(join(folder, "torn"), '{"ti');
   const file = open("torn");
   file.append({ at: 1 });

@@ -17,7 +17,7 @@ async function configOf(yaml: string): Promise<Config> {
   return configFrom(await readConfigFile(path));
 }
 
-test("a key without a value asks for nothing, so the sample file starts a member", async () => {
+test("a key without a value keeps the default, so etcd's sample file starts a member", async () => {
   const config = await configOf("name: default\ninitial-cluster:\ndiscovery-srv:\n");
   assert.equal(config.initialCluster, "default=http://localhost:2380");
 });

@@ -14,8 +14,8 @@ export interface Term {
   readonly allows: readonly (() => boolean)[];
 }
 
-/** The terms of a description, or undefined when it is invalid. `chance` gives numbers in [0, 1). */
-export function parseTerms(description: string, chance: () => number): Term[] | undefined {
+/** The terms of a description, or undefined when it is invalid. `random` gives numbers in [0, 1). */
+export function parseTerms(description: string, random: () => number): Term[] | undefined {
   const terms: Term[] = [];
   let rest = description;
   while (rest !== "") {
@@ -29,7 +29,7 @@ export function parseTerms(description: string, chance: () => number): Term[] | 
       act,
       value: valueOf(found[3] ?? "()"),
       allows: [...found[1]!.matchAll(/([\d.]+)([%*])/g)].map(([, number, kind]) =>
-        allowance(Number(number), kind === "%", chance),
+        allowance(Number(number), kind === "%", random),
       ),
     });
     rest = rest.slice(found[0].length);
@@ -40,8 +40,8 @@ export function parseTerms(description: string, chance: () => number): Term[] | 
   return terms.length === 0 ? undefined : terms;
 }
 
-function allowance(number: number, isPercent: boolean, chance: () => number): () => boolean {
-  if (isPercent) return () => chance() * 100 <= number;
+function allowance(number: number, isPercent: boolean, random: () => number): () => boolean {
+  if (isPercent) return () => random() * 100 <= number;
   let left = number;
   return () => left-- > 0;
 }

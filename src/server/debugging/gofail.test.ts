@@ -7,7 +7,7 @@ function made(): { gofail: Gofail; deaths: string[]; slept: number[]; chances: n
   const slept: number[] = [];
   const chances: number[] = [];
   const gofail = new Gofail(["one", "two", "raftBeforeSave"], {
-    chance: () => chances.shift() ?? 0,
+    random: () => chances.shift() ?? 0,
     die: (text) => deaths.push(text),
     sleep: (ms) => slept.push(ms),
     hold: (ms) => slept.push(-ms),
@@ -30,7 +30,7 @@ test("terms are gofail's: counts, chances, chains and values", () => {
   assert.equal(reach("neither"), undefined);
 });
 
-test("a sleep stops the member in its turn, what the place says there, elsewhere the process", () => {
+test("a sleep holds the member within its turn, and the whole process elsewhere", () => {
   const { gofail, slept } = made();
   for (const name of ["raftBeforeSave", "one"]) {
     gofail.enable(name, "sleep(20)");
@@ -40,7 +40,7 @@ test("a sleep stops the member in its turn, what the place says there, elsewhere
   assert.deepEqual(slept, [-20, 20, 10]);
 });
 
-test("what is no term or no place is refused with gofail's words", () => {
+test("invalid terms and unknown failpoints are refused with gofail's words", () => {
   const { gofail } = made();
   for (const terms of ["", "retrun", "return(", "return->", "2*", "panic)"]) {
     assert.equal(gofail.enable("one", terms), "failpoint: could not parse terms", terms);
@@ -48,7 +48,7 @@ test("what is no term or no place is refused with gofail's words", () => {
   assert.equal(gofail.enable("three", "panic"), "failpoint: failpoint does not exist");
 });
 
-test("the environment may name places that are not there, but no wrong terms", () => {
+test("the environment may name unknown failpoints, but not invalid terms", () => {
   const from = (initial: string) => gofailFrom({ GOFAIL_FAILPOINTS: initial }, () => {});
   const reach = from('nowhere=panic;afterCommit=return("x")');
   assert.equal(reach?.("afterCommit"), "x");

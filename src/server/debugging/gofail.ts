@@ -67,7 +67,7 @@ const disabled = "failpoint: failpoint is disabled";
 const badTerms = "failpoint: could not parse terms";
 
 export interface GofailHost {
-  readonly chance: () => number;
+  readonly random: () => number;
   /** Ends the process at once. */
   readonly die: (text: string) => void;
   /** Stops the process, as where etcd sleeps with a lock that everybody needs. */
@@ -89,7 +89,7 @@ export class Gofail {
   /** Sets a failpoint's terms. Returns an error text if that fails. */
   enable(name: string, description: string): string | undefined {
     if (!this.#known.has(name)) return missing;
-    const terms = parseTerms(description, this.#host.chance);
+    const terms = parseTerms(description, this.#host.random);
     if (terms === undefined) return badTerms;
     this.#armed.set(name, { description, terms, count: 0 });
     return undefined;
@@ -206,7 +206,7 @@ export function gofailFrom(
   const { GOFAIL_HTTP: address, GOFAIL_FAILPOINTS: initial } = environment;
   if (address === undefined && initial === undefined) return undefined;
   const gofail = new Gofail(failpointNames, {
-    chance: Math.random,
+    random: Math.random,
     die: (text) => {
       logPipe("stderr").write(text, () => {});
       process.exit(panicCode);

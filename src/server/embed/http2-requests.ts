@@ -8,7 +8,11 @@ import {
   Http2Server,
   requestStreams,
 } from "../../io/http2/index.ts";
-import { behindDoor, type MuxOptions, type RequestListener } from "../../io/http/index.ts";
+import {
+  withNormalizedRequests,
+  type MuxOptions,
+  type RequestListener,
+} from "../../io/http/index.ts";
 
 type OpenStream = ConnectionHost["openStream"];
 
@@ -21,7 +25,7 @@ export class Http2Requests {
   );
 
   constructor(listener: RequestListener) {
-    this.#listener = behindDoor(listener);
+    this.#listener = withNormalizedRequests(listener);
   }
 
   /** Serves a connection that brings nothing but such requests. */

@@ -9,7 +9,7 @@ import { GrpcServer, type MethodHandler } from "../../io/grpc/index.ts";
 import type { GrpcChannel } from "../../io/grpc-client/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import {
-  behindDoor,
+  withNormalizedRequests,
   gunzip,
   type ListenAddress,
   Mux,
@@ -57,7 +57,7 @@ export class GrpcProxy {
       connection: { keepalive: { ...options.keepalive, permitWithoutStream: false } },
     });
     // Over TLS a browser or a probe may choose HTTP/2, too.
-    const others = options.tls && behindDoor(options.http);
+    const others = options.tls && withNormalizedRequests(options.http);
     this.#mux = new Mux({
       ...(options.tls && { tls: options.tls }),
       onHttp2: (stream, peer, first) => this.#grpc.accept(stream, peer, first, others),

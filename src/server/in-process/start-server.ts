@@ -6,7 +6,9 @@ import { loadStart } from "../embed/index.ts";
 /** etcd's flags without their dashes: `{ "data-dir": "db", "quota-backend-bytes": 2 ** 30 }`. */
 export type Flags = Readonly<Record<string, string | number | boolean>>;
 
+/** The options of {@link startServer}. */
 export interface ServerOptions {
+  /** The same flags as the program `etcd` takes. Default: its defaults, but `log-level` is `error`. */
   readonly flags?: Flags;
   /**
    * Called when the member stops after a disk failure or a broken invariant. By default the error is
@@ -15,17 +17,33 @@ export interface ServerOptions {
   readonly onFailure?: (error: Error) => void;
 }
 
+/** A member that runs in this process. `await using` stops it at the end of the block. */
 export interface RunningServer {
-  /** Where clients find it. */
+  /** The advertised client URLs, as `connect` of `quorate/client` takes them. */
   readonly endpoints: readonly string[];
-  /** Lets calls under way end, writes the log and closes everything. */
+  /** Waits for running calls, syncs the files and releases the ports. It may be called twice. */
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * Starts a member, which is ready when this answers. Its log is silent below errors, unless `log-level` says
- * otherwise. Environment variables are left to the program `etcd`. Throws what is wrong with a flag.
+ * Starts a member in this process, and resolves when it serves clients. It reads no `ETCD_*` variables
+ * and installs no signal handlers.
+ *
+ * @throws If a flag is unknown or invalid, a port is taken, or the data directory cannot be opened.
+ * The messages are etcd's.
+ *
+ * @example
+ * ```ts
+ * import { startServer } from "quorate";
+ * import { connect } from "quorate/client";
+ *
+ * const server = await startServer({ flags: { "data-dir": "app.etcd" } });
+ * const etcd = connect({ endpoints: server.endpoints });
+ * await etcd.put("greeting", "hello");
+ * await etcd.close();
+ * await server.stop();
+ * ```
  */
 export async function startServer(options: ServerOptions = {}): Promise<RunningServer> {
   const flags: Flags = { "log-level": "error", ...options.flags };
@@ -40,7 +58,7 @@ export async function startServer(options: ServerOptions = {}): Promise<RunningS
   const { startServer: start } = await loadStart();
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopped ??= running.stop());
-  const fail = options.onFailure ?? throwAlone;
+  const fail = options.onFailure ?? throwUncaught;
   const running = await start(config, log, { fail, removed: () => void stop() });
   return {
     endpoints: config.advertiseClientUrls.map(({ text }) => text),
@@ -49,7 +67,7 @@ export async function startServer(options: ServerOptions = {}): Promise<RunningS
   };
 }
 
-function throwAlone(error: Error): void {
+function throwUncaught(error: Error): void {
   setImmediate(() => {
     throw error;
   });

@@ -25,7 +25,7 @@ export interface TracingOptions {
 
 const million = 1_000_000;
 /** A collector that is gone must not hold up the end of the process. */
-const closePatienceMs = 2000;
+const closeTimeoutMs = 2000;
 const keepAlivePath = "/etcdserverpb.Lease/LeaseKeepAlive";
 
 /** The codes that count as server errors, by OpenTelemetry's rules for gRPC. */
@@ -68,9 +68,9 @@ export class CallTracing {
 
   /** Sends what is left, if the collector takes it soon. */
   async close(): Promise<void> {
-    const { promise: patience, resolve } = Promise.withResolvers<void>();
-    const cancel = this.#clock.after(closePatienceMs, resolve);
-    await Promise.race([this.#sender.flush(), patience]);
+    const { promise: timeout, resolve } = Promise.withResolvers<void>();
+    const cancel = this.#clock.after(closeTimeoutMs, resolve);
+    await Promise.race([this.#sender.flush(), timeout]);
     cancel();
     this.#sender.close();
   }
@@ -145,18 +145,18 @@ export class CallTracing {
     const described = describe(path, request);
     if (described === undefined) return undefined;
     const { name, attributes } = described;
-    const place = { context: this.#within(outer.context), parent: outer.context };
-    return this.#span(name, SpanKind.internal, place, attributes);
+    const lineage = { context: this.#within(outer.context), parent: outer.context };
+    return this.#span(name, SpanKind.internal, lineage, attributes);
   }
 
   #span(
     name: string,
     kind: Span["kind"],
-    place: Pick<Span, "context" | "parent">,
+    lineage: Pick<Span, "context" | "parent">,
     attributes: Attributes,
   ): Span {
     const began = { beganMs: this.#clock.wallMs(), beganAt: this.#clock.nowMs(), lastedMs: 0 };
-    return { ...place, ...began, name, kind, attributes, hasFailed: false };
+    return { ...lineage, ...began, name, kind, attributes, hasFailed: false };
   }
 
   #newTrace(): SpanContext {

@@ -79,7 +79,7 @@ test("members are described alike in every format", () =>
     "move-leader 1234",
   ]));
 
-test("versions, alarms and defragmentation are told alike", () =>
+test("versions, alarms and defragmentation print alike", () =>
   twin.same([
     "downgrade validate 3.6",
     "downgrade validate 3.5",
@@ -98,7 +98,7 @@ test("versions, alarms and defragmentation are told alike", () =>
     ...inEveryFormat(["alarm list"]),
   ]));
 
-test("a full database is told alike, and emptied alike", () =>
+test("a full database is reported alike, and emptied alike", () =>
   twin.same([
     { line: "put full", input: "x".repeat(1_100_000) },
     "put full more",

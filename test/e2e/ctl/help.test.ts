@@ -56,7 +56,7 @@ test("command lines that make no sense are refused in the same words", () =>
     'get --endpoints a"b a',
   ]));
 
-test("a shell is offered the same", () =>
+test("shell completion offers the same words", () =>
   twin.same(
     [
       "''",

@@ -26,11 +26,13 @@ export interface LineWith {
 
 /**
  * Marks lines that only read, and whose output depends on timing: file sizes, new member ids, short
- * deadlines. Both tools ask the same server. They ask again if they differ, as the server may have changed.
+ * deadlines. Both tools ask the same server. They ask again only if the server changed meanwhile,
+ * or if the output depends on how long the call took.
  */
 export const onOneServer = (lines: readonly string[]): LineWith[] =>
   lines.map((line) => ({ line, sharesServer: true }));
 const readingsMax = 10;
+const printsElapsedTime = /timeout|health/;
 
 interface Outcome {
   readonly status: number | null;
@@ -208,6 +210,10 @@ export class Twin implements AsyncDisposable {
     for (let reading = 1; ; reading++) {
       const [theirs, ours] = [await this.theirs.run(line), await this.theirs.run(line, true)];
       if (reading === readingsMax || isDeepStrictEqual(theirs, ours)) return [theirs, ours];
+      // If Go's tool prints the same before and after ours, the difference is ours.
+      const isRepeatable = !printsElapsedTime.test(line.line);
+      if (isRepeatable && isDeepStrictEqual(theirs, await this.theirs.run(line)))
+        return [theirs, ours];
     }
   }
 

@@ -23,7 +23,7 @@ test("transactions succeed, fail and print alike", () =>
     txn("\nget '' --prefix --limit 1\n\n\n", " -w table"),
   ]));
 
-test("lines that are none are refused alike", () =>
+test("invalid lines are refused alike", () =>
   twin.same([
     txn("foo\n\n\n\n"),
     txn('mod("a") > 5\n\n\n\n'),

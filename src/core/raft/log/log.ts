@@ -206,10 +206,10 @@ export class RaftLog {
 
   /** Appends unstable entries up to `high` to the stable ones, within the size limit. */
   #extend(entries: Entry[], high: number, sizeMax: number): Entry[] {
-    let room = sizeMax === noLimit ? noLimit : sizeMax - encodedSize(entries);
-    if (room <= 0) return entries;
-    for (const entry of this.unstable.slice(this.unstable.offset, high, room)) {
-      if (room !== noLimit && (room -= sizeEntry(entry)) < 0) break;
+    let bytesLeft = sizeMax === noLimit ? noLimit : sizeMax - encodedSize(entries);
+    if (bytesLeft <= 0) return entries;
+    for (const entry of this.unstable.slice(this.unstable.offset, high, bytesLeft)) {
+      if (bytesLeft !== noLimit && (bytesLeft -= sizeEntry(entry)) < 0) break;
       entries.push(entry);
     }
     return entries;

@@ -4,7 +4,7 @@ import { HandshakeQueue } from "./handshake-queue.ts";
 
 const pace = { perSecond: 10, burst: 3, waitingMax: 6 };
 
-test("a burst begins at once, the rest at the pace, and a quiet time gives the burst back", () => {
+test("a burst begins at once, the rest at the rate, and an idle period restores the burst", () => {
   const queue = new HandshakeQueue<number>(pace, 0);
   const begun = Array.from({ length: 8 }, (_, at) => queue.offer(at, "a", 0).isNow);
   assert.deepEqual(begun, [true, true, true, false, false, false, false, false]);
@@ -24,7 +24,7 @@ test("a burst begins at once, the rest at the pace, and a quiet time gives the b
   assert.equal(queue.offer(9, "a", 20_000).isNow, true);
 });
 
-test("each address has its own line, and they take turns", () => {
+test("each address has its own queue, and the queues take turns", () => {
   const queue = new HandshakeQueue<string>({ ...pace, burst: 1 }, 0);
   for (const item of ["a0", "a1", "a2", "a3"]) queue.offer(item, "a", 0);
   for (const item of ["b1", "b2"]) queue.offer(item, "b", 0);
@@ -32,7 +32,7 @@ test("each address has its own line, and they take turns", () => {
   assert.deepEqual(order, ["a1", "b1", "a2", "b2", "a3"]);
 });
 
-test("when too many wait the longest line loses its last, not who came last", () => {
+test("when too many wait, the longest queue drops its newest entry", () => {
   const queue = new HandshakeQueue<string>({ ...pace, burst: 0 }, 0);
   for (let at = 0; at < 5; at++) queue.offer(`a${at}`, "a", 0);
   assert.deepEqual(queue.offer("b", "b", 0), { isNow: false });

@@ -52,7 +52,7 @@ test("handshakes beyond the burst wait for their turn and are all done", async (
   await untilTrue("all are completed", () => handshakes.completed === 15);
 });
 
-test("who comes from elsewhere is not behind a flood of one address", async (context) => {
+test("a flood from one address does not delay another address", async (context) => {
   const limits = { tlsHandshakesPerSecond: 10, tlsHandshakesBurst: 1 };
   const { mux, port } = await listen(context, limits);
   const flood = Array.from({ length: 200 }, () => stall(port));
@@ -63,7 +63,7 @@ test("who comes from elsewhere is not behind a flood of one address", async (con
   for (const socket of flood) socket.destroy();
 });
 
-test("a line that grows too long loses its last, who are counted", async (context) => {
+test("handshakes dropped from a full queue are counted", async (context) => {
   const limits = { tlsHandshakesPerSecond: 1, tlsHandshakesBurst: 2, tlsHandshakesWaitingMax: 10 };
   // No connection may end for another reason while the test waits.
   const tlsHandshakeTimeoutMs = 3 * patienceMs;

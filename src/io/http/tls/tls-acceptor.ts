@@ -109,7 +109,7 @@ export class TlsAcceptor {
       trustIntermediates(this.#server);
     }
     this.#addresses.set(socket, remoteAddressOf(socket));
-    this.#makeRoom();
+    this.#evict();
     this.#pending.add(socket);
     socket.once("close", () => this.#pending.delete(socket));
     // This is the only way to give node:tls a foreign socket. STARTTLS servers do the same.
@@ -121,7 +121,7 @@ export class TlsAcceptor {
     socket.destroy();
   }
 
-  #makeRoom(): void {
+  #evict(): void {
     if (this.#pending.size < this.#options.handshakesMax) return;
     const [oldest] = this.#pending;
     if (oldest === undefined) return;

@@ -5,9 +5,9 @@ import { assert, emptyBytes } from "../../../base/index.ts";
  * The first allocation for bytes that span chunks. It is small, because the peer may lie about the
  * length.
  */
-const roomAtFirst = 64 * 1024;
+const firstCapacity = 64 * 1024;
 /** The second allocation fits the largest ordinary entry. Doubling would copy that entry twice. */
-const roomAtSecond = 2 * 1024 * 1024;
+const secondCapacity = 2 * 1024 * 1024;
 
 export class ByteAssembler {
   /** The buffer of the last `claim`. It is never written again, so views into it may be kept. */
@@ -68,9 +68,9 @@ export class ByteAssembler {
   /** Grows the buffer with the bytes received, not with the announced length. */
   #reserve(needed: number, length: number): void {
     if (needed <= this.#partial.length) return;
-    const least = needed <= roomAtFirst ? roomAtFirst : roomAtSecond;
-    const room = Math.min(length, Math.max(needed, 2 * this.#partial.length, least));
-    const grown = new Uint8Array(room);
+    const least = needed <= firstCapacity ? firstCapacity : secondCapacity;
+    const capacity = Math.min(length, Math.max(needed, 2 * this.#partial.length, least));
+    const grown = new Uint8Array(capacity);
     grown.set(this.#partial.subarray(0, this.#filled));
     this.#partial = grown;
   }

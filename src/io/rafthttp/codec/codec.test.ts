@@ -146,7 +146,7 @@ test("large entries, empty ones and heartbeats between them arrive as they were"
   assert.deepEqual(seen, kinds);
 });
 
-test("what announces more than the limits is refused before it comes", () => {
+test("a frame that announces more than the limits is refused before its body", () => {
   const announce = (size: number): Uint8Array => {
     const bytes = new Uint8Array(8);
     writeUint64(size, bytes, 0);

@@ -143,7 +143,7 @@ class Reception {
       const receiver = options.snapshots.receiveDatabase(snapshotIndex(message.snapshot));
       this.#intake = new DatabaseIntake(receiver, {
         onFull: () => this.#pause(true),
-        onRoom: () => this.#pause(false),
+        onDrain: () => this.#pause(false),
         onFailed: (error) => this.#notSaved(error),
       });
       this.#take(this.#decoder.rest());

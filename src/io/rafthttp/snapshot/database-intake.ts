@@ -8,7 +8,7 @@ const waitingBytesMax = 1024 * 1024;
 export interface IntakeEvents {
   /** Called when the buffer is full. The caller must pause until it drains. */
   onFull(): void;
-  onRoom(): void;
+  onDrain(): void;
   /** Called at most once. No callback follows it. */
   onFailed(error: Error): void;
 }
@@ -106,6 +106,6 @@ export class DatabaseIntake {
     else this.#whenDrained?.();
     if (!this.#isFull) return;
     this.#isFull = false;
-    this.#events.onRoom();
+    this.#events.onDrain();
   }
 }

@@ -143,7 +143,7 @@ class Sending {
   /** When the connection last drained, or was given the last chunk. */
   #movedMs = 0;
   #isWhole = false;
-  #cancelDoubt: Cancel | undefined;
+  #cancelStallTimer: Cancel | undefined;
   #buffer: Uint8Array | undefined;
   #cancelStall: Cancel = () => {};
   #cancelPace: Cancel = () => {};
@@ -189,9 +189,9 @@ class Sending {
       },
       () => this.#drained(),
     );
-    let hasRoom = true;
-    for (const piece of this.#envelope) hasRoom = this.#call.write(piece);
-    this.#sentPiece(hasRoom);
+    let isWritable = true;
+    for (const piece of this.#envelope) isWritable = this.#call.write(piece);
+    this.#sentPiece(isWritable);
   }
 
   fail(error: Error): void {
@@ -201,11 +201,11 @@ class Sending {
 
   /** Aborts the transfer unless it progresses soon, because the full timeout would delay the member. */
   memberIsBack(): void {
-    this.#cancelDoubt?.();
+    this.#cancelStallTimer?.();
     const { clock } = this.#context.options;
     const backMs = clock.nowMs();
-    const patienceMs = standstillMs + (this.#isWhole ? this.size / syncedBytesPerMs : 0);
-    this.#cancelDoubt = clock.after(patienceMs, () => {
+    const timeoutMs = standstillMs + (this.#isWhole ? this.size / syncedBytesPerMs : 0);
+    this.#cancelStallTimer = clock.after(timeoutMs, () => {
       if (this.#movedMs > backMs || (!this.#awaitsDrain && !this.#isWhole)) return;
       this.fail(new StandstillError());
     });
@@ -241,15 +241,15 @@ class Sending {
       return;
     }
     this.#sent += length;
-    this.#tellProgress();
+    this.#reportProgress();
     this.#sentPiece(this.#call!.write(piece));
   }
 
-  #sentPiece(hasRoom: boolean): void {
-    this.#awaitsDrain = !hasRoom;
+  #sentPiece(isWritable: boolean): void {
+    this.#awaitsDrain = !isWritable;
     // Without back-pressure no event says when the piece has left, so its buffer cannot be reused.
-    if (hasRoom) this.#buffer = undefined;
-    if (hasRoom) this.#context.options.clock.later(() => this.#next());
+    if (isWritable) this.#buffer = undefined;
+    if (isWritable) this.#context.options.clock.later(() => this.#next());
     else this.#stallAfter(this.#context.limits.snapshotStallMs);
   }
 
@@ -270,7 +270,7 @@ class Sending {
     return dueMs - clock.nowMs();
   }
 
-  #tellProgress(): void {
+  #reportProgress(): void {
     const { clock, log } = this.#context.options;
     const nowMs = clock.nowMs();
     if (nowMs - this.#progressMs < progressIntervalMs) return;
@@ -293,7 +293,7 @@ class Sending {
     this.#isOver = true;
     this.#cancelStall();
     this.#cancelPace();
-    this.#cancelDoubt?.();
+    this.#cancelStallTimer?.();
     this.#snapshot.source.close(error);
     this.#done(error);
   }

@@ -7,9 +7,9 @@ import { FrameBuffer } from "../codec/frame-buffer.ts";
 import { appendMessage } from "../codec/message-codec.ts";
 import {
   ask,
-  type HandCall,
-  type HandTransport,
-  handTransport,
+  type FakeCall,
+  type FakeTransport,
+  fakeTransport,
   localId,
   peerId,
 } from "../rafthttp.fixture.ts";
@@ -44,92 +44,92 @@ class NotedSource implements SnapshotSource {
   }
 }
 
-function sending(limits: Parameters<typeof handTransport>[0] = {}): {
-  readonly hand: HandTransport;
+function sending(limits: Parameters<typeof fakeTransport>[0] = {}): {
+  readonly fake: FakeTransport;
   readonly source: NotedSource;
-  readonly call: HandCall;
+  readonly call: FakeCall;
 } {
-  const hand = handTransport(limits);
-  hand.transport.addPeer(peerId, ["http://10.0.0.2:2380"]);
+  const fake = fakeTransport(limits);
+  fake.transport.addPeer(peerId, ["http://10.0.0.2:2380"]);
   const source = new NotedSource();
-  hand.transport.sendSnapshot({ message: snapshotMessage(peerId, localId), source });
-  return { hand, source, call: hand.dialer.to("/raft/snapshot")[0]! };
+  fake.transport.sendSnapshot({ message: snapshotMessage(peerId, localId), source });
+  return { fake, source, call: fake.dialer.to("/raft/snapshot")[0]! };
 }
 
-const bytesOf = (call: HandCall): number =>
+const bytesOf = (call: FakeCall): number =>
   call.written.reduce((sum, piece) => sum + piece.length, 0);
 
 test("a database is sent behind its message, with its length told and its end awaited", () => {
-  const { hand, source, call } = sending();
+  const { fake, source, call } = sending();
   const head = envelope(snapshotMessage(peerId, localId));
   assert.equal(call.request.body, head.length + size);
   assert.equal(call.request.headers["Content-Type"], "application/octet-stream");
-  hand.clock.advance(1);
+  fake.clock.advance(1);
   assert.equal(call.isEnded, true);
   assert.deepEqual(call.written[0], head);
   assert.equal(bytesOf(call), head.length + size);
   assert.deepEqual(source.closed, []);
   call.answer(204);
   assert.deepEqual(source.closed, [undefined]);
-  assert.deepEqual(hand.raft.notes, ["snapshot to 187 finished"]);
+  assert.deepEqual(fake.raft.notes, ["snapshot to 187 finished"]);
 });
 
 test("no more is read than the connection takes", () => {
-  const { hand, call } = sending();
-  call.hasRoom = false;
-  hand.clock.advance(1_000);
+  const { fake, call } = sending();
+  call.isWritable = false;
+  fake.clock.advance(1_000);
   const before = call.written.length;
   for (const sent of [before, before + 1]) {
     call.events.onDrain();
     assert.equal(call.written.length, sent, "others have their turn first");
-    hand.clock.advance(1);
+    fake.clock.advance(1);
   }
   assert.equal(call.written.length, before + 2, "one piece for each room");
-  hand.clock.advance(30_000);
+  fake.clock.advance(30_000);
   assert.equal(call.isAborted, true, "a receiver that stands still is given up");
-  assert.deepEqual(hand.raft.notes, ["unreachable 187", "snapshot to 187 failed"]);
+  assert.deepEqual(fake.raft.notes, ["unreachable 187", "snapshot to 187 failed"]);
 });
 
-test("the rate is kept, whether or not there is room", () => {
-  const { hand, call } = sending({ limits: { snapshotBytesPerSecond: 262_144 } });
+test("the rate limit holds, with and without back-pressure", () => {
+  const { fake, call } = sending({ limits: { snapshotBytesPerSecond: 262_144 } });
   const sentAt: number[] = [];
   for (let second = 0; second < 4; second++) {
-    hand.clock.advance(1_000);
+    fake.clock.advance(1_000);
     sentAt.push(Math.round(bytesOf(call) / 262_144));
   }
   // A chunk is sent once the rate limit has allowed the earlier ones.
   assert.deepEqual(sentAt, [2, 3, 4, 4]);
 });
 
-test("a failed or stopped sending lets go of its database, once", () => {
+test("a failed or stopped transfer closes its database exactly once", () => {
   const first = sending();
   first.call.fail("ECONNRESET");
   assert.deepEqual(first.source.closed, ["ECONNRESET"]);
   const second = sending();
-  second.hand.transport.stop();
+  second.fake.transport.stop();
   assert.deepEqual(second.source.closed, ["stopped"]);
   const third = sending();
   third.call.answer(500, "failed to save KV snapshot (disk)\n");
   assert.equal(third.source.closed.length, 1);
   const source = new NotedSource();
   const unknown = { message: snapshotMessage(0x99n, localId), source };
-  third.hand.transport.sendSnapshot(unknown);
+  third.fake.transport.sendSnapshot(unknown);
   assert.deepEqual(source.closed, ["member not found"]);
 });
 
-test("once the member is back, a sending that has not moved since is given up, others go on", () => {
+test("when the peer reconnects, a stalled transfer is aborted and others go on", () => {
   const outcomes: string[][] = [];
   for (const how of ["blocked", "whole", "moving", "answered"]) {
-    const { hand, call } = sending();
-    call.hasRoom = how === "whole" || how === "answered";
-    hand.clock.advance(3_000);
-    const notes = hand.raft.notes.length;
-    hand.dialer.to("/raft/stream")[0]!.accept();
-    hand.clock.advance(1_000);
+    const { fake, call } = sending();
+    call.isWritable = how === "whole" || how === "answered";
+    fake.clock.advance(3_000);
+    const notes = fake.raft.notes.length;
+    fake.dialer.to("/raft/stream")[0]!.accept();
+    fake.clock.advance(1_000);
     if (how === "moving") call.events.onDrain();
     if (how === "answered") call.answer(204);
-    hand.clock.advance(1_100);
-    outcomes.push([how, String(call.isAborted), ...hand.raft.notes.slice(notes)]);
+    fake.clock.advance(1_100);
+    outcomes.push([how, String(call.isAborted), ...fake.raft.notes.slice(notes)]);
   }
   assert.deepEqual(outcomes, [
     ["blocked", "true", "snapshot to 187 failed"],
@@ -168,7 +168,7 @@ class SlowReceiver {
 }
 
 function receiving(more: { freeBytes?: () => number; message?: Message } = {}): {
-  readonly hand: HandTransport;
+  readonly fake: FakeTransport;
   readonly disk: SlowReceiver;
   readonly request: ReturnType<typeof ask>["request"];
   readonly response: ReturnType<typeof ask>["response"];
@@ -176,17 +176,17 @@ function receiving(more: { freeBytes?: () => number; message?: Message } = {}): 
   const disk = new SlowReceiver();
   const receiveDatabase = (): never => disk as unknown as DatabaseReceiver as never;
   const { freeBytes } = more;
-  const hand = handTransport({
+  const fake = fakeTransport({
     receiveDatabase,
     ...(freeBytes === undefined ? {} : { freeBytes }),
   });
-  const { request, response } = ask(hand, "POST", "/raft/snapshot");
+  const { request, response } = ask(fake, "POST", "/raft/snapshot");
   request.body!.onBytes(envelope(more.message ?? snapshotMessage(localId, peerId)));
-  return { hand, disk, request, response };
+  return { fake, disk, request, response };
 }
 
 test("a database is taken in as fast as the disk writes it, and raft hears of it at the end", () => {
-  const { hand, disk, request, response } = receiving();
+  const { fake, disk, request, response } = receiving();
   const piece = new Uint8Array(400_000).fill(9);
   for (let at = 0; at < 4; at++) request.body!.onBytes(piece.slice());
   assert.equal(request.isPaused, true);
@@ -198,15 +198,15 @@ test("a database is taken in as fast as the disk writes it, and raft hears of it
   assert.equal(disk.isFinished, false, "what is being written is part of it");
   disk.wrote();
   assert.equal(disk.isFinished, true);
-  assert.equal(hand.raft.messages[0]!.snapshot!.metadata!.index, 40);
+  assert.equal(fake.raft.messages[0]!.snapshot!.metadata!.index, 40);
   assert.equal(response.status, 204);
 });
 
 test("the rest of the chunk with the message is the beginning of the database", () => {
   const disk = new SlowReceiver();
   const receiveDatabase = (): never => disk as unknown as never;
-  const hand = handTransport({ receiveDatabase });
-  const { request } = ask(hand, "POST", "/raft/snapshot");
+  const fake = fakeTransport({ receiveDatabase });
+  const { request } = ask(fake, "POST", "/raft/snapshot");
   const message = envelope(snapshotMessage(localId, peerId));
   request.body!.onBytes(concatBytes([message, new Uint8Array([5, 6])]));
   assert.deepEqual(disk.pieces, [new Uint8Array([5, 6])]);
@@ -234,13 +234,13 @@ test("a broken body, a full disk, a failing disk and a silent sender leave nothi
   assert.deepEqual([failing.response.status, failing.disk.isAborted], [500, true]);
 
   const silent = receiving();
-  silent.hand.clock.advance(30_000);
+  silent.fake.clock.advance(30_000);
   assert.deepEqual([silent.response.status, silent.response.isAborted], [500, true]);
   assert.equal(silent.disk.isAborted, true);
-  for (const { hand } of [broken, full, failing, silent]) {
-    assert.equal(hand.raft.messages.length, 0);
-    assert.equal(hand.transport.counters.of("bb").snapshotReceiveFailures, 1);
-    assert.equal(hand.transport.counters.of("bb").snapshotsBeingReceived, 0);
+  for (const { fake } of [broken, full, failing, silent]) {
+    assert.equal(fake.raft.messages.length, 0);
+    assert.equal(fake.transport.counters.of("bb").snapshotReceiveFailures, 1);
+    assert.equal(fake.transport.counters.of("bb").snapshotsBeingReceived, 0);
   }
 });
 
@@ -253,28 +253,28 @@ test("a message without a snapshot, of which Go's handler would die, is refused"
   assert.equal(decodeUtf8(otherType.response.bytes), "wrong raft message type\n");
 });
 
-test("a disk that takes no file is told to the sender", () => {
+test("a failure to create the file is reported to the sender", () => {
   const receiveDatabase = (): never => {
     throw new Error("EROFS");
   };
-  const hand = handTransport({ receiveDatabase });
-  const { request, response } = ask(hand, "POST", "/raft/snapshot");
+  const fake = fakeTransport({ receiveDatabase });
+  const { request, response } = ask(fake, "POST", "/raft/snapshot");
   request.body!.onBytes(envelope(snapshotMessage(localId, peerId)));
   assert.equal(decodeUtf8(response.bytes), "failed to save KV snapshot (EROFS)\n");
-  assert.equal(hand.transport.counters.of("bb").snapshotsBeingReceived, 0);
+  assert.equal(fake.transport.counters.of("bb").snapshotsBeingReceived, 0);
 });
 
 test("four snapshots are received at a time", () => {
   const disk = (): never => new SlowReceiver() as unknown as never;
-  const hand = handTransport({ receiveDatabase: disk });
-  const open = Array.from({ length: 5 }, () => ask(hand, "POST", "/raft/snapshot"));
+  const fake = fakeTransport({ receiveDatabase: disk });
+  const open = Array.from({ length: 5 }, () => ask(fake, "POST", "/raft/snapshot"));
   assert.deepEqual(
     open.map(({ response }) => response.status),
     [0, 0, 0, 0, 500],
   );
   open[0]!.request.body!.onError(new Error("gone"));
-  assert.equal(ask(hand, "POST", "/raft/snapshot").response.status, 0);
-  hand.transport.stop();
+  assert.equal(ask(fake, "POST", "/raft/snapshot").response.status, 0);
+  fake.transport.stop();
   assert.ok(open.slice(1, 4).every(({ response }) => response.isAborted));
 });
 

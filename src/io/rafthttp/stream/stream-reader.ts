@@ -220,11 +220,11 @@ export class StreamReader {
   }
 
   /** One timer per stream checks when bytes last arrived. */
-  #watchSilence(dial: Dial, patienceMs: number): void {
+  #watchSilence(dial: Dial, timeoutMs: number): void {
     const { clock } = this.#context.options;
-    const left = dial.heardMs + patienceMs - clock.nowMs();
+    const left = dial.heardMs + timeoutMs - clock.nowMs();
     dial.cancelSilence = clock.after(Math.max(left, 1), () => {
-      if (dial.heardMs + patienceMs > clock.nowMs()) this.#watchSilence(dial, patienceMs);
+      if (dial.heardMs + timeoutMs > clock.nowMs()) this.#watchSilence(dial, timeoutMs);
       else {
         dial.call.abort();
         this.#failed(dial, new Error("i/o timeout"));

@@ -98,11 +98,11 @@ export class StreamWriter {
 
   #write(): void {
     this.#counters.sentBytes += this.#frames.size;
-    let hasRoom = true;
+    let isWritable = true;
     for (const piece of this.#frames.take()) {
-      hasRoom = this.#attached!.response.write(piece);
+      isWritable = this.#attached!.response.write(piece);
     }
-    if (hasRoom) return;
+    if (isWritable) return;
     this.#isBlocked = true;
     const { clock } = this.#context.options;
     this.#cancelDeadline = clock.after(this.#context.limits.writeTimeoutMs, () =>

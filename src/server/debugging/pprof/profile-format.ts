@@ -51,8 +51,8 @@ export function encodeProfile(head: ProfileHead, samples: Iterable<Sample>): Buf
         .number(4, strings.of(frame.url))
         .number(5, line),
     );
-    const place = new Writer().number(1, id).number(2, line);
-    locations.message(4, new Writer().number(1, id).message(4, place));
+    const position = new Writer().number(1, id).number(2, line);
+    locations.message(4, new Writer().number(1, id).message(4, position));
     return id;
   };
   for (const { stack, values } of samples) {

@@ -6,5 +6,5 @@ import type { PeerCallRequest } from "./peer-exchange.ts";
  * before reading the request, or died afterwards. Only idempotent requests are retried (RFC 9110
  * 9.2.2), so no proposal is made twice.
  */
-export const isAskedAgain = ({ method }: PeerCallRequest, code: string | undefined): boolean =>
+export const isRetryable = ({ method }: PeerCallRequest, code: string | undefined): boolean =>
   code === "ECONNRESET" && method === "GET";

@@ -12,7 +12,7 @@ const wholeUrl = /^[a-z][a-z0-9+.-]*:\/\/([^/?#]*)(.*)$/i;
  * Normalises a request: a path without needless escapes, and the target host in `Host`. Returns
  * undefined if it is valid, or else the text after `Bad Request` in Go's answer.
  */
-export function enter(request: IncomingMessage): string | undefined {
+export function normalizeRequest(request: IncomingMessage): string | undefined {
   const { headers, httpVersion, rawHeaders } = request;
   const { host } = headers;
   if (host === undefined) {
@@ -66,10 +66,10 @@ function refuse(response: ServerResponse, reason: string): void {
 }
 
 /** Wraps a listener so that it gets only normalised requests. */
-export const behindDoor =
+export const withNormalizedRequests =
   (listener: RequestListener): RequestListener =>
   (request, response) => {
-    const refusal = enter(request);
+    const refusal = normalizeRequest(request);
     if (refusal === undefined) listener(request, response);
     else refuse(response, refusal);
   };
