@@ -60,6 +60,10 @@ export class RawNode {
   get takesProposals(): boolean {
     return this.#raft.lead === this.#raft.id && this.#raft.leadTransferee === zeroId;
   }
+  /** The payload bytes that this leader has appended and not applied yet; 0 in other roles. */
+  get uncommittedBytes(): number {
+    return this.#raft.uncommittedSize;
+  }
   get committed(): number {
     return this.#raft.log.committed;
   }

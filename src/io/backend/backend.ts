@@ -1,50 +1,15 @@
 import { type Backend, type BucketName, bucketNames } from "../../core/mvcc/index.ts";
 import { assert } from "../../base/index.ts";
 import { Batch, CorruptFileError, Database, deleted, type Prefetch } from "../bbolt/index.ts";
-import { type Disk, type Failpoint, hasNoRoom } from "../host/index.ts";
+import { DiskError, type Failpoint, hasNoRoom } from "../host/index.ts";
+import type { BackendOptions } from "./backend-options.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
+import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
 import { RecordScout } from "./record-scout.ts";
 import { fillOf, packedFillOf } from "./schema.ts";
 import { BackendSnapshot } from "./snapshot.ts";
-
-export interface BackendOptions {
-  readonly disk: Disk;
-  readonly path: string;
-  /** etcd's `--backend-batch-interval`. Default: 100. */
-  readonly batchIntervalMs?: number | undefined;
-  /** etcd's `--backend-batch-limit`, in operations. Default: 10,000. */
-  readonly batchLimit?: number | undefined;
-  /** Size of the page cache. Default: 64 MiB. */
-  readonly cacheBytesMax?: number | undefined;
-  /** etcd's `--unsafe-no-fsync`. */
-  readonly noSync?: boolean | undefined;
-  /** Nothing is ever committed, and others may read the file, too. It must exist. */
-  readonly readOnly?: boolean | undefined;
-  /** See the database's `onlyGrows`. It suits a few changes to a large file. */
-  readonly onlyGrows?: boolean | undefined;
-  /** Path of the file with page checksums. By default none is kept. */
-  readonly sumsPath?: string | undefined;
-  /** Most pages that one `maybeCommit` may touch. Default: 64, about 1 to 2 ms. */
-  readonly stepPages?: number | undefined;
-  /** Called when `maybeCommit` would have something to do before the interval is over. */
-  readonly wake?: (() => void) | undefined;
-  /** Called when a failed commit leaves the disk's content unknown. The member must stop. */
-  readonly onFailure: (error: Error) => void;
-  readonly failpoint?: Failpoint | undefined;
-  readonly meter?: BackendMeter | undefined;
-}
-
-/** The backend's measurements; the names follow etcd_disk_backend_*. */
-export interface BackendMeter {
-  nowMs(): number;
-  /** Records the time from the start of a commit until it was durable. */
-  committed(seconds: number): void;
-  defragmenting(): void;
-  /** A defragmentation ended after `seconds`. */
-  defragmented(seconds: number): void;
-}
 
 /** Called when the work is durable, or with the error that prevents it. */
 export type Done = (error: Error | undefined) => void;
@@ -58,7 +23,9 @@ const incomingBytesPerPage = 1024;
 /** A commit is behind when so much has come in. One step makes up for no more. */
 const matchedBytesMax = 2 * 1024 * 1024;
 /** A larger open batch means that the disk cannot keep up with the writes. */
-const overloadedBytes = 64 * 1024 * 1024;
+const backlogBytesMax = 32 * 1024 * 1024;
+/** The file grows in place of unlisted free pages only while this share of the quota is left. */
+const quotaShareKept = 1 / 8;
 /** The delay between attempts to commit to a full disk. */
 const retryMs = 1000;
 
@@ -96,9 +63,11 @@ export class FileBackend implements Backend {
   #defragmentingFor: Defragmented[] = [];
   /** Bytes of the open batch for which the running commit needs no more extra pages. */
   #matchedBytes = 0;
-  /** The next step waits for pages from the disk. */
-  #isPrefetching = false;
+  readonly #commitWait: PrefetchWait;
+  readonly #listingWait: PrefetchWait;
   #commits = 0;
+  /** What the walk for free pages found. Nothing is committed after it. */
+  #damage: Error | undefined;
   #isClosed = false;
 
   private constructor(options: BackendOptions, database: Database) {
@@ -107,6 +76,8 @@ export class FileBackend implements Backend {
     this.#batchIntervalMs = options.batchIntervalMs ?? 100;
     this.#batchLimit = options.batchLimit ?? 10_000;
     this.#stepPages = options.stepPages ?? 64;
+    this.#commitWait = new PrefetchWait(database, options.wake);
+    this.#listingWait = new PrefetchWait(database, options.wake);
     const { view } = database;
     this.#buffer = { active: new Batch(), committing: undefined, view, epoch: 0 };
     this.records = new FileRecords(this.#buffer, {
@@ -163,9 +134,9 @@ export class FileBackend implements Backend {
   get pendingOperations(): number {
     return this.#buffer.active.operationCount;
   }
-  /** True while writes arrive faster than the disk takes them. */
-  get isOverloaded(): boolean {
-    return this.#buffer.committing !== undefined && this.#buffer.active.bytes > overloadedBytes;
+  /** True while so much waits behind a running commit that writers must wait. `wake` signals its end. */
+  get isBacklogged(): boolean {
+    return this.#buffer.committing !== undefined && this.#buffer.active.bytes > backlogBytesMax;
   }
   /** The out-of-space error of the last commit. A successful commit clears it. */
   get fullError(): Error | undefined {
@@ -227,34 +198,42 @@ export class FileBackend implements Backend {
     this.#lastCommitMs ??= nowMs;
     if (this.#options.failpoint !== undefined) this.#reachWriteback(this.#options.failpoint);
     if (this.#isClosed || this.#options.readOnly === true) return false;
-    if (this.#database.stage === "broken") return false;
+    if (this.#database.stage === "broken" || this.#damage !== undefined) return false;
+    const isListing = this.#listFreePages();
+    if (this.#damage !== undefined) return false;
     // A commit that falls behind the writes cannot afford to wait a round for each branch.
-    const isBehind = this.#buffer.active.bytes > matchedBytesMax;
-    if (isBehind) return this.#step(undefined);
-    if (this.#isPrefetching) return false;
-    return (
-      this.#step(this.#database.prefetches ? this.#prefetch : undefined) && !this.#isPrefetching
-    );
+    if (this.#isBehind()) return this.#step(undefined) || isListing;
+    const wait = this.#commitWait;
+    return (!wait.isWaiting && this.#step(wait.prefetch) && !wait.isWaiting) || isListing;
   }
 
-  readonly #prefetch: Prefetch = (ids) => {
-    const { wake } = this.#options;
-    if (wake === undefined) return false;
-    this.#isPrefetching = this.#database.prefetch(ids, () => {
-      this.#isPrefetching = false;
-      wake();
-    });
-    return this.#isPrefetching;
-  };
+  #isBehind(): boolean {
+    return this.#buffer.active.bytes > matchedBytesMax;
+  }
 
   #step(prefetch: Prefetch | undefined): boolean {
-    if (this.#database.stage !== "idle") return this.#database.step(this.#commitPages(), prefetch);
+    const database = this.#database;
+    if (database.stage === "listing free pages" && !database.hasListedFreePages) {
+      if (!this.#mayGrow()) return false;
+      database.skipListing();
+    }
+    if (database.stage !== "idle") return database.step(this.#commitPages(), prefetch);
     if (this.#buffer.committing !== undefined) return this.#retry();
     if (this.isHeld) return false;
     if (this.#isTime()) return this.#begin();
-    if (!this.#database.hasListedFreePages) return this.#listFreePages(prefetch);
-    if (this.#defragmentation === undefined) return false;
+    if (this.#defragmentation === undefined || !database.hasListedFreePages) return false;
     return this.#defragment(this.#defragmentation, prefetch);
+  }
+
+  /**
+   * Whether to commit before the free pages are known, at the file's end. A few writes wait in memory
+   * instead. Near the quota all do, because the growth could raise NOSPACE.
+   */
+  #mayGrow(): boolean {
+    const { quotaBytes = 0 } = this.#options;
+    const grownBytes = this.#database.size + 2 * this.#buffer.committing!.bytes;
+    if (quotaBytes > 0 && grownBytes > quotaBytes * (1 - quotaShareKept)) return false;
+    return this.#isBehind();
   }
 
   /**
@@ -279,12 +258,19 @@ export class FileBackend implements Backend {
     if (operationCount > 0) failpoint("beforeWritebackBuf");
   }
 
-  /** Builds the freelist early: the first commit needs it, and Status may need it sooner. */
-  #listFreePages(prefetch: Prefetch | undefined): boolean {
+  /** Continues the walk that finds the free pages. It reads the whole file, beside any commits. */
+  #listFreePages(): boolean {
+    const wait = this.#listingWait;
+    if (this.#database.hasListedFreePages || wait.isWaiting) return false;
     try {
-      return !this.#database.listFreePages(this.#stepPages, prefetch);
+      this.#database.listFreePages(this.#stepPages, wait.prefetch);
+      return !wait.isWaiting;
     } catch (error) {
-      if (!(error instanceof CorruptFileError)) throw error;
+      if (!(error instanceof CorruptFileError || error instanceof DiskError)) throw error;
+      this.#damage = error;
+      this.#endDefragmentation(error);
+      this.#committingFor.push(...this.#waiting.splice(0));
+      this.#notify(error);
       this.#options.onFailure(error);
       return false;
     }
@@ -293,6 +279,7 @@ export class FileBackend implements Backend {
   /** Commits all writes so far as soon as possible, and calls `done` when they are durable. */
   commit(done: Done): void {
     if (this.#isClosed) return done(closedError());
+    if (this.#damage !== undefined) return done(this.#damage);
     this.#waiting.push(done);
     this.#isForced = true;
     this.#options.wake?.();
@@ -330,10 +317,10 @@ export class FileBackend implements Backend {
     meter?.defragmenting();
     const wake = (): void => this.#options.wake?.();
     const ended = (error: Error | undefined): void => {
-      const told = this.#defragmentingFor;
+      const callbacks = this.#defragmentingFor;
       this.#defragmentingFor = [];
       meter?.defragmented((meter.nowMs() - startedMs) / 1000);
-      for (const one of told) one(error);
+      for (const one of callbacks) one(error);
     };
     this.#defragmentation = new Defragmentation(this.#database, ended, wake);
     wake();
@@ -371,7 +358,7 @@ export class FileBackend implements Backend {
     this.#defragmentation?.fail(closedError());
     this.#database.close();
     this.#committingFor.push(...this.#waiting.splice(0));
-    this.#tell(closedError());
+    this.#notify(closedError());
   }
 
   #isTime(): boolean {
@@ -394,7 +381,7 @@ export class FileBackend implements Backend {
     this.#waiting = [];
     const { active } = this.#buffer;
     if (active.isEmpty && !isMoving) {
-      this.#tell(undefined);
+      this.#notify(undefined);
       return false;
     }
     this.#buffer.committing = active;
@@ -444,8 +431,8 @@ export class FileBackend implements Backend {
     failpoint?.("afterWritebackBuf");
     failpoint?.("afterCommit");
     this.#defragmentation?.committed();
-    this.#tell(undefined);
-    if (this.#isForced || this.#defragmentation !== undefined) this.#options.wake?.();
+    this.#notify(undefined);
+    if (this.#isTime() || this.#defragmentation !== undefined) this.#options.wake?.();
   }
 
   /** On a full disk nothing has changed, so the batch is retried. Any other error is fatal. */
@@ -458,7 +445,7 @@ export class FileBackend implements Backend {
       return;
     }
     this.#endDefragmentation(error);
-    this.#tell(error);
+    this.#notify(error);
     this.#options.onFailure(error);
   }
 
@@ -467,10 +454,10 @@ export class FileBackend implements Backend {
     this.#defragmentation = undefined;
   }
 
-  #tell(error: Error | undefined): void {
-    const told = this.#committingFor;
+  #notify(error: Error | undefined): void {
+    const callbacks = this.#committingFor;
     this.#committingFor = [];
-    for (const done of told) done(error);
+    for (const done of callbacks) done(error);
   }
 
   #defragment(defragmentation: Defragmentation, prefetch: Prefetch | undefined): boolean {

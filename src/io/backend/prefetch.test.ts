@@ -71,8 +71,8 @@ function coldBackend(recordBytes: number) {
 }
 
 /** The file has 6,000 pages. Only those on the way down to the first leaf are read unannounced. */
-function assertWarm(disk: ColdDisk): void {
-  assert.ok(disk.coldPages <= 20, `${disk.coldPages} pages were read from the disk`);
+function assertWarm(disk: ColdDisk, branches = 0): void {
+  assert.ok(disk.coldPages <= 20 + branches, `${disk.coldPages} pages were read from the disk`);
 }
 
 for (const recordBytes of [900, 20_000, 300_000]) {
@@ -101,7 +101,8 @@ test("the search for free pages, and a commit of deletions, find their pages loa
   disk.dropCache();
   for (let main = 1; main <= count; main += 3) backend.records.remove(main, 0, false);
   commit();
-  assertWarm(disk);
+  // The last leaf of a branch may absorb the first one of the next.
+  assertWarm(disk, 60);
   assert.equal(backend.records.cursor().seek(4, 0), false);
   assert.deepEqual(backend.check(), []);
 });

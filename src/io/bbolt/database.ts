@@ -3,9 +3,10 @@ import { type Disk, DiskError, type DiskFile, type DiskLock, type Synced } from 
 import type { Batch } from "./batch.ts";
 import { type CheckOptions, checkFile } from "./check.ts";
 import { Commit, type CommitOptions } from "./commit.ts";
+import type { DatabaseOptions } from "./database-options.ts";
 import { CorruptFileError } from "./errors.ts";
 import { type Meta, noFreelist } from "./format/meta.ts";
-import { freelistFromFile, freelistFromTree } from "./free-pages.ts";
+import { addUnreachablePages, freelistFromFile } from "./free-pages.ts";
 import { createDatabaseFile, readMeta, readStamp } from "./open.ts";
 import { Freelist } from "./pages/freelist.ts";
 import { PageSums } from "./pages/page-sums.ts";
@@ -14,32 +15,6 @@ import { ReadTransaction, WriteTransaction } from "./transaction.ts";
 import { type MoveOptions, type MovePlan, planMoves } from "./tree/move-plan.ts";
 import { runToEnd, View } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
-
-export interface DatabaseOptions {
-  readonly disk: Disk;
-  readonly path: string;
-  /** Opens the file read-only. It must exist. */
-  readonly readOnly?: boolean;
-  /** Size of the page cache. Default: 64 MiB. */
-  readonly cacheBytesMax?: number;
-  /** Skips syncs, for tests and etcd's `--unsafe-no-fsync`. */
-  readonly noSync?: boolean;
-  /** Page size of a new file. Default: 4096. */
-  readonly pageBytes?: number;
-  /** Permission bits of a new file. Default: 0o600. */
-  readonly mode?: number;
-  /**
-   * Appends all new pages instead of finding free ones, which would read the whole tree. Use it for
-   * a few changes to a large file.
-   */
-  readonly onlyGrows?: boolean;
-  /** The caller already has exclusive access, so the file is not locked again. */
-  readonly isLocked?: boolean;
-  /** Path of the file with page checksums. By default none is read or kept. */
-  readonly sumsPath?: string | undefined;
-  /** Called for a page that is unreadable or has a wrong checksum, before its read throws. */
-  readonly onDamage?: ((error: CorruptFileError) => void) | undefined;
-}
 
 /**
  * The stage of the running commit. `broken` means that a sync or the meta page failed. The disk's
@@ -72,10 +47,13 @@ export class Database {
   #hasTrustedSums = false;
   readonly #options: DatabaseOptions;
   #view: View;
-  #freelist: Freelist | undefined;
+  /** Until the walk of `#unlisted` has ended, it knows only the pages that our commits have freed. */
+  readonly #freelist: Freelist;
+  /** The state at the opening, while its free pages are not listed. Its pages are not reused meanwhile. */
+  #unlisted: Meta | undefined;
   /** The freelist stored in the file. It is used for statistics and checks, never for writing. */
   readonly #storedFreelist: Freelist | undefined;
-  #listing: Generator<void, Freelist> | undefined;
+  #listing: Generator<void, void> | undefined;
   readonly #work: Work = { left: 0 };
   /** Open read transactions by the transaction id they see. */
   readonly #readers = new Map<number, { count: number; highWater: number }>();
@@ -102,7 +80,8 @@ export class Database {
       throw new CorruptFileError(options.path, this.#pager.fileBytes, what);
     }
     if (meta.freelist !== noFreelist) this.#storedFreelist = freelistFromFile(this.#pager, meta);
-    if (options.onlyGrows === true) this.#freelist = new Freelist(meta.txid);
+    this.#freelist = new Freelist(meta.txid);
+    if (options.onlyGrows !== true) this.#unlisted = meta;
   }
 
   #openSums(file: DiskFile, meta: Meta): PageSums | undefined {
@@ -152,15 +131,20 @@ export class Database {
     return this.size - this.freePages * this.meta.pageBytes;
   }
   get freePages(): number {
-    return (this.#freelist ?? this.#storedFreelist)?.freeCount ?? 0;
+    return (this.#completeFreelist ?? this.#freelist).freeCount;
   }
   /** Pages freed that a reader or the older meta page may still see. */
   get pendingPages(): number {
-    return this.#freelist?.pendingCount ?? 0;
+    return this.#freelist.pendingCount;
   }
   /** Whether the free pages are known; the first commit, or `listFreePages`, finds them. */
   get hasListedFreePages(): boolean {
-    return this.#freelist !== undefined;
+    return this.#unlisted === undefined;
+  }
+  /** A list of all free pages of the current state, if there is one. */
+  get #completeFreelist(): Freelist | undefined {
+    if (this.#unlisted === undefined) return this.#freelist;
+    return this.#unlisted === this.meta ? this.#storedFreelist : undefined;
   }
   get cachedBytes(): number {
     return this.#pager.cachedBytes;
@@ -197,14 +181,14 @@ export class Database {
     return new ReadTransaction(this.#pager, this.meta, isSeen, () => {
       if (--reader.count > 0) return;
       this.#readers.delete(txid);
-      this.#freelist?.readerEnded();
+      this.#freelist.readerEnded();
     });
   }
 
   /** Whether a page may belong to an open reader's state: neither free, nor cut off, nor newer. */
   #isSeenBy(txid: number, id: number): boolean {
     this.listFreePages(Number.POSITIVE_INFINITY);
-    const freelist = this.#freelist!;
+    const freelist = this.#freelist;
     const highWater = this.#running?.commit?.meta.highWater ?? Number.POSITIVE_INFINITY;
     if (id >= Math.min(highWater, this.meta.highWater)) return false;
     return !freelist.isFree(id) && freelist.givenOutTo(id) <= txid;
@@ -224,6 +208,12 @@ export class Database {
     assert(this.#options.readOnly !== true, "a database opened for reading is not written");
     this.#running = { batch, options, done, commit: undefined };
     this.#stage = "listing free pages";
+  }
+
+  /** Lets a commit that waits for the list of free pages go on without it. The file may grow instead. */
+  skipListing(): void {
+    assert(this.#stage === "listing free pages", "a commit waits for the free pages");
+    this.#stage = "building";
   }
 
   /** Does about `pages` pages of commit work. Returns true if more can be done right away. */
@@ -270,25 +260,29 @@ export class Database {
 
   /** Scans about `pages` pages to build the freelist. Returns true when it is complete. */
   listFreePages(pages: number, prefetch?: Prefetch): boolean {
-    if (this.#freelist !== undefined) return true;
-    this.#listing ??= freelistFromTree(this.#pager, this.meta, this.#work);
+    if (this.#unlisted === undefined) return true;
+    const walk =
+      this.#listing ?? addUnreachablePages(this.#pager, this.#unlisted, this.#freelist, this.#work);
+    // A walk that throws is not resumed: it would seem to have ended.
+    this.#listing = undefined;
     this.#work.left = pages;
     this.#work.prefetch = prefetch;
-    const step = this.#listing.next();
-    if (step.done !== true) return false;
-    this.#freelist = step.value;
-    this.#listing = undefined;
+    if (walk.next().done !== true) {
+      this.#listing = walk;
+      return false;
+    }
+    this.#unlisted = undefined;
+    this.#freelist.readerEnded();
     return true;
   }
 
   /** Returns up to `problemsMax` invariant violations. An empty list means the file is intact. */
   check(options: CheckOptions = {}): string[] {
     try {
-      if (this.#storedFreelist === undefined) this.listFreePages(Number.POSITIVE_INFINITY);
+      if (this.#completeFreelist === undefined) this.listFreePages(Number.POSITIVE_INFINITY);
     } catch (error) {
       // The check finds the same damage and says more about it.
       if (!(error instanceof CorruptFileError)) throw error;
-      this.#listing = undefined;
     }
     return runToEnd(this.checkSteps(options, { left: Number.POSITIVE_INFINITY }));
   }
@@ -298,8 +292,7 @@ export class Database {
     const reader = this.beginRead();
     try {
       // The freelist matches this state only while no commit is running.
-      const known = this.#freelist ?? this.#storedFreelist;
-      const freelist = this.#stage === "idle" ? known : undefined;
+      const freelist = this.#stage === "idle" ? this.#completeFreelist : undefined;
       return yield* checkFile(this.#pager, reader.meta, freelist, options, work);
     } finally {
       reader.close();
@@ -349,7 +342,7 @@ export class Database {
 
   /** The number of free pages below page `id`. */
   freePagesBelow(id: number): number {
-    return this.#freelist?.freeBelow(id) ?? 0;
+    return this.#freelist.freeBelow(id);
   }
 
   /** Writes no more checksums: another database has taken this file's name and its sidecar. */
@@ -369,9 +362,9 @@ export class Database {
   #newCommit(batch: Batch, options: CommitOptions): Commit {
     const base = {
       pager: this.#pager,
-      freelist: this.#freelist!,
+      freelist: this.#freelist,
       view: this.#view,
-      readers: [...this.#readers.keys()],
+      readers: [...this.#readers.keys(), ...(this.#unlisted ? [this.#unlisted.txid] : [])],
       sums: this.#sums,
     };
     return new Commit(base, batch, options);
@@ -390,7 +383,6 @@ export class Database {
       if (!(error instanceof DiskError || error instanceof CorruptFileError)) throw error;
       const running = this.#running!;
       running.commit?.abandon();
-      this.#listing = undefined;
       this.#running = undefined;
       this.#stage = "idle";
       running.done(error);

@@ -15,8 +15,13 @@ export function freelistFromFile(pager: Pager, meta: Meta): Freelist {
   return freelist;
 }
 
-/** Builds the freelist by walking the tree: every unreachable page is free. */
-export function* freelistFromTree(pager: Pager, meta: Meta, work: Work): Generator<void, Freelist> {
+/** Walks the tree of `meta`, then adds every unreachable page to the freelist. */
+export function* addUnreachablePages(
+  pager: Pager,
+  meta: Meta,
+  freelist: Freelist,
+  work: Work,
+): Generator<void, void> {
   const used = new Uint8Array(meta.highWater);
   used.fill(1, 0, 2);
   if (meta.freelist !== noFreelist) {
@@ -33,12 +38,10 @@ export function* freelistFromTree(pager: Pager, meta: Meta, work: Work): Generat
       used[id] = 1;
     }
   });
-  const freelist = new Freelist(meta.txid);
   for (let id = 2; id < meta.highWater;) {
     let end = id;
     while (end < meta.highWater && used[end] === 0) end++;
     if (end > id) freelist.addFree(id, end - id);
     id = end + 1;
   }
-  return freelist;
 }

@@ -1,12 +1,13 @@
 // io/bbolt: reads and writes bbolt 1.5 database files. A commit is atomic under any crash: it writes
 // unreachable pages, syncs, writes the meta page and syncs again. Work runs in steps that the caller
 // sizes, and syncs run off the caller's thread. The page cache is bounded and outside the JavaScript
-// heap. Reading any file gives data or a CorruptFileError with the offset. This room uses no clock or
+// heap. Reading any file gives data or a CorruptFileError with the offset. This module uses no clock or
 // randomness and knows no bucket names.
 export { Batch, type BucketChanges } from "./batch.ts";
 export type { CheckOptions } from "./check.ts";
 export type { CommitOptions } from "./commit.ts";
-export { type CommitStage, type Committed, Database, type DatabaseOptions } from "./database.ts";
+export type { DatabaseOptions } from "./database-options.ts";
+export { type CommitStage, type Committed, Database } from "./database.ts";
 export { CorruptFileError, InvalidDatabaseError } from "./errors.ts";
 export type { Bucket } from "./format/bucket.ts";
 export { wordSum } from "./pages/page-sum.ts";

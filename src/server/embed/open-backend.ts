@@ -123,6 +123,7 @@ export async function openBackend(
       batchLimit: config.backendBatchLimit,
       noSync: config.unsafeNoFsync,
       cacheBytesMax: config.pageCacheBytes,
+      quotaBytes: config.quotaBackendBytes,
       sumsPath: origin === "own" ? sumsPath : undefined,
       ...hooks,
     });

@@ -41,8 +41,8 @@ export const scoutOf = ({ durable }: Pick<BackendHost, "durable">): Scout =>
 
 /** What only a backend on a disk can do. */
 export interface DurableBackend {
-  /** Writes come faster than the disk takes them. */
-  readonly isOverloaded: boolean;
+  /** Whether so much waits for a commit that the member must take no more writes. */
+  readonly isBacklogged: boolean;
   /** Call this once a turn; true when it has more to do at once. */
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;

@@ -31,7 +31,7 @@ import {
 } from "./cluster/cluster-version.ts";
 import { CurrentStore } from "./current-store.ts";
 import { type Credentials, noCredentials } from "./credentials.ts";
-import { DiskRoom } from "./upkeep/disk-room.ts";
+import { FullDiskPolicy } from "./upkeep/full-disk.ts";
 import { GuardedWrites } from "./guarded-writes.ts";
 import { lessorFor } from "./leases/lease-clock.ts";
 import { stopBackend } from "./last-commit.ts";
@@ -79,9 +79,11 @@ export class EtcdMember implements MemberState {
   readonly #machine: Machine;
   readonly #applier: Applier;
   readonly #snapshots: SnapshotService;
-  /** Writes that may need room. */
+  /** Proposes the writes that need space. */
   readonly writes = new GuardedWrites(this);
-  readonly #room: DiskRoom;
+  readonly #fullDisk: FullDiskPolicy;
+  /** The store's count of puts at the end of the last turn. */
+  #puts = 0;
   #stopAutoCompaction: Cancel = () => {};
   #publishing: Publishing | undefined;
   #isRemoved = false;
@@ -135,7 +137,7 @@ export class EtcdMember implements MemberState {
     this.#machine = this.#makeMachine();
     this.#applier = new Applier(this.#machine);
     this.peers = this.#makePeers();
-    this.#room = new DiskRoom(this, parts);
+    this.#fullDisk = new FullDiskPolicy(this, parts);
     this.member = this.#makeMember();
     this.leases = new LeaseService(this, parts);
     this.authenticator = new Authenticator(this, parts.random);
@@ -191,6 +193,7 @@ export class EtcdMember implements MemberState {
       applier: this.#applier,
       appliedIndex: booted.snapshotIndex,
       send: (messages) => (this.peers ?? this.#parts).send(messages),
+      isBacklogged: () => this.#isBacklogged(),
       endTurn: () => this.#endTurn(),
       leaderChanged: (isLeader) => this.#leaderChanged(isLeader),
       raiseNoSpace: (answer) => {
@@ -364,14 +367,22 @@ export class EtcdMember implements MemberState {
     this.header.setTerm(this.member.term);
     const nowMs = this.clock.nowMs();
     this.hub.tick(nowMs);
-    this.#room.look();
+    const { puts } = this.store.counts;
+    this.#fullDisk.poll({ hasWrites: puts !== this.#puts || this.#isBacklogged() });
+    this.#puts = puts;
     this.#parts.endTurn();
     this.#snapshots.applied(this.member.appliedIndex);
     if (this.backend.durable?.maybeCommit(nowMs)) this.member.wake();
   }
 
+  /** A member that refuses writes for lack of space must still take the entries that raise the alarm. */
+  #isBacklogged(): boolean {
+    return this.backend.durable?.isBacklogged === true && !this.#fullDisk.refusesWrites();
+  }
+
+  /** Whether a write of this size must be refused, because of the quota or a full disk. */
   isOverQuota(bytes: number): boolean {
-    if (this.#room.refusesWrites()) return true;
+    if (this.#fullDisk.refusesWrites()) return true;
     const quota = this.options.quotaBackendBytes;
     return quota > 0 && this.backend.sizeBytes() + bytes >= quota;
   }

@@ -1,5 +1,4 @@
-// Writes that make the database larger: what would go past its quota is refused before it is proposed,
-// and so is what the disk cannot follow.
+// Checks the quota for writes that make the database larger, before they are proposed.
 import { humanSize } from "../../base/index.ts";
 import { leaseGrantBytes, putBytes, putCost } from "../../core/apply/index.ts";
 import type { AuthInfo } from "../../core/auth/index.ts";
@@ -15,21 +14,13 @@ import {
 import type { Settled } from "./turn/raft-loop.ts";
 import type { MemberState } from "./member-state.ts";
 
-type Guarded = Pick<
-  MemberState,
-  "member" | "backend" | "log" | "options" | "memberId" | "isOverQuota"
->;
+type Guarded = Pick<MemberState, "member" | "log" | "options" | "memberId" | "isOverQuota">;
 
 export class GuardedWrites {
   readonly #server: Guarded;
 
   constructor(server: Guarded) {
     this.#server = server;
-  }
-
-  /** Whether writes come faster than the disk takes the state they make. */
-  #isOverloaded(): boolean {
-    return this.#server.backend.durable?.isOverloaded === true;
   }
 
   /** Proposes a put that the quota allows; else raises the alarm and refuses. */
@@ -40,7 +31,6 @@ export class GuardedWrites {
     info?: AuthInfo,
   ): void {
     if (this.#server.isOverQuota(putCost(request.key, request.value))) return this.#noSpace(settle);
-    if (this.#isOverloaded()) return settle(errors.requestTooManyRequests());
     this.#server.member.propose("put", bytes, settle, info);
   }
 
@@ -52,7 +42,6 @@ export class GuardedWrites {
   ): void {
     const cost = putBytes(request);
     if (cost > 0 && this.#server.isOverQuota(cost)) return this.#noSpace(settle);
-    if (cost > 0 && this.#isOverloaded()) return settle(errors.requestTooManyRequests());
     this.#server.member.propose("txn", bytes, settle, info);
   }
 

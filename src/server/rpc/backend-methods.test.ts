@@ -34,7 +34,7 @@ class KeptCall {
 function defragmenting(stopsOnDefrag: boolean) {
   const begun: BackendDone[] = [];
   const durable: DurableBackend = {
-    isOverloaded: false,
+    isBacklogged: false,
     maybeCommit: () => false,
     commit: (done) => done(undefined),
     snapshot: (done) => done(new Error("none")),

@@ -39,7 +39,9 @@ class FakeMember {
     ask(this.raft as unknown as RawNode);
   }
 
-  propose(kind: string, request: Uint8Array, settle: (outcome: Settled) => void): void {
+  readonly propose = this.proposeAtOnce.bind(this);
+
+  proposeAtOnce(kind: string, request: Uint8Array, settle: (outcome: Settled) => void): void {
     this.proposed.push({ kind, request, settle });
     if (kind === "leaseRevoke") this.revoked.push(decodeLeaseRevokeRequest(request).ID);
   }

@@ -159,7 +159,7 @@ export class LeaseClock {
         this.#revoked(ID, outcome);
       };
       // Expiry runs as root, because it must not depend on the permissions for the lease's keys.
-      this.#member.propose("leaseRevoke", request, settle, this.#auth.rootInfo());
+      this.#member.proposeAtOnce("leaseRevoke", request, settle, this.#auth.rootInfo());
     }
   }
 
@@ -190,7 +190,7 @@ export class LeaseClock {
         makeLeaseCheckpoint({ ID, remainingTTL }),
       );
       const request = encodeLeaseCheckpointRequest(makeLeaseCheckpointRequest({ checkpoints }));
-      this.#member.propose("leaseCheckpoint", request, () => {});
+      this.#member.proposeAtOnce("leaseCheckpoint", request, () => {});
     }
   }
 }

@@ -21,7 +21,7 @@ export interface MemberSettings {
   readonly warningApplyMs?: number | undefined;
   /** Between two steps of a large change; a simulator leaves time for others to come in. */
   readonly applyPauseMs?: number | undefined;
-  /** The feature gate PriorityRequest: revocations of leases may go twice as far ahead. */
+  /** The feature gate PriorityRequest: clients' revocations of leases do not wait behind other writes. */
   readonly prioritizesRevokes?: boolean | undefined;
 }
 
@@ -37,6 +37,8 @@ export interface MemberParts {
   readonly log: Log;
   /** Peer messages; a member alone has none to send. */
   readonly send: (messages: readonly Message[]) => void;
+  /** Whether the database is so far behind with its commits that further writes must wait. */
+  readonly isBacklogged: () => boolean;
   /** The end of a turn: watches are delivered, connections write. */
   readonly endTurn: () => void;
   /** Stops the member after a disk failure or a broken invariant. */

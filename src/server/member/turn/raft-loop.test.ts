@@ -171,13 +171,13 @@ test("without a leader a proposal waits for its time and is then forgotten", () 
   assert.equal(puts.length, 0);
 });
 
-test("what waits for a leader is bounded in bytes", () => {
+test("proposals that wait for a leader are bounded in bytes", () => {
   const { server, clock } = testServer(
-    { maxRequestBytes: 10 * 1024 * 1024 },
+    { maxRequestBytes: 40 * 1024 * 1024 },
     { peerIds: [testMemberId, 2n, 3n] },
   );
   told.length = 0;
-  const large = put("a", 8 * 1024 * 1024);
+  const large = put("a", 32 * 1024 * 1024);
   for (let count = 0; count < 9; count++) server.member.propose("put", large, tell);
   assert.deepEqual(told, ["etcdserver: too many requests", "etcdserver: too many requests"]);
   server.start(() => {});
@@ -192,7 +192,16 @@ function behind(
   count: number,
   data: Uint8Array = new Uint8Array(0),
 ) {
-  const made = testServer(options, { peerIds: [testMemberId, 2n, 3n] });
+  const sent: Message[] = [];
+  const send = (messages: readonly Message[]): void => void sent.push(...messages);
+  const made = testServer(options, { peerIds: [testMemberId, 2n, 3n], send });
+  /** The kinds of the clients' requests that went to the leader since the last call. */
+  const forwarded = (): (string | undefined)[] =>
+    sent
+      .splice(0)
+      .flatMap(({ type, entries }) => (type === MessageType.MsgProp ? entries : []))
+      .map(({ data }) => decodeInternalRaftRequest(data).request?.case)
+      .filter((kind) => kind !== "clusterMemberAttrSet");
   const { server, clock, wal } = made;
   told.length = 0;
   server.start(() => {});
@@ -211,28 +220,29 @@ function behind(
     server.member.receive({ ...message, from: 2n, term: 2, index, logTerm, commit, entries });
     clock.settle();
   };
+  append(0);
   wal.isPrompt = false;
   append(count);
-  return { ...made, first, append };
+  return { ...made, first, append, forwarded };
 }
 
-test("a member more than 5000 entries behind what is committed takes no proposals", () => {
-  const { server, clock, wal, first, append } = behind({}, 5000);
+test("a member more than 5000 entries behind lets proposals wait until it has caught up", () => {
+  const { server, clock, wal, first, append, forwarded } = behind({}, 5000);
   server.member.propose("put", put("a"), tell);
-  assert.deepEqual(told, []);
+  clock.settle();
   append(1);
+  assert.deepEqual(forwarded(), ["put"]);
   assert.deepEqual(
     [server.member.committedIndex, server.member.appliedIndex],
     [first + 5001, first],
   );
   server.member.propose("put", put("a"), tell);
   server.member.propose("leaseRevoke", new Uint8Array(0), tell);
-  const refusal = "etcdserver: too many requests";
-  assert.deepEqual(told, [refusal, refusal]);
+  clock.settle();
+  assert.deepEqual(forwarded(), []);
   while (wal.saves.length > 0) wal.finish();
   clock.settle();
-  server.member.propose("put", put("a"), tell);
-  assert.equal(told.length, 2);
+  assert.deepEqual([forwarded(), told], [["put", "leaseRevoke"], []]);
 });
 
 test("what is committed at once is applied a turn's share at a time", () => {
@@ -251,15 +261,12 @@ test("what is committed at once is applied a turn's share at a time", () => {
   assert.equal(server.store.currentRevision, 8);
 });
 
-test("with the gate PriorityRequest a lease may be revoked up to 10000 entries behind", () => {
-  const { server, append } = behind({ prioritizesRevokes: true }, 10_000);
+test("with the gate PriorityRequest the revocation of a lease overtakes waiting writes", () => {
+  const { server, clock, forwarded } = behind({ prioritizesRevokes: true }, 10_000);
   server.member.propose("put", put("a"), tell);
-  assert.deepEqual(told, ["etcdserver: too many requests"]);
   server.member.propose("leaseRevoke", new Uint8Array(0), tell);
-  assert.equal(told.length, 1);
-  append(1);
-  server.member.propose("leaseRevoke", new Uint8Array(0), tell);
-  assert.equal(told.length, 2);
+  clock.settle();
+  assert.deepEqual([forwarded(), told], [["leaseRevoke"], []]);
 });
 
 test("an apply that contradicts itself stops the member instead of the process", () => {
@@ -312,7 +319,7 @@ test("a member too busy to publish itself at its start does so later", () => {
   told.length = 0;
   let ready = 0;
   const large = put("a", 32 * 1024 * 1024 - 100);
-  for (let count = 0; count < 3; count++) server.member.propose("put", large, tell);
+  for (let count = 0; count < 9; count++) server.member.propose("put", large, tell);
   const rest = put("a", 1);
   while (told.length < 2) server.member.propose("put", rest, tell);
   server.start(() => ready++);

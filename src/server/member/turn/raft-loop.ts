@@ -2,7 +2,7 @@
 // it, steps raft once and carries out what raft asks for (docs/adr/0002-pure-core-and-turn.md).
 import { assert, type Id64 } from "../../../base/index.ts";
 import type { AuthInfo } from "../../../core/auth/index.ts";
-import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
+import { errors } from "../../../core/errors/index.ts";
 import {
   type ConfChange,
   type ConfState,
@@ -13,7 +13,6 @@ import {
   makeRequestHeader,
 } from "../../../core/proto/index.ts";
 import {
-  type Entry,
   EntryType,
   type Message,
   MessageType,
@@ -24,9 +23,10 @@ import {
 } from "../../../core/raft/index.ts";
 import { AppendThread } from "./append-thread.ts";
 import { AppliedEntries } from "./applied-entries.ts";
-import { ApplyThread, turnBytesMax } from "./apply-thread.ts";
+import { ApplyThread } from "./apply-thread.ts";
 import { CurrentReads } from "./current-reads.ts";
-import { exceedsApplyGap, forwardable, HeldProposals, type Stepped } from "./held-proposals.ts";
+import { FlowControl } from "./flow-control.ts";
+import type { Stepped } from "./held-messages.ts";
 import { MemoryCompaction } from "./memory-compaction.ts";
 import { MemberMeters } from "./meters.ts";
 import { ReadIndex, type ReadDone } from "./read-index.ts";
@@ -35,11 +35,7 @@ import { slowReadLog } from "./slow-read-log.ts";
 import { contextOf, RequestIds } from "./request-ids.ts";
 import { TermGuard } from "./term-guard.ts";
 import { Ticker } from "./ticker.ts";
-import { isAwaited, Wait, type Waiting } from "./wait.ts";
-
-// What may wait for a turn, or for a leader. etcd has no such limit: there each waiting call costs a
-// goroutine, here nothing but these bytes would stop it.
-const waitingProposalBytesMax = 64 * 1024 * 1024;
+import { Wait } from "./wait.ts";
 
 export type { Settled } from "./member-parts.ts";
 
@@ -54,19 +50,18 @@ export class RaftLoop {
   readonly #parts: MemberParts;
   readonly #wait = new Wait<Settled>();
   readonly #reads: ReadIndex;
-  // The inbox.
-  #proposals: Entry[] = [];
-  #proposalBytes = 0;
+  // The inbox. Proposals wait in `#flow`.
+  readonly #flow: FlowControl;
   #messages: Message[] = [];
   #stepped: (Stepped | undefined)[] = [];
   #requests: ((raft: RawNode) => void)[] = [];
-  readonly #forwarded = new HeldProposals();
   #ticks = 0;
   /** What goes to others at the end of this turn: most of it only says what is committed. */
   #late: Message[] = [];
   #turnIsDue = false;
   #stopped = false;
-  #isAlone = false;
+  /** True from the start until it is known whether this member is the only voter. */
+  #mayCampaignAlone = false;
   readonly #ticker: Ticker;
   #lead: Id64 = 0n;
   #hadLeader = false;
@@ -82,6 +77,8 @@ export class RaftLoop {
     this.#terms = new TermGuard(parts.storage.initialState().hardState, parts.send);
     this.settings = parts.settings;
     this.#memory = new MemoryCompaction(parts);
+    const applyGap = (): number => this.#committedIndex - this.#applied.index;
+    this.#flow = new FlowControl({ ...parts, wait: this.#wait, applyGap });
     this.current = new CurrentReads(this, parts);
     this.meters = new MemberMeters(parts.log, parts.settings.warningApplyMs);
     this.#committedIndex = parts.appliedIndex;
@@ -156,7 +153,7 @@ export class RaftLoop {
 
   /** Begins to tick. A member that is the only voter begins its first term at once. */
   start(): void {
-    this.#isAlone = true;
+    this.#mayCampaignAlone = true;
     this.#ticker.start();
     this.wake();
   }
@@ -180,38 +177,49 @@ export class RaftLoop {
     settle: (outcome: Settled) => void,
     info?: AuthInfo,
   ): void {
+    const isUrgent =
+      kind === "alarm" || (kind === "leaseRevoke" && this.settings.prioritizesRevokes === true);
+    this.#propose({ case: kind, value: request }, settle, info, isUrgent);
+  }
+
+  /** Like `propose`, but never waits behind other writes. From a `request`, it reaches raft in that turn. */
+  proposeAtOnce(
+    kind: InternalRaftRequestRequestCase,
+    request: Uint8Array,
+    settle: (outcome: Settled) => void,
+    info?: AuthInfo,
+  ): void {
+    this.#propose({ case: kind, value: request }, settle, info, true);
+  }
+
+  #propose(
+    request: { case: InternalRaftRequestRequestCase; value: Uint8Array },
+    settle: (outcome: Settled) => void,
+    info: AuthInfo | undefined,
+    isUrgent: boolean,
+  ): void {
     if (this.#stopped) return settle(errors.stopped());
-    const gap = this.#committedIndex - this.#applied.index;
-    if (exceedsApplyGap(gap, kind, this.settings.prioritizesRevokes)) {
-      return settle(errors.requestTooManyRequests());
-    }
     const suffix = this.ids.nextSuffix();
     const header = makeRequestHeader({ ID: this.ids.whole(suffix) });
     if (info !== undefined) {
       header.username = info.username;
       header.authRevision = info.revision;
     }
-    const data = encodeInternalRaftRequest(
-      makeInternalRaftRequest({ header, request: { case: kind, value: request } }),
-    );
+    const data = encodeInternalRaftRequest(makeInternalRaftRequest({ header, request }));
     if (data.length > this.settings.maxRequestBytes) return settle(errors.requestTooLarge());
-    if (this.#proposalBytes + data.length > waitingProposalBytesMax) {
-      return settle(errors.requestTooManyRequests());
-    }
-    this.#proposalBytes += data.length;
+    if (!this.#flow.own.fits(data.length)) return settle(errors.requestTooManyRequests());
     const waiting = this.#wait.open(suffix, this.#parts.clock.nowMs(), settle);
-    this.#proposals.push(newEntry(EntryType.EntryNormal, data, waiting));
+    this.#flow.own.add(newEntry(EntryType.EntryNormal, data, waiting), { isUrgent });
     this.wake();
   }
 
-  /** Puts a change of the configuration into the log; its id is set here. As `propose`. */
+  /** Like `proposeAtOnce`, for a change of the configuration. The change's id is set here. */
   proposeConfChange(change: ConfChange, settle: (outcome: Settled) => void): void {
     if (this.#stopped) return settle(errors.stopped());
     const suffix = this.ids.nextSuffix();
     const data = encodeConfChange({ ...change, id: this.ids.whole(suffix) });
-    this.#proposalBytes += data.length;
     const waiting = this.#wait.open(suffix, this.#parts.clock.nowMs(), settle);
-    this.#proposals.push(newEntry(EntryType.EntryConfChange, data, waiting));
+    this.#flow.own.add(newEntry(EntryType.EntryConfChange, data, waiting), { isUrgent: true });
     this.wake();
   }
 
@@ -249,19 +257,20 @@ export class RaftLoop {
     this.turn();
   };
 
-  /** Takes all that has come, steps once, hands out once. */
+  /** Drains the inbox into raft, then processes each Ready. */
   turn(): void {
     if (this.#stopped || this.#parts.hold?.isHeld === true) return;
     this.#orGiveUp(() => {
       this.#stepInbox();
       this.#applying.beginTurn();
       this.#carryOutAll();
-      if (this.#isAlone) this.#campaignAlone();
+      if (this.#mayCampaignAlone) this.#campaignAlone();
       // Followers learn of a commit before clients do, because a client may read from one next.
       this.#sendLate();
       this.#reads.applied(this.#applied.index);
       this.current.settle();
       this.#parts.endTurn();
+      if (this.#flow.hasWork) this.wake();
     });
   }
 
@@ -277,7 +286,7 @@ export class RaftLoop {
   #campaignAlone(): void {
     const { raft, settings } = this.#parts;
     if (raft.lead !== 0n || raft.committed === 0 || raft.applied < raft.committed) return;
-    this.#isAlone = false;
+    this.#mayCampaignAlone = false;
     const { voters } = this.#applied.confState;
     if (voters.length !== 1 || voters[0] !== settings.id) return;
     raft.campaign();
@@ -296,9 +305,8 @@ export class RaftLoop {
       for (; this.#ticks > 0; this.#ticks--) raft.tick();
       this.#reads.tick();
       const limitMs = this.#parts.clock.nowMs() - this.settings.requestTimeoutMs;
-      if (this.#proposals.length > 0) this.#expireHeld(limitMs);
+      this.meters.proposalsFailed += this.#flow.expire(limitMs);
       this.meters.proposalsFailed += this.#wait.expire(limitMs, this.#parts.timeoutError);
-      this.#forwarded.expire(limitMs);
     }
     if (this.#messages.length > 0) this.#stepMessages();
     if (this.#requests.length > 0) {
@@ -306,84 +314,16 @@ export class RaftLoop {
       this.#requests = [];
       for (const ask of requests) ask(raft);
     }
-    if (this.#proposals.length > 0) this.#stepProposals();
+    this.#flow.release();
     if (this.#knowsCommit()) this.#reads.start();
   }
 
   #stepMessages(): void {
-    const { raft, clock } = this.#parts;
     const messages = this.#messages;
     const stepped = this.#stepped;
     this.#messages = [];
     this.#stepped = [];
-    for (let at = 0; at < messages.length; at++) {
-      const message = messages[at]!;
-      const told = stepped[at];
-      if (message.type === MessageType.MsgProp && raft.lead === 0n) {
-        this.#forwarded.hold(message, told, clock.nowMs());
-        continue;
-      }
-      const refusal = raft.step(message);
-      told?.(refusal === undefined ? undefined : new Error(refusal.message));
-    }
-  }
-
-  /** Without a leader proposals wait here, as etcd's Propose does; their callers time out. */
-  #stepProposals(): void {
-    const { raft } = this.#parts;
-    if (raft.lead === 0n) return;
-    const [proposals, bytes] = this.#takeProposals();
-    const left = this.#proposals.length;
-    if (raft.lead !== this.settings.id) {
-      for (const part of forwardable(proposals)) this.#propose(part, 0);
-    } else this.#propose(proposals, bytes);
-    // More are left when a transfer of the leadership gave them back: those wait for its end.
-    if (left > 0 && this.#proposals.length === left) this.wake();
-  }
-
-  /** What one turn proposes, and its bytes; for the rest there is another turn. */
-  #takeProposals(): [proposals: Entry[], bytes: number] {
-    const [all, allBytes] = [this.#proposals, this.#proposalBytes];
-    let [count, bytes] = [all.length, allBytes];
-    if (allBytes > turnBytesMax) {
-      [count, bytes] = [0, 0];
-      do bytes += all[count++]!.data.length;
-      while (count < all.length && bytes + all[count]!.data.length <= turnBytesMax);
-    }
-    this.#proposals = count === all.length ? [] : all.slice(count);
-    this.#proposalBytes = allBytes - bytes;
-    return [count === all.length ? all : all.slice(0, count), bytes];
-  }
-
-  #propose(proposals: Entry[], bytes: number): void {
-    const refusal = this.#parts.raft.proposeEntries(proposals);
-    if (refusal === undefined) return;
-    if (
-      refusal.kind === "proposal dropped" &&
-      refusal.reason === "leadership transfer in progress"
-    ) {
-      // The next leader gets these proposals. If the transfer fails, this member takes them.
-      this.#proposals = [...proposals, ...this.#proposals];
-      this.#proposalBytes += bytes;
-      return;
-    }
-    const outcome = new EtcdError(Code.Unknown, refusal.message);
-    for (const { tag } of proposals) this.#wait.settle(tag as Waiting<Settled>, outcome);
-  }
-
-  /**
-   * Expires proposals that wait for a leader, as etcd's Propose ends with its context. Those whose
-   * caller has left are dropped, so that a later leader does not run them.
-   */
-  #expireHeld(limitMs: number): void {
-    for (const { tag } of this.#proposals) {
-      const waiting = tag as Waiting<Settled>;
-      if (waiting.sinceMs > limitMs) break;
-      if (isAwaited(waiting)) this.meters.proposalsFailed++;
-      this.#wait.settle(waiting, errors.contextDeadlineExceeded());
-    }
-    this.#proposals = this.#proposals.filter(({ tag }) => isAwaited(tag));
-    this.#proposalBytes = this.#proposals.reduce((sum, { data }) => sum + data.length, 0);
+    for (let at = 0; at < messages.length; at++) this.#flow.receive(messages[at]!, stepped[at]);
   }
 
   /**
@@ -431,11 +371,11 @@ export class RaftLoop {
   #noteLeader(lead: Id64): void {
     if (lead === this.#lead) return;
     this.#lead = lead;
+    this.#flow.leaderChanged();
     if (lead !== 0n) {
       this.meters.leaderChangesSeen++;
       if (this.#hadLeader) this.#reads.leaderChanged();
       this.#hadLeader = true;
-      for (const { message, stepped } of this.#forwarded.release()) this.receive(message, stepped);
     }
     this.#parts.leaderChanged(this.isLeader);
   }

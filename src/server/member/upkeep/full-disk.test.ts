@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Cluster } from "../../../core/membership/index.ts";
 import type { AlarmType } from "../../../core/proto/index.ts";
-import { DiskRoom } from "./disk-room.ts";
+import { FullDiskPolicy } from "./full-disk.ts";
 import type { ServerParts } from "../server-parts.ts";
 import { HandClock, testServer } from "../member.fixture.ts";
 
-/** Members by their ids; the disks of `full` have no room, for their logs or for their databases. */
+/** Members by their ids; the disks of `full` are full, for their logs or for their databases. */
 class Hosts {
   readonly clock = new HandClock();
   readonly ended = new Set<bigint>();
@@ -16,7 +16,7 @@ class Hosts {
   readonly #ids: readonly bigint[];
   readonly #full: ReadonlySet<bigint>;
   readonly #lacks: "log" | "database";
-  readonly #rooms: ReadonlyMap<bigint, DiskRoom>;
+  readonly #policies: ReadonlyMap<bigint, FullDiskPolicy>;
 
   constructor(
     ids: readonly bigint[],
@@ -26,10 +26,10 @@ class Hosts {
     this.#ids = ids;
     this.#lacks = lacks;
     this.#full = new Set(full);
-    this.#rooms = new Map(ids.map((id) => [id, this.#roomOf(id)]));
+    this.#policies = new Map(ids.map((id) => [id, this.#policyOf(id)]));
   }
 
-  #roomOf(memberId: bigint): DiskRoom {
+  #policyOf(memberId: bigint): FullDiskPolicy {
     const { server } = testServer();
     const isFull = (): boolean => this.#full.has(memberId);
     const backend = { ...server.backend, isDiskFull: () => this.#lacks === "database" && isFull() };
@@ -38,7 +38,7 @@ class Hosts {
     const commit = this.#lacks === "database" || writers > this.#ids.length / 2 ? 1 : 0;
     const status = { hardState: { commit }, applied: 0 };
     const members = this.#ids.map((id) => ({ id, isLearner: false }));
-    const place = {
+    const deps = {
       memberId,
       member: this.member as typeof server.member,
       backend,
@@ -50,15 +50,17 @@ class Hosts {
     };
     const wal = { isFull: this.#lacks === "log" && isFull() };
     const booted = { wal } as ServerParts["booted"];
-    return new DiskRoom(place, { booted, fail: () => void this.ended.add(memberId) });
+    return new FullDiskPolicy(deps, { booted, fail: () => void this.ended.add(memberId) });
   }
 
-  /** For so long a write comes to each member every tenth of a second; who refused one raised the alarm. */
-  write(seconds: number): void {
+  /** Gives each member a write every 100 ms. A member that refuses one raises the alarm. */
+  write(seconds: number, hasWrites = true): void {
     for (let at = 0; at < seconds * 10; at++) {
       this.clock.advance(100);
-      for (const [id, room] of this.#rooms) {
-        if (!this.ended.has(id) && room.refusesWrites()) this.hasAlarm = true;
+      for (const [id, policy] of this.#policies) {
+        if (this.ended.has(id)) continue;
+        if (policy.refusesWrites()) this.hasAlarm = true;
+        policy.poll({ hasWrites });
       }
     }
   }
@@ -69,7 +71,7 @@ for (const full of [1n, 2n, 3n]) {
     for (const lacks of ["log", "database"] as const) {
       const hosts = new Hosts([1n, 2n, 3n], [full], lacks);
       hosts.write(9);
-      assert.deepEqual([[...hosts.ended], hosts.hasAlarm], [[], false], "room may come");
+      assert.deepEqual([[...hosts.ended], hosts.hasAlarm], [[], false], "space may be freed");
       hosts.write(10);
       assert.deepEqual([[...hosts.ended], hosts.hasAlarm], [[full], false]);
     }
@@ -108,4 +110,13 @@ test("without a leader nothing is decided: a member that starts knows nobody yet
   hosts.member.lead = 1n;
   hosts.write(20);
   assert.deepEqual([[...hosts.ended], hosts.hasAlarm], [[3n], false]);
+});
+
+test("asking whether writes are refused never stops a member", () => {
+  const hosts = new Hosts([1n, 2n, 3n], [3n]);
+  hosts.write(1);
+  hosts.write(30, false);
+  assert.deepEqual([[...hosts.ended], hosts.hasAlarm], [[], false]);
+  hosts.write(1);
+  assert.deepEqual([...hosts.ended], [3n]);
 });

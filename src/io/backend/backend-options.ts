@@ -1,0 +1,40 @@
+import type { Disk, Failpoint } from "../host/index.ts";
+
+export interface BackendOptions {
+  readonly disk: Disk;
+  readonly path: string;
+  /** etcd's `--backend-batch-interval`. Default: 100. */
+  readonly batchIntervalMs?: number | undefined;
+  /** etcd's `--backend-batch-limit`, in operations. Default: 10,000. */
+  readonly batchLimit?: number | undefined;
+  /** Size of the page cache. Default: 64 MiB. */
+  readonly cacheBytesMax?: number | undefined;
+  /** etcd's `--unsafe-no-fsync`. */
+  readonly noSync?: boolean | undefined;
+  /** Nothing is ever committed, and others may read the file, too. It must exist. */
+  readonly readOnly?: boolean | undefined;
+  /** See the database's `onlyGrows`. It suits a few changes to a large file. */
+  readonly onlyGrows?: boolean | undefined;
+  /** Path of the file with page checksums. By default none is kept. */
+  readonly sumsPath?: string | undefined;
+  /** etcd's `--quota-backend-bytes`. Near it, the file never grows in place of unlisted free pages. */
+  readonly quotaBytes?: number | undefined;
+  /** Most pages that one `maybeCommit` may touch. Default: 64, about 1 to 2 ms. */
+  readonly stepPages?: number | undefined;
+  /** Called when `maybeCommit` would have something to do before the interval is over. */
+  readonly wake?: (() => void) | undefined;
+  /** Called when a failed commit leaves the disk's content unknown. The member must stop. */
+  readonly onFailure: (error: Error) => void;
+  readonly failpoint?: Failpoint | undefined;
+  readonly meter?: BackendMeter | undefined;
+}
+
+/** The backend's measurements; the names follow etcd_disk_backend_*. */
+export interface BackendMeter {
+  nowMs(): number;
+  /** Records the time from the start of a commit until it was durable. */
+  committed(seconds: number): void;
+  defragmenting(): void;
+  /** A defragmentation ended after `seconds`. */
+  defragmented(seconds: number): void;
+}

@@ -1,0 +1,151 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { EtcdError } from "../../../core/errors/index.ts";
+import {
+  encodeInternalRaftRequest,
+  encodePutRequest,
+  makeInternalRaftRequest,
+  makePutRequest,
+  makeRequestHeader,
+} from "../../../core/proto/index.ts";
+import {
+  EntryType,
+  type Message,
+  MessageType,
+  newEntry,
+  newMessage,
+  payloadSize,
+} from "../../../core/raft/index.ts";
+import { type BackendHost, type DurableBackend, memoryBackendHost } from "../backend-host.ts";
+import { leadingServer, testMemberId, testServer } from "../member.fixture.ts";
+import type { Settled } from "./raft-loop.ts";
+
+const MiB = 1024 * 1024;
+const options = { maxRequestBytes: 2 * MiB };
+const request = (bytes: number) =>
+  makePutRequest({ key: Uint8Array.of(1), value: new Uint8Array(bytes) });
+const put = (bytes = 1): Uint8Array => encodePutRequest(request(bytes));
+const foreignPut = encodeInternalRaftRequest(
+  makeInternalRaftRequest({
+    header: makeRequestHeader({ ID: 7n }),
+    request: { case: "put", value: put() },
+  }),
+);
+
+/** A database whose backlog the test sets, and the answers to proposals. */
+function fixture() {
+  const durable = { isBacklogged: false, maybeCommit: () => false };
+  const backend: BackendHost = {
+    ...memoryBackendHost(),
+    durable: durable as unknown as DurableBackend,
+  };
+  const answers: string[] = [];
+  const settle = (outcome: Settled): void => {
+    answers.push(outcome instanceof EtcdError ? outcome.message : "ok");
+  };
+  return { durable, backend, answers, settle };
+}
+
+function follower() {
+  const made = fixture();
+  const sent: Message[] = [];
+  const send = (messages: readonly Message[]): void => void sent.push(...messages);
+  const peerIds = [testMemberId, 2n, 3n];
+  const { server, clock } = testServer(options, { backend: made.backend, peerIds, send });
+  const receive = (type: MessageType, fields: Partial<Message> = {}): void => {
+    server.member.receive({ ...newMessage(type, testMemberId), from: 2n, term: 2, ...fields });
+    clock.settle();
+  };
+  server.start(() => {});
+  clock.settle();
+  receive(MessageType.MsgHeartbeat);
+  sent.length = 0;
+  return { ...made, server, clock, sent, receive };
+}
+
+test("writers wait while the database is behind, reads pass, and all writes then succeed", () => {
+  const { durable, backend, answers, settle } = fixture();
+  const { server, clock } = leadingServer(options, { backend });
+  const { committedIndex } = server.member;
+  durable.isBacklogged = true;
+  for (let count = 0; count < 3; count++) server.writes.put(request(1), put(), settle);
+  const entries = [newEntry(EntryType.EntryNormal, foreignPut)];
+  server.member.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
+  server.member.readIndex((error) => answers.push(`read ${error?.message ?? "ok"}`));
+  clock.advance(3000);
+  assert.deepEqual([answers, server.member.committedIndex], [["read ok"], committedIndex]);
+  durable.isBacklogged = false;
+  server.member.wake();
+  clock.settle();
+  assert.deepEqual([answers, server.store.currentRevision], [["read ok", "ok", "ok", "ok"], 5]);
+});
+
+test("a write that waited for its whole timeout fails, and is never applied", () => {
+  const { durable, backend, answers, settle } = fixture();
+  const { server, clock } = leadingServer(options, { backend });
+  durable.isBacklogged = true;
+  server.member.propose("put", put(), settle);
+  clock.advance(7200);
+  durable.isBacklogged = false;
+  clock.advance(200);
+  assert.deepEqual([answers, server.store.currentRevision], [["etcdserver: request timed out"], 1]);
+});
+
+test("a proposal that must not wait overtakes the others in the turn of its request", () => {
+  const { durable, backend, answers, settle } = fixture();
+  const { server, clock } = leadingServer(options, { backend });
+  durable.isBacklogged = true;
+  server.member.propose("put", put(), () => assert.fail("it waits"));
+  server.member.request(() => server.member.proposeAtOnce("put", put(), settle));
+  clock.settle();
+  assert.deepEqual(answers, ["ok"]);
+});
+
+test("a leader with a slow log appends 16 MiB, and takes the rest as that is applied", () => {
+  const { backend, answers, settle } = fixture();
+  const { server, clock, wal } = leadingServer(options, { backend });
+  wal.isPrompt = false;
+  for (let count = 0; count < 80; count++) server.member.propose("put", put(MiB), settle);
+  clock.settle();
+  assert.equal(wal.saves.flatMap(({ entries }) => entries).length, 16);
+  while (wal.saves.length > 0) {
+    wal.finish();
+    clock.settle();
+  }
+  assert.deepEqual([answers.length, [...new Set(answers)]], [80, ["ok"]]);
+});
+
+test("a follower whose database is behind answers heartbeats, and takes appends later, in order", () => {
+  const { durable, server, clock, sent, receive } = follower();
+  const first = server.member.appliedIndex;
+  durable.isBacklogged = true;
+  for (let index = first + 1; index <= first + 3; index++) {
+    const entries = [{ ...newEntry(EntryType.EntryNormal, foreignPut), index, term: 2 }];
+    const logTerm = index === first + 1 ? 1 : 2;
+    receive(MessageType.MsgApp, { index: index - 1, logTerm, commit: index, entries });
+  }
+  receive(MessageType.MsgHeartbeat);
+  assert.deepEqual(
+    sent.splice(0).map(({ type }) => type),
+    [MessageType.MsgHeartbeatResp],
+  );
+  assert.equal(server.store.currentRevision, 1);
+  durable.isBacklogged = false;
+  server.member.wake();
+  clock.settle();
+  assert.equal(server.store.currentRevision, 4);
+  assert.ok(sent.length > 0 && sent.every(({ reject }) => !reject));
+});
+
+test("a follower forwards 16 MiB at a time, and the rest to a new leader without waiting", () => {
+  const { server, clock, sent, receive, answers, settle } = follower();
+  const forwardedMiB = (to: bigint): number => {
+    const proposals = sent.filter((one) => one.type === MessageType.MsgProp && one.to === to);
+    return Math.floor(payloadSize(proposals.flatMap(({ entries }) => entries)) / MiB);
+  };
+  for (let count = 0; count < 20; count++) server.member.propose("put", put(MiB), settle);
+  clock.settle();
+  assert.equal(forwardedMiB(2n), 16);
+  receive(MessageType.MsgHeartbeat, { from: 3n, term: 3 });
+  assert.deepEqual([forwardedMiB(3n), answers], [4, []]);
+});

@@ -1,0 +1,153 @@
+// Decides when raft gets proposals and appends. A member that is behind with its writes lets them wait,
+// so its memory stays bounded and nobody is refused. Heartbeats, votes and reads always pass.
+import { assert } from "../../../base/index.ts";
+import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
+import { type Entry, type Message, MessageType, payloadSize } from "../../../core/raft/index.ts";
+import { turnBytesMax } from "./apply-thread.ts";
+import { HeldMessages, proposalDropped, type Stepped } from "./held-messages.ts";
+import type { MemberParts, Settled } from "./member-parts.ts";
+import { forwardable, ProposalQueue } from "./proposal-queue.ts";
+import { isAwaited, type Wait, type Waiting } from "./wait.ts";
+
+/** Committed entries that may be unapplied. etcd refuses proposals here (exceedsRequestLimit). */
+const applyGapMax = 5000;
+/** Bytes that a leader has in its log, or a follower has forwarded, and that are not applied yet. */
+const unappliedBytesMax = 16 * 1024 * 1024;
+
+export interface FlowControlDeps extends Pick<
+  MemberParts,
+  "raft" | "clock" | "isBacklogged" | "timeoutError"
+> {
+  readonly wait: Wait<Settled>;
+  /** Returns the number of committed entries that are not applied. */
+  readonly applyGap: () => number;
+}
+
+/** A message of proposals that went to the leader. It is done when its last caller is answered. */
+interface Forwarded {
+  readonly last: unknown;
+  readonly bytes: number;
+}
+
+export class FlowControl {
+  readonly own = new ProposalQueue();
+  readonly #deps: FlowControlDeps;
+  readonly #proposals = new HeldMessages();
+  readonly #appends = new HeldMessages();
+  #forwarded: Forwarded[] = [];
+  #forwardedBytes = 0;
+
+  constructor(deps: FlowControlDeps) {
+    this.#deps = deps;
+  }
+
+  /** Whether something waits that raft would now take. */
+  get hasWork(): boolean {
+    if (!this.#appends.isEmpty && !this.#deps.isBacklogged()) return true;
+    if (this.own.isEmpty && this.#proposals.isEmpty) return false;
+    return this.#hasLeader && (this.own.hasUrgent || !this.#isBehind());
+  }
+
+  /** A leader that is handing over takes nothing. The next leader, or this one again, does. */
+  get #hasLeader(): boolean {
+    const { raft } = this.#deps;
+    return raft.lead !== 0n && (raft.lead !== raft.id || raft.takesProposals);
+  }
+
+  /** Steps a message of another member into raft, or holds it. */
+  receive(message: Message, stepped: Stepped | undefined): void {
+    const { raft, clock, isBacklogged } = this.#deps;
+    if (message.type === MessageType.MsgApp) {
+      if (this.#appends.isEmpty && !isBacklogged()) return this.#step(message, stepped);
+      // The leader sends an append again if it does not fit here.
+      this.#appends.hold(message, undefined, clock.nowMs());
+      return stepped?.(undefined);
+    }
+    if (message.type !== MessageType.MsgProp) return this.#step(message, stepped);
+    if (raft.lead !== 0n && this.#proposals.isEmpty && !this.#isBehind()) {
+      return this.#step(message, stepped);
+    }
+    // The transport allows only so many unanswered messages. Under load, the limit in bytes must decide.
+    const deferred = raft.lead === 0n ? stepped : undefined;
+    if (!this.#proposals.hold(message, deferred, clock.nowMs())) stepped?.(proposalDropped());
+    else if (deferred === undefined) stepped?.(undefined);
+  }
+
+  /** Gives raft as much of what waits as it may have in this turn. */
+  release(): void {
+    if (!this.#appends.isEmpty && !this.#deps.isBacklogged()) this.#stepAll(this.#appends);
+    if ((this.own.isEmpty && this.#proposals.isEmpty) || !this.#hasLeader) return;
+    if (!this.#isBehind()) {
+      if (!this.#proposals.isEmpty) this.#stepAll(this.#proposals);
+      if (!this.own.isEmpty) this.#propose(this.own.take(turnBytesMax));
+    }
+    if (this.own.hasUrgent) this.#propose(this.own.takeUrgent());
+  }
+
+  /** What went to the old leader may be lost, and must not hold up new proposals. */
+  leaderChanged(): void {
+    this.#forwarded = [];
+    this.#forwardedBytes = 0;
+  }
+
+  /** Drops what has waited since `limitMs` or earlier. Returns how many own callers it failed. */
+  expire(limitMs: number): number {
+    const { wait, timeoutError } = this.#deps;
+    this.#proposals.expire(limitMs);
+    let [expired, failed] = [0, 0];
+    for (const { tag } of this.own.entries) {
+      const waiting = tag as Waiting<Settled>;
+      if (waiting.sinceMs > limitMs) break;
+      expired++;
+      if (isAwaited(waiting)) failed++;
+      // Without a leader, etcd's Propose ends with the error of its context.
+      const error = this.#hasLeader
+        ? timeoutError(waiting.sinceMs)
+        : errors.contextDeadlineExceeded();
+      wait.settle(waiting, error);
+    }
+    if (expired > 0) this.own.dropSettled();
+    return failed;
+  }
+
+  #isBehind(): boolean {
+    const { raft, applyGap, isBacklogged } = this.#deps;
+    if (applyGap() > applyGapMax || raft.uncommittedBytes >= unappliedBytesMax) return true;
+    if (this.#forwardedBytes >= unappliedBytesMax) {
+      this.#forwarded = this.#forwarded.filter(({ last }) => isAwaited(last));
+      this.#forwardedBytes = this.#forwarded.reduce((sum, { bytes }) => sum + bytes, 0);
+    }
+    return this.#forwardedBytes >= unappliedBytesMax || isBacklogged();
+  }
+
+  #step(message: Message, stepped: Stepped | undefined): void {
+    const refusal = this.#deps.raft.step(message);
+    stepped?.(refusal === undefined ? undefined : new Error(refusal.message));
+  }
+
+  #stepAll(held: HeldMessages): void {
+    for (const { message, stepped } of held.release()) this.#step(message, stepped);
+  }
+
+  #propose(entries: Entry[]): void {
+    const { raft } = this.#deps;
+    if (raft.lead === raft.id) return this.#proposeOrFail(entries);
+    while (this.#forwarded.length > 0 && !isAwaited(this.#forwarded[0]!.last)) {
+      this.#forwardedBytes -= this.#forwarded.shift()!.bytes;
+    }
+    assert(this.#forwardedBytes >= 0, "no more bytes are answered than were forwarded");
+    for (const part of forwardable(entries)) {
+      const bytes = payloadSize(part);
+      this.#forwarded.push({ last: part.at(-1)!.tag, bytes });
+      this.#forwardedBytes += bytes;
+      this.#proposeOrFail(part);
+    }
+  }
+
+  #proposeOrFail(entries: Entry[]): void {
+    const refusal = this.#deps.raft.proposeEntries(entries);
+    if (refusal === undefined) return;
+    const outcome = new EtcdError(Code.Unknown, refusal.message);
+    for (const { tag } of entries) this.#deps.wait.settle(tag as Waiting<Settled>, outcome);
+  }
+}

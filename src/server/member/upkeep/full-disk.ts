@@ -1,0 +1,87 @@
+// Decides what a member with a full disk does. etcd's exits at once. Ours exits after some seconds if
+// the others form a quorum, because they serve its clients better. Otherwise it stays: NOSPACE then
+// blocks writes on all members, and reads are still answered.
+import type { Id64 } from "../../../base/index.ts";
+import { AlarmType } from "../../../core/proto/index.ts";
+import type { MemberState } from "../member-state.ts";
+import type { ServerParts } from "../server-parts.ts";
+
+type FullDiskDeps = Pick<
+  MemberState,
+  "memberId" | "cluster" | "alarms" | "backend" | "clock" | "member"
+> & {
+  readonly raft: Pick<MemberState["raft"], "basicStatus">;
+  readonly peers: Pick<NonNullable<MemberState["peers"]>, "isConnectedSince"> | undefined;
+};
+
+/** Time for space to be freed, by log rotation or by an operator. */
+const exitDelayMs = 10_000;
+/** Members exit one after another. If disks fill together, the last ones see that they are needed. */
+const rankDelayMs = 1000;
+/** Time for broken connections to return and for peers to report their commit index. */
+const graceMs = 2000;
+
+export class FullDiskPolicy {
+  readonly #deps: FullDiskDeps;
+  readonly #parts: Pick<ServerParts, "booted" | "fail">;
+  #fullSinceMs: number | undefined;
+
+  constructor(deps: FullDiskDeps, parts: Pick<ServerParts, "booted" | "fail">) {
+    this.#deps = deps;
+    this.#parts = parts;
+  }
+
+  /** Whether to refuse writes for lack of space. */
+  refusesWrites(): boolean {
+    if (!this.#isFull()) return false;
+    if (this.#hasNoSuccessor()) return true;
+    const nowMs = this.#deps.clock.nowMs();
+    const waitedMs = nowMs - (this.#fullSinceMs ?? nowMs);
+    return waitedMs >= graceMs && !this.#othersAreEnough(nowMs);
+  }
+
+  /**
+   * Measures how long the disk has been full, and stops the member if the others can go on without it.
+   * Call it in each turn. A full database stops only a member that is given writes.
+   */
+  poll({ hasWrites }: { readonly hasWrites: boolean }): void {
+    const { cluster, memberId, clock, member } = this.#deps;
+    const isBlocked = hasWrites || this.#parts.booted.wal.isFull;
+    if (!isBlocked && this.#fullSinceMs === undefined) return;
+    // Without a leader nothing is written, and a freshly started member has no connections yet.
+    if (!this.#isFull() || member.lead === 0n) {
+      this.#fullSinceMs = undefined;
+      return;
+    }
+    if (!isBlocked || this.#hasNoSuccessor()) return;
+    const nowMs = clock.nowMs();
+    this.#fullSinceMs ??= nowMs;
+    const rank = cluster.members().filter(({ id }) => id < memberId).length;
+    if (nowMs - this.#fullSinceMs < exitDelayMs + rank * rankDelayMs) return;
+    if (!this.#othersAreEnough(nowMs)) return;
+    this.#parts.fail(
+      new Error("no space left on device; the other members go on without this one"),
+    );
+  }
+
+  #isFull(): boolean {
+    return this.#parts.booted.wal.isFull || this.#deps.backend.isDiskFull?.() === true;
+  }
+
+  /** Whether no other member could take the writes either. */
+  #hasNoSuccessor(): boolean {
+    const { cluster, alarms } = this.#deps;
+    return cluster.members().length <= 1 || alarms.isRaised(AlarmType.NOSPACE);
+  }
+
+  #othersAreEnough(nowMs: number): boolean {
+    const { cluster, memberId, peers, raft } = this.#deps;
+    const { hardState, applied } = raft.basicStatus();
+    // What they commit while this member cannot write it, they commit without it.
+    if (this.#parts.booted.wal.isFull && hardState.commit <= applied) return false;
+    const voters = cluster.members().filter(({ isLearner }) => !isLearner);
+    const isConnected = (id: Id64): boolean =>
+      id !== memberId && peers?.isConnectedSince(id, nowMs) === true;
+    return voters.filter(({ id }) => isConnected(id)).length > voters.length / 2;
+  }
+}
