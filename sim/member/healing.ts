@@ -4,7 +4,7 @@ import { existsOn, type Synced } from "../../src/io/host/index.ts";
 import type { RaftPort } from "../../src/io/rafthttp/index.ts";
 import {
   Healer,
-  type HealingPlace,
+  type HealingOptions,
   type Repair,
   type RepairLink,
 } from "../../src/server/healing/index.ts";
@@ -15,7 +15,7 @@ import { hold } from "../judge/violation.ts";
 const askTimeoutMs = 5000;
 
 export interface HealingLife {
-  readonly place: HealingPlace;
+  readonly place: HealingOptions;
   readonly connect: RepairLink["connect"];
   /** The peer, if it runs and can be reached. */
   readonly reach: (id: Id64) => EtcdMember | undefined;
@@ -30,7 +30,7 @@ export class SimHealing {
   /** A crash that is planned for the next repair. */
   interruption: (Interruption & { readonly crash: () => void }) | undefined;
   repairs = 0;
-  #place: HealingPlace | undefined;
+  #place: HealingOptions | undefined;
   #found: Repair | undefined;
   #wasDiagnosed = false;
   #isRefilling = false;

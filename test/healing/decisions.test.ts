@@ -11,7 +11,7 @@ import { Supervisor } from "../../src/server/embed/supervisor.ts";
 import { verdictOf } from "../../src/server/healing/alarm-check.ts";
 import {
   Healer,
-  type HealingPlace,
+  type HealingOptions,
   type Repair,
   type Roster,
 } from "../../src/server/healing/index.ts";
@@ -32,9 +32,9 @@ const rosterOf = (size: number): Roster => ({
   })),
 });
 
-function placeOf(size = 3): HealingPlace & { disk: MemoryDisk } {
+function optionsOf(size = 3): HealingOptions & { disk: MemoryDisk } {
   const disk = new MemoryDisk();
-  const place = {
+  const options = {
     ...nodeHost,
     disk,
     log: silentLog,
@@ -47,18 +47,19 @@ function placeOf(size = 3): HealingPlace & { disk: MemoryDisk } {
   };
   disk.mkdir("/data/member/snap");
   writeWholeFile(disk, "/data/member/snap/db", encodeUtf8("pages"));
-  new RecordFile(place, "roster").write(rosterOf(size));
-  return place;
+  new RecordFile(options, "roster").write(rosterOf(size));
+  return options;
 }
 
 const damage = new DamageError("database", "a page is damaged");
-const repairFile = (place: HealingPlace): RecordFile<Repair> => new RecordFile(place, "repair");
+const repairFile = (options: HealingOptions): RecordFile<Repair> =>
+  new RecordFile(options, "repair");
 
 /** Whether a new process would turn to its peers before it opens its files. */
-function asksPeers(place: HealingPlace): boolean {
+function asksPeers(options: HealingOptions): boolean {
   const asked = new Error("asked");
   try {
-    new Healer(place).prepare(() => assert.fail(asked), assert.ifError);
+    new Healer(options).prepare(() => assert.fail(asked), assert.ifError);
     return false;
   } catch (error) {
     assert.equal(error, asked);
@@ -87,7 +88,7 @@ test("a member is outvoted only by a quorum whose answers all agree", () => {
 });
 
 test("a refused write, a lock and a bug are no damage, but an unreadable sector is", () => {
-  const healer = new Healer(placeOf());
+  const healer = new Healer(optionsOf());
   for (const error of [
     new DiskError("write", "db", "EIO"),
     new DiskError("open", "db", "EACCES"),
@@ -100,51 +101,54 @@ test("a refused write, a lock and a bug are no damage, but an unreadable sector 
 });
 
 test("a repair needs peers that are a quorum by themselves", () => {
-  assert.deepEqual(new Healer(placeOf(3)).diagnose(damage)?.roster, rosterOf(3));
-  assert.equal(new Healer(placeOf(2)).diagnose(damage), undefined);
+  assert.deepEqual(new Healer(optionsOf(3)).diagnose(damage)?.roster, rosterOf(3));
+  assert.equal(new Healer(optionsOf(2)).diagnose(damage), undefined);
 });
 
 test("entries that the leader missed are remembered across a restart; other damage is found anew", () => {
-  const place = placeOf();
-  new Healer(place).diagnose(damage);
-  assert.equal(asksPeers(place), false);
-  new Healer(place).diagnose(new LostEntriesError("tocommit(9) is out of range"));
-  assert.equal(asksPeers(place), true);
+  const options = optionsOf();
+  new Healer(options).diagnose(damage);
+  assert.equal(asksPeers(options), false);
+  new Healer(options).diagnose(new LostEntriesError("tocommit(9) is out of range"));
+  assert.equal(asksPeers(options), true);
 });
 
 test("a damaged record of a repair starts the repair again", () => {
-  const place = placeOf();
-  writeWholeFile(place.disk, repairFile(place).path, encodeUtf8('{"stage":"disarming"}\n0\n'));
-  assert.equal(asksPeers(place), true);
-  assert.throws(() => new Healer({ ...place, isEnabled: false }), /unfinished repair, is damaged/);
+  const options = optionsOf();
+  writeWholeFile(options.disk, repairFile(options).path, encodeUtf8('{"stage":"disarming"}\n0\n'));
+  assert.equal(asksPeers(options), true);
+  assert.throws(
+    () => new Healer({ ...options, isEnabled: false }),
+    /unfinished repair, is damaged/,
+  );
 });
 
 test("--force-new-cluster is refused on a member that is half refilled", () => {
-  const place = placeOf();
-  repairFile(place).write({ ...new Healer(place).diagnose(damage)!, stage: "refilling" });
-  assert.throws(() => new Healer({ ...place, forceNewCluster: true }), /would lose data/);
+  const options = optionsOf();
+  repairFile(options).write({ ...new Healer(options).diagnose(damage)!, stage: "refilling" });
+  assert.throws(() => new Healer({ ...options, forceNewCluster: true }), /would lose data/);
 });
 
-test("a roster without log and database does not make a new member look damaged", () => {
-  const place = placeOf();
-  assert.throws(() => new Healer(place).checkLogExists(), /the log in .* is missing/);
-  place.disk.rmtree("/data/member/snap");
-  new Healer(place).checkLogExists();
-  assert.equal(existsOn(place.disk, "/data/member/roster"), false);
+test("a roster without log and database does not make a new member callback damaged", () => {
+  const options = optionsOf();
+  assert.throws(() => new Healer(options).checkLogExists(), /the log in .* is missing/);
+  options.disk.rmtree("/data/member/snap");
+  new Healer(options).checkLogExists();
+  assert.equal(existsOn(options.disk, "/data/member/roster"), false);
 });
 
 test("damaged files are kept only where the disk has room for their replacement", () => {
-  const [roomy, tight] = [placeOf(), placeOf()];
+  const [spacious, tight] = [optionsOf(), optionsOf()];
   tight.disk.room = 100 * 2 ** 20;
-  for (const place of [roomy, tight]) setAside(place);
-  assert.deepEqual([roomy, tight].map(keptPaths), [["/data/member/snap.damaged"], []]);
+  for (const options of [spacious, tight]) setAside(options);
+  assert.deepEqual([spacious, tight].map(keptPaths), [["/data/member/snap.damaged"], []]);
 });
 
 test("a process ends at the sixth damage within an hour", async () => {
   const config = configFrom(parseFlags(["--data-dir=/data"], {}));
   let [starts, closed] = [0, 0];
-  const parts = { config, log: silentLog, host: placeOf(), fail: assert.ifError };
-  const supervisor = new Supervisor(parts, (run) => {
+  const deps = { config, log: silentLog, host: optionsOf(), fail: assert.ifError };
+  const supervisor = new Supervisor(deps, (run) => {
     starts++;
     run.own(() => closed++);
     return Promise.reject(damage);

@@ -38,7 +38,7 @@ export function verdictOf(roster: Roster, own: HashAnswer, peers: readonly PeerH
   return isUnanimous && votes[0] !== textOf(own) ? "outvoted" : "unclear";
 }
 
-export interface AlarmCheckParts {
+export interface AlarmCheckDeps {
   readonly server: EtcdMember;
   readonly ask: AskPeer | undefined;
   readonly roster: () => Roster;
@@ -50,27 +50,27 @@ export interface AlarmCheckParts {
 export class AlarmCheck {
   /** The last comparison found this member alone with its data. */
   #isOutvoted = false;
-  readonly #parts: AlarmCheckParts;
+  readonly #deps: AlarmCheckDeps;
   /** When to compare again; 0 before the first comparison for this alarm. */
   #nextMs = 0;
   #pauseFactor = 1;
   #isComparing = false;
 
-  constructor(parts: AlarmCheckParts) {
-    this.#parts = parts;
+  constructor(deps: AlarmCheckDeps) {
+    this.#deps = deps;
   }
 
   /** Its peers contradict this member, or the alarm names it and no comparison has ended yet. */
   get isDoubtful(): boolean {
-    const { alarms, memberId } = this.#parts.server;
+    const { alarms, memberId } = this.#deps.server;
     if (!alarms.isRaised(AlarmType.CORRUPT)) return false;
     if (this.#nextMs > 0) return this.#isOutvoted;
     return alarms.list(AlarmType.CORRUPT).some(({ memberID }) => memberID === memberId);
   }
 
-  /** To be called regularly. */
-  look(): void {
-    const { alarms, clock, options } = this.#parts.server;
+  /** Compares hashes if the alarm is raised and a comparison is due. Called at each heartbeat. */
+  tick(): void {
+    const { alarms, clock, options } = this.#deps.server;
     if (this.#isComparing) return;
     if (!alarms.isRaised(AlarmType.CORRUPT)) {
       [this.#isOutvoted, this.#nextMs, this.#pauseFactor] = [false, 0, 1];
@@ -88,7 +88,7 @@ export class AlarmCheck {
 
   /** The alarm stops all writes, so the newest revisions of sound members are the same. */
   #compare(done: () => void): void {
-    const { server, ask } = this.#parts;
+    const { server, ask } = this.#deps;
     server.member.readIndex((error) => {
       if (error !== undefined) return done();
       hashAt(server, 0, (own) => {
@@ -102,7 +102,7 @@ export class AlarmCheck {
   }
 
   #judge(own: HashAnswer, peers: readonly PeerHash[]): void {
-    const { roster, mayDisarm, fail } = this.#parts;
+    const { roster, mayDisarm, fail } = this.#deps;
     const verdict = verdictOf(roster(), own, peers);
     if (verdict === "unclear") return;
     if (verdict === "outvoted" && this.#isOutvoted) {
@@ -114,7 +114,7 @@ export class AlarmCheck {
   }
 
   #disarm(): void {
-    const { alarms, member } = this.#parts.server;
+    const { alarms, member } = this.#deps.server;
     for (const { memberID, alarm } of alarms.list(AlarmType.CORRUPT)) {
       const request = makeAlarmRequest({ action: AlarmAction.DEACTIVATE, memberID, alarm });
       member.propose("alarm", encodeAlarmRequest(request), () => {});

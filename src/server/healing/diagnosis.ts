@@ -4,7 +4,7 @@ import { CorruptFileError, InvalidDatabaseError } from "../../io/bbolt/index.ts"
 import { DiskError } from "../../io/host/index.ts";
 import { newestSnapshotEntry, verifyWal, WalError, type WalErrorCode } from "../../io/wal/index.ts";
 import { type Booted, type DamagedPart, DamageError } from "../member/index.ts";
-import type { HealingPlace } from "./ports.ts";
+import type { HealingOptions } from "./ports.ts";
 
 const notDamage: readonly WalErrorCode[] = [
   "exists",
@@ -35,11 +35,11 @@ export function checkLogEnd({ storage, peers }: Booted, consistentIndex: number)
 }
 
 /** The last term of a log that reads without a fault; undefined for a damaged one. */
-export function loggedTerm({ disk, walDirectory }: HealingPlace): number | undefined {
-  const place = { disk, directory: walDirectory };
+export function loggedTerm({ disk, walDirectory }: HealingOptions): number | undefined {
+  const wal = { disk, directory: walDirectory };
   try {
-    const start = newestSnapshotEntry(place);
-    return start && verifyWal(place, start).term;
+    const start = newestSnapshotEntry(wal);
+    return start && verifyWal(wal, start).term;
   } catch (error) {
     if (error instanceof WalError || error instanceof DiskError) return undefined;
     throw error;

@@ -33,10 +33,15 @@ test("a refill ends once, also when a second snapshot cuts its commit short", (c
     backend: { durable: { commit: (done: Synced) => commits.push(done) } },
     start: (published: () => void) => published(),
   };
-  const place = { ...nodeHost, directory, walDirectory: directory, log: { info() {}, warn() {} } };
+  const options = {
+    ...nodeHost,
+    directory,
+    walDirectory: directory,
+    log: { info() {}, warn() {} },
+  };
   const hooks = { ask: undefined, ready: context.mock.fn(), fail: assert.ifError };
   const booted = { storage: { term: () => 2 } };
-  new Healer(place as never, refilling).start(server as never, booted as never, hooks);
+  new Healer(options as never, refilling).start(server as never, booted as never, hooks);
   for (let beat = 0; beat < 3; beat++) context.mock.timers.tick(100);
   commits.shift()!(new Error("closed"));
   assert.equal(server.raft.abstains, true);

@@ -1,4 +1,4 @@
-// One start of a member, as healing sees it: before its files are opened, while it boots, and while it runs.
+// Drives healing through one start of a member: before its files are opened, at boot, and while it runs.
 import { AlarmType } from "../../core/proto/index.ts";
 import { LostEntriesError } from "../../core/raft/index.ts";
 import { DiskError, every, existsOn, type Synced } from "../../io/host/index.ts";
@@ -13,7 +13,7 @@ import {
 } from "../member/index.ts";
 import { AlarmCheck } from "./alarm-check.ts";
 import { checkLogEnd, damagedPart } from "./diagnosis.ts";
-import type { HealingPlace, RepairLink } from "./ports.ts";
+import type { HealingOptions, RepairLink } from "./ports.ts";
 import { prepareRefill } from "./preparation.ts";
 import { canBeRepaired, RecordFile, type Repair, type Roster } from "./records.ts";
 import { damageText, logRepaired, logUnrepaired } from "./reports.ts";
@@ -27,7 +27,7 @@ interface Hooks {
 }
 
 export class Healer {
-  readonly #place: HealingPlace;
+  readonly #options: HealingOptions;
   readonly #rosterFile: RecordFile<Roster>;
   readonly #repairFile: RecordFile<Repair>;
   #roster: Roster | undefined;
@@ -36,18 +36,18 @@ export class Healer {
   #repair: Repair | undefined;
   #alarm: AlarmCheck | undefined;
 
-  /** `found` is what `diagnose` returned for the start before, in the same process. */
-  constructor(place: HealingPlace, found?: Repair) {
-    const { disk, walDirectory } = place;
-    this.#place = place;
-    this.#rosterFile = new RecordFile(place, "roster");
-    this.#repairFile = new RecordFile(place, "repair");
+  /** `found` is the result of `diagnose` from the previous start in this process. */
+  constructor(options: HealingOptions, found?: Repair) {
+    const { disk, walDirectory } = options;
+    this.#options = options;
+    this.#rosterFile = new RecordFile(options, "roster");
+    this.#repairFile = new RecordFile(options, "repair");
     this.#roster = this.#rosterFile.read();
     this.#repair = found ?? this.#storedRepair();
     this.#roster = this.#repair?.roster ?? this.#roster;
     if (this.#roster === undefined || this.#repair !== undefined) return;
     // An operator has removed etcd's files and overlooked ours: this is a new member.
-    if (!walExists(disk, walDirectory) && !existsOn(disk, databasePath(place))) this.#forget();
+    if (!walExists(disk, walDirectory) && !existsOn(disk, databasePath(options))) this.#forget();
   }
 
   /** The member's keys may be wrong, so it must not show them to clients. */
@@ -60,7 +60,7 @@ export class Healer {
   }
 
   get #isEnabled(): boolean {
-    return this.#place.isEnabled && !this.#place.forceNewCluster;
+    return this.#options.isEnabled && !this.#options.forceNewCluster;
   }
 
   get #canRepair(): boolean {
@@ -72,12 +72,12 @@ export class Healer {
     const repair = this.#repair;
     if (repair?.stage !== "found" && repair?.stage !== "clearing") return done(undefined);
     const save = (next: Repair): void => this.#save(next);
-    prepareRefill({ place: this.#place, linkOf, save, done }, repair);
+    prepareRefill({ options: this.#options, linkOf, save, done }, repair);
   }
 
-  /** Throws when a member that has run has no log. It would else start as a new one, and vote. */
+  /** Throws when a member that has run has no log. Otherwise it would start as a new member and vote. */
   checkLogExists(): void {
-    const { disk, walDirectory } = this.#place;
+    const { disk, walDirectory } = this.#options;
     if (!this.#canRepair && !this.#isRefilling) return;
     if (walExists(disk, walDirectory)) return;
     throw new DamageError("log", `the log in ${walDirectory} is missing`);
@@ -139,7 +139,7 @@ export class Healer {
     if (part === undefined) return undefined;
     const damage = damageText(error);
     if (!this.#canRepair) {
-      logUnrepaired(this.#place, { part, damage }, this.#roster);
+      logUnrepaired(this.#options, { part, damage }, this.#roster);
       return undefined;
     }
     const repair = { ...this.#found(part, damage), isRepeated: this.#isRefilling };
@@ -149,7 +149,7 @@ export class Healer {
   }
 
   #found(part: DamagedPart, damage: string): Repair {
-    const foundWallMs = this.#place.clock.wallMs();
+    const foundWallMs = this.#options.clock.wallMs();
     const roster = this.#roster!;
     return {
       stage: "found",
@@ -178,7 +178,7 @@ export class Healer {
       file.remove();
       return undefined;
     }
-    if (!this.#place.forceNewCluster) return repair;
+    if (!this.#options.forceNewCluster) return repair;
     throw new Error(
       "--force-new-cluster would lose data: this member is being repaired and is incomplete. " +
         "Use a sound member or a backup",
@@ -207,7 +207,7 @@ export class Healer {
     if (repair.part === "content") this.#save({ ...repair, stage: "disarming" });
     else this.#endRepair();
     server.raft.abstains = false;
-    logRepaired(this.#place, repair, server.store.currentRevision);
+    logRepaired(this.#options, repair, server.store.currentRevision);
   }
 
   #watch(server: EtcdMember, hooks: Hooks): void {
@@ -217,7 +217,7 @@ export class Healer {
     this.#keepRoster(server);
     repeat(server, hooks, () => {
       this.#keepRoster(server);
-      if (this.#canRepair) alarm.look();
+      if (this.#canRepair) alarm.tick();
       if (mayDisarm() && !server.alarms.isRaised(AlarmType.CORRUPT)) this.#endRepair();
     });
   }
@@ -237,11 +237,11 @@ export class Healer {
   }
 }
 
-/** Calls `look` at each heartbeat until the member stops. */
-function repeat(server: EtcdMember, hooks: Hooks, look: () => void): () => void {
+/** Calls `callback` at each heartbeat until the member stops. */
+function repeat(server: EtcdMember, hooks: Hooks, callback: () => void): () => void {
   const cancel = every(server.clock, server.options.heartbeatMs, () => {
     if (server.member.isStopped) cancel();
-    else orFail(hooks, look);
+    else orFail(hooks, callback);
   });
   return cancel;
 }
@@ -254,7 +254,7 @@ function orFail({ fail }: Hooks, run: () => void): void {
   }
 }
 
-/** For a record that is written again later: a full disk must not end the member. */
+/** Ignores disk errors of a write that is retried later. A full disk must not stop the member. */
 function unlessDiskRefuses(write: () => void): void {
   try {
     write();

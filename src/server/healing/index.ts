@@ -4,5 +4,5 @@
 // docs/adr/0026-healing.md has the argument. It opens no socket and takes no clock.
 export { askMembersByHttp } from "./ask-members.ts";
 export { Healer } from "./healer.ts";
-export type { HealingPlace, RepairLink } from "./ports.ts";
+export type { HealingOptions, RepairLink } from "./ports.ts";
 export type { Repair, Roster } from "./records.ts";

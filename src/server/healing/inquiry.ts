@@ -12,25 +12,25 @@ import {
 import { type Cancel, every } from "../../io/host/index.ts";
 import type { RaftPort } from "../../io/rafthttp/index.ts";
 import type { PeerTransport } from "../member/index.ts";
-import type { HealingPlace, RepairLink } from "./ports.ts";
+import type { HealingOptions, RepairLink } from "./ports.ts";
 import { otherVoters, type Repair, type Roster } from "./records.ts";
 
-export type Findings = Pick<Repair, "roster" | "forgottenTerm">;
+export type InquiryResult = Pick<Repair, "roster" | "forgottenTerm">;
 
-export interface InquiryParts {
-  readonly place: Pick<HealingPlace, "clock" | "random" | "heartbeatMs" | "electionMs">;
+export interface InquiryDeps {
+  readonly options: Pick<HealingOptions, "clock" | "random" | "heartbeatMs" | "electionMs">;
   readonly link: RepairLink;
   readonly roster: Roster;
   /** The member's own last term, where its log is sound. Without it every other voter must answer. */
   readonly loggedTerm: number | undefined;
-  readonly done: (outcome: Findings | "removed") => void;
+  readonly done: (outcome: InquiryResult | "removed") => void;
 }
 
-/** A leader is asked so often to hand over. Then it is made to step down, which costs an election timeout. */
+/** Leadership transfers to request. After that the leader is forced to step down, which costs an election. */
 const transfersMax = 2;
 
 export class Inquiry implements RaftPort {
-  readonly #parts: InquiryParts;
+  readonly #deps: InquiryDeps;
   readonly #transport: PeerTransport;
   readonly #stopTicks: Cancel;
   /** Marks the reads of this inquiry: an answer to an earlier process proves nothing. */
@@ -46,16 +46,16 @@ export class Inquiry implements RaftPort {
   #requestAtMs = -Infinity;
   #isOver = false;
 
-  constructor(parts: InquiryParts) {
-    const { place, link, roster } = parts;
-    this.#parts = parts;
+  constructor(deps: InquiryDeps) {
+    const { options, link, roster } = deps;
+    this.#deps = deps;
     this.#roster = roster;
     const nonce = new Uint8Array(12);
-    place.random.fill(nonce);
+    options.random.fill(nonce);
     this.#nonce = hexOf(nonce);
     this.#transport = link.connect(this);
     for (const { id, peerUrls } of this.#peers) this.#transport.addPeer(id, peerUrls);
-    this.#stopTicks = every(place.clock, place.heartbeatMs, () => this.#tick());
+    this.#stopTicks = every(options.clock, options.heartbeatMs, () => this.#tick());
   }
 
   /** The voters that have not shown yet that they follow a working leader. */
@@ -94,10 +94,10 @@ export class Inquiry implements RaftPort {
   }
 
   #askMembers(peer: Member): void {
-    const { clock, electionMs } = this.#parts.place;
+    const { clock, electionMs } = this.#deps.options;
     if (clock.nowMs() < (this.#askAtMs.get(peer.id) ?? -Infinity)) return;
     this.#askAtMs.set(peer.id, Infinity);
-    this.#parts.link.askMembers(peer, (members) => {
+    this.#deps.link.askMembers(peer, (members) => {
       this.#askAtMs.set(peer.id, clock.nowMs() + electionMs);
       if (members !== undefined && !this.#isOver) this.#membersLearned(members);
     });
@@ -133,7 +133,7 @@ export class Inquiry implements RaftPort {
   }
 
   #lastPromisedTerm(): number | undefined {
-    const { loggedTerm } = this.#parts;
+    const { loggedTerm } = this.#deps;
     if (this.#confirmed.size === 0) return undefined;
     if (loggedTerm === undefined && this.awaited.length > 0) return undefined;
     return Math.max(loggedTerm ?? 0, ...this.#confirmed.values());
@@ -141,7 +141,7 @@ export class Inquiry implements RaftPort {
 
   /** A leader counts on what this member acknowledged, and never sends that again, until its term ends. */
   #requestNewTerm({ from: leader, term }: Message, forgottenTerm: number): void {
-    const { clock, electionMs } = this.#parts.place;
+    const { clock, electionMs } = this.#deps.options;
     if (clock.nowMs() < this.#requestAtMs) return;
     this.#requestAtMs = clock.nowMs() + 2 * electionMs;
     const followers = otherVoters(this.#roster).filter(({ id }) => id !== leader);
@@ -158,14 +158,14 @@ export class Inquiry implements RaftPort {
     this.#transport.send([{ ...newMessage(type, to), from: this.#roster.id, ...fields }]);
   }
 
-  #finish(outcome: Findings | "removed"): void {
+  #finish(outcome: InquiryResult | "removed"): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#stopTicks();
     // The transport may be the caller.
-    this.#parts.place.clock.later(() => {
+    this.#deps.options.clock.later(() => {
       this.#transport.stop();
-      this.#parts.done(outcome);
+      this.#deps.done(outcome);
     });
   }
 }

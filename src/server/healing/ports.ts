@@ -1,10 +1,10 @@
-// What a repair is given.
+// The settings and interfaces that a repair needs.
 import type { Member } from "../../core/membership/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import type { RaftPort } from "../../io/rafthttp/index.ts";
 import type { PeerTransport } from "../member/index.ts";
 
-export interface HealingPlace extends Host {
+export interface HealingOptions extends Host {
   readonly log: Log;
   /** The folder `member` of the data directory. */
   readonly directory: string;

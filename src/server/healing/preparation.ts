@@ -1,14 +1,14 @@
-// From damage that was found to an empty member that is ready for its refill.
+// Takes a repair from the stage "found" to the stage "refilling".
 import { type Cancel, type DiskLock, existsOn, type Synced } from "../../io/host/index.ts";
 import { loggedTerm } from "./diagnosis.ts";
-import { type Findings, Inquiry } from "./inquiry.ts";
-import type { HealingPlace, RepairLink } from "./ports.ts";
+import { type InquiryResult, Inquiry } from "./inquiry.ts";
+import type { HealingOptions, RepairLink } from "./ports.ts";
 import type { Repair, Roster } from "./records.ts";
 import { logFound, logWaiting } from "./reports.ts";
 import { beginLog, databasePath, removeKept, setAside } from "./set-aside.ts";
 
 interface Preparation {
-  readonly place: HealingPlace;
+  readonly options: HealingOptions;
   readonly linkOf: (roster: Roster) => RepairLink;
   /** Makes the next stage durable. */
   readonly save: (repair: Repair) => void;
@@ -16,12 +16,12 @@ interface Preparation {
 }
 
 /** Election timeouts before the log first says that the member waits. */
-const patienceTimeouts = 10;
+const firstReminderTimeouts = 10;
 const reminderMs = 60_000;
 
 export function prepareRefill(preparation: Preparation, repair: Repair): void {
-  const { place, save, done } = preparation;
-  logFound(place, repair);
+  const { options, save, done } = preparation;
+  logFound(options, repair);
   if (repair.stage === "clearing") return clear(preparation, () => repair);
   inquire(preparation, repair, (outcome) => {
     if (outcome === "removed") {
@@ -29,7 +29,7 @@ export function prepareRefill(preparation: Preparation, repair: Repair): void {
       return done(new Error(`this member is damaged and was removed from its cluster: ${advice}`));
     }
     clear(preparation, () => {
-      if (!repair.isRepeated) removeKept(place);
+      if (!repair.isRepeated) removeKept(options);
       const next: Repair = { ...repair, ...outcome, stage: "clearing" };
       save(next);
       return next;
@@ -38,21 +38,21 @@ export function prepareRefill(preparation: Preparation, repair: Repair): void {
 }
 
 function inquire(
-  { place, linkOf }: Preparation,
+  { options, linkOf }: Preparation,
   repair: Repair,
-  done: (outcome: Findings | "removed") => void,
+  done: (outcome: InquiryResult | "removed") => void,
 ): void {
   const { roster, part } = repair;
   const remind = (): void => {
-    logWaiting(place, repair, inquiry.awaited);
-    cancel = place.clock.after(reminderMs, remind);
+    logWaiting(options, repair, inquiry.awaited);
+    cancel = options.clock.after(reminderMs, remind);
   };
-  let cancel: Cancel = place.clock.after(patienceTimeouts * place.electionMs, remind);
+  let cancel: Cancel = options.clock.after(firstReminderTimeouts * options.electionMs, remind);
   const inquiry = new Inquiry({
-    place,
+    options,
     link: linkOf(roster),
     roster,
-    loggedTerm: part === "log" ? undefined : loggedTerm(place),
+    loggedTerm: part === "log" ? undefined : loggedTerm(options),
     done: (outcome) => {
       cancel();
       done(outcome);
@@ -61,19 +61,19 @@ function inquire(
 }
 
 /** Runs `begin` and the stage "clearing" while no other process can use the files. */
-function clear({ place, save, done }: Preparation, begin: () => Repair): void {
+function clear({ options, save, done }: Preparation, begin: () => Repair): void {
   const locks: DiskLock[] = [];
   const finish: Synced = (error) => {
     for (const lock of locks) lock.release();
     done(error);
   };
   try {
-    for (const path of [place.directory, databasePath(place)]) {
-      if (existsOn(place.disk, path)) locks.push(lockOf(place, path));
+    for (const path of [options.directory, databasePath(options)]) {
+      if (existsOn(options.disk, path)) locks.push(lockOf(options, path));
     }
     const repair = begin();
-    setAside(place);
-    beginLog(place, repair, (error) => {
+    setAside(options);
+    beginLog(options, repair, (error) => {
       try {
         if (error === undefined) save({ ...repair, stage: "refilling" });
       } catch (refusal) {
@@ -86,7 +86,7 @@ function clear({ place, save, done }: Preparation, begin: () => Repair): void {
   }
 }
 
-function lockOf({ disk }: HealingPlace, path: string): DiskLock {
+function lockOf({ disk }: HealingOptions, path: string): DiskLock {
   const lock = disk.tryLock(path);
   if (lock === undefined)
     throw new Error(`cannot repair this member: another process holds ${path}`);

@@ -1,5 +1,5 @@
-// Two small files beside etcd's. `roster` names this member and its peers, for the day when the log or the
-// database cannot. `repair` says how far a repair has come. Each is a line of JSON and a line of checksum.
+// Two small files beside etcd's. `roster` names this member and its peers, in case the log and the
+// database are unreadable. `repair` says how far a repair has come. Each is a line of JSON and a line of checksum.
 import {
   crc32c,
   decodeUtf8,
@@ -11,7 +11,7 @@ import {
 import type { Member } from "../../core/membership/index.ts";
 import { existsOn, isDiskError, readWholeFile, writeWholeFile } from "../../io/host/index.ts";
 import type { DamagedPart } from "../member/index.ts";
-import type { HealingPlace } from "./ports.ts";
+import type { HealingOptions } from "./ports.ts";
 
 export interface Roster {
   readonly id: Id64;
@@ -60,7 +60,7 @@ function sumOf(line: string): string {
   return crc32c(0, bytes, 0, bytes.length).toString(16);
 }
 
-type Folder = Pick<HealingPlace, "disk" | "directory">;
+type Folder = Pick<HealingOptions, "disk" | "directory">;
 
 export class RecordFile<Content> {
   readonly path: string;

@@ -1,22 +1,22 @@
-// What the person on call reads about damage and its repair.
+// The log lines about damage and its repair.
 import { errorText, formatDuration, id64Hex } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { DamagedPart } from "../member/index.ts";
-import type { HealingPlace } from "./ports.ts";
+import type { HealingOptions } from "./ports.ts";
 import { canBeRepaired, type Repair, type Roster } from "./records.ts";
 import { databasePath, keptPaths } from "./set-aside.ts";
 
-/** The first sentence of an error. The rest is advice for a member that nobody repairs. */
+/** The first sentence of an error. The rest is advice that applies only without healing. */
 export const damageText = (error: unknown): string => errorText(error).split(/\. [A-Z]/, 1)[0]!;
 
-export function logFound({ log }: HealingPlace, { damage }: Repair): void {
+export function logFound({ log }: HealingOptions, { damage }: Repair): void {
   log.warn("found damage; this member serves no clients until its peers have repaired it", {
     damage,
   });
 }
 
 export function logWaiting(
-  { log }: HealingPlace,
+  { log }: HealingOptions,
   { damage }: Repair,
   awaited: readonly Member[],
 ): void {
@@ -29,24 +29,24 @@ export function logWaiting(
   });
 }
 
-export function logRepaired(place: HealingPlace, repair: Repair, revision: number): void {
-  place.log.warn("repaired this member from its peers", {
+export function logRepaired(options: HealingOptions, repair: Repair, revision: number): void {
+  options.log.warn("repaired this member from its peers", {
     damage: repair.damage,
     action: `replaced the log and the database with the leader's data, up to revision ${revision}`,
-    "damaged-files-kept": keptPaths(place),
-    took: formatDuration(Math.max(0, place.clock.wallMs() - repair.foundWallMs)),
+    "damaged-files-kept": keptPaths(options),
+    took: formatDuration(Math.max(0, options.clock.wallMs() - repair.foundWallMs)),
   });
 }
 
-/** No repair will be made: says why, what is lost and what to run. */
+/** Logs why no repair is possible, what is lost and what to run. */
 export function logUnrepaired(
-  place: HealingPlace,
+  options: HealingOptions,
   { part, damage }: Pick<Repair, "part" | "damage">,
   roster: Roster | undefined,
 ): void {
   const hasPeers = roster !== undefined && roster.members.length > 1;
-  const outlook = hasPeers ? withPeers(roster) : whenAlone(place, part);
-  place.log.error("found damage that this member cannot repair", { damage, ...outlook });
+  const outlook = hasPeers ? withPeers(roster) : whenAlone(options, part);
+  options.log.error("found damage that this member cannot repair", { damage, ...outlook });
 }
 
 const whenOff = {
@@ -66,9 +66,9 @@ const whenNeeded = {
 const withPeers = (roster: Roster): Record<string, string> =>
   canBeRepaired(roster) ? whenOff : whenNeeded;
 
-function whenAlone(place: HealingPlace, part: DamagedPart): Record<string, string> {
+function whenAlone(options: HealingOptions, part: DamagedPart): Record<string, string> {
   const isLog = part === "log";
-  const source = isLog ? `${databasePath(place)} --skip-hash-check` : "BACKUP";
+  const source = isLog ? `${databasePath(options)} --skip-hash-check` : "BACKUP";
   return {
     reason: "it knows of no other member",
     lost: isLog

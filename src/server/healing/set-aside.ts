@@ -4,56 +4,56 @@ import { zeroId } from "../../base/index.ts";
 import { encodeMetadata, makeMetadata } from "../../core/proto/index.ts";
 import { existsOn, parentDirectory, type Synced } from "../../io/host/index.ts";
 import { createWal } from "../../io/wal/index.ts";
-import type { HealingPlace } from "./ports.ts";
+import type { HealingOptions } from "./ports.ts";
 import type { Repair } from "./records.ts";
 
-/** Room that a refill needs beside the database: two log files and the transport's reserve. */
+/** Free space that a refill needs beside the database: two log files and the transport's reserve. */
 const spareBytes = 256 * 1024 * 1024;
 
 const asideOf = (path: string): string => `${path}.damaged`;
 
-const storedPaths = ({ directory, walDirectory }: HealingPlace): string[] => [
+const storedPaths = ({ directory, walDirectory }: HealingOptions): string[] => [
   walDirectory.replace(/\/+$/, ""),
   `${directory}/snap`,
   `${directory}/db.sum`,
 ];
 
-export const databasePath = ({ directory }: HealingPlace): string => `${directory}/snap/db`;
+export const databasePath = ({ directory }: HealingOptions): string => `${directory}/snap/db`;
 
-/** What the last repair has kept. */
-export const keptPaths = (place: HealingPlace): string[] =>
-  storedPaths(place)
+/** The paths of the files that the last repair set aside. */
+export const keptPaths = (options: HealingOptions): string[] =>
+  storedPaths(options)
     .map(asideOf)
-    .filter((path) => existsOn(place.disk, path));
+    .filter((path) => existsOn(options.disk, path));
 
-export function removeKept(place: HealingPlace): void {
-  for (const path of keptPaths(place)) {
-    place.disk.rmtree(path);
-    place.disk.syncDirectoryNow(parentDirectory(path));
+export function removeKept(options: HealingOptions): void {
+  for (const path of keptPaths(options)) {
+    options.disk.rmtree(path);
+    options.disk.syncDirectoryNow(parentDirectory(path));
   }
 }
 
-/** Keeps the damaged files only where the disk has room for them and for their replacement. */
-export function setAside(place: HealingPlace): void {
-  const { disk, directory } = place;
-  for (const path of storedPaths(place).filter((each) => existsOn(disk, each))) {
+/** Keeps the damaged files only where the disk has space for them and for their replacement. */
+export function setAside(options: HealingOptions): void {
+  const { disk, directory } = options;
+  for (const path of storedPaths(options).filter((each) => existsOn(disk, each))) {
     if (existsOn(disk, asideOf(path))) disk.rmtree(path);
     else disk.rename(path, asideOf(path));
     disk.syncDirectoryNow(parentDirectory(path));
   }
   const databaseBytes = disk.stat(`${asideOf(`${directory}/snap`)}/db`)?.size ?? 0;
-  if (disk.freeBytes(directory) < databaseBytes + spareBytes) removeKept(place);
+  if (disk.freeBytes(directory) < databaseBytes + spareBytes) removeKept(options);
   disk.mkdir(`${directory}/snap`);
   disk.syncDirectoryNow(directory);
 }
 
 /** The new log begins above the forgotten term, so Raft itself refuses every leader of the past. */
 export function beginLog(
-  place: HealingPlace,
+  options: HealingOptions,
   { roster, forgottenTerm }: Repair,
   done: Synced,
 ): void {
-  const { disk, clock, walDirectory: directory, segmentBytes } = place;
+  const { disk, clock, walDirectory: directory, segmentBytes } = options;
   const wal = createWal(
     { disk, clock, directory, syncing: "background", ...(segmentBytes && { segmentBytes }) },
     encodeMetadata(makeMetadata({ nodeID: roster.id, clusterID: roster.clusterId })),
