@@ -87,6 +87,15 @@ test("a member is outvoted only by a quorum whose answers all agree", () => {
   }
 });
 
+test("a quorum at another revision does not outvote a member", () => {
+  const own = { hash: 1, revision: 9, compactRevision: -1 };
+  for (const other of [{ revision: 8 }, { revision: 19 }, { compactRevision: 5 }]) {
+    const answer = { ...own, hash: 2, ...other };
+    const peers = [2n, 3n].map((id) => ({ id, endpoints: [], answer }));
+    assert.equal(verdictOf(rosterOf(3), own, peers), "diverged");
+  }
+});
+
 test("a refused write, a lock and a bug are no damage, but an unreadable sector is", () => {
   const healer = new Healer(optionsOf());
   for (const error of [
@@ -129,7 +138,7 @@ test("--force-new-cluster is refused on a member that is half refilled", () => {
   assert.throws(() => new Healer({ ...options, forceNewCluster: true }), /would lose data/);
 });
 
-test("a roster without log and database does not make a new member callback damaged", () => {
+test("a roster without log and database does not make a new member look damaged", () => {
   const options = optionsOf();
   assert.throws(() => new Healer(options).checkLogExists(), /the log in .* is missing/);
   options.disk.rmtree("/data/member/snap");
@@ -140,8 +149,29 @@ test("a roster without log and database does not make a new member callback dama
 test("damaged files are kept only where the disk has room for their replacement", () => {
   const [spacious, tight] = [optionsOf(), optionsOf()];
   tight.disk.room = 100 * 2 ** 20;
-  for (const options of [spacious, tight]) setAside(options);
+  for (const options of [spacious, tight]) setAside(options, "database");
   assert.deepEqual([spacious, tight].map(keptPaths), [["/data/member/snap.damaged"], []]);
+});
+
+test("files that only differ from the peers' are kept on any disk", () => {
+  const options = optionsOf();
+  options.disk.room = 100 * 2 ** 20;
+  setAside(options, "content");
+  assert.deepEqual(keptPaths(options), ["/data/member/snap.damaged"]);
+});
+
+test("a member alone is advised the restore command that fits its backup", () => {
+  const adviceOf = (hasBackup: boolean): string => {
+    let advice = "";
+    const log = {
+      ...silentLog,
+      error: (_: string, fields = {}) => (advice = JSON.stringify(fields)),
+    };
+    new Healer({ ...optionsOf(1), log, hasBackup }).diagnose(damage);
+    return advice;
+  };
+  assert.match(adviceOf(true), /run `quorate restore --data-dir NEW`/);
+  assert.match(adviceOf(false), /run `etcdutl snapshot restore BACKUP/);
 });
 
 test("a process ends at the sixth damage within an hour", async () => {

@@ -138,22 +138,35 @@ async function withoutQuorum(): Promise<void> {
   const refusal = nextLine(member, "healing is off");
   await assert.rejects(member.restart("--quorate-heal=false"), /ended with 1/);
   assert.match(await refusal, /invalid database/);
-  const killAt = async (text: string): Promise<string> => {
+  const metricsUrl = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const killAt = async (text: string, beforeKill = async () => {}): Promise<string> => {
     const known = linesWith(member, text).length;
     let isOver = false;
     const started = member
-      .restart()
+      .restart(`--listen-metrics-urls=${metricsUrl}`)
       .catch(() => {})
       .finally(() => (isOver = true));
     const line = await until(text, () =>
       Promise.resolve(linesWith(member, text)[known] ?? (isOver ? "" : undefined)),
     );
+    await beforeKill();
     process.kill(member.pid, "SIGKILL");
     await started;
     await member.exited;
     return line;
   };
-  assert.match(await killAt("waiting for a sound quorum"), /"waiting-for":\[.*"m1"/);
+  const page = async (url: string): Promise<string> => {
+    const response = await fetch(url, { headers: { connection: "close" } });
+    return `${response.status} ${await response.text()}`;
+  };
+  const answersProbes = async (): Promise<void> => {
+    for (const url of [`http://${member.endpoint}`, metricsUrl]) {
+      assert.equal(await page(`${url}/livez`), "200 ok\n");
+      assert.equal(await page(`${url}/readyz`), "503 this member is being repaired\n");
+      assert.match(await page(`${url}/metrics`), /^quorate_repair_stage\{stage="found"\} 1$/m);
+    }
+  };
+  assert.match(await killAt("waiting for a sound quorum", answersProbes), /"waiting-for":\[.*"m1"/);
   assert.ok(damaged.equals(readFileSync(databaseOf(member.dataDirectory))));
   await other.restart();
   for (const step of ["found damage;", "restarting local member", "applying snapshot"])
@@ -163,6 +176,9 @@ async function withoutQuorum(): Promise<void> {
   assert.ok(damaged.equals(readFileSync(join(member.dataDirectory, "member/snap.damaged/db"))));
   assert.ok(!existsSync(join(member.dataDirectory, "member/repair")));
   await cluster.sameHash();
+  await member.kill();
+  await member.restart();
+  assert.match(await page(`http://${member.endpoint}/metrics`), /^quorate_repairs_total 1$/m);
 }
 
 async function afterAlarm(): Promise<void> {

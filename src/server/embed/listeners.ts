@@ -13,7 +13,7 @@ import {
   type PeerResponse,
   type RequestListener,
 } from "../../io/http/index.ts";
-import { type HttpOptions, metricsHttp, peerHttp } from "../http/index.ts";
+import { peerHttp } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { clientEndpoints } from "./client-endpoints.ts";
 import { asksForWebSocket } from "./client-http.ts";
@@ -101,10 +101,14 @@ export interface ClientListeners extends Listeners {
 export async function listenForClients(
   { config, security, log, handshakes }: ListenContext,
   ready: Promise<Serving>,
+  /** Gets the HTTP requests that come early. Returns true for those that it has answered. */
+  answersEarly: (...exchange: Parameters<RequestListener>) => boolean,
 ): Promise<ClientListeners> {
   const early = new EarlyClients(ready);
-  const answer: RequestListener = (request, response) =>
+  const answer: RequestListener = (request, response) => {
+    if (early.serving === undefined && answersEarly(request, response)) return;
     early.serve(request, ({ http }) => http.request(request, response));
+  };
   const requests = new Http2Requests(answer);
   const serves = {
     http: {
@@ -157,11 +161,9 @@ export async function listenForClients(
 /** Opens the metrics addresses: probes and metrics alone, from before the member is ready. */
 export async function listenForMetrics(
   { config, security, log, handshakes }: ListenContext,
-  server: EtcdMember,
-  options: HttpOptions,
+  answer: RequestListener,
 ): Promise<Listeners> {
   const muxes: Mux[] = [];
-  const answer = metricsHttp(server, options);
   const requests = new Http2Requests(answer);
   for (const url of config.listenMetricsUrls) {
     if (url.scheme.endsWith("s") && isEmptyTls(security.client)) {
@@ -182,6 +184,22 @@ export async function listenForMetrics(
     log.info("serving metrics", { address: url.text });
   }
   return together(muxes, requests);
+}
+
+/** Opens the client addresses for HTTP/1 alone. gRPC clients are disconnected and try another member. */
+export async function listenForProbes(
+  { config, security, log }: ListenContext,
+  answer: RequestListener,
+): Promise<Listeners> {
+  const muxes: Mux[] = [];
+  for (const { url, secure, insecure, traffic } of clientEndpoints(config)) {
+    if (traffic === "grpc") continue;
+    const tls = await tlsOf(secure ?? url, security.client, { log, checksRemoteAddress: false });
+    const mux = new Mux({ onHttp1: answer, ...(tls && { tls, alsoInClear: insecure }) });
+    muxes.push(mux);
+    await mux.listen(listenAddressOf(url, config));
+  }
+  return together(muxes);
 }
 
 function listenAddressOf({ scheme, host, port }: ListenUrl, config: Config): ListenAddress {

@@ -32,6 +32,7 @@ export class MemberRun {
       log,
       directory: join(config.dataDirectory, "member"),
       walDirectory: walDirectoryOf(config),
+      hasBackup: config.backup !== undefined,
       get isEnabled() {
         return config.heals && mayRepair();
       },

@@ -1,9 +1,15 @@
-// Connects healing to the real network: the transport of a damaged member, and the calls it refuses.
+// Connects healing to the real network: a damaged member's transport and probes, and the calls it refuses.
 import { errors } from "../../core/errors/index.ts";
+import type { Log } from "../../io/host/index.ts";
+import type { RequestListener } from "../../io/http/index.ts";
 import { Transport } from "../../io/rafthttp/index.ts";
 import { askMembersByHttp, type Healer, type RepairLink, type Roster } from "../healing/index.ts";
+import { isProbeUrl, repairingHttp } from "../http/index.ts";
+import type { EtcdMember } from "../member/index.ts";
+import { addRepairMetrics, metricsListener, MetricsRegistry } from "../metrics/index.ts";
 import { type LinkPlace, type PeerLink, peerLink, transportOptions } from "./cluster.ts";
 import type { ListenContext } from "./listen-context.ts";
+import { listenForMetrics, listenForProbes } from "./listeners.ts";
 import type { MemberRun } from "./member-run.ts";
 import { peerClientTls } from "./security.ts";
 import type { Intercept } from "./serving.ts";
@@ -25,12 +31,36 @@ export function linkOfRun(
   return link;
 }
 
-/** Waits for a sound quorum and sets the damaged files aside, if the member has any. No port is open yet. */
+function repairProbes(healer: Healer, log: Log): RequestListener {
+  const registry = new MetricsRegistry();
+  addRepairMetrics(registry, () => healer.status);
+  return repairingHttp(metricsListener(registry, { ok: 0, failed: 0 }, log));
+}
+
+/** Answers probes during a refill. Other requests wait for the member. */
+export const probesDuringRefill =
+  (healer: Healer, log: Log) =>
+  (...[request, response]: Parameters<RequestListener>): boolean => {
+    if (!healer.isRepairing || !isProbeUrl(request.url)) return false;
+    repairProbes(healer, log)(request, response);
+    return true;
+  };
+
+/** Rejects when the peers have founded the cluster anew. */
+export const checkFounding = (healer: Healer, server: EtcdMember, link: PeerLink): Promise<void> =>
+  new Promise((resolve, reject) => {
+    healer.checkFounding(server, link.ask, (error) =>
+      error === undefined ? resolve() : reject(error),
+    );
+  });
+
+/** Waits for a sound quorum and sets the damaged files aside, if there are any. Only probes are served. */
 export async function prepareRepair(
   run: MemberRun,
   listening: ListenContext,
   dialer: LinkPlace["dialer"],
 ): Promise<void> {
+  if (!run.healer.isRepairing) return;
   const { config, log } = listening;
   const linkOf = (roster: Roster): RepairLink => {
     const link = linkOfRun(run, listening, dialer);
@@ -44,12 +74,20 @@ export async function prepareRepair(
       },
     };
   };
+  const answer = repairProbes(run.healer, log);
+  const probes = [
+    run.owned(await listenForProbes(listening, answer)),
+    run.owned(await listenForMetrics(listening, answer)),
+  ];
   // The clock's timers do not keep the process alive, and no peer may be there.
   const alive = setInterval(() => {}, 2 ** 30);
   run.own(() => clearInterval(alive));
   await new Promise<void>((resolve, reject) => {
     run.healer.prepare(linkOf, (error) => (error === undefined ? resolve() : reject(error)));
-  }).finally(() => clearInterval(alive));
+  }).finally(async () => {
+    await Promise.all(probes.map((listeners) => listeners.close()));
+    clearInterval(alive);
+  });
 }
 
 /** Operators still get the status, the alarms, the hashes and the members. */

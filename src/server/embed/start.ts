@@ -6,6 +6,7 @@ import type { PeerDialer } from "../../io/http/index.ts";
 import { type Host, type Log, StallMonitor } from "../../io/host/index.ts";
 import { nodeClock, nodeHost, threadCpuMs } from "../../io/host/node/index.ts";
 import { Snapshotter } from "../../io/snap/index.ts";
+import { metricsHttp } from "../http/index.ts";
 import {
   type Digest,
   EtcdMember,
@@ -13,6 +14,7 @@ import {
   type ServerParts,
   watchSpace,
 } from "../member/index.ts";
+import { addRepairMetrics } from "../metrics/index.ts";
 import type { RevisionTimes } from "../revision-times/index.ts";
 import { monitorLeader, type Services, services } from "../rpc/index.ts";
 import { openAudit } from "./audit.ts";
@@ -35,7 +37,13 @@ import type { MemberRun } from "./member-run.ts";
 import { ServerMetrics } from "./metrics.ts";
 import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
 import { openRevisionTimes } from "./revision-times.ts";
-import { linkOfRun, prepareRepair, refusingDoubtful } from "./repair.ts";
+import {
+  checkFounding,
+  linkOfRun,
+  prepareRepair,
+  probesDuringRefill,
+  refusingDoubtful,
+} from "./repair.ts";
 import { logClientTls } from "./security.ts";
 import { type Serving, servingOf } from "./serving.ts";
 import { closingFields, logServing, logStarting } from "./start-log.ts";
@@ -88,9 +96,12 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   await prepareRepair(run, listening, dialer);
   const peers = run.owned(await listenForPeers(listening, () => server));
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
-  const clients = run.owned(await listenForClients(listening, ready));
+  const clients = run.owned(
+    await listenForClients(listening, ready, probesDuringRefill(healer, log)),
+  );
   let flush = (): void => {};
   const metrics = new ServerMetrics(config, log, listening);
+  addRepairMetrics(metrics.registry, () => healer.status);
   const wake = (): void => server?.member.wake();
   makeDirectories(config.dataDirectory, host.disk, log);
   const directoryLock = await lockDataDirectory(config.dataDirectory, host.disk, log);
@@ -105,6 +116,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const times = openRevisionTimes(place);
   server = makeServer({ ...place, times }, hooks);
   backend.setBeforeCommit(() => server!.beforeCommit());
+  await checkFounding(healer, server, link);
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
   const audit = run.owned(await openAudit(place, server));
   const { timeline } = times;
@@ -121,7 +133,9 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const background = startBackground(config, log, server, { served, metrics });
   run.own(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
-  const probes = run.owned(await listenForMetrics(listening, server, serving.httpOptions));
+  const probes = run.owned(
+    await listenForMetrics(listening, metricsHttp(server, serving.httpOptions)),
+  );
   await ready;
   clients.logReady();
   backup?.start(server, served.methods, metrics.registry);

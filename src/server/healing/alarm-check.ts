@@ -16,18 +16,25 @@ import {
   peerHashes,
 } from "../member/index.ts";
 import { otherVoters, quorumOf, type Roster } from "./records.ts";
+import { logNotReplaced } from "./reports.ts";
 
-export type Verdict = "all agree" | "outvoted" | "unclear";
+export type Verdict = "all agree" | "outvoted" | "diverged" | "unclear";
 
 /** Election timeouts between two comparisons. A peer that only lagged has caught up by then. */
 const pauseTimeouts = 10;
 /** A hash reads the whole database, so the pause doubles up to this factor while nothing follows from it. */
 const pauseFactorMax = 64;
 
-const textOf = ({ hash, revision, compactRevision }: HashAnswer): string =>
-  `hash ${hash} at revision ${revision}, compacted at ${compactRevision}`;
+const revisionsOf = ({ revision, compactRevision }: HashAnswer): string =>
+  `at revision ${revision}, compacted at ${compactRevision}`;
 
-/** Any voter may become the source of a repair. So all that answer must agree, and must be a quorum. */
+const textOf = (answer: HashAnswer): string => `hash ${answer.hash} ${revisionsOf(answer)}`;
+
+/**
+ * Any voter may become the source of a repair. So all that answer must agree, and must be a quorum.
+ * Damage changes values, not revisions. A member at another revision has applied other requests than its
+ * peers: it has "diverged", and their number does not show who is right.
+ */
 export function verdictOf(roster: Roster, own: HashAnswer, peers: readonly PeerHash[]): Verdict {
   const texts = new Map(
     peers.flatMap(({ id, answer }) => (answer instanceof Error ? [] : [[id, textOf(answer)]])),
@@ -35,7 +42,8 @@ export function verdictOf(roster: Roster, own: HashAnswer, peers: readonly PeerH
   if (peers.every(({ id }) => texts.get(id) === textOf(own))) return "all agree";
   const votes = otherVoters(roster).flatMap(({ id }) => texts.get(id) ?? []);
   const isUnanimous = votes.length >= quorumOf(roster) && new Set(votes).size === 1;
-  return isUnanimous && votes[0] !== textOf(own) ? "outvoted" : "unclear";
+  if (!isUnanimous || votes[0] === textOf(own)) return "unclear";
+  return votes[0]!.endsWith(revisionsOf(own)) ? "outvoted" : "diverged";
 }
 
 export interface AlarmCheckDeps {
@@ -44,12 +52,14 @@ export interface AlarmCheckDeps {
   readonly roster: () => Roster;
   /** Only a member that was repaired for this alarm takes it back. */
   readonly mayDisarm: () => boolean;
+  /** Whether the disk has space for the present database beside a new one. */
+  readonly canKeepFiles: () => boolean;
   readonly fail: (error: Error) => void;
 }
 
 export class AlarmCheck {
-  /** The last comparison found this member alone with its data. */
-  #isOutvoted = false;
+  /** The result of the last comparison that had one. */
+  #verdict: Verdict = "unclear";
   readonly #deps: AlarmCheckDeps;
   /** When to compare again; 0 before the first comparison for this alarm. */
   #nextMs = 0;
@@ -64,7 +74,7 @@ export class AlarmCheck {
   get isDoubtful(): boolean {
     const { alarms, memberId } = this.#deps.server;
     if (!alarms.isRaised(AlarmType.CORRUPT)) return false;
-    if (this.#nextMs > 0) return this.#isOutvoted;
+    if (this.#nextMs > 0) return this.#verdict === "outvoted" || this.#verdict === "diverged";
     return alarms.list(AlarmType.CORRUPT).some(({ memberID }) => memberID === memberId);
   }
 
@@ -73,14 +83,15 @@ export class AlarmCheck {
     const { alarms, clock, options } = this.#deps.server;
     if (this.#isComparing) return;
     if (!alarms.isRaised(AlarmType.CORRUPT)) {
-      [this.#isOutvoted, this.#nextMs, this.#pauseFactor] = [false, 0, 1];
+      [this.#verdict, this.#nextMs, this.#pauseFactor] = ["unclear", 0, 1];
       return;
     }
     if (clock.nowMs() < this.#nextMs) return;
     this.#isComparing = true;
+    const before = this.#verdict;
     this.#compare(() => {
       this.#isComparing = false;
-      if (this.#isOutvoted) this.#pauseFactor = 1;
+      if (this.#verdict !== before) this.#pauseFactor = 1;
       this.#nextMs = clock.nowMs() + this.#pauseFactor * pauseTimeouts * options.electionMs;
       this.#pauseFactor = Math.min(2 * this.#pauseFactor, pauseFactorMax);
     });
@@ -102,15 +113,17 @@ export class AlarmCheck {
   }
 
   #judge(own: HashAnswer, peers: readonly PeerHash[]): void {
-    const { roster, mayDisarm, fail } = this.#deps;
+    const { server, roster, mayDisarm, canKeepFiles, fail } = this.#deps;
     const verdict = verdictOf(roster(), own, peers);
     if (verdict === "unclear") return;
-    if (verdict === "outvoted" && this.#isOutvoted) {
-      const what = `alarm CORRUPT: this member has ${textOf(own)}; its peers agree on other data`;
-      return fail(new DamageError("content", what));
-    }
-    this.#isOutvoted = verdict === "outvoted";
-    if (verdict === "all agree" && mayDisarm()) this.#disarm();
+    const isRepeated = verdict === this.#verdict;
+    this.#verdict = verdict;
+    if (verdict === "all agree") return mayDisarm() ? this.#disarm() : undefined;
+    if (!isRepeated) return;
+    const damage = `alarm CORRUPT: this member has ${textOf(own)}; its peers agree on other data`;
+    if (verdict === "diverged") logNotReplaced(server.log, damage, "diverged");
+    else if (canKeepFiles()) fail(new DamageError("content", damage));
+    else logNotReplaced(server.log, damage, "no space");
   }
 
   #disarm(): void {

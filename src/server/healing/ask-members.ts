@@ -1,29 +1,37 @@
-// A current list of the members, from routes that the peer port of Go's etcd has too.
+// Asks a peer for its member list, by routes that the peer port of Go's etcd has too.
 import { decodeUtf8, type Id64, id64Hex } from "../../base/index.ts";
 import { parseMembers } from "../../core/membership/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { AskMembers } from "./ports.ts";
 
-const timeoutMs = 5000;
-
 /** `/members` may be stale. `/downgrade/enabled` makes a linearizable read, so it is asked first. */
-export function askMembersByHttp(ask: AskPeer, clusterId: Id64): AskMembers {
-  const get = (url: string, failed: () => void, done: (text: string) => void): void => {
-    ask({ method: "GET", url, timeoutMs }, (answer) => {
-      if (answer instanceof Error || answer.status !== 200) return failed();
-      if (answer.header("X-Etcd-Cluster-ID") !== id64Hex(clusterId)) return failed();
-      done(decodeUtf8(answer.body) ?? "");
-    });
-  };
+export const askMembersByHttp = (ask: AskPeer, clusterId: Id64): AskMembers =>
+  memberLister(ask, clusterId, { paths: ["/downgrade/enabled", "/members"], timeoutMs: 5000 });
+
+/** Asks for the list that the peer has applied so far. This needs no quorum. */
+export const askStaleMembersByHttp = (
+  ask: AskPeer,
+  clusterId: Id64,
+  timeoutMs: number,
+): AskMembers => memberLister(ask, clusterId, { paths: ["/members"], timeoutMs });
+
+/** Requests `paths` in order from the first peer URL that answers them all. The last one is the list. */
+function memberLister(
+  ask: AskPeer,
+  clusterId: Id64,
+  { paths, timeoutMs }: { paths: readonly string[]; timeoutMs: number },
+): AskMembers {
   return ({ peerUrls }, done) => {
-    const tryUrl = (at: number): void => {
-      const base = peerUrls[at];
+    const get = (urlAt: number, pathAt: number): void => {
+      const base = peerUrls[urlAt];
       if (base === undefined) return done(undefined);
-      const next = (): void => tryUrl(at + 1);
-      get(`${base}/downgrade/enabled`, next, () =>
-        get(`${base}/members`, next, (text) => done(parseMembers(text))),
-      );
+      ask({ method: "GET", url: base + paths[pathAt], timeoutMs }, (answer) => {
+        if (answer instanceof Error || answer.status !== 200) return get(urlAt + 1, 0);
+        if (answer.header("X-Etcd-Cluster-ID") !== id64Hex(clusterId)) return get(urlAt + 1, 0);
+        if (pathAt + 1 < paths.length) return get(urlAt, pathAt + 1);
+        done(parseMembers(decodeUtf8(answer.body) ?? ""));
+      });
     };
-    tryUrl(0);
+    get(0, 0);
   };
 }

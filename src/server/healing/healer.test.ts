@@ -40,7 +40,7 @@ test("a refill ends once, also when a second snapshot cuts its commit short", (c
     log: { info() {}, warn() {} },
   };
   const hooks = { ask: undefined, ready: context.mock.fn(), fail: assert.ifError };
-  const booted = { storage: { term: () => 2 } };
+  const booted = { storage: { term: () => 2, initialState: () => ({ hardState: { term: 2 } }) } };
   new Healer(options as never, refilling).start(server as never, booted as never, hooks);
   for (let beat = 0; beat < 3; beat++) context.mock.timers.tick(100);
   commits.shift()!(new Error("closed"));

@@ -1,4 +1,5 @@
 // Drives healing through one start of a member: before its files are opened, at boot, and while it runs.
+import { assert } from "../../base/index.ts";
 import { AlarmType } from "../../core/proto/index.ts";
 import { LostEntriesError } from "../../core/raft/index.ts";
 import { DiskError, every, existsOn, type Synced } from "../../io/host/index.ts";
@@ -13,11 +14,18 @@ import {
 } from "../member/index.ts";
 import { AlarmCheck } from "./alarm-check.ts";
 import { checkLogEnd, damagedPart } from "./diagnosis.ts";
+import { FoundingMonitor } from "./founding-monitor.ts";
 import type { HealingOptions, RepairLink } from "./ports.ts";
 import { prepareRefill } from "./preparation.ts";
-import { canBeRepaired, RecordFile, type Repair, type Roster } from "./records.ts";
+import {
+  canBeRepaired,
+  RecordFile,
+  type Repair,
+  type RepairHistory,
+  type Roster,
+} from "./records.ts";
 import { damageText, logRepaired, logUnrepaired } from "./reports.ts";
-import { databasePath } from "./set-aside.ts";
+import { databasePath, hasSpaceToKeep, keptPaths } from "./set-aside.ts";
 
 interface Hooks {
   readonly ask: AskPeer | undefined;
@@ -26,10 +34,23 @@ interface Hooks {
   readonly fail: (error: Error) => void;
 }
 
+export interface RepairStatus {
+  /** Undefined while no repair is under way. */
+  readonly stage: Repair["stage"] | undefined;
+  /** Finished repairs of this data directory. */
+  readonly count: number;
+  /** When the last one finished; 0 for never. */
+  readonly lastWallMs: number;
+  readonly hasDamagedFiles: boolean;
+}
+
 export class Healer {
   readonly #options: HealingOptions;
   readonly #rosterFile: RecordFile<Roster>;
   readonly #repairFile: RecordFile<Repair>;
+  readonly #historyFile: RecordFile<RepairHistory>;
+  #history: RepairHistory | undefined;
+  #founding: FoundingMonitor | undefined;
   #roster: Roster | undefined;
   /** The cluster replaces a member's record when it changes, so identity tells whether to write. */
   #writtenMembers: Roster["members"] = [];
@@ -42,6 +63,8 @@ export class Healer {
     this.#options = options;
     this.#rosterFile = new RecordFile(options, "roster");
     this.#repairFile = new RecordFile(options, "repair");
+    this.#historyFile = new RecordFile(options, "repairs");
+    this.#history = this.#historyFile.read();
     this.#roster = this.#rosterFile.read();
     this.#repair = found ?? this.#storedRepair();
     this.#roster = this.#repair?.roster ?? this.#roster;
@@ -53,6 +76,17 @@ export class Healer {
   /** The member's keys may be wrong, so it must not show them to clients. */
   get isDoubtful(): boolean {
     return this.#alarm?.isDoubtful === true && this.#canRepair;
+  }
+
+  /** The member serves no clients until a repair has finished. */
+  get isRepairing(): boolean {
+    return this.#repair !== undefined && this.#repair.stage !== "disarming";
+  }
+
+  get status(): RepairStatus {
+    const { count = 0, lastWallMs = 0 } = this.#history ?? {};
+    const hasDamagedFiles = keptPaths(this.#options).length > 0;
+    return { stage: this.#repair?.stage, count, lastWallMs, hasDamagedFiles };
   }
 
   get #isRefilling(): boolean {
@@ -107,14 +141,28 @@ export class Healer {
     return { ...booted, members, remotes: members };
   }
 
+  /** Fails when the peers have founded the cluster anew. Call it before `start`. */
+  checkFounding(server: EtcdMember, ask: AskPeer, done: Synced): void {
+    if (!this.#isEnabled) return done(undefined);
+    this.#founding = new FoundingMonitor(server, ask);
+    this.#founding.checkBeforeStart(done);
+  }
+
   /** Starts the member. One that is refilled neither votes nor is ready until it has caught up. */
   start(server: EtcdMember, booted: Booted, hooks: Hooks): void {
     const serve = (): void => {
       this.#watch(server, hooks);
       hooks.ready();
     };
-    if (!this.#isRefilling) return server.start(serve);
+    const schedulePublish = (publish: () => void): void =>
+      this.#founding === undefined ? publish() : this.#founding.start(publish, hooks.fail);
+    if (!this.#isRefilling) {
+      assert(!this.isRepairing, "a damaged member starts only on the empty files of its repair");
+      return server.start(serve, schedulePublish);
+    }
     const { forgottenTerm } = this.#repair!;
+    const term = booted.storage.initialState().hardState?.term ?? 0;
+    assert(term > forgottenTerm, "the log of a refill begins above every forgotten term");
     server.raft.abstains = true;
     server.start(() => {
       const cancel = repeat(server, hooks, () => {
@@ -130,7 +178,7 @@ export class Healer {
           });
         });
       });
-    });
+    }, schedulePublish);
   }
 
   /** The repair that an error calls for. Undefined when the member has to end instead. */
@@ -194,6 +242,8 @@ export class Healer {
   #forget(): void {
     this.#roster = undefined;
     this.#rosterFile.remove();
+    this.#history = undefined;
+    this.#historyFile.remove();
     this.#endRepair();
   }
 
@@ -204,15 +254,27 @@ export class Healer {
 
   #refilled(server: EtcdMember): void {
     const repair = this.#repair!;
+    this.#count(repair);
     if (repair.part === "content") this.#save({ ...repair, stage: "disarming" });
     else this.#endRepair();
     server.raft.abstains = false;
     logRepaired(this.#options, repair, server.store.currentRevision);
   }
 
+  #count({ foundWallMs }: Repair): void {
+    if (this.#history?.foundWallMs === foundWallMs) return;
+    const count = (this.#history?.count ?? 0) + 1;
+    const history = { count, foundWallMs, lastWallMs: this.#options.clock.wallMs() };
+    this.#history = history;
+    unlessDiskRefuses(() => this.#historyFile.write(history));
+  }
+
   #watch(server: EtcdMember, hooks: Hooks): void {
+    assert(!this.isRepairing, "a member serves only after its refill");
     const mayDisarm = (): boolean => this.#repair?.stage === "disarming";
-    const alarm = new AlarmCheck({ ...hooks, server, mayDisarm, roster: () => this.#roster! });
+    const canKeepFiles = (): boolean => hasSpaceToKeep(this.#options, databasePath(this.#options));
+    const roster = (): Roster => this.#roster!;
+    const alarm = new AlarmCheck({ ...hooks, server, mayDisarm, canKeepFiles, roster });
     this.#alarm = alarm;
     this.#keepRoster(server);
     repeat(server, hooks, () => {

@@ -1,6 +1,13 @@
 // The first step of a repair. The damaged member acknowledges nothing and grants no vote. It learns the last
 // term in which it may have promised something, and has its peers elect a leader in a later term.
-import { bytesFromLatin1, hexOf, type Id64, id64Hex, latin1FromBytes } from "../../base/index.ts";
+import {
+  assert,
+  bytesFromLatin1,
+  hexOf,
+  type Id64,
+  id64Hex,
+  latin1FromBytes,
+} from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import {
   EntryType,
@@ -12,10 +19,11 @@ import {
 import { type Cancel, every } from "../../io/host/index.ts";
 import type { RaftPort } from "../../io/rafthttp/index.ts";
 import type { PeerTransport } from "../member/index.ts";
+import { foundingOf } from "./founding.ts";
 import type { HealingOptions, RepairLink } from "./ports.ts";
 import { otherVoters, type Repair, type Roster } from "./records.ts";
 
-export type InquiryResult = Pick<Repair, "roster" | "forgottenTerm">;
+export type InquiryResult = Pick<Repair, "roster" | "forgottenTerm"> | "removed" | "founded anew";
 
 export interface InquiryDeps {
   readonly options: Pick<HealingOptions, "clock" | "random" | "heartbeatMs" | "electionMs">;
@@ -23,7 +31,7 @@ export interface InquiryDeps {
   readonly roster: Roster;
   /** The member's own last term, where its log is sound. Without it every other voter must answer. */
   readonly loggedTerm: number | undefined;
-  readonly done: (outcome: InquiryResult | "removed") => void;
+  readonly done: (outcome: InquiryResult) => void;
 }
 
 /** Leadership transfers to request. After that the leader is forced to step down, which costs an election. */
@@ -105,6 +113,7 @@ export class Inquiry implements RaftPort {
 
   #membersLearned(members: readonly Member[]): void {
     if (!members.some(({ id }) => id === this.#roster.id)) return this.#finish("removed");
+    if (foundingOf(this.#deps.roster, members) === "anew") return this.#finish("founded anew");
     const known = new Map(this.#peers.map(({ id, peerUrls }) => [id, String(peerUrls)]));
     this.#roster = { ...this.#roster, members };
     this.#isRosterCurrent = true;
@@ -135,6 +144,10 @@ export class Inquiry implements RaftPort {
   #lastPromisedTerm(): number | undefined {
     const { loggedTerm } = this.#deps;
     if (this.#confirmed.size === 0) return undefined;
+    assert(
+      this.#isRosterCurrent,
+      "reads are confirmed by the voters of a linearizable member list",
+    );
     if (loggedTerm === undefined && this.awaited.length > 0) return undefined;
     return Math.max(loggedTerm ?? 0, ...this.#confirmed.values());
   }
@@ -155,10 +168,17 @@ export class Inquiry implements RaftPort {
   }
 
   #send(type: MessageType, to: Id64, fields: Partial<Message>): void {
+    assert(
+      type === MessageType.MsgReadIndex ||
+        type === MessageType.MsgTransferLeader ||
+        type === MessageType.MsgAppResp,
+      "a damaged member neither votes nor campaigns",
+    );
+    assert((fields.index ?? 0) === 0, "a damaged member acknowledges no entry");
     this.#transport.send([{ ...newMessage(type, to), from: this.#roster.id, ...fields }]);
   }
 
-  #finish(outcome: InquiryResult | "removed"): void {
+  #finish(outcome: InquiryResult): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#stopTicks();

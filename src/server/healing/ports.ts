@@ -16,9 +16,11 @@ export interface HealingOptions extends Host {
   /** Whether a repair may begin. A repair that has moved files is finished either way. */
   readonly isEnabled: boolean;
   readonly forceNewCluster: boolean;
+  /** Whether the member has backup flags. It decides which restore command the log advises. */
+  readonly hasBackup?: boolean;
 }
 
-/** Gets a linearizable list of the members from one peer; undefined when the peer gives none. */
+/** Gets the member list from one peer; undefined when the peer gives none. */
 export type AskMembers = (
   peer: Member,
   done: (members: readonly Member[] | undefined) => void,
@@ -27,5 +29,6 @@ export type AskMembers = (
 /** How a damaged member reaches its peers while it does not run. */
 export interface RepairLink {
   readonly connect: (port: RaftPort) => PeerTransport;
+  /** The list is linearizable. */
   readonly askMembers: AskMembers;
 }

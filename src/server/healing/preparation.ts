@@ -1,6 +1,8 @@
 // Takes a repair from the stage "found" to the stage "refilling".
+import { assert } from "../../base/index.ts";
 import { type Cancel, type DiskLock, existsOn, type Synced } from "../../io/host/index.ts";
 import { loggedTerm } from "./diagnosis.ts";
+import { FoundedAnewError } from "./founding.ts";
 import { type InquiryResult, Inquiry } from "./inquiry.ts";
 import type { HealingOptions, RepairLink } from "./ports.ts";
 import type { Repair, Roster } from "./records.ts";
@@ -28,6 +30,7 @@ export function prepareRefill(preparation: Preparation, repair: Repair): void {
       const advice = "add it again and start it on an empty data directory";
       return done(new Error(`this member is damaged and was removed from its cluster: ${advice}`));
     }
+    if (outcome === "founded anew") return done(new FoundedAnewError());
     clear(preparation, () => {
       if (!repair.isRepeated) removeKept(options);
       const next: Repair = { ...repair, ...outcome, stage: "clearing" };
@@ -40,7 +43,7 @@ export function prepareRefill(preparation: Preparation, repair: Repair): void {
 function inquire(
   { options, linkOf }: Preparation,
   repair: Repair,
-  done: (outcome: InquiryResult | "removed") => void,
+  done: (outcome: InquiryResult) => void,
 ): void {
   const { roster, part } = repair;
   const remind = (): void => {
@@ -72,7 +75,9 @@ function clear({ options, save, done }: Preparation, begin: () => Repair): void 
       if (existsOn(options.disk, path)) locks.push(lockOf(options, path));
     }
     const repair = begin();
-    setAside(options);
+    assert(repair.stage === "clearing", "the repair is recorded before the first rename");
+    assert(repair.forgottenTerm > 0, "a quorum has confirmed a read before the first rename");
+    setAside(options, repair.part);
     beginLog(options, repair, (error) => {
       try {
         if (error === undefined) save({ ...repair, stage: "refilling" });

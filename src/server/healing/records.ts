@@ -1,5 +1,6 @@
-// Two small files beside etcd's. `roster` names this member and its peers, in case the log and the
-// database are unreadable. `repair` says how far a repair has come. Each is a line of JSON and a line of checksum.
+// Small files beside etcd's. `roster` names this member and its peers, in case the log and the
+// database are unreadable. `repair` says how far a repair has come, and `repairs` counts the
+// finished ones. Each is a line of JSON and a line of checksum.
 import {
   crc32c,
   decodeUtf8,
@@ -36,6 +37,13 @@ export interface Repair {
   readonly forgottenTerm: number;
   /** An earlier repair was not finished: the files that it set aside are worth more than the present ones. */
   readonly isRepeated: boolean;
+}
+
+export interface RepairHistory {
+  readonly count: number;
+  readonly lastWallMs: number;
+  /** Identifies the last repair, so that one which a crash repeats is counted once. */
+  readonly foundWallMs: number;
 }
 
 /** The voters beside this member. */

@@ -1,6 +1,7 @@
 // The log lines about damage and its repair.
 import { errorText, formatDuration, id64Hex } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
+import type { Log } from "../../io/host/index.ts";
 import type { DamagedPart } from "../member/index.ts";
 import type { HealingOptions } from "./ports.ts";
 import { canBeRepaired, type Repair, type Roster } from "./records.ts";
@@ -38,6 +39,25 @@ export function logRepaired(options: HealingOptions, repair: Repair, revision: n
   });
 }
 
+const notReplaced = {
+  diverged: {
+    reason: "it is at another revision, so it may hold writes that the others lack",
+    advice:
+      "stop it and copy its data directory, then decide which side to keep",
+  },
+  "no space": {
+    reason: "the disk has no space to keep the present database beside a new one",
+    advice: "free some disk space; the repair then begins by itself",
+  },
+};
+
+export function logNotReplaced(log: Log, damage: string, why: keyof typeof notReplaced): void {
+  log.error("this member differs from its peers and is not replaced", {
+    damage,
+    ...notReplaced[why],
+  });
+}
+
 /** Logs why no repair is possible, what is lost and what to run. */
 export function logUnrepaired(
   options: HealingOptions,
@@ -68,14 +88,20 @@ const withPeers = (roster: Roster): Record<string, string> =>
 
 function whenAlone(options: HealingOptions, part: DamagedPart): Record<string, string> {
   const isLog = part === "log";
-  const source = isLog ? `${databasePath(options)} --skip-hash-check` : "BACKUP";
+  const fromBackup = options.hasBackup
+    ? "`quorate restore --data-dir NEW` with the flags that name its backup store"
+    : "`etcdutl snapshot restore BACKUP --data-dir NEW`";
+  const source = `${databasePath(options)} --skip-hash-check`;
+  const fromDatabase = `\`etcdutl snapshot restore ${source} --data-dir NEW\``;
+  const alternative = options.hasBackup ? `, or ${fromBackup} if that has a newer revision,` : "";
+  const command = isLog ? fromDatabase + alternative : fromBackup;
   return {
     reason: "it knows of no other member",
     lost: isLog
       ? "the writes after the last commit of the database"
       : "the writes after your last backup",
     advice:
-      `run \`etcdutl snapshot restore ${source} --data-dir NEW\` and start on NEW. If it has peers ` +
+      `run ${command} and start on NEW. If it has peers ` +
       "after all, start it on an empty directory with --initial-cluster-state=existing instead",
   };
 }

@@ -33,16 +33,24 @@ export function removeKept(options: HealingOptions): void {
   }
 }
 
-/** Keeps the damaged files only where the disk has space for them and for their replacement. */
-export function setAside(options: HealingOptions): void {
+/** Whether the disk can hold a second database of the size of the one at `path`. */
+export function hasSpaceToKeep({ disk, directory }: HealingOptions, path: string): boolean {
+  return disk.freeBytes(directory) >= (disk.stat(path)?.size ?? 0) + spareBytes;
+}
+
+/**
+ * Keeps damaged files only where the disk has space for them and for their replacement. Files whose
+ * content merely differs from the peers' are always kept, because nothing proves them wrong.
+ */
+export function setAside(options: HealingOptions, part: Repair["part"]): void {
   const { disk, directory } = options;
   for (const path of storedPaths(options).filter((each) => existsOn(disk, each))) {
     if (existsOn(disk, asideOf(path))) disk.rmtree(path);
     else disk.rename(path, asideOf(path));
     disk.syncDirectoryNow(parentDirectory(path));
   }
-  const databaseBytes = disk.stat(`${asideOf(`${directory}/snap`)}/db`)?.size ?? 0;
-  if (disk.freeBytes(directory) < databaseBytes + spareBytes) removeKept(options);
+  const keptDatabase = `${asideOf(`${directory}/snap`)}/db`;
+  if (part !== "content" && !hasSpaceToKeep(options, keptDatabase)) removeKept(options);
   disk.mkdir(`${directory}/snap`);
   disk.syncDirectoryNow(directory);
 }

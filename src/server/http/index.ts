@@ -13,6 +13,7 @@ export { HealthCounts } from "./health-counts.ts";
 export type { ProcessVariables } from "./debug-vars.ts";
 export { AccessController, type AccessOptions, namedText, setFields } from "./access.ts";
 
+export { isProbeUrl, repairingHttp } from "./repairing.ts";
 export { cleanPath, redirect } from "./redirect.ts";
 
 type Listener = (request: IncomingMessage, response: ServerResponse) => void;

@@ -248,15 +248,20 @@ export class EtcdMember implements MemberState {
     this.#snapshots.committing(index, term);
   }
 
-  /** Starts to tick; `ready` is called when the member has published itself through the log. */
-  start(ready: () => void): void {
+  /**
+   * Starts to tick; `ready` is called when the member has published itself through the log.
+   * `schedulePublish` can delay that.
+   */
+  start(ready: () => void, schedulePublish = (run: () => void): void => run()): void {
     const { booted, clock, log } = this.#parts;
     const known = this.cluster.members();
     this.peers?.begin(known.length > 0 ? known : (booted.members ?? []), booted.remotes ?? []);
     this.member.start();
     if (this.cluster.isRemoved(this.memberId)) this.#removed();
     const { options, cluster, clusterId, member } = this;
-    this.#publishing = publish({ ...options, cluster, clusterId, member, clock, log }, ready);
+    schedulePublish(() => {
+      this.#publishing = publish({ ...options, cluster, clusterId, member, clock, log }, ready);
+    });
     this.duties.start(booted.members ?? known);
     this.#stopAutoCompaction = compactByRetention(this);
     if (this.store.pendingCompactions > 0) this.compactions.run();

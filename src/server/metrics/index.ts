@@ -9,4 +9,5 @@ export { metricsListener, type Scrapes } from "./listener.ts";
 export { NetworkMeters } from "./network-metrics.ts";
 export { addProcessMetrics } from "./process-metrics.ts";
 export { MetricsRegistry } from "./registry.ts";
+export { addRepairMetrics } from "./repair-metrics.ts";
 export { DiskMeters, feedServer, type ServerSources } from "./server-metrics.ts";

@@ -1,0 +1,77 @@
+// Runs the check of founding.ts before a member joins Raft, and again under each new leader.
+import { every, type Synced } from "../../io/host/index.ts";
+import type { AskPeer } from "../../io/rafthttp/index.ts";
+import type { EtcdMember } from "../member/index.ts";
+import { askMembersByHttp, askStaleMembersByHttp } from "./ask-members.ts";
+import { checkFounding, FoundedAnewError, type Founding, type MemberLists } from "./founding.ts";
+
+/** Election timeouts under a leader after which a member publishes itself without an answer. */
+const unansweredTimeoutsMax = 3;
+
+export class FoundingMonitor {
+  readonly #server: EtcdMember;
+  readonly #lists: MemberLists;
+  #isConfirmed = false;
+  #isAsking = false;
+
+  constructor(server: EtcdMember, ask: AskPeer) {
+    const { clusterId, options } = server;
+    this.#server = server;
+    this.#lists = {
+      stale: askStaleMembersByHttp(ask, clusterId, options.electionMs),
+      linearizable: askMembersByHttp(ask, clusterId),
+    };
+  }
+
+  /** Asks the peers that are up. Fails with a `FoundedAnewError`. */
+  checkBeforeStart(done: Synced): void {
+    this.#check((founding) => done(founding === "anew" ? new FoundedAnewError() : undefined));
+  }
+
+  /** Delays `publish` until the peers have answered, because publishing would erase the evidence. */
+  start(publish: () => void, fail: (error: Error) => void): void {
+    if (this.#isConfirmed) return this.#publish(publish, fail);
+    const { clock, log, member, options } = this.#server;
+    let unansweredMs = 0;
+    const cancel = every(clock, options.heartbeatMs, () => {
+      if (member.isStopped) return cancel();
+      if (member.lead !== 0n) unansweredMs += options.heartbeatMs;
+      if (this.#isAsking) return;
+      this.#check((founding) => {
+        const isOverdue = unansweredMs >= unansweredTimeoutsMax * options.electionMs;
+        if (member.isStopped || (founding === "unknown" && !isOverdue)) return;
+        cancel();
+        if (founding === "anew") return fail(new FoundedAnewError());
+        if (founding === "unknown")
+          log.warn("could not check whether the other members have founded this cluster anew");
+        this.#publish(publish, fail);
+      });
+    });
+  }
+
+  /** From now on the peers can be replaced only while this member is cut off, and so loses its leader. */
+  #publish(publish: () => void, fail: (error: Error) => void): void {
+    const { clock, member, options } = this.#server;
+    let checkedLeader = member.lead;
+    const cancel = every(clock, options.heartbeatMs, () => {
+      if (member.isStopped) return cancel();
+      if (this.#isAsking || member.lead === checkedLeader) return;
+      checkedLeader = member.lead;
+      if (checkedLeader === 0n) return;
+      this.#check((founding) => {
+        if (founding === "anew" && !member.isStopped) fail(new FoundedAnewError());
+      });
+    });
+    publish();
+  }
+
+  #check(done: (founding: Founding) => void): void {
+    const { memberId: id, clusterId, cluster } = this.#server;
+    this.#isAsking = true;
+    checkFounding({ id, clusterId, members: cluster.members() }, this.#lists, (founding) => {
+      this.#isAsking = false;
+      this.#isConfirmed = founding === "same";
+      done(founding);
+    });
+  }
+}

@@ -1,0 +1,73 @@
+// Two of three members lose their volumes and found the cluster anew. The third has the only true copy.
+import assert from "node:assert/strict";
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { etcdctl } from "../e2e/command.ts";
+import { databaseOf } from "../e2e/directory.ts";
+import type { Kind, ServerProcess } from "../e2e/server-process.ts";
+import { TestCluster } from "../e2e/test-cluster.ts";
+import { until } from "../until.ts";
+import { harms, nextLine } from "./harm.ts";
+
+const flags = ["--heartbeat-interval=50", "--election-timeout=500", "--corrupt-check-time=1s"];
+const refusal = /founded this cluster anew/;
+
+/** Leaves the first member stopped with the key `old`, and the others running with the key `new`. */
+async function foundAnew(cluster: TestCluster): Promise<ServerProcess> {
+  const [survivor, ...others] = cluster.members as [ServerProcess, ...ServerProcess[]];
+  await cluster.ask(survivor, "put", "old", "data");
+  await survivor.end("SIGTERM");
+  await Promise.all(others.map((member) => member.kill()));
+  for (const { dataDirectory } of others) rmSync(dataDirectory, { recursive: true });
+  await Promise.all(others.map((member) => member.restart()));
+  await cluster.ask(others[0]!, "put", "new", "data");
+  return survivor;
+}
+
+const start = (peers: Kind): Promise<TestCluster> =>
+  TestCluster.start(["quorate", peers, peers], { flags });
+
+for (const peers of ["quorate", "etcd"] as const) {
+  test(`the last true member refuses to join, and its advice brings the data back (${peers})`, async () => {
+    await using cluster = await start(peers);
+    const survivor = await foundAnew(cluster);
+    await assert.rejects(survivor.restart(), refusal);
+    await Promise.all(cluster.members.slice(1).map((member) => member.kill()));
+    await survivor.restart("--force-new-cluster");
+    assert.equal(await cluster.ask(survivor, "get", "", "--prefix"), "old\ndata\n");
+  });
+}
+
+test("a damaged member is not repaired from peers that were founded anew", async () => {
+  await using cluster = await start("etcd");
+  const survivor = await foundAnew(cluster);
+  harms["a zeroed sector in the log"](survivor.dataDirectory);
+  await assert.rejects(survivor.restart(), refusal);
+  assert.match(survivor.log, /found damage;/);
+  assert.ok(!existsSync(join(survivor.dataDirectory, "member/snap.damaged")));
+  assert.ok(readFileSync(databaseOf(survivor.dataDirectory)).includes("old"));
+});
+
+test("a member that starts before such peers stops when they come, and again at its next start", async () => {
+  await using cluster = await start("etcd");
+  const others = cluster.members.slice(1);
+  const termOf = async (): Promise<number> =>
+    (await until("a status", () => cluster.statuses(others)))[0]!.term;
+  const oldTerm = await termOf();
+  const survivor = await foundAnew(cluster);
+  // With the newer log the survivor would be elected, and no read could be confirmed.
+  while ((await termOf()) <= oldTerm + 1) {
+    const leader = await cluster.leader(others);
+    const next = await cluster.idOf(others.find((member) => member !== leader)!);
+    await etcdctl(leader.endpoint, ["move-leader", next.toString(16)]);
+  }
+  await until("a write", async () => (await etcdctl(others[0]!.endpoint, ["put", "new", "data"])).code === 0 || undefined);
+  await Promise.all(others.map((member) => member.kill()));
+  const campaigns = nextLine(survivor, "is starting a new election");
+  const refused = assert.rejects(survivor.restart(), refusal);
+  await campaigns;
+  await Promise.all([refused, ...others.map((member) => member.restart())]);
+  await cluster.leader(others);
+  await assert.rejects(survivor.restart(), refusal);
+});
