@@ -29,6 +29,20 @@ test("three members end NOSPACE by themselves, and keep the newer history", asyn
   assert.equal((await etcd.get("big", { revision: revision - 5 }))?.bytes.length, 200_000);
 });
 
+test("NOSPACE ends within seconds each time, also after a defragmentation without gain", async () => {
+  await using server = await startTestEtcd({ flags });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs });
+  for (let round = 0; round < 4; round++) {
+    await fill(etcd);
+    let seconds = 0;
+    await until("a write is accepted", async () => {
+      assert.ok((seconds += 0.5) < 40, `alarm ${round} waits for the pause after a failure`);
+      await server.advance({ seconds: 0.5 });
+      return etcd.put("after", "1").catch(() => undefined);
+    });
+  }
+});
+
 test("live keys are never given up: the alarm ends when somebody deletes them", async () => {
   await using server = await startTestEtcd({ flags });
   await using etcd = connect({ endpoints: server.endpoint, timeoutMs });

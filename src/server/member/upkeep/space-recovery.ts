@@ -12,6 +12,8 @@ import { defragmentedFields, defragmentingFields } from "./database-size.ts";
 const intervalMs = 500;
 /** History is forgotten until the data takes no more than this share of the quota. */
 const goalShare = 0.7;
+/** Under NOSPACE, a file with this share of free pages is defragmented. */
+const freeShareMin = 0.05;
 const routineFreeBytesMin = 64 * 1024 * 1024;
 /** Without an alarm, each member waits this much longer than the one before it. */
 const turnMs = 60_000;
@@ -29,7 +31,8 @@ class SpaceRecovery {
   #isBusy = false;
   /** The compaction that the size in use is known to show. */
   #measuredRevision: number | undefined;
-  #notBeforeMs = 0;
+  /** After a defragmentation without gain, the next waits until `untilMs` or for `freeBytes`. */
+  #pause = { untilMs: 0, freeBytes: 0 };
   #wastefulSinceMs: number | undefined;
   #hasWarned = false;
 
@@ -76,7 +79,7 @@ class SpaceRecovery {
     const oldest = Math.max(1, store.compactedRevision);
     const limit = store.currentRevision - this.#keepRevisions;
     if (isFull && limit > oldest) return this.#compact(Math.ceil((oldest + limit) / 2));
-    if (this.#freeBytes() >= backend.sizeBytes() / 20) return this.#defragment();
+    if (this.#freeBytes() >= backend.sizeBytes() * freeShareMin) return this.#defragment();
     if (!isFull || this.#hasWarned) return;
     this.#hasWarned = true;
     log.warn("no more space can be recovered; delete keys or raise the quota");
@@ -94,15 +97,19 @@ class SpaceRecovery {
   #defragment(): void {
     const { backend, clock, log } = this.#server;
     const startedMs = clock.nowMs();
-    if (backend.durable === undefined || startedMs < this.#notBeforeMs) return;
+    const isPaused = startedMs < this.#pause.untilMs && this.#freeBytes() < this.#pause.freeBytes;
+    if (backend.durable === undefined || isPaused) return;
     const before = { size: backend.sizeBytes(), inUse: backend.inUseBytes() };
     log.info("defragmenting", defragmentingFields(backend));
     this.#isBusy = true;
     backend.durable.defragment((error) => {
       this.#isBusy = false;
       this.#wastefulSinceMs = undefined;
-      if (error !== undefined || backend.sizeBytes() >= before.size)
-        this.#notBeforeMs = clock.nowMs() + retryMs;
+      if (error !== undefined || backend.sizeBytes() >= before.size) {
+        const worthTrying = this.#freeBytes() + backend.sizeBytes() * freeShareMin;
+        const freeBytes = error === undefined ? worthTrying : Infinity;
+        this.#pause = { untilMs: clock.nowMs() + retryMs, freeBytes };
+      }
       if (error !== undefined) return log.warn("failed to defragment", { error });
       log.info(
         "finished defragmenting directory",
