@@ -62,7 +62,11 @@ test("a member that starts before such peers stops when they come, and again at 
     const next = await cluster.idOf(others.find((member) => member !== leader)!);
     await etcdctl(leader.endpoint, ["move-leader", next.toString(16)]);
   }
-  await until("a write", async () => (await etcdctl(others[0]!.endpoint, ["put", "new", "data"])).code === 0 || undefined);
+  await until(
+    "a write",
+    async () =>
+      (await etcdctl(others[0]!.endpoint, ["put", "new", "data"])).code === 0 || undefined,
+  );
   await Promise.all(others.map((member) => member.kill()));
   const campaigns = nextLine(survivor, "is starting a new election");
   const refused = assert.rejects(survivor.restart(), refusal);

@@ -42,8 +42,7 @@ export function logRepaired(options: HealingOptions, repair: Repair, revision: n
 const notReplaced = {
   diverged: {
     reason: "it is at another revision, so it may hold writes that the others lack",
-    advice:
-      "stop it and copy its data directory, then decide which side to keep",
+    advice: "stop it and copy its data directory, then decide which side to keep",
   },
   "no space": {
     reason: "the disk has no space to keep the present database beside a new one",
