@@ -12,7 +12,9 @@ const callOf = (version: string | undefined): ServerCall =>
 
 test("a client may name any version that is UTF-8, or none", async () => {
   const config = configFrom(parseFlags([], {}));
-  const metrics = new ServerMetrics(config, silentLog, await listenContext(config, silentLog));
+  const listening = await listenContext(config, silentLog);
+  const status = { stage: undefined, count: 0, lastWallMs: 0, hasDamagedFiles: false };
+  const metrics = new ServerMetrics(config, silentLog, listening, { status });
   const taken = [undefined, "3.7", "", "\xc3\xbc", "\xff", "\xff"].map((version) =>
     metrics.count(callOf(version), "unary"),
   );

@@ -4,12 +4,14 @@ import type { GrpcStats, MethodCounts, ServerCall } from "../../io/grpc/index.ts
 import { type Log, shownArguments, type StallMonitor } from "../../io/host/index.ts";
 import { nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
 import type { RequestListener } from "../../io/http/index.ts";
+import type { Healer } from "../healing/index.ts";
 import type { HealthCounts, ProcessVariables } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import {
   addGrpcMetrics,
   addHandshakeMetrics,
   addProcessMetrics,
+  addRepairMetrics,
   DiskMeters,
   etcdFamilies,
   feedServer,
@@ -34,9 +36,15 @@ export class ServerMetrics {
   readonly #gates: FeatureGates;
   readonly #clients = new Map<string, { unary: number; stream: number }>();
 
-  constructor(config: Config, log: Log, { handshakes }: ListenContext) {
+  constructor(
+    config: Config,
+    log: Log,
+    { handshakes }: ListenContext,
+    healer: Pick<Healer, "status">,
+  ) {
     const { registry } = this;
     addHandshakeMetrics(registry, handshakes);
+    addRepairMetrics(registry, () => healer.status);
     this.#gates = config.gates;
     this.methods = methodCounts({ isTimed: config.metrics === "extensive" });
     const scrapes = { ok: 0, failed: 0 };

@@ -9,9 +9,15 @@ import {
 } from "../../io/grpc/index.ts";
 import type { Log } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
-import { gunzip } from "../../io/http/index.ts";
+import { gunzip, type RequestListener } from "../../io/http/index.ts";
 import { Gateway } from "../gateway/index.ts";
-import { AccessController, clientHttp, HealthCounts, type HttpOptions } from "../http/index.ts";
+import {
+  AccessController,
+  clientHttp,
+  HealthCounts,
+  type HttpOptions,
+  metricsHttp,
+} from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { grpcOverheadBytes, requiresLeader } from "../rpc/index.ts";
 import { type ClientHttp, clientHttpOf } from "./client-http.ts";
@@ -23,8 +29,8 @@ import { requestStats } from "./request-stats.ts";
 export interface Serving {
   readonly grpc: GrpcServer;
   readonly http: ClientHttp;
-  /** Options of the plain HTTP paths. A metrics port serves some of them. */
-  readonly httpOptions: HttpOptions;
+  /** Answers on a metrics port. */
+  readonly metricsHttp: RequestListener;
 }
 
 interface Parts {
@@ -48,7 +54,11 @@ export function servingOf(parts: Parts): Serving {
   const httpOptions = { health, metrics: metrics.listener, variables: metrics.variables };
   const grpc = makeGrpc(parts, intercept);
   metrics.feed(server, () => grpc.stats, health);
-  return { grpc, http: makeHttp(parts, intercept, httpOptions), httpOptions };
+  return {
+    grpc,
+    http: makeHttp(parts, intercept, httpOptions),
+    metricsHttp: metricsHttp(server, httpOptions),
+  };
 }
 
 /** What every call is asked first (api/v3rpc/interceptor.go). */

@@ -6,7 +6,6 @@ import type { PeerDialer } from "../../io/http/index.ts";
 import { type Host, type Log, StallMonitor } from "../../io/host/index.ts";
 import { nodeClock, nodeHost, threadCpuMs } from "../../io/host/node/index.ts";
 import { Snapshotter } from "../../io/snap/index.ts";
-import { metricsHttp } from "../http/index.ts";
 import {
   type Digest,
   EtcdMember,
@@ -14,7 +13,6 @@ import {
   type ServerParts,
   watchSpace,
 } from "../member/index.ts";
-import { addRepairMetrics } from "../metrics/index.ts";
 import type { RevisionTimes } from "../revision-times/index.ts";
 import { monitorLeader, type Services, services } from "../rpc/index.ts";
 import { openAudit } from "./audit.ts";
@@ -100,8 +98,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
     await listenForClients(listening, ready, probesDuringRefill(healer, log)),
   );
   let flush = (): void => {};
-  const metrics = new ServerMetrics(config, log, listening);
-  addRepairMetrics(metrics.registry, () => healer.status);
+  const metrics = new ServerMetrics(config, log, listening, healer);
   const wake = (): void => server?.member.wake();
   makeDirectories(config.dataDirectory, host.disk, log);
   const directoryLock = await lockDataDirectory(config.dataDirectory, host.disk, log);
@@ -133,9 +130,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const background = startBackground(config, log, server, { served, metrics });
   run.own(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
-  const probes = run.owned(
-    await listenForMetrics(listening, metricsHttp(server, serving.httpOptions)),
-  );
+  const probes = run.owned(await listenForMetrics(listening, serving.metricsHttp));
   await ready;
   clients.logReady();
   backup?.start(server, served.methods, metrics.registry);
