@@ -1,10 +1,14 @@
 // The console in Chromium, against our server and Go's etcd.
 import assert from "node:assert/strict";
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
 import { assertAccessible, launchBrowser, screenshot } from "../browser.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
+import { editorScenes } from "./editor.scenes.ts";
 import { keyScenes } from "./keys.scenes.ts";
 import { operatorScenes } from "./operator.scenes.ts";
 import { button, card, confirm, inTab, link, press, sees, stageFor } from "./stage.ts";
@@ -30,11 +34,17 @@ const runs = [
 
 for (const { kind, colorScheme, width } of runs) {
   test(`the console of ${kind}, ${colorScheme}, ${width} pixels wide`, async (t) => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-console-"));
+    const auditLogs = kind === "quorate" ? [join(folder.path, "audit.log")] : [];
     await using server = await ServerProcess.start({
       kind,
-      flags: ["--bcrypt-cost=4", "--unsafe-no-fsync"],
+      flags: [
+        "--bcrypt-cost=4",
+        "--unsafe-no-fsync",
+        ...auditLogs.map((path) => `--quorate-audit-log=${path}`),
+      ],
     });
-    using stage = await stageFor(server.endpoint);
+    using stage = await stageFor([server.endpoint], { auditLogs });
     await inTab(browser, stage.url, async (page) => {
       await page.emulateMedia({ colorScheme });
       await page.setViewportSize({ width, height: 760 });
@@ -47,7 +57,11 @@ for (const { kind, colorScheme, width } of runs) {
           page.goto(`${stage.url}?${visits++}#${view}?${String(new URLSearchParams(settings))}`),
         inspect: (picture?: string) => inspect(page, kind === "quorate" ? picture : undefined),
       };
-      for (const [name, play] of Object.entries({ ...keyScenes, ...operatorScenes })) {
+      for (const [name, play] of Object.entries({
+        ...keyScenes,
+        ...editorScenes,
+        ...operatorScenes,
+      })) {
         // Later scenes build on this one, so a failure ends the run.
         const played = play(scene);
         await t.test(name, () => played);
@@ -63,7 +77,7 @@ test("the leadership is handed over, and the console outlives the member that it
   });
   const leader = await cluster.leader();
   const heir = cluster.members.find((member) => member !== leader)!;
-  using stage = await stageFor(leader.endpoint, heir.endpoint);
+  using stage = await stageFor([leader.endpoint, heir.endpoint]);
   await inTab(browser, `${stage.url}#cluster`, async (page) => {
     await page.emulateMedia({ colorScheme: "dark" });
     await button(page, "Make leader").nth(1).waitFor();
@@ -82,5 +96,21 @@ test("the leadership is handed over, and the console outlives the member that it
     await page.goto(stage.url + (await link(page, "Playground").getAttribute("href"))!);
     await page.getByRole("button").first().waitFor();
     assert.match(await page.title(), /playground/i);
+  });
+});
+
+test("a read-only console shows keys and their history, and no button that changes them", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
+  using stage = await stageFor([server.endpoint], { isReadOnly: true });
+  await stage.etcd.put("a", "1");
+  await inTab(browser, `${stage.url}#keys?key=a`, async (page) => {
+    await card(page, "Revision 2").waitFor();
+    await button(page, "Download").waitFor();
+    await sees(page, "Read-only");
+    assert.equal(
+      await page.getByRole("button", { name: /Edit|Delete|Undo|New key|Rename/ }).count(),
+      0,
+    );
+    await inspect(page);
   });
 });

@@ -2,7 +2,18 @@
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
 import { type Etcd, op } from "../../src/client/index.ts";
-import { button, card, confirm, dialog, downloaded, field, link, press, sees } from "./stage.ts";
+import {
+  button,
+  card,
+  confirm,
+  dialog,
+  downloaded,
+  field,
+  link,
+  press,
+  retype,
+  sees,
+} from "./stage.ts";
 
 export interface Scene {
   readonly page: Page;
@@ -38,6 +49,7 @@ async function undo({ page, etcd, hasTimes, inspect }: Scene): Promise<void> {
   const culprit = card(page, `Revision ${revision}`);
   assert.deepEqual(await culprit.locator("mark").allTextContents(), ["prod", "staging"]);
   assert.equal(await culprit.locator("time").count(), hasTimes ? 1 : 0);
+  if (hasTimes) await sees(page.getByRole("article").first(), "from 127.0.0.1");
   await inspect("console-changes");
   await button(culprit, "Undo").click();
   await sees(dialog(page), "This will change 2 keys");
@@ -81,7 +93,7 @@ async function edit({ page, etcd, go, inspect }: Scene): Promise<void> {
   await press(button(page, "YAML"));
   await sees(page.locator(".value"), "pool: 40");
   await press(button(page, "Edit"));
-  await field(page, "Value").fill("mine");
+  await retype(page, "mine");
   await sees(dialog(page).locator(".added"), "mine");
   await sees(dialog(page), "not valid JSON");
   await etcd.put(databaseKey, "theirs");
@@ -161,7 +173,8 @@ async function alphabets({ page, etcd, go }: Scene): Promise<void> {
     await sees(page.locator(".value"), `=${name}`);
   }
   await press(button(page, "New key"));
-  await field(page, "Written as").selectOption("hex");
+  await press(button(dialog(page), "hex"));
+  await sees(dialog(page), "Two digits for each byte");
   await confirm(page, "Create", { Key: String.raw`/odd/\xff\x00`, Value: "00 FF" });
   await sees(page.locator(".value"), "00000000 00 ff");
   assert.deepEqual([...(await etcd.get(Buffer.from("/odd/\xff\0", "latin1")))!.bytes], [0, 255]);

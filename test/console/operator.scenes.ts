@@ -4,7 +4,18 @@ import { createHash } from "node:crypto";
 import { connect, op } from "../../src/client/index.ts";
 import { patienceMs } from "../patience.ts";
 import type { Scene } from "./keys.scenes.ts";
-import { button, card, confirm, dialog, downloaded, field, link, press, sees } from "./stage.ts";
+import {
+  button,
+  card,
+  confirm,
+  dialog,
+  downloaded,
+  field,
+  link,
+  press,
+  retype,
+  sees,
+} from "./stage.ts";
 
 async function space({ page, etcd, go, inspect }: Scene): Promise<void> {
   const { memberId } = await etcd.maintenance.status();
@@ -89,7 +100,7 @@ async function signIn({ page, etcd, go }: Scene): Promise<void> {
   await button(page, "/mail/ 1").waitFor();
   assert.equal(await page.locator("button.entry").count(), 1);
   await press(button(page, "Edit"));
-  await field(page, "Value").fill("draft");
+  await retype(page, "draft");
   await sees(dialog(page).locator(".added"), "draft");
   // A new password ends the user's tokens, as their time limit does.
   await root.auth.changePassword("mailer", "second");

@@ -22,7 +22,7 @@ const server = await ServerProcess.start({
   kind: "quorate",
   flags: ["--unsafe-no-fsync", "--bcrypt-cost=4"],
 });
-const stage = await stageFor(server.endpoint);
+const stage = await stageFor([server.endpoint]);
 const { url, etcd } = stage;
 after(async () => {
   stage[Symbol.dispose]();
@@ -195,7 +195,12 @@ test("quorate serve offers the console, and etcd only with its flag", async () =
     await until("the console", async () => loggedUrl.exec(asked.log)?.[1]),
   ]) {
     assert.match(await (await fetch(each)).text(), /Quorate console/);
-    assert.deepEqual(await ask(each, "identity"), { user: "", scopes: [] });
+    assert.deepEqual(await ask(each, "identity"), {
+      user: "",
+      scopes: [],
+      isReadOnly: false,
+      showsAuthors: false,
+    });
   }
 });
 
@@ -227,7 +232,7 @@ test("quorate console reaches Go's etcd over TLS, behind a secret path", async (
     "--listen=0",
   ];
   await using served = await runQuorate(flags, /(http:\S+)\n/);
-  assert.deepEqual(await ask(served.url, "identity"), { user: "root", scopes: [] });
+  assert.partialDeepStrictEqual(await ask(served.url, "identity"), { user: "root", scopes: [] });
   assert.doesNotMatch(
     JSON.stringify(await ask(served.url, "preview", { action: "addRole", args: { role: "a" } })),
     /secret/,

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Locator, Page } from "playwright-core";
 import { connect, type Etcd } from "../../src/client/index.ts";
-import { startConsole } from "../../src/console/server/index.ts";
+import { type ConsoleOptions, startConsole } from "../../src/console/server/index.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
 import { openPage } from "../browser.ts";
 import { patienceMs } from "../patience.ts";
@@ -18,14 +18,14 @@ export interface Stage extends Disposable {
 }
 
 /** A console in this process, and a client that checks what it did. */
-export async function stageFor(...endpoints: string[]): Promise<Stage> {
+export async function stageFor(endpoints: string[], options?: ConsoleOptions): Promise<Stage> {
   const access = {
     endpoints,
     tls: undefined,
     login: { username: "", password: "", token: "" },
     commandTimeoutMs: patienceMs,
   };
-  const running = await startConsole(access, nodeClock, { host: "127.0.0.1", port: 0 });
+  const running = await startConsole(access, nodeClock, { host: "127.0.0.1", port: 0 }, options);
   const etcd = connect({ endpoints, timeoutMs: patienceMs });
   return {
     url: running.url,
@@ -61,11 +61,16 @@ export async function runQuorate(
 }
 
 /** Makes a call as the page does, and returns its last answer. */
-export async function ask<Answer>(url: string, name: string, args: object = {}): Promise<Answer> {
+export async function ask<Answer>(
+  url: string,
+  name: string,
+  args: object = {},
+  { timeZone, token = "" }: { timeZone?: string; token?: string | undefined } = {},
+): Promise<Answer> {
   const response = await fetch(`${url}api/${name}`, {
     method: "POST",
-    headers: { origin: new URL(url).origin },
-    body: JSON.stringify({ args }),
+    headers: { origin: new URL(url).origin, authorization: token },
+    body: JSON.stringify({ args, timeZone }),
   });
   const last = (await response.text()).trim().split("\n").at(-1) || "{}";
   const { answer, failure } = JSON.parse(last) as { answer: Answer; failure?: { message: string } };
@@ -73,13 +78,16 @@ export async function ask<Answer>(url: string, name: string, args: object = {}):
   return answer;
 }
 
-/** Runs `body` in a new tab, which must log no error. A failure names what the page showed. */
+/**
+ * Runs `body` in a new tab, which must log no error. A failure names what the page showed. The tab has a
+ * time zone of its own, as a browser has at the far end of a tunnel.
+ */
 export async function inTab(
   browser: Browser,
   url: string,
   body: (page: Page) => Promise<void>,
 ): Promise<void> {
-  const { page, problems } = await openPage(browser, url);
+  const { page, problems } = await openPage(browser, url, { timezoneId: "America/Los_Angeles" });
   try {
     await body(page);
     assert.deepEqual(problems, []);
@@ -91,23 +99,29 @@ export async function inTab(
   }
 }
 
-type Place = Page | Locator;
+type Container = Page | Locator;
 
-export const button = (place: Place, name: string): Locator =>
-  place.getByRole("button", { name, exact: true });
-export const link = (place: Place, name: string): Locator =>
-  place.getByRole("link", { name, exact: true });
-export const card = (place: Place, name: string): Locator =>
-  place.getByRole("article", { name, exact: true });
-export const field = (place: Place, name: string): Locator =>
-  place.getByLabel(name, { exact: true });
+export const button = (container: Container, name: string): Locator =>
+  container.getByRole("button", { name, exact: true });
+export const link = (container: Container, name: string): Locator =>
+  container.getByRole("link", { name, exact: true });
+export const card = (container: Container, name: string): Locator =>
+  container.getByRole("article", { name, exact: true });
+export const field = (container: Container, name: string): Locator =>
+  container.getByLabel(name, { exact: true });
 export const dialog = (page: Page): Locator => page.locator("dialog").last();
-export const sees = (place: Place, text: string | RegExp): Promise<void> =>
-  place.getByText(text).first().waitFor();
+export const sees = (container: Container, text: string | RegExp): Promise<void> =>
+  container.getByText(text).first().waitFor();
 
 /** Uses the keyboard, because a click can miss when an answer moves the layout. */
 export const press = (control: Locator): Promise<void> =>
   control.and(control.page().locator(":not(:disabled)")).press("Enter");
+
+/** Replaces the text of the editor, as a person does. */
+export async function retype(page: Page, text: string): Promise<void> {
+  await field(page, "Value").press("Control+a");
+  await page.keyboard.insertText(text);
+}
 
 /** Fills the open dialog, confirms it, and waits until it has closed. */
 export async function confirm(

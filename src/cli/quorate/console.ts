@@ -1,4 +1,5 @@
 // quorate console: the console for any etcd.
+import { accessSync, constants } from "node:fs";
 import { errorText, parseLoopbackAddress } from "../../base/index.ts";
 import { startConsole } from "../../console/server/index.ts";
 import {
@@ -20,10 +21,21 @@ async function run(call: Call): Promise<void> {
       128,
       `--listen takes a loopback address such as 127.0.0.1:2378, not "${listen}"`,
     );
+  const options = {
+    isReadOnly: call.flags.bool("read-only"),
+    auditLogs: call.flags.strings("audit-log"),
+  };
+  try {
+    for (const path of options.auditLogs) accessSync(path, constants.R_OK);
+  } catch (error) {
+    throw new ExitError(128, `--audit-log needs a readable file: ${errorText(error)}`);
+  }
   const settings = await readSettings(call);
-  const { url } = await startConsole(settings, nodeClock, address).catch((error: unknown) => {
-    throw new ExitError(1, errorText(error));
-  });
+  const { url } = await startConsole(settings, nodeClock, address, options).catch(
+    (error: unknown) => {
+      throw new ExitError(1, errorText(error));
+    },
+  );
   call.out(
     `The console for ${settings.endpoints.join(", ")} is at\n\n  ${url}\n\nCtrl-C stops it.\n`,
   );
@@ -43,6 +55,12 @@ const program: Program = {
           "listen",
           "loopback address (default 127.0.0.1:2378, or a free port if that is taken)",
         ),
+        flags.bool("read-only", "refuse every change, and hide the buttons for them"),
+        {
+          name: "audit-log",
+          kind: "stringSlice",
+          usage: "members' audit logs, to show who made each change",
+        },
       ],
       arguments: exactly(0),
       run,

@@ -1,6 +1,6 @@
 // Calls to the console's server.
 import type { Calls, Failure } from "../server/index.ts";
-import { askToSignIn, login, scope } from "./session.ts";
+import { askToSignIn, login, scope, timeZone } from "./session.ts";
 
 export type CallName = keyof Calls;
 export type Arguments<Name extends CallName> =
@@ -12,7 +12,7 @@ export type Answer<Name extends CallName> =
 
 async function post(name: CallName, args: unknown, signal: AbortSignal | null): Promise<Response> {
   const { user = "", token = "" } = (name === "signIn" ? undefined : login.peek()) ?? {};
-  const body = JSON.stringify({ args, user, scope: scope.peek() });
+  const body = JSON.stringify({ args, user, scope: scope.peek(), timeZone });
   const response = await fetch(`api/${name}`, {
     method: "POST",
     headers: { authorization: token },
@@ -28,7 +28,13 @@ async function post(name: CallName, args: unknown, signal: AbortSignal | null): 
 async function* linesOf(response: Response): AsyncGenerator<string> {
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
-  for (let read = await reader.read(); !read.done; read = await reader.read()) {
+  const next = () =>
+    reader.read().catch(() => {
+      throw new Error(
+        "The connection to the console's server broke before the answer was complete.",
+      );
+    });
+  for (let read = await next(); !read.done; read = await next()) {
     const lines = read.value.split("\n");
     lines[0] = rest + lines[0]!;
     rest = lines.pop()!;

@@ -9,7 +9,7 @@ import { Preferences } from "./parts/preferences.tsx";
 import { SignIn } from "./parts/sign-in.tsx";
 import { Toast } from "./parts/toast.tsx";
 import { viewName } from "./route.ts";
-import { login, scope } from "./session.ts";
+import { isReadOnly, login, scope, showsAuthors } from "./session.ts";
 import { Access } from "./views/access.tsx";
 import { Changes, Deleted } from "./views/changes.tsx";
 import { Charts } from "./views/charts.tsx";
@@ -45,6 +45,8 @@ function Frame() {
   const [chosenScope, chooseScope] = useState(0);
   const { user = "", scopes = [] } = identity.data ?? {};
   scope.value = scopes[chosenScope];
+  isReadOnly.value = identity.data?.isReadOnly ?? false;
+  showsAuthors.value = identity.data?.showsAuthors ?? false;
   useEffect(() => void (document.title = `${title} · Quorate console`), [title]);
   return (
     <div class="frame">
@@ -53,6 +55,7 @@ function Frame() {
           <img src="icon.svg" alt="" width="28" height="28" />
           Quorate
         </div>
+        {isReadOnly.value && <p class="badge warn read-only">Read-only</p>}
         <Navigation current={name} />
         <Health cluster={cluster} />
         <Preferences user={user} />

@@ -35,6 +35,8 @@ export interface Loaded<Data> {
 }
 
 interface CallOptions<Data> {
+  /** While it is false, nothing is asked and there is no answer. */
+  readonly isEnabled?: boolean;
   readonly everyMs?: number;
   /** Ends the polling at an answer for which it is false. */
   readonly pollsWhile?: (data: Data) => boolean;
@@ -45,12 +47,13 @@ interface CallOptions<Data> {
 export function useCall<Name extends CallName>(
   name: Name,
   args: Arguments<Name>,
-  { everyMs, pollsWhile, version }: CallOptions<Answer<Name>> = {},
+  { isEnabled = true, everyMs, pollsWhile, version }: CallOptions<Answer<Name>> = {},
 ): Loaded<Answer<Name>> {
   const [state, setState] = useState<{ data?: Answer<Name>; error?: string; asked?: string }>({});
-  const asked = JSON.stringify([name, args, version, refreshes.value]);
+  const asked = JSON.stringify(isEnabled && [name, args, version, refreshes.value]);
   useTask(
     async (abort) => {
+      if (!isEnabled) return setState({ asked });
       while (!abort.aborted) {
         const outcome = await call(name, args, abort).then(
           (data) => ({ data }),

@@ -7,6 +7,12 @@ export const login = signal<{ readonly user: string; readonly token: string } | 
 /** For a user who may not read every key: the permission that the views show. */
 export const scope = signal<Scope | undefined>();
 
+export const timeZone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/** What this console offers its user. The server enforces both. */
+export const isReadOnly = signal(false);
+export const showsAuthors = signal(false);
+
 /** Set while calls wait for the user to sign in. */
 export const signInRequest = signal<PromiseWithResolvers<void> | undefined>();
 

@@ -3,16 +3,21 @@ import { preview, run } from "./actions/index.ts";
 import type { Context } from "./context.ts";
 import { failureOf } from "./failure.ts";
 import { accounts, identity, signIn, whoMay } from "./reads/access.ts";
+import { authors } from "./reads/authors.ts";
 import { changes, watch } from "./reads/changes.ts";
 import { cluster, largest } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
+import { draftCalls } from "./reads/drafts.ts";
 import { keysAsCsv, search, value, valueAsFile } from "./reads/keys.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
+import { moment } from "./reads/times.ts";
 import { tree } from "./reads/tree.ts";
 
 const calls = {
+  ...draftCalls,
   accounts,
+  authors,
   changes,
   cluster,
   compare,
@@ -21,6 +26,7 @@ const calls = {
   largest,
   leases,
   metrics,
+  moment,
   preview,
   run,
   search,

@@ -9,7 +9,7 @@ import type { ClusterAccess } from "../../operations/connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { answerLines } from "./calls.ts";
 import { Clients } from "./clients.ts";
-import type { Context } from "./context.ts";
+import type { ConsoleOptions, Context } from "./context.ts";
 import { Downloads } from "./downloads.ts";
 import { basePathFor, refusalOf, securityHeaders } from "./guard.ts";
 import { sendPageFile } from "./page-files.ts";
@@ -23,7 +23,7 @@ export interface RunningConsole {
   close(): void;
 }
 
-interface Site extends Pick<Context, "access" | "clock" | "downloads"> {
+interface Site extends ConsoleOptions, Pick<Context, "access" | "clock" | "downloads"> {
   readonly basePath: string;
   readonly clients: Clients;
 }
@@ -33,6 +33,7 @@ export async function startConsole(
   given: ClusterAccess,
   clock: Clock,
   address?: LoopbackAddress,
+  options: ConsoleOptions = {},
 ): Promise<RunningConsole> {
   const scheme = given.tls === undefined ? "http" : "https";
   const endpoints = given.endpoints
@@ -40,6 +41,7 @@ export async function startConsole(
     .map((url) => (/^(https?|unixs?):/.test(url) ? url : `${scheme}://${url}`));
   const access = { ...given, endpoints };
   const site = {
+    ...options,
     access,
     clock,
     basePath: basePathFor(access),
@@ -94,7 +96,7 @@ async function respond(
     refuse(response, 404, "There is no such page.");
 }
 
-type CallBody = Partial<Pick<Context, "user" | "scope">> & { readonly args?: object };
+type CallBody = Partial<Pick<Context, "user" | "scope" | "timeZone">> & { readonly args?: object };
 
 async function respondToCall(
   site: Site,
@@ -113,11 +115,11 @@ async function respondToCall(
   response.once("close", () => left.abort());
   const body = (await json(request).catch(() => null)) as CallBody | null;
   if (body === null) return refuse(response, 400, "The call is not JSON.");
-  const { user = "", scope, args = {} } = body;
+  const { user = "", scope, timeZone = "UTC", args = {} } = body;
   const etcd = site.clients.of(request.headers.authorization ?? "");
   response.setHeader("content-type", "application/x-ndjson");
   await pipeline(
-    answerLines({ ...site, etcd, user, scope, signal: left.signal }, name, args),
+    answerLines({ ...site, etcd, user, scope, timeZone, signal: left.signal }, name, args),
     response,
   );
 }

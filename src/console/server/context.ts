@@ -21,12 +21,21 @@ export interface KeyRange {
   readonly to: Uint8Array;
 }
 
-export interface Context {
+export interface ConsoleOptions {
+  /** Refuses every action, whatever the user's roles allow. */
+  readonly isReadOnly?: boolean;
+  /** Members' audit logs on this machine. They tell who made a change. */
+  readonly auditLogs?: readonly string[];
+}
+
+export interface Context extends ConsoleOptions {
   /** Acts as the page's user. */
   readonly etcd: Etcd;
   /** The user name that the page reports. It grants nothing. */
   readonly user: string;
   readonly scope: Scope | undefined;
+  /** The browser's IANA time zone, in which typed times are read. */
+  readonly timeZone: string;
   /** Aborts when the page no longer waits. */
   readonly signal: AbortSignal;
   readonly access: ClusterAccess;

@@ -1,11 +1,15 @@
 // console/server: serves the console's page on loopback and answers its calls, as a client of any etcd.
 // It has no rights of its own: etcd checks each call as the user's. Pages of other origins get no answer.
 export type { ActionArguments, ActionName } from "./actions/index.ts";
+export type { Author } from "./audit-search.ts";
 export type { Calls } from "./calls.ts";
+export type { ChangeFilter } from "./change-filter.ts";
 export { type RunningConsole, startConsole } from "./console-server.ts";
-export type { Scope, Selection } from "./context.ts";
+export type { ConsoleOptions, Scope, Selection } from "./context.ts";
 export type { Failure } from "./failure.ts";
-export type { ChangeFilter, ChangeSet } from "./reads/changes.ts";
+export type { ChangeSet } from "./reads/changes.ts";
 export type { Edit } from "./reads/edit.ts";
 export type { Sample } from "./reads/metrics.ts";
+export type { RevisionTime } from "./reads/times.ts";
 export type { TreeEntry } from "./reads/tree.ts";
+export type { Layout, Syntax, SyntaxProblem } from "./syntax.ts";

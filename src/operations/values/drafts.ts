@@ -1,22 +1,26 @@
 // Bytes as text that can be edited, and back.
-import { shownText, textOf } from "./escape.ts";
+import { shown, shownText, textOf } from "./escape.ts";
 
 export interface Draft {
   readonly encoding: "text" | "escaped" | "hex";
   readonly text: string;
 }
 
-export function draftOf(bytes: Uint8Array): Draft {
+/**
+ * The bytes in an encoding. The default is `text` for UTF-8, and `hex` for anything else.
+ *
+ * @throws Error if `text` is asked for, and the bytes are not UTF-8.
+ */
+export function draftOf(bytes: Uint8Array, wanted?: Draft["encoding"]): Draft {
   const text = textOf(bytes);
+  const encoding = wanted ?? (text === undefined ? "hex" : "text");
+  if (encoding === "hex")
+    return { encoding, text: Buffer.from(bytes).toString("hex").replaceAll(/.{64}/g, "$&\n") };
+  if (encoding === "escaped")
+    return { encoding, text: text?.split("\n").map(shownText).join("\n") ?? shown(bytes) };
   if (text === undefined)
-    return {
-      encoding: "hex",
-      text: Buffer.from(bytes).toString("hex").replaceAll(/.{64}/g, "$&\n"),
-    };
-  // A browser's text area would drop carriage returns and hide other control characters.
-  if (/[^\P{Cc}\n\t]/u.test(text))
-    return { encoding: "escaped", text: text.split("\n").map(shownText).join("\n") };
-  return { encoding: "text", text };
+    throw new Error("These bytes are not UTF-8, so they cannot be written as text.");
+  return { encoding, text };
 }
 
 export function bytesOfDraft({ encoding, text }: Draft): Uint8Array {

@@ -66,7 +66,7 @@ const isJsonCollection = (text: string): boolean =>
   /^[[{]/.test(text) && attempt(() => JSON.parse(text) as unknown) !== undefined;
 
 /** Only moves white space. Parsing would round large numbers, reorder keys and hide duplicates. */
-function indentJson(text: string): string {
+export function indentJson(text: string): string {
   let depth = 0;
   const newLine = (step: number): string =>
     `\n${"  ".repeat(Math.min((depth += step), indentDepthMax))}`;

@@ -4,4 +4,4 @@ export { bytesLiteral, type Commands, commandsOf, csvLine, type Recipe } from ".
 export { type DiffLine, difference } from "./difference.ts";
 export { bytesOfDraft, type Draft, draftOf, unescaped } from "./drafts.ts";
 export { shown, shownText, shownValue, textOf } from "./escape.ts";
-export { type Format, formatted, isJson } from "./formats.ts";
+export { type Format, formatted, indentJson, isJson, render } from "./formats.ts";

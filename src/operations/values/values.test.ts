@@ -15,9 +15,11 @@ test("any key and any value come back from the page unchanged", () => {
     fc.property(fc.oneof(fc.uint8Array(), tricky.map(bytes)), (stored) => {
       assert.deepEqual([...unescaped(shown(stored))], [...stored]);
       assert.deepEqual([...bytesOfDraft(draftOf(stored))], [...stored]);
-      assert.doesNotMatch(draftOf(stored).text, /\r/);
+      for (const encoding of ["escaped", "hex"] as const)
+        assert.deepEqual([...bytesOfDraft(draftOf(stored, encoding))], [...stored]);
     }),
   );
+  assert.throws(() => draftOf(Uint8Array.of(255), "text"), /not UTF-8/);
   assert.throws(() => bytesOfDraft({ encoding: "hex", text: "abc" }), /two digits/);
 });
 

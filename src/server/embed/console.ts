@@ -16,7 +16,7 @@ export async function serveConsole(config: Config, log: Log): Promise<string | u
     return undefined;
   }
   const worker = new Worker(new URL("console-worker.ts", import.meta.url), {
-    workerData: { endpoint, address },
+    workerData: { endpoint, address, auditLogs: config.audit && [config.audit.path] },
     resourceLimits: { maxOldGenerationSizeMb: consoleHeapMegabytesMax },
   });
   worker.on("error", (error) => log.error("the console failed", { error })).unref();

@@ -6,13 +6,12 @@ import { errorText } from "../../../base/index.ts";
 import type { ActionArguments, ActionName } from "../../server/index.ts";
 import { type Answer, download, stream } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
+import { isReadOnly } from "../session.ts";
 import { counted, Dialog, Pending } from "./basics.tsx";
 import { CopyCommand } from "./commands.tsx";
 import { Edits } from "./edits.tsx";
-import { type Field, FieldInput } from "./fields.tsx";
+import { type Field, Fields, type Values } from "./fields.tsx";
 import { announce } from "./toast.tsx";
-
-type Values = Readonly<Record<string, unknown>>;
 
 interface Proposal {
   readonly action: ActionName;
@@ -28,13 +27,14 @@ interface Proposal {
 const proposal = signal<Proposal | undefined>();
 const close = (): void => void (proposal.value = undefined);
 
-/** A button that opens the dialog. */
+/** A button that opens the dialog. A read-only console has none. */
 export function Action<Name extends ActionName>(
   props: Proposal & { action: Name; args: ActionArguments<Name> } & Pick<
       ButtonHTMLAttributes,
       "children" | "class" | "aria-label" | "aria-keyshortcuts"
     > & { isStop?: boolean },
 ) {
+  if (isReadOnly.value) return null;
   return (
     <button
       class={props.class ?? (props.isDangerous === true ? "danger" : undefined)}
@@ -96,15 +96,7 @@ function OpenDialog(props: Proposal) {
   };
   return (
     <Dialog title={title} onCancel={cancel} onSubmit={() => run({ ...values, at: plan?.at })}>
-      <div class="fields">
-        {fields.map((field) => (
-          <FieldInput
-            field={field}
-            value={values[field.name] as string}
-            onInput={(value) => change({ [field.name]: value })}
-          />
-        ))}
-      </div>
+      <Fields fields={fields} values={values} onChange={change} />
       {stage === "ready" && preview.error !== failure && preview.error !== undefined && (
         <Pending {...preview} />
       )}

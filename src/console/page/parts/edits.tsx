@@ -1,4 +1,5 @@
 // Differences between values.
+import type { ComponentChildren } from "preact";
 import type { Edit } from "../../server/index.ts";
 import type { DiffLine } from "../../../operations/values/index.ts";
 import { counted, KeyLink } from "./basics.tsx";
@@ -19,7 +20,7 @@ function Line({ line }: { line: DiffLine | undefined }) {
 }
 
 export const EditTitle = ({
-  edit: { kind, key },
+  edit: { kind, key, note },
   isPlanned = false,
 }: {
   edit: Edit;
@@ -28,6 +29,7 @@ export const EditTitle = ({
   <div class="edit-title">
     <span class={`badge ${tones[kind]}`}>{isPlanned ? plannedWords[kind] : kind}</span>
     {isPlanned ? <span class="key">{key}</span> : <KeyLink name={key} />}
+    {note && <small class="note">{note}</small>}
   </div>
 );
 
@@ -36,12 +38,15 @@ export const Edits = ({
   edits,
   count,
   isPlanned = false,
+  children,
 }: {
+  children?: ComponentChildren;
   edits: readonly Edit[];
   count: number;
   isPlanned?: boolean;
 }) => (
   <div class="edits">
+    {children}
     {edits.map((edit) => (
       <>
         <EditTitle edit={edit} isPlanned={isPlanned} />
@@ -58,6 +63,7 @@ export const Edits = ({
 );
 
 export function SideBySide({ lines }: { lines: readonly DiffLine[] }) {
+  if (lines.length === 0) return <div class="diff line gap">same value on both sides</div>;
   const left: (DiffLine | undefined)[] = [];
   const right: (DiffLine | undefined)[] = [];
   const level = (): void => void (left.length = right.length = Math.max(left.length, right.length));

@@ -2,11 +2,13 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
-import type { ChangeFilter, ChangeSet } from "../../server/index.ts";
+import type { Author, ChangeFilter, ChangeSet } from "../../server/index.ts";
 import { type Answer, call, stream } from "../api.ts";
 import { isVisible, refreshes, sleep, useCall, useTask } from "../loading.ts";
+import { showsAuthors } from "../session.ts";
 import { Icon, More, Pending } from "./basics.tsx";
 import { Edits } from "./edits.tsx";
+import { ChangeTime } from "./time.tsx";
 
 type Page = Answer<"changes">;
 
@@ -34,13 +36,14 @@ function withNewer(page: Page, { items, isFull }: Answer<"watch">): Page {
   };
 }
 
-export function useFeed(filter: ChangeFilter) {
+/** With `until`, the list ends at that revision and does not follow the cluster. */
+export function useFeed(filter: ChangeFilter, until?: number) {
   const [state, setState] = useState<{ data?: Page; error?: string; asked?: string }>({});
   const [isPaused, setPaused] = useState(false);
-  const isLive = !isPaused && isVisible.value;
-  const asked = JSON.stringify([filter, refreshes.value]);
+  const isLive = !isPaused && isVisible.value && until === undefined;
+  const asked = JSON.stringify([filter, until, refreshes.value]);
   const follow = async (abort: AbortSignal): Promise<void> => {
-    let data = await call("changes", filter, abort);
+    let data = await call("changes", { ...filter, cursor: until }, abort);
     setState({ data, asked });
     if (!isLive) return;
     let drawing: Promise<void> | undefined;
@@ -71,6 +74,8 @@ interface FeedProps {
   readonly feed: ReturnType<typeof useFeed>;
   readonly empty: ComponentChildren;
   readonly buttons: (change: ChangeSet) => ComponentChildren;
+  /** Stands at the end of a history that was compacted at this revision. */
+  readonly oldest?: (compactedAt: number) => ComponentChildren;
 }
 
 export function Feed(props: FeedProps) {
@@ -90,25 +95,72 @@ export function Feed(props: FeedProps) {
   );
 }
 
+function AuthorLine({ author }: { author: Author | undefined }) {
+  if (author === undefined)
+    return <small title="The audit logs on this machine do not say.">author unknown</small>;
+  const { method, user, from, member } = author;
+  if (method === "LeaseExpire") return <small class="author">lease expired</small>;
+  return (
+    <small class="author" title={`${method} from ${from} at member ${member}`}>
+      {method === "LeaseRevoke" && "lease revoked "}
+      {user !== undefined && (
+        <>
+          by <b>{user}</b>{" "}
+        </>
+      )}
+      {from && `from ${from.replace(/:\d+$/, "")}`}
+    </small>
+  );
+}
+
+function ChangeCards({ items, buttons }: Pick<FeedProps, "buttons"> & Pick<Page, "items">) {
+  const { data: authors, error } = useCall(
+    "authors",
+    { revisions: items.map(({ revision }) => revision) },
+    { isEnabled: showsAuthors.value, everyMs: 500, pollsWhile: ({ isPending }) => isPending },
+  );
+  const isSettled = (revision: number): boolean =>
+    authors?.asked.includes(revision) === true &&
+    (revision in authors.byRevision || !authors.isPending);
+  return (
+    <>
+      {error && <p class="notice warn">Who made these changes is not known: {error}</p>}
+      {items.map(({ revision, time, summary }, at) => (
+        <article key={revision} class="card change" aria-label={`Revision ${revision}`}>
+          <div class="when">
+            <b>Rev {revision}</b>
+            {time && <ChangeTime {...time} />}
+            {isSettled(revision) && <AuthorLine author={authors!.byRevision[revision]} />}
+          </div>
+          <Edits {...items[at]!}>
+            {summary && (
+              <p class="summary">
+                {summary.text}
+                {summary.folder && " under "}
+                <span class="key">{summary.folder}</span>
+              </p>
+            )}
+          </Edits>
+          <div class="change-buttons">{buttons(items[at]!)}</div>
+        </article>
+      ))}
+    </>
+  );
+}
+
 const FeedPage = ({ page: { items, next, compactedAt }, ...props }: FeedProps & { page: Page }) => (
   <>
-    {items.map((change) => (
-      <article key={change.revision} class="card change" aria-label={`Revision ${change.revision}`}>
-        <div class="when">
-          <b>Rev {change.revision}</b>
-          {change.time && <Time {...change.time} />}
-        </div>
-        <Edits {...change} />
-        <div class="change-buttons">{props.buttons(change)}</div>
-      </article>
-    ))}
+    <ChangeCards items={items} buttons={props.buttons} />
     {next !== undefined && (
       <More key={`before ${next}`} label="Show older changes">
         <OlderPage {...props} cursor={next} />
       </More>
     )}
     {next === undefined && compactedAt !== undefined && (
-      <p class="empty">Older history was compacted. The oldest revision left is {compactedAt}.</p>
+      <>
+        {props.oldest?.(compactedAt)}
+        <p class="empty">Older history was compacted. The oldest revision left is {compactedAt}.</p>
+      </>
     )}
   </>
 );
@@ -121,23 +173,6 @@ function OlderPage({ cursor, ...props }: FeedProps & { cursor: number }) {
     <Pending {...older} />
   ) : (
     <FeedPage {...props} page={older.data} />
-  );
-}
-
-const timeFormat = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
-
-function Time({ ms, isExact }: { ms: number; isExact: boolean }) {
-  const date = new Date(ms);
-  const minutes = Math.floor((Date.now() - ms) / 60_000);
-  const age = minutes < 1 ? "just now" : `${minutes} min ago`;
-  return (
-    <>
-      <time dateTime={date.toISOString()}>
-        {!isExact && "before "}
-        {timeFormat.format(date)}
-      </time>
-      <small>{isExact && minutes < 120 ? age : date.toLocaleDateString()}</small>
-    </>
   );
 }
 

@@ -1,15 +1,49 @@
 // The inputs of an action's dialog.
+import type { Draft } from "../../../operations/values/index.ts";
+import { ValueEditor } from "../editor/value-editor.tsx";
+
+export type Values = Readonly<Record<string, unknown>>;
 
 export interface Field {
   /** The argument that it sets. */
   readonly name: string;
   readonly label: string;
   /** A kind of input, or the options to choose from. */
-  readonly input?: "password" | "number" | "textarea" | readonly string[];
+  readonly input?: "password" | "number" | "editor" | readonly string[];
+  readonly placeholder?: string;
   readonly isOptional?: boolean;
 }
 
-export function FieldInput({
+/** The editor sets the arguments `text` and `encoding`; every other field sets its own. */
+export function Fields(props: {
+  fields: readonly Field[];
+  values: Values;
+  onChange: (changed: object) => void;
+}) {
+  const { fields, values, onChange } = props;
+  return (
+    <div class="fields">
+      {fields.map((field, at) =>
+        field.input === "editor" ? (
+          <ValueEditor
+            draft={{ text: values["text"], encoding: values["encoding"] } as Draft}
+            name={values["key"] as string}
+            takesFocus={at === 0}
+            onChange={onChange}
+          />
+        ) : (
+          <FieldInput
+            field={field}
+            value={values[field.name] as string}
+            onInput={(value) => onChange({ [field.name]: value })}
+          />
+        ),
+      )}
+    </div>
+  );
+}
+
+function FieldInput({
   field,
   value,
   onInput,
@@ -18,7 +52,7 @@ export function FieldInput({
   value: string;
   onInput: (value: string) => void;
 }) {
-  const { name, label, input, isOptional = false } = field;
+  const { name, label, input, placeholder, isOptional = false } = field;
   const common = {
     id: `field-${name}`,
     value,
@@ -30,10 +64,9 @@ export function FieldInput({
   return (
     <div class="field">
       <label for={common.id}>{label}</label>
-      {input === undefined && <input {...common} autocomplete="off" />}
+      {input === undefined && <input {...common} placeholder={placeholder} autocomplete="off" />}
       {input === "password" && <input {...common} type="password" autocomplete="new-password" />}
       {input === "number" && <input {...common} type="number" min={0} />}
-      {input === "textarea" && <textarea {...common} rows={9} />}
       {typeof input === "object" && (
         <select {...common}>
           {input.map((option) => (

@@ -20,6 +20,7 @@ const shortcuts = {
   "→ ←": "Open or close a folder",
   n: "New key",
   e: "Edit the key",
+  t: "Jump to a time",
   p: "Pause or resume changes",
   "Ctrl Enter": "Confirm a dialog",
   Esc: "Leave a field or dialog",

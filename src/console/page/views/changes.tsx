@@ -1,10 +1,13 @@
 // Recent changes with undo, and deleted keys.
-import { useSettled } from "../loading.ts";
+import type { ComponentChildren } from "preact";
+import { useCall, useSettled } from "../loading.ts";
 import { Action } from "../parts/action-dialog.tsx";
 import { Heading, Icon } from "../parts/basics.tsx";
 import { CopyCommand } from "../parts/commands.tsx";
 import { Feed, PauseButton, useFeed } from "../parts/feed.tsx";
+import { DateAndTime } from "../parts/time.tsx";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
+import { timeZone } from "../session.ts";
 import { BusyKeys, hiddenKeys } from "./busy-keys.tsx";
 
 const useFilter = () =>
@@ -15,7 +18,7 @@ const useFilter = () =>
     hidden: hiddenKeys(),
   });
 
-const Filters = () => (
+const Filters = ({ children }: { children?: ComponentChildren }) => (
   <div class="row">
     <input
       class="grow"
@@ -26,6 +29,7 @@ const Filters = () => (
       {...bound("text")}
     />
     <input aria-label="Prefix" placeholder="Prefix, such as /app/" {...bound("prefix")} />
+    {children}
     <label class="row">
       <input
         type="checkbox"
@@ -39,9 +43,40 @@ const Filters = () => (
   </div>
 );
 
+/** The revision that the list jumps to, and a line that says what was understood. */
+function useJump() {
+  const text = useSettled(setting("until"));
+  const { data, error } = useCall(
+    "moment",
+    { text, includesSecond: true },
+    { isEnabled: text !== "" },
+  );
+  const notice = data ? (
+    <p class="notice accent row">
+      <span class="grow">
+        Changes up to revision {data.revision}
+        {data.typedMs !== undefined && (
+          <>
+            , the store at <DateAndTime ms={data.typedMs} />
+          </>
+        )}
+      </span>
+      <button onClick={() => changeSettings({ until: "" })}>Back to now</button>
+    </p>
+  ) : (
+    error && (
+      <p class="notice warn" role="alert">
+        {error}
+      </p>
+    )
+  );
+  return { until: data?.revision, notice };
+}
+
 export function Changes() {
   const filter = useFilter();
-  const feed = useFeed(filter);
+  const { until, notice } = useJump();
+  const feed = useFeed(filter, until);
   const { selection } = filter;
   const lacksTimes =
     feed.data?.items[0] !== undefined && feed.data.items.every(({ time }) => time === undefined);
@@ -49,16 +84,24 @@ export function Changes() {
     <>
       <Heading
         title="Recent changes"
-        hint={`Newest first. Undo shows what it will do before it does it.${lacksTimes ? " This server does not record times." : ""}`}
+        hint={`Newest first. Undo shows what it will do before it does it. ${lacksTimes ? "This server does not record times." : `Times are in ${timeZone}.`}`}
       >
-        <PauseButton feed={feed} />
+        {until === undefined && <PauseButton feed={feed} />}
       </Heading>
-      <Filters />
+      <Filters>
+        <input
+          aria-label="Jump to"
+          placeholder="Jump to 14:30, 2h ago"
+          aria-keyshortcuts="t"
+          {...bound("until")}
+        />
+      </Filters>
+      {notice}
       <BusyKeys changes={feed.data?.items ?? []} />
       <Feed
         feed={feed}
         empty={
-          filter.text + selection.prefix === "" ? (
+          filter.text + selection.prefix === "" && until === undefined ? (
             <>
               No changes yet. <a href="#keys">Create a key</a> and it appears here.
             </>

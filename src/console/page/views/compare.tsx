@@ -6,7 +6,9 @@ import { Action } from "../parts/action-dialog.tsx";
 import { Heading, More, Pending } from "../parts/basics.tsx";
 import { CopyCommand } from "../parts/commands.tsx";
 import { EditTitle, SideBySide } from "../parts/edits.tsx";
+import { DateAndTime } from "../parts/time.tsx";
 import { bound, setting } from "../route.ts";
+import { timeZone } from "../session.ts";
 
 export function Compare() {
   const isOneKey = setting("key") !== "";
@@ -22,7 +24,7 @@ export function Compare() {
     <>
       <Heading
         title="Compare revisions"
-        hint="Enter revisions, or times such as “10m ago” where the server records them."
+        hint={`Enter revisions, or times such as “14:30” or “10m ago”. Times are in ${timeZone}.`}
       >
         {page && !loaded.isLoading && <TakeBack page={page} selection={selection} />}
       </Heading>
@@ -48,8 +50,9 @@ export function Compare() {
       {page && (
         <div class="stack" aria-busy={loaded.isLoading}>
           <div class="halves sides">
-            <h2>Revision {page.from}</h2>
-            <h2>Revision {page.to}</h2>
+            {page.sides.map((side) => (
+              <Side {...side} />
+            ))}
           </div>
           {page.items.length === 0 && (
             <p class="card empty">Nothing differs between these revisions.</p>
@@ -62,14 +65,30 @@ export function Compare() {
   );
 }
 
+const Side = ({ revision, time, typedMs }: Answer<"compare">["sides"][number]) => (
+  <div>
+    <h2>Revision {revision}</h2>
+    {typedMs !== undefined && (
+      <p>
+        the store at <DateAndTime ms={typedMs} />
+      </p>
+    )}
+    {time && (
+      <small>
+        made <DateAndTime {...time} />
+      </small>
+    )}
+  </div>
+);
+
 interface PageProps {
   readonly page: Answer<"compare">;
   readonly selection: Selection;
 }
 
 /** A user who looks at one revision means to undo that one, and not everything since. */
-const TakeBack = ({ page: { from, to }, selection }: PageProps) =>
-  to === from + 1 ? (
+const TakeBack = ({ page: { from, to, sides }, selection }: PageProps) =>
+  to === from + 1 && sides[0]?.typedMs === undefined ? (
     <Action
       action="undo"
       args={{ selection, revision: to }}

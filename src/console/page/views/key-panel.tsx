@@ -12,11 +12,13 @@ import type { Field } from "../parts/fields.tsx";
 import { announceError } from "../parts/toast.tsx";
 import { linkTo } from "../route.ts";
 
-export const valueFields: readonly Field[] = [
-  { name: "text", label: "Value", input: "textarea", isOptional: true },
-  { name: "encoding", label: "Written as", input: ["text", "escaped", "hex"] },
-  { name: "lease", label: "Lease ID (optional)", isOptional: true },
-];
+export const valueField: Field = { name: "text", label: "Value", input: "editor" };
+export const leaseField: Field = {
+  name: "lease",
+  label: "Lease ID",
+  placeholder: "none",
+  isOptional: true,
+};
 
 /** Laying out megabytes of text at once would freeze the tab. */
 const shownCharactersMax = 50_000;
@@ -86,7 +88,7 @@ const ValueButtons = ({ name: key, value: { draft, lease, modRevision } }: Value
       args={{ key, ...draft, lease, modRevision }}
       title={`Edit ${key}`}
       verb="Save"
-      fields={valueFields}
+      fields={[valueField, leaseField]}
       aria-keyshortcuts="e"
     >
       Edit

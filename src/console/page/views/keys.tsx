@@ -5,7 +5,7 @@ import { Action } from "../parts/action-dialog.tsx";
 import { Heading } from "../parts/basics.tsx";
 import { announceError } from "../parts/toast.tsx";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
-import { KeyPanel, valueFields } from "./key-panel.tsx";
+import { KeyPanel, leaseField, valueField } from "./key-panel.tsx";
 import { KeyList } from "./key-tree.tsx";
 
 export function Keys() {
@@ -17,9 +17,19 @@ export function Keys() {
         <button onClick={refresh}>Refresh</button>
         <Action
           action="put"
-          args={{ key: prefix, text: "", encoding: "text", lease: "", modRevision: 0 }}
+          args={{ key: prefix, text: "", encoding: "text", lease: "", ttl: "", modRevision: 0 }}
           title="Create a key"
-          fields={[{ name: "key", label: "Key" }, ...valueFields]}
+          fields={[
+            { name: "key", label: "Key" },
+            valueField,
+            {
+              name: "ttl",
+              label: "Time to live",
+              placeholder: "for ever; or 90, 10m, 2h",
+              isOptional: true,
+            },
+            leaseField,
+          ]}
           onDone={(values) => changeSettings({ key: values["key"] as string, prefix: "" })}
           class="primary"
           aria-keyshortcuts="n"

@@ -27,8 +27,8 @@ export function Leases() {
         <input
           class="grow"
           type="search"
-          aria-label="Search by ID"
-          placeholder="Search by ID"
+          aria-label="Search by ID or key"
+          placeholder="Search by ID, or by the start of a key"
           aria-keyshortcuts="/"
           {...bound("text")}
         />

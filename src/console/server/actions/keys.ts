@@ -1,15 +1,17 @@
 // Writing and deleting keys. Nothing is overwritten that the user has not seen.
-import { id64FromHex } from "../../../base/index.ts";
-import { op, when } from "../../../client/index.ts";
+import { id64FromHex, parseDuration } from "../../../base/index.ts";
+import { type Etcd, op, when } from "../../../client/index.ts";
 import { bytesOfDraft, type Draft, isJson, unescaped } from "../../../operations/values/index.ts";
 import { type Context, rangeOf, type Selection } from "../context.ts";
-import { editOf } from "../reads/edit.ts";
+import { editOfVersions } from "../reads/edit.ts";
 import { deleteRecipe, writesRecipe } from "../recipes.ts";
 import { type Plan, previewedKeysMax } from "./plan.ts";
 
 export interface Put extends Draft {
   readonly key: string;
   readonly lease: string;
+  /** The time to live of a new lease for the key, such as `90` or `10m`. */
+  readonly ttl?: string;
   /** Revision of the version that was edited; 0 for a new key. */
   readonly modRevision: number;
 }
@@ -26,26 +28,67 @@ function conflictOf(expected: number, modRevision: number): Plan["conflict"] {
   };
 }
 
+/** The preview indents JSON, so it does not show a change of layout. */
+function jsonWarnings(current: Uint8Array, value: Uint8Array): string[] {
+  if (!isJson(current)) return [];
+  if (!isJson(value)) return ["The current value is JSON, but yours is not valid JSON."];
+  const [was, is] = [current, value].map(
+    (bytes) => !String(Buffer.from(bytes)).trim().includes("\n"),
+  );
+  return was && !is
+    ? ["The current value is on one line, and yours is indented. Compact keeps it on one line."]
+    : [];
+}
+
+function ttlSecondsOf(text: string): number | undefined {
+  if (text === "") return undefined;
+  const seconds = /^\d+$/.test(text) ? Number(text) : (parseDuration(text) ?? NaN) / 1000;
+  if (Number.isSafeInteger(seconds) && seconds > 0) return seconds;
+  throw new Error("Enter a time to live in whole seconds, or such as 10m or 2h30m.");
+}
+
+/** Grants a lease that nobody renews, and revokes it again if `write` fails. */
+async function withNewLease(
+  etcd: Etcd,
+  ttlSeconds: number,
+  write: (lease: bigint) => Promise<boolean>,
+) {
+  const lease = await etcd.lease({ ttlSeconds });
+  lease.release();
+  // After an error the key may be written all the same, so the lease is left to run out.
+  const isWritten = await write(lease.id);
+  if (!isWritten) await etcd.leases.revoke(lease.id);
+  return isWritten;
+}
+
 async function put({ etcd }: Context, args: Put): Promise<Plan> {
   const { modRevision } = args;
   const [key, value] = [unescaped(args.key), bytesOfDraft(args)];
   if (!/^[\da-f]{0,16}$/i.test(args.lease.trim()))
     throw new Error("A lease ID has up to 16 hexadecimal digits.");
   const lease = id64FromHex(args.lease.trim().toLowerCase() || "0");
+  const ttlSeconds = ttlSecondsOf(args.ttl?.trim() ?? "");
+  if (ttlSeconds !== undefined && lease !== 0n)
+    throw new Error("Give a time to live or a lease ID, not both.");
+  const write = async (id: bigint): Promise<boolean> =>
+    (await etcd.put(key, value, { lease: id, ifUnchanged: modRevision })).written;
   const run = async (): Promise<void> => {
-    const { written } = await etcd.put(key, value, { lease, ifUnchanged: modRevision });
-    if (!written) throw new Error("The key was not saved, because somebody else had written it.");
+    const isWritten = await (ttlSeconds === undefined
+      ? write(lease)
+      : withNewLease(etcd, ttlSeconds, write));
+    if (!isWritten) throw new Error("The key was not saved, because somebody else had written it.");
   };
   if (key.length === 0) return { run };
   const now = await etcd.get(key);
+  const edit = editOfVersions(key, [now, { bytes: value, lease }]);
+  const note =
+    ttlSeconds === undefined ? edit.note : `with a new lease: it expires after ${ttlSeconds} s`;
   return {
-    warnings:
-      now !== undefined && isJson(now.bytes) && !isJson(value)
-        ? ["The current value is JSON, but yours is not valid JSON."]
-        : [],
+    warnings: now === undefined ? [] : jsonWarnings(now.bytes, value),
     conflict: conflictOf(modRevision, now?.modRevision ?? 0),
-    edits: [editOf(key, [now?.bytes, value])],
-    recipe: writesRecipe([{ key, value, modRevision, lease }]),
+    edits: [{ ...edit, note }],
+    recipe:
+      ttlSeconds === undefined ? writesRecipe([{ key, value, modRevision, lease }]) : undefined,
     run,
   };
 }
@@ -61,7 +104,7 @@ async function remove(
   return {
     at,
     count,
-    edits: pairs.map(({ keyBytes, bytes }) => editOf(keyBytes, [bytes, undefined])),
+    edits: pairs.map((pair) => editOfVersions(pair.keyBytes, [pair, undefined])),
     recipe: deleteRecipe(range),
     async run() {
       const { succeeded } = await etcd

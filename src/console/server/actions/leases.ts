@@ -1,7 +1,8 @@
 // Granting, renewing and revoking leases.
-import { id64FromHex, id64Signed } from "../../../base/index.ts";
+import { compareBytes, id64FromHex, id64Signed } from "../../../base/index.ts";
 import type { Context } from "../context.ts";
-import type { Plan } from "./plan.ts";
+import { editOf } from "../reads/edit.ts";
+import { type Plan, previewedKeysMax } from "./plan.ts";
 
 function grantLease({ etcd }: Context, { seconds }: { seconds: string }): Plan {
   const ttlSeconds = Number(seconds);
@@ -25,12 +26,14 @@ const renewLease = ({ etcd }: Context, { id }: { id: string }): Plan => ({
 });
 
 async function revokeLease({ etcd }: Context, { id }: { id: string }): Promise<Plan> {
-  const keyCount = (await etcd.leases.get(id64FromHex(id)))?.keys.length ?? 0;
+  const keys = (await etcd.leases.get(id64FromHex(id)))?.keys.toSorted(compareBytes) ?? [];
+  const pairs = await Promise.all(keys.slice(0, previewedKeysMax).map((key) => etcd.get(key)));
   return {
-    warnings:
-      keyCount === 0
-        ? []
-        : [`This deletes the lease's ${keyCount === 1 ? "key" : `${keyCount} keys`}.`],
+    ...(keys.length > 0 && {
+      warnings: [`This deletes the lease's ${keys.length === 1 ? "key" : `${keys.length} keys`}.`],
+      count: keys.length,
+      edits: pairs.flatMap((pair) => (pair ? editOf(pair.keyBytes, [pair.bytes, undefined]) : [])),
+    }),
     recipe: {
       etcdctl: ["lease", "revoke", id],
       gateway: ["lease/revoke", { ID: id64Signed(id64FromHex(id)) }],

@@ -42,23 +42,28 @@ async function userOf({ user, access: { login, tls } }: Context): Promise<string
   return /^CN=(.*)$/m.exec(new X509Certificate(await readFile(tls.cert)).subject)?.[1] ?? "";
 }
 
-/** `scopes` is empty for a user who may read every key. */
-export async function identity(context: Context): Promise<{ user: string; scopes: Scope[] }> {
-  const { etcd } = context;
-  const user = await userOf(context);
+export async function mayReadEverything(etcd: Etcd): Promise<boolean> {
+  // etcd checks the permissions of both branches, but reads nothing here.
+  const everything = op.list(rangeOf({ scope: undefined }, { prefix: "" }), { serializable: true });
   try {
-    // etcd checks the permissions of both branches, but reads nothing here.
-    const everything = op.list(rangeOf({ scope: undefined }, { prefix: "" }), {
-      serializable: true,
-    });
     await etcd.txn().else(everything).commit({ idempotent: true });
-    return { user, scopes: [] };
+    return true;
   } catch (error) {
     if (!isPermissionDenied(error)) throw error;
+    return false;
   }
+}
+
+/** `scopes` is empty for a user who may read every key. */
+export async function identity(context: Context) {
+  const { etcd, isReadOnly = false, auditLogs = [] } = context;
+  const user = await userOf(context);
+  if (await mayReadEverything(etcd))
+    return { user, scopes: [] as Scope[], isReadOnly, showsAuthors: auditLogs.length > 0 };
   const roles = await etcd.auth.rolesOf(user).catch(() => []);
   const grants = (await Promise.all(roles.map((role) => etcd.auth.permissionsOf(role)))).flat();
-  return { user, scopes: grants.filter(({ access }) => access !== "write").map(scopeOf) };
+  const scopes = grants.filter(({ access }) => access !== "write").map(scopeOf);
+  return { user, scopes, isReadOnly, showsAuthors: false };
 }
 
 async function readAccounts({ auth }: Etcd) {

@@ -1,27 +1,19 @@
 // Changes by revision, newest first, from history and as they happen.
 import { isCompacted, type WatchEvent } from "../../../client/index.ts";
 import { shown } from "../../../operations/values/index.ts";
-import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
+import { type ChangeFilter, passes } from "../change-filter.ts";
+import { type Context, currentRevision, rangeOf } from "../context.ts";
 import { eventsBetween } from "../differences.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";
-import { type Edit, editOf } from "./edit.ts";
-import { mentions } from "./keys.ts";
+import { type Edit, editOfVersions } from "./edit.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
-
-export interface ChangeFilter {
-  readonly selection: Selection;
-  /** Must occur in the key, or in its value before or after. */
-  readonly text?: string;
-  readonly onlyDeletions?: boolean;
-  readonly hidesLeased?: boolean;
-  /** Keys to leave out. One that ends in a slash stands for its folder. */
-  readonly hidden?: readonly string[];
-}
 
 /** What one revision did to the keys that pass the filter. */
 export interface ChangeSet {
   readonly revision: number;
   readonly count: number;
+  /** For more keys than are listed: what happened to them all, such as "300 keys deleted". */
+  readonly summary?: { readonly text: string; readonly folder: string } | undefined;
   /** The first few of them. */
   readonly edits: readonly Edit[];
   readonly time?: RevisionTime | undefined;
@@ -30,60 +22,63 @@ export interface ChangeSet {
 interface Found {
   readonly revision: number;
   count: number;
+  readonly kinds: Record<Edit["kind"], number>;
+  /** What all its keys start with. */
+  prefix: Uint8Array;
   readonly events: WatchEvent[];
 }
 
 const revisionsMax = 30;
 const editsMax = 5;
+const summarizedEditsMax = 2;
+const readsAtOnce = 64;
 const lookBackMs = 3000;
 const windowGrowth = 16;
 const liveIntervalMs = 200;
 
-const covers = (name: string, key: string): boolean =>
-  name.endsWith("/") ? key.startsWith(name) : key === name;
-
-function passes(
-  event: WatchEvent,
-  { text = "", onlyDeletions, hidesLeased, hidden = [] }: ChangeFilter,
-): boolean {
-  const after = event.type === "put" ? event : undefined;
-  if (hidden.some((name) => covers(name, shown(event.keyBytes)))) return false;
-  if (onlyDeletions === true && after !== undefined) return false;
-  if (hidesLeased === true && ((after ?? event.previous)?.lease ?? 0n) !== 0n) return false;
-  return (
-    text === "" ||
-    [event.keyBytes, after?.bytes, event.previous?.bytes].some((bytes) => mentions(bytes, text))
-  );
-}
+const kindOf = (event: WatchEvent): Edit["kind"] =>
+  event.type === "delete" ? "deleted" : event.isNew ? "created" : "changed";
 
 /** Keeps only the newest revisions, newest first. */
 function keep(found: Found[], event: WatchEvent): void {
-  if (found[0]?.revision !== event.modRevision)
-    found.unshift({ revision: event.modRevision, count: 0, events: [] });
+  const { modRevision: revision, keyBytes: key } = event;
+  if (found[0]?.revision !== revision) {
+    const kinds = { deleted: 0, changed: 0, created: 0 };
+    found.unshift({ revision, count: 0, kinds, prefix: key, events: [] });
+  }
   if (found.length > revisionsMax) found.pop();
-  if (++found[0]!.count <= editsMax) found[0]!.events.push(event);
+  const newest = found[0]!;
+  const differsAt = newest.prefix.findIndex((byte, at) => byte !== key[at]);
+  if (differsAt >= 0) newest.prefix = newest.prefix.subarray(0, differsAt);
+  newest.kinds[kindOf(event)]++;
+  if (++newest.count <= editsMax) newest.events.push(event);
+}
+
+function summaryOf({ kinds, prefix }: Found): ChangeSet["summary"] {
+  const text = Object.entries(kinds)
+    .filter(([, count]) => count > 0)
+    .map(([kind, count]) => `${count.toLocaleString("en")} ${count === 1 ? "key" : "keys"} ${kind}`)
+    .join(", ");
+  return { text, folder: shown(prefix.subarray(0, prefix.lastIndexOf("/".charCodeAt(0)) + 1)) };
 }
 
 function editOfEvent(event: WatchEvent): Edit {
   const after = event.type === "put" ? event : undefined;
-  const edit = editOf(event.keyBytes, [event.previous?.bytes, after?.bytes]);
+  const edit = editOfVersions(event.keyBytes, [event.previous, after]);
   if (event.previous !== undefined || after?.isNew === true) return edit;
   const lost = { kind: "gap", parts: ["the value before was compacted", "", ""] } as const;
-  return {
-    ...edit,
-    kind: after === undefined ? "deleted" : "changed",
-    lines: [lost, ...edit.lines],
-  };
+  return { ...edit, kind: kindOf(event), lines: [lost, ...edit.lines] };
 }
 
 const changeSets = (context: Context, found: readonly Found[]): Promise<ChangeSet[]> =>
   withTimes(
     context,
-    found.map(({ revision, count, events }) => ({
-      revision,
-      count,
-      edits: events.map(editOfEvent),
-    })),
+    found.map((each) => {
+      const { revision, count, events } = each;
+      if (count <= editsMax) return { revision, count, edits: events.map(editOfEvent) };
+      const edits = events.slice(0, summarizedEditsMax).map(editOfEvent);
+      return { revision, count, summary: summaryOf(each), edits };
+    }),
   );
 
 /** The newest changes from revision `first` to `last`. History may begin later than `first`. */
@@ -113,12 +108,24 @@ async function readWindow(
   }
 }
 
-/** Drops deletions whose keys all exist again. A large one stays, because only its first keys are known. */
-async function stillDeleted({ etcd }: Context, found: readonly Found[]): Promise<Found[]> {
-  const counts = await Promise.all(
-    found.map(({ events }) => Promise.all(events.map(({ keyBytes }) => etcd.count(keyBytes)))),
-  );
-  return found.filter(({ count }, at) => count > editsMax || counts[at]!.includes(0));
+/** Whether a key of this deletion is still missing. Only a deletion that looks restored is read whole. */
+async function isStillDeleted(
+  context: Context,
+  filter: ChangeFilter,
+  found: Found,
+): Promise<boolean> {
+  const { etcd, signal } = context;
+  const lacksOne = async (events: readonly WatchEvent[]): Promise<boolean> =>
+    (await Promise.all(events.map(({ keyBytes }) => etcd.count(keyBytes, { signal })))).includes(0);
+  if (await lacksOne(found.events)) return true;
+  if (found.count === found.events.length) return false;
+  const batch: WatchEvent[] = [];
+  const range = rangeOf(context, filter.selection);
+  for await (const event of eventsBetween(context, range, found.revision, found.revision)) {
+    if (passes(event, filter)) batch.push(event);
+    if (batch.length === readsAtOnce && (await lacksOne(batch.splice(0)))) return true;
+  }
+  return lacksOne(batch);
 }
 
 /** Changes up to revision `cursor`. etcd reads history only forwards, so growing windows go back. */
@@ -127,7 +134,7 @@ export async function changes(
   { cursor, ...filter }: ChangeFilter & { cursor?: number | undefined },
 ) {
   const range = rangeOf(context, filter.selection);
-  const revision = cursor ?? (await currentRevision(context, range));
+  const revision = Math.min(cursor ?? Infinity, await currentRevision(context, range));
   const untilMs = context.clock.nowMs() + lookBackMs;
   let found: Found[] = [];
   let compactedAt: number | undefined;
@@ -142,7 +149,10 @@ export async function changes(
       break;
   }
   if (found.length === revisionsMax) last = found.at(-1)!.revision - 1;
-  if (filter.onlyDeletions === true) found = await stillDeleted(context, found);
+  if (filter.onlyDeletions === true) {
+    const verdicts = await Promise.all(found.map((each) => isStillDeleted(context, filter, each)));
+    found = found.filter((_, at) => verdicts[at]);
+  }
   const commands = commandsFor(context, watchRecipe(range));
   return {
     items: await changeSets(context, found),

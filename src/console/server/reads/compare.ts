@@ -1,25 +1,14 @@
 // What differs between two revisions.
-import {
-  momentForms,
-  oldestRevision,
-  parseMoment,
-  revisionAt,
-} from "../../../operations/history/index.ts";
+import { oldestRevision } from "../../../operations/history/index.ts";
 import { shown, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { differences } from "../differences.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";
-import { type Edit, editOf } from "./edit.ts";
+import { type Edit, editOfVersions } from "./edit.ts";
+import { moment, withTimes } from "./times.ts";
 
 const comparedKeysMax = 20;
 const usualDistance = 10;
-
-async function revisionOf({ etcd, clock }: Context, text: string): Promise<number | undefined> {
-  if (/^\s*(now)?\s*$/i.test(text)) return undefined;
-  const moment = parseMoment(text, clock.wallMs());
-  if (moment === undefined) throw new Error(`Enter ${momentForms}.`);
-  return "revision" in moment ? moment.revision : revisionAt(etcd, moment.timeMs);
-}
 
 export async function compare(
   context: Context,
@@ -27,8 +16,10 @@ export async function compare(
 ) {
   const range = rangeOf(context, asked.selection);
   const oldest = await oldestRevision(context.etcd, range.from);
-  const to = (await revisionOf(context, asked.to)) ?? (await currentRevision(context, range));
-  const from = (await revisionOf(context, asked.from)) ?? Math.max(oldest, to - usualDistance);
+  const typedFrom = await moment(context, { text: asked.from });
+  const typedTo = await moment(context, { text: asked.to });
+  const to = typedTo?.revision ?? (await currentRevision(context, range));
+  const from = typedFrom?.revision ?? Math.max(oldest, to - usualDistance);
   if (Math.min(from, to) < oldest)
     throw new Error(
       `Revision ${Math.min(from, to)} was compacted. The oldest revision left is ${oldest}.`,
@@ -40,6 +31,10 @@ export async function compare(
   const page = {
     from,
     to,
+    sides: await withTimes(context, [
+      { ...typedFrom, revision: from },
+      { ...typedTo, revision: to },
+    ]),
     items: [] as Edit[],
     next: undefined,
     commands: commandsFor(context, listRecipe(range, from)),
@@ -47,7 +42,7 @@ export async function compare(
   for await (const [before, after] of differences(context, rest, from, to)) {
     const { keyBytes } = (before ?? after)!;
     if (page.items.length === comparedKeysMax) return { ...page, next: shown(keyBytes) };
-    page.items.push(editOf(keyBytes, [before?.bytes, after?.bytes], "full"));
+    page.items.push(editOfVersions(keyBytes, [before, after], "full"));
   }
   return page;
 }

@@ -8,16 +8,13 @@ import {
   shown,
   unescaped,
 } from "../../../operations/values/index.ts";
+import { keyMentions, valueMentions } from "../change-filter.ts";
 import { type Context, currentRevision, keyAfter, rangeOf } from "../context.ts";
 import { commandsFor, getRecipe } from "../recipes.ts";
 import type { TreeEntry } from "./tree.ts";
 
 const matchesMax = 100;
 const searchPageMs = 5000;
-
-/** Whether the bytes contain the text, in any letter case. */
-export const mentions = (bytes: Uint8Array | undefined, text: string): boolean =>
-  bytes !== undefined && Buffer.from(bytes).toString().toLowerCase().includes(text.toLowerCase());
 
 export async function search(
   context: Context,
@@ -32,7 +29,10 @@ export async function search(
     { ...range, from },
     { keysOnly: mode !== "value", signal },
   )) {
-    if (mode === "prefix" || mentions(mode === "value" ? bytes : keyBytes, text))
+    if (
+      mode === "prefix" ||
+      (mode === "value" ? valueMentions(bytes, text) : keyMentions(keyBytes, text))
+    )
       items.push({ path: shown(keyBytes), name: shown(keyBytes) });
     if (items.length === matchesMax || clock.nowMs() > untilMs)
       return { items, next: shown(keyAfter(keyBytes)) };

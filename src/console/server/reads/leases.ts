@@ -2,19 +2,34 @@
 import { compareBytes, id64Hex } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
 import { shown } from "../../../operations/values/index.ts";
-import type { Context } from "../context.ts";
+import { type Context, rangeOf } from "../context.ts";
 
 const leasesMax = 50;
 const leaseKeysMax = 20;
+const searchedKeysMax = 200;
 
-/** `text` is part of an id. Leases with keys that the user may not read are left out. */
-export async function leases(
-  { etcd, signal }: Context,
-  { text, page }: { text: string; page: number },
-) {
+/** The leases of the first keys that start with the text. */
+async function leasesUnder(context: Context, prefix: string): Promise<Set<bigint>> {
+  if (prefix === "") return new Set();
+  const { etcd, signal } = context;
+  try {
+    const { pairs } = await etcd
+      .list(rangeOf(context, { prefix }), { limit: searchedKeysMax, signal })
+      .first();
+    return new Set(pairs.map(({ lease }) => lease));
+  } catch (error) {
+    if (!isPermissionDenied(error)) throw error;
+    return new Set();
+  }
+}
+
+/** `text` is part of an id or the start of a key. Leases with unreadable keys are left out. */
+export async function leases(context: Context, { text, page }: { text: string; page: number }) {
+  const { etcd, signal } = context;
   const wanted = text.trim().toLowerCase().replace(/^0+/, "");
+  const byKey = await leasesUnder(context, text);
   const ids = (await etcd.leases.ids({ signal }))
-    .filter((id) => id64Hex(id).includes(wanted))
+    .filter((id) => id64Hex(id).includes(wanted) || byKey.has(id))
     .toSorted((a, b) => Number(a - b));
   const read = (id: bigint) =>
     etcd.leases.get(id, { signal }).catch((error: unknown) => {

@@ -1,4 +1,11 @@
-// When revisions were made, where the server records it.
+// When revisions were made, where the server records it, and the revision of a typed time.
+import type { RevisionSpan } from "../../../client/index.ts";
+import {
+  momentForms,
+  parseMoment,
+  revisionAt,
+  timeText,
+} from "../../../operations/history/index.ts";
 import type { Context } from "../context.ts";
 
 export interface RevisionTime {
@@ -7,19 +14,78 @@ export interface RevisionTime {
   readonly isExact: boolean;
 }
 
-/** `items` are sorted newest first. They get no time from a server that has none, such as Go's etcd. */
-export async function withTimes<Item extends { revision: number }>(
+/** Empty for a server that records no times, such as Go's etcd. */
+export async function spansOf(
   { etcd, signal }: Context,
+  revisions: readonly number[],
+): Promise<Map<number, RevisionSpan>> {
+  if (revisions.length === 0) return new Map();
+  const asked = { first: Math.min(...revisions), last: Math.max(...revisions) };
+  const spans = await etcd.times.spans(asked, { signal }).catch(() => []);
+  return new Map(
+    revisions.flatMap((revision) => {
+      const span = spans.find(
+        ({ firstRevision, lastRevision }) => firstRevision <= revision && revision <= lastRevision,
+      );
+      return span === undefined ? [] : [[revision, span]];
+    }),
+  );
+}
+
+export async function withTimes<Item extends { revision: number }>(
+  context: Context,
   items: readonly Item[],
 ): Promise<(Item & { time: RevisionTime | undefined })[]> {
-  if (items.length === 0) return [];
-  const asked = { first: items.at(-1)!.revision, last: items[0]!.revision };
-  const spans = await etcd.times.spans(asked, { signal }).catch(() => []);
+  const spans = await spansOf(
+    context,
+    items.map(({ revision }) => revision),
+  );
   return items.map((item) => {
-    const span = spans.find(
-      ({ firstRevision, lastRevision }) =>
-        firstRevision <= item.revision && item.revision <= lastRevision,
-    );
+    const span = spans.get(item.revision);
     return { ...item, time: span && { ms: span.latestMs, isExact: span.isExact } };
   });
+}
+
+export interface TypedMoment {
+  readonly revision: number;
+  /** The time that was understood, if a time was typed. */
+  readonly typedMs?: number;
+}
+
+/** The clocks of the browser and of this machine may differ a little. */
+const futureMsMax = 60_000;
+
+/** The page lists clock times with offsets such as UTC-8. These become the forms that `parseMoment` reads. */
+function completed(text: string, today: string): string {
+  return text
+    .trim()
+    .replace(/^(?=\d\d?:\d\d)/, `${today} `)
+    .replace(/ (?=\d:\d\d)/, " 0")
+    .replace(
+      /(?:utc|gmt)([+-])(\d\d?)/i,
+      (_all, sign: string, hours: string) => sign + hours.padStart(2, "0"),
+    );
+}
+
+/**
+ * Reads a revision, or a time in the browser's zone. Undefined for "now" and for no text. With
+ * `includesSecond`, the changes that the page lists with that very second count as made.
+ */
+export async function moment(
+  { etcd, clock, timeZone }: Context,
+  { text, includesSecond = false }: { text: string; includesSecond?: boolean },
+): Promise<TypedMoment | undefined> {
+  if (/^\s*(now)?\s*$/i.test(text)) return undefined;
+  const nowMs = clock.wallMs();
+  const parsed = parseMoment(
+    completed(text, timeText(nowMs, timeZone).slice(0, 10)),
+    nowMs,
+    timeZone,
+  );
+  if (parsed === undefined) throw new Error(`Enter ${momentForms}.`);
+  if ("revision" in parsed) return parsed;
+  const typedMs = parsed.timeMs;
+  if (typedMs > nowMs + futureMsMax)
+    throw new Error(`${timeText(typedMs, timeZone)} is in the future.`);
+  return { revision: await revisionAt(etcd, includesSecond ? typedMs + 999 : typedMs), typedMs };
 }

@@ -1,0 +1,157 @@
+// The editor of a value, with its syntax check and its choice of encoding.
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { errorText } from "../../../base/index.ts";
+import type { Draft } from "../../../operations/values/index.ts";
+import type { Layout, Syntax } from "../../server/index.ts";
+import { call } from "../api.ts";
+import { sleep, useTask } from "../loading.ts";
+import { Choice } from "../parts/basics.tsx";
+import type { CodeEditor } from "./code-editor.ts";
+import { fromEditor, lineEndingsOf, toEditor } from "./line-endings.ts";
+
+interface EditorProps {
+  readonly draft: Draft;
+  /** The key. An ending such as `.yaml` chooses the syntax. */
+  readonly name: string;
+  readonly takesFocus: boolean;
+  readonly onChange: (draft: Draft) => void;
+}
+
+const hints = {
+  LF: "",
+  CRLF: "Lines end with CRLF, and new lines do too.",
+  mixed: "Line endings are mixed. Carriage returns are shown, and kept.",
+  escaped: String.raw`A backslash starts an escape: \n, \r, \t, \xff, \u{202e}. Type \\ for a backslash.`,
+  hex: "Two digits for each byte. White space is ignored.",
+};
+
+/** Each encoding has an editor of its own, so that Ctrl-Z never brings back text of another encoding. */
+export function ValueEditor(props: EditorProps) {
+  const [hasSwitched, setSwitched] = useState(false);
+  return (
+    <EncodedEditor
+      {...props}
+      key={props.draft.encoding}
+      takesFocus={props.takesFocus || hasSwitched}
+      onSwitch={(draft) => {
+        setSwitched(true);
+        props.onChange(draft);
+      }}
+    />
+  );
+}
+
+function useCodeEditor({ draft: { encoding, text }, takesFocus, onChange }: EditorProps) {
+  const host = useRef<HTMLDivElement>(null);
+  const [endings] = useState(() => lineEndingsOf(text));
+  const [state, setState] = useState<{ editor?: CodeEditor; loadError?: string }>({});
+  useTask(async (abort) => {
+    const loaded = await import("./code-editor.ts").catch(() => undefined);
+    if (abort.aborted) return;
+    if (loaded === undefined)
+      return setState({ loadError: "The editor did not load. Reload the page." });
+    const editor = new loaded.CodeEditor(host.current!, toEditor(text, endings), (typed) =>
+      onChange({ encoding, text: fromEditor(typed, endings) }),
+    );
+    abort.addEventListener("abort", () => editor.destroy());
+    if (takesFocus) editor.focus();
+    setState({ editor });
+  }, []);
+  return { host, endings, ...state };
+}
+
+interface Check {
+  readonly syntax: Syntax;
+  readonly isBad?: boolean;
+  readonly verdict?: string;
+}
+
+/** Checks the text once typing pauses. A syntax that was recognized stays, so that a typo is reported. */
+function useSyntaxCheck(editor: CodeEditor | undefined, { draft, name }: EditorProps) {
+  const [chosen, choose] = useState<Syntax>();
+  const [check, setCheck] = useState<Check>();
+  const syntax = chosen ?? check?.syntax ?? "Text";
+  useLayoutEffect(() => editor?.setSyntax(syntax), [editor, syntax]);
+  useTask(
+    async (abort) => {
+      if (editor === undefined || draft.encoding !== "text") return;
+      if (check !== undefined) await sleep(250);
+      const known = chosen ?? (syntax === "Text" || draft.text === "" ? undefined : syntax);
+      try {
+        const found = await call("checkSyntax", { name, text: editor.text, syntax: known }, abort);
+        const line = editor.mark(found.problem);
+        const verdict = found.problem ? `Line ${line}: ${found.problem.message}` : found.note;
+        setCheck({ syntax: found.syntax, isBad: found.problem !== undefined, verdict });
+      } catch (error) {
+        if (!abort.aborted) setCheck({ syntax, verdict: `Not checked: ${errorText(error)}` });
+      }
+    },
+    [editor !== undefined, draft.text, name, chosen],
+  );
+  return { ...check, syntax, choose };
+}
+
+function EncodedEditor(props: EditorProps & { onSwitch: (draft: Draft) => void }) {
+  const { draft, onSwitch } = props;
+  const { host, endings, editor, loadError } = useCodeEditor(props);
+  const { syntax, choose, isBad = false, verdict } = useSyntaxCheck(editor, props);
+  const [refusal, setRefusal] = useState<string>();
+  useLayoutEffect(() => setRefusal(undefined), [draft.text]);
+  /** Applies the server's answer, unless the user has typed meanwhile. */
+  const whenAnswered = <Result,>(
+    answer: Promise<Result>,
+    apply: (result: Result) => void,
+  ): void => {
+    const asked = editor?.text;
+    answer.then(
+      (result) => editor?.text === asked && apply(result),
+      (error: unknown) => setRefusal(errorText(error)),
+    );
+  };
+  const layOut = (layout: Layout): void =>
+    whenAnswered(call("layOut", { text: editor!.text, layout }), (text) => editor!.replace(text));
+  const switchTo = (encoding: Draft["encoding"]): void => {
+    if (encoding !== draft.encoding)
+      whenAnswered(call("convertDraft", { draft, encoding }), onSwitch);
+  };
+  const problem = loadError ?? refusal;
+  return (
+    <div class="editor">
+      <div class="row toolbar">
+        <b>Value</b>
+        {draft.encoding === "text" && (
+          <Choice
+            label="Syntax"
+            options={["Text", "JSON", "YAML"]}
+            chosen={syntax}
+            onChoice={choose}
+          />
+        )}
+        {syntax !== "Text" && (
+          <button type="button" class="quiet" onClick={() => layOut(syntax)}>
+            Format
+          </button>
+        )}
+        {syntax === "JSON" && (
+          <button type="button" class="quiet" onClick={() => layOut("compact JSON")}>
+            Compact
+          </button>
+        )}
+        <span class="muted at-end">Written as</span>
+        <Choice
+          label="Written as"
+          options={["text", "escaped", "hex"]}
+          chosen={draft.encoding}
+          onChoice={switchTo}
+        />
+      </div>
+      <div class="code" ref={host} aria-busy={editor === undefined && loadError === undefined} />
+      <div class="row spread status">
+        <span role="status" class={problem !== undefined || isBad ? "verdict bad" : "verdict"}>
+          {problem ?? verdict}
+        </span>
+        <span class="muted">{hints[draft.encoding === "text" ? endings : draft.encoding]}</span>
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,47 @@
+// Which changes a list shows.
+import type { WatchEvent } from "../../client/index.ts";
+import { render, shown } from "../../operations/values/index.ts";
+import type { Selection } from "./context.ts";
+
+export interface ChangeFilter {
+  readonly selection: Selection;
+  /** Must occur in the key, or in its value before or after. */
+  readonly text?: string;
+  readonly onlyDeletions?: boolean;
+  readonly hidesLeased?: boolean;
+  /** Keys to leave out. One that ends in a slash stands for its folder. */
+  readonly hidden?: readonly string[];
+}
+
+const includes = (whole: string | undefined, text: string): boolean =>
+  whole?.toLowerCase().includes(text.toLowerCase()) === true;
+
+/** Whether the key contains the text in any letter case, as it is stored or as it is shown. */
+export const keyMentions = (key: Uint8Array, text: string): boolean =>
+  includes(String(Buffer.from(key)), text) || includes(shown(key), text);
+
+/** Whether the value contains the text in any letter case, as it is stored or as the page first shows it. */
+export function valueMentions(value: Uint8Array | undefined, text: string): boolean {
+  if (value === undefined) return false;
+  if (includes(String(Buffer.from(value)), text)) return true;
+  const first = render(value, "Kubernetes") ?? render(value, "JSON") ?? render(value, "Text");
+  return includes(first ?? render(value, "Hex"), text);
+}
+
+const covers = (name: string, key: string): boolean =>
+  name.endsWith("/") ? key.startsWith(name) : key === name;
+
+export function passes(
+  event: WatchEvent,
+  { text = "", onlyDeletions, hidesLeased, hidden = [] }: ChangeFilter,
+): boolean {
+  const after = event.type === "put" ? event : undefined;
+  if (hidden.some((name) => covers(name, shown(event.keyBytes)))) return false;
+  if (onlyDeletions === true && after !== undefined) return false;
+  if (hidesLeased === true && ((after ?? event.previous)?.lease ?? 0n) !== 0n) return false;
+  return (
+    text === "" ||
+    keyMentions(event.keyBytes, text) ||
+    [after, event.previous].some((version) => valueMentions(version?.bytes, text))
+  );
+}

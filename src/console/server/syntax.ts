@@ -1,0 +1,103 @@
+// Checks and formats the JSON or YAML that is being edited.
+import { isDeepStrictEqual } from "node:util";
+import { type Document, isCollection, parseAllDocuments } from "yaml";
+import { errorText } from "../../base/index.ts";
+import { indentJson } from "../../operations/values/index.ts";
+
+export type Syntax = "Text" | "JSON" | "YAML";
+export type Layout = "JSON" | "compact JSON" | "YAML";
+
+export interface SyntaxProblem {
+  readonly message: string;
+  /** Its position in the text, where the parser gives one. */
+  readonly offset?: number | undefined;
+}
+
+const checkedYamlCharactersMax = 256 * 1024;
+
+function jsonProblem(text: string): SyntaxProblem | undefined {
+  try {
+    JSON.parse(text.replace(/^\ufeff/, " "));
+    return undefined;
+  } catch (error) {
+    const message = errorText(error);
+    const offset = / at position (\d+)/.exec(message)?.[1];
+    return {
+      message: message.replace(
+        /( in JSON)? at position \d+.*|, (\.\.\.)?".* is not valid JSON$/s,
+        "",
+      ),
+      offset: offset === undefined ? undefined : Number(offset),
+    };
+  }
+}
+
+/** The failsafe schema reads every scalar as text, so `010`, `1.10` and `no` keep their spelling. */
+const yamlDocuments = (text: string): Document.Parsed[] =>
+  parseAllDocuments(text, { schema: "failsafe", prettyErrors: false, logLevel: "error" });
+
+function yamlProblem(documents: readonly Document[]): SyntaxProblem | undefined {
+  const [first] = documents.flatMap(({ errors }) => errors);
+  return first && { message: first.message, offset: first.pos[0] };
+}
+
+function syntaxOf(name: string, text: string): Syntax {
+  if (/\.ya?ml$/i.test(name)) return "YAML";
+  // A bracket alone may start the section of an INI file.
+  if (/\.json$/i.test(name) || /^\s*(\{|\[\s*([-\d"[\]{]|true|false|null))/.test(text))
+    return "JSON";
+  if (text.length > checkedYamlCharactersMax) return "Text";
+  const documents = yamlDocuments(text);
+  return isCollection(documents[0]?.contents) && yamlProblem(documents) === undefined
+    ? "YAML"
+    : "Text";
+}
+
+/** Without a `syntax`, it is recognized by the key's `name` or by the text. */
+export function checkSyntax(
+  name: string,
+  text: string,
+  syntax = syntaxOf(name, text),
+): { syntax: Syntax; problem?: SyntaxProblem | undefined; note: string } {
+  if (syntax === "Text" || text === "") return { syntax, note: "" };
+  if (syntax === "YAML" && text.length > checkedYamlCharactersMax)
+    return { syntax, note: "Not checked: the value is too long." };
+  const problem = syntax === "JSON" ? jsonProblem(text) : yamlProblem(yamlDocuments(text));
+  return { syntax, problem, note: problem === undefined ? `Valid ${syntax}` : "" };
+}
+
+/** Moves only white space. Throws if the text is not valid, or if its meaning would change. */
+export function layOut(text: string, layout: Layout): string {
+  const { syntax, problem } = checkSyntax("", text, layout === "YAML" ? "YAML" : "JSON");
+  if (problem !== undefined)
+    throw new Error(`Only valid ${syntax} can be formatted: ${problem.message}`);
+  const mark = text.startsWith("\ufeff") ? "\ufeff" : "";
+  if (layout === "YAML") return mark + formatYaml(text.slice(mark.length));
+  const compact = text.replaceAll(/("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g, "$1");
+  return (
+    mark + (layout === "JSON" ? indentJson(compact) : compact) + (text.endsWith("\n") ? "\n" : "")
+  );
+}
+
+function formatYaml(text: string): string {
+  if (text.length > checkedYamlCharactersMax) throw new Error("The value is too long to format.");
+  const documents = yamlDocuments(text);
+  if (documents.length === 0) return text;
+  const formatted = documents
+    .map((document) => document.toString({ lineWidth: 0, flowCollectionPadding: false }))
+    .join("");
+  if (!isDeepStrictEqual(meaningsOf(formatted), meaningsOf(text)))
+    throw new Error("Formatting would change what this YAML means, so it stays as it is.");
+  return formatted;
+}
+
+/** Programs read YAML by either version. */
+const meaningsOf = (text: string): unknown[] =>
+  (["1.1", "1.2"] as const).flatMap((version) =>
+    parseAllDocuments(text, {
+      version,
+      intAsBigInt: true,
+      uniqueKeys: false,
+      logLevel: "error",
+    }).map((document) => document.toJS({ mapAsMap: true }) as unknown),
+  );

@@ -1,0 +1,103 @@
+// What people do in the editor and with times. The scenes run in order on one server.
+import assert from "node:assert/strict";
+import type { Scene } from "./keys.scenes.ts";
+import { button, card, confirm, dialog, field, press, sees } from "./stage.ts";
+
+async function openEditor(
+  { page, etcd, go }: Scene,
+  key: string,
+  value: string | Uint8Array,
+): Promise<void> {
+  await etcd.put(key, value);
+  await go("keys", { key });
+  await press(button(page, "Edit"));
+  await field(page, "Value").waitFor();
+}
+
+async function json(scene: Scene): Promise<void> {
+  const { page, etcd, inspect } = scene;
+  const value = (pool: number): string =>
+    `{"host":"db.prod.internal","id":12345678901234567890,"tls":true,"replicas":["a","b"],"pool":${pool}}`;
+  await openEditor(scene, "/billing/database", value(20));
+  await sees(dialog(page), "Valid JSON");
+  await press(button(dialog(page), "Format"));
+  await sees(field(page, "Value"), '"pool": 20');
+  for (const key of ["Control+End", "ArrowUp", "End", "0", ","])
+    await field(page, "Value").press(key);
+  await sees(dialog(page), /^Line 10: /);
+  await page.keyboard.press("Backspace");
+  await sees(dialog(page), "Valid JSON");
+  await sees(dialog(page).locator("mark"), /^200$/);
+  await inspect("console-editor");
+  await press(button(dialog(page), "Compact"));
+  await sees(field(page, "Value"), '"pool":200');
+  await field(page, "Value").press("Control+Enter");
+  await sees(page, "Done: Edit");
+  assert.equal((await etcd.get("/billing/database"))!.text, value(200));
+}
+
+async function untouchedBytes(scene: Scene): Promise<void> {
+  const { page, etcd } = scene;
+  const typed = String.raw`dir=C:\temp\new`;
+  const cases = [
+    ["\ufeff[a]\r\nb=1  ", "\r\n"],
+    ["a\r\nb\rc\0\u00a0\u2028\nd\t ", "\n"],
+  ] as const;
+  for (const [stored, lineEnd] of cases) {
+    await openEditor(scene, "/billing/settings", stored);
+    for (const key of ["Control+End", "Enter"]) await field(page, "Value").press(key);
+    await page.keyboard.type(typed);
+    await confirm(page, "Save");
+    assert.deepEqual(
+      Buffer.from((await etcd.get("/billing/settings"))!.bytes),
+      Buffer.from(stored + lineEnd + typed),
+    );
+  }
+  await openEditor(scene, "/billing/bytes", Uint8Array.of(255, 0, 1));
+  await press(button(dialog(page), "text"));
+  await sees(dialog(page), "These bytes are not UTF-8");
+  await press(button(dialog(page), "escaped"));
+  await sees(field(page, "Value"), String.raw`\xff\x00\x01`);
+  await confirm(page, "Save");
+  const { bytes, version } = (await etcd.get("/billing/bytes"))!;
+  assert.deepEqual([[...bytes], version], [[255, 0, 1], 2]);
+}
+
+async function timeToLive({ page, etcd, go }: Scene): Promise<void> {
+  await go("keys");
+  await press(button(page, "New key"));
+  await confirm(page, "Create", { Key: "/billing/pause", Value: "a: 1", "Time to live": "1h" });
+  const { lease } = (await etcd.get("/billing/pause"))!;
+  assert.equal((await etcd.leases.get(lease))?.grantedSeconds, 3600);
+  await go("leases", { text: "/billing/" });
+  await press(button(page, "Revoke"));
+  await sees(dialog(page), "/billing/pause");
+  await confirm(page, "Revoke");
+}
+
+async function times({ page, etcd, go, hasTimes, inspect }: Scene): Promise<void> {
+  if (!hasTimes) {
+    await go("changes", { until: "1m ago" });
+    return sees(page, "does not record when");
+  }
+  const { revision } = await etcd.put("/billing/currency", "USD");
+  await go("changes", { prefix: "/billing/currency" });
+  const time = card(page, `Revision ${revision}`).locator("time");
+  const [, day, clock, zone] = /^(\S+) (\S+) (UTC-[78]) /.exec(
+    (await time.getAttribute("title"))!,
+  )!;
+  await field(page, "Jump to").fill(`${day} ${clock}`);
+  await sees(page, `Changes up to revision ${revision}, the store at ${day} ${clock} ${zone}`);
+  await go("compare", { prefix: "/billing/", from: `${day} ${clock}` });
+  await sees(page, `the store at ${day} ${clock} ${zone}`);
+  const expected = await etcd.times.revisionAt(Date.parse(`${day}T${clock}-0${zone!.at(-1)}:00`));
+  await button(page, `Revert to revision ${expected.revision}`).waitFor();
+  await inspect();
+}
+
+export const editorScenes = {
+  "JSON is formatted, checked and made compact again, and only the edit changes": json,
+  "line endings, control characters and bytes stay as they were": untouchedBytes,
+  "a new key gets a time to live, and its lease is found by the key": timeToLive,
+  "a time that the page shows can be typed back, from another time zone": times,
+};
