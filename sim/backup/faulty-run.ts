@@ -13,7 +13,7 @@ import { SimDisk } from "../disk/disk.ts";
 import { Process } from "../loop.ts";
 import { planFrom } from "../swarm.ts";
 import { BackedUpWorld, type Machine } from "./backed-up-world.ts";
-import { checkRestore, promptly, restoreContext } from "./restore-checks.ts";
+import { checkRestore, immediateIo, restoreContext } from "./restore-checks.ts";
 import { folderOn, remote } from "./stores.ts";
 
 const seconds = 20;
@@ -38,7 +38,7 @@ export async function runBackupSeed(seed: number, restores: number): Promise<Bac
     intervalMs: 500,
   };
   const stage = new BackedUpWorld(plan, policy);
-  const store = folderOn(new SimDisk(promptly));
+  const store = folderOn(new SimDisk(immediateIo));
   const statuses = startWriters(stage, store);
   await stage.run(plan.healAtMs);
   stage.world.heal();

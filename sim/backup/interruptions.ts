@@ -12,7 +12,7 @@ import {
   checkDatabase,
   checkRestore,
   newCluster,
-  promptly,
+  immediateIo,
   restoreContext,
 } from "./restore-checks.ts";
 import { folderOn } from "./stores.ts";
@@ -93,12 +93,12 @@ export async function interruptRestore(
   const restoreOn = (disk: SimDisk): Promise<unknown> =>
     restoreCluster(restoreContext(stage, store, disk), plan, newCluster);
   const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<true>();
-  const cut = doomed(promptly, step, () => interrupt(true));
+  const cut = doomed(immediateIo, step, () => interrupt(true));
   const wasCut = await Promise.race([interrupted, restoreOn(cut).then(() => false)]);
-  const disk = how === "kill" ? cut.reopened(promptly) : cut.crash(stage.random, promptly);
+  const disk = how === "kill" ? cut.reopened(immediateIo) : cut.crash(stage.random, immediateIo);
   if (wasCut && !existsOn(disk, "/data/member")) await restoreOn(disk);
   await checkDatabase(stage, disk, plan.spans[0]!.end);
-  const undisturbed = new SimDisk(promptly);
+  const undisturbed = new SimDisk(immediateIo);
   await restoreOn(undisturbed);
   assert.deepEqual(raftFilesOf(disk), raftFilesOf(undisturbed));
   return wasCut;

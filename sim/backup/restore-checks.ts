@@ -27,19 +27,19 @@ export const newCluster = {
 };
 
 /** A restore runs after the simulation has ended, so it waits only for its disk. */
-export const promptly = { defer: (fn: () => void): void => queueMicrotask(fn) };
+export const immediateIo = { defer: (fn: () => void): void => queueMicrotask(fn) };
 const stoppedClock: Clock = {
   nowMs: () => 0,
   wallMs: () => 0,
   after: () => () => {},
-  soon: promptly.defer,
-  later: promptly.defer,
+  soon: immediateIo.defer,
+  later: immediateIo.defer,
 };
 
 export function restoreContext(
   { keys }: BackedUpWorld,
   store: ObjectStore,
-  disk: Disk = new SimDisk(promptly),
+  disk: Disk = new SimDisk(immediateIo),
 ): RestoreContext {
   const host = { disk, clock: stoppedClock, random: repeatableRandom(1) };
   return { host, log: silentLog, archive: new Archive(store, keys, host), scratchStem: "/scratch" };

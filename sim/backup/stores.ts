@@ -27,7 +27,7 @@ export function folderOn(disk: Disk): ObjectStore {
   return new FolderStore(files, storeRoot);
 }
 
-export interface Line {
+export interface Link {
   readonly loop: Loop;
   readonly random: RandomSource;
   /** The percentage of requests that currently fail. */
@@ -41,7 +41,7 @@ const lateUsMax = 3_000_000;
 export function remote(
   store: ObjectStore,
   sender: Process,
-  { loop, random, failurePercent }: Line,
+  { loop, random, failurePercent }: Link,
 ): ObjectStore {
   const send = <Result>(request: () => Promise<Result>): Promise<Result> =>
     new Promise((resolve, reject) => {

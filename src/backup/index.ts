@@ -13,5 +13,5 @@ export { type Moment, planRestore, usableTimelines } from "./restore/plan.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";
 export { type NewMember, restoreCluster } from "./restore/restore.ts";
 export { findDamage, verifyBackup } from "./restore/verify.ts";
-export { openPlace, readPolicy, readRetention, type Settings } from "./settings.ts";
+export { openStore, readPolicy, readRetention, type Settings } from "./settings.ts";
 export { TransientError } from "./store/object-store.ts";

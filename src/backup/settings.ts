@@ -1,4 +1,4 @@
-// Reads the flags of a backup, and opens the place that they name.
+// Reads the flags of a backup, and opens the store that they name.
 import { resolve } from "node:path";
 import { parseDuration } from "../base/index.ts";
 import { type Host, readWholeFile } from "../io/host/index.ts";
@@ -23,12 +23,12 @@ export interface Settings {
   readonly host: Host;
 }
 
-export interface Place extends Disposable {
+export interface BackupStore extends Disposable {
   readonly archive: Archive;
 }
 
 /** Checks the flags and reads the files that they name. It sends no request. */
-export function openPlace(settings: Settings): Place {
+export function openStore(settings: Settings): BackupStore {
   const { text, prefix, host } = settings;
   const isS3 = text("s3") === "true" || text("s3-bucket") !== "" || text("s3-endpoint") !== "";
   if (isS3 === (text("dir") !== "")) {

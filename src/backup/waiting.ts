@@ -19,7 +19,7 @@ export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<v
 export const backoffMs = (failures: number): number => Math.min(5000, 50 * 2 ** failures);
 
 /** Yields the results in order, while up to `width` calls of `work` run ahead. */
-export async function* ahead<Item, Result>(
+export async function* mapConcurrently<Item, Result>(
   items: Iterable<Item>,
   width: number,
   work: (item: Item) => Promise<Result>,
@@ -35,10 +35,10 @@ export async function* ahead<Item, Result>(
 }
 
 /** Calls `work` for every item, up to `width` at a time. */
-export async function forAll<Item>(
+export async function forEachConcurrently<Item>(
   items: Iterable<Item>,
   width: number,
   work: (item: Item) => Promise<unknown>,
 ): Promise<void> {
-  for await (const _ of ahead(items, width, work));
+  for await (const _ of mapConcurrently(items, width, work));
 }

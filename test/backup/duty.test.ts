@@ -15,7 +15,7 @@ const dutyIn = (folder: string): string[] => [
 ];
 
 /** An election may take a request along, or carry it out unseen. */
-const insist = ({ endpoint }: ServerProcess, command: string): Promise<string> =>
+const retryCtl = ({ endpoint }: ServerProcess, command: string): Promise<string> =>
   until(command, async () => {
     const { code, stdout, stderr } = await etcdctl(endpoint, [
       "--user=root:pw",
@@ -31,7 +31,7 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
   const { members } = cluster;
   await site.reaches(1);
   for (const command of ["user add root:pw", "user grant-role root root", "auth enable", "put a 1"])
-    await insist(members[0]!, command);
+    await retryCtl(members[0]!, command);
   await site.reaches(2);
   const writer = await until("a member writes the backup", async () => {
     const active = await Promise.all(members.map(({ endpoint }) => metricAt(endpoint, "active")));
@@ -42,9 +42,9 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
   await untilTrue("another continues", () =>
     others.some(({ log }) => log.includes("backup continues")),
   );
-  await insist(others[0]!, "put b 2");
+  await retryCtl(others[0]!, "put b 2");
   const hashOf = async (member: ServerProcess): Promise<string[]> =>
-    (await insist(member, "endpoint hashkv")).split(", ").slice(1);
+    (await retryCtl(member, "endpoint hashkv")).split(", ").slice(1);
   const hash = await hashOf(others[0]!);
   await site.reaches(Number(hash[1]));
   await untilTrue("the users are backed up", async () =>

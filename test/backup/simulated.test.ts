@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type BackupCounts, runBackupSeed } from "../../sim/backup/faulty-run.ts";
 import { interruptBackup, interruptRestore, steadyWorld } from "../../sim/backup/interruptions.ts";
-import { checkRestore, promptly, restoreContext } from "../../sim/backup/restore-checks.ts";
+import { checkRestore, immediateIo, restoreContext } from "../../sim/backup/restore-checks.ts";
 import { folderOn, remote } from "../../sim/backup/stores.ts";
 import { SimDisk } from "../../sim/disk/disk.ts";
 import { Process } from "../../sim/loop.ts";
@@ -28,15 +28,15 @@ test("restores to random moments of faulty runs equal the history", async (conte
   assert.equal((await runBackupSeed(1, 0)).names, runs[0]!.names, "a seed decides the run");
 });
 
-/** Five simulated seconds of backup, over a line with delays and without failures. */
+/** Five simulated seconds of backup, over a link with delays and without failures. */
 async function steadyBackup() {
   const stage = await steadyWorld(1, { retention: 0, intervalMs: 500 });
-  const [process, store] = [new Process("backup"), folderOn(new SimDisk(promptly))];
-  const line = { loop: stage.world.loop, random: stage.random, failurePercent: () => 0 };
+  const [process, store] = [new Process("backup"), folderOn(new SimDisk(immediateIo))];
+  const link = { loop: stage.world.loop, random: stage.random, failurePercent: () => 0 };
   const status = stage.startCommand({
     process,
     disk: new SimDisk(stage.diskOptions(process)),
-    store: remote(store, process, line),
+    store: remote(store, process, link),
   });
   await stage.run(2000);
   let lagMs = 0;

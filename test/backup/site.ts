@@ -1,4 +1,4 @@
-// A temporary folder in which the backup commands run, with its place for backups set by variables.
+// A temporary folder in which the backup commands run, with its store for backups set by variables.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -32,14 +32,14 @@ export class Site implements AsyncDisposable {
   readonly environment: Record<string, string>;
   readonly #children: { child: ChildProcess; closed: Promise<unknown> }[] = [];
 
-  /** Backups go to `folder`, unless `place` has the variables of another place. */
-  constructor(place?: Record<string, string>) {
+  /** Backups go to `folder`, unless `store` has the variables of another store. */
+  constructor(store?: Record<string, string>) {
     this.environment = {
       XDG_CACHE_HOME: this.home,
       ETCDCTL_COMMAND_TIMEOUT: `${patienceMs}ms`,
       ETCDCTL_DIAL_TIMEOUT: `${patienceMs}ms`,
       ETCDCTL_KEEPALIVE_TIMEOUT: `${patienceMs}ms`,
-      ...(place ?? { QUORATE_BACKUP_DIR: this.folder }),
+      ...(store ?? { QUORATE_BACKUP_DIR: this.folder }),
     };
   }
 

@@ -1,7 +1,7 @@
 // A store of backups, read and written through envelopes.
 import type { Host } from "../../io/host/index.ts";
 import { type ObjectStore, retrying, type RetryPolicy } from "../store/object-store.ts";
-import { forAll } from "../waiting.ts";
+import { forEachConcurrently } from "../waiting.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
 import { DamageError, sealer, unseal } from "./envelope.ts";
 import { type Changes, changesName, type Snapshot, snapshotName } from "./names.ts";
@@ -106,7 +106,7 @@ export class Archive {
   async removeAll(objects: readonly Stored[]): Promise<void> {
     const isMark = ({ kind, ending }: Stored): boolean => kind === "snapshot" && ending === "";
     for (const group of [objects.filter(isMark), objects.filter((object) => !isMark(object))]) {
-      await forAll(group, parallelRequests, ({ name }) => this.remove(name));
+      await forEachConcurrently(group, parallelRequests, ({ name }) => this.remove(name));
     }
   }
 

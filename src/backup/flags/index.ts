@@ -1,5 +1,5 @@
 // backup/flags: the settings of a backup as a table. `quorate backup` takes these names as they are, and a
-// member takes them with the prefix `quorate-backup-`. This door loads nothing else.
+// member takes them with the prefix `quorate-backup-`. This entry point loads nothing else.
 
 export interface BackupFlag {
   readonly name: string;
@@ -25,7 +25,7 @@ const bool = (name: string, usage: string): BackupFlag => ({
 });
 
 /** Where backups are kept. */
-export const placeFlags: readonly BackupFlag[] = [
+export const storeFlags: readonly BackupFlag[] = [
   text("dir", "Folder that holds the backups."),
   bool("s3", "Keep backups in an S3-compatible store; a bucket implies it."),
   text("s3-endpoint", "Host or URL of the store, such as s3.eu-west-1.amazonaws.com."),

@@ -50,7 +50,7 @@ export async function discard(disk: Disk, path: string): Promise<void> {
 }
 
 /** Lets the member's clients go first. */
-export async function giveWay({ host, pauseMs }: Context): Promise<void> {
+export async function yieldToClients({ host, pauseMs }: Context): Promise<void> {
   const ms = pauseMs?.() ?? 0;
   if (ms > 0) await sleep(host.clock, ms);
 }
@@ -80,7 +80,7 @@ async function receive(
     hash.update(blob);
     file.write(blob, bytes);
     bytes += blob.length;
-    await giveWay(context);
+    await yieldToClients(context);
     if (bytes - synced < syncedBytes) continue;
     await settled((done) => file.sync(done));
     synced = bytes;

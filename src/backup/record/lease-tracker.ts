@@ -1,6 +1,6 @@
 // Leases for the journal. A watch names the lease of each key, but reports no grant, TTL or revocation.
 import { type Id64, id64Hex } from "../../base/index.ts";
-import { forAll } from "../waiting.ts";
+import { forEachConcurrently } from "../waiting.ts";
 import type { Journal } from "./journal.ts";
 import type { Source } from "./source.ts";
 
@@ -46,7 +46,7 @@ export class LeaseTracker {
       this.#listed.delete(id);
       if (ids.push(id) === limit) break;
     }
-    await forAll(ids, parallelLookups, async (id) => {
+    await forEachConcurrently(ids, parallelLookups, async (id) => {
       const ttl = await this.#source.grantedTtl(id);
       if (ttl > 0 && this.#known.has(id)) this.#journal.note().leases[id64Hex(id)] = ttl;
     });

@@ -10,9 +10,9 @@ import {
 } from "../../io/host/index.ts";
 import type { Mark } from "../archive/batch.ts";
 import { partNames, type Run, type Snapshot, snapshotName } from "../archive/names.ts";
-import { forAll } from "../waiting.ts";
+import { forEachConcurrently } from "../waiting.ts";
 import type { Context } from "./context.ts";
-import { discard, download, giveWay } from "./download.ts";
+import { discard, download, yieldToClients } from "./download.ts";
 
 const pieceBytes = 128 * 1024;
 const parallelParts = 2;
@@ -61,7 +61,7 @@ export async function finishUpload(
   const { archive, status, host, log } = context;
   const missing = [...partNames(snapshot).entries()].filter(([, name]) => !stored.has(name));
   const file = host.disk.open(copyPath(context), { readOnly: true });
-  await forAll(missing, parallelParts, async ([part, name]) => {
+  await forEachConcurrently(missing, parallelParts, async ([part, name]) => {
     const range = { start: part * partBytes, end: Math.min(bytes, (part + 1) * partBytes) };
     const written = await archive.write(name, piecesOf(context, file, range));
     status.uploadedBytes += written;
@@ -118,6 +118,6 @@ async function* piecesOf(
     if (file.readInto(piece, 0, piece.length, at) < piece.length)
       throw new Error(`${file.path} was cut short`);
     yield piece;
-    await giveWay(context);
+    await yieldToClients(context);
   }
 }

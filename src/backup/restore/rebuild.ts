@@ -11,7 +11,7 @@ import type { Batch } from "../archive/batch.ts";
 import { DamageError } from "../archive/envelope.ts";
 import { partNames, type Point, pointText, type Snapshot } from "../archive/names.ts";
 import { type Span, type Step, stepsOf } from "../archive/timeline.ts";
-import { ahead } from "../waiting.ts";
+import { mapConcurrently } from "../waiting.ts";
 import type { Plan } from "./plan.ts";
 import { Replay } from "./replay.ts";
 
@@ -95,7 +95,7 @@ async function fetchSnapshot(
   const file = host.disk.open(path, { create: true, truncate: true });
   try {
     let [position, count] = [0, 0];
-    for await (const part of ahead(partNames(snapshot), parallelRequests, (name) =>
+    for await (const part of mapConcurrently(partNames(snapshot), parallelRequests, (name) =>
       archive.read(name),
     )) {
       file.write(part, position);
@@ -118,7 +118,7 @@ async function replayAll(
       ({ head }) => head.sequence >= from && head.sequence <= to,
     );
   let bytes = 0;
-  for await (const batches of ahead(stepsOf(span), parallelRequests, read)) {
+  for await (const batches of mapConcurrently(stepsOf(span), parallelRequests, read)) {
     for (const batch of batches) {
       replay.apply(batch);
       if (replay.isDone) return;

@@ -8,7 +8,7 @@ import { DamageError } from "../archive/envelope.ts";
 import { partNames } from "../archive/names.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import type { Source } from "../record/source.ts";
-import { forAll } from "../waiting.ts";
+import { forEachConcurrently } from "../waiting.ts";
 import type { Plan } from "./plan.ts";
 import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
 import { inScratch, writeMembers } from "./restore.ts";
@@ -107,7 +107,7 @@ export async function findDamage(archive: Archive, { objects }: Timeline): Promi
     )
     .filter((part) => !names.has(part))
     .map((part) => `${part} is missing`);
-  await forAll(names, parallelRequests, (name) =>
+  await forEachConcurrently(names, parallelRequests, (name) =>
     archive.find(name).catch((error: unknown) => {
       if (!(error instanceof DamageError)) throw error;
       problems.push(error.message);

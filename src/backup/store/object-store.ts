@@ -1,4 +1,4 @@
-// The port to the place where backups are kept.
+// The interface of a store that holds backups.
 import type { Clock } from "../../io/host/index.ts";
 import { backoffMs, sleep } from "../waiting.ts";
 

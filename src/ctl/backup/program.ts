@@ -1,7 +1,7 @@
 // The commands as data.
 import {
   type BackupFlag,
-  placeFlags,
+  storeFlags,
   policyFlags,
   retentionFlag,
 } from "../../backup/flags/index.ts";
@@ -19,7 +19,7 @@ const { bool, int64, string } = flags;
 const specOf = ({ name, kind, usage, initial }: BackupFlag): FlagSpec =>
   kind === "bool" ? bool(name, usage) : string(name, usage, { default: initial });
 
-const place = placeFlags.map(specOf);
+const store = storeFlags.map(specOf);
 const json = bool("json", "Print the result as JSON.");
 const moment = [
   string("at", 'A revision, or a time such as "10m ago"; the newest moment by default.'),
@@ -29,7 +29,7 @@ const moment = [
 const save: CommandSpec = {
   use: "save [options]",
   short: "Store one snapshot and exit",
-  flags: [...place, specOf(retentionFlag)],
+  flags: [...store, specOf(retentionFlag)],
   arguments: exactly(0),
   run: async (call) => (await import("./run/record.ts")).save(call),
 };
@@ -38,7 +38,7 @@ const list: CommandSpec = {
   use: "list [options]",
   aliases: ["ls"],
   short: "Show which moments can be restored",
-  flags: [...place, json],
+  flags: [...store, json],
   arguments: exactly(0),
   run: async (call) => (await import("./run/timelines.ts")).list(call),
 };
@@ -47,7 +47,7 @@ const verify: CommandSpec = {
   use: "verify [options]",
   short: "Restore into a scratch folder and compare HashKV",
   flags: [
-    ...place,
+    ...store,
     ...moment,
     bool("live", "Also compare with the cluster at --endpoints."),
     bool("all", "Also check the checksum of every object of the timeline."),
@@ -60,7 +60,7 @@ const verify: CommandSpec = {
 const remove: CommandSpec = {
   use: "delete [options] <timeline>",
   short: "Delete all backups of a timeline",
-  flags: [...place, bool("force", "Delete it even if it is the newest timeline.")],
+  flags: [...store, bool("force", "Delete it even if it is the newest timeline.")],
   arguments: exactly(1),
   run: async (call) => (await import("./run/timelines.ts")).remove(call),
 };
@@ -73,7 +73,7 @@ const backup: CommandSpec = {
     "etcdctl's flags name the cluster: --endpoints, --user, --cacert, --cert, --key.\n" +
     "Variables can replace flags: QUORATE_BACKUP_S3_BUCKET stands for --s3-bucket.",
   flags: [
-    ...place,
+    ...store,
     ...policyFlags.map(specOf),
     string("listen-metrics-url", "Serve /metrics at this URL, such as http://127.0.0.1:2382."),
   ],
@@ -86,7 +86,7 @@ const restore: CommandSpec = {
   use: "restore [options]",
   short: "Make the data directories of a new cluster from a backup",
   flags: [
-    ...place,
+    ...store,
     ...moment,
     string("initial-cluster", "The new members as NAME=PEER_URL,…; one member by default."),
     string(

@@ -6,7 +6,7 @@ import {
   type Archive,
   type BackupOptions,
   type Moment,
-  openPlace,
+  openStore,
   type RestoreContext,
   type Settings,
   TransientError,
@@ -45,16 +45,16 @@ export async function withWorkspace(
   const finished = new AbortController();
   void pause(Infinity, finished.signal);
   try {
-    using place = openPlace(settings);
+    using store = openStore(settings);
     const shouldRetry = (error: unknown, failures: number): boolean =>
       error instanceof TransientError && failures < attemptsMax;
-    const archive = place.archive.retrying({ shouldRetry, signal: finished.signal });
+    const archive = store.archive.retrying({ shouldRetry, signal: finished.signal });
     const folder =
       settings.text("scratch-dir") ||
       join(environment["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
     const id = createHash("sha256").update(archive.location).digest("hex").slice(0, 12);
     const scratchStem = join(folder, `${purpose}-${id}`);
-    await work({ host: nodeHost, log, archive, bareArchive: place.archive, scratchStem, settings });
+    await work({ host: nodeHost, log, archive, bareArchive: store.archive, scratchStem, settings });
   } catch (error) {
     throw error instanceof ExitError ? error : new ExitError(1, errorText(error));
   } finally {

@@ -50,7 +50,7 @@ export async function restoreSnapshot(options: RestoreOptions): Promise<void> {
   try {
     log.info("restoring snapshot", fields);
     await restoreInto(staging, options, founders);
-    staging.place();
+    staging.commit();
   } catch (error) {
     staging.discard();
     throw error;

@@ -52,7 +52,7 @@ export class Staging {
   }
 
   /** Puts everything in its place, durably. All files in it are synced before. */
-  place(): void {
+  commit(): void {
     const { disk, dataDirectory } = this.#place;
     const apart = this.#apart;
     disk.syncDirectoryNow(this.#member);

@@ -3,7 +3,7 @@ import { memberFlagPrefix } from "../../backup/flags/index.ts";
 import {
   addBackupMetrics,
   BackupStatus,
-  openPlace,
+  openStore,
   readPolicy,
   type Settings,
 } from "../../backup/index.ts";
@@ -27,9 +27,9 @@ export function memberBackup(
 ): MemberBackup {
   const { text, host, log, dataDirectory } = options;
   const settings = { ...options, prefix: memberFlagPrefix };
-  const [policy, place, status] = [readPolicy(settings), openPlace(settings), new BackupStatus()];
+  const [policy, store, status] = [readPolicy(settings), openStore(settings), new BackupStatus()];
   const scratchStem = `${text("scratch-dir") || `${dataDirectory}/member`}/backup`;
-  const close = (): void => place[Symbol.dispose]();
+  const close = (): void => store[Symbol.dispose]();
   let duty: BackupDuty | undefined;
   return {
     start(server, methods, registry) {
@@ -42,7 +42,7 @@ export function memberBackup(
         policy,
         status,
         scratchStem,
-        archive: place.archive,
+        archive: store.archive,
       });
     },
     stop: async () => await duty?.stop().finally(close),

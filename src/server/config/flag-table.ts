@@ -1,6 +1,6 @@
 // The table of all etcd 3.7 flags. Their spelling must match etcd's. The command line, the
 // environment variables and the help all use this table.
-import { memberFlagPrefix, placeFlags, policyFlags } from "../../backup/flags/index.ts";
+import { memberFlagPrefix, storeFlags, policyFlags } from "../../backup/flags/index.ts";
 
 export type FlagKind = "string" | "bool" | "uint" | "int" | "duration" | "urls" | "strings";
 
@@ -219,7 +219,7 @@ const otherGroups: readonly FlagGroup[] = [
   },
   {
     title: "Quorate's backups",
-    flags: [...placeFlags, ...policyFlags].map((spec) => ({
+    flags: [...storeFlags, ...policyFlags].map((spec) => ({
       ...spec,
       name: memberFlagPrefix + spec.name,
     })),
