@@ -28,6 +28,7 @@ import { SimClock } from "../member/clock.ts";
 import type { SimMember } from "../member/member.ts";
 import { type Plan, seedFor } from "../plan.ts";
 import { World } from "../world.ts";
+import { synchronousCodec } from "./stores.ts";
 
 /** Small enough that a short run has snapshots of several parts, full batches and merges. */
 const sizes = {
@@ -121,11 +122,12 @@ export class BackedUpWorld {
       void this.lines.push(
         `${this.world.loop.nowUs} ${process.name}: ${line} ${Object.values(fields).join(" ")}`,
       );
-    const archive = new Archive(store, this.keys, host);
+    const archive = new Archive(store, { keys: this.keys, host, codec: synchronousCodec });
     return {
       host,
       archive,
       sizes,
+      writer: process.name,
       log: { ...silentLog, info: say, warn: say },
       status: new BackupStatus(),
       scratchStem: "/scratch",

@@ -34,7 +34,7 @@ export async function runBackupSeed(seed: number, restores: number): Promise<Bac
   const plan = planFrom({ seed, seconds, registers: false });
   const policy = {
     schedule: parseSchedule("@every 7s", 0)!,
-    retention: seed % 4 === 0 ? 4 : 0,
+    retention: { count: seed % 4 === 0 ? 4 : 0 },
     intervalMs: 500,
   };
   const stage = new BackedUpWorld(plan, policy);
@@ -48,7 +48,8 @@ export async function runBackupSeed(seed: number, restores: number): Promise<Bac
   const timeline = timelines.findLast(({ newest }) => newest.revision === revision)!;
   assert.equal(await checkRestore(stage, { store, timeline, at: {}, isSettled: true }), revision);
   await restoreAtRandom(stage, { store, timelines, restores });
-  const { matches } = await verifyBackup(restoreContext(stage, store), planRestore([timeline], {}));
+  const context = restoreContext(stage, store);
+  const { matches } = await verifyBackup(context, await planRestore(context, [timeline], {}));
   return {
     revisions: revision,
     takeOvers: new Set(timeline.spans().flatMap(({ run, before }) => (before ? run.id : []))).size,

@@ -29,9 +29,9 @@ const ops = Array.from({ length: 100 }, (_, at) => ({
 /** One member without faults, and a put of one of a few keys every 100 ms. */
 export async function steadyWorld(
   seed: number,
-  { retention = 1, intervalMs = 200 } = {},
+  { count = 1, intervalMs = 200 } = {},
 ): Promise<BackedUpWorld> {
-  const policy = { schedule: parseSchedule("@every 1s", 0)!, retention, intervalMs };
+  const policy = { schedule: parseSchedule("@every 1s", 0)!, retention: { count }, intervalMs };
   const stage = new BackedUpWorld({ ...basePlan, seed, ops, faults: [] }, policy);
   assert.ok(await stage.run(10_000, () => stage.world.oracle.model.revision > 1));
   return stage;
@@ -89,7 +89,8 @@ export async function interruptRestore(
   stage: BackedUpWorld,
   { store, step, how }: { store: ObjectStore; step: number; how: Interruption },
 ): Promise<boolean> {
-  const plan = planRestore(await usableTimelines(restoreContext(stage, store).archive), {});
+  const context = restoreContext(stage, store);
+  const plan = await planRestore(context, await usableTimelines(context.archive), {});
   const restoreOn = (disk: SimDisk): Promise<unknown> =>
     restoreCluster(restoreContext(stage, store, disk), plan, newCluster);
   const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<true>();

@@ -19,6 +19,7 @@ import { openBackend } from "../../src/offline/index.ts";
 import { SimDisk } from "../disk/disk.ts";
 import type { Model } from "../judge/model.ts";
 import type { BackedUpWorld } from "./backed-up-world.ts";
+import { synchronousCodec } from "./stores.ts";
 
 const peerUrl = "http://127.0.0.1:2380";
 export const newCluster = {
@@ -30,7 +31,7 @@ export const newCluster = {
 export const immediateIo = { defer: (fn: () => void): void => queueMicrotask(fn) };
 const stoppedClock: Clock = {
   nowMs: () => 0,
-  wallMs: () => 0,
+  wallMs: () => Number.MAX_SAFE_INTEGER,
   after: () => () => {},
   soon: immediateIo.defer,
   later: immediateIo.defer,
@@ -42,7 +43,8 @@ export function restoreContext(
   disk: Disk = new SimDisk(immediateIo),
 ): RestoreContext {
   const host = { disk, clock: stoppedClock, random: repeatableRandom(1) };
-  return { host, log: silentLog, archive: new Archive(store, keys, host), scratchStem: "/scratch" };
+  const archive = new Archive(store, { keys, host, codec: synchronousCodec });
+  return { host, log: silentLog, archive, scratchStem: "/scratch" };
 }
 
 /** Returns the restored revision. `isSettled`: the backup has had time to see the last leases and users. */
@@ -55,8 +57,12 @@ export async function checkRestore(
     isSettled = false,
   }: { store: ObjectStore; timeline: Timeline; at: Moment; isSettled?: boolean },
 ): Promise<number> {
-  const context = restoreContext(stage, store);
-  const { revision } = await restoreCluster(context, planRestore([timeline], at), newCluster);
+  const context = { ...restoreContext(stage, store), users: "before" as const };
+  const { revision } = await restoreCluster(
+    context,
+    await planRestore(context, [timeline], at),
+    newCluster,
+  );
   assert.equal(revision, at.revision ?? revision);
   assert.ok(
     stage.madeAtMs[revision]! <= (at.timeMs ?? Infinity),

@@ -7,12 +7,12 @@ import { encodeEvent, encodeKeyValue, makeEvent, makeKeyValue } from "../core/pr
 import { nodeHost } from "../io/host/node/index.ts";
 import { Archive } from "./archive/archive.ts";
 import { batchesOf, BatchWriter } from "./archive/batch.ts";
+import { nodeCodec } from "./archive/compression.ts";
 import { DamageError, KeyError, parseKeys, sealer, unseal } from "./archive/envelope.ts";
 import { changesName, partNames, type Run, snapshotName } from "./archive/names.ts";
 import { expiredOnDemand, expiredScheduled } from "./archive/retention.ts";
 import { stepsOf, type Timeline, timelinesOf } from "./archive/timeline.ts";
 import { parseSchedule } from "./record/schedule.ts";
-import { planRestore } from "./restore/plan.ts";
 import { Replay } from "./restore/replay.ts";
 import type { ObjectStore } from "./store/object-store.ts";
 
@@ -22,7 +22,7 @@ const [oldKey, newKey] = parseKeys(["AB".repeat(32), `${"A".repeat(43)}=`], "key
 ];
 
 function sealed(key: Uint8Array | undefined): Buffer {
-  const seal = sealer("name", key, nodeHost.random);
+  const seal = sealer("name", { key, random: nodeHost.random });
   return Buffer.concat([seal.head, seal.update(Buffer.from("content")), seal.end()]);
 }
 
@@ -31,7 +31,7 @@ test("an object with a changed byte, a missing end or another name is refused", 
     error instanceof DamageError || error instanceof KeyError;
   for (const keys of [[], [oldKey]]) {
     const bytes = sealed(keys[0]);
-    assert.equal(unseal("name", bytes, keys).toString(), "content");
+    assert.equal(unseal("name", bytes, keys).content.toString(), "content");
     assert.throws(() => unseal("other", bytes, keys), DamageError);
     for (const [at, byte] of bytes.entries()) {
       assert.throws(() => unseal("name", bytes.with(at, byte ^ 1), keys), isRefusal);
@@ -41,7 +41,7 @@ test("an object with a changed byte, a missing end or another name is refused", 
 });
 
 test("every key of the file decrypts, and a key that does not fit is named as the cause", () => {
-  assert.equal(unseal("name", sealed(oldKey), [newKey, oldKey]).toString(), "content");
+  assert.equal(unseal("name", sealed(oldKey), [newKey, oldKey]).content.toString(), "content");
   assert.throws(() => unseal("name", sealed(oldKey), [newKey]), /not in the key file/);
   assert.throws(() => unseal("name", sealed(oldKey), []), /is encrypted: name/);
   assert.throws(() => unseal("name", sealed(undefined), [oldKey]), /is not encrypted/);
@@ -98,7 +98,7 @@ test("a restore leaves the old writer's run where the new writer took over", () 
     snapshot(a, 3, 2),
     changes(b, 2, 5),
   );
-  const steps = stepsOf(planRestore([timeline], {}).spans[0]!);
+  const steps = stepsOf(timeline.longestSpans()[0]!);
   assert.deepEqual(
     steps.map(({ changes: { run }, from, to }) => [run.id, from, to]),
     [
@@ -129,7 +129,10 @@ test("retention counts periods, and keeps snapshots on demand apart", () => {
     new Set(expired),
   );
   assert.deepEqual(expiredScheduled(timeline, { count: 0, nowMs: 7000 }), []);
-  assert.deepEqual(namesOf(expiredOnDemand(timeline, 1)), new Set(saved[0]));
+  assert.deepEqual(
+    namesOf(expiredOnDemand(timeline, { count: 1, nowMs: 7000 })),
+    new Set(saved[0]),
+  );
 });
 
 function batch(sequence: number, lease = 0n, leases: Record<string, number> = {}): Buffer {
@@ -142,7 +145,7 @@ function batch(sequence: number, lease = 0n, leases: Record<string, number> = {}
     writer.close({
       clusterId: "1",
       term: 1,
-      authVersion: 2,
+      authVersion: 0,
       timeMs: 0,
       sequence,
       revision,
@@ -157,7 +160,7 @@ test("a key's lease gets a TTL that was recorded after the restored moment", () 
   ];
   const leasesAt = (revision: number): string[] => {
     const backend = new MemoryBackend();
-    const replay = new Replay(backend, { revision: 1, timeMs: 0 }, { revision });
+    const replay = new Replay(backend, { revision: 1, timeMs: 0 }, { revision, timeMs: Infinity });
     for (const each of batches) replay.apply(each);
     return new ClusterRecords(backend).leases().map(({ id, ttl }) => `${id}: ${ttl}`);
   };
@@ -174,7 +177,7 @@ test("a batch is found after its writer has merged it", async () => {
     list: async () => [...objects.keys()].map((name) => ({ name, bytes: 1 })),
     remove: async (name) => void objects.delete(name),
   };
-  const archive = new Archive(store, [], nodeHost);
+  const archive = new Archive(store, { keys: [], host: nodeHost, codec: nodeCodec() });
   await archive.write(changes(a, 0, 2), [batch(0), batch(1), batch(2)]);
   assert.deepEqual(
     (await archive.readBatches(changesOf(a, 1))).map(({ head }) => head.sequence),

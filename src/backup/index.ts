@@ -2,16 +2,26 @@
 // A restore gives exactly the keys of the chosen revision, or fails and names the cause. Writers need
 // no lock, and may be killed at any moment. docs/adr/0025-backups.md explains the design.
 export { Archive } from "./archive/archive.ts";
+export { authVersionOf } from "./archive/auth-image.ts";
 export { onDemand, pointText, snapshotName, timeText } from "./archive/names.ts";
 export type { Timeline } from "./archive/timeline.ts";
+export {
+  inspectStore,
+  inspectTimeline,
+  isBeingWritten,
+  type TimelineReport,
+  timelineText,
+} from "./inspect.ts";
 export type { BackupOptions, Policy } from "./record/context.ts";
 export { Recorder } from "./record/recorder.ts";
 export { saveSnapshot } from "./record/save.ts";
 export { Source } from "./record/source.ts";
 export { addBackupMetrics, BackupStatus } from "./record/status.ts";
-export { type Moment, planRestore, usableTimelines } from "./restore/plan.ts";
+export type { UsersChoice } from "./restore/auth-replay.ts";
+export { awaitRevision, checkAge, holesText } from "./restore/freshness.ts";
+export { choicesText, type Moment, planRestore, usableTimelines } from "./restore/plan.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";
 export { type NewMember, restoreCluster } from "./restore/restore.ts";
-export { findDamage, verifyBackup } from "./restore/verify.ts";
-export { openStore, readPolicy, readRetention, type Settings } from "./settings.ts";
+export { findDamage, type Verified, verifyBackup } from "./restore/verify.ts";
+export { openStore, readAge, readPolicy, readRetention, type Settings } from "./settings.ts";
 export { TransientError } from "./store/object-store.ts";

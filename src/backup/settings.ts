@@ -3,7 +3,9 @@ import { resolve } from "node:path";
 import { parseDuration } from "../base/index.ts";
 import { type Host, readWholeFile } from "../io/host/index.ts";
 import { Archive } from "./archive/archive.ts";
+import { nodeCodec } from "./archive/compression.ts";
 import { parseKeys } from "./archive/envelope.ts";
+import type { Retention } from "./archive/retention.ts";
 import type { FlagText } from "./flags/index.ts";
 import type { Policy } from "./record/context.ts";
 import { parseSchedule } from "./record/schedule.ts";
@@ -37,9 +39,12 @@ export function openStore(settings: Settings): BackupStore {
   const keyFile = text("encryption-key-file");
   const keys = keyFile === "" ? [] : parseKeys(readLines(settings, keyFile), keyFile);
   if (/^\w+:\/\//.test(text("dir"))) refuse(settings, "dir", "a folder, not a URL");
+  const compression = text("compression").toLowerCase();
+  if (!["brotli", "none"].includes(compression)) refuse(settings, "compression", "brotli or none");
   const s3 = isS3 ? openS3(settings) : undefined;
   const store = s3 ?? new FolderStore(nodeFiles(), resolve(text("dir")));
-  return { archive: new Archive(store, keys, host), [Symbol.dispose]: () => s3?.close() };
+  const options = { keys, host, codec: nodeCodec(), compresses: compression !== "none" };
+  return { archive: new Archive(store, options), [Symbol.dispose]: () => s3?.close() };
 }
 
 export function readPolicy(settings: Settings): Policy {
@@ -54,11 +59,24 @@ export function readPolicy(settings: Settings): Policy {
   };
 }
 
-export function readRetention(settings: Settings): number {
-  const value = settings.text("snapshot-retention");
-  return /^\d+$/.test(value)
-    ? Number(value)
-    : refuse(settings, "snapshot-retention", "a number of snapshots");
+export function readRetention(settings: Settings): Retention {
+  const count = settings.text("snapshot-retention");
+  if (!/^\d+$/.test(count)) refuse(settings, "snapshot-retention", "a number of snapshots");
+  return {
+    count: Number(count),
+    ageMs: readAge(settings, "retention-age"),
+    timelineAgeMs: readAge(settings, "timeline-retention-age"),
+  };
+}
+
+/** Reads a flag that takes a Go duration or a number of days. Undefined when it is not set. */
+export function readAge(settings: Settings, name: string): number | undefined {
+  const value = settings.text(name).trim();
+  if (value === "") return undefined;
+  const ms = /^\d+d$/.test(value)
+    ? Number(value.slice(0, -1)) * 86_400_000
+    : (parseDuration(value) ?? 0);
+  return ms > 0 ? ms : refuse(settings, name, "a duration such as 90s, 12h or 30d");
 }
 
 function openS3(settings: Settings): S3Store {

@@ -114,14 +114,9 @@ test("a killed backup continues, and one that compaction has outrun names its ga
   const ranges = (await site.list()).map(({ snapshots }) =>
     snapshots.map((each) => [each.revision, each.untilRevision]),
   );
-  assert.deepEqual(ranges, [
-    [
-      [1, 12],
-      [15, 15],
-    ],
-  ]);
+  assert.deepEqual(ranges, [[[1, 12]], [[15, 15]]]);
   await site.refuses(
-    /no backup holds revision 13.*\n.* to revision 12 .*\n.*revision 15/,
+    /no backup holds revision 13.*\n.* to revision 12 .*\n.*\n.*revision 15/,
     "restore",
     "--at=13",
   );
@@ -159,10 +154,12 @@ test("a restored cluster with the old id and other writes begins a timeline of i
     "backup",
     "verify",
     `--timeline=${old}`,
+    "--at=4",
     `--endpoints=${server.endpoint}`,
   );
   await site.refuses(/add --force/, "backup", "delete", current);
-  await site.run("backup", "delete", old);
+  await site.refuses(/may still be in use: cluster .* \(default\)/, "backup", "delete", old);
+  await site.run("backup", "delete", old, "--force");
   assert.ok(!existsSync(join(site.folder, old)));
   assert.match(
     await site.run("backup", "list"),

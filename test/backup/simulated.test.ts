@@ -30,7 +30,7 @@ test("restores to random moments of faulty runs equal the history", async (conte
 
 /** Five simulated seconds of backup, over a link with delays and without failures. */
 async function steadyBackup() {
-  const stage = await steadyWorld(1, { retention: 0, intervalMs: 500 });
+  const stage = await steadyWorld(1, { count: 0, intervalMs: 500 });
   const [process, store] = [new Process("backup"), folderOn(new SimDisk(immediateIo))];
   const link = { loop: stage.world.loop, random: stage.random, failurePercent: () => 0 };
   const status = stage.startCommand({

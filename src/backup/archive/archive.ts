@@ -3,6 +3,7 @@ import type { Host } from "../../io/host/index.ts";
 import { type ObjectStore, retrying, type RetryPolicy } from "../store/object-store.ts";
 import { forEachConcurrently } from "../waiting.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
+import { type Codec, lengthOf } from "./compression.ts";
 import { DamageError, sealer, unseal } from "./envelope.ts";
 import { type Changes, changesName, type Snapshot, snapshotName } from "./names.ts";
 import { type Stored, type Timeline, timelinesOf } from "./timeline.ts";
@@ -11,22 +12,27 @@ import { type Stored, type Timeline, timelinesOf } from "./timeline.ts";
 const sliceBytes = 128 * 1024;
 export const parallelRequests = 8;
 
+/** Smaller objects gain nothing from compression. */
+const compressedBytesMin = 512;
+
+export interface ArchiveOptions {
+  /** The first key encrypts, and every key decrypts. Without keys, objects are stored in plain. */
+  readonly keys: readonly Uint8Array[];
+  readonly host: Pick<Host, "clock" | "random">;
+  readonly codec: Codec;
+  /** Whether new objects are compressed. Default: true. */
+  readonly compresses?: boolean;
+}
+
 export class Archive {
   readonly #store: ObjectStore;
-  readonly #keys: readonly Uint8Array[];
-  readonly #host: Pick<Host, "clock" | "random">;
+  readonly #options: ArchiveOptions;
   /** The neighbours of a merged batch are usually asked for next. */
   #lastMerged: { changes: Changes; content: Buffer } | undefined;
 
-  /** The first key encrypts, and every key decrypts. Without keys, objects are stored in plain. */
-  constructor(
-    store: ObjectStore,
-    keys: readonly Uint8Array[],
-    host: Pick<Host, "clock" | "random">,
-  ) {
+  constructor(store: ObjectStore, options: ArchiveOptions) {
     this.#store = store;
-    this.#keys = keys;
-    this.#host = host;
+    this.#options = options;
   }
 
   get location(): string {
@@ -34,15 +40,12 @@ export class Archive {
   }
 
   get isEncrypted(): boolean {
-    return this.#keys.length > 0;
+    return this.#options.keys.length > 0;
   }
 
   retrying(policy: Omit<RetryPolicy, "clock">): Archive {
-    return new Archive(
-      retrying(this.#store, { ...policy, clock: this.#host.clock }),
-      this.#keys,
-      this.#host,
-    );
+    const { clock } = this.#options.host;
+    return new Archive(retrying(this.#store, { ...policy, clock }), this.#options);
   }
 
   async timelines(): Promise<Timeline[]> {
@@ -53,31 +56,40 @@ export class Archive {
     return (await this.timelines()).find((timeline) => timeline.id === id);
   }
 
-  /** Returns the length of the content. */
+  /** Returns the length of the content, and that of the object. */
   async write(
     name: string,
     content: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
-  ): Promise<number> {
-    const { clock, random } = this.#host;
-    const seal = sealer(name, this.#keys[0], random);
+  ): Promise<{ bytes: number; storedBytes: number }> {
+    const { host, keys, codec, compresses = true } = this.#options;
+    const plain: Uint8Array[] = [];
+    for await (const piece of content) plain.push(piece);
+    const bytes = lengthOf(plain);
+    const packed = compresses && bytes >= compressedBytesMin ? await codec.compress(plain) : plain;
+    // A small gain is not worth the time that a restore spends on it.
+    const isCompressed = lengthOf(packed) < 0.9 * bytes;
+    const seal = sealer(name, { key: keys[0], random: host.random, isCompressed });
     const pieces = [seal.head];
-    let [bytes, sliceEnd] = [0, sliceBytes];
-    for await (const piece of content) {
+    let sliced = 0;
+    for (const piece of isCompressed ? packed : plain) {
       pieces.push(seal.update(piece));
-      bytes += piece.length;
-      if (bytes < sliceEnd) continue;
-      sliceEnd = bytes + sliceBytes;
-      await new Promise<void>((resolve) => clock.later(resolve));
+      sliced += piece.length;
+      if (sliced < sliceBytes) continue;
+      sliced = 0;
+      await new Promise<void>((resolve) => host.clock.later(resolve));
     }
     pieces.push(seal.end());
-    await this.#store.put(name, bytes < sliceBytes ? [Buffer.concat(pieces)] : pieces);
-    return bytes;
+    const storedBytes = lengthOf(pieces);
+    await this.#store.put(name, storedBytes < sliceBytes ? [Buffer.concat(pieces)] : pieces);
+    return { bytes, storedBytes };
   }
 
   /** Undefined when the object is gone. @throws DamageError, KeyError */
   async find(name: string): Promise<Buffer | undefined> {
     const stored = await this.#store.get(name);
-    return stored && unseal(name, stored, this.#keys);
+    if (stored === undefined) return undefined;
+    const { content, isCompressed } = unseal(name, stored, this.#options.keys);
+    return isCompressed ? await this.#options.codec.decompress(content) : content;
   }
 
   async read(name: string): Promise<Buffer> {

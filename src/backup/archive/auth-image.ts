@@ -20,6 +20,8 @@ export interface AuthImage {
 export const authVersionOf = (auth: { revision: number; isEnabled: boolean }): number =>
   2 * auth.revision + Number(auth.isEnabled);
 
+export const isEnabledIn = (version: number): boolean => version % 2 === 1;
+
 export function storedAuthVersion(backend: Backend): number {
   const records = new AuthRecords(backend);
   return authVersionOf({ revision: records.revision(), isEnabled: records.isEnabled() });

@@ -4,6 +4,10 @@
 //   event:  length (4)  time of arrival in ms (6)  mvccpb.Event
 import type { KeyValueHash } from "../../core/mvcc/index.ts";
 import type { AuthImage } from "./auth-image.ts";
+import type { Point } from "./names.ts";
+
+/** An idle cluster gets an empty batch this often, so that the store shows that the backup is alive. */
+export const heartbeatMs = 60_000;
 
 /** Which cluster an object is from, and how far that cluster had come. */
 export interface Mark {
@@ -11,24 +15,42 @@ export interface Mark {
   readonly clusterId: string;
   readonly term: number;
   readonly revision: number;
+  /** An index that the cluster had committed. Release 0.2 did not record it. */
+  readonly raftIndex?: number;
   /** The version of users and roles that the backup holds at this point. */
   readonly authVersion: number;
+  /** In a batch: no change of users is missing up to this revision. Release 0.2 did not record it. */
+  readonly authKnownUntil?: number;
   /** What the cluster answered to HashKV, for this revision or an earlier one. */
   readonly hash?: KeyValueHash | undefined;
 }
 
-/** Changes that a watch does not report. They take effect at the end of their batch. */
-export interface Facts {
-  /** Granted TTL in seconds, by lease id in hex; 0 for a lease that has ended. */
-  readonly leases: Record<string, number>;
-  auth?: AuthImage | undefined;
-  compacted?: number;
-  hash?: KeyValueHash | undefined;
+/** What the writer learned about leases while the cluster was at this point. Ids are in hex. */
+export interface LeaseChange extends Point {
+  /** Every other lease has ended. It takes effect before `ttls`. */
+  readonly only?: readonly string[];
+  /** Granted TTL in seconds; 0 for a lease that has ended. */
+  readonly ttls: Record<string, number>;
 }
 
-export interface BatchHead extends Mark, Readonly<Facts> {
+/** The users changed later than the write of revision `after`, and were `image` at this point. */
+export interface AuthChange extends Point {
+  readonly after: number;
+  readonly image: AuthImage;
+}
+
+export interface BatchHead extends Mark {
   readonly sequence: number;
   readonly timeMs: number;
+  readonly leaseChanges?: readonly LeaseChange[];
+  readonly authChanges?: readonly AuthChange[];
+  /** The users changed to this version after `authKnownUntil`, and a later batch is to hold them. */
+  readonly pendingAuthVersion?: number | undefined;
+  /** The cluster's last compaction, if it is new. */
+  readonly compacted?: number | undefined;
+  /** Release 0.2 recorded leases and users in these two, without a point of their own. */
+  readonly leases?: Record<string, number>;
+  readonly auth?: AuthImage;
 }
 
 export interface Batch {

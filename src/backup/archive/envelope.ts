@@ -1,13 +1,16 @@
 // The wrapping of every stored object: a checksum, or authenticated encryption. Both cover the object's name,
 // so that no object can stand in for another.
 //
-//   plain:      "QBK1" "p"                          content     SHA-256
-//   encrypted:  "QBK1" "e"  key id (8)  salt (32)   ciphertext  GCM tag (16)
+//   plain:      "QBK2" "p"                          content     SHA-256
+//   encrypted:  "QBK2" "e"  key id (8)  salt (32)   ciphertext  GCM tag (16)
+//
+// "P" and "E" stand for compressed content. Release 0.2 wrote "QBK1", whose checksum and tag do not cover
+// these five bytes.
 import { createCipheriv, createDecipheriv, createHash, hkdfSync } from "node:crypto";
 import type { Random } from "../../io/host/index.ts";
 
-const plainHead = Buffer.from("QBK1p");
-const encryptedHead = Buffer.from("QBK1e");
+const headBytes = 5;
+const headPattern = /^QBK(?:1[pe]|2[pePE])$/;
 const [keyBytes, keyIdBytes, saltBytes, tagBytes, digestBytes] = [32, 8, 32, 16, 32];
 /** Each object has a key of its own, derived from its salt, so one nonce serves all. */
 const nonce = Buffer.alloc(12);
@@ -16,6 +19,8 @@ const nonce = Buffer.alloc(12);
 export class DamageError extends Error {}
 /** The keys at hand do not fit an object. */
 export class KeyError extends Error {}
+/** An object is encrypted with a key that the key file lacks. */
+export class UnknownKeyError extends KeyError {}
 
 export interface Sealer {
   readonly head: Uint8Array;
@@ -39,56 +44,79 @@ const idOf = (key: Uint8Array): Buffer =>
 const objectKey = (key: Uint8Array, salt: Uint8Array): Buffer =>
   Buffer.from(hkdfSync("sha256", key, salt, "quorate backup object", keyBytes));
 
-export function sealer(name: string, key: Uint8Array | undefined, random: Random): Sealer {
+/** What the checksum or the tag covers besides the content. */
+const labelOf = (head: string, name: string): string =>
+  head.startsWith("QBK1") ? name : `${head} ${name}`;
+
+export function sealer(
+  name: string,
+  {
+    key,
+    random,
+    isCompressed = false,
+  }: { key: Uint8Array | undefined; random: Random; isCompressed?: boolean },
+): Sealer {
+  const kind = key === undefined ? "p" : "e";
+  const head = `QBK2${isCompressed ? kind.toUpperCase() : kind}`;
+  const label = labelOf(head, name);
   if (key === undefined) {
-    const hash = createHash("sha256").update(`${name}\n`);
+    const hash = createHash("sha256").update(`${label}\n`);
     const update = (piece: Uint8Array): Uint8Array => {
       hash.update(piece);
       return piece;
     };
-    return { head: plainHead, update, end: () => hash.digest() };
+    return { head: Buffer.from(head), update, end: () => hash.digest() };
   }
   const salt = new Uint8Array(saltBytes);
   random.fill(salt);
   const cipher = createCipheriv("aes-256-gcm", objectKey(key, salt), nonce).setAAD(
-    Buffer.from(name),
+    Buffer.from(label),
   );
   return {
-    head: Buffer.concat([encryptedHead, idOf(key), salt]),
+    head: Buffer.concat([Buffer.from(head), idOf(key), salt]),
     update: (piece) => cipher.update(piece),
     end: () => Buffer.concat([cipher.final(), cipher.getAuthTag()]),
   };
 }
 
-/** Returns the content. @throws DamageError, KeyError */
-export function unseal(name: string, stored: Uint8Array, keys: readonly Uint8Array[]): Buffer {
+/** @throws DamageError, KeyError */
+export function unseal(
+  name: string,
+  stored: Uint8Array,
+  keys: readonly Uint8Array[],
+): { content: Buffer; isCompressed: boolean } {
   const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.length);
-  const [head, rest] = [bytes.subarray(0, plainHead.length), bytes.subarray(plainHead.length)];
-  if (head.equals(encryptedHead)) return decrypt(name, rest, keys);
-  if (!head.equals(plainHead))
+  const [head, rest] = [bytes.toString("latin1", 0, headBytes), bytes.subarray(headBytes)];
+  if (!headPattern.test(head))
     throw new DamageError(`${name} is damaged, or a newer Quorate wrote it`);
+  const [label, isCompressed] = [labelOf(head, name), /[PE]$/.test(head)];
+  if (/e$/i.test(head)) return { content: decrypt({ name, label }, rest, keys), isCompressed };
   // An attacker with write access to the store could otherwise replace an encrypted backup with a plain
   // one.
   if (keys.length > 0) throw new KeyError(`${name} is not encrypted: read it without a key file`);
   const content = rest.subarray(0, -digestBytes);
-  const digest = createHash("sha256").update(`${name}\n`).update(content).digest();
+  const digest = createHash("sha256").update(`${label}\n`).update(content).digest();
   if (!digest.equals(rest.subarray(-digestBytes))) throw mismatch(name);
-  return content;
+  return { content, isCompressed };
 }
 
-function decrypt(name: string, bytes: Buffer, keys: readonly Uint8Array[]): Buffer {
+function decrypt(
+  { name, label }: { name: string; label: string },
+  bytes: Buffer,
+  keys: readonly Uint8Array[],
+): Buffer {
   const start = keyIdBytes + saltBytes;
   if (bytes.length < start + tagBytes) throw mismatch(name);
   if (keys.length === 0) throw new KeyError(`${name} is encrypted: name the encryption key file`);
   const key = keys.find((each) => idOf(each).equals(bytes.subarray(0, keyIdBytes)));
   if (key === undefined)
-    throw new KeyError(`${name} is encrypted with a key that is not in the key file`);
+    throw new UnknownKeyError(`${name} is encrypted with a key that is not in the key file`);
   const decipher = createDecipheriv(
     "aes-256-gcm",
     objectKey(key, bytes.subarray(keyIdBytes, start)),
     nonce,
   );
-  decipher.setAAD(Buffer.from(name)).setAuthTag(bytes.subarray(-tagBytes));
+  decipher.setAAD(Buffer.from(label)).setAuthTag(bytes.subarray(-tagBytes));
   const content = decipher.update(bytes.subarray(start, -tagBytes));
   try {
     decipher.final();

@@ -1,5 +1,6 @@
 // The names of stored objects. They say enough to plan a restore from a listing alone.
 //
+//   TIMELINE/RUN/manifest-REVISION-TIME                             who writes, and for which cluster
 //   TIMELINE/RUN/changes-FIRST-LAST-REVISION-TIME
 //   TIMELINE/RUN/snapshot-SEQUENCE-REVISION-TIME-PERIOD-PARTS       written after its parts
 //   TIMELINE/RUN/snapshot-SEQUENCE-REVISION-TIME-PERIOD-PARTS.N     a part
@@ -39,6 +40,17 @@ export interface Snapshot extends Point {
   readonly parts: number;
 }
 
+/** The revision is where the cluster stood when the run began. */
+export interface ManifestName extends Point {
+  readonly run: Run;
+}
+
+/** The clocks of two machines may differ by this much without anybody being wrong. */
+const clockSkewMsMax = 60_000;
+
+export const isFromFuture = ({ timeMs }: Point, nowMs: number): boolean =>
+  timeMs > nowMs + clockSkewMsMax;
+
 export const noParent = "0";
 export const onDemand = 0;
 
@@ -60,6 +72,9 @@ export const newTimeline = (timeMs: number, random: Random): string =>
 const folderOf = ({ timeline, sequence, revision, id, parent }: Run): string =>
   `${timeline}/${sequence}-${revision}-${id}-${parent}`;
 
+export const manifestName = ({ run, revision, timeMs }: ManifestName): string =>
+  `${folderOf(run)}/manifest-${revision}-${timeMs}`;
+
 export const changesName = ({ run, first, last, revision, timeMs }: Changes): string =>
   `${folderOf(run)}/changes-${first}-${last}-${revision}-${timeMs}`;
 
@@ -76,14 +91,19 @@ export const snapshotName = ({
 export const partNames = (snapshot: Snapshot): string[] =>
   Array.from({ length: snapshot.parts }, (_, part) => `${snapshotName(snapshot)}.${part}`);
 
-export type Named = ((Changes & { kind: "changes" }) | (Snapshot & { kind: "snapshot" })) & {
+export type Named = (
+  | (Changes & { kind: "changes" })
+  | (Snapshot & { kind: "snapshot" })
+  | (ManifestName & { kind: "manifest" })
+) & {
   /** What follows the name of the changes or the snapshot: `.N`, `.partial`, both or nothing. */
   readonly ending: string;
 };
 
 const folderPattern = /^(\d{8}T\d{6}Z-[\da-f]{6})\/(\d+)-(\d+)-([\da-f]+)-([\da-f]+)\/(.*)$/;
-const filePattern =
-  /^(changes(?:-\d{1,16}){4}|snapshot(?:-\d{1,16}){4}-\d{1,6})((?:\.\d+)?(?:\.partial)?)$/;
+const stemPattern =
+  /manifest(?:-\d{1,16}){2}|changes(?:-\d{1,16}){4}|snapshot(?:-\d{1,16}){4}-\d{1,6}/;
+const filePattern = new RegExp(String.raw`^(${stemPattern.source})((?:\.\d+)?(?:\.partial)?)$`);
 
 /** Undefined for a name that is not ours. */
 export function parseName(name: string): Named | undefined {
@@ -93,6 +113,10 @@ export function parseName(name: string): Named | undefined {
   if (stem === undefined) return undefined;
   const run = { timeline, id, parent, sequence: Number(start), revision: Number(base) };
   const numbers = stem.split("-").slice(1).map(Number);
+  if (stem.startsWith("manifest")) {
+    const [revision = 0, timeMs = 0] = numbers;
+    return { kind: "manifest", run, revision, timeMs, ending };
+  }
   if (stem.startsWith("changes")) {
     const [first = 0, last = 0, revision = 0, timeMs = 0] = numbers;
     return { kind: "changes", run, first, last, revision, timeMs, ending };

@@ -1,10 +1,13 @@
 // A timeline: the backups of one history of one cluster. Its runs form a tree, because two writers may
 // continue the same batch. A restore follows one path through the tree, and never mixes branches.
+import { assert } from "../../base/index.ts";
 import type { Listed } from "../store/object-store.ts";
 import {
   byPoint,
   type Changes,
+  type ManifestName,
   type Named,
+  onDemand,
   parseName,
   partNames,
   type Point,
@@ -18,9 +21,17 @@ export type Stored = Named & Listed;
 export interface Span {
   readonly snapshot: Snapshot;
   readonly run: Run;
+  /** Sequence number of its first batch in this run. */
+  readonly first: number;
+  /**
+   * How the batches relate to the snapshot. "own": they follow it in its run or a later one. "borrowed":
+   * another writer stored them. "doubtful": likewise, and an object just before them is missing, so the names
+   * do not show whether they begin early enough.
+   */
+  readonly link: "own" | "borrowed" | "doubtful";
   /** The objects of this run. The first may begin before the span does. */
   readonly changes: readonly Changes[];
-  /** The span into the parent run, unless the snapshot is of this run. */
+  /** The span into the parent run, unless this is the first. */
   readonly before: Span | undefined;
   readonly end: Point;
 }
@@ -32,13 +43,20 @@ export interface Step {
   readonly to: number;
 }
 
+/** Revisions that cannot be restored, although earlier ones can. */
+export interface Hole {
+  readonly firstRevision: number;
+  readonly lastRevision: number;
+}
+
 export class Timeline {
   readonly id: string;
-  /** Oldest first, as are the next two. */
+  /** Oldest first, as are the next three. */
   readonly objects: readonly Stored[];
   /** Snapshots whose upload is complete. */
   readonly snapshots: readonly Snapshot[];
   readonly changes: readonly Changes[];
+  readonly manifests: readonly ManifestName[];
   readonly #changesByRun: Map<string, Changes[]>;
   readonly #runsByParent: Map<string, Run[]>;
 
@@ -53,6 +71,7 @@ export class Timeline {
     this.changes = whole
       .filter((object) => object.kind === "changes")
       .toSorted((a, b) => a.revision - b.revision || a.last - b.last);
+    this.manifests = whole.filter((object) => object.kind === "manifest");
     // A merged object comes before the small ones that it replaces.
     const inOrder = this.changes.toSorted((a, b) => a.first - b.first || b.last - a.last);
     this.#changesByRun = groupBy(inOrder, ({ run }) => run.id);
@@ -65,24 +84,108 @@ export class Timeline {
     return this.objects.at(-1)!;
   }
 
-  /** One for every snapshot and every run that it reaches; those of older snapshots come first. */
-  spans(): Span[] {
-    return this.snapshots.flatMap((snapshot) => {
-      const spans = [this.#span(snapshot, snapshot.run, undefined)];
-      for (const span of spans) {
-        for (const child of this.#runsByParent.get(span.run.id) ?? []) {
-          if (leadsTo(span, child)) spans.push(this.#span(snapshot, child, span));
-        }
-      }
-      return spans;
+  /** The object that was written last, as far as the writers' clocks tell. */
+  get lastWrite(): Point & { readonly run: Run } {
+    // Within a run the order is known, so one wrong time stamp does not count for ever.
+    const ends: (Point & { run: Run })[] = this.changesOfRuns().map((objects) => objects.at(-1)!);
+    ends.push(...this.objects.filter(({ run }) => !this.#changesByRun.has(run.id)));
+    return ends.reduce((a, b) => (b.timeMs >= a.timeMs ? b : a));
+  }
+
+  /** The objects of changes of each run, in order, and without those that a merged one replaces. */
+  changesOfRuns(): Changes[][] {
+    return [...this.#changesByRun.values()].map((objects) => {
+      let next = 0;
+      return objects.filter(({ last }) => last >= next && (next = last + 1) > 0);
     });
   }
 
-  /** For each snapshot, the span that reaches farthest. */
-  longestSpans(): Span[] {
-    const bySnapshot = groupBy(this.spans(), ({ snapshot }) => snapshot);
-    return [...bySnapshot.values()].map((spans) =>
-      spans.toSorted((a, b) => byPoint(a.end, b.end)).at(-1)!,
+  /** One for every snapshot and every run that follows it; those of older snapshots come first. */
+  spans(): Span[] {
+    return this.snapshots.flatMap((snapshot) => this.#ownSpans(snapshot));
+  }
+
+  /** For each snapshot, the span that reaches farthest, in any writer's batches. */
+  longestSpans({ withDoubtful = false } = {}): Span[] {
+    // Parents come first, so that a child is entered through its parent where that is possible.
+    const runs = this.changesOfRuns().toSorted((a, b) => a[0]!.run.sequence - b[0]!.run.sequence);
+    return this.snapshots.map((snapshot) => {
+      const spans = this.#ownSpans(snapshot);
+      const reached = new Set(spans.map(({ run }) => run.id));
+      for (const objects of runs) {
+        const entry = reached.has(objects[0]!.run.id) ? undefined : entryOf(snapshot, objects);
+        if (entry === undefined || (entry.link === "doubtful" && !withDoubtful)) continue;
+        for (const span of this.#withChildren(this.#span({ snapshot, ...entry }))) {
+          spans.push(span);
+          reached.add(span.run.id);
+        }
+      }
+      const continued = new Set(
+        spans.flatMap(({ before, run }) =>
+          before && run.sequence === nextSequence(before) ? before : [],
+        ),
+      );
+      const lastOf = (span: Span): Point => span.changes.at(-1) ?? { ...snapshot, timeMs: 0 };
+      return spans
+        .filter((span) => !continued.has(span))
+        .reduce((a, b) => (byPoint(lastOf(b), lastOf(a)) > 0 ? b : a));
+    });
+  }
+
+  /** Undefined without a complete snapshot. */
+  newestRestorable(): Point | undefined {
+    return this.longestSpans()
+      .map(({ end }) => end)
+      .toSorted(byPoint)
+      .at(-1);
+  }
+
+  /**
+   * What cannot be restored between the oldest scheduled snapshot and the newest stored change. Snapshots on
+   * demand promise nothing about the revisions around them.
+   */
+  holes(): Hole[] {
+    const scheduled = this.snapshots.filter(({ period }) => period !== onDemand);
+    if (scheduled.length === 0) return [];
+    const last = Math.max(scheduled.at(-1)!.revision, this.changes.at(-1)?.revision ?? 0);
+    const holes: Hole[] = [];
+    let reached = scheduled[0]!.revision;
+    for (const { snapshot, end } of this.longestSpans()) {
+      if (snapshot.revision > last) break;
+      if (snapshot.revision > reached + 1)
+        holes.push({ firstRevision: reached + 1, lastRevision: snapshot.revision - 1 });
+      reached = Math.max(reached, end.revision);
+    }
+    if (reached < last) holes.push({ firstRevision: reached + 1, lastRevision: last });
+    return holes;
+  }
+
+  /** The same timeline with only one run, the batches that lead to it, and the runs that continue it. */
+  branch(id: string): Timeline | undefined {
+    const runs = new Map(this.objects.map(({ run }) => [run.id, run]));
+    if (!runs.has(id)) return undefined;
+    const ends = new Map([[id, { sequence: Infinity, revision: Infinity }]]);
+    for (const parent of ends.keys()) {
+      for (const child of this.#runsByParent.get(parent) ?? []) ends.set(child.id, ends.get(id)!);
+    }
+    for (let run = runs.get(id); run && !ends.has(run.parent); run = runs.get(run.parent))
+      ends.set(run.parent, run);
+    const objects = this.objects.flatMap((object): Stored[] => {
+      const end = ends.get(object.run.id);
+      if (end === undefined) return [];
+      if (object.kind === "changes") return object.first < end.sequence ? [object] : [];
+      return object.revision <= end.revision ? [object] : [];
+    });
+    return new Timeline(this.id, objects);
+  }
+
+  /** Whether the span's run, or one that continues it, goes on after a missing object. */
+  hasBatchesAfter(span: Span): boolean {
+    const next = nextSequence(span);
+    const children = this.#runsByParent.get(span.run.id) ?? [];
+    const own = this.#changesByRun.get(span.run.id) ?? [];
+    return (
+      own.some(({ first }) => first > next) || children.some(({ sequence }) => sequence > next)
     );
   }
 
@@ -92,9 +195,29 @@ export class Timeline {
     return children.some(({ sequence }) => sequence === nextSequence(span));
   }
 
-  #span(snapshot: Snapshot, run: Run, before: Span | undefined): Span {
+  #ownSpans(snapshot: Snapshot): Span[] {
+    const { run, sequence } = snapshot;
+    const first = Math.max(sequence, run.sequence);
+    return this.#withChildren(this.#span({ snapshot, run, first, link: "own" }));
+  }
+
+  #withChildren(root: Span): Span[] {
+    const spans = [root];
+    for (const before of spans) {
+      for (const run of this.#runsByParent.get(before.run.id) ?? []) {
+        if (leadsTo(before, run))
+          spans.push(this.#span({ ...before, run, first: run.sequence }, before));
+      }
+    }
+    return spans;
+  }
+
+  #span(
+    { snapshot, run, first, link }: Pick<Span, "snapshot" | "run" | "first" | "link">,
+    before?: Span,
+  ): Span {
     const changes: Changes[] = [];
-    let next = Math.max(snapshot.sequence, run.sequence);
+    let next = first;
     for (const object of this.#changesByRun.get(run.id) ?? []) {
       if (object.first > next) break;
       if (object.last < next) continue;
@@ -102,20 +225,38 @@ export class Timeline {
       next = object.last + 1;
     }
     const last = changes.at(-1) ?? snapshot;
-    return { snapshot, run, changes, before, end: byPoint(last, snapshot) > 0 ? last : snapshot };
+    const end = byPoint(last, snapshot) > 0 ? last : snapshot;
+    return { snapshot, run, first, link, changes, before, end };
   }
 }
 
-const firstSequence = ({ snapshot, run }: Span): number =>
-  Math.max(snapshot.sequence, run.sequence);
-const nextSequence = (span: Span): number =>
-  (span.changes.at(-1)?.last ?? firstSequence(span) - 1) + 1;
+/** Where a restore from `snapshot` enters the objects of another writer's run, if they can follow it. */
+function entryOf(
+  snapshot: Snapshot,
+  objects: readonly Changes[],
+): Pick<Span, "run" | "first" | "link"> | undefined {
+  const { run } = objects[0]!;
+  if (run.revision > snapshot.revision) return undefined;
+  const followsBreak = (at: number): boolean =>
+    objects[at]!.first > (at === 0 ? run.sequence : objects[at - 1]!.last + 1);
+  let entry = objects.findIndex(({ revision }) => revision >= snapshot.revision);
+  if (entry === -1) return undefined;
+  // An object that is missing from before the snapshot does not matter.
+  for (let at = entry + 1; at < objects.length && byPoint(objects[at - 1]!, snapshot) <= 0; at++)
+    if (followsBreak(at)) entry = at;
+  const isDoubtful = followsBreak(entry) && byPoint(objects[entry]!, snapshot) > 0;
+  return { run, first: objects[entry]!.first, link: isDoubtful ? "doubtful" : "borrowed" };
+}
+
+/** Sequence number of the batch that would continue the span. */
+export const nextSequence = ({ changes, first }: Span): number =>
+  (changes.at(-1)?.last ?? first - 1) + 1;
 
 /** Whether `child` branches off within the span. A snapshot from after the branching is no base for it. */
 export const leadsTo = (span: Span, child: Run): boolean =>
   child.parent === span.run.id &&
   child.revision >= span.snapshot.revision &&
-  child.sequence >= firstSequence(span) &&
+  child.sequence >= span.first &&
   child.sequence <= nextSequence(span);
 
 /** What a restore reads after the snapshot, in order. */
@@ -124,15 +265,17 @@ export function stepsOf(last: Span): Step[] {
   let limit = Infinity;
   for (let span: Span | undefined = last; span !== undefined; span = span.before) {
     for (const changes of span.changes.toReversed()) {
-      const [from, to] = [
-        Math.max(changes.first, firstSequence(span)),
-        Math.min(changes.last, limit),
-      ];
+      const [from, to] = [Math.max(changes.first, span.first), Math.min(changes.last, limit)];
       if (from <= to) steps.push({ changes, from, to });
     }
     limit = span.run.sequence - 1;
   }
-  return steps.reverse();
+  steps.reverse();
+  assert(
+    steps.every(({ from }, at) => at === 0 || from === steps[at - 1]!.to + 1),
+    "a restore reads each batch of one path once",
+  );
+  return steps;
 }
 
 /** The timelines of a listing; the one written last comes last. Foreign objects are left out. */
@@ -143,7 +286,7 @@ export function timelinesOf(listing: readonly Listed[]): Timeline[] {
   });
   return [...groupBy(objects, ({ run }) => run.timeline)]
     .map(([id, own]) => new Timeline(id, own))
-    .toSorted((a, b) => a.newest.timeMs - b.newest.timeMs);
+    .toSorted((a, b) => a.lastWrite.timeMs - b.lastWrite.timeMs);
 }
 
 /** Node 20 has no `Map.groupBy`. */

@@ -42,14 +42,16 @@ export const storeFlags: readonly BackupFlag[] = [
   bool("s3-insecure", "Use HTTP for an endpoint that names no scheme."),
   text("s3-timeout", "How long a request to the store may make no progress.", "30s"),
   text("encryption-key-file", "File with keys of 32 bytes, one a line; the first encrypts."),
+  text("compression", "How new objects are compressed: brotli or none.", "brotli"),
   text("scratch-dir", "Folder with room for one copy of the database."),
 ];
 
-export const retentionFlag = text(
-  "snapshot-retention",
-  "How many snapshots are kept; 0 keeps all.",
-  "5",
-);
+/** How long backups are kept. */
+export const retentionFlags: readonly BackupFlag[] = [
+  text("snapshot-retention", "How many snapshots are kept; 0 keeps all.", "5"),
+  text("retention-age", "Also keep every moment of this much time, such as 720h or 30d."),
+  text("timeline-retention-age", "Delete other timelines this long after their last write."),
+];
 
 /** When backups are written, and how long they are kept. */
 export const policyFlags: readonly BackupFlag[] = [
@@ -58,7 +60,7 @@ export const policyFlags: readonly BackupFlag[] = [
     "When snapshots are taken: cron in UTC, or @every 6h.",
     "0 */12 * * *",
   ),
-  retentionFlag,
+  ...retentionFlags,
   text("interval", "How often changes are uploaded.", "500ms"),
 ];
 

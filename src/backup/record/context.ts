@@ -1,8 +1,9 @@
-// What the parts of a running backup are given.
+// The options of a running backup, which all its tasks share.
 import type { Wire } from "../../client/wire/index.ts";
 import type { Backend } from "../../core/mvcc/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
+import type { Retention } from "../archive/retention.ts";
 import type { Scratch } from "../scratch.ts";
 import type { Schedule } from "./schedule.ts";
 import type { Source } from "./source.ts";
@@ -10,8 +11,7 @@ import type { BackupStatus } from "./status.ts";
 
 export interface Policy {
   readonly schedule: Schedule;
-  /** 0 keeps everything. */
-  readonly retention: number;
+  readonly retention: Retention;
   readonly intervalMs: number;
 }
 
@@ -34,14 +34,16 @@ export interface BackupOptions {
   readonly log: Log;
   readonly archive: Archive;
   readonly status: BackupStatus;
+  /** Names this writer in `quorate backup list`. */
+  readonly writer: string;
   /** The path of the scratch folder, without its number. */
   readonly scratchStem: string;
   /** Returns a new connection to the cluster; the backup closes it. */
   readonly connect: () => Wire;
   /** Timeout of one short call to the cluster. */
   readonly timeoutMs: number;
-  /** Inside a member: its database, which gives users and roles without a snapshot. */
-  readonly localBackend?: () => Backend;
+  /** Inside a member: its state, which gives users and roles without a snapshot. */
+  readonly local?: { backend(): Backend; revision(): number; authVersion(): number };
   /** Inside a member: how long bulk work pauses after each slice, so that clients go first. */
   readonly pauseMs?: () => number;
   /** Tests use small ones. */

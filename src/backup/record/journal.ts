@@ -1,14 +1,21 @@
 // The changes of one run: collected into batches, and uploaded in order.
-import { BatchWriter, type Facts } from "../archive/batch.ts";
+import { assert, type Id64, id64Hex } from "../../base/index.ts";
+import type { KeyValueHash } from "../../core/mvcc/index.ts";
+import type { AuthImage } from "../archive/auth-image.ts";
+import { type AuthChange, BatchWriter, heartbeatMs, type LeaseChange } from "../archive/batch.ts";
 import type { Change } from "../archive/change.ts";
-import { changesName, type Run } from "../archive/names.ts";
+import { changesName, type Point, type Run } from "../archive/names.ts";
 import type { Context } from "./context.ts";
 import type { Beginning } from "./lineage.ts";
 import { Merger } from "./merger.ts";
 import type { Position } from "./source.ts";
 
-/** An idle cluster gets an empty batch this often, so that the store shows that the backup is alive. */
-export const heartbeatMs = 60_000;
+/** Changes of users that wait for the watch to reach their revision. Further ones replace the last. */
+const heldAuthChangesMax = 16;
+/** Lease changes at one revision share a time stamp for this long. */
+const leaseStampMs = 50;
+/** About what one lease adds to a batch. */
+const leaseBytes = 24;
 
 export class Journal {
   readonly run: Run;
@@ -18,35 +25,53 @@ export class Journal {
   sequence: number;
   /** The last revision that was added. */
   revision: number;
-  authVersion: number;
   /** The last revision that is in the store. */
   storedRevision: number;
+  /** All batches before this one are in the store. */
+  storedSequence: number;
+  /** Before compression. */
   storedBytes = 0;
+  /** The newest users that were read, and the last revision at which they are known to be right. */
+  readonly auth: { version: number; knownUntil: number; noticedVersion: number };
+  /** The run has no base yet. Its first snapshot will bring the users. */
+  awaitsFirstSnapshot: boolean;
   readonly #context: Context;
   readonly #writer = new BatchWriter();
-  #facts: Facts | undefined;
+  readonly #merger: Merger;
+  #leaseChanges: LeaseChange[] = [];
+  #authChanges: AuthChange[] = [];
+  /** The version of the users in the closed batches. */
+  #closedAuthVersion: number;
+  #closedAuthKnownUntil: number;
+  #compacted: number | undefined;
+  #hash: KeyValueHash | undefined;
+  #headBytes = 0;
+  #isDirty = false;
   #closedAtMs = -Infinity;
   #uploading = Promise.resolve();
-  readonly #merger: Merger;
 
-  constructor(context: Context, { run, position, authVersion }: Beginning) {
+  constructor(context: Context, beginning: Beginning) {
+    const { run, position, authVersion, authKnownUntil, base, manifest } = beginning;
     this.#context = context;
     this.#merger = new Merger(context);
     this.run = run;
     this.position = position;
-    this.sequence = run.sequence;
-    this.revision = run.revision;
-    this.storedRevision = run.revision;
-    this.authVersion = authVersion;
+    this.sequence = this.storedSequence = run.sequence;
+    this.revision = this.storedRevision = run.revision;
+    this.auth = { version: authVersion, knownUntil: authKnownUntil, noticedVersion: 0 };
+    this.awaitsFirstSnapshot = base === undefined && authVersion === 0;
+    this.#closedAuthVersion = authVersion;
+    this.#closedAuthKnownUntil = authKnownUntil;
+    this.#hash = manifest.mark.hash;
   }
 
   get isFull(): boolean {
-    return this.#writer.bytes >= this.#context.sizes.batchBytesMax;
+    return this.#writer.bytes + this.#headBytes >= this.#context.sizes.batchBytesMax;
   }
 
-  /** Returns the facts of the open batch for a change, and makes that batch worth an upload. */
-  note(): Facts {
-    return (this.#facts ??= { leases: {} });
+  /** Makes the open batch worth an upload. */
+  touch(): void {
+    this.#isDirty = true;
   }
 
   /** Adds whole revisions. Every revision has an event, so a gap means that the watch lost one. */
@@ -59,6 +84,60 @@ export class Journal {
       this.revision = revision;
       this.#writer.add(event, timeMs);
     }
+    this.touch();
+  }
+
+  /** Records a lease's granted TTL in seconds, or 0 for its end. */
+  addLease(id: Id64, ttl: number): void {
+    const now = this.#now();
+    let last = this.#leaseChanges.at(-1);
+    if (last?.revision !== now.revision || Math.abs(now.timeMs - last.timeMs) > leaseStampMs)
+      this.#leaseChanges.push((last = { ...now, ttls: {} }));
+    last.ttls[id64Hex(id)] = ttl;
+    this.#headBytes += leaseBytes;
+    this.touch();
+  }
+
+  /** Records that every other lease has ended. */
+  keepOnlyLeases(ids: readonly Id64[]): void {
+    this.#leaseChanges.push({ ...this.#now(), only: ids.map((id) => id64Hex(id)), ttls: {} });
+    this.#headBytes += ids.length * leaseBytes;
+    this.touch();
+  }
+
+  /** Records that the users were unchanged at a revision. */
+  confirmAuth(revision: number): void {
+    this.auth.knownUntil = Math.max(this.auth.knownUntil, revision);
+    if (this.#closedAuthKnownUntil < Math.min(revision, this.revision)) this.touch();
+  }
+
+  /** Records that the users have changed, and have not been read yet. */
+  awaitAuth(version: number): void {
+    if (version > this.auth.noticedVersion) this.touch();
+    this.auth.noticedVersion = version;
+  }
+
+  /** Records the users that the cluster had at a point, unless newer ones are known. */
+  addAuth(image: AuthImage, { revision, timeMs }: Point): void {
+    if (image.version <= this.auth.version) return;
+    const held = this.#authChanges.filter((change) => change.revision > this.revision);
+    const replaced = held.length < heldAuthChangesMax ? undefined : this.#authChanges.pop();
+    const after = replaced?.after ?? Math.min(this.auth.knownUntil, revision);
+    this.#authChanges.push({ after, revision, timeMs, image });
+    for (const [, key, value] of image.records) this.#headBytes += key.length + value.length;
+    this.auth.version = image.version;
+    this.confirmAuth(revision);
+    this.touch();
+  }
+
+  addCompaction(revision: number): void {
+    this.#compacted = revision;
+    this.touch();
+  }
+
+  addHash(hash: KeyValueHash | undefined): void {
+    this.#hash = hash;
+    this.touch();
   }
 
   /** Resolves when all that was added is stored. After a failure, nothing more is uploaded. */
@@ -66,27 +145,50 @@ export class Journal {
     return (this.#uploading = this.#uploading.then(() => this.#upload()));
   }
 
+  #now(): Point {
+    return { revision: this.revision, timeMs: this.#context.host.clock.wallMs() };
+  }
+
   async #upload(): Promise<void> {
     const { host, archive, status } = this.#context;
-    const isEmpty = this.#writer.bytes === 0 && this.#facts === undefined;
-    if (isEmpty && host.clock.nowMs() - this.#closedAtMs < heartbeatMs) return;
-    const { run, revision, authVersion } = this;
-    const [sequence, timeMs] = [this.sequence++, host.clock.wallMs()];
-    const pieces = this.#writer.close({
-      ...this.position,
-      ...this.note(),
-      sequence,
-      revision,
-      timeMs,
-      authVersion,
-    });
-    this.#facts = undefined;
-    this.#closedAtMs = host.clock.nowMs();
-    const changes = { run, first: sequence, last: sequence, revision, timeMs };
-    const bytes = await archive.write(changesName(changes), pieces);
-    status.uploadedBytes += bytes;
-    this.storedRevision = revision;
+    if (!this.#isDirty && host.clock.nowMs() - this.#closedAtMs < heartbeatMs) return;
+    const { run, sequence } = this;
+    assert(sequence === this.storedSequence, "a batch is uploaded only after the one before it");
+    const end = this.#now();
+    const pieces = this.#closeBatch(end);
+    const changes = { run, first: sequence, last: sequence, ...end };
+    const { bytes, storedBytes } = await archive.write(changesName(changes), pieces);
+    status.uploadedBytes += storedBytes;
+    this.storedRevision = end.revision;
+    this.storedSequence = sequence + 1;
     this.storedBytes += bytes;
     this.#merger.add({ changes, pieces, bytes });
+  }
+
+  #closeBatch(end: Point): Uint8Array[] {
+    // A change of users goes into the batch that reaches its revision, or into a later one.
+    const authChanges = this.#authChanges.filter(({ revision }) => revision <= end.revision);
+    const held = this.#authChanges.filter(({ revision }) => revision > end.revision);
+    this.#closedAuthVersion = authChanges.at(-1)?.image.version ?? this.#closedAuthVersion;
+    this.#closedAuthKnownUntil = held[0]?.after ?? this.auth.knownUntil;
+    const newestVersion = Math.max(this.auth.version, this.auth.noticedVersion);
+    const pieces = this.#writer.close({
+      ...this.position,
+      ...end,
+      sequence: this.sequence++,
+      authVersion: this.#closedAuthVersion,
+      authKnownUntil: this.#closedAuthKnownUntil,
+      pendingAuthVersion: newestVersion > this.#closedAuthVersion ? newestVersion : undefined,
+      authChanges,
+      leaseChanges: this.#leaseChanges,
+      compacted: this.#compacted,
+      hash: this.#hash,
+    });
+    // While nothing is written, every batch repeats the hash. The next writer needs it as its proof.
+    if (this.#hash?.revision !== end.revision) this.#hash = undefined;
+    [this.#authChanges, this.#leaseChanges] = [held, []];
+    [this.#compacted, this.#headBytes, this.#isDirty] = [undefined, 0, false];
+    this.#closedAtMs = this.#context.host.clock.nowMs();
+    return pieces;
   }
 }

@@ -1,5 +1,5 @@
 // Leases for the journal. A watch names the lease of each key, but reports no grant, TTL or revocation.
-import { type Id64, id64Hex } from "../../base/index.ts";
+import { type Id64 } from "../../base/index.ts";
 import { forEachConcurrently } from "../waiting.ts";
 import type { Journal } from "./journal.ts";
 import type { Source } from "./source.ts";
@@ -17,6 +17,9 @@ export class LeaseTracker {
   readonly #used = new Set<Id64>();
   readonly #listed = new Set<Id64>();
   #listings = 0;
+  #listing = Promise.resolve();
+  /** The first listing that must record the whole list. */
+  #fullListing: number | undefined = 1;
 
   constructor(source: Source, journal: Journal) {
     this.#source = source;
@@ -29,12 +32,16 @@ export class LeaseTracker {
 
   /** A key was put with this lease. */
   use(id: Id64): void {
-    if (!this.#known.has(id) || this.#listed.delete(id)) {
-      this.#used.add(id);
-      // The open batch may hold the end of an earlier lease with this id.
-      delete this.#journal.note().leases[id64Hex(id)];
-    }
+    if (!this.#known.has(id) || this.#listed.delete(id)) this.#used.add(id);
     this.#known.set(id, this.#listings);
+  }
+
+  /**
+   * Makes the next listing record the whole list. A snapshot or an earlier run may hold leases that ended
+   * before this tracker saw them.
+   */
+  requestFullListing(): void {
+    this.#fullListing = this.#listings + 1;
   }
 
   /** Records the TTLs of new leases. */
@@ -48,7 +55,7 @@ export class LeaseTracker {
     }
     await forEachConcurrently(ids, parallelLookups, async (id) => {
       const ttl = await this.#source.grantedTtl(id);
-      if (ttl > 0 && this.#known.has(id)) this.#journal.note().leases[id64Hex(id)] = ttl;
+      if (ttl > 0 && this.#known.has(id)) this.#journal.addLease(id, ttl);
     });
   }
 
@@ -56,10 +63,17 @@ export class LeaseTracker {
    * Finds leases without keys, and leases that have ended. `catchUp` resolves when the journal has all
    * changes made so far: the end of a lease must be recorded after the deletion of its keys.
    */
-  async list(catchUp: () => Promise<void>): Promise<void> {
+  list(catchUp: () => Promise<void>): Promise<void> {
+    // Listings take turns: an older one would end the leases that only a newer one has seen.
+    const list = (): Promise<void> => this.#list(catchUp);
+    return (this.#listing = this.#listing.then(list, list));
+  }
+
+  async #list(catchUp: () => Promise<void>): Promise<void> {
     const listing = ++this.#listings;
     const alive = await this.#source.leases();
-    if (alive.size === 0 && this.#known.size === 0) return;
+    const isFull = listing >= (this.#fullListing ?? Infinity);
+    if (alive.size === 0 && this.#known.size === 0 && !isFull) return;
     await catchUp();
     for (const id of alive) {
       if (!this.#known.has(id)) this.#listed.add(id);
@@ -69,7 +83,10 @@ export class LeaseTracker {
       if (seen === listing) continue;
       this.#known.delete(id);
       this.#listed.delete(id);
-      this.#journal.note().leases[id64Hex(id)] = 0;
+      this.#journal.addLease(id, 0);
     }
+    if (!isFull) return;
+    this.#journal.keepOnlyLeases([...this.#known.keys()]);
+    if (listing >= this.#fullListing!) this.#fullListing = undefined;
   }
 }

@@ -1,11 +1,14 @@
-// Where a writer begins. A cluster id does not identify a history: a cluster that was restored or founded
-// again may have the id of the old one. A writer therefore compares the stored changes with the live ones.
-import { equalBytes } from "../../base/index.ts";
-import { type Batch, eventsOf, type Mark } from "../archive/batch.ts";
-import { type Change, changeOf } from "../archive/change.ts";
-import { DamageError, KeyError } from "../archive/envelope.ts";
+// Decides which timeline a writer continues. A cluster id does not identify a history: a cluster that was
+// restored or founded again may have the id of the old one. A writer continues a timeline only when the
+// newest stored state is proved to be the cluster's own.
+import { assert, equalBytes } from "../../base/index.ts";
+import type { Mark } from "../archive/batch.ts";
+import type { Change } from "../archive/change.ts";
+import { DamageError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
+import { changesUpTo, findFork } from "../archive/forks.ts";
+import { type Manifest, readManifest } from "../archive/manifest.ts";
 import {
-  type Changes,
+  manifestName,
   newTimeline,
   noParent,
   randomId,
@@ -13,145 +16,235 @@ import {
   type Snapshot,
 } from "../archive/names.ts";
 import { leadsTo, type Timeline } from "../archive/timeline.ts";
+import { isBeingWritten } from "../inspect.ts";
+import { sleep } from "../waiting.ts";
 import type { Context } from "./context.ts";
-import { readNote } from "./snapshots.ts";
 import type { Position } from "./source.ts";
+import { reportFailure } from "./status.ts";
 
-/** The comparison reads the newest objects until it has this many changes, or this many objects. */
-const comparedChanges = 1000;
-const comparedObjects = 8;
+/** Writers that begin a timeline at the same moment step back and try again, this many times at most. */
+const foundingAttemptsMax = 6;
+const foundingPauseMsMax = 500;
 
 export interface Beginning {
   readonly run: Run;
   readonly position: Position;
   /** Version of the users and roles that the run inherits; 0 when it inherits nothing. */
   readonly authVersion: number;
+  /** The last revision at which the inherited users are known to be right. */
+  readonly authKnownUntil: number;
   /** The newest snapshot from which the run can be restored. */
   readonly base: Snapshot | undefined;
-  /** The last stored revision, when the run cannot continue from it and revisions are skipped. */
-  readonly gapAfter: number | undefined;
+  /** It is already stored. */
+  readonly manifest: Manifest;
+  /** A timeline with this cluster's id that was left because it could not be compared. */
+  readonly unproved: Timeline | undefined;
 }
 
-export async function findBeginning(context: Context): Promise<Beginning> {
-  const { archive, source, host, log } = context;
-  const timelines = await archive.timelines();
-  // Asked after the listing, so that no other writer of this history can have stored a later revision.
-  const position = await source.position();
-  const run = {
-    timeline: newTimeline(host.clock.wallMs(), host.random),
-    id: randomId(host.random),
-    parent: noParent,
-    sequence: 0,
-    revision: position.revision,
-  };
-  const fresh = { run, position, authVersion: 0, base: undefined, gapAfter: undefined };
-  for (const timeline of timelines.toReversed()) {
-    try {
-      const beginning = await beginIn(context, timeline, fresh);
-      if (beginning !== undefined) return beginning;
-    } catch (error) {
-      // A forgotten key file must not turn an encrypted backup into a plain one.
-      if (!(error instanceof DamageError || (error instanceof KeyError && archive.isEncrypted)))
-        throw error;
-      log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });
-    }
+/** What a timeline holds about the state at its end. */
+interface Stored {
+  readonly timeline: Timeline;
+  readonly manifest: Manifest | undefined;
+  /** The newest mark comes last. */
+  readonly marks: readonly Mark[];
+}
+
+type Verdict =
+  | { readonly is: "same"; readonly stored: Stored; readonly revision: number }
+  | { readonly is: "different" | "unknown" | "another cluster" };
+
+/**
+ * Chooses a timeline or begins one, and stores the manifest of the new run. `intervalMs` is absent for a
+ * single snapshot, whose run continues no other.
+ */
+export async function findBeginning(context: Context, intervalMs?: number): Promise<Beginning> {
+  const { archive, host } = context;
+  for (let attempts = 1; ; attempts++) {
+    const timelines = await archive.timelines();
+    const beginning = await chooseBeginning(context, timelines, intervalMs);
+    const name = await writeManifest(context, beginning.run, beginning.manifest);
+    const chosen = timelines.find(({ id }) => id === beginning.run.timeline);
+    const hasData = chosen !== undefined && chosen.objects.length > chosen.manifests.length;
+    if (hasData || attempts === foundingAttemptsMax) return beginning;
+    // If two writers each write and then list, at least one sees the other.
+    const known = new Set([beginning.run.timeline, ...timelines.map(({ id }) => id)]);
+    if ((await archive.timelines()).every(({ id }) => known.has(id))) return beginning;
+    await archive.remove(name).catch(() => {});
+    await sleep(host.clock, host.random.below(foundingPauseMsMax));
   }
-  return fresh;
 }
 
-/** Undefined when the timeline is of another history. */
-async function beginIn(
+/** Returns the object's name. */
+export async function writeManifest(
+  { archive, host }: Context,
+  run: Run,
+  manifest: Manifest,
+): Promise<string> {
+  const name = manifestName({ run, revision: manifest.mark.revision, timeMs: host.clock.wallMs() });
+  await archive.write(name, [Buffer.from(JSON.stringify(manifest))]);
+  return name;
+}
+
+async function chooseBeginning(
   context: Context,
-  timeline: Timeline,
-  fresh: Beginning,
-): Promise<Beginning | undefined> {
-  const { archive } = context;
-  const { position } = fresh;
-  const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
-  const unfinished = readNote(context);
-  const isUnfinishedHere = unfinished?.snapshot.run.timeline === timeline.id;
-  const snapshotMark = isUnfinishedHere
-    ? unfinished.mark
-    : snapshot && (await archive.readMark(snapshot));
-  const mark = tip === undefined ? snapshotMark : (await archive.readBatches(tip)).at(-1)?.head;
-  if (mark?.clusterId !== position.clusterId) return undefined;
-  if (position.term < mark.term || position.revision < timeline.newest.revision) return undefined;
-  const isSame =
-    (tip && (await compareChanges(context, timeline, tip))) ??
-    (await compareHash(context, snapshotMark, mark));
-  if (isSame === false) return undefined;
-  const apart = { ...fresh.run, timeline: timeline.id };
-  if (tip === undefined || isSame === undefined) {
-    const isGap = snapshot !== undefined && tip !== undefined && tip.revision < position.revision;
-    return { ...fresh, run: apart, gapAfter: isGap ? tip.revision : undefined };
+  timelines: readonly Timeline[],
+  intervalMs: number | undefined,
+): Promise<Beginning> {
+  const { source, host, writer, status } = context;
+  // Asked after the listing, so that no other writer of this history can have stored a later state.
+  const position = { ...(await source.position()), raftIndex: await source.raftIndex() };
+  const live = { ...position, authVersion: (await source.authStatus()).version };
+  const own = { members: await source.memberNames(), writer, intervalMs };
+  const run = { id: randomId(host.random), parent: noParent, sequence: 0 };
+  const apart = { position, authVersion: 0, base: undefined, unproved: undefined };
+  let newest: { timeline: Timeline; verdict: Verdict } | undefined;
+  for (const timeline of timelines.toReversed()) {
+    const verdict = await judge(context, timeline, live);
+    if (verdict.is !== "another cluster") newest ??= { timeline, verdict };
+    if (verdict.is !== "same") continue;
+    const { stored, revision } = verdict;
+    assert(revision <= position.revision, "a continued timeline is not ahead of its cluster");
+    const hash = stored.marks.findLast((mark) => mark.hash?.revision === revision)?.hash;
+    const manifest = {
+      ...own,
+      mark: { ...position, authVersion: 0, hash },
+      lastGapMs: Math.max(status.lastGapMs, stored.manifest?.lastGapMs ?? 0),
+      holes: stored.manifest?.holes ?? [],
+    };
+    const joined = { ...run, timeline: timeline.id, revision };
+    const beginning = { ...apart, run: joined, manifest, authKnownUntil: revision };
+    return intervalMs === undefined ? beginning : continuing(beginning, stored);
   }
-  const run = { ...apart, parent: tip.run.id, sequence: tip.last + 1, revision: tip.revision };
-  const base = timeline.spans().findLast((span) => leadsTo(span, run))?.snapshot;
-  return { ...fresh, run, base, authVersion: mark.authVersion };
+  const isGap = newest?.verdict.is === "unknown" && newest.timeline.changes.length > 0;
+  const { revision } = position;
+  return {
+    ...apart,
+    run: { ...run, timeline: newTimeline(host.clock.wallMs(), host.random), revision },
+    authKnownUntil: revision,
+    unproved: isGap ? newest?.timeline : undefined,
+    manifest: {
+      ...own,
+      // The hash lets a second writer join before there is a snapshot.
+      mark: { ...position, authVersion: 0, hash: await source.hash(revision) },
+      lastGapMs: isGap ? host.clock.wallMs() : status.lastGapMs,
+      holes: [],
+    },
+  };
 }
 
-/** Whether the newest stored changes equal the cluster's. Undefined when none can be compared. */
+/** Links the run to the last stored batch, if the proof ends there. */
+function continuing(beginning: Beginning, { timeline, marks }: Stored): Beginning {
+  const tip = timeline.changes.at(-1);
+  if (tip?.revision !== beginning.run.revision) return beginning;
+  const run = { ...beginning.run, parent: tip.run.id, sequence: tip.last + 1 };
+  const base = timeline.spans().findLast((span) => leadsTo(span, run))?.snapshot;
+  const { authVersion, authKnownUntil = tip.revision } = marks.at(-1)!;
+  return { ...beginning, run, base, authVersion, authKnownUntil };
+}
+
+async function judge(context: Context, timeline: Timeline, live: Mark): Promise<Verdict> {
+  const { archive, host, log } = context;
+  try {
+    return await compare(context, await readStored(context, timeline), live);
+  } catch (error) {
+    // A forgotten key file must not turn an encrypted backup into a plain one.
+    if (!(error instanceof DamageError || (error instanceof KeyError && archive.isEncrypted)))
+      throw error;
+    if (error instanceof UnknownKeyError) {
+      // The other writer has a newer key file. A second timeline would hide that.
+      const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: undefined };
+      if (isBeingWritten(written, host.clock.wallMs())) throw error;
+      reportFailure(context, error);
+    }
+    log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });
+    return { is: error instanceof DamageError ? "unknown" : "different" };
+  }
+}
+
+async function readStored({ archive }: Context, timeline: Timeline): Promise<Stored> {
+  const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
+  const unlessDamaged = (error: unknown): undefined => {
+    if (!(error instanceof DamageError)) throw error;
+  };
+  const manifest = await readManifest(archive, timeline).catch(unlessDamaged);
+  const marks = [
+    manifest?.mark,
+    snapshot && (await archive.readMark(snapshot).catch(unlessDamaged)),
+    tip && (await archive.readBatches(tip)).at(-1)!.head,
+  ];
+  return { timeline, manifest, marks: marks.filter((mark) => mark !== undefined) };
+}
+
+async function compare(context: Context, stored: Stored, live: Mark): Promise<Verdict> {
+  const { timeline, marks } = stored;
+  if (marks.at(-1)?.clusterId !== live.clusterId) return { is: "another cluster" };
+  if (live.revision < timeline.newest.revision || marks.some((mark) => isBehind(live, mark)))
+    return { is: "different" };
+  if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
+  const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
+  const byChanges = tip && (await compareChanges(context, timeline, tip.revision));
+  if (byChanges === "same") return { is: "same", stored, revision: tip!.revision };
+  if (byChanges === "different") return { is: "different" };
+  const hash = marks
+    .flatMap((mark) => mark.hash ?? [])
+    .toSorted((a, b) => a.revision - b.revision || a.compactRevision - b.compactRevision)
+    .at(-1);
+  const byHash = hash && (await compareHash(context, hash));
+  // An equal hash says nothing about what was stored after it.
+  if (byHash === "same" && hash!.revision >= Math.max(tip?.revision ?? 0, snapshot?.revision ?? 0))
+    return { is: "same", stored, revision: hash!.revision };
+  return { is: byHash === "different" ? "different" : "unknown" };
+}
+
+/** None of these numbers ever falls in one cluster. A restore resets the term and the index. */
+const isBehind = (live: Mark, stored: Mark): boolean =>
+  live.term < stored.term ||
+  live.raftIndex! < (stored.raftIndex ?? 0) ||
+  live.authVersion < stored.authVersion;
+
+type Comparison = "same" | "different" | "unknown";
+
+/** Compares the newest stored changes with those that the cluster still has. */
 async function compareChanges(
   context: Context,
   timeline: Timeline,
-  tip: Changes,
-): Promise<boolean | undefined> {
-  const { source } = context;
-  const newest = await newestChanges(context, timeline, tip);
+  last: number,
+): Promise<Comparison> {
+  const { archive, source, host, timeoutMs } = context;
+  const stored = await changesUpTo(archive, timeline.changes, { last });
   const compacted = await source.compacted(0);
-  const stored = newest.filter(({ revision }) => revision >= compacted);
-  // Compaction may have removed a part of its own revision, or all of it if that deleted keys.
-  const isDoubtful = stored.some(
-    ({ revision, isDeletion }) => revision === compacted && isDeletion,
-  );
-  const compared = isDoubtful ? stored.filter(({ revision }) => revision > compacted) : stored;
-  if (compared.length === 0) return undefined;
+  if (stored.length === 0 || last < compacted) return "unknown";
+  const kept = stored.filter(({ revision }) => revision > compacted);
+  if (kept.length > 0) return (await watchEquals(context, kept)) ? "same" : "different";
+  // Only the revision of the compaction is left. An older etcd drops its deletions, so a difference proves
+  // nothing, and the watch may stay silent.
+  const answered = new AbortController();
+  const lastRevision = stored.filter(({ revision }) => revision === last);
+  const isEqual = await Promise.race([
+    watchEquals(context, lastRevision),
+    sleep(host.clock, timeoutMs, answered.signal),
+  ]).finally(() => answered.abort());
+  return isEqual === true ? "same" : "unknown";
+}
+
+async function watchEquals({ source }: Context, stored: readonly Change[]): Promise<boolean> {
   let at = 0;
-  for await (const changes of source.changes(compared[0]!.revision)) {
-    for (const { event, revision } of changes) {
-      if (!equalBytes(event, compared[at]!.event))
-        return revision === compacted ? undefined : false;
-      if (++at === compared.length) return true;
+  for await (const changes of source.changes(stored[0]!.revision)) {
+    for (const { event } of changes) {
+      if (!equalBytes(event, stored[at]!.event)) return false;
+      if (++at === stored.length) return true;
     }
   }
-  return undefined;
+  return false;
 }
 
-/** The last changes up to `tip`, in whole revisions and without a gap. */
-async function newestChanges(
-  { archive }: Context,
-  timeline: Timeline,
-  tip: Changes,
-): Promise<Change[]> {
-  const changesOf = (batch: Batch): Change[] =>
-    Array.from(eventsOf(batch), ({ event }) => changeOf(event));
-  let found: Change[] = [];
-  let wanted = tip.revision;
-  for (let reads = 0; reads < comparedObjects && found.length < comparedChanges; reads++) {
-    // The first object that reaches a revision holds its events.
-    const object = timeline.changes.find(
-      ({ revision, run }) => revision >= wanted && run.revision < wanted,
-    );
-    const all = object === undefined ? [] : (await archive.readBatches(object)).flatMap(changesOf);
-    const older = all.filter(({ revision }) => revision <= wanted);
-    if (older.at(-1)?.revision !== wanted) break;
-    found = [...older, ...found];
-    wanted = older[0]!.revision - 1;
-  }
-  const from = found.at(-comparedChanges)?.revision ?? 0;
-  return found.filter(({ revision }) => revision >= from);
-}
-
-/** Compares by the snapshot's HashKV. A match counts only if nothing was written between it and `newest`. */
 async function compareHash(
   { source }: Context,
-  snapshot: Mark | undefined,
-  newest: Mark,
-): Promise<boolean | undefined> {
-  const stored = snapshot?.hash;
-  if (stored === undefined || (await source.compacted(0)) > stored.revision) return undefined;
+  stored: NonNullable<Mark["hash"]>,
+): Promise<Comparison> {
+  if ((await source.compacted(0)) > stored.revision) return "unknown";
   const live = await source.hash(stored.revision);
-  if (live?.compactRevision !== stored.compactRevision) return undefined;
-  if (live.hash !== stored.hash) return false;
-  return stored.revision === newest.revision ? true : undefined;
+  // A hash depends on the last compaction.
+  if (live?.compactRevision !== stored.compactRevision) return "unknown";
+  return live.hash === stored.hash ? "same" : "different";
 }

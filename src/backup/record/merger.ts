@@ -38,8 +38,8 @@ export class Merger {
     this.#isMerging = true;
     try {
       for (const name of this.#replaced) await archive.remove(name);
-      const bytes = await archive.write(changesName(merged), content);
-      status.uploadedBytes += bytes;
+      const { storedBytes } = await archive.write(changesName(merged), content);
+      status.uploadedBytes += storedBytes;
       this.#replaced = batches.map(({ changes }) => changesName(changes));
     } catch (error) {
       log.debug("backup left out a merge", { error });

@@ -1,14 +1,14 @@
 // A continuous backup: one session after the other, until it is stopped.
 import { setMaxListeners } from "node:events";
 import type { Archive } from "../archive/archive.ts";
-import { noParent } from "../archive/names.ts";
 import { Scratch } from "../scratch.ts";
 import { backoffMs, sleep } from "../waiting.ts";
 import { type BackupOptions, defaultSizes, type Policy } from "./context.ts";
 import { Journal } from "./journal.ts";
 import { type Beginning, findBeginning } from "./lineage.ts";
-import { reportFailure, Session } from "./session.ts";
+import { Session } from "./session.ts";
 import { Source } from "./source.ts";
+import { reportFailure } from "./status.ts";
 
 export class Recorder {
   readonly #options: BackupOptions;
@@ -26,6 +26,7 @@ export class Recorder {
     this.#options = options;
     this.#policy = policy;
     options.status.isActive = true;
+    options.status.intervalMs = policy.intervalMs;
     this.#running = this.#run();
   }
 
@@ -69,7 +70,7 @@ export class Recorder {
         scratch,
         archive: this.#archiveUntil(end.signal),
       };
-      const beginning = await findBeginning(context);
+      const beginning = await findBeginning(context, this.#policy.intervalMs);
       end.signal.throwIfAborted();
       this.#announce(beginning, source);
       // Changes that were received are still stored after the connection has ended.
@@ -77,7 +78,7 @@ export class Recorder {
         { ...context, archive: this.#archiveUntil(this.#stopped.signal) },
         beginning,
       );
-      this.#session = new Session(context, this.#policy, { journal, base: beginning.base }, end);
+      this.#session = new Session(context, this.#policy, { journal, beginning }, end);
       await this.#session.run();
       end.signal.throwIfAborted();
     } finally {
@@ -95,7 +96,7 @@ export class Recorder {
     return this.#options.archive.retrying({ signal, shouldRetry });
   }
 
-  #announce({ run, gapAfter }: Beginning, { endpoint }: Source): void {
+  #announce({ run, base, manifest, unproved }: Beginning, { endpoint }: Source): void {
     const { log, status, archive } = this.#options;
     const fields = {
       location: archive.location,
@@ -103,15 +104,17 @@ export class Recorder {
       revision: run.revision,
       endpoint,
     };
-    log.info(
-      run.parent === noParent ? "backup begins with a snapshot" : "backup continues",
-      fields,
-    );
-    if (gapAfter === undefined) return;
+    log.info(base === undefined ? "backup begins with a snapshot" : "backup continues", fields);
+    status.lastGapMs = manifest.lastGapMs;
+    if (unproved === undefined) return;
     status.gaps++;
-    log.warn("backup has a gap: the cluster no longer has the last stored revision", {
-      "after-revision": gapAfter,
-      "before-revision": run.revision,
-    });
+    log.warn(
+      "backup has a gap: it cannot compare the cluster with the last timeline, and begins a new one",
+      {
+        "last-timeline": unproved.id,
+        "after-revision": unproved.newest.revision,
+        "before-revision": run.revision,
+      },
+    );
   }
 }

@@ -1,16 +1,19 @@
 // One run of a continuous backup: the tasks that feed a journal while one connection lasts.
 import { zeroId } from "../../base/index.ts";
-import { type AuthImage, readAuth, storedAuthVersion } from "../archive/auth-image.ts";
-import type { Snapshot } from "../archive/names.ts";
 import { sleep } from "../waiting.ts";
+import { AuthTracker } from "./auth-tracker.ts";
 import type { Context, Policy } from "./context.ts";
-import { discard, download } from "./download.ts";
 import type { Journal } from "./journal.ts";
 import { LeaseTracker } from "./lease-tracker.ts";
-import { SnapshotKeeper } from "./snapshot-keeper.ts";
+import type { Beginning } from "./lineage.ts";
+import { ForkError, SnapshotKeeper } from "./snapshot-keeper.ts";
+import { reportFailure } from "./status.ts";
 
 const pollMs = 1000;
 const leaseLookupMs = 100;
+const authPollMs = 100;
+/** The writer checks this often that the store still has its snapshot. */
+const baseCheckMs = 5000;
 const catchUpPollMs = 10;
 const hashMs = 3_600_000;
 const failedTaskPauseMs = 5000;
@@ -20,9 +23,11 @@ export class Session {
   readonly #policy: Policy;
   readonly #journal: Journal;
   readonly #leases: LeaseTracker;
+  readonly #auth: AuthTracker;
   readonly #snapshots: SnapshotKeeper;
   readonly #end: AbortController;
   #compacted = 0;
+  #hashAtMs: number;
   /** The oldest position that the store has not reached yet, and when it was asked for. */
   #awaited: { revision: number; timeMs: number } | undefined;
 
@@ -30,7 +35,7 @@ export class Session {
   constructor(
     context: Context,
     policy: Policy,
-    { journal, base }: { journal: Journal; base: Snapshot | undefined },
+    { journal, beginning }: { journal: Journal; beginning: Beginning },
     end: AbortController,
   ) {
     this.#context = context;
@@ -38,14 +43,16 @@ export class Session {
     this.#end = end;
     this.#journal = journal;
     this.#leases = new LeaseTracker(context.source, this.#journal);
-    this.#snapshots = new SnapshotKeeper(context, policy, this.#journal, base);
+    this.#snapshots = new SnapshotKeeper(context, policy, journal, beginning);
+    this.#snapshots.onSnapshot = () => this.#leases.requestFullListing();
+    this.#auth = new AuthTracker(context, journal);
+    this.#hashAtMs = context.host.clock.nowMs() + hashMs;
   }
 
   /** Resolves after the end, when everything that was received is stored. */
   async run(): Promise<void> {
     const { intervalMs } = this.#policy;
     const leases = this.#leases;
-    const { signal } = this.#end;
     const vital = [
       this.#follow(),
       this.#repeat(
@@ -58,7 +65,7 @@ export class Session {
       ),
       this.#repeat(
         () => leaseLookupMs,
-        () => leases.lookUp(),
+        () => leases.lookUp().then(() => this.#flushIfFull()),
       ),
     ].map((task) => task.catch((error: unknown) => this.#end.abort(error)));
     const others = [
@@ -68,18 +75,20 @@ export class Session {
         () => leases.list(() => this.#catchUp()),
       ),
       this.#persist(
-        () => Math.min(intervalMs, pollMs),
-        () => this.#recordAuth(),
+        () => Math.min(intervalMs, authPollMs),
+        () => this.#auth.pollIfDue().then(() => this.#flushIfFull()),
+      ),
+      this.#persist(
+        () => baseCheckMs,
+        () => this.#snapshots.checkBase(),
       ),
       this.#persist(
         () => pollMs,
         () => this.#snapshots.step(),
       ),
-      sleep(this.#context.host.clock, hashMs, signal).then(() =>
-        this.#persist(
-          () => hashMs,
-          () => this.#recordHash(),
-        ),
+      this.#persist(
+        () => Math.min(intervalMs, pollMs),
+        () => this.#recordHashIfDue(),
       ),
     ];
     await Promise.all(vital);
@@ -91,9 +100,11 @@ export class Session {
   /** Reads what the cluster has acknowledged so far, ahead of an orderly stop. */
   async drain(): Promise<void> {
     await this.#catchUp();
+    await this.#leases.list(() => this.#catchUp());
     await this.#leases.lookUp();
-    await this.#recordAuth();
-    this.#journal.note();
+    await this.#auth.poll();
+    await this.#catchUp();
+    this.#journal.touch();
   }
 
   async #follow(): Promise<void> {
@@ -101,8 +112,13 @@ export class Session {
     for await (const changes of this.#context.source.changes(journal.revision + 1)) {
       journal.add(changes);
       for (const { lease } of changes) if (lease !== zeroId) this.#leases.use(lease);
+      this.#auth.checkLocal();
       if (journal.isFull) await journal.flush();
     }
+  }
+
+  async #flushIfFull(): Promise<void> {
+    if (this.#journal.isFull) await this.#journal.flush();
   }
 
   async #flush(): Promise<void> {
@@ -115,20 +131,27 @@ export class Session {
     const { source, host } = this.#context;
     const journal = this.#journal;
     const timeMs = host.clock.wallMs();
-    journal.position = await source.position();
+    const position = await source.position();
+    const hasMoved = position.revision > journal.position.revision;
+    const raftIndex = hasMoved ? await source.raftIndex() : journal.position.raftIndex!;
+    journal.position = { ...position, raftIndex };
     this.#awaited ??= { revision: journal.position.revision, timeMs };
     this.#report();
     const compacted = await source.compacted(this.#compacted);
     if (compacted === this.#compacted || compacted > journal.revision) return;
     this.#compacted = compacted;
-    journal.note().compacted = compacted;
+    journal.addCompaction(compacted);
+    // The stored changes are compacted or belong to earlier runs, so only a new hash can prove this history.
+    if (compacted === journal.revision || journal.revision === journal.run.revision)
+      this.#hashAtMs = 0;
   }
 
   #report(): void {
-    const { status } = this.#context;
-    const { base } = this.#snapshots;
+    const { status, host } = this.#context;
+    const { base, baseSeenAtMs } = this.#snapshots;
     if (base === undefined) return;
     status.revision = Math.max(base.revision, this.#journal.storedRevision);
+    if (host.clock.nowMs() - baseSeenAtMs > 2 * baseCheckMs) return;
     if (this.#awaited === undefined || this.#awaited.revision > status.revision) return;
     status.safeUntilMs = this.#awaited.timeMs;
     this.#awaited = undefined;
@@ -143,26 +166,11 @@ export class Session {
     }
   }
 
-  #recordingAuth = Promise.resolve();
-
-  /** Calls take turns, because they share a scratch file. */
-  #recordAuth(): Promise<void> {
-    const journal = this.#journal;
-    const record = async (): Promise<void> => {
-      // The first snapshot is still to come, and will hold the users.
-      if (journal.authVersion === 0 && this.#snapshots.base === undefined) return;
-      const auth = await changedAuth(this.#context, journal.authVersion);
-      if (auth === undefined) return;
-      await this.#catchUp();
-      journal.note().auth = auth;
-      journal.authVersion = auth.version;
-    };
-    return (this.#recordingAuth = this.#recordingAuth.then(record, record));
-  }
-
-  async #recordHash(): Promise<void> {
-    const hash = await this.#context.source.hash(this.#journal.revision);
-    this.#journal.note().hash = hash;
+  async #recordHashIfDue(): Promise<void> {
+    const { source, host } = this.#context;
+    if (host.clock.nowMs() < this.#hashAtMs) return;
+    this.#hashAtMs = host.clock.nowMs() + hashMs;
+    this.#journal.addHash(await source.hash(this.#journal.revision));
   }
 
   /** Begins `task` once in every period, until the session ends. */
@@ -182,30 +190,10 @@ export class Session {
     return this.#repeat(periodMs, () =>
       task().catch(async (error: unknown) => {
         if (signal.aborted) return;
+        if (error instanceof ForkError) return this.#end.abort(error);
         reportFailure(this.#context, error);
         await sleep(this.#context.host.clock, failedTaskPauseMs, signal);
       }),
     );
   }
-}
-
-export function reportFailure(
-  { status, log }: Pick<Context, "status" | "log">,
-  error: unknown,
-): void {
-  status.failures++;
-  log.warn("backup failed and will try again", { error });
-}
-
-/** Users and roles, unless they are still at the `known` version. */
-async function changedAuth(context: Context, known: number): Promise<AuthImage | undefined> {
-  const backend = context.localBackend?.();
-  if (backend !== undefined)
-    return storedAuthVersion(backend) === known ? undefined : readAuth(backend);
-  if ((await context.source.authVersion()) === known) return undefined;
-  // etcd's API gives password hashes only as part of a snapshot. This one is not uploaded.
-  const path = `${context.scratch.folder}/auth.db`;
-  const { auth } = await download(context, path);
-  await discard(context.host.disk, path);
-  return auth;
 }

@@ -1,84 +1,177 @@
-// Makes sure that a run has a recent snapshot to be restored from, and applies the retention.
-import type { Snapshot } from "../archive/names.ts";
-import { expiredScheduled } from "../archive/retention.ts";
+// Makes sure that a run has a recent snapshot to be restored from. It also reviews the store: it notices
+// lost objects and other clusters' writes, and applies the retention.
+import { DamageError } from "../archive/envelope.ts";
+import { findFork } from "../archive/forks.ts";
+import type { Manifest } from "../archive/manifest.ts";
+import { isFromFuture, type Snapshot, snapshotName } from "../archive/names.ts";
+import { expiredScheduled, expiredTimelines } from "../archive/retention.ts";
+import { nextSequence, type Timeline } from "../archive/timeline.ts";
 import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
+import { type Beginning, writeManifest } from "./lineage.ts";
 import { finishUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
+import { reportGap } from "./status.ts";
 
-/** The store is listed this often, to notice objects that somebody removed. */
-const reviewMs = 600_000;
+/** The store is listed this often. */
+const reviewMs = 60_000;
+const agreedPairsMax = 10_000;
+
+/** Another cluster writes to the timeline. The session ends, and the next one begins a new timeline. */
+export class ForkError extends Error {}
 
 export class SnapshotKeeper {
+  /** When the base was last seen in the store, on the monotonic clock. */
+  baseSeenAtMs = -Infinity;
+  /** Called when a snapshot has been copied from the cluster. */
+  onSnapshot = (): void => {};
   readonly #context: Context;
   readonly #policy: Policy;
   readonly #journal: Journal;
-  #base: Snapshot | undefined;
+  #manifest: Manifest;
+  /** The snapshots that lead to the journal's end; the newest comes last. */
+  #bases: Snapshot[];
+  readonly #damaged = new Set<string>();
+  readonly #agreedPairs = new Set<string>();
   #reviewAtMs = 0;
   /** The journal's stored bytes when the last snapshot was taken. */
   #baseBytes = 0;
 
-  constructor(context: Context, policy: Policy, journal: Journal, base: Snapshot | undefined) {
+  constructor(context: Context, policy: Policy, journal: Journal, { base, manifest }: Beginning) {
     this.#context = context;
     this.#policy = policy;
     this.#journal = journal;
-    this.#setBase(base);
+    this.#manifest = manifest;
+    this.#bases = base === undefined ? [] : [base];
   }
 
   /** The newest snapshot that leads to the journal's end. */
   get base(): Snapshot | undefined {
-    return this.#base;
+    return this.#bases.at(-1);
   }
 
-  /** Does what is due. */
+  /** Does what is due. @throws ForkError */
   async step(): Promise<void> {
     const context = this.#context;
     if (context.host.clock.nowMs() >= this.#reviewAtMs) {
       await resumeUpload(context);
       await this.#review();
     }
-    if (!this.#isDue()) return;
     const journal = this.#journal;
+    if (this.base !== undefined) journal.awaitsFirstSnapshot = false;
+    if (!this.#isDue()) return;
     const { run, sequence, storedBytes } = journal;
     const upload = await prepareUpload(context, { run, sequence, periodOf: this.#policy.schedule });
-    // Every restore of a new run begins at or after this snapshot, so its users need no second copy.
-    if (this.#base === undefined) journal.authVersion ||= upload.mark.authVersion;
-    journal.note();
+    journal.addAuth(upload.auth, upload.snapshot);
+    journal.awaitsFirstSnapshot = false;
+    journal.touch();
+    this.onSnapshot();
     await finishUpload(context, upload);
     this.#baseBytes = storedBytes;
     await this.#review();
   }
 
+  /** Reads the base's mark, which is small. A store that was emptied or unmounted has lost it. */
+  async checkBase(): Promise<void> {
+    const { archive, host } = this.#context;
+    const { base } = this;
+    if (base === undefined) return;
+    const askedAtMs = host.clock.nowMs();
+    const mark = await archive.find(snapshotName(base)).catch((error: unknown) => {
+      if (!(error instanceof DamageError)) throw error;
+      this.#damaged.add(snapshotName(base));
+    });
+    if (base !== this.base) return;
+    this.baseSeenAtMs = mark === undefined ? -Infinity : askedAtMs;
+    if (mark === undefined) this.#reviewAtMs = 0;
+  }
+
   #isDue(): boolean {
     const { host, status, sizes } = this.#context;
-    if (this.#base === undefined || host.clock.wallMs() >= status.snapshotDueMs) return true;
-    const bytesMax = Math.max(sizes.replayBytesMax, this.#base.parts * sizes.partBytes);
-    return this.#journal.storedBytes - this.#baseBytes > bytesMax;
+    const nowMs = host.clock.wallMs();
+    // A snapshot that a wrong clock has dated in the future does not postpone the next.
+    const last = this.#bases.findLast((base) => !isFromFuture(base, nowMs));
+    if (last === undefined) {
+      status.snapshotDueMs = Math.min(status.snapshotDueMs || nowMs, nowMs);
+      return true;
+    }
+    status.snapshotMs = last.timeMs;
+    status.snapshotDueMs = this.#policy.schedule(last.timeMs);
+    const bytesMax = Math.max(sizes.replayBytesMax, last.parts * sizes.partBytes);
+    return nowMs >= status.snapshotDueMs || this.#journal.storedBytes - this.#baseBytes > bytesMax;
   }
 
   async #review(): Promise<void> {
-    const { archive, host, log } = this.#context;
-    const { run } = this.#journal;
-    await this.#journal.flush();
-    const { storedRevision } = this.#journal;
-    const timeline = await archive.timeline(run.timeline);
-    const span = timeline
-      ?.spans()
-      .findLast((each) => each.run.id === run.id && each.end.revision >= storedRevision);
-    this.#setBase(span?.snapshot);
+    const { archive, host } = this.#context;
+    const journal = this.#journal;
+    // A listing shows a run only by its batches.
+    if (journal.storedSequence === journal.run.sequence) await journal.flush();
+    let found = await this.#list();
+    // A listing is no snapshot of the store: it may overlap with another writer's removals.
+    if (this.#lossIn(found) !== undefined) found = await this.#list();
+    const { timelines, timeline, bases } = found;
+    if (timeline !== undefined) await this.#refuseFork(timeline);
+    const loss = this.#lossIn(found);
+    if (loss !== undefined) reportGap(this.#context, loss, { timeline: journal.run.timeline });
+    if (bases.length === 0) Object.assign(this.#context.status, { revision: 0, safeUntilMs: 0 });
+    else this.baseSeenAtMs = found.askedAtMs;
+    this.#bases = bases;
+    if (bases.length > 0) this.#isDue();
+    await this.#renewManifest(timeline);
     this.#reviewAtMs = host.clock.nowMs() + reviewMs;
-    if (timeline === undefined || span === undefined) return;
-    const expired = expiredScheduled(timeline, {
-      count: this.#policy.retention,
-      nowMs: host.clock.wallMs(),
-    });
+    if (timeline === undefined || bases.length === 0) return;
+    const rules = { ...this.#policy.retention, nowMs: host.clock.wallMs() };
+    const expired = [
+      ...expiredScheduled(timeline, rules),
+      ...expiredTimelines(timelines, timeline, rules),
+    ];
     await archive.removeAll(expired);
-    if (expired.length > 0) log.info("backup removed expired objects", { count: expired.length });
+    if (expired.length > 0)
+      this.#context.log.info("backup removed expired objects", { count: expired.length });
   }
 
-  #setBase(base: Snapshot | undefined): void {
-    this.#base = base;
-    if (base === undefined) return;
-    this.#context.status.snapshotMs = base.timeMs;
-    this.#context.status.snapshotDueMs = this.#policy.schedule(base.timeMs);
+  async #list() {
+    const { archive, host } = this.#context;
+    const { run, storedSequence } = this.#journal;
+    const askedAtMs = host.clock.nowMs();
+    const timelines = await archive.timelines();
+    const timeline = timelines.find(({ id }) => id === run.timeline);
+    const bases = (timeline?.spans() ?? [])
+      .filter((span) => span.run.id === run.id && nextSequence(span) >= storedSequence)
+      .map(({ snapshot }) => snapshot)
+      .filter((snapshot) => !this.#damaged.has(snapshotName(snapshot)));
+    const holes = (timeline?.holes() ?? []).map(({ firstRevision }) => firstRevision);
+    return { askedAtMs, timelines, timeline, bases, holes };
+  }
+
+  /** Describes what has been lost since the last review, if anything. */
+  #lossIn({ bases, holes }: { bases: Snapshot[]; holes: number[] }): string | undefined {
+    if (bases.length === 0)
+      return this.base && "the store has lost objects that the newest revision needs";
+    const hole = holes.find((revision) => !this.#manifest.holes.includes(revision));
+    return hole === undefined ? undefined : `revision ${hole} cannot be restored`;
+  }
+
+  async #refuseFork(timeline: Timeline): Promise<void> {
+    const { archive, source } = this.#context;
+    if (this.#agreedPairs.size > agreedPairsMax) this.#agreedPairs.clear();
+    const isAhead = timeline.newest.revision > (await source.position()).revision;
+    if (isAhead || (await findFork(archive, timeline, this.#agreedPairs)) !== undefined)
+      throw new ForkError(`another cluster with the same id writes to timeline ${timeline.id}`);
+  }
+
+  /** Stores the manifest again if it is gone or outdated. */
+  async #renewManifest(timeline: Timeline | undefined): Promise<void> {
+    const { source, status } = this.#context;
+    const { run } = this.#journal;
+    const manifest = {
+      ...this.#manifest,
+      members: await source.memberNames(),
+      lastGapMs: status.lastGapMs,
+      holes: (timeline?.holes() ?? []).map(({ firstRevision }) => firstRevision),
+    };
+    const isStored = timeline?.manifests.some((each) => each.run.id === run.id) === true;
+    if (isStored && JSON.stringify(manifest) === JSON.stringify(this.#manifest)) return;
+    this.#manifest = manifest;
+    await writeManifest(this.#context, run, manifest);
   }
 }

@@ -8,6 +8,7 @@ import {
   unlinkIfThere,
   writeWholeFile,
 } from "../../io/host/index.ts";
+import type { AuthImage } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import { partNames, type Run, type Snapshot, snapshotName } from "../archive/names.ts";
 import { forEachConcurrently } from "../waiting.ts";
@@ -31,11 +32,11 @@ const notePath = ({ scratch }: Context): string => `${scratch.folder}/upload.jso
 export async function prepareUpload(
   context: Context,
   { run, sequence, periodOf }: { run: Run; sequence: number; periodOf: (timeMs: number) => number },
-): Promise<Upload> {
+): Promise<Upload & { auth: AuthImage }> {
   const { source, host, scratch } = context;
   const { partBytes } = context.sizes;
   await forget(context);
-  const position = await source.position();
+  const position = { ...(await source.position()), raftIndex: await source.raftIndex() };
   const { revision, timeMs, bytes, auth } = await download(context, copyPath(context));
   const parts = Math.ceil(bytes / partBytes);
   const snapshot = { run, sequence, revision, timeMs, period: periodOf(timeMs), parts };
@@ -49,7 +50,7 @@ export async function prepareUpload(
   writeWholeFile(host.disk, `${notePath(context)}.new`, Buffer.from(JSON.stringify(upload)));
   host.disk.rename(`${notePath(context)}.new`, notePath(context));
   host.disk.syncDirectoryNow(scratch.folder);
-  return upload;
+  return { ...upload, auth };
 }
 
 /** Uploads the parts that are not `stored` yet, and then the mark that makes the snapshot count. */
@@ -64,7 +65,7 @@ export async function finishUpload(
   await forEachConcurrently(missing, parallelParts, async ([part, name]) => {
     const range = { start: part * partBytes, end: Math.min(bytes, (part + 1) * partBytes) };
     const written = await archive.write(name, piecesOf(context, file, range));
-    status.uploadedBytes += written;
+    status.uploadedBytes += written.storedBytes;
   }).finally(() => file.close());
   await archive.write(snapshotName(snapshot), [Buffer.from(JSON.stringify(mark))]);
   await forget(context);
@@ -87,7 +88,7 @@ export async function resumeUpload(context: Context): Promise<void> {
 }
 
 /** Undefined when there is no note, or it does not fit the copy. */
-export function readNote(context: Context): Upload | undefined {
+function readNote(context: Context): Upload | undefined {
   const { disk } = context.host;
   try {
     const upload = JSON.parse(

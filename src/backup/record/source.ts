@@ -15,6 +15,7 @@ export interface Position {
   readonly clusterId: string;
   readonly term: number;
   readonly revision: number;
+  readonly raftIndex?: number;
 }
 
 class CompactedError extends Error {
@@ -138,9 +139,22 @@ export class Source {
     return (await this.#call(methods.leaseTimeToLive, { ID })).grantedTTL;
   }
 
-  async authVersion(): Promise<number> {
-    const { authRevision, enabled } = await this.#call(methods.authStatus, {});
-    return authVersionOf({ revision: authRevision, isEnabled: enabled });
+  /** The version of the users and roles, and a revision that is not older than it. */
+  async authStatus(): Promise<{ version: number; revision: number }> {
+    const { authRevision, enabled, header } = await this.#call(methods.authStatus, {});
+    const version = authVersionOf({ revision: authRevision, isEnabled: enabled });
+    return { version, revision: header!.revision };
+  }
+
+  /** The member's commit index. After `position`, it is at least what any member had committed before. */
+  async raftIndex(): Promise<number> {
+    return (await this.#call(methods.status, {})).raftIndex;
+  }
+
+  /** Sorted. A member that has not started yet has no name, and is given by its id. */
+  async memberNames(): Promise<string[]> {
+    const { members } = await this.#call(methods.memberList, {});
+    return members.map(({ name, ID }) => name || id64Hex(ID)).toSorted();
   }
 
   #call<Request, Response>(

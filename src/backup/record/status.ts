@@ -1,8 +1,9 @@
 // How a backup is doing, and its metrics.
+import type { Log, LogFields } from "../../io/host/index.ts";
 
 export class BackupStatus {
   isActive = false;
-  /** Every write acknowledged before this time can be restored; 0 before the first success. */
+  /** Every write acknowledged before this time can be restored; 0 while nothing can. */
   safeUntilMs = 0;
   /** The newest revision that can be restored. */
   revision = 0;
@@ -11,6 +12,29 @@ export class BackupStatus {
   uploadedBytes = 0;
   failures = 0;
   gaps = 0;
+  /** When a writer last found a gap; 0 for never. It is kept in the store. */
+  lastGapMs = 0;
+  intervalMs = 0;
+}
+
+interface Reporter {
+  readonly status: BackupStatus;
+  readonly log: Log;
+}
+
+export function reportFailure({ status, log }: Reporter, error: unknown): void {
+  status.failures++;
+  log.warn("backup failed and will try again", { error });
+}
+
+export function reportGap(
+  { status, log, host }: Reporter & { host: { clock: { wallMs(): number } } },
+  cause: string,
+  fields: LogFields,
+): void {
+  status.gaps++;
+  status.lastGapMs = host.clock.wallMs();
+  log.warn(`backup has a gap: ${cause}`, fields);
 }
 
 type Kind = "gauge" | "counter";
@@ -47,6 +71,24 @@ const metrics: readonly [
     ({ snapshotDueMs }) => snapshotDueMs / 1000,
   ],
   [
+    "snapshot_due_timestamp_seconds",
+    "gauge",
+    "When the next scheduled snapshot is due; 0 in a process that does not write the backup.",
+    ({ isActive, snapshotDueMs }) => (isActive ? snapshotDueMs / 1000 : 0),
+  ],
+  [
+    "last_gap_timestamp_seconds",
+    "gauge",
+    "When a writer last found that a part of the history cannot be restored; 0 for never.",
+    ({ lastGapMs }) => lastGapMs / 1000,
+  ],
+  [
+    "interval_seconds",
+    "gauge",
+    "How often changes are uploaded.",
+    ({ intervalMs }) => intervalMs / 1000,
+  ],
+  [
     "uploaded_bytes_total",
     "counter",
     "Bytes written to the store.",
@@ -61,7 +103,7 @@ const metrics: readonly [
   [
     "gaps_total",
     "counter",
-    "How often the backup could not continue from its last change.",
+    "How often this process found that a part of the history cannot be restored.",
     ({ gaps }) => gaps,
   ],
 ];

@@ -1,8 +1,12 @@
 // Chooses the snapshot and the changes that lead to a moment. It refuses where it would have to guess.
+import type { Clock } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
-import { byPoint, pointText, timeText } from "../archive/names.ts";
+import { heartbeatMs } from "../archive/batch.ts";
+import { findFork } from "../archive/forks.ts";
+import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
-import { heartbeatMs } from "../record/journal.ts";
+import { inspectTimeline, timelineText } from "../inspect.ts";
+import { revisionAt } from "./times.ts";
 
 /** Neither field means the newest moment. */
 export interface Moment {
@@ -12,62 +16,135 @@ export interface Moment {
 
 export interface Plan {
   readonly timeline: Timeline;
+  /** What was asked for. */
   readonly at: Moment;
+  /** Its time is infinite unless a time was asked for. */
+  readonly target: Point;
   /** Each leads to the moment. The first has the least to replay; the others serve if it is damaged. */
   readonly spans: readonly Span[];
 }
 
-/** The timelines that have a snapshot, or the one of them that `id` names. Throws when there is none. */
-export async function usableTimelines(archive: Archive, id = ""): Promise<Timeline[]> {
-  const all = (await archive.timelines()).filter(({ snapshots }) => snapshots.length > 0);
-  if (all.length === 0) throw new Error(`${archive.location} holds no complete snapshot`);
-  const named = all.filter(
-    (timeline) => id === "" || timeline.id.toLowerCase() === id.toLowerCase(),
-  );
-  if (named.length === 0)
-    throw new Error(`there is no timeline ${id}. The backups hold:${rangesText(all)}`);
-  return named;
+interface PlanContext {
+  readonly archive: Archive;
+  readonly host: { readonly clock: Pick<Clock, "wallMs"> };
 }
 
-export function planRestore(timelines: readonly Timeline[], at: Moment): Plan {
-  const plansWithin = (slackMs: number): Plan[] =>
-    timelines
-      .map((timeline) => ({ timeline, at, spans: spansTo(timeline, at, slackMs) }))
-      .filter(({ spans }) => spans.length > 0);
-  const exact = plansWithin(0);
-  // The backup of an idle cluster writes only once in a heartbeat.
-  const [plan, ...others] = exact.length > 0 ? exact : plansWithin(heartbeatMs);
-  const isNewest = at.revision === undefined && at.timeMs === undefined;
-  if (others.length > 0 || (isNewest && timelines.length > 1)) {
-    throw new Error(`several timelines fit; choose one with --timeline:${rangesText(timelines)}`);
+/**
+ * The timelines that have a snapshot, or those that `name` selects: a timeline, a cluster id, or
+ * `TIMELINE/RUN` for one branch. @throws when there is none.
+ */
+export async function usableTimelines(archive: Archive, name = ""): Promise<Timeline[]> {
+  const all = (await archive.timelines()).filter(({ snapshots }) => snapshots.length > 0);
+  if (all.length === 0) throw new Error(`${archive.location} holds no complete snapshot`);
+  if (name === "") return all;
+  const [id = "", run] = name.toLowerCase().split("/");
+  const named: Timeline[] = [];
+  for (const timeline of all) {
+    const isNamed = /^[\da-f]+$/.test(id)
+      ? (await inspectTimeline(archive, timeline)).clusterId === id
+      : timeline.id.toLowerCase() === id;
+    const chosen = run === undefined ? timeline : timeline.branch(run);
+    if (isNamed && chosen !== undefined && chosen.snapshots.length > 0) named.push(chosen);
   }
-  if (plan !== undefined) return plan;
+  if (named.length > 0) return named;
+  throw new Error(
+    `there is no timeline ${name}. The backups hold:${await choicesText(archive, all)}`,
+  );
+}
+
+/** @throws when no timeline holds the moment, when several do, or when the moment is ambiguous. */
+export async function planRestore(
+  context: PlanContext,
+  timelines: readonly Timeline[],
+  at: Moment,
+): Promise<Plan> {
+  const { archive } = context;
+  const plansWithin = async (slackMs: number): Promise<Plan[]> => {
+    const plans: Plan[] = [];
+    for (const timeline of timelines) {
+      const plan = await planIn(context, timeline, at, slackMs);
+      if (plan !== undefined) plans.push(plan);
+    }
+    return plans;
+  };
+  const isNewest = at.revision === undefined && at.timeMs === undefined;
+  const exact = await plansWithin(0);
+  // The backup of an idle cluster writes only once in a heartbeat.
+  const mayBeIdle = at.timeMs !== undefined && (exact.length === 0 || timelines.length > 1);
+  const plans = mayBeIdle ? await plansWithin(heartbeatMs) : exact;
+  // A timeline whose writer stopped before the time does not compete with one that began after that.
+  const [plan, ...others] = plans.filter(
+    (each) =>
+      exact.some(({ timeline }) => timeline === each.timeline) ||
+      !exact.some(({ timeline }) => timeline.objects[0]!.timeMs > each.timeline.lastWrite.timeMs),
+  );
+  if (others.length > 0 || (isNewest && timelines.length > 1))
+    throw new Error(
+      `several timelines fit; choose one with --timeline:${await choicesText(archive, timelines)}`,
+    );
+  if (plan !== undefined) return await refusingFork(archive, plan);
   const problem = isNewest
     ? "the newest changes cannot be restored, because an object before them is missing"
     : `no backup holds ${at.timeMs === undefined ? `revision ${at.revision}` : timeText(at.timeMs)}`;
-  throw new Error(`${problem}. Choose one of these moments with --at:${rangesText(timelines)}`);
-}
-
-function spansTo(timeline: Timeline, { revision, timeMs }: Moment, slackMs: number): Span[] {
-  const spans = timeline.longestSpans().reverse();
-  const newest = Math.max(
-    timeline.changes.at(-1)?.revision ?? 0,
-    timeline.snapshots.at(-1)!.revision,
+  throw new Error(
+    `${problem}. Choose one of these moments with --at:${await choicesText(archive, timelines)}`,
   );
-  if (timeMs !== undefined) {
-    return spans.filter(
-      ({ snapshot, end }) =>
-        snapshot.timeMs <= timeMs && timeMs <= end.timeMs + (end.revision === newest ? slackMs : 0),
-    );
-  }
-  const wanted = revision ?? newest;
-  return spans
-    .filter(({ snapshot, end }) => snapshot.revision <= wanted && wanted <= end.revision)
-    .toSorted((a, b) => byPoint(b.end, a.end));
 }
 
-/** One line for each stretch of history that can be restored. */
-function rangesText(timelines: readonly Timeline[]): string {
+async function planIn(
+  { archive, host }: PlanContext,
+  timeline: Timeline,
+  at: Moment,
+  slackMs: number,
+): Promise<Plan | undefined> {
+  const newest = [...timeline.changesOfRuns().map((run) => run.at(-1)!), timeline.snapshots.at(-1)!]
+    .toSorted(byPoint)
+    .at(-1)!;
+  const { timeMs = Infinity } = at;
+  const revision =
+    at.timeMs === undefined
+      ? (at.revision ?? newest.revision)
+      : await revisionAt(archive, timeline, { timeMs, slackMs, nowMs: host.clock.wallMs() });
+  if (revision === undefined) return undefined;
+  const target = { revision, timeMs };
+  const leadingThere = (spans: Span[]): Span[] =>
+    spans
+      .filter(({ snapshot, end }) => byPoint(snapshot, target) <= 0 && revision <= end.revision)
+      .toReversed()
+      .toSorted((a, b) => byPoint(b.end, a.end));
+  const doubtful = timeline
+    .longestSpans({ withDoubtful: true })
+    .filter(({ link }) => link === "doubtful");
+  const spans = [...leadingThere(timeline.longestSpans()), ...leadingThere(doubtful)];
+  // A missing object may have held changes of users or leases, and no revision.
+  const isNewest = at.revision === undefined && at.timeMs === undefined;
+  const isCutShort = (span: Span): boolean =>
+    byPoint(span.end, newest) < 0 && timeline.hasBatchesAfter(span);
+  const whole = isNewest ? spans.filter((span) => !isCutShort(span)) : spans;
+  return whole.length === 0 ? undefined : { timeline, at, target, spans: whole };
+}
+
+async function refusingFork(archive: Archive, plan: Plan): Promise<Plan> {
+  const { timeline, at } = plan;
+  const fork = await findFork(archive, timeline);
+  if (fork === undefined || (at.revision ?? Infinity) <= fork.revision) return plan;
+  let text = "";
+  for (const { id } of fork.runs) {
+    const branch = timeline.branch(id)!;
+    const report = await inspectTimeline(archive, branch);
+    text += `\n  ${timeline.id}/${id}: up to revision ${branch.newest.revision}, ${timelineText(report)}`;
+  }
+  throw new Error(
+    `two clusters wrote different changes to timeline ${timeline.id} after revision ${fork.revision}; ` +
+      `choose one with --timeline:${text}`,
+  );
+}
+
+/** For each timeline, its cluster and one line for each stretch of history that can be restored. */
+export async function choicesText(
+  archive: Archive,
+  timelines: readonly Timeline[],
+): Promise<string> {
   let text = "";
   for (const timeline of timelines) {
     let reached = 0;
@@ -76,6 +153,8 @@ function rangesText(timelines: readonly Timeline[]): string {
       text += `\n  ${timeline.id}: ${pointText(snapshot)} to ${pointText(end)}`;
       reached = end.revision;
     }
+    if (timelines.length > 1)
+      text += `\n    ${timelineText(await inspectTimeline(archive, timeline))}`;
   }
   return text;
 }

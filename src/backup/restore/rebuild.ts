@@ -1,7 +1,7 @@
 // Builds the database file of a moment from a snapshot and the changes since.
 import { createHash } from "node:crypto";
-import { emptyBytes } from "../../base/index.ts";
-import { type KeyValueHash, scheduledCompaction } from "../../core/mvcc/index.ts";
+import { emptyBytes, equalBytes } from "../../base/index.ts";
+import { type KeyValueHash, revisionKey, scheduledCompaction } from "../../core/mvcc/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import { clearBucket, commitAll, openBackend } from "../../offline/index.ts";
@@ -9,9 +9,19 @@ import { type Archive, parallelRequests } from "../archive/archive.ts";
 import { storedAuthVersion } from "../archive/auth-image.ts";
 import type { Batch } from "../archive/batch.ts";
 import { DamageError } from "../archive/envelope.ts";
-import { partNames, type Point, pointText, type Snapshot } from "../archive/names.ts";
+import { changesUpTo } from "../archive/forks.ts";
+import {
+  byPoint,
+  onDemand,
+  partNames,
+  type Point,
+  pointText,
+  type Snapshot,
+  snapshotName,
+} from "../archive/names.ts";
 import { type Span, type Step, stepsOf } from "../archive/timeline.ts";
 import { mapConcurrently } from "../waiting.ts";
+import type { UsersChoice } from "./auth-replay.ts";
 import type { Plan } from "./plan.ts";
 import { Replay } from "./replay.ts";
 
@@ -23,6 +33,8 @@ export interface RestoreContext {
   readonly archive: Archive;
   /** The path of the scratch folder, without its number. */
   readonly scratchStem: string;
+  /** Default: refuse a moment whose users are not known. */
+  readonly users?: UsersChoice | undefined;
   readonly progress?: (text: string) => void;
 }
 
@@ -34,21 +46,39 @@ export interface Rebuilt extends Point {
   readonly compaction: number | undefined;
   /** What the cluster answered to HashKV while it was backed up. */
   readonly hashes: readonly KeyValueHash[];
+  /** Set when the users and roles are not certain. */
+  readonly warning: string | undefined;
   /** Two rebuilds have the same fingerprint if they hold the same state. */
   readonly fingerprint: string;
 }
 
 /** Falls back to older snapshots when an object is damaged. The file is not synced. */
 export async function rebuild(context: RestoreContext, plan: Plan, path: string): Promise<Rebuilt> {
-  const [span, ...older] = plan.spans;
-  try {
-    return await rebuildFrom(context, plan, span!, path);
-  } catch (error) {
-    if (!(error instanceof DamageError) || older.length === 0) throw error;
-    context.log.warn("restore tries an older snapshot", { error });
-    return await rebuild(context, { ...plan, spans: older }, path);
+  let first: DamageError | undefined;
+  for (const span of plan.spans) {
+    if (first !== undefined) context.log.warn("restore tries another snapshot", { error: first });
+    try {
+      return await rebuildFrom(context, plan, span, path);
+    } catch (error) {
+      if (!(error instanceof DamageError)) throw error;
+      // The attempt that came farthest says best what can still be restored.
+      if (first === undefined || reachOf(error) > reachOf(first)) first = error;
+    }
+  }
+  throw first!;
+}
+
+/** A replay stopped at damage. */
+class ReplayError extends DamageError {
+  readonly revision: number;
+
+  constructor(cause: DamageError, reached: Point) {
+    super(`${cause.message}; the backup is whole up to ${pointText(reached)}`);
+    this.revision = reached.revision;
   }
 }
+
+const reachOf = (error: DamageError): number => (error instanceof ReplayError ? error.revision : 0);
 
 async function rebuildFrom(
   context: RestoreContext,
@@ -61,13 +91,21 @@ async function rebuildFrom(
   await fetchSnapshot(context, snapshot, path);
   const backend = await openBackend({ disk: context.host.disk, path, noSync: true });
   try {
-    const replay = new Replay(backend, snapshot, plan.at);
+    if (span.link !== "own" || snapshot.period === onDemand)
+      await checkSameHistory(context, plan, snapshot, backend);
+    const replay = new Replay(backend, snapshot, plan.target);
     await replayAll(context, span, replay, backend).catch((error: unknown) => {
       if (!(error instanceof DamageError)) throw error;
-      // Damage behind the wanted revision does not matter.
-      if (replay.revision === plan.at.revision) return;
-      throw new DamageError(`${error.message}; the backup is whole up to ${pointText(replay)}`);
+      // Damage behind the wanted moment does not matter.
+      if (replay.isPast || replay.revision === plan.at.revision) return;
+      throw new ReplayError(error, replay);
     });
+    if (replay.revision !== plan.target.revision)
+      throw new ReplayError(
+        new DamageError(`the backup lacks revision ${replay.revision + 1}`),
+        replay,
+      );
+    const warning = replay.auth.finish(context.users);
     // Alarms name members of the old cluster.
     clearBucket(backend, "alarm");
     await commitAll(backend);
@@ -77,6 +115,7 @@ async function rebuildFrom(
       revision,
       timeMs,
       changes,
+      warning,
       clusterId: mark.clusterId,
       compaction: compacted > Math.max(0, scheduledCompaction(backend)) ? compacted : undefined,
       hashes: [mark.hash, replay.hash].filter((hash) => hash !== undefined),
@@ -84,6 +123,28 @@ async function rebuildFrom(
     };
   } finally {
     backend.close();
+  }
+}
+
+/** Another writer took the snapshot. It must hold the changes that were stored just before it. */
+async function checkSameHistory(
+  { archive }: RestoreContext,
+  { timeline }: Plan,
+  snapshot: Snapshot,
+  backend: FileBackend,
+): Promise<void> {
+  const last = Math.min(snapshot.revision, timeline.changes.at(-1)?.revision ?? 0);
+  const compacted = scheduledCompaction(backend);
+  let [main, sub] = [0, 0];
+  for (const { revision, isDeletion, record } of await changesUpTo(archive, timeline.changes, {
+    last,
+  })) {
+    [main, sub] = [revision, revision === main ? sub + 1 : 0];
+    const held = backend.get("key", revisionKey(main, sub, isDeletion));
+    if (held === undefined ? revision <= compacted : equalBytes(held, record)) continue;
+    throw new DamageError(
+      `${snapshotName(snapshot)} is of another cluster: it differs at revision ${revision}`,
+    );
   }
 }
 
@@ -113,10 +174,14 @@ async function replayAll(
   replay: Replay,
   backend: FileBackend,
 ): Promise<void> {
-  const read = async ({ changes, from, to }: Step): Promise<Batch[]> =>
-    (await archive.readBatches(changes)).filter(
-      ({ head }) => head.sequence >= from && head.sequence <= to,
-    );
+  const read = async ({ changes, from, to }: Step): Promise<Batch[]> => {
+    const batches = await archive.readBatches(changes).catch((error: unknown) => {
+      // The snapshot holds all that was stored before it.
+      if (error instanceof DamageError && byPoint(changes, span.snapshot) <= 0) return [];
+      throw error;
+    });
+    return batches.filter(({ head }) => head.sequence >= from && head.sequence <= to);
+  };
   let bytes = 0;
   for await (const batches of mapConcurrently(stepsOf(span), parallelRequests, read)) {
     for (const batch of batches) {

@@ -1,15 +1,14 @@
 // Applies batches to the database of a snapshot. Records are appended byte for byte as the cluster
 // stored them, so revisions, versions and HashKV are the cluster's.
-import { type Id64, id64FromHex, zeroId } from "../../base/index.ts";
-import { leaseKey } from "../../core/apply/index.ts";
+import { assert, type Id64, id64FromHex, zeroId } from "../../base/index.ts";
+import { ClusterRecords, leaseKey } from "../../core/apply/index.ts";
 import type { Backend, KeyValueHash } from "../../core/mvcc/index.ts";
 import { encodeLease, makeLease } from "../../core/proto/index.ts";
-import { writeAuth } from "../archive/auth-image.ts";
-import { type Batch, type BatchHead, eventsOf } from "../archive/batch.ts";
+import { type Batch, type BatchHead, eventsOf, type LeaseChange } from "../archive/batch.ts";
 import { changeOf } from "../archive/change.ts";
 import { DamageError } from "../archive/envelope.ts";
 import type { Point } from "../archive/names.ts";
-import type { Moment } from "./plan.ts";
+import { AuthReplay } from "./auth-replay.ts";
 
 /** For a lease that ended before the backup could ask for its TTL. Its keys must still expire. */
 const unknownTtlSeconds = 60;
@@ -24,52 +23,51 @@ export class Replay {
   compacted = 0;
   /** The last HashKV that was recorded. */
   hash: KeyValueHash | undefined;
+  readonly auth: AuthReplay;
   readonly #backend: Backend;
   readonly #snapshot: Point;
-  readonly #limit: Point;
+  readonly #target: Point;
+  /** The leases of the keys that were put since the last change of leases. */
+  readonly #usedLeases = new Set<Id64>();
   readonly #guessedLeases = new Set<Id64>();
   #sub = 0;
   #batchesPast = 0;
 
-  constructor(backend: Backend, snapshot: Point, at: Moment) {
+  /** The target's time decides only among the changes of leases and users within its revision. */
+  constructor(backend: Backend, snapshot: Point, target: Point) {
+    assert(snapshot.revision <= target.revision, "a restore begins at or before its revision");
     this.#backend = backend;
     this.#snapshot = snapshot;
-    this.#limit = { revision: at.revision ?? Infinity, timeMs: at.timeMs ?? Infinity };
+    this.#target = target;
     this.revision = snapshot.revision;
     this.timeMs = snapshot.timeMs;
+    this.auth = new AuthReplay(backend, snapshot, target);
+  }
+
+  /** Whether a batch has gone beyond the moment. */
+  get isPast(): boolean {
+    return this.#batchesPast > 0;
   }
 
   /** Whether further batches would change nothing. */
   get isDone(): boolean {
-    return this.#batchesPast > (this.#guessedLeases.size === 0 ? 0 : lookAheadBatches);
+    const batchesMax = this.#guessedLeases.size === 0 ? 0 : lookAheadBatches;
+    return this.#batchesPast > batchesMax && this.auth.isSettled;
   }
 
   apply(batch: Batch): void {
     const { head } = batch;
+    this.auth.read(head);
     if (head.revision < this.#snapshot.revision) return;
-    const used = new Set<Id64>();
-    const isWhole =
-      this.#batchesPast === 0 &&
-      this.#applyEvents(batch, used) &&
-      head.timeMs <= this.#limit.timeMs;
-    for (const id of used) this.#ensureLease(id);
-    for (const [hex, ttl] of Object.entries(head.leases)) {
-      const id = id64FromHex(hex);
-      const wasGuessed = this.#guessedLeases.delete(id);
-      if (ttl > 0 && (isWhole || wasGuessed)) this.#putLease(id, ttl);
-      else if (isWhole) this.#backend.delete("lease", leaseKey(id));
-    }
-    if (isWhole) this.#applyFacts(head);
-    else this.#batchesPast++;
-  }
-
-  /** Returns false when the batch goes beyond the moment. Adds the leases of its keys to `used`. */
-  #applyEvents(batch: Batch, used: Set<Id64>): boolean {
+    const leaseChanges = head.leaseChanges ?? [{ ...head, ttls: head.leases ?? {} }];
+    let next = 0;
     for (const { event, timeMs } of eventsOf(batch)) {
       const { revision, lease, isDeletion, record } = changeOf(event);
       if (revision <= this.#snapshot.revision) continue;
+      if (revision > this.#target.revision) break;
+      while (next < leaseChanges.length && leaseChanges[next]!.revision < revision)
+        this.#applyLeases(leaseChanges[next++]!);
       if (revision !== this.revision) {
-        if (revision > this.#limit.revision || timeMs > this.#limit.timeMs) return false;
         if (revision !== this.revision + 1)
           throw new DamageError(`the backup lacks revision ${this.revision + 1}`);
         this.revision = revision;
@@ -78,25 +76,60 @@ export class Replay {
       }
       this.#backend.records.append(revision, this.#sub++, isDeletion, record, 0, record.length);
       this.changes++;
-      if (lease !== zeroId) used.add(lease);
+      if (lease !== zeroId) this.#usedLeases.add(lease);
     }
-    return true;
+    if (this.revision < Math.min(head.revision, this.#target.revision))
+      throw new DamageError(`the backup lacks revision ${this.revision + 1}`);
+    for (const change of leaseChanges.slice(next)) this.#applyLeases(change);
+    this.#ensureLeases();
+    if (this.#isWithin(head)) this.#applyHead(head);
+    else this.#batchesPast++;
   }
 
-  #applyFacts({ auth, compacted, hash, timeMs }: BatchHead): void {
-    if (auth !== undefined) writeAuth(this.#backend, auth);
+  #isWithin({ revision, timeMs }: Point): boolean {
+    const target = this.#target;
+    return revision < target.revision || (revision === target.revision && timeMs <= target.timeMs);
+  }
+
+  #applyHead({ compacted, hash, timeMs }: BatchHead): void {
     this.compacted = compacted ?? this.compacted;
-    this.hash = hash ?? this.hash;
-    this.timeMs = Math.max(this.timeMs, timeMs);
+    if (hash !== undefined && hash.revision > this.#snapshot.revision) this.hash = hash;
+    this.timeMs = timeMs;
   }
 
-  #ensureLease(id: Id64): void {
-    if (this.#backend.get("lease", leaseKey(id)) !== undefined) return;
-    this.#putLease(id, unknownTtlSeconds);
-    this.#guessedLeases.add(id);
+  #applyLeases(change: LeaseChange): void {
+    if (change.revision < this.#snapshot.revision) return;
+    this.#ensureLeases();
+    const isWithin = this.#isWithin(change);
+    if (isWithin && change.only !== undefined) {
+      const alive = new Set(change.only.map((hex) => id64FromHex(hex)));
+      for (const { id } of new ClusterRecords(this.#backend).leases())
+        if (!alive.has(id)) this.#deleteLease(id);
+    }
+    for (const [hex, ttl] of Object.entries(change.ttls)) {
+      const id = id64FromHex(hex);
+      const wasGuessed = this.#guessedLeases.delete(id);
+      if (ttl > 0 && (isWithin || wasGuessed)) this.#putLease(id, ttl);
+      else if (isWithin) this.#deleteLease(id);
+    }
+  }
+
+  /** Every key gets its lease, even if its TTL has not been read yet. */
+  #ensureLeases(): void {
+    for (const id of this.#usedLeases) {
+      if (this.#backend.get("lease", leaseKey(id)) !== undefined) continue;
+      this.#putLease(id, unknownTtlSeconds);
+      this.#guessedLeases.add(id);
+    }
+    this.#usedLeases.clear();
   }
 
   #putLease(ID: Id64, TTL: number): void {
     this.#backend.put("lease", leaseKey(ID), encodeLease(makeLease({ ID, TTL })));
+  }
+
+  #deleteLease(id: Id64): void {
+    this.#guessedLeases.delete(id);
+    this.#backend.delete("lease", leaseKey(id));
   }
 }

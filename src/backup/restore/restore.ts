@@ -26,8 +26,8 @@ export interface NewCluster {
   /** `name=url,name=url` */
   readonly initialCluster: string;
   /**
-   * Derived from the restored state by default. Members that were restored to different states then refuse
-   * each other, and the members of the old cluster.
+   * Derived from the restored state and the bump by default. Members that were restored to different
+   * states then refuse each other, and the members of the old cluster.
    */
   readonly token?: string | undefined;
   /** The members whose directories are made here. */
@@ -52,9 +52,10 @@ export async function restoreCluster(
       context.progress?.("compacting");
       await compact(disk, path, rebuilt.compaction);
     }
+    const bump = cluster.revisionBump ? `+${cluster.revisionBump}` : "";
     await writeMembers(context, path, {
       ...cluster,
-      token: cluster.token ?? `restored-${rebuilt.fingerprint}`,
+      token: cluster.token ?? `restored-${rebuilt.fingerprint}${bump}`,
     });
     return rebuilt;
   });

@@ -3,7 +3,7 @@ import {
   type BackupFlag,
   storeFlags,
   policyFlags,
-  retentionFlag,
+  retentionFlags,
 } from "../../backup/flags/index.ts";
 import {
   type CommandSpec,
@@ -23,13 +23,14 @@ const store = storeFlags.map(specOf);
 const json = bool("json", "Print the result as JSON.");
 const moment = [
   string("at", 'A revision, or a time such as "10m ago"; the newest moment by default.'),
-  string("timeline", "The timeline to use, as the list of backups names it."),
+  string("timeline", "The timeline or the cluster id, as the list of backups names it."),
+  string("users", "Where users changed at about that moment: those from before or after."),
 ];
 
 const save: CommandSpec = {
   use: "save [options]",
   short: "Store one snapshot and exit",
-  flags: [...store, specOf(retentionFlag)],
+  flags: [...store, ...retentionFlags.map(specOf)],
   arguments: exactly(0),
   run: async (call) => (await import("./run/record.ts")).save(call),
 };
@@ -50,6 +51,7 @@ const verify: CommandSpec = {
     ...store,
     ...moment,
     bool("live", "Also compare with the cluster at --endpoints."),
+    string("max-age", "Fail if the newest moment is older than this, such as 5m."),
     bool("all", "Also check the checksum of every object of the timeline."),
     json,
   ],
@@ -60,7 +62,10 @@ const verify: CommandSpec = {
 const remove: CommandSpec = {
   use: "delete [options] <timeline>",
   short: "Delete all backups of a timeline",
-  flags: [...store, bool("force", "Delete it even if it is the newest timeline.")],
+  flags: [
+    ...store,
+    bool("force", "Delete it even if it is being written, or is its cluster's newest."),
+  ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/timelines.ts")).remove(call),
 };

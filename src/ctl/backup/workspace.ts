@@ -1,6 +1,6 @@
 // What every backup command works with: the store, a scratch folder, a log and the cluster.
 import { createHash } from "node:crypto";
-import { homedir } from "node:os";
+import { homedir, hostname } from "node:os";
 import { join } from "node:path";
 import {
   type Archive,
@@ -10,6 +10,7 @@ import {
   type RestoreContext,
   type Settings,
   TransientError,
+  type UsersChoice,
 } from "../../backup/index.ts";
 import { errorText } from "../../base/index.ts";
 import { Wire } from "../../client/wire/index.ts";
@@ -23,6 +24,7 @@ const attemptsMax = 7;
 
 export interface Workspace extends RestoreContext {
   readonly settings: Settings;
+  readonly writer: string;
   /** Like `archive`, but a failed request is not repeated. */
   readonly bareArchive: Archive;
 }
@@ -54,7 +56,16 @@ export async function withWorkspace(
       join(environment["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
     const id = createHash("sha256").update(archive.location).digest("hex").slice(0, 12);
     const scratchStem = join(folder, `${purpose}-${id}`);
-    await work({ host: nodeHost, log, archive, bareArchive: store.archive, scratchStem, settings });
+    const writer = `quorate backup on ${hostname()}`;
+    await work({
+      host: nodeHost,
+      log,
+      writer,
+      archive,
+      bareArchive: store.archive,
+      scratchStem,
+      settings,
+    });
   } catch (error) {
     throw error instanceof ExitError ? error : new ExitError(1, errorText(error));
   } finally {
@@ -89,4 +100,11 @@ export function momentOf({ flags }: Call): Moment {
   const moment = parseMoment(flags.string("at"), nodeHost.clock.wallMs());
   if (moment === undefined) throw new Error(`--at takes ${momentForms}`);
   return moment;
+}
+
+export function usersChoiceOf({ flags }: Call): UsersChoice | undefined {
+  const choice = flags.string("users");
+  if (choice === "before" || choice === "after") return choice;
+  if (choice !== "") throw new Error("--users takes before or after");
+  return undefined;
 }

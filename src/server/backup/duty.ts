@@ -1,5 +1,5 @@
 // Runs a backup for as long as this member leads.
-import { type BackupOptions, type Policy, Recorder } from "../../backup/index.ts";
+import { authVersionOf, type BackupOptions, type Policy, Recorder } from "../../backup/index.ts";
 import { type Cancel, every } from "../../io/host/index.ts";
 import { type EtcdMember, SnapshotPace } from "../member/index.ts";
 import { localWire, type Methods } from "./local-wire.ts";
@@ -9,7 +9,7 @@ const callTimeoutMs = 10_000;
 /** How long the last upload may delay a member's stop. */
 const stopGraceMs = 4000;
 
-export interface DutyOptions extends Omit<BackupOptions, "connect" | "timeoutMs"> {
+export interface DutyOptions extends Omit<BackupOptions, "connect" | "timeoutMs" | "writer"> {
   readonly server: EtcdMember;
   readonly methods: Methods;
   readonly policy: Policy;
@@ -45,7 +45,12 @@ export class BackupDuty {
       ...this.#options,
       connect: () => localWire(methods, host),
       timeoutMs: callTimeoutMs,
-      localBackend: () => server.backend.backend,
+      writer: `member ${server.options.name}`,
+      local: {
+        backend: () => server.backend.backend,
+        revision: () => server.store.currentRevision,
+        authVersion: () => authVersionOf(server.auth),
+      },
       pauseMs: () => pace.pauseMs(),
     };
     return new Recorder(options, policy);

@@ -28,6 +28,7 @@ export function memberBackup(
   const { text, host, log, dataDirectory } = options;
   const settings = { ...options, prefix: memberFlagPrefix };
   const [policy, store, status] = [readPolicy(settings), openStore(settings), new BackupStatus()];
+  status.intervalMs = policy.intervalMs;
   const scratchStem = `${text("scratch-dir") || `${dataDirectory}/member`}/backup`;
   const close = (): void => store[Symbol.dispose]();
   let duty: BackupDuty | undefined;

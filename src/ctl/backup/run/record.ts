@@ -47,8 +47,14 @@ export const record = (call: Call): Promise<void> =>
 export const save = (call: Call): Promise<void> =>
   withWorkspace(call, "backup", async (workspace) => {
     const options = { ...workspace, ...(await clusterOf(call)), status: new BackupStatus() };
-    const snapshot = await saveSnapshot(options, readRetention(workspace.settings));
+    const retention = readRetention(workspace.settings);
+    const snapshot = await saveSnapshot(options, retention);
     call.out(`saved ${pointText(snapshot)} in timeline ${snapshot.run.timeline}\n`);
+    const others = (await workspace.archive.timelines()).length - 1;
+    if (others > 0 && retention.timelineAgeMs === undefined)
+      call.err(
+        `retention leaves the ${others} other timelines alone; see --timeline-retention-age\n`,
+      );
   });
 
 async function serveMetrics(url: string, status: BackupStatus, log: Log): Promise<Server> {

@@ -7,10 +7,12 @@ import {
   restoreCluster,
   usableTimelines,
 } from "../../../backup/index.ts";
+import { existsOn } from "../../../io/host/index.ts";
+import { nodeHost } from "../../../io/host/node/index.ts";
 import { parseInitialCluster } from "../../../server/member/start/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { Progress } from "../../printing/index.ts";
-import { momentOf, withWorkspace } from "../workspace.ts";
+import { momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 const defaultPeerUrl = "http://localhost:2380";
 
@@ -22,15 +24,18 @@ export const restore = (call: Call): Promise<void> =>
       throw new Error("--bump-revision must be above 0");
     const token = flags.string("initial-cluster-token") || undefined;
     const [cluster, at] = [{ ...membersOf(call), token, revisionBump }, momentOf(call)];
-    const plan = planRestore(
+    const users = usersChoiceOf(call);
+    const plan = await planRestore(
+      workspace,
       await usableTimelines(workspace.archive, flags.string("timeline")),
       at,
     );
     const progress = new Progress();
-    const context = { ...workspace, progress: (text: string) => progress.show(text) };
+    const context = { ...workspace, users, progress: (text: string) => progress.show(text) };
     const restored = await restoreCluster(context, plan, cluster).finally(() =>
       progress[Symbol.dispose](),
     );
+    if (restored.warning !== undefined) call.err(`warning: ${restored.warning}\n`);
     call.out(`restored ${pointText(restored)} of timeline ${plan.timeline.id}\n`);
     for (const { name, dataDirectory } of cluster.members)
       call.out(`member ${name}: ${dataDirectory}\n`);
@@ -62,12 +67,16 @@ function membersOf({ flags }: Call): { initialCluster: string; members: NewMembe
   if (names.length > 1 && (walDirectory !== undefined || urls.length > 0)) {
     throw new Error("--wal-dir and --initial-advertise-peer-urls belong to one member: add --name");
   }
+  const inFolder = (name: string): string => join(directory, `${encodeURIComponent(name)}.etcd`);
+  // After an interruption, the folder holds the directories of the other members.
+  const isFolder =
+    names.length > 1 ||
+    [...founders.keys()].some((name) => existsOn(nodeHost.disk, inFolder(name)));
   const members = names.map((name) => ({
     name,
     walDirectory,
     peerUrls: urls.length > 0 ? urls : (founders.get(name) ?? []),
-    dataDirectory:
-      (names.length === 1 && directory) || join(directory, `${encodeURIComponent(name)}.etcd`),
+    dataDirectory: (!isFolder && directory) || inFolder(name),
   }));
   return { initialCluster, members };
 }

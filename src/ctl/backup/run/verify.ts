@@ -1,58 +1,139 @@
 // `quorate backup verify`.
 import {
+  type Archive,
+  awaitRevision,
+  checkAge,
+  choicesText,
   findDamage,
+  holesText,
+  inspectTimeline,
+  isBeingWritten,
   planRestore,
   pointText,
+  readAge,
   Source,
+  type Timeline,
+  type TimelineReport,
+  timelineText,
   timeText,
   usableTimelines,
+  type Verified,
   verifyBackup,
 } from "../../../backup/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { Progress } from "../../printing/index.ts";
-import { clusterOf, momentOf, withWorkspace } from "../workspace.ts";
+import { clusterOf, momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 export const verify = (call: Call): Promise<void> =>
   withWorkspace(call, "restore", async (workspace) => {
     const { flags } = call;
-    const at = momentOf(call);
-    const timelines = await usableTimelines(workspace.archive, flags.string("timeline"));
-    const plan = planRestore(flags.isChanged("at") ? timelines : timelines.slice(-1), at);
-    const damage = flags.bool("all") ? await findDamage(workspace.archive, plan.timeline) : [];
-    if (damage.length > 0) throw new Error(damage.join("\n"));
+    const { archive, host, settings } = workspace;
+    const [at, maxAgeMs, isNewest] = [
+      momentOf(call),
+      readAge(settings, "max-age"),
+      !flags.isChanged("at"),
+    ];
+    // A running writer may be reading a change of users just now, which is no fault of the backup.
+    const users = usersChoiceOf(call) ?? (isNewest ? "before" : undefined);
+    let timelines = await usableTimelines(archive, flags.string("timeline"));
     const cluster =
       flags.bool("live") || flags.isChanged("endpoints") ? await clusterOf(call) : undefined;
     await using wire = cluster?.connect();
     const live = wire && (await Source.open(wire, cluster!.timeoutMs));
+    const position = await live?.position();
+    if (isNewest) {
+      const nowMs = host.clock.wallMs();
+      const { timeline, report } = await currentTimeline(archive, timelines, {
+        ...position,
+        nowMs,
+      });
+      const mustCatchUp =
+        position !== undefined && position.clusterId === report.clusterId && maxAgeMs === undefined;
+      const isBehind = mustCatchUp && report.newestRestorable!.revision < position.revision;
+      timelines = [isBehind ? await awaitRevision(workspace, report, position.revision) : timeline];
+    }
+    const plan = await planRestore(workspace, timelines, at);
+    const report = await inspectTimeline(archive, plan.timeline);
+    if (maxAgeMs !== undefined) checkAge(report, host.clock.wallMs(), maxAgeMs);
+    const damage = [
+      ...(flags.bool("all") ? await findDamage(archive, plan.timeline) : []),
+      ...(flags.bool("all") || isNewest ? holesText(plan.timeline) : []),
+    ];
+    if (damage.length > 0) throw new Error(damage.join("\n"));
     const progress = new Progress();
-    const context = { ...workspace, progress: (text: string) => progress.show(text) };
+    const context = { ...workspace, users, progress: (text: string) => progress.show(text) };
     const verified = await verifyBackup(context, plan, live).finally(() =>
       progress[Symbol.dispose](),
     );
-    const { revision, timeMs, keys, leases, users, isAuthEnabled, changes, matches } = verified;
-    if (flags.bool("json")) {
-      const result = {
-        timeline: plan.timeline.id,
-        revision,
-        time: timeText(timeMs),
-        keys,
-        leases,
-        users,
-        authEnabled: isAuthEnabled,
-        changes,
-        matches,
-      };
-      return call.out(`${JSON.stringify(result)}\n`);
-    }
-    call.out(`restored ${pointText(verified)} in a scratch folder\n`);
-    call.out(
-      `keys: ${keys}, leases: ${leases}, users: ${users}, auth ${isAuthEnabled ? "enabled" : "off"}\n`,
-    );
-    for (const { hash, revision: hashed, isLive } of matches) {
-      call.out(
-        `HashKV ${hash} at revision ${hashed} matches the ${isLive ? "running cluster" : "recorded one"}\n`,
-      );
-    }
-    if (matches.length === 0)
-      call.out("no HashKV was recorded for this moment; compare with --live\n");
+    const behind =
+      position && isNewest ? Math.max(0, position.revision - verified.revision) : undefined;
+    if (flags.bool("json"))
+      return call.out(`${JSON.stringify(jsonOf(verified, report, behind))}\n`);
+    printResult(call, verified);
+    if (behind !== undefined && behind > 0) call.out(`the cluster is ${behind} revisions ahead\n`);
+    call.err(`timeline ${report.id}: ${timelineText(report)}\n`);
   });
+
+/** The timeline that was written last, of the given cluster if it has one. */
+async function currentTimeline(
+  archive: Archive,
+  timelines: readonly Timeline[],
+  { clusterId, nowMs }: { clusterId?: string; nowMs: number },
+): Promise<{ timeline: Timeline; report: TimelineReport }> {
+  const all = [];
+  for (const timeline of timelines)
+    all.push({ timeline, report: await inspectTimeline(archive, timeline) });
+  const own = all.filter(({ report }) => clusterId !== undefined && report.clusterId === clusterId);
+  const candidates = own.length > 0 ? own : all;
+  const last = candidates.at(-1)!;
+  // Another timeline that went on after this one began has a cluster of its own.
+  const rivals = candidates.filter(
+    ({ timeline, report }) =>
+      timeline !== last.timeline &&
+      isBeingWritten(report, nowMs) &&
+      (report.clusterId !== last.report.clusterId ||
+        report.lastWriteMs > last.timeline.objects[0]!.timeMs),
+  );
+  if (rivals.length === 0) return last;
+  const choices = await choicesText(
+    archive,
+    [...rivals, last].map(({ timeline }) => timeline),
+  );
+  throw new Error(
+    `several timelines were written in the last minutes; choose one with --timeline:${choices}`,
+  );
+}
+
+const jsonOf = (
+  verified: Verified,
+  report: TimelineReport,
+  revisionsBehind: number | undefined,
+) => ({
+  timeline: report.id,
+  revision: verified.revision,
+  time: timeText(verified.timeMs),
+  keys: verified.keys,
+  leases: verified.leases,
+  users: verified.users,
+  authEnabled: verified.isAuthEnabled,
+  changes: verified.changes,
+  matches: verified.matches,
+  clusterId: verified.clusterId,
+  revisionsBehind,
+  warning: verified.warning,
+});
+
+function printResult(call: Call, verified: Verified): void {
+  const { keys, leases, users, isAuthEnabled, matches, warning } = verified;
+  if (warning !== undefined) call.err(`warning: ${warning}\n`);
+  call.out(`restored ${pointText(verified)} in a scratch folder\n`);
+  call.out(
+    `keys: ${keys}, leases: ${leases}, users: ${users}, auth ${isAuthEnabled ? "enabled" : "off"}\n`,
+  );
+  for (const { hash, revision, isLive } of matches)
+    call.out(
+      `HashKV ${hash} at revision ${revision} matches the ${isLive ? "running cluster" : "recorded one"}\n`,
+    );
+  if (matches.length === 0)
+    call.out("no HashKV was recorded for this moment; compare with --live\n");
+}

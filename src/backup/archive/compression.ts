@@ -1,0 +1,49 @@
+// Compression of stored objects. Brotli is in every supported Node, and its window is large enough to find
+// an earlier version of the same value.
+import { promisify } from "node:util";
+import { brotliDecompress, constants, createBrotliCompress } from "node:zlib";
+
+/** The limit of one object's content. */
+const contentBytesMax = 2 ** 31 - 1;
+
+export interface Codec {
+  compress(pieces: readonly Uint8Array[]): Promise<Uint8Array[]>;
+  decompress(compressed: Uint8Array): Promise<Buffer>;
+}
+
+/** Quality 2 is the fastest that uses the whole window. */
+export const brotliOptions = (bytes: number) => ({
+  chunkSize: Math.min(bytes + 1024, 256 * 1024),
+  params: {
+    [constants.BROTLI_PARAM_QUALITY]: 2,
+    [constants.BROTLI_PARAM_LGWIN]: Math.min(23, Math.max(16, Math.ceil(Math.log2(bytes + 16)))),
+    [constants.BROTLI_PARAM_SIZE_HINT]: bytes,
+  },
+});
+
+export const lengthOf = (pieces: readonly Uint8Array[]): number =>
+  pieces.reduce((sum, piece) => sum + piece.length, 0);
+
+/** Compresses in Node's thread pool, one object at a time, so that a member's syncs find a thread. */
+export function nodeCodec(): Codec {
+  let last: Promise<unknown> = Promise.resolve();
+  return {
+    compress(pieces) {
+      const result = last.then(() => {
+        const stream = createBrotliCompress(brotliOptions(lengthOf(pieces)));
+        for (const piece of pieces) stream.write(piece);
+        return stream.end().toArray() as Promise<Uint8Array[]>;
+      });
+      last = result.then(
+        () => {},
+        () => {},
+      );
+      return result;
+    },
+    decompress: (compressed) =>
+      promisify(brotliDecompress)(compressed, {
+        maxOutputLength: contentBytesMax,
+        chunkSize: 1 << 20,
+      }),
+  };
+}

@@ -1,0 +1,104 @@
+// Finds the users and roles of a moment. The backup knows between which revisions they changed. For a moment
+// in between it cannot say which are right, and a restore refuses unless the operator chooses.
+import type { Backend } from "../../core/mvcc/index.ts";
+import {
+  type AuthImage,
+  isEnabledIn,
+  storedAuthVersion,
+  writeAuth,
+} from "../archive/auth-image.ts";
+import type { AuthChange, BatchHead } from "../archive/batch.ts";
+import { DamageError } from "../archive/envelope.ts";
+import type { Point } from "../archive/names.ts";
+
+/** Which users to restore where they changed at about the restored moment. */
+export type UsersChoice = "before" | "after";
+
+export class AuthReplay {
+  readonly #backend: Backend;
+  readonly #target: Point;
+  /** The version that is certain to have been reached at the moment. */
+  #version: number;
+  #image: AuthImage | undefined;
+  /** The highest version that the snapshot or a batch has held. */
+  #seenVersion: number;
+  /** The first change that may lie before or after the moment. */
+  #doubtful: (AuthChange & { isOldFormat: boolean }) | undefined;
+  #knownUntil: number;
+  /** The version of a change that the writer had noticed, and not stored yet. */
+  #pendingVersion = 0;
+  #lastRevision: number;
+
+  constructor(backend: Backend, snapshot: Point, target: Point) {
+    this.#backend = backend;
+    this.#target = target;
+    this.#version = this.#seenVersion = storedAuthVersion(backend);
+    this.#knownUntil = this.#lastRevision = snapshot.revision;
+  }
+
+  /** Whether later batches can say nothing more about the moment. */
+  get isSettled(): boolean {
+    const { revision } = this.#target;
+    return this.#knownUntil > revision || (this.#knownUntil === revision && !this.#isPending);
+  }
+
+  get #isPending(): boolean {
+    return this.#pendingVersion > this.#seenVersion;
+  }
+
+  /** Takes the head of every batch, in order. @throws DamageError */
+  read(head: BatchHead): void {
+    for (const change of head.authChanges ?? []) this.#add(change, false);
+    if (head.auth !== undefined) {
+      // Release 0.2 recorded only the batch in which it noticed a change.
+      const { revision, timeMs, auth: image } = head;
+      this.#add({ after: this.#lastRevision, revision, timeMs, image }, true);
+    }
+    if (head.authVersion > this.#seenVersion)
+      throw new DamageError(`the backup lacks a change of users before revision ${head.revision}`);
+    this.#lastRevision = head.revision;
+    this.#knownUntil = Math.max(this.#knownUntil, head.authKnownUntil ?? head.revision);
+    this.#pendingVersion = head.pendingAuthVersion ?? 0;
+  }
+
+  /**
+   * Writes the users into the database. Returns a warning when they are not certain.
+   * @throws when they changed at about the moment, and `choice` does not settle it.
+   */
+  finish(choice: UsersChoice | undefined): string | undefined {
+    const { revision } = this.#target;
+    if (this.#image !== undefined) writeAuth(this.#backend, this.#image);
+    const doubtful = this.#doubtful;
+    if (doubtful !== undefined && doubtful.image.version > this.#version) {
+      const { after, image, isOldFormat } = doubtful;
+      const doubt = `users or roles changed between revisions ${after} and ${doubtful.revision}`;
+      const enablesAuth = isEnabledIn(image.version) && !isEnabledIn(this.#version);
+      const chosen = choice ?? (isOldFormat ? (enablesAuth ? "after" : "before") : undefined);
+      if (chosen === undefined) {
+        throw new Error(
+          `${doubt}, so those of revision ${revision} are not known. ` +
+            `Choose --at ${after} or --at ${doubtful.revision}, or add --users before or --users after`,
+        );
+      }
+      if (chosen === "after") writeAuth(this.#backend, image);
+      return `${doubt}; those from ${chosen} the change are restored`;
+    }
+    if (this.isSettled) return undefined;
+    if (!this.#isPending)
+      return `users and roles were last checked at revision ${this.#knownUntil}`;
+    const doubt = `users or roles changed after revision ${this.#knownUntil}, and the backup lacks that`;
+    if (choice === "before" || this.#knownUntil === revision) return doubt;
+    throw new Error(`${doubt}. Choose --at ${this.#knownUntil}, or add --users before`);
+  }
+
+  #add(change: AuthChange, isOldFormat: boolean): void {
+    const { after, revision, timeMs, image } = change;
+    const target = this.#target;
+    this.#seenVersion = Math.max(this.#seenVersion, image.version);
+    if (image.version <= this.#version) return;
+    const mayPrecede = after < target.revision;
+    if (revision <= target.revision && (mayPrecede || timeMs <= target.timeMs))
+      [this.#version, this.#image] = [image.version, image];
+    else if (mayPrecede) this.#doubtful ??= { ...change, isOldFormat };
+  }
+}

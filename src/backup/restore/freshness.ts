@@ -1,0 +1,73 @@
+// Judges whether a backup is whole and current.
+import { formatDuration } from "../../base/index.ts";
+import type { Clock } from "../../io/host/index.ts";
+import type { Archive } from "../archive/archive.ts";
+import { heartbeatMs } from "../archive/batch.ts";
+import { isFromFuture, pointText } from "../archive/names.ts";
+import type { Timeline } from "../archive/timeline.ts";
+import type { TimelineReport } from "../inspect.ts";
+import { sleep } from "../waiting.ts";
+
+/** The time that an upload may take, beyond the writer's interval. */
+const uploadMs = 5000;
+/** A longer interval is not waited for. */
+const awaitedIntervalMsMax = 30_000;
+const listingPauseMs = 250;
+
+/** One line for each stretch of revisions that cannot be restored. */
+export const holesText = (timeline: Timeline): string[] =>
+  timeline
+    .holes()
+    .map(
+      ({ firstRevision, lastRevision }) =>
+        `revisions ${firstRevision} to ${lastRevision} of timeline ${timeline.id} cannot be restored`,
+    );
+
+/** @throws when the newest moment that can be restored is older than `maxAgeMs`, or dated in the future. */
+export function checkAge(
+  { newestRestorable }: TimelineReport,
+  nowMs: number,
+  maxAgeMs: number,
+): void {
+  const newest = newestRestorable!;
+  if (isFromFuture(newest, nowMs))
+    throw new Error(`the backup's age is unknown: it ends in the future, at ${pointText(newest)}`);
+  const ageMs = nowMs - newest.timeMs;
+  if (ageMs > maxAgeMs) {
+    throw new Error(
+      `the backup is ${formatDuration(Math.ceil(ageMs / 1000) * 1000)} old, which is more than ` +
+        `${formatDuration(maxAgeMs)}: it ends at ${pointText(newest)}`,
+    );
+  }
+}
+
+/**
+ * Waits for a running writer to store `revision`, and returns the timeline as it is then. A writer with a
+ * long interval is not waited for; its last upload must lie within that interval.
+ * @throws when the backup stays behind.
+ */
+export async function awaitRevision(
+  { archive, host: { clock } }: { archive: Archive; host: { clock: Clock } },
+  { id, intervalMs = 0, newestRestorable }: TimelineReport,
+  revision: number,
+): Promise<Timeline> {
+  const isSlow = intervalMs > awaitedIntervalMsMax;
+  const ageMs = clock.wallMs() - newestRestorable!.timeMs;
+  const isOnTime =
+    isSlow && Math.abs(ageMs) <= Math.max(intervalMs, heartbeatMs) + intervalMs + uploadMs;
+  const untilMs = clock.nowMs() + (isSlow ? 0 : intervalMs + uploadMs);
+  for (;;) {
+    const timeline = await archive.timeline(id);
+    const newest = timeline?.newestRestorable();
+    if (timeline === undefined || newest === undefined)
+      throw new Error(`timeline ${id} has vanished`);
+    if (newest.revision >= revision || isOnTime) return timeline;
+    if (clock.nowMs() >= untilMs) {
+      throw new Error(
+        `the backup is ${revision - newest.revision} revisions behind: it ends at ${pointText(newest)}, ` +
+          `and the cluster is at revision ${revision}`,
+      );
+    }
+    await sleep(clock, listingPauseMs);
+  }
+}

@@ -1,0 +1,149 @@
+// Finds the revision of a time. Time stamps come from the writers' clocks, which may jump, so one time can
+// occur twice in a backup or not at all.
+import type { Archive } from "../archive/archive.ts";
+import { eventsOf, heartbeatMs } from "../archive/batch.ts";
+import { changeOf } from "../archive/change.ts";
+import { DamageError } from "../archive/envelope.ts";
+import { isFromFuture, type Point, pointText, timeText } from "../archive/names.ts";
+import { type Span, type Step, stepsOf, type Timeline } from "../archive/timeline.ts";
+
+/** Stamps may run backwards by this much, as they do when another machine takes over. */
+const jitterMs = 1000;
+/** Changes that a new writer fetches within this time of the last stamp count as received in time. */
+const takeOverMs = 5000;
+
+/** Two neighbouring stamps. */
+type Pair = readonly [before: Point, after: Point];
+
+export interface TimeQuery {
+  readonly timeMs: number;
+  readonly nowMs: number;
+  /** How long after its last stamp the newest revision still counts. */
+  readonly slackMs: number;
+}
+
+/**
+ * The revision that the cluster had at a time. Undefined when the timeline does not hold that time.
+ * @throws when the stamps allow several answers, or only a wrong one.
+ */
+export async function revisionAt(
+  archive: Archive,
+  timeline: Timeline,
+  query: TimeQuery,
+): Promise<number | undefined> {
+  let found: number | undefined;
+  let reached: Point | undefined;
+  const newest = timeline.newestRestorable()?.revision;
+  for (const span of timeline.longestSpans()) {
+    const { snapshot, end } = span;
+    if (reached && end.revision <= reached.revision && end.timeMs <= reached.timeMs) continue;
+    reached = end;
+    const stamps = await stampsOf(archive, span, query.timeMs);
+    const last = stamps.at(-1)!;
+    const slackMs = last.revision === newest ? query.slackMs : 0;
+    const pair = crossingIn([...stamps, { ...last, timeMs: last.timeMs + slackMs + 1 }], query);
+    if (pair === undefined) continue;
+    refuseOutage(timeline, span, pair, query.timeMs);
+    const { revision } = pair[0];
+    if (found !== undefined && found < snapshot.revision)
+      throw backwards(query.timeMs, [found, revision]);
+    found = revision;
+  }
+  return found;
+}
+
+/** The stamps in the objects' names, and all stamps of the objects near the time or near a jump. */
+async function stampsOf(archive: Archive, span: Span, timeMs: number): Promise<Point[]> {
+  const { snapshot } = span;
+  const steps = stepsOf(span);
+  const stamps: Point[] = [snapshot];
+  for (const [at, step] of steps.entries()) {
+    const [beforeMs, endMs] = [stamps.at(-1)!.timeMs, step.changes.timeMs];
+    const nextMs = steps[at + 1]?.changes.timeMs ?? Infinity;
+    const isNear = beforeMs <= timeMs && timeMs < endMs;
+    const isAtJump = endMs < beforeMs - jitterMs || nextMs < endMs - jitterMs;
+    const isRead = isNear || isAtJump || step.to < step.changes.last;
+    for (const stamp of isRead ? await stampsIn(archive, step, isNear) : [step.changes]) {
+      const isLater = stamp.revision === snapshot.revision && stamp.timeMs >= snapshot.timeMs;
+      if (stamp.revision > snapshot.revision || isLater || stamps.length > 1) stamps.push(stamp);
+    }
+  }
+  return stamps;
+}
+
+async function stampsIn(
+  archive: Archive,
+  { changes, from, to }: Step,
+  isNeeded: boolean,
+): Promise<Point[]> {
+  const batches = await archive.readBatches(changes).catch((error: unknown) => {
+    if (isNeeded || !(error instanceof DamageError)) throw error;
+    return [];
+  });
+  return batches
+    .filter(({ head }) => head.sequence >= from && head.sequence <= to)
+    .flatMap((batch) => [
+      ...Array.from(eventsOf(batch), ({ event, timeMs }) => ({
+        revision: changeOf(event).revision,
+        timeMs,
+      })),
+      batch.head,
+    ]);
+}
+
+/** The one place where the stamps pass the time, leaving out those where a wrong clock leaps over it. */
+function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pair | undefined {
+  const crossings: Pair[] = [];
+  const jumpsBack: Pair[] = [];
+  let before = stamps[0]!;
+  for (const stamp of stamps.slice(1)) {
+    const isJump = stamp.timeMs < before.timeMs - jitterMs;
+    const after =
+      isJump || stamp.timeMs >= before.timeMs ? stamp : { ...stamp, timeMs: before.timeMs };
+    if (isJump) jumpsBack.push([before, after]);
+    if (before.timeMs <= timeMs && timeMs < after.timeMs) crossings.push([before, after]);
+    before = after;
+  }
+  // A leap is about as long as a jump back that undoes it, or it ends in the future.
+  const isLeap = ([from, to]: Pair): boolean => {
+    const isLong = to.timeMs - from.timeMs > 2 * heartbeatMs;
+    const undoes = ([high, low]: Pair): boolean => {
+      const sharedMs = Math.min(to.timeMs, high.timeMs) - Math.max(from.timeMs, low.timeMs);
+      return 2 * (isLong ? to.timeMs - from.timeMs : sharedMs) >= high.timeMs - low.timeMs;
+    };
+    return jumpsBack.some(undoes) || (isLong && isFromFuture(to, nowMs));
+  };
+  const revisionsOf = (pairs: Pair[]): number[] => [
+    ...new Set(pairs.map(([{ revision }]) => revision)),
+  ];
+  // The last pair is the slack after the end, which no clock has stamped.
+  const sound = crossings.filter((pair) => pair[1] === before || !isLeap(pair));
+  if (crossings.length === 0 || revisionsOf(sound).length === 1) return sound[0];
+  throw backwards(timeMs, revisionsOf(crossings));
+}
+
+const backwards = (timeMs: number, revisions: readonly number[]): Error =>
+  new Error(
+    `the times in the backup run backwards or leap around ${timeText(timeMs)}, because a writer's clock ` +
+      `was wrong. Choose --at with a revision near ${revisions.slice(0, 10).join(" or ")}`,
+  );
+
+/** A writer that catches up stamps old changes with a late time. Their true times are unknown. */
+function refuseOutage(
+  { manifests }: Timeline,
+  last: Span,
+  [before, after]: Pair,
+  timeMs: number,
+): void {
+  if (after.timeMs - before.timeMs <= takeOverMs) return;
+  for (let span: Span | undefined = last; span !== undefined; span = span.before) {
+    const { id, revision } = span.run;
+    const start = manifests.find(({ run }) => run.id === id);
+    if (start === undefined || start.revision <= revision || before.revision !== revision) continue;
+    if (before.timeMs > start.timeMs || after.timeMs < start.timeMs - jitterMs) continue;
+    throw new Error(
+      `the backup was not running at ${timeText(timeMs)}. The cluster was then between ` +
+        `${pointText(before)} and ${pointText(start)}. Choose one of those revisions with --at`,
+    );
+  }
+}
