@@ -13,4 +13,14 @@ const named: Readonly<Record<string, string>> = {
 const escaped = (character: string): string =>
   named[character] ?? `\\u{${character.codePointAt(0)!.toString(16)}}`;
 
-export const escapeForTerminal = (text: string): string => text.replaceAll(invisible, escaped);
+/** A joiner is part of the spelling between emoji, and in Arabic and Indic scripts. */
+const joining = String.raw`[\p{Extended_Pictographic}\p{Emoji_Modifier}\ufe0f\u0620-\u06d3\u0900-\u0dff]`;
+let joinerInUse: RegExp | undefined;
+
+export const escapeForTerminal = (text: string): string =>
+  text.replaceAll(invisible, (character, at: number) => {
+    if (character !== "\u200c" && character !== "\u200d") return escaped(character);
+    joinerInUse ??= new RegExp(`(?<=${joining}).(?=${joining})`, "uy");
+    joinerInUse.lastIndex = at;
+    return joinerInUse.test(text) ? character : escaped(character);
+  });

@@ -5,8 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
 import { type Etcd, op } from "../../src/client/index.ts";
-import type { Call } from "../../src/ctl/command-line/index.ts";
-import { carryOut } from "../../src/ctl/quorate/guarded-changes.ts";
 import { testsOnEachServer } from "../client/servers.ts";
 import { patienceMs } from "../patience.ts";
 import { outputOf, quorate, refusalOf } from "./quorate.ts";
@@ -93,11 +91,11 @@ test("no command prints stored control characters raw", async (etcd) => {
     ["history", "x", "--prefix", "--full"],
     ["diff", "x", "--from", revision],
     ["revert", "x", "--prefix", "--to", revision, "--dry-run"],
+    ["import", file, "--dry-run"],
     ["undelete", "x", "--prefix"],
     ["top", "x"],
     ["space"],
     ["export", "x"],
-    ["import", file, "--dry-run"],
   ]) {
     assert.match((await quorate(etcd, ...argv)).out, /\[2J/, argv.join(" "));
   }
@@ -125,12 +123,14 @@ test("undelete puts the last values back, and says which lose a lease", async (e
   await etcd.put("u/b", "3", { lease });
   const { revision } = await etcd.delete({ prefix: "u/" });
   assert.match(await refusalOf(etcd, "undelete", "u/a", "--since", revision + 1), /no deletion/);
+  assert.equal(await outputOf(etcd, "undelete", "u/", "--prefix", "--dry-run"), "put    u/a  2\n");
+  await etcd.leases.revoke(lease.id);
   assert.equal(
-    await outputOf(etcd, "undelete", "u/", "--prefix", "--dry-run"),
+    await outputOf(etcd, "undelete", "u/", "--prefix", "--leased", "--dry-run"),
     "put    u/a  2\nput    u/b  3  (without its lease: it will not expire)\n",
   );
   assert.equal(await etcd.count({ prefix: "u/" }), 0);
-  await outputOf(etcd, "undelete", "u/", "--prefix");
+  await outputOf(etcd, "undelete", "u/", "--prefix", "--leased");
   assert.equal(await outputOf(etcd, "show", "u/"), "u/a  2\nu/b  3\n");
 });
 
@@ -154,20 +154,6 @@ test("revert and import take more keys and bytes than one transaction holds", as
   await etcd.delete({ prefix: "r/" });
   await outputOf(etcd, "import", file);
   assert.deepEqual(await stateOf(etcd, "r/"), before);
-});
-
-test("a key that somebody changed since it was read is left alone", async (etcd) => {
-  await etcd.put("g", "read");
-  const change = {
-    key: Buffer.from("g"),
-    now: await etcd.get("g"),
-    value: undefined,
-    hadLease: false,
-  };
-  await etcd.put("g", "newer");
-  const call = { out: () => {}, err: () => {}, flags: { bool: () => false } } as unknown as Call;
-  await assert.rejects(carryOut(call, etcd, [change]), /somebody changed/);
-  assert.equal((await etcd.get("g"))?.text, "newer");
 });
 
 test("top counts keys and versions by prefix", async (etcd) => {
@@ -224,7 +210,7 @@ test("a file with a mistake changes nothing and names the cause", async (etcd) =
   for (const [line, cause] of [
     ['{"key":"b"', /keys:2: this line is not whole JSON/],
     ['{"key":"b","value":"?","base64":["value"]}', /keys:2: the value is not base64/],
-    ['{"key":"b","value":"\xe4"}', /keys: .*utf-8/],
+    ['{"key":"b","value":"\xe4"}', /keys:2: .*utf-8/],
   ] as const) {
     const file = fileOf(Buffer.from(`{"key":"m","value":"1"}\n${line}\n`, "latin1"));
     assert.match(await refusalOf(etcd, "import", file), cause);

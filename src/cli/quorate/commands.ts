@@ -57,6 +57,8 @@ export const commands: readonly Command[] = [
   own("diff", "PREFIX --from REVISION", "Show what changed between two revisions."),
   own("undelete", "KEY", "Put deleted keys back with their last values."),
   own("revert", "KEY --to REVISION", "Bring keys back to what they were at a revision."),
+  own("undo", "REVISION", "Take back one transaction."),
+  own("revert-namespace", "NAME --to REVISION", "Bring a Kubernetes namespace back."),
   own("top", "[PREFIX]", "Show which prefixes fill the database."),
   own("space", "[recover]", "Show what fills the database; make room."),
   own("doctor", "", "Look at the whole cluster and say what to do."),

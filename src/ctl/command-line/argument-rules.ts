@@ -14,6 +14,13 @@ export const atLeast =
       ? undefined
       : `requires at least ${count} arg(s), only received ${given.length}`;
 
+export const between =
+  (least: number, most: number): ArgumentRule =>
+  (_command, { length }) =>
+    length >= least && length <= most
+      ? undefined
+      : `accepts between ${least} and ${most} arg(s), received ${length}`;
+
 /** One of the words that the command offers for completion. */
 export const offered: ArgumentRule = (command, given) => {
   const known = command.spec.argumentCompletions ?? [];

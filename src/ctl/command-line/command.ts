@@ -42,6 +42,15 @@ export interface Surroundings {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Standard input, opened when somebody wants to read it. */
   readonly input?: () => AsyncIterable<Uint8Array>;
+  /** Keeps signals and failed output from ending the process, until the shield is disposed of. */
+  readonly shield?: () => Shield;
+}
+
+export interface Shield extends Disposable {
+  /** Aborts at the first SIGINT, SIGTERM or SIGHUP. A second one ends the process. */
+  readonly signal: AbortSignal;
+  /** 128 plus the number of that signal, if one came. */
+  readonly exitCode: () => number | undefined;
 }
 
 /** One call of one command. */

@@ -1,10 +1,19 @@
 // The program's default input and output.
-import type { Surroundings } from "../command-line/index.ts";
+import type { Shield, Surroundings } from "../command-line/index.ts";
 
-/** A reader that has gone ends a program in Unix: the shell sees SIGPIPE, not an error of ours. */
-function endQuietly(error: NodeJS.ErrnoException): void {
-  if (error.code !== "EPIPE") throw error;
-  // Taking a listener away gives the signal back its own effect, which Node had switched off.
+/** Once work was shielded, its exit code says how it went, whatever became of the output. */
+let isShielded = false;
+const failed = new Set<NodeJS.WriteStream>();
+
+function onWriteError(stream: NodeJS.WriteStream, error: NodeJS.ErrnoException): void {
+  if (failed.has(stream)) return;
+  failed.add(stream);
+  const isClosedPipe = error.code === "EPIPE";
+  if (!isClosedPipe) write("stderr", `Error: cannot write the output: ${error.message}\n`);
+  if (isShielded) return;
+  if (!isClosedPipe) process.exit(1);
+  // As is usual in Unix, the shell sees SIGPIPE and no message.
+  // Node ignores SIGPIPE. Adding and removing a listener restores its default action.
   const nothing = (): void => {};
   process.on("SIGPIPE", nothing);
   process.off("SIGPIPE", nothing);
@@ -14,26 +23,44 @@ function endQuietly(error: NodeJS.ErrnoException): void {
 let hasInput = false;
 const used = new Set<NodeJS.WriteStream>();
 
-/** A stream is made when there is something to say: each takes a twentieth of a start. */
+/** Opens a stream at its first use, because each costs a twentieth of the start time. */
 function write(name: "stdout" | "stderr", data: string | Uint8Array): void {
   if (data.length === 0) return;
   const stream = process[name];
   if (!used.has(stream)) {
     used.add(stream);
-    stream.on("error", endQuietly);
+    stream.on("error", (error) => onWriteError(stream, error));
   }
-  stream.write(data);
+  if (!failed.has(stream)) stream.write(data);
+}
+
+const signalNumbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
+
+function shield(): Shield {
+  isShielded = true;
+  const controller = new AbortController();
+  const names = Object.keys(signalNumbers) as (keyof typeof signalNumbers)[];
+  let exitCode: number | undefined;
+  const dispose = (): void => names.forEach((name) => process.off(name, onSignal));
+  const onSignal = (name: keyof typeof signalNumbers): void => {
+    dispose();
+    exitCode = 128 + signalNumbers[name];
+    controller.abort(new Error(`stopped by ${name}`));
+  };
+  for (const name of names) process.on(name, onSignal);
+  return { signal: controller.signal, exitCode: () => exitCode, [Symbol.dispose]: dispose };
 }
 
 export const standardOutput = {
   out: (data: string | Uint8Array): void => write("stdout", data),
   err: (text: string): void => write("stderr", text),
   environment: process.env,
+  shield,
   input: (): AsyncIterable<Uint8Array> => {
     hasInput = true;
     return process.stdin;
   },
-  /** All that was written has gone to where it goes, and nothing is read any more. */
+  /** Resolves when all output is flushed. Closes standard input. */
   written: async (): Promise<void> => {
     // The writer may leave the pipe open, which would keep this process alive.
     if (hasInput) process.stdin.destroy();

@@ -1,7 +1,7 @@
-// What the arguments and flags that several commands share mean.
-import type { Target } from "../../client/index.ts";
-import { shown, shownValue } from "../../operations/values/index.ts";
-import type { Call } from "../command-line/index.ts";
+// Reads the arguments and flags that several commands share.
+import type { Etcd, Target } from "../../client/index.ts";
+import { shownText, shownValue, shownWholeValue } from "../../operations/values/index.ts";
+import { type Call, ExitError } from "../command-line/index.ts";
 
 /** The key that a command names, or its prefix with `--prefix`. */
 export const targetOf = ({ arguments: [key = ""], flags }: Call): Target =>
@@ -9,4 +9,29 @@ export const targetOf = ({ arguments: [key = ""], flags }: Call): Target =>
 
 /** How a command shows values: whole with `--full`. */
 export const valueShower = ({ flags }: Call): typeof shownValue =>
-  flags.bool("full") ? shown : shownValue;
+  flags.bool("full") ? shownWholeValue : shownValue;
+
+/** For a command that found nothing for a key: says so if the key looks like a prefix. */
+export async function suggestPrefix(call: Call, etcd: Etcd): Promise<void> {
+  const [key = ""] = call.arguments;
+  if (call.flags.bool("prefix")) return;
+  // The user may be allowed to read this one key only.
+  const below = await etcd.count({ prefix: key }).catch(() => 0);
+  if ((below > 0 || key.endsWith("/")) && (await etcd.count(key)) === 0)
+    call.err("hint: add --prefix for all keys that begin with it\n");
+}
+
+/** The value of a flag that takes one of a few words. Undefined if it is empty. */
+export function choiceOf<Choice extends string>(
+  { flags }: Call,
+  flag: string,
+  choices: readonly Choice[],
+): Choice | undefined {
+  const text = flags.string(flag).toLowerCase();
+  const choice = choices.find((each) => each === text);
+  if (choice !== undefined || text === "") return choice;
+  throw new ExitError(
+    128,
+    `--${flag} takes ${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}, not ${shownText(text)}`,
+  );
+}

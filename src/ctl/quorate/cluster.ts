@@ -12,11 +12,14 @@ export async function withEtcd(
   work: (etcd: Etcd, settings: Settings) => Promise<number | void>,
 ): Promise<number | void> {
   const settings = await readSettings(call);
+  const { format } = settings.style;
+  if (format === "fields" || format === "protobuf")
+    throw new ExitError(128, `quorate's own commands print text or JSON, not ${format}`);
   try {
     await using etcd = connectWith(settings);
     return await work(etcd, settings).catch(async (error: unknown) => {
       if (!isCompacted(error)) throw error;
-      const oldest = await oldestRevision(etcd, call.arguments[0]);
+      const oldest = await oldestRevision(etcd, call.arguments.at(-1));
       throw new ExitError(1, `that history is compacted; the oldest revision left is ${oldest}`);
     });
   } catch (error) {

@@ -1,10 +1,11 @@
 // Revisions and times in flags and in output.
-import type { Etcd } from "../../client/index.ts";
+import type { Etcd, Pair } from "../../client/index.ts";
 import {
   localTimeZone,
   momentForms,
   parseMoment,
   revisionAt,
+  scan,
   timeText,
 } from "../../operations/history/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
@@ -31,6 +32,18 @@ export async function sinceOf(call: Call, etcd: Etcd): Promise<number> {
   return since === undefined ? 0 : since.revision + Number(since.isTime);
 }
 
+/** The keys below the command's prefix, at `--at` or now. Only "now" can outlive a compaction. */
+export async function* pagesAt(call: Call, etcd: Etcd): AsyncGenerator<readonly Pair[]> {
+  const target = { prefix: call.arguments[0] ?? "" };
+  const revision = await revisionOf(call, etcd, "at");
+  const onCompacted = (): void =>
+    call.err(
+      "a compaction overtook the listing, so the remaining keys are from a later revision\n",
+    );
+  if (revision === undefined) return yield* scan(etcd, target, { onCompacted });
+  for await (const { pairs } of etcd.list(target, { revision }).pages()) yield pairs;
+}
+
 async function resolve(
   { flags, err }: Call,
   etcd: Etcd,
@@ -43,7 +56,8 @@ async function resolve(
     throw new ExitError(128, `--${flag} takes ${momentForms}; got "${shownText(text)}"`);
   }
   if ("revision" in moment) return { ...moment, isTime: false };
-  const time = timeText(moment.timeMs, localTimeZone());
+  const [local, utc] = [timeText(moment.timeMs, localTimeZone()), timeText(moment.timeMs)];
+  const time = local === utc ? utc : `${local} (${utc})`;
   // A wrong time zone must not quietly mean "now".
   if (moment.timeMs > Date.now() + 60_000) throw new ExitError(128, `${time} is in the future`);
   const revision = await revisionAt(etcd, moment.timeMs);

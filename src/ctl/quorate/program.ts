@@ -1,5 +1,12 @@
 // The commands as data.
-import { atLeast, type CommandSpec, exactly, flags, type Program } from "../command-line/index.ts";
+import {
+  atLeast,
+  between,
+  type CommandSpec,
+  exactly,
+  flags,
+  type Program,
+} from "../command-line/index.ts";
 import { connectionFlags } from "../etcdctl/cluster/index.ts";
 
 const { bool, int64, string } = flags;
@@ -8,6 +15,22 @@ const dryRun = bool("dry-run", "show what would be done, and do nothing");
 const at = string("at", 'the revision or time to look at: 42, "10m ago", 2026-03-01T14:30:00Z');
 const full = bool("full", "show long values whole");
 
+const json = bool("json", "print JSON; the same as -w json");
+
+/** The flags of every command that changes keys. */
+const writeFlags = [
+  dryRun,
+  bool("leased", "include keys that have or had a lease, such as locks"),
+  {
+    name: "exclude",
+    kind: "stringSlice" as const,
+    usage: "keys to leave as they are; one that ends in * is a prefix",
+  },
+  bool("force", "overwrite keys that somebody else changed meanwhile"),
+  full,
+  json,
+];
+
 const history: CommandSpec = {
   use: "history [options] <key>",
   short: "Show every version of a key that history still has",
@@ -15,6 +38,7 @@ const history: CommandSpec = {
     bool("prefix", "all keys with this prefix"),
     string("since", "begin at this revision or time"),
     full,
+    json,
   ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/history.ts")).history(call),
@@ -27,6 +51,7 @@ const diff: CommandSpec = {
     string("from", "the older revision or time"),
     string("to", "the newer revision or time; now by default"),
     full,
+    json,
   ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/diff.ts")).diff(call),
@@ -35,7 +60,7 @@ const diff: CommandSpec = {
 const show: CommandSpec = {
   use: "show [options] <prefix>",
   short: "Show the keys below a prefix as they were at a revision",
-  flags: [at, full],
+  flags: [at, full, json],
   arguments: exactly(1),
   run: async (call) => (await import("./run/show.ts")).show(call),
 };
@@ -46,7 +71,7 @@ const undelete: CommandSpec = {
   flags: [
     bool("prefix", "all deleted keys with this prefix"),
     string("since", "leave alone what was deleted before this revision or time"),
-    dryRun,
+    ...writeFlags,
   ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/undelete.ts")).undelete(call),
@@ -58,10 +83,30 @@ const revert: CommandSpec = {
   flags: [
     string("to", "the revision or time to go back to"),
     bool("prefix", "all keys with this prefix"),
-    dryRun,
+    ...writeFlags,
   ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/revert.ts")).revert(call),
+};
+
+const undo: CommandSpec = {
+  use: "undo [options] <revision> [prefix]",
+  short: "Take back one transaction, or its part below a prefix",
+  flags: writeFlags,
+  arguments: between(1, 2),
+  run: async (call) => (await import("./run/undo.ts")).undo(call),
+};
+
+const revertNamespace: CommandSpec = {
+  use: "revert-namespace [options] <namespace>",
+  short: "Bring a Kubernetes namespace back to what it was at a revision",
+  flags: [
+    string("to", "the revision or time to go back to"),
+    string("etcd-prefix", "kube-apiserver's --etcd-prefix", { default: "/registry" }),
+    ...writeFlags,
+  ],
+  arguments: exactly(1),
+  run: async (call) => (await import("./run/revert.ts")).revertNamespace(call),
 };
 
 const top: CommandSpec = {
@@ -69,30 +114,59 @@ const top: CommandSpec = {
   short: "Show which prefixes fill the database",
   flags: [
     string("separator", "what parts of a key are separated by", { default: "/" }),
-    int64("depth", "how many parts make a prefix", { default: 2 }),
-    int64("limit", "how many prefixes are shown", { default: 20 }),
+    int64("depth", "how many parts make a prefix", { default: 2n }),
+    int64("limit", "how many prefixes are shown", { default: 20n }),
+    json,
   ],
   run: async (call) => (await import("./run/top.ts")).top(call),
 };
 
 const exportKeys: CommandSpec = {
   use: "export [options] [prefix]",
-  short: "Write keys and values as lines of JSON, or as YAML",
-  flags: [at, string("format", "ndjson or yaml", { default: "ndjson" })],
+  short: "Write keys and values as lines of JSON, as YAML or as CSV",
+  flags: [
+    at,
+    string("format", "ndjson, yaml or csv", {
+      default: "ndjson",
+      completions: ["ndjson", "yaml", "csv"],
+    }),
+    bool("skip-leased", "leave out keys that have a lease, such as locks"),
+    bool("prefix", "has no effect: the argument is always a prefix"),
+    bool("json", "has no effect: lines of JSON are the default"),
+  ],
+  arguments: between(0, 1),
   run: async (call) => (await import("./run/export.ts")).exportKeys(call),
 };
 
 const importKeys: CommandSpec = {
   use: "import [options] <file>...",
-  short: "Put the keys of an exported file; - reads standard input",
-  flags: [bool("if-absent", "leave keys alone that are there"), dryRun],
+  short: "Put the keys of a file; - reads standard input",
+  long: `Put the keys of a file; - reads standard input. The format is recognised by the content:
+
+  list       {"key":"app/color","value":"green"} on each line, or a list of these in JSON or YAML
+  etcdctl    the output of etcdctl get -w json
+  consul     the output of consul kv export
+  nested     {"app":{"color":"green"}} or {"app/color":"green"}, in JSON or YAML
+  env        COLOR=green
+  csv        the CSV of quorate export and of the console, with its escapes
+  plain-csv  a table with the columns key and value`,
+  flags: [
+    string("format", "the format, where the content leaves it open", {
+      completions: ["list", "etcdctl", "consul", "nested", "env", "csv", "plain-csv"],
+    }),
+    string("prefix", "put this before every key"),
+    string("separator", "joins the names of nested maps", { default: "/" }),
+    bool("if-absent", "leave keys alone that are there"),
+    ...writeFlags,
+  ],
   arguments: atLeast(1),
   run: async (call) => (await import("./run/import.ts")).importKeys(call),
 };
 
 const space: CommandSpec = {
   use: "space",
-  short: "Show what fills the database, and what gives room back",
+  short: "Show what fills the database, and what gives space back",
+  flags: [json],
   run: async (call) => (await import("./run/space.ts")).space(call),
   commands: [
     {
@@ -120,5 +194,18 @@ export const program: Program = {
   short: "What etcd's own tools do not do.",
   flags: [bool("help", "help for quorate", { shorthand: "h", hidden: true })],
   sharedFlags: connectionFlags.map((flag) => ({ ...flag, hidden: true })),
-  commands: [history, diff, show, undelete, revert, top, exportKeys, importKeys, space, doctor],
+  commands: [
+    history,
+    diff,
+    show,
+    undelete,
+    revert,
+    undo,
+    revertNamespace,
+    top,
+    exportKeys,
+    importKeys,
+    space,
+    doctor,
+  ],
 };

@@ -25,6 +25,8 @@ export const connectWith = ({ endpoints, login, tls, commandTimeoutMs }: Cluster
     password: login.password || undefined,
     token: login.token || undefined,
     timeoutMs: commandTimeoutMs,
+    // The server's own limit decides how large a value may be.
+    sendBytesMax: 2 ** 31 - 1,
     tls: tls && {
       caFile: tls.cacert || undefined,
       certFile: tls.cert || undefined,

@@ -1,21 +1,28 @@
-// Splits changes into transactions that a server with default limits accepts.
+// Splits changes into transactions that a server accepts.
+import { EtcdError } from "../../client/index.ts";
+import { errors } from "../../core/errors/index.ts";
 
-/** --max-txn-ops. */
-const changesMax = 128;
-/** Well below --max-request-bytes. A larger change goes alone. */
+/** The default of --max-txn-ops. */
+export const changesMax = 128;
+/** Well below the default of --max-request-bytes. A larger change goes alone. */
 const bytesMax = 1024 * 1024;
 
 interface Sized {
   readonly key: Uint8Array;
-  readonly value: Uint8Array | undefined;
+  readonly value?: Uint8Array | undefined;
+  readonly wanted?: { readonly value: Uint8Array } | undefined;
 }
 
+/** The key is in the condition and in both branches. */
+export const requestBytesOf = ({ key, value, wanted }: Sized): number =>
+  3 * key.length + ((wanted?.value ?? value)?.length ?? 0);
+
+/** The transactions for a server with default limits. */
 export function* batchesOf<Change extends Sized>(changes: readonly Change[]): Generator<Change[]> {
   let batch: Change[] = [];
   let bytes = 0;
   for (const change of changes) {
-    // The key stands in the condition, too.
-    const size = 2 * change.key.length + (change.value?.length ?? 0);
+    const size = requestBytesOf(change);
     if (batch.length === changesMax || (batch.length > 0 && bytes + size > bytesMax)) {
       yield batch;
       [batch, bytes] = [[], 0];
@@ -25,3 +32,12 @@ export function* batchesOf<Change extends Sized>(changes: readonly Change[]): Ge
   }
   if (batch.length > 0) yield batch;
 }
+
+export const isTooManyOperations = (error: unknown): boolean =>
+  error instanceof EtcdError && error.message === errors.tooManyOps().message;
+
+/** Far above its limit, a request is refused by gRPC before etcd sees it. */
+export const isTooLarge = (error: unknown): error is EtcdError =>
+  error instanceof EtcdError &&
+  (error.message === errors.requestTooLarge().message ||
+    error.message.includes("message larger than max"));

@@ -1,24 +1,91 @@
-// The keys that differ between two revisions.
-import { compareBytes, equalBytes } from "../../base/index.ts";
+// The keys whose values or leases differ between two revisions.
+import { bytesFromLatin1, compareBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair, Target } from "../../client/index.ts";
+import { currentRevision, isOneKey, rangeOf, withPairs } from "./ranges.ts";
 
-type Change = readonly [before: Pair | undefined, after: Pair | undefined];
+export type Difference = readonly [before: Pair | undefined, after: Pair | undefined];
 
-/** Both states are walked side by side, in the order of keys; neither is held whole. */
+/** Between near revisions, the history names the few keys to read. */
+const nearRevisionsMax = 2000;
+const touchedKeysMax = 1000;
+
+const differs = ([before, after]: Difference): boolean =>
+  before === undefined || after === undefined
+    ? before !== after
+    : before.lease !== after.lease || !equalBytes(before.bytes, after.bytes);
+
+/**
+ * Yields the differences in key order. `to` is the current revision by default.
+ *
+ * @throws EtcdError if one of the revisions is compacted or in the future.
+ */
 export async function* changesBetween(
   etcd: Etcd,
   target: Target,
   from: number,
-  to: number | undefined,
-): AsyncGenerator<Change, void, undefined> {
-  const older = etcd.list(target, { revision: from })[Symbol.asyncIterator]();
-  const newer = etcd.list(target, { revision: to })[Symbol.asyncIterator]();
+  to?: number,
+  signal?: AbortSignal,
+): AsyncGenerator<Difference, void, undefined> {
+  const revisions = [from, to ?? (await currentRevision(etcd, target))] as const;
+  const keys = await touchedKeys(etcd, target, revisions, signal);
+  const all =
+    keys === undefined
+      ? sideBySide(etcd, target, revisions, { signal })
+      : readAtBoth(etcd, keys, revisions, signal);
+  for await (const difference of all) if (differs(difference)) yield difference;
+}
+
+type Revisions = readonly [from: number, to: number];
+
+/** Undefined where listing both states is the cheaper way. */
+async function touchedKeys(
+  etcd: Etcd,
+  target: Target,
+  revisions: Revisions,
+  signal: AbortSignal | undefined,
+): Promise<Uint8Array[] | undefined> {
+  const [first, last] = [Math.min(...revisions), Math.max(...revisions)];
+  const range = rangeOf(target);
+  if (last - first > nearRevisionsMax || isOneKey(range)) return undefined;
+  // These reads fail for a revision that cannot be read, even if no key was touched.
+  for (const revision of revisions) await etcd.count(range.from, { revision, signal });
+  const keys = new Set<string>();
+  const events = etcd.history(target, { revision: first + 1, previous: false, signal });
+  for await (const { keyBytes, modRevision } of events) {
+    if (modRevision > last) break;
+    if (keys.add(latin1FromBytes(keyBytes)).size > touchedKeysMax) return undefined;
+  }
+  return [...keys].toSorted().map(bytesFromLatin1);
+}
+
+export async function* readAtBoth(
+  etcd: Etcd,
+  keys: readonly Uint8Array[],
+  [from, to]: Revisions,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Difference> {
+  const items = keys.map((key) => ({ key }));
+  const newer = withPairs(etcd, items, { revision: to, signal });
+  for await (const [, before] of withPairs(etcd, items, { revision: from, signal })) {
+    const next = await newer.next();
+    yield [before, next.done === true ? undefined : next.value[1]];
+  }
+}
+
+/** Walks both states in key order, and holds neither whole. */
+export async function* sideBySide(
+  etcd: Etcd,
+  target: Target,
+  [from, to]: Revisions,
+  options: { readonly keysOnly?: boolean; readonly signal: AbortSignal | undefined },
+): AsyncGenerator<Difference> {
+  const older = etcd.list(target, { ...options, revision: from })[Symbol.asyncIterator]();
+  const newer = etcd.list(target, { ...options, revision: to })[Symbol.asyncIterator]();
   let before = (await older.next()).value ?? undefined;
   let after = (await newer.next()).value ?? undefined;
   while (before !== undefined || after !== undefined) {
     const order = orderOf(before, after);
-    const change: Change = [order <= 0 ? before : undefined, order >= 0 ? after : undefined];
-    if (order !== 0 || !equalBytes(before!.bytes, after!.bytes)) yield change;
+    yield [order <= 0 ? before : undefined, order >= 0 ? after : undefined];
     if (order <= 0) before = (await older.next()).value ?? undefined;
     if (order >= 0) after = (await newer.next()).value ?? undefined;
   }

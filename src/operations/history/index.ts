@@ -1,8 +1,28 @@
-// operations/history: reads the history of keys and takes changes back, on any etcd. It never overwrites
-// a concurrent change, and it prints nothing.
+// operations/history: reads the history of keys and takes changes back, on any etcd. Every way of
+// taking back makes a `Plan`, which is plain data for a preview. `applyPlan` writes it without
+// overwriting a concurrent change, and reports what is done and what remains.
+export { applyPlan, type ApplyOptions, type Report } from "./apply-plan.ts";
 export { batchesOf } from "./batches.ts";
-export { changesBetween } from "./differences.ts";
+export { checkLimits } from "./check-limits.ts";
+export { changesBetween, type Difference } from "./differences.ts";
 export { applyGuarded, type GuardedChange } from "./guarded-changes.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
-export { noTimes, revisionAt, timesFrom } from "./revision-times.ts";
-export { oldestRevision, survivors } from "./versions.ts";
+export { keyCount, leaseNote, leaseText, type PlanNote, planNotes, reportNotes } from "./notes.ts";
+export { type NamespaceOptions, planNamespace } from "./plan-namespace.ts";
+export { planRevert } from "./plan-revert.ts";
+export { planState, planWrites, type StateOptions } from "./plan-state.ts";
+export { planUndelete, type UndeleteOptions } from "./plan-undelete.ts";
+export { planUndo, type UndoOptions } from "./plan-undo.ts";
+export type {
+  Change,
+  KeyState,
+  LeftOut,
+  LeftOutReason,
+  OtherKeys,
+  Plan,
+  PlanOptions,
+  WantedKey,
+} from "./plan.ts";
+export { scan } from "./ranges.ts";
+export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
+export { oldestRevision, storedVersions } from "./versions.ts";

@@ -20,20 +20,24 @@ export async function revisionAt(etcd: Etcd, timeMs: number): Promise<number> {
   );
 }
 
-/** Gives the time of a revision from `first` on, as text. Undefined if no endpoint records times. */
+export interface RevisionTime {
+  readonly latestMs: number;
+  /** If not, the revision was made at some time before `latestMs`. */
+  readonly isExact: boolean;
+}
+
+/** Returns a lookup for the revisions from `first` on. Undefined if no endpoint records times. */
 export async function timesFrom(
   etcd: Etcd,
   first: number,
-): Promise<((revision: number) => string) | undefined> {
+): Promise<((revision: number) => RevisionTime | undefined) | undefined> {
   const answers = await askEach(etcd, (at) => etcd.times.spans({ first }, at));
   if (answers.length === 0) return undefined;
   return (revision) => {
     const spans = answers.flatMap((all) => spanOf(all, revision) ?? []);
-    if (spans.length === 0) return "time unknown";
+    if (spans.length === 0) return undefined;
     const latestMs = Math.min(...spans.map((span) => span.latestMs));
-    return spans.some(({ isExact }) => isExact)
-      ? timeText(latestMs)
-      : `before ${timeText(latestMs + 1000)}`;
+    return { latestMs, isExact: spans.some(({ isExact }) => isExact) };
   };
 }
 

@@ -6,11 +6,16 @@ import {
   isCompacted,
   type Pair,
   type Target,
+  type WatchEvent,
 } from "../../client/index.ts";
+import { rangeOf, scan } from "./ranges.ts";
 
-/** The oldest revision that can be read. `key` is one that the user may read: only a watch tells. */
+/**
+ * The oldest revision that can be read. Only a watch reports it, so `key` must be one that the
+ * user may read.
+ */
 export async function oldestRevision(etcd: Etcd, key: Bytes = ""): Promise<number> {
-  const readable = key || "\0";
+  const readable = key.length === 0 ? "\0" : key;
   try {
     await etcd.get(readable, { revision: 1 });
     return 1;
@@ -28,13 +33,49 @@ export async function oldestRevision(etcd: Etcd, key: Bytes = ""): Promise<numbe
   }
 }
 
-/** Versions that were current at the compaction. They are still stored, but no watch tells of them. */
-export async function* survivors(
+interface EventOptions {
+  /** The first revision of interest. Default: the oldest that is left. */
+  readonly since?: number | undefined;
+  readonly previous?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Called with the oldest revision left whenever revisions of interest turn out to be compacted. */
+  readonly onCompacted: (oldest: number) => void;
+}
+
+/** The events of a target until now. It goes on behind a compaction, also one that overtakes it. */
+export async function* storedEvents(
   etcd: Etcd,
   target: Target,
-  oldest: number,
-): AsyncGenerator<Pair, void, undefined> {
-  for await (const pair of etcd.list(target, { revision: oldest })) {
-    if (pair.modRevision < oldest) yield pair;
+  { since = 0, previous, signal, onCompacted }: EventOptions,
+): AsyncGenerator<WatchEvent, void, undefined> {
+  for (let revision = Math.max(1, since); ;) {
+    try {
+      return yield* etcd.history(target, { revision, previous, signal });
+    } catch (error) {
+      if (!isCompacted(error)) throw error;
+      const oldest = error.compactRevision ?? (await oldestRevision(etcd, rangeOf(target).from));
+      // A watch is only compacted away before events that it has not sent, so none comes twice.
+      if (oldest <= revision) throw error;
+      onCompacted((revision = oldest));
+    }
   }
+}
+
+/**
+ * Like `storedEvents`, but it begins with the versions that outlived the compaction, which no
+ * watch reports.
+ */
+export async function* storedVersions(
+  etcd: Etcd,
+  target: Target,
+  options: EventOptions,
+): AsyncGenerator<Pair | WatchEvent, void, undefined> {
+  const { since = 0, signal, onCompacted } = options;
+  const oldest = await oldestRevision(etcd, rangeOf(target).from);
+  if (oldest > Math.max(1, since)) {
+    onCompacted(oldest);
+    for await (const pairs of scan(etcd, target, { revision: oldest, signal }))
+      yield* pairs.filter(({ modRevision }) => since <= modRevision && modRevision < oldest);
+  }
+  yield* storedEvents(etcd, target, { ...options, since: Math.max(since, oldest) });
 }

@@ -1,7 +1,8 @@
 // What keys and their versions take in the database, by prefix.
-import type { Etcd } from "../../client/index.ts";
+import { latin1FromBytes } from "../../base/index.ts";
+import { type Etcd, isCompacted } from "../../client/index.ts";
+import { oldestRevision, scan } from "../history/index.ts";
 import { shown } from "../values/index.ts";
-import { oldestRevision, survivors } from "../history/index.ts";
 
 export interface StoredSize {
   /** The prefix, escaped for display. */
@@ -24,25 +25,53 @@ interface Grouping {
 /** Overhead of a stored record beyond its key and value. */
 const recordBytes = 40;
 
-/** The largest first. */
+/** A scan that a compaction overtakes starts again, with less history to read. */
+const attemptsMax = 10;
+
+/**
+ * The largest prefix comes first. Each stored version is downloaded once. If a compaction comes after the
+ * history was read, the old versions are those from before it.
+ */
 export async function storedSizes(etcd: Etcd, grouping: Grouping): Promise<StoredSize[]> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await measure(etcd, grouping);
+    } catch (error) {
+      if (!isCompacted(error) || attempt === attemptsMax) throw error;
+    }
+  }
+}
+
+async function measure(etcd: Etcd, grouping: Grouping): Promise<StoredSize[]> {
   const sizes = new Map<string, StoredSize>();
-  const count = (key: Uint8Array, valueBytes: number, kind: "version" | "live"): void => {
+  const addVersion = (key: Uint8Array, valueBytes: number) => {
     const prefix = groupOf(key, grouping);
     const size = sizes.get(prefix) ?? { prefix, keys: 0, versions: 0, bytes: 0, liveBytes: 0 };
     sizes.set(prefix, size);
-    size[kind === "live" ? "keys" : "versions"]++;
-    size[kind === "live" ? "liveBytes" : "bytes"] += recordBytes + key.length + valueBytes;
+    const bytes = recordBytes + key.length + valueBytes;
+    size.versions++;
+    size.bytes += bytes;
+    return { size, bytes };
+  };
+  type Version = ReturnType<typeof addVersion>;
+  const addLive = ({ size, bytes }: Version): void => {
+    size.keys++;
+    size.liveBytes += bytes;
   };
   const target = { prefix: grouping.prefix };
-  // Live keys come first, so that each of them is among the versions that are read later.
-  for await (const { keyBytes, bytes } of etcd.list(target)) count(keyBytes, bytes.length, "live");
-  const revision = await oldestRevision(etcd, target.prefix);
-  for await (const { keyBytes, bytes } of survivors(etcd, target, revision)) {
-    count(keyBytes, bytes.length, "version");
+  const oldest = await oldestRevision(etcd, target.prefix);
+  // The last version of each key that changed after the compaction. Undefined for a deleted key.
+  const changed = new Map<string, Version | undefined>();
+  for await (const event of etcd.history(target, { revision: oldest, previous: false })) {
+    const version = addVersion(event.keyBytes, event.type === "put" ? event.bytes.length : 0);
+    changed.set(latin1FromBytes(event.keyBytes), event.type === "put" ? version : undefined);
   }
-  for await (const event of etcd.history(target, { revision, previous: false })) {
-    count(event.keyBytes, event.type === "put" ? event.bytes.length : 0, "version");
+  for (const version of changed.values()) if (version !== undefined) addLive(version);
+  for await (const pairs of scan(etcd, target, { revision: oldest })) {
+    for (const { keyBytes, bytes, modRevision } of pairs) {
+      if (!changed.has(latin1FromBytes(keyBytes))) addLive(addVersion(keyBytes, bytes.length));
+      else if (modRevision < oldest) addVersion(keyBytes, bytes.length);
+    }
   }
   return [...sizes.values()].toSorted((a, b) => b.bytes - a.bytes);
 }

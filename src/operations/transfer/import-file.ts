@@ -1,61 +1,76 @@
-// Reads lines of JSON or a list in YAML as they are really saved: with a byte order mark, CRLF, empty lines.
-import { readFileSync } from "node:fs";
-import { buffer } from "node:stream/consumers";
-import { errorText } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
-import { type ImportedPair, importedPair } from "./exported.ts";
+import type { WantedKey } from "../history/index.ts";
 import { shownText } from "../values/index.ts";
 
-/** `-` is standard input. Throws at the first mistake, with its place. */
-export async function readImportFile(file: string): Promise<ImportedPair[]> {
-  const name = file === "-" ? "standard input" : shownText(file);
-  let text: string;
-  try {
-    text = decode(file === "-" ? await buffer(process.stdin) : readFileSync(file));
-  } catch (error) {
-    throw new OperationError(`${name}: ${shownText(errorText(error))}`);
+/** One file while it is read: its text, and the keys and notes found so far. */
+export class ImportFile {
+  /** Without byte order marks, and with LF as the only line ending. */
+  readonly text: string;
+  readonly keys: WantedKey[] = [];
+  readonly notes: string[] = [];
+  readonly #name: string;
+  readonly #prefix: Uint8Array;
+  readonly #noted = new Set<string>();
+
+  constructor(bytes: Uint8Array, name: string, prefix: Uint8Array) {
+    this.#name = shownText(name);
+    this.#prefix = prefix;
+    // Files that were joined have a byte order mark in the middle.
+    this.text = this.#decode(bytes)
+      .replaceAll(/\r\n?/g, "\n")
+      .replaceAll(/^\uFEFF+/gm, "");
   }
-  // Files that were joined have a byte order mark in the middle.
-  const lines = text.replaceAll(/\r\n?/g, "\n").replaceAll("\n\uFEFF", "\n");
-  const first = /^[ \t]*([^\s#/])/m.exec(lines)?.[1];
-  return first === "{" ? fromJsonLines(lines, name) : fromYaml(lines, name);
-}
 
-/** Windows PowerShell redirects output as UTF-16. Other encodings are refused, not guessed. */
-function decode(bytes: Buffer): string {
-  const marks: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
-  const encoding = marks[bytes.toString("hex", 0, 2)] ?? "utf-8";
-  return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-}
+  /** `why` must have stored text escaped. */
+  refuse(line: number, why: string): never {
+    throw new OperationError(`${this.#name}:${line}: ${why}`);
+  }
 
-const fromJsonLines = (text: string, name: string): ImportedPair[] =>
-  text.split("\n").flatMap((line, at) => {
-    if (/^\s*(?:#|\/\/|$)/.test(line)) return [];
-    const place = `${name}:${at + 1}`;
-    let pair: unknown;
+  /** The same text is noted only for its first line. */
+  note(line: number, text: string): void {
+    if (!this.#noted.has(text)) this.notes.push(`${this.#name}:${line}: ${text}`);
+    this.#noted.add(text);
+  }
+
+  add(line: number, key: string | Uint8Array, value: string | Uint8Array, lease?: bigint): void {
+    if (key.length === 0) this.refuse(line, "the key is empty");
+    const bytesOf = (part: string | Uint8Array): Uint8Array => {
+      if (typeof part !== "string") return part;
+      return part.isWellFormed()
+        ? Buffer.from(part)
+        : this.refuse(line, "the text has half a surrogate pair");
+    };
+    const origin = `${this.#name}:${line}`;
+    this.keys.push({
+      key: Buffer.concat([this.#prefix, bytesOf(key)]),
+      value: bytesOf(value),
+      lease,
+      origin,
+    });
+  }
+
+  /** Windows PowerShell redirects output as UTF-16. Other encodings are refused, not guessed. */
+  #decode(bytes: Uint8Array): string {
+    const marks: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
+    const encoding = marks[Buffer.from(bytes.subarray(0, 2)).toString("hex")] ?? "utf-8";
+    const text = new TextDecoder(encoding).decode(bytes);
+    let wrongAt = text.indexOf("\0");
     try {
-      pair = JSON.parse(line);
+      if (text.includes("\uFFFD")) new TextDecoder(encoding, { fatal: true }).decode(bytes);
     } catch {
-      throw new OperationError(`${place}: this line is not whole JSON`);
+      wrongAt = text.indexOf("\uFFFD");
     }
-    return importedPair(pair, place);
-  });
-
-async function fromYaml(text: string, name: string): Promise<ImportedPair[]> {
-  const { parseAllDocuments } = await import("yaml");
-  // Every scalar is text as written: `value: 010` is not the number 10.
-  const items = parseAllDocuments(text, { schema: "failsafe" }).flatMap((document): unknown[] => {
-    let list: unknown;
-    try {
-      const [mistake] = [...document.errors, ...document.warnings];
-      if (mistake !== undefined) throw mistake;
-      list = document.toJS() || [];
-    } catch (error) {
-      const why = shownText(errorText(error).replace(/:?\n[^]*/, ""));
-      throw new OperationError(`${name}: neither lines of JSON nor YAML: ${why}`);
-    }
-    if (!Array.isArray(list)) throw new OperationError(`${name}: there is no list of keys in it`);
-    return list;
-  });
-  return items.map((pair, at) => importedPair(pair, `${name}, item ${at + 1}`));
+    if (wrongAt < 0) return text;
+    return this.refuse(
+      text.slice(0, wrongAt).split("\n").length,
+      `this is not ${encoding} text. Save the file as UTF-8`,
+    );
+  }
 }
+
+/** Text from the file, for a message. */
+export const quoted = (text: string): string =>
+  `"${shownText(text.length > 60 ? `${text.slice(0, 60)}…` : text)}"`;
+
+export const lineFeedsIn = (text: string): number =>
+  text.includes("\n") ? text.split("\n").length - 1 : 0;

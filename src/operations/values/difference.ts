@@ -56,9 +56,15 @@ function comparableLines(before: Side, after: Side): [string[], string[]] {
       side === undefined ? null : render(side, format),
     );
     if (older !== undefined && newer !== undefined && older !== newer)
-      return [older?.split("\n") ?? [], newer?.split("\n") ?? []];
+      return [linesOf(older, newer), linesOf(newer, older)];
   }
   return [[], []];
+}
+
+/** A final line feed ends the last line. It is written as an escape if only this side has one. */
+function linesOf(text: string | null, other: string | null): string[] {
+  const end = other === null || other.endsWith("\n") ? "" : String.raw`\n`;
+  return text?.replace(/\n$/, end).split("\n") ?? [];
 }
 
 const gap = (count: number, what: string): DiffLine[] =>

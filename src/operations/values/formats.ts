@@ -1,18 +1,34 @@
 // The ways to look at a value.
-import { isCollection, parseDocument, stringify, visit } from "yaml";
+import { Document, isCollection, isMap, parseDocument, visit } from "yaml";
 import { shownText, textOf } from "./escape.ts";
 import { decodeKubernetes } from "./kubernetes.ts";
 
-export type Format = "Kubernetes" | "JSON" | "Text" | "YAML" | "Hex";
+export type Format = "Kubernetes" | "With managedFields" | "JSON" | "Text" | "YAML" | "Hex";
 
 const yamlBytesMax = 256 * 1024;
 const indentDepthMax = 16;
+
+/** Many readers, kubectl among them, follow YAML 1.1, in which a bare `no` is a boolean. */
+const quotedForKubectl = { compat: "yaml-1.1" } as const;
+
+function objectYaml(object: object, { isFolded }: { isFolded: boolean }): string {
+  const document = new Document(object, quotedForKubectl);
+  const metadata = document.get("metadata");
+  if (isFolded && isMap(metadata) && metadata.delete("managedFields"))
+    metadata.comment = " managedFields are folded";
+  return document.toString({ lineWidth: 0 });
+}
 
 /** The best format comes first. Each returns a render function, or undefined where it does not apply. */
 const renderers: Readonly<Record<Format, (bytes: Uint8Array) => (() => string) | undefined>> = {
   Kubernetes(bytes) {
     const object = decodeKubernetes(bytes);
-    return object && (() => stringify(object, { lineWidth: 0 }));
+    return object && (() => objectYaml(object, { isFolded: true }));
+  },
+  "With managedFields"(bytes) {
+    const object = decodeKubernetes(bytes);
+    const hasThem = object !== undefined && "managedFields" in (object.metadata ?? {});
+    return hasThem ? () => objectYaml(object, { isFolded: false }) : undefined;
   },
   JSON(bytes) {
     const text = textOf(bytes)?.trim() ?? "";
@@ -24,10 +40,14 @@ const renderers: Readonly<Record<Format, (bytes: Uint8Array) => (() => string) |
   },
   YAML(bytes) {
     if (bytes.length > yamlBytesMax) return undefined;
-    const document = parseDocument(textOf(bytes) ?? "", { intAsBigInt: true, uniqueKeys: false });
+    const source = textOf(bytes) ?? "";
+    // The quotes of JSON go unless they matter. Those of stored YAML stay as they are.
+    const isConverted = isJsonCollection(source.trim());
+    const options = { intAsBigInt: true, uniqueKeys: false, ...(isConverted && quotedForKubectl) };
+    const document = parseDocument(source, options);
     if (document.errors.length > 0 || !isCollection(document.contents)) return undefined;
     visit(document, {
-      Scalar: (_key, node) => void delete node.type,
+      Scalar: (_key, node) => void (isConverted && delete node.type),
       Collection: (_key, node) => void delete node.flow,
     });
     const text = document.toString({ lineWidth: 0 });
@@ -40,7 +60,7 @@ export const formats = Object.keys(renderers) as Format[];
 
 /** Undefined where the format does not apply. Invisible characters are written as escapes. */
 export const render = (bytes: Uint8Array, format: Format): string | undefined =>
-  renderers[format](bytes)?.().replaceAll(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, shownText);
+  renderers[format](bytes)?.().replaceAll(/[^\n\t\\]+/g, shownText);
 
 /** The value in the wanted format, or in its best one, and the formats that apply to it. */
 export function formatted(

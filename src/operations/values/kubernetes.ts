@@ -1,4 +1,6 @@
 // Objects as the Kubernetes API server stores them: "k8s\0", then an envelope around the object's protobuf.
+// Custom resources are stored as JSON.
+import { parse } from "yaml";
 import { decodeUtf8, emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import { rawFields } from "../../core/proto/index.ts";
 import table from "./kubernetes-fields.json" with { type: "json" };
@@ -33,9 +35,59 @@ const specialForms: Readonly<Record<string, (fields: Fields) => unknown>> = {
     numberAt(fields, 1) === 0 ? numberAt(fields, 2) : textAt(fields, 3),
 };
 
+export interface KubernetesObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata?: {
+    readonly name?: string;
+    readonly namespace?: string;
+    readonly uid?: string;
+    readonly deletionTimestamp?: string | null;
+    readonly ownerReferences?: readonly { readonly controller?: boolean }[];
+  };
+}
+
+const startsWith = (bytes: Uint8Array, magic: string): boolean =>
+  latin1FromBytes(bytes.subarray(0, magic.length)) === magic;
+
+/** Encrypted at rest by kube-apiserver, which alone has the key. */
+export const isEncryptedByKubernetes = (bytes: Uint8Array): boolean =>
+  startsWith(bytes, "k8s:enc:");
+
+/** Undefined when the bytes are not a Kubernetes object, or an encrypted one. */
+export function kubernetesMetadata(bytes: Uint8Array) {
+  const metadata = decodeKubernetes(bytes)?.metadata;
+  if (metadata === undefined) return undefined;
+  const owners = [metadata.ownerReferences ?? []].flat();
+  return {
+    namespace: metadata.namespace,
+    isTerminating: Boolean(metadata.deletionTimestamp),
+    hasController: owners.some((owner) => owner?.controller === true),
+  };
+}
+
 /** The object as kubectl shows it. Undefined when the bytes are not a Kubernetes object. */
-export function decodeKubernetes(bytes: Uint8Array): object | undefined {
-  if (latin1FromBytes(bytes.subarray(0, 4)) !== "k8s\0") return undefined;
+export const decodeKubernetes = (bytes: Uint8Array): KubernetesObject | undefined =>
+  startsWith(bytes, "k8s\0") ? decodeProtobuf(bytes) : decodeJson(bytes);
+
+/** The API server gives each object a uid. A manifest that a person stored has none, and stays plain JSON. */
+function decodeJson(bytes: Uint8Array): KubernetesObject | undefined {
+  const text = startsWith(bytes, "{") ? decodeUtf8(bytes) : undefined;
+  if (text?.includes('"apiVersion"') !== true) return undefined;
+  try {
+    const object = JSON.parse(text) as KubernetesObject;
+    const names = [object.apiVersion, object.kind, object.metadata?.uid];
+    if (!names.every((name) => typeof name === "string")) return undefined;
+    // JSON.parse rounds integers of sixteen digits and more.
+    return /[:,[]\s*-?\d{16}/.test(text)
+      ? (parse(text, { intAsBigInt: true }) as KubernetesObject)
+      : object;
+  } catch {
+    return undefined;
+  }
+}
+
+function decodeProtobuf(bytes: Uint8Array): KubernetesObject | undefined {
   try {
     const envelope = rawFields(bytes.subarray(4));
     const typeMeta = rawFields(bytesAt(envelope, 1));

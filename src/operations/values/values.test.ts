@@ -3,7 +3,15 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { parse } from "yaml";
 import { shown } from "./escape.ts";
-import { bytesOfDraft, csvLine, difference, draftOf, formatted, unescaped } from "./index.ts";
+import {
+  bytesOfDraft,
+  csvLine,
+  difference,
+  draftOf,
+  formatted,
+  shownValue,
+  unescaped,
+} from "./index.ts";
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 
@@ -67,6 +75,11 @@ test("a Kubernetes object is shown with the names of its fields", () => {
     metadata: { name: "web", labels: { app: "shop" } },
     spec: { replicas: 0, template: { spec: { containers: [{ image: "nginx" }] } } },
   });
+  const newer = Buffer.from(stored.toString("latin1").replace("nginx", "caddy"), "latin1");
+  assert.equal(
+    shownValue(newer, stored),
+    "Deployment web: spec.template.spec.containers[0].image=caddy",
+  );
   assert.notEqual(formatted(stored.subarray(0, -1)).format, "Kubernetes");
 });
 
@@ -75,4 +88,51 @@ test("a CSV cell is never a formula", () => {
     csvLine(["=1", " +1", "@a", "-1", 'a,"b"']),
     `"'=1","' +1","'@a","'-1","a,""b"""\r\n`,
   );
+});
+
+test("YAML keeps stored quotes, and quotes what YAML 1.1 would misread", () => {
+  const stored = `enabled: "no"\ncountry: 'NO'\nbare: no\n`;
+  assert.equal(formatted(bytes(stored), "YAML").text, stored);
+  assert.equal(
+    formatted(bytes('{"a":"yes","b":"1:20","c":"x"}'), "YAML").text,
+    'a: "yes"\nb: "1:20"\nc: x\n',
+  );
+});
+
+test("managedFields are folded, and shown where nothing else differs", () => {
+  const objectBy = (manager: string): Buffer =>
+    bytes(
+      JSON.stringify({
+        apiVersion: "a/v1",
+        kind: "Cart",
+        metadata: { uid: "1", managedFields: [{ manager }] },
+        on: "yes",
+      }),
+    );
+  const { text } = formatted(objectBy("helm"));
+  assert.match(text, /# managedFields are folded/);
+  assert.deepEqual(parse(text, { version: "1.1" }), {
+    apiVersion: "a/v1",
+    kind: "Cart",
+    metadata: { uid: "1" },
+    on: "yes",
+  });
+  assert.deepEqual(
+    difference(objectBy("helm"), objectBy("kubectl"), "brief").map(({ parts }) => parts[1]),
+    ["helm", "kubectl"],
+  );
+});
+
+test("what is readable in a value stays readable", () => {
+  assert.equal(
+    shownValue(Buffer.from("\xff\x01name=web\0", "latin1")),
+    String.raw`\xff\x01name=web\x00`,
+  );
+  for (const text of ["👩\u200d💻", "می\u200cخواهم"])
+    assert.equal(formatted(bytes(text)).text, text);
+  assert.equal(shown(bytes("a\u200db")), String.raw`a\u{200d}b`);
+  assert.deepEqual(difference(undefined, bytes("a\n"), "brief"), [
+    { kind: "added", parts: ["a", "", ""] },
+  ]);
+  assert.equal(difference(bytes("a"), bytes("a\n"), "brief")[1]?.parts.join(""), String.raw`a\n`);
 });

@@ -1,9 +1,11 @@
-import type { Call } from "../../command-line/index.ts";
-import { withEtcd } from "../cluster.ts";
-import { neededRevisionOf, revisionOf } from "../moments.ts";
+import type { Pair } from "../../../client/index.ts";
+import { changesBetween, leaseText } from "../../../operations/history/index.ts";
 import { shown } from "../../../operations/values/index.ts";
+import type { Call } from "../../command-line/index.ts";
 import { valueShower } from "../arguments.ts";
-import { changesBetween } from "../../../operations/history/index.ts";
+import { withEtcd } from "../cluster.ts";
+import { bytesJson, isJson, jsonLine, versionJson } from "../json.ts";
+import { neededRevisionOf, revisionOf } from "../moments.ts";
 
 /** Exits with 1 where something differs, like diff(1). */
 export const diff = (call: Call): Promise<number | void> =>
@@ -12,12 +14,21 @@ export const diff = (call: Call): Promise<number | void> =>
     const from = await neededRevisionOf(call, etcd, "from");
     const to = await revisionOf(call, etcd, "to");
     const show = valueShower(call);
+    const lineOf = (sign: string, pair: Pair | undefined, other: Pair | undefined): string => {
+      if (pair === undefined) return "";
+      const lease = pair.lease === 0n ? "no lease" : `lease ${leaseText(pair.lease)}`;
+      const note = other === undefined || other.lease === pair.lease ? "" : `  (${lease})`;
+      return `${sign} ${shown(pair.keyBytes)}  ${show(pair.bytes, other?.bytes)}${note}\n`;
+    };
     let status = 0;
     for await (const [before, after] of changesBetween(etcd, { prefix }, from, to)) {
       status = 1;
-      const key = shown((before ?? after)!.keyBytes);
-      if (before !== undefined) call.out(`- ${key}  ${show(before.bytes, after?.bytes)}\n`);
-      if (after !== undefined) call.out(`+ ${key}  ${show(after.bytes, before?.bytes)}\n`);
+      const key = bytesJson("key", (before ?? after)!.keyBytes);
+      call.out(
+        isJson(call)
+          ? jsonLine({ ...key, before: versionJson(before), after: versionJson(after) })
+          : lineOf("-", before, after) + lineOf("+", after, before),
+      );
     }
     return status;
   });

@@ -1,30 +1,26 @@
-import { shownJson } from "../../../base/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { keyCount } from "../../../operations/history/index.ts";
+import { exporter, exportFormats } from "../../../operations/transfer/index.ts";
+import type { Call } from "../../command-line/index.ts";
+import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
-import { revisionOf } from "../moments.ts";
-import { exportedPair, type ExportedPair } from "../../../operations/transfer/index.ts";
+import { pagesAt } from "../moments.ts";
 
 export const exportKeys = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const [prefix = ""] = call.arguments;
-    const lineOf = await writerOf(call.flags.string("format").toLowerCase());
-    const revision = await revisionOf(call, etcd, "at");
-    for await (const { pairs } of etcd.list({ prefix }, { revision }).pages()) {
-      const lines = pairs.map(({ keyBytes, bytes }) => lineOf(exportedPair(keyBytes, bytes)));
-      call.out(lines.join(""));
+    const format = exporter(choiceOf(call, "format", exportFormats) ?? "ndjson");
+    const skipsLeased = call.flags.bool("skip-leased");
+    let [header, leased] = [format.header, 0];
+    for await (const pairs of pagesAt(call, etcd)) {
+      const permanent = pairs.filter(({ lease }) => lease === 0n);
+      leased += pairs.length - permanent.length;
+      call.out(header + (skipsLeased ? permanent : pairs).map(format.textOf).join(""));
+      header = "";
     }
+    if (leased === 0) return;
+    call.err(
+      skipsLeased
+        ? `${keyCount(leased)} left out for having a lease\n`
+        : `${keyCount(leased)} with a lease, as locks have, would never expire after an ` +
+            `import (--skip-leased leaves them out)\n`,
+    );
   });
-
-async function writerOf(format: string): Promise<(pair: ExportedPair) => string> {
-  if (format === "ndjson") return (pair) => `${shownJson(pair)}\n`;
-  if (format !== "yaml") throw new ExitError(128, `--format takes ndjson or yaml, not ${format}`);
-  const { stringify } = await import("yaml");
-  // A list, item by item: the file may be larger than memory.
-  return (pair) =>
-    needsQuotes.test(pair.key) || needsQuotes.test(pair.value)
-      ? `- ${shownJson(pair)}\n`
-      : stringify([pair], { lineWidth: 0 });
-}
-
-/** Characters that a terminal acts on, and white space that an editor may change. JSON is YAML, too. */
-const needsQuotes = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]|^\s| $| \n|\n\n$/u;

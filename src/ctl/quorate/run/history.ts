@@ -1,50 +1,89 @@
 import type { Pair, WatchEvent } from "../../../client/index.ts";
-import type { Call } from "../../command-line/index.ts";
-import { withEtcd } from "../cluster.ts";
 import {
+  leaseText,
   noTimes,
-  oldestRevision,
-  survivors,
+  type RevisionTime,
+  storedVersions,
   timesFrom,
+  timeText,
 } from "../../../operations/history/index.ts";
-import { sinceOf } from "../moments.ts";
 import { shown } from "../../../operations/values/index.ts";
-import { targetOf, valueShower } from "../arguments.ts";
+import type { Call } from "../../command-line/index.ts";
+import { suggestPrefix, targetOf, valueShower } from "../arguments.ts";
+import { withEtcd } from "../cluster.ts";
+import { bytesJson, isJson, jsonLine, versionJson } from "../json.ts";
+import { sinceOf } from "../moments.ts";
 
 /** Lines are written together: a write for each takes longer than reading the history. */
 const outputCharacters = 64 * 1024;
 
+type Version = Pair | WatchEvent;
+
 export const history = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const target = targetOf(call);
     const since = await sinceOf(call, etcd);
-    const oldest = await oldestRevision(etcd, call.arguments[0]);
-    if (oldest > Math.max(1, since)) call.err(`history before revision ${oldest} is compacted\n`);
     const timeOf = await timesFrom(etcd, since);
     if (timeOf === undefined) call.err(`${noTimes}\n`);
+    const onCompacted = (oldest: number): void =>
+      call.err(`history before revision ${oldest} is compacted\n`);
+    const asJson = isJson(call);
+    const wordsOf = wordsFor(call);
     let [count, text] = [0, ""];
-    const print = (version: Pair | WatchEvent): void => {
-      if (version.modRevision < since) return;
-      const time = timeOf === undefined ? [] : [timeOf(version.modRevision)];
-      text += `${[version.modRevision, ...time, ...wordsOf(call, version)].join("  ")}\n`;
+    for await (const version of storedVersions(etcd, targetOf(call), { since, onCompacted })) {
+      const time = timeOf?.(version.modRevision);
+      const timeColumn = timeOf === undefined ? [] : [timeWords(time)];
+      text += asJson
+        ? jsonLine(jsonOf(version, time))
+        : `${[version.modRevision, ...timeColumn, ...wordsOf(version)].join("  ")}\n`;
       count++;
-      if (text.length < outputCharacters) return;
+      if (text.length < outputCharacters) continue;
       call.out(text);
       text = "";
-    };
-    if (since < oldest) for await (const pair of survivors(etcd, target, oldest)) print(pair);
-    const revision = Math.max(since, oldest);
-    for await (const event of etcd.history(target, { revision })) print(event);
+    }
     call.out(text);
-    if (count === 0) call.err("no change of it is in the history that is left\n");
-    return Number(count === 0);
+    if (count > 0) return 0;
+    call.err("no change of it is in the history that is left\n");
+    await suggestPrefix(call, etcd);
+    return 1;
   });
 
-function wordsOf(call: Call, version: Pair | WatchEvent): string[] {
-  const key = call.flags.bool("prefix") ? [shown(version.keyBytes)] : [];
-  if ("type" in version && version.type === "delete") return ["delete", ...key];
-  const show = valueShower(call);
-  const before = "previous" in version ? version.previous?.bytes : undefined;
-  const was = before === undefined ? [] : [`(was ${show(before, version.bytes)})`];
-  return [version.version === 1 ? "create" : "put   ", ...key, show(version.bytes, before), ...was];
+function timeWords(time: RevisionTime | undefined): string {
+  if (time === undefined) return "time unknown";
+  return time.isExact ? timeText(time.latestMs) : `before ${timeText(time.latestMs + 1000)}`;
 }
+
+const pairOf = (version: Version): Pair | undefined =>
+  "type" in version && version.type === "delete" ? undefined : version;
+
+const previousOf = (version: Version): Pair | undefined =>
+  "previous" in version ? version.previous : undefined;
+
+function typeOf(version: Version): string {
+  const pair = pairOf(version);
+  if (pair === undefined) return "delete";
+  return pair.version === 1 ? "create" : "put";
+}
+
+function wordsFor(call: Call): (version: Version) => string[] {
+  const [show, hasKeys] = [valueShower(call), call.flags.bool("prefix")];
+  return (version) => {
+    const words = [typeOf(version).padEnd(6), ...(hasKeys ? [shown(version.keyBytes)] : [])];
+    const [pair, before] = [pairOf(version), previousOf(version)];
+    if (pair === undefined) return words;
+    words.push(show(pair.bytes, before?.bytes));
+    if (before !== undefined) words.push(`(was ${show(before.bytes, pair.bytes)})`);
+    if (pair.lease !== (before?.lease ?? 0n))
+      words.push(pair.lease === 0n ? "(lease removed)" : `(lease ${leaseText(pair.lease)})`);
+    return words;
+  };
+}
+
+const jsonOf = (version: Version, time: RevisionTime | undefined): object => ({
+  revision: version.modRevision,
+  time: time?.isExact === true ? timeText(time.latestMs) : null,
+  timeBefore: time?.isExact === false ? timeText(time.latestMs + 1000) : undefined,
+  type: typeOf(version),
+  ...bytesJson("key", version.keyBytes),
+  before: versionJson(previousOf(version)),
+  after: versionJson(pairOf(version)),
+});

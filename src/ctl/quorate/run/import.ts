@@ -1,52 +1,56 @@
-import { latin1FromBytes } from "../../../base/index.ts";
-import { type Etcd, op, when } from "../../../client/index.ts";
-import type { Call } from "../../command-line/index.ts";
-import { batchesOf } from "../../../operations/history/index.ts";
+import { readFile } from "node:fs/promises";
+import { buffer } from "node:stream/consumers";
+import { errorText } from "../../../base/index.ts";
+import { planWrites, type Report, type WantedKey } from "../../../operations/history/index.ts";
+import { importFormats, parseImport } from "../../../operations/transfer/index.ts";
+import { shownText } from "../../../operations/values/index.ts";
+import { type Call, ExitError } from "../../command-line/index.ts";
+import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
-import { type ImportedPair, readImportFile } from "../../../operations/transfer/index.ts";
-import { shown } from "../../../operations/values/index.ts";
+import { planOptionsOf, runPlan } from "../run-plan.ts";
 
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    // A transaction puts each key once. The last value counts, as it would one put after the other.
-    const pairs = new Map<string, ImportedPair>();
-    for (const file of call.arguments) {
-      for (const pair of await readImportFile(file)) pairs.set(latin1FromBytes(pair.key), pair);
-    }
-    let [put, left] = [0, 0];
-    try {
-      for (const batch of batchesOf([...pairs.values()])) {
-        const count = await putBatch(call, etcd, batch);
-        put += count;
-        left += batch.length - count;
-      }
-    } finally {
-      const leftText = left === 0 ? "" : `, ${left} were there and are left alone`;
-      call.err(`${put} keys ${call.flags.bool("dry-run") ? "would be put" : "put"}${leftText}\n`);
-    }
+    const files: (readonly WantedKey[])[] = [];
+    for (const path of call.arguments) files.push(await keysOf(call, path));
+    const ifAbsent = call.flags.bool("if-absent");
+    if (ifAbsent && call.flags.bool("force"))
+      throw new ExitError(128, "--if-absent and --force contradict each other");
+    const plan = await planWrites(etcd, files.flat(), { ...planOptionsOf(call), ifAbsent });
+    const existing = plan.leftOut.filter(({ reason }) => reason === "exists").length;
+    const summaryOf = (count: number, verb: string, appeared = 0): string =>
+      `${count} keys ${verb}` +
+      (existing + appeared > 0 ? `, ${existing + appeared} were there and are left alone` : "") +
+      (plan.unchanged > 0 ? `, ${plan.unchanged} had their values already` : "");
+    const status = await runPlan(call, etcd, plan, {
+      // The file says what the values shall be, whatever they are now.
+      onConflict: ifAbsent ? "skip" : "overwrite",
+      isQuiet: true,
+      acceptsConflicts: true,
+      summary: ({ done, conflicts }: Report) => summaryOf(done.length, "put", conflicts.length),
+    });
+    if (call.flags.bool("dry-run")) call.err(`${summaryOf(plan.changes.length, "would be put")}\n`);
+    return status;
   });
 
-/** Answers how many keys it has put. */
-async function putBatch(call: Call, etcd: Etcd, batch: readonly ImportedPair[]): Promise<number> {
-  const isGuarded = call.flags.bool("if-absent");
-  const wanted = isGuarded ? await absentOf(etcd, batch) : batch;
-  if (call.flags.bool("dry-run") || wanted.length === 0) {
-    for (const { key } of wanted) call.out(`put ${shown(key)}\n`);
-    return wanted.length;
-  }
-  const { succeeded } = await etcd
-    .txn()
-    .if(...(isGuarded ? wanted.map(({ key }) => when.absent(key)) : []))
-    .then(...wanted.map(({ key, value }) => op.put(key, value)))
-    .commit();
-  return succeeded ? wanted.length : putBatch(call, etcd, wanted);
-}
-
-async function absentOf(etcd: Etcd, pairs: readonly ImportedPair[]): Promise<ImportedPair[]> {
-  const { results } = await etcd
-    .txn()
-    .then(...pairs.map(({ key }) => op.get(key)))
-    .commit();
-  return pairs.filter((_, at) => results[at] === undefined);
+/** The path `-` is standard input. */
+async function keysOf(call: Call, path: string): Promise<readonly WantedKey[]> {
+  const name = path === "-" ? "standard input" : path;
+  const separator = call.flags.string("separator");
+  if (separator === "") throw new ExitError(128, "--separator takes at least one character");
+  const options = {
+    name,
+    separator,
+    format: choiceOf(call, "format", importFormats),
+    prefix: Buffer.from(call.flags.string("prefix")),
+  };
+  const reading = path === "-" ? buffer(call.input?.() ?? process.stdin) : readFile(path);
+  const bytes = await reading.catch((error: unknown) => {
+    throw new ExitError(1, shownText(`${name}: ${errorText(error)}`));
+  });
+  const { format, keys, notes } = parseImport(bytes, options);
+  if (format !== "list") call.err(`${shownText(name)} is read in the format ${format}\n`);
+  for (const note of notes) call.err(`${note}\n`);
+  return keys;
 }

@@ -1,21 +1,27 @@
+import { planNamespace, planRevert } from "../../../operations/history/index.ts";
 import type { Call } from "../../command-line/index.ts";
+import { suggestPrefix, targetOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { neededRevisionOf } from "../moments.ts";
-import { carryOut } from "../guarded-changes.ts";
-import { changesBetween, type GuardedChange } from "../../../operations/history/index.ts";
-import { targetOf } from "../arguments.ts";
+import { planOptionsOf, runPlan } from "../run-plan.ts";
 
 export const revert = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const revision = await neededRevisionOf(call, etcd, "to");
-    const wanted: GuardedChange[] = [];
-    for await (const [wish, now] of changesBetween(etcd, targetOf(call), revision, undefined)) {
-      wanted.push({
-        key: (wish ?? now)!.keyBytes,
-        now,
-        value: wish?.bytes,
-        hadLease: Boolean(wish?.lease),
-      });
-    }
-    return carryOut(call, etcd, wanted);
+    const to = await neededRevisionOf(call, etcd, "to");
+    const plan = await planRevert(etcd, targetOf(call), { ...planOptionsOf(call), to });
+    const status = await runPlan(call, etcd, plan);
+    if (plan.changes.length === 0) await suggestPrefix(call, etcd);
+    return status;
+  });
+
+export const revertNamespace = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd) => {
+    const [namespace = ""] = call.arguments;
+    const to = await neededRevisionOf(call, etcd, "to");
+    const root = call.flags.string("etcd-prefix");
+    return runPlan(
+      call,
+      etcd,
+      await planNamespace(etcd, namespace, { ...planOptionsOf(call), to, root }),
+    );
   });

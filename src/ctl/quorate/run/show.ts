@@ -1,15 +1,16 @@
-import type { Call } from "../../command-line/index.ts";
-import { withEtcd } from "../cluster.ts";
-import { revisionOf } from "../moments.ts";
+import type { Pair } from "../../../client/index.ts";
 import { shown } from "../../../operations/values/index.ts";
+import type { Call } from "../../command-line/index.ts";
 import { valueShower } from "../arguments.ts";
+import { withEtcd } from "../cluster.ts";
+import { bytesJson, isJson, jsonLine, versionJson } from "../json.ts";
+import { pagesAt } from "../moments.ts";
 
 export const show = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const [prefix = ""] = call.arguments;
-    const revision = await revisionOf(call, etcd, "at");
     const showValue = valueShower(call);
-    for await (const { keyBytes, bytes } of etcd.list({ prefix }, { revision })) {
-      call.out(`${shown(keyBytes)}  ${showValue(bytes)}\n`);
-    }
+    const lineOf = isJson(call)
+      ? (pair: Pair) => jsonLine({ ...bytesJson("key", pair.keyBytes), ...versionJson(pair) })
+      : (pair: Pair) => `${shown(pair.keyBytes)}  ${showValue(pair.bytes)}\n`;
+    for await (const pairs of pagesAt(call, etcd)) call.out(pairs.map(lineOf).join(""));
   });

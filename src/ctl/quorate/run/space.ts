@@ -5,6 +5,7 @@ import { withEtcd } from "../cluster.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";
 import { type StoredSize, storedSizes } from "../../../operations/sizes/index.ts";
 import { sizesTable } from "./top.ts";
+import { isJson, jsonLine } from "../json.ts";
 
 const prefixesShown = 5;
 
@@ -18,9 +19,9 @@ export const space = (call: Call): Promise<number | void> =>
       const quota = databaseBytesMax > 0 ? humanSize(databaseBytesMax) : "";
       return [nameOf(member), ...[databaseBytes, databaseBytesInUse, free].map(humanSize), quota];
     });
-    call.out(tableText(["member", "file", "in use", "free pages", "quota"], rows));
+    if (!isJson(call))
+      call.out(tableText(["member", "file", "in use", "free pages", "quota"], rows));
     const sizes = await storedSizes(etcd, { prefix: "", separator: "/", depth: 2 });
-    if (sizes.length > 0) call.out(sizesTable(sizes.slice(0, prefixesShown)));
     const sum = (field: Exclude<keyof StoredSize, "prefix">): number =>
       sizes.reduce((total, size) => total + size[field], 0);
     const [keys, versions, bytes, liveBytes] = [
@@ -29,6 +30,17 @@ export const space = (call: Call): Promise<number | void> =>
       sum("bytes"),
       sum("liveBytes"),
     ];
+    if (isJson(call)) {
+      const databases = members.map(({ member, status }) => ({
+        name: member.name,
+        databaseBytes: status?.databaseBytes ?? null,
+        databaseBytesInUse: status?.databaseBytesInUse ?? null,
+        databaseBytesMax: status?.databaseBytesMax ?? null,
+      }));
+      const prefixes = sizes.slice(0, prefixesShown);
+      return call.out(jsonLine({ members: databases, prefixes, keys, versions, bytes, liveBytes }));
+    }
+    if (sizes.length > 0) call.out(sizesTable(sizes.slice(0, prefixesShown)));
     const free = members.map(({ status }) =>
       status === undefined ? 0 : status.databaseBytes - status.databaseBytesInUse,
     );

@@ -3,6 +3,7 @@ import { type Call, ExitError } from "../../command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { type StoredSize, storedSizes } from "../../../operations/sizes/index.ts";
+import { isJson, jsonLine } from "../json.ts";
 
 export const top = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
@@ -13,7 +14,8 @@ export const top = (call: Call): Promise<number | void> =>
     const [depth, limit] = [flags.integer("depth"), flags.integer("limit")];
     if (depth < 1 || limit < 1) throw new ExitError(128, "--depth and --limit are at least 1");
     const sizes = await storedSizes(etcd, { prefix, separator, depth });
-    call.out(sizesTable(sizes.slice(0, limit)));
+    const largest = sizes.slice(0, limit);
+    call.out(isJson(call) ? largest.map(jsonLine).join("") : sizesTable(largest));
   });
 
 export const sizesTable = (sizes: readonly StoredSize[]): string =>

@@ -1,0 +1,75 @@
+// The JSON that the commands print with `--json` or `-w json`.
+import { shownJson } from "../../base/index.ts";
+import type { Pair } from "../../client/index.ts";
+import {
+  type Change,
+  type KeyState,
+  leaseText,
+  type Plan,
+  planNotes,
+  type Report,
+} from "../../operations/history/index.ts";
+import { textOf } from "../../operations/values/index.ts";
+import type { Call } from "../command-line/index.ts";
+
+export const isJson = ({ flags }: Call): boolean =>
+  flags.bool("json") || flags.string("write-out") === "json";
+
+export const jsonLine = (value: unknown): string => `${shownJson(value)}\n`;
+
+/** `{ key: "text" }`, or `{ keyBase64: "…" }` for bytes that are not UTF-8. */
+export function bytesJson(name: "key" | "value", bytes: Uint8Array): object {
+  const text = textOf(bytes);
+  return text === undefined
+    ? { [`${name}Base64`]: Buffer.from(bytes).toString("base64") }
+    : { [name]: text };
+}
+
+const stateJson = (state: KeyState | undefined): object | null =>
+  state === undefined
+    ? null
+    : {
+        ...bytesJson("value", state.value),
+        lease: state.lease === 0n ? null : leaseText(state.lease),
+      };
+
+/** A version of a key, without the key. Null for an absent one. */
+export const versionJson = (pair: Pair | undefined): object | null =>
+  pair === undefined
+    ? null
+    : {
+        ...stateJson({ value: pair.bytes, lease: pair.lease }),
+        modRevision: pair.modRevision,
+        version: pair.version,
+      };
+
+/** Without a report, each change has the status "planned". */
+export function planJson(plan: Plan, report?: Report): object {
+  const statuses = new Map<Change, string>();
+  for (const change of report?.done ?? []) statuses.set(change, "done");
+  for (const change of report?.conflicts ?? []) statuses.set(change, "conflict");
+  for (const change of report?.uncertain ?? []) statuses.set(change, "uncertain");
+  for (const change of report?.remaining ?? []) statuses.set(change, "remaining");
+  const { keys, ...otherKeys } = plan.otherKeys;
+  return {
+    revision: plan.revision,
+    changes: plan.changes.map((change) => ({
+      ...bytesJson("key", change.key),
+      status: statuses.get(change) ?? "planned",
+      before: stateJson(change.current),
+      after: stateJson(change.wanted),
+      endedLease: change.endedLease === undefined ? undefined : leaseText(change.endedLease),
+      isChangedSince: change.isChangedSince || undefined,
+    })),
+    unchanged: plan.unchanged,
+    leftOut: plan.leftOut.map(({ key, reason }) => ({ ...bytesJson("key", key), reason })),
+    otherKeys: {
+      ...otherKeys,
+      keys: keys.map(({ key, revision }) => ({ ...bytesJson("key", key), revision })),
+    },
+    notes: planNotes(plan).map(({ text }) => text),
+    isComplete: report?.isComplete,
+    revisions: report?.revisions,
+    error: report?.error?.message,
+  };
+}

@@ -1,0 +1,110 @@
+// Shows a plan, applies it, and reports what is done and what remains.
+import type { Etcd } from "../../client/index.ts";
+import {
+  type ApplyOptions,
+  applyPlan,
+  type Change,
+  checkLimits,
+  keyCount,
+  leaseNote,
+  type Plan,
+  type PlanNote,
+  planNotes,
+  type PlanOptions,
+  type Report,
+  reportNotes,
+} from "../../operations/history/index.ts";
+import { shown, unescaped } from "../../operations/values/index.ts";
+import type { Call } from "../command-line/index.ts";
+import { valueShower } from "./arguments.ts";
+import { isJson, jsonLine, planJson } from "./json.ts";
+
+/** What the flags that all writing commands share ask for. */
+export const planOptionsOf = ({ flags }: Call): PlanOptions => ({
+  includeLeased: flags.isChanged("leased") ? flags.bool("leased") : undefined,
+  exclude: flags
+    .strings("exclude")
+    .map((text) =>
+      text.endsWith("*") ? { prefix: unescaped(text.slice(0, -1)) } : unescaped(text),
+    ),
+});
+
+const hints: Partial<Record<PlanNote["kind"], string>> = {
+  leased: "--leased includes them",
+  otherKeys: "quorate undo REVISION takes back a whole transaction",
+};
+
+interface RunOptions {
+  readonly onConflict?: ApplyOptions["onConflict"];
+  /** Lists the changes only in a dry run, and their values only with `--full`. */
+  readonly isQuiet?: boolean;
+  /** A key that somebody else wrote meanwhile is no failure. */
+  readonly acceptsConflicts?: boolean;
+  /** The last line. Default: "N keys changed". */
+  readonly summary?: (report: Report) => string;
+}
+
+/** Returns the exit code. With `--dry-run` it only shows the plan. */
+export async function runPlan(
+  call: Call,
+  etcd: Etcd,
+  plan: Plan,
+  options: RunOptions = {},
+): Promise<number> {
+  if (call.flags.bool("dry-run")) {
+    showPlan(call, plan, options);
+    await checkLimits(etcd, plan);
+    return 0;
+  }
+  // Neither a closed pipe nor a signal may end the process before the report.
+  using shield = call.shield?.();
+  printNotes(call, plan);
+  const { isQuiet = false, summary = ({ done }) => `${keyCount(done.length)} changed` } = options;
+  const report = await applyPlan(etcd, plan, {
+    onConflict: call.flags.bool("force") ? "overwrite" : options.onConflict,
+    signal: shield?.signal,
+    onProgress: isQuiet || isJson(call) ? undefined : (changes) => call.out(linesOf(call, changes)),
+  });
+  if (isJson(call)) call.out(jsonLine(planJson(plan, report)));
+  if (plan.changes.length > 0 || options.summary !== undefined) call.err(`${summary(report)}\n`);
+  if (report.isComplete || (options.acceptsConflicts === true && report.error === undefined))
+    return 0;
+  const [cause, ...more] = reportNotes(report);
+  const hint =
+    report.conflicts.length > 0
+      ? "repeat the command. For a key that keeps changing, add --exclude KEY to leave it, or " +
+        "--force to overwrite it"
+      : "the same command does what remains";
+  call.err([`Error: ${cause}`, ...more, `hint: ${hint}\n`].join("\n"));
+  return shield?.exitCode() ?? 1;
+}
+
+export function showPlan(call: Call, plan: Plan, { isQuiet = false }: RunOptions = {}): void {
+  const hasValues = !isQuiet || call.flags.bool("full");
+  call.out(isJson(call) ? jsonLine(planJson(plan)) : linesOf(call, plan.changes, { hasValues }));
+  printNotes(call, plan);
+}
+
+function printNotes(call: Call, plan: Plan): void {
+  for (const { kind, text } of planNotes(plan))
+    call.err(`${text}${hints[kind] === undefined ? "" : ` (${hints[kind]})`}\n`);
+  if (plan.changes.length === 0) call.err("nothing to do\n");
+}
+
+function linesOf(
+  call: Call,
+  changes: readonly Change[],
+  { hasValues } = { hasValues: true },
+): string {
+  const show = valueShower(call);
+  const lineOf = (change: Change): string => {
+    const { key, current, wanted } = change;
+    const lease = leaseNote(change);
+    const end = lease === undefined ? "\n" : `  (${lease})\n`;
+    if (wanted === undefined) return `delete ${shown(key)}  ${show(current!.value)}${end}`;
+    if (!hasValues) return `put ${shown(key)}${end}`;
+    const now = current === undefined ? "" : `  (now ${show(current.value, wanted.value)})`;
+    return `put    ${shown(key)}  ${show(wanted.value, current?.value)}${now}${end}`;
+  };
+  return changes.map(lineOf).join("");
+}

@@ -1,0 +1,99 @@
+// The sentences about plans and reports that the commands and the console both show.
+import { errorText } from "../../base/index.ts";
+import { OperationError } from "../connection/index.ts";
+import { shown, shownText } from "../values/index.ts";
+import type { Report } from "./apply-plan.ts";
+import { batchesOf } from "./batches.ts";
+import type { Change, LeftOutReason, Plan } from "./plan.ts";
+
+const namedKeysMax = 5;
+
+export const keyCount = (count: number): string => `${count} ${count === 1 ? "key" : "keys"}`;
+
+/** A lease id as etcdctl prints it. */
+export const leaseText = (lease: bigint): string => lease.toString(16).padStart(16, "0");
+
+/** The first few keys, escaped, and how many more there are. */
+function keyList(items: readonly { readonly key: Uint8Array }[], count = items.length): string {
+  const names = items.slice(0, namedKeysMax).map(({ key }) => shown(key));
+  return names.join(", ") + (count > names.length ? ` and ${count - names.length} more` : "");
+}
+
+/** What a change does to the key's lease. Undefined if no lease is involved. */
+export function leaseNote({ current, wanted, endedLease }: Change): string | undefined {
+  const [now, next] = [current?.lease ?? 0n, wanted?.lease ?? 0n];
+  if (wanted === undefined) return now === 0n ? undefined : `has lease ${leaseText(now)}`;
+  if (next !== 0n)
+    return `${next === now ? "keeps" : "with"} lease ${leaseText(next)}: it expires with it`;
+  if (now !== 0n) return `detached from lease ${leaseText(now)}: it will not expire`;
+  return endedLease === undefined ? undefined : "without its lease: it will not expire";
+}
+
+const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
+  leased: "for having a lease, as locks do",
+  excluded: "as asked",
+  exists: "for being there already",
+  compacted: "because the last value is compacted",
+  terminating: "because every version that is left has a deletionTimestamp",
+  controlled: "for Kubernetes to make again",
+};
+
+export interface PlanNote {
+  readonly kind: LeftOutReason | "otherKeys" | "changedSince" | "transactions" | "warning";
+  /** One line, safe to print, without a capital or a full stop. */
+  readonly text: string;
+}
+
+/** Everything about a plan that its list of changes does not show. */
+export function planNotes(plan: Plan): PlanNote[] {
+  const { changes, otherKeys } = plan;
+  const notes: PlanNote[] = plan.warnings.map((text) => ({ kind: "warning", text }));
+  const add = (kind: PlanNote["kind"], text: string): void => void notes.push({ kind, text });
+  for (const [reason, why] of Object.entries(leftOutReasons)) {
+    const keys = plan.leftOut.filter((each) => each.reason === reason);
+    if (keys.length > 0)
+      add(reason as LeftOutReason, `${keyCount(keys.length)} left out ${why}: ${keyList(keys)}`);
+  }
+  const later = changes.filter(({ isChangedSince }) => isChangedSince === true);
+  if (later.length > 0)
+    add(
+      "changedSince",
+      `${keyList(later)} ${later.length === 1 ? "was" : "were"} changed again later. Undo ` +
+        `also discards those later changes`,
+    );
+  if (otherKeys.count > 0) {
+    const revisions = [...new Set(otherKeys.keys.map(({ revision }) => revision))];
+    const which = revisions.length === 1 ? `revision ${revisions[0]}` : "the same transactions";
+    add(
+      "otherKeys",
+      `${which} also changed ${keyCount(otherKeys.count)} that this does not take back: ` +
+        `${keyList(otherKeys.keys, otherKeys.count)}`,
+    );
+  }
+  if (!otherKeys.isComplete)
+    add(
+      "warning",
+      "whether the same transactions changed further keys is not known: the history of all " +
+        "keys is too long, or not yours to read",
+    );
+  const transactions = [...batchesOf(changes)].length;
+  if (transactions > 1)
+    add(
+      "transactions",
+      `this takes ${transactions} transactions, and clients may see the states between them`,
+    );
+  return notes;
+}
+
+/** Why a report is not complete, and which keys that concerns. Each line is safe to print. */
+export function reportNotes({ conflicts, uncertain, remaining, error }: Report): string[] {
+  const cause = error instanceof OperationError ? error.message : shownText(errorText(error));
+  return [
+    error !== undefined && cause,
+    conflicts.length > 0 &&
+      `somebody changed ${keyCount(conflicts.length)} meanwhile: ${keyList(conflicts)}`,
+    uncertain.length > 0 &&
+      `${keyCount(uncertain.length)} may or may not be changed: ${keyList(uncertain)}`,
+    remaining.length > 0 && `${keyCount(remaining.length)} still to do: ${keyList(remaining)}`,
+  ].filter((line) => line !== false);
+}

@@ -1,0 +1,110 @@
+// Decides for each key whether a plan changes it. Every kind of plan goes through these rules.
+import { equalBytes, humanSize } from "../../base/index.ts";
+import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
+import { OperationError } from "../connection/index.ts";
+import type {
+  Change,
+  KeyState,
+  LeftOut,
+  LeftOutReason,
+  OtherKeys,
+  Plan,
+  PlanOptions,
+  WantedKey,
+} from "./plan.ts";
+import { contains, isOneKey, type KeyRange, rangeOf } from "./ranges.ts";
+
+const defaultLimit = { keys: 1_000_000, bytes: 1024 ** 3 };
+
+export const noOtherKeys: OtherKeys = { keys: [], count: 0, isComplete: true };
+
+export const stateOf = (pair: Pair | undefined): KeyState | undefined =>
+  pair && { value: pair.bytes, lease: pair.lease };
+
+export const isSameState = (a: KeyState | undefined, b: KeyState | undefined): boolean =>
+  a === undefined || b === undefined
+    ? a === b
+    : a.lease === b.lease && equalBytes(a.value, b.value);
+
+/** Asks for a key to be as in this version, or absent without one. */
+export const wantedAs = (key: Uint8Array, version: Pair | undefined): WantedKey => ({
+  key,
+  value: version?.bytes,
+  lease: version?.lease ?? 0n,
+});
+
+export class PlanBuilder {
+  readonly changes: Change[] = [];
+  readonly warnings: string[] = [];
+  readonly #leftOut: LeftOut[] = [];
+  readonly #etcd: Etcd;
+  readonly #options: PlanOptions;
+  readonly #includesLeased: boolean;
+  readonly #excluded: readonly KeyRange[];
+  readonly #liveLeases = new Map<bigint, boolean>();
+  #unchanged = 0;
+  #bytes = 0;
+
+  constructor(etcd: Etcd, target: Target | undefined, options: PlanOptions) {
+    this.#etcd = etcd;
+    this.#options = options;
+    this.#includesLeased =
+      options.includeLeased ?? (target !== undefined && isOneKey(rangeOf(target)));
+    this.#excluded = (options.exclude ?? []).map(rangeOf);
+  }
+
+  async add(asked: WantedKey, pair: Pair | undefined, isChangedSince = false): Promise<void> {
+    const { key, value, origin } = asked;
+    const current = pair && { value: pair.bytes, lease: pair.lease, modRevision: pair.modRevision };
+    // The lease that is at stake is the wanted one, or else the one that the key has now.
+    const lease = (value === undefined ? undefined : asked.lease) ?? current?.lease ?? 0n;
+    if (isSameState(current, value && { value, lease })) return void this.#unchanged++;
+    if (this.#excluded.some((range) => contains(range, key))) return this.leaveOut(key, "excluded");
+    if (lease !== 0n && !this.#includesLeased) return this.leaveOut(key, "leased");
+    const askedLease = value === undefined ? 0n : (asked.lease ?? 0n);
+    const hasEnded = askedLease !== 0n && !(await this.#isLive(askedLease));
+    const wanted = value && { value, lease: hasEnded ? 0n : askedLease };
+    if (isSameState(current, wanted)) return void this.#unchanged++;
+    const endedLease = hasEnded ? askedLease : undefined;
+    this.changes.push({ key, current, wanted, endedLease, isChangedSince, origin });
+    this.#count(key.length + (value?.length ?? 0) + (current?.value.length ?? 0));
+  }
+
+  leaveOut(key: Uint8Array, reason: LeftOutReason): void {
+    // A copy, so that the plan does not keep the whole answer that the key is a view of.
+    this.#leftOut.push({ key: Uint8Array.from(key), reason });
+    this.#count(key.length);
+  }
+
+  finish(revision: number, otherKeys = noOtherKeys): Plan {
+    const { changes, warnings } = this;
+    const [leftOut, unchanged] = [this.#leftOut, this.#unchanged];
+    return { revision, changes, leftOut, unchanged, otherKeys, warnings };
+  }
+
+  #count(bytes: number): void {
+    const limit = this.#options.limit ?? defaultLimit;
+    this.#bytes += bytes;
+    if (this.changes.length + this.#leftOut.length <= limit.keys && this.#bytes <= limit.bytes)
+      return;
+    throw new OperationError(
+      `this is more than ${limit.keys} keys or ${humanSize(limit.bytes)} at once. ` +
+        "Take a part at a time, such as a longer prefix",
+    );
+  }
+
+  async #isLive(lease: bigint): Promise<boolean> {
+    const known = this.#liveLeases.get(lease);
+    if (known !== undefined) return known;
+    const isLive = await this.#etcd.leases.get(lease, { signal: this.#options.signal }).then(
+      (info) => info !== undefined,
+      (error: unknown) => {
+        // etcd refuses only for a lease that exists and holds keys that the user may not read.
+        if (isPermissionDenied(error)) return true;
+        throw error;
+      },
+    );
+    this.#liveLeases.set(lease, isLive);
+    return isLive;
+  }
+}

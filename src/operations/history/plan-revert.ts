@@ -1,0 +1,43 @@
+import { type Etcd, isCompacted, type Pair, type Target } from "../../client/index.ts";
+import { changesBetween } from "./differences.ts";
+import { otherKeysOf } from "./other-keys.ts";
+import { PlanBuilder, wantedAs } from "./plan-builder.ts";
+import type { Plan, PlanOptions } from "./plan.ts";
+import { currentRevision, isOneKey, rangeOf } from "./ranges.ts";
+import { oldestRevision } from "./versions.ts";
+
+/**
+ * Plans to make the keys of a target what they were at revision `to`, with their leases.
+ *
+ * @throws EtcdError if `to` is in the future or compacted. A single key can go back to a compacted
+ * revision as long as its version of that time is still stored.
+ * @example
+ * const plan = await planRevert(etcd, { prefix: "app/" }, { to: 42 });
+ * const report = await applyPlan(etcd, plan);
+ */
+export async function planRevert(
+  etcd: Etcd,
+  target: Target,
+  options: PlanOptions & { readonly to: number },
+): Promise<Plan> {
+  const { to, signal } = options;
+  const range = rangeOf(target);
+  const at = options.at ?? (await currentRevision(etcd, target));
+  const builder = new PlanBuilder(etcd, target, options);
+  let first = to + 1;
+  try {
+    for await (const [old, current] of changesBetween(etcd, target, to, at, signal))
+      await builder.add(wantedAs((old ?? current)!.keyBytes, old), current);
+  } catch (error) {
+    if (!isCompacted(error) || !isOneKey(range)) throw error;
+    const oldest = await oldestRevision(etcd, range.from);
+    const kept: Pair | undefined = await etcd.get(range.from, { revision: oldest, signal });
+    // A version that was written by `to` and outlived the compaction is the one of that time.
+    if (kept === undefined || kept.modRevision > to) throw error;
+    const current = await etcd.get(range.from, { revision: at, signal });
+    await builder.add(wantedAs(range.from, kept), current);
+    first = oldest + 1;
+  }
+  const { changes } = builder;
+  return builder.finish(at, await otherKeysOf(etcd, { range, changes, first, last: at, signal }));
+}

@@ -1,0 +1,83 @@
+import { latin1FromBytes } from "../../base/index.ts";
+import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
+import { PlanBuilder, wantedAs } from "./plan-builder.ts";
+import type { Plan, PlanOptions, WantedKey } from "./plan.ts";
+import { currentRevision, scan, withPairs } from "./ranges.ts";
+
+export interface StateOptions extends PlanOptions {
+  /** The source is the whole of this target: its keys that the source lacks are deleted. */
+  readonly replace?: Target | undefined;
+  /** Leave out the keys that exist. */
+  readonly ifAbsent?: boolean | undefined;
+}
+
+/**
+ * Plans to make keys what a source says, such as a file, another prefix or a backup. The writes follow
+ * the source's order, and the last mention of a key counts. Deletions for `replace` come last.
+ *
+ * @example
+ * const wanted = [{ key: Buffer.from("b"), value: pair.bytes, lease: pair.lease }];
+ * const report = await applyPlan(etcd, await planState(etcd, wanted, { ifAbsent: true }));
+ */
+export async function planState(
+  etcd: Etcd,
+  source: Iterable<WantedKey> | AsyncIterable<WantedKey>,
+  options: StateOptions = {},
+): Promise<Plan> {
+  const { replace, at: revision, signal } = options;
+  const wanted = await lastMentions(source);
+  const keys = [...wanted.values()];
+  const builder = new PlanBuilder(etcd, replace, options);
+  const readable = replace ?? keys[0]?.key;
+  if (readable === undefined) return builder.finish(revision ?? 0);
+  const at = revision ?? (await currentRevision(etcd, readable));
+  const add = async (asked: WantedKey, current: Pair | undefined): Promise<void> =>
+    options.ifAbsent === true && current !== undefined
+      ? builder.leaveOut(asked.key, "exists")
+      : builder.add(asked, current);
+  for await (const [asked, current] of withPairs(etcd, keys, { revision, signal }))
+    await add(asked, current);
+  if (replace === undefined) return builder.finish(at);
+  // `scan` outlives a compaction, which is right only if the caller named no revision.
+  const pages =
+    revision === undefined
+      ? scan(etcd, replace, { signal })
+      : [await etcd.list(replace, { revision, signal }).all()];
+  for await (const pairs of pages) {
+    for (const pair of pairs)
+      if (!wanted.has(latin1FromBytes(pair.keyBytes)))
+        await add(wantedAs(pair.keyBytes, undefined), pair);
+  }
+  return builder.finish(at);
+}
+
+/**
+ * Like `planState`, but a user who may write the keys and not read them gets a plan that puts them
+ * all. Apply it with `onConflict: "overwrite"`.
+ */
+export async function planWrites(
+  etcd: Etcd,
+  source: readonly WantedKey[],
+  options: StateOptions = {},
+): Promise<Plan> {
+  try {
+    return await planState(etcd, source, options);
+  } catch (error) {
+    if (!isPermissionDenied(error) || options.ifAbsent === true || options.replace !== undefined)
+      throw error;
+    const builder = new PlanBuilder(etcd, undefined, options);
+    for (const asked of (await lastMentions(source)).values()) await builder.add(asked, undefined);
+    builder.warnings.push(
+      "you may not read these keys, so their values and leases were not compared",
+    );
+    return builder.finish(0);
+  }
+}
+
+async function lastMentions(
+  source: Iterable<WantedKey> | AsyncIterable<WantedKey>,
+): Promise<Map<string, WantedKey>> {
+  const wanted = new Map<string, WantedKey>();
+  for await (const asked of source) wanted.set(latin1FromBytes(asked.key), asked);
+  return wanted;
+}

@@ -1,0 +1,80 @@
+import { latin1FromBytes } from "../../base/index.ts";
+import {
+  type DeleteEvent,
+  type Etcd,
+  isCompacted,
+  type Pair,
+  type Target,
+} from "../../client/index.ts";
+import { isEncryptedByKubernetes, kubernetesMetadata } from "../values/index.ts";
+import { otherKeysOf } from "./other-keys.ts";
+import { PlanBuilder, wantedAs } from "./plan-builder.ts";
+import type { Plan, PlanOptions } from "./plan.ts";
+import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
+import { storedEvents } from "./versions.ts";
+
+export interface UndeleteOptions extends PlanOptions {
+  /** The first and the last revision whose deletions count. Default: all that history still has. */
+  readonly since?: number | undefined;
+  readonly until?: number | undefined;
+}
+
+/**
+ * Plans to put the deleted keys of a target back with their last values. For a Kubernetes object that
+ * is the last version without a `deletionTimestamp`, because Kubernetes would delete a later one again.
+ */
+export async function planUndelete(
+  etcd: Etcd,
+  target: Target,
+  options: UndeleteOptions = {},
+): Promise<Plan> {
+  const { since = 0, signal } = options;
+  const at = options.at ?? (await currentRevision(etcd, target));
+  const until = Math.min(at, options.until ?? at);
+  const builder = new PlanBuilder(etcd, target, options);
+  const deletions = new Map<string, { key: Uint8Array; event: DeleteEvent }>();
+  const onCompacted = (oldest: number): void =>
+    void builder.warnings.push(`history before revision ${oldest} is compacted`);
+  for await (const event of storedEvents(etcd, target, { since, signal, onCompacted })) {
+    if (event.modRevision > until) break;
+    const name = latin1FromBytes(event.keyBytes);
+    if (event.type === "put") deletions.delete(name);
+    else deletions.set(name, { key: event.keyBytes, event });
+  }
+  const revisions = new Set<number>();
+  const found = withPairs(etcd, [...deletions.values()], { revision: options.at, signal });
+  for await (const [{ key, event }, current] of found) {
+    if (current !== undefined) continue;
+    const last = event.previous && (await beforeTermination(etcd, event.previous, signal));
+    if (last !== undefined) await builder.add(wantedAs(key, last), undefined);
+    else builder.leaveOut(key, event.previous === undefined ? "compacted" : "terminating");
+    revisions.add(event.modRevision);
+  }
+  const { changes } = builder;
+  if (changes.some(({ wanted }) => isEncryptedByKubernetes(wanted!.value)))
+    builder.warnings.push(
+      "encrypted Kubernetes objects cannot be checked for a deletionTimestamp. If one is " +
+        "deleted again, revert it to an earlier revision",
+    );
+  const sorted = [...revisions].toSorted((a, b) => a - b);
+  const search = { range: rangeOf(target), changes, only: revisions, signal };
+  const [first = at, last = at] = [sorted[0], sorted.at(-1)];
+  return builder.finish(at, await otherKeysOf(etcd, { ...search, first, last }));
+}
+
+/** Steps back to the last version that is not marked for deletion. Undefined if none is left. */
+async function beforeTermination(
+  etcd: Etcd,
+  last: Pair,
+  signal: AbortSignal | undefined,
+): Promise<Pair | undefined> {
+  let version: Pair | undefined = last;
+  try {
+    while (version !== undefined && kubernetesMetadata(version.bytes)?.isTerminating === true)
+      version = await etcd.get(last.keyBytes, { revision: version.modRevision - 1, signal });
+  } catch (error) {
+    if (!isCompacted(error)) throw error;
+    return undefined;
+  }
+  return version;
+}

@@ -1,0 +1,171 @@
+// Plans against a model: a list of the store's states, one for each revision.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import fc from "fast-check";
+import { connect, type Etcd, op } from "../../client/index.ts";
+import { startTestEtcd } from "../../testing/index.ts";
+import { applyPlan, type Plan, planRevert, planState, planUndelete, planUndo } from "./index.ts";
+
+const keys = ["in/a", "in/b", "in/c", "in/d", "out/a", "out/b"];
+const isInside = (key: string): boolean => key.startsWith("in/");
+
+type State = ReadonlyMap<string, { readonly value: string; readonly lease: bigint }>;
+
+interface Model {
+  /** The state after each revision, and the keys that it touched. */
+  readonly steps: { revision: number; state: State; touched: string[] }[];
+  readonly liveLeases: Set<bigint>;
+}
+
+const write = fc.record({
+  key: fc.constantFrom(...keys),
+  value: fc.constantFrom("", "1", "2", undefined),
+  lease: fc.constantFrom(undefined, undefined, 0, 1),
+});
+const step = fc.oneof(
+  {
+    weight: 7,
+    arbitrary: fc.uniqueArray(write, { minLength: 1, maxLength: 3, selector: ({ key }) => key }),
+  },
+  { weight: 1, arbitrary: fc.constantFrom(0, 1) },
+);
+const scenario = fc.record({
+  steps: fc.array(step, { minLength: 4, maxLength: 12 }),
+  way: fc.constantFrom("revert", "undo", "undelete", "replace"),
+  pick: fc.nat(),
+  includeLeased: fc.boolean(),
+  excluded: fc.constantFrom("in/a", "none"),
+  stopsAfterOne: fc.boolean(),
+});
+type Scenario = typeof scenario extends fc.Arbitrary<infer Value> ? Value : never;
+
+/** Makes the writes, and the revocations that a number stands for, in the store and in the model. */
+async function play(etcd: Etcd, root: string, steps: Scenario["steps"]): Promise<Model> {
+  const leases = await Promise.all([0, 1].map(() => etcd.lease({ ttlSeconds: 600 })));
+  const liveLeases = new Set(leases.map(({ id }) => id));
+  const { revision } = await etcd.put("start", "");
+  const model: Model = { steps: [{ revision, state: new Map(), touched: [] }], liveLeases };
+  for (const each of steps) {
+    const last = model.steps.at(-1)!;
+    const state = new Map(last.state);
+    const touched: string[] = [];
+    if (typeof each === "number") {
+      const { id } = leases[each]!;
+      if (liveLeases.delete(id)) await leases[each]!.revoke();
+      for (const [key, { lease }] of state)
+        if (lease === id && state.delete(key)) touched.push(key);
+    } else {
+      const operations = each.map(({ key, value, lease: index }) => {
+        const lease =
+          index !== undefined && liveLeases.has(leases[index]!.id) ? leases[index]!.id : 0n;
+        if (value === undefined ? state.delete(key) : state.set(key, { value, lease }))
+          touched.push(key);
+        return value === undefined ? op.delete(root + key) : op.put(root + key, value, { lease });
+      });
+      await etcd
+        .txn()
+        .then(...operations)
+        .commit();
+    }
+    if (touched.length > 0) model.steps.push({ revision: last.revision + 1, state, touched });
+  }
+  return model;
+}
+
+/** The version that each key shall have again, and the steps that this takes back. */
+function goalOf({ steps }: Model, way: Scenario["way"], at: number) {
+  const now = steps.at(-1)!.state;
+  const before = (index: number, key: string) => [key, steps[index - 1]?.state.get(key)] as const;
+  const inside = keys.filter(isInside);
+  if (way === "undo")
+    return {
+      versions: steps[at]!.touched.filter(isInside).map((key) => before(at, key)),
+      undone: [steps[at]!],
+    };
+  if (way !== "undelete")
+    return {
+      versions: inside.map((key) => before(at + 1, key)),
+      undone: way === "revert" ? steps.slice(at + 1) : [],
+    };
+  const deletions = inside
+    .map((key) => [steps.findLastIndex(({ touched }) => touched.includes(key)), key] as const)
+    .filter(([index, key]) => index > 0 && !now.has(key));
+  return {
+    versions: deletions.map(([index, key]) => before(index, key)),
+    undone: deletions.map(([index]) => steps[index]!),
+  };
+}
+
+async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
+  const { way, includeLeased, excluded } = asked;
+  const model = await play(etcd, root, asked.steps);
+  const at = asked.pick % model.steps.length;
+  const { revision, state: then } = model.steps[at]!;
+  const now = model.steps.at(-1)!.state;
+  const { versions, undone } = goalOf(model, way, at);
+  const expected = new Map(now);
+  for (const [key, version] of versions) {
+    const isLeased = Boolean((version ?? now.get(key))?.lease);
+    if (key === excluded || (isLeased && !includeLeased)) continue;
+    if (version === undefined) expected.delete(key);
+    else
+      expected.set(key, {
+        ...version,
+        lease: model.liveLeases.has(version.lease) ? version.lease : 0n,
+      });
+  }
+  const target = { prefix: `${root}in/` };
+  const options = { includeLeased, exclude: [root + excluded] };
+  const source = [...then]
+    .filter(([key]) => isInside(key))
+    .map(([key, { value, lease }]) => ({
+      key: Buffer.from(root + key),
+      value: Buffer.from(value),
+      lease,
+    }));
+  const makePlan: () => Promise<Plan> = {
+    revert: () => planRevert(etcd, target, { ...options, to: revision }),
+    undo: () => planUndo(etcd, revision, { ...options, target }),
+    undelete: () => planUndelete(etcd, target, options),
+    replace: () => planState(etcd, source, { ...options, replace: target }),
+  }[way];
+  const namesOf = (items: readonly { key: Uint8Array }[]): string[] =>
+    items.map(({ key }) => Buffer.from(key).toString().slice(root.length)).toSorted();
+  const differ = (a: State, b: State) => (key: string) =>
+    a.get(key)?.value !== b.get(key)?.value || a.get(key)?.lease !== b.get(key)?.lease;
+
+  const plan = await makePlan();
+  const changed = keys.filter(differ(now, expected));
+  assert.deepEqual(namesOf(plan.changes), changed);
+  assert.deepEqual(
+    namesOf(plan.changes.filter(({ isChangedSince }) => isChangedSince)),
+    way === "undo" ? changed.filter(differ(then, now)) : [],
+  );
+  const shared = undone.filter(({ touched }) => touched.some((key) => changed.includes(key)));
+  const others = keys.filter(
+    (key) => !isInside(key) && shared.some(({ touched }) => touched.includes(key)),
+  );
+  assert.deepEqual(namesOf(plan.otherKeys.keys), others);
+
+  const stop = new AbortController();
+  const onProgress = asked.stopsAfterOne ? () => stop.abort() : undefined;
+  const report = await applyPlan(etcd, plan, { signal: stop.signal, onProgress });
+  assert.deepEqual(namesOf([...report.done, ...report.remaining]), changed);
+  const second = await makePlan();
+  assert.deepEqual(namesOf(second.changes), namesOf(report.remaining));
+  assert.ok((await applyPlan(etcd, second)).isComplete);
+  const pairs = await etcd.list({ prefix: root }).all();
+  assert.deepEqual(
+    new Map(pairs.map(({ key, text, lease }) => [key.slice(root.length), { value: text, lease }])),
+    expected,
+  );
+}
+
+test("every way of taking back ends in the model's state, also after an interruption", async () => {
+  // With so few operations in a transaction, reads and writes have to be split.
+  await using server = await startTestEtcd({ flags: { "max-txn-ops": 3 } });
+  await using etcd = connect({ endpoints: server.endpoint });
+  let run = 0;
+  const property = fc.asyncProperty(scenario, (asked) => check(etcd, `${run++}/`, asked));
+  await fc.assert(property, { numRuns: 80 });
+});

@@ -1,0 +1,92 @@
+// A plan is plain data. Making one changes nothing, and `applyPlan` carries it out.
+import type { Target } from "../../client/index.ts";
+
+/** What a key holds. A `lease` of 0n means none. */
+export interface KeyState {
+  readonly value: Uint8Array;
+  readonly lease: bigint;
+}
+
+export interface StoredKeyState extends KeyState {
+  readonly modRevision: number;
+}
+
+/** One write. An undefined state means that the key is absent. */
+export interface Change {
+  readonly key: Uint8Array;
+  /** The write is guarded by this state's `modRevision`. */
+  readonly current: StoredKeyState | undefined;
+  readonly wanted: KeyState | undefined;
+  /** The wanted version had this lease, which has ended. The key is written without one. */
+  readonly endedLease?: bigint | undefined;
+  /** The key changed again after the revision that is undone. This write discards that change too. */
+  readonly isChangedSince?: boolean | undefined;
+  /** Where the wanted value comes from, such as `keys.json:12`. Safe to print. */
+  readonly origin?: string | undefined;
+}
+
+export type LeftOutReason =
+  /** It has or had a lease, as a lock does. `includeLeased` takes it in. */
+  | "leased"
+  /** `exclude` names it. */
+  | "excluded"
+  /** It exists, and `ifAbsent` was asked for. */
+  | "exists"
+  /** The version to bring back is compacted. */
+  | "compacted"
+  /** Every version that is left has Kubernetes' mark of deletion. */
+  | "terminating"
+  /** A Kubernetes controller maintains it. */
+  | "controlled";
+
+export interface LeftOut {
+  readonly key: Uint8Array;
+  readonly reason: LeftOutReason;
+}
+
+/** Keys outside the plan's target that changed in one transaction with a key of the plan. */
+export interface OtherKeys {
+  /** The first thousand, each with the revision of that transaction. */
+  readonly keys: readonly { readonly key: Uint8Array; readonly revision: number }[];
+  readonly count: number;
+  /** False if there may be more: the history is too long or compacted, or the user may not read it all. */
+  readonly isComplete: boolean;
+}
+
+export interface Plan {
+  /** The revision that was taken as the present. Pass it as `at` to get this plan again. */
+  readonly revision: number;
+  /** In the order in which they are written. */
+  readonly changes: readonly Change[];
+  readonly leftOut: readonly LeftOut[];
+  /** How many of the keys that were asked for are as wanted already. */
+  readonly unchanged: number;
+  readonly otherKeys: OtherKeys;
+  /** Further sentences for the person who decides. `planNotes` includes them. */
+  readonly warnings: readonly string[];
+}
+
+export interface PlanOptions {
+  /** The revision to take as the present. Default: the current one. */
+  readonly at?: number | undefined;
+  /**
+   * Whether to bring back versions that had a lease, and to delete keys that have one. Default: only
+   * if the target is a single key. A version that had no lease is always brought back without one.
+   */
+  readonly includeLeased?: boolean | undefined;
+  /** Keys and ranges to leave as they are. */
+  readonly exclude?: readonly Target[] | undefined;
+  /** A larger plan throws an OperationError. Default: a million keys and 1 GiB. */
+  readonly limit?: { readonly keys: number; readonly bytes: number } | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What a source says that a key should be. */
+export interface WantedKey {
+  readonly key: Uint8Array;
+  /** Undefined deletes the key. */
+  readonly value: Uint8Array | undefined;
+  /** 0n for none. Undefined if the source does not know; a key that has a lease now is then left out. */
+  readonly lease?: bigint | undefined;
+  readonly origin?: string | undefined;
+}

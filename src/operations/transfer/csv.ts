@@ -1,0 +1,104 @@
+// Tables with the columns `key` and `value` (RFC 4180), as spreadsheets save them.
+import { unescaped } from "../values/index.ts";
+import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
+
+const knownColumns = ["key", "value", "version", "mod_revision"];
+/** A title may stand above the header. */
+const headerLineMax = 10;
+const separators = [",", ";", "\t", "|"];
+
+/** What `csvLine` puts before a cell that a spreadsheet would take for a formula. */
+const formulaGuard = /^'(?=\s*[=+\-@＝＋－＠])/;
+
+const columnName = (cell: string): string =>
+  cell.trim().replaceAll(/^"|"$/g, "").trim().toLowerCase().replaceAll(/[ -]/g, "_");
+
+/** The line that names both columns, and what separates them. */
+export function findHeader(text: string): { line: number; separator: string } | undefined {
+  for (const [at, line] of text.split("\n", headerLineMax).entries()) {
+    const separator = separators.find((each) => {
+      const names = line.split(each, 100).map(columnName);
+      return names.includes("key") && names.includes("value");
+    });
+    if (separator !== undefined) return { line: at + 1, separator };
+  }
+  return undefined;
+}
+
+/** Our own CSV has escapes such as `\n`. Unless `isEscaped` says, its further columns identify it. */
+export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv" | "plain-csv" {
+  const header =
+    findHeader(file.text) ??
+    file.refuse(1, "expected a header with the columns key and value, such as key,value");
+  const [first, ...rows] = rowsOf(file, header);
+  const columns = first!.cells.map(columnName);
+  for (const [at, name] of columns.entries()) {
+    if (name === "") continue;
+    if (!knownColumns.includes(name))
+      file.refuse(
+        header.line,
+        `unknown column ${quoted(first!.cells[at]!)}. Expected key and value`,
+      );
+    if (columns.indexOf(name) !== at) file.refuse(header.line, `the column ${name} is there twice`);
+  }
+  const isOurs = isEscaped ?? (columns.includes("mod_revision") || undefined);
+  for (const { line, cells } of rows) {
+    if (cells.every((cell) => cell.trim() === "")) continue;
+    // Files that were joined repeat the header.
+    if (
+      cells.length === columns.length &&
+      cells.every((cell, at) => columnName(cell) === columns[at])
+    )
+      continue;
+    const [key, value] = ["key", "value"].map((name) => cells[columns.indexOf(name)]);
+    if (
+      key === undefined ||
+      value === undefined ||
+      cells.some((cell, at) => cell !== "" && !columns[at])
+    )
+      file.refuse(
+        line,
+        `this row has ${cells.length} cells, which do not fit the header. A cell with a ` +
+          `separator in it needs double quotes`,
+      );
+    const read = (cell: string): Uint8Array => {
+      const [literal, decoded] = [Buffer.from(cell), unescaped(cell.replace(formulaGuard, ""))];
+      if (isOurs === undefined && !literal.equals(decoded))
+        file.refuse(
+          line,
+          `${quoted(cell)} may hold an escape. The format csv reads it as our export means ` +
+            `it, and plain-csv as written`,
+        );
+      return isOurs === true ? decoded : literal;
+    };
+    file.add(line, read(key), read(value));
+  }
+  return isOurs === true ? "csv" : "plain-csv";
+}
+
+function rowsOf(file: ImportFile, header: { line: number; separator: string }) {
+  const { text } = file;
+  const above = text.split("\n", header.line - 1);
+  if (above.some((line) => /[^\s,;|]/.test(line) && !/^sep=.$/.test(line)))
+    file.note(1, "the lines above the header are skipped");
+  const stop = `[${header.separator}\\n]`;
+  const cell = new RegExp(
+    `(?: *"([^"]*(?:""[^"]*)*)" *|(?! *")([^${header.separator}\\n]*))(${stop}|$)`,
+    "y",
+  );
+  cell.lastIndex = above.reduce((sum, { length }) => sum + length + 1, 0);
+  const rows: { line: number; cells: string[] }[] = [];
+  for (let { line } = header; cell.lastIndex < text.length;) {
+    const row = { line, cells: [] as string[] };
+    for (let end = header.separator; end === header.separator;) {
+      const match =
+        cell.exec(text) ??
+        file.refuse(line, 'the quotes of a cell do not match. A quote inside a cell is written ""');
+      row.cells.push(match[1]?.replaceAll('""', '"') ?? match[2]!);
+      line += lineFeedsIn(match[0]);
+      end = match[3]!;
+    }
+    rows.push(row);
+  }
+  return rows;
+}

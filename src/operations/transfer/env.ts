@@ -1,0 +1,44 @@
+// .env files, as dotenv and Docker Compose read them. Node's `parseEnv` skips a wrong line in silence.
+import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
+
+export const assignment = /^[ \t]*(?:export[ \t]+)?([^\s=#:,;"'[{]+)[ \t]*=/;
+
+const escapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
+
+export function readEnv(file: ImportFile): void {
+  const lines = file.text.split("\n");
+  const inQuotes =
+    /[ \t]*(?:"([^"\\]*(?:\\[^][^"\\]*)*)"|'([^']*)'|`([^`]*)`)[ \t]*(?:#[^\n]*)?(?=\n|$)/y;
+  for (let [line, offset] = [1, 0]; line <= lines.length;) {
+    let text = lines[line - 1]!;
+    if (!/^\s*(?:#|$)/.test(text)) {
+      const [start, name = ""] =
+        assignment.exec(text) ?? file.refuse(line, `expected NAME=value, found ${quoted(text)}`);
+      const rest = text.slice(start.length);
+      let [value, mayExpand] = [rest.replace(/[ \t]#[^]*/, "").trim(), true];
+      if (/^\s*["'`]/.test(rest)) {
+        inQuotes.lastIndex = offset + start.length;
+        const [all, double, single, backtick] =
+          inQuotes.exec(file.text) ??
+          file.refuse(
+            line,
+            `the quotes of ${quoted(name)} do not enclose its whole value. Expected NAME="value"`,
+          );
+        const unescaped = double?.replaceAll(
+          /\\([nrt"\\$])/g,
+          (_, letter: string) => escapes[letter] ?? letter,
+        );
+        [text, value, mayExpand] = [
+          start + all,
+          unescaped ?? single ?? backtick ?? "",
+          double !== undefined,
+        ];
+      }
+      if (mayExpand && /\$[{A-Z_]/.test(value))
+        file.note(line, "variables such as ${NAME} are stored as written");
+      file.add(line, name, value);
+    }
+    line += 1 + lineFeedsIn(text);
+    offset += text.length + 1;
+  }
+}

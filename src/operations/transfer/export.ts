@@ -1,0 +1,55 @@
+import { stringify } from "yaml";
+import { shownJson } from "../../base/index.ts";
+import type { Pair } from "../../client/index.ts";
+import { csvLine, shown, textOf } from "../values/index.ts";
+
+export const exportFormats = ["ndjson", "yaml", "csv"] as const;
+export type ExportFormat = (typeof exportFormats)[number];
+
+type Exported = Pick<Pair, "keyBytes" | "bytes" | "version" | "modRevision">;
+
+interface Exporter {
+  /** What the file begins with. */
+  readonly header: string;
+  /** The text of one key. A file is written key by key, because it may be larger than memory. */
+  readonly textOf: (pair: Exported) => string;
+}
+
+/** Text stays text. The field `base64` names the parts that are not UTF-8. */
+function recordOf({ keyBytes, bytes }: Exported) {
+  const [key, value] = [textOf(keyBytes), textOf(bytes)];
+  const base64 = [...(key === undefined ? ["key"] : []), ...(value === undefined ? ["value"] : [])];
+  return {
+    key: key ?? Buffer.from(keyBytes).toString("base64"),
+    value: value ?? Buffer.from(bytes).toString("base64"),
+    ...(base64.length > 0 && { base64 }),
+  };
+}
+
+/** Characters that a terminal acts on, and white space that an editor may change. JSON is YAML, too. */
+const needsQuotes = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]|^\s| $| \n|\n\n$/u;
+
+/** A stored apostrophe must not pass for the one that `csvLine` puts before a formula. */
+const cellOf = (bytes: Uint8Array): string => shown(bytes).replace(/^'/, String.raw`\x27`);
+
+const exporters: Readonly<Record<ExportFormat, Exporter>> = {
+  ndjson: { header: "", textOf: (pair) => `${shownJson(recordOf(pair))}\n` },
+  yaml: {
+    header: "",
+    textOf(pair) {
+      const record = recordOf(pair);
+      return needsQuotes.test(record.key) || needsQuotes.test(record.value)
+        ? `- ${shownJson(record)}\n`
+        : stringify([record], { lineWidth: 0 });
+    },
+  },
+  csv: {
+    // Excel needs the byte order mark to read UTF-8.
+    header: `\ufeff${csvLine(["key", "value", "version", "mod_revision"])}`,
+    textOf: (pair) =>
+      csvLine([cellOf(pair.keyBytes), cellOf(pair.bytes), pair.version, pair.modRevision]),
+  },
+};
+
+/** `parseImport` reads each of these formats back, byte for byte. */
+export const exporter = (format: ExportFormat): Exporter => exporters[format];

@@ -1,0 +1,146 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import fc from "fast-check";
+import { exporter, exportFormats, type ImportOptions, parseImport } from "./index.ts";
+
+const read = (text: string | Buffer, options: Partial<ImportOptions> = {}) => {
+  const { keys } = parseImport(Buffer.from(text), { name: "f", ...options });
+  return Object.fromEntries(keys.map(({ key, value }) => [String(key), String(value)]));
+};
+
+const host = { "db/host": "db.example.com", "db/user": "" };
+const kvs = [
+  {
+    key: "ZGIvaG9zdA==",
+    create_revision: 2,
+    mod_revision: 2,
+    version: 1,
+    value: "ZGIuZXhhbXBsZS5jb20=",
+  },
+  { key: "ZGIvdXNlcg==", create_revision: 3, mod_revision: 3, version: 1 },
+];
+const dump = { header: { cluster_id: 1, revision: 3 }, kvs, count: 2 };
+const consul = [
+  { key: "db/host", flags: 0, value: "ZGIuZXhhbXBsZS5jb20=" },
+  { key: "db/user", flags: 0, value: "" },
+];
+
+const samples = {
+  "etcdctl's JSON": JSON.stringify(dump),
+  "etcdctl's JSON, indented": JSON.stringify(dump, null, 2),
+  "jq -c .kvs[]": kvs.map((kv) => JSON.stringify(kv)).join("\n"),
+  "jq .kvs[]": kvs.map((kv) => JSON.stringify(kv, null, 2)).join("\n"),
+  "Consul's export": JSON.stringify(consul, null, "\t"),
+  "Consul's HTTP API": `[{"LockIndex":0,"Key":"db/host","Flags":0,"Value":"ZGIuZXhhbXBsZS5jb20="},
+    {"LockIndex":0,"Key":"db/user","Flags":0,"Value":null}]`,
+  "flat JSON": JSON.stringify(host),
+  "nested JSON with comments":
+    '// database\n{"db": {\n"host": "db.example.com", /* none */ "user": "",},}',
+  "flat YAML": "db/host: db.example.com # ours\ndb/user:\n",
+  "nested YAML": "---\ndb:\n  <<: {user: '', host: other}\n  host: db.example.com\n",
+  "a list in flow YAML": "[{key: db/host, value: db.example.com}, {key: db/user, value: ''}]",
+  ".env": "# database\nexport db/host = 'db.example.com' # ours\ndb/user=\n",
+  CSV: "key,value\ndb/host,db.example.com\ndb/user,\n",
+  "CSV with a title and semicolons":
+    'Settings;;\n;;\n"Value";Key;\n"db.example.com";db/host;\n;;\n;db/user;\n',
+  "CSV with tabs": "sep=\t\nkey\tvalue\ndb/host\tdb.example.com\ndb/user\t\n",
+};
+
+test("each format gives the same keys, also with a byte order mark, CRLF, empty lines and UTF-16", () => {
+  for (const [name, clean] of Object.entries(samples)) {
+    const saved = `\uFEFF\r\n${clean.replaceAll("\n", "\r\n\r\n")}\r\n`;
+    for (const content of [clean, saved, Buffer.from(saved, "utf16le")])
+      assert.deepEqual(read(content), host, name);
+  }
+});
+
+test("values are stored as they are written", () => {
+  assert.deepEqual(read('{"a":12345678901234567890,"b":1.0,"c":[1,"x",{"d":true}]}'), {
+    a: "12345678901234567890",
+    b: "1.0",
+    c: '[1,"x",{"d":true}]',
+  });
+  assert.deepEqual(
+    read("a:\n  b: 010\n  c: [1, '2', no]", { separator: ".", prefix: Buffer.from("/") }),
+    {
+      "/a.b": "010",
+      "/a.c": '[1,"2","no"]',
+    },
+  );
+  assert.deepEqual(read('A="1\n# \\"2\\"\\n"\nB=\'\\n\'\nC=x#y=z\nD=C:\\new\nE=${A}'), {
+    A: '1\n# "2"\n',
+    B: "\\n",
+    C: "x#y=z",
+    D: "C:\\new",
+    E: "${A}",
+  });
+  assert.deepEqual(read('key,value\na,"1,""2""\n3"\nb,C:\\temp', { format: "plain-csv" }), {
+    a: '1,"2"\n3',
+    b: "C:\\temp",
+  });
+  const leased = '{"key":"YQ==","create_revision":2,"value":"MQ==","lease":7587869371432104453}';
+  assert.equal(
+    parseImport(Buffer.from(leased), { name: "f" }).keys[0]?.lease,
+    7587869371432104453n,
+  );
+});
+
+test("a wrong or ambiguous file is refused with its line and the expected form", () => {
+  const refusals: [string, RegExp][] = [
+    [
+      '{"key":"a","value":"1"}\n{"key":"b","value":"1","ttl":5}',
+      /^f:2: unknown field "ttl".*\{"key":/,
+    ],
+    ['[\n{"key":"a","value":null}]', /^f:2: the value is not a string/],
+    ['{"key":"a","valu":"1"}', /^f:1: unknown field "valu".*format nested/],
+    ['{"key":"a","value":"1","Value":"2"}', /"Value" is there twice/],
+    ['{"key":"c3JjL2E=","value":"MQ=="}', /look like base64/],
+    ['{"kvs":[{"key":"YQ==","create_revision":2}]}', /--keys-only/],
+    ['[{"key":"a","flags":0,"value":"not base64!"}]', /the value is not base64/],
+    ['{"key":"a","value":"1"\n{"key":"b","value":"1"}', /^f:1: this line is not whole JSON/],
+    ['{\n"a": "1",\n"b": tru\n}', /^f:3: .*expected a value, found "tru"/],
+    ['{\n"a": null}', /^f:2: "a" is null/],
+    ["a/b: 1\na:\n  b: 2", /^f:3: the key "a\/b" is also in line 1/],
+    ["a: &a [*a]", /nested too deeply/],
+    ["app/color\ngreen\n", /^f:1: .* is not a key with a value/],
+    ["A=1\nB 2\n", /^f:2: expected NAME=value/],
+    ['A=1\nB="2\nC=3\n', /^f:2: the quotes of "B"/],
+    ["key,value,ttl\na,1,5", /^f:1: unknown column "ttl"/],
+    ["key,value\na,1,2", /^f:2: this row has 3 cells/],
+    ['key,value\na,"1\nb,2', /^f:2: the quotes of a cell/],
+    ["key,value\na,C:\\temp", /^f:2: .* may hold an escape/],
+  ];
+  for (const [text, message] of refusals) assert.throws(() => read(text), { message }, text);
+});
+
+test("every export is imported byte for byte", () => {
+  const unit = fc.constantFrom(
+    ...String.raw`\ n x41 ' = " , ; # : - { null 0 🔑 key`.split(" "),
+    " ",
+    "\n",
+    "\r",
+    "\t",
+    "\ufeff",
+  );
+  const bytesOf = (minLength: number) =>
+    fc.oneof(
+      fc.uint8Array({ minLength }),
+      fc.string({ unit, minLength }).map((text) => Buffer.from(text)),
+    );
+  const pairs = fc.array(fc.record({ keyBytes: bytesOf(1), bytes: bytesOf(0) }), { maxLength: 4 });
+  fc.assert(
+    fc.property(pairs, fc.constantFrom(...exportFormats), (stored, format) => {
+      const { header, textOf } = exporter(format);
+      const text =
+        header + stored.map((pair) => textOf({ ...pair, version: 1, modRevision: 2 })).join("");
+      assert.deepEqual(
+        parseImport(Buffer.from(text), { name: "f" }).keys.map(({ key, value }) => [
+          [...key],
+          [...value!],
+        ]),
+        stored.map(({ keyBytes, bytes }) => [[...keyBytes], [...bytes]]),
+      );
+    }),
+    { numRuns: 500 },
+  );
+});

@@ -1,0 +1,91 @@
+import { emptyBytes } from "../../base/index.ts";
+import { OperationError } from "../connection/index.ts";
+import type { WantedKey } from "../history/index.ts";
+import { findHeader, readCsv } from "./csv.ts";
+import { assignment, readEnv } from "./env.ts";
+import { ImportFile } from "./import-file.ts";
+import { readNested } from "./nested.ts";
+import { readRecords, recordFormatOf } from "./records.ts";
+import { jsonTrees, yamlTrees } from "./syntax-tree.ts";
+
+export const importFormats = [
+  "list",
+  "etcdctl",
+  "consul",
+  "nested",
+  "env",
+  "csv",
+  "plain-csv",
+] as const;
+export type ImportFormat = (typeof importFormats)[number];
+
+export interface ImportOptions {
+  /** The file's name, for messages. An ending such as `.env` or `.csv` also says what it holds. */
+  readonly name: string;
+  /** Default: what the name and the content show. */
+  readonly format?: ImportFormat | undefined;
+  /** Goes before every key. */
+  readonly prefix?: Uint8Array | undefined;
+  /** Joins the names of nested maps. Default: a slash. */
+  readonly separator?: string | undefined;
+}
+
+export interface Imported {
+  readonly format: ImportFormat;
+  /** In the file's order, ready for `planState`. */
+  readonly keys: readonly WantedKey[];
+  /** What a person should know about how the file was read. Safe to print. */
+  readonly notes: readonly string[];
+}
+
+/** V8's longest string is a little longer. */
+const fileBytesMax = 500 * 1024 * 1024;
+
+/**
+ * Reads the keys of a file.
+ *
+ * @throws OperationError at the first mistake or ambiguity, with its line and the expected form.
+ * @example
+ * const { keys } = parseImport(bytes, { name: "app.yaml", prefix: Buffer.from("app/") });
+ * const report = await applyPlan(etcd, await planState(etcd, keys));
+ */
+export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported {
+  if (bytes.length > fileBytesMax)
+    throw new OperationError("a file for import has at most 500 MiB. Split it");
+  const file = new ImportFile(bytes, options.name, options.prefix ?? emptyBytes);
+  return { format: read(file, options), keys: file.keys, notes: file.notes };
+}
+
+function read(file: ImportFile, { name, format, separator = "/" }: ImportOptions): ImportFormat {
+  // From the first character that is not in a comment.
+  const start = file.text
+    .slice(/^(?:\s+|(?:#|\/\/).*|\/\*[^]*?\*\/)*/.exec(file.text)![0].length)
+    .slice(0, 4096);
+  if (start === "") return format ?? "list";
+  const kind = format ?? flatFormatOf(name, start, file.text);
+  if (kind === "csv" || kind === "plain-csv") return readCsv(file, format && format === "csv");
+  if (kind === "env") {
+    readEnv(file);
+    return kind;
+  }
+  // YAML may begin with a bracket too, but then its names need no double quotes.
+  const isJson = /^[[{]/.test(start) && !/^[[\s]*\{\s*[\w']/.test(start);
+  const trees = isJson ? jsonTrees(file) : yamlTrees(file);
+  const found = kind ?? recordFormatOf(trees, isJson) ?? "nested";
+  if (found === "nested") readNested(file, trees, separator);
+  else readRecords(file, trees, found, format === undefined);
+  return found;
+}
+
+/** Undefined for JSON and YAML. */
+function flatFormatOf(name: string, start: string, text: string): "env" | "csv" | undefined {
+  if (/^[[{]/.test(start) && !/\.env$/i.test(name)) return undefined;
+  if (/\.[ct]sv$/i.test(name)) return "csv";
+  if (/\.(?:ya?ml|json)$/i.test(name)) return undefined;
+  if (assignment.test(start) && !/^sep=.\n/.test(start)) return "env";
+  if (/\.env$/i.test(name)) return "env";
+  // A line of YAML can hold "key,value" as well.
+  return !/^(?:-|[^\n]*:(?:\s|$))/.test(start) && findHeader(text) !== undefined
+    ? "csv"
+    : undefined;
+}

@@ -1,0 +1,41 @@
+// JSON and YAML whose names are the keys. The names of nested maps are joined by a separator.
+import { type ImportFile, quoted } from "./import-file.ts";
+import { jsonLiteral, type Tree } from "./syntax-tree.ts";
+
+export function readNested(file: ImportFile, trees: readonly Tree[], separator: string): void {
+  const lines = new Map<string, number>();
+  const join = (parent: string, name: string): string =>
+    parent.endsWith(separator) || name.startsWith(separator)
+      ? parent + name
+      : parent + separator + name;
+  const read = (key: string, tree: Tree): void => {
+    if (tree.kind === "map" && tree.entries.length > 0) {
+      for (const [name, inner] of tree.entries) read(join(key, name), inner);
+      return;
+    }
+    if (lines.has(key))
+      file.refuse(tree.line, `the key ${quoted(key)} is also in line ${lines.get(key)}`);
+    lines.set(key, tree.line);
+    if (tree.kind === "list") file.note(tree.line, "a list is stored as one value, in JSON");
+    if (tree.kind === "scalar" && tree.style !== "string" && /^(?:null|~)$/i.test(tree.text))
+      file.refuse(
+        tree.line,
+        `${quoted(key)} is null, which etcd cannot store. Write "" for an empty value, or "null"`,
+      );
+    file.add(tree.line, key, tree.kind === "scalar" ? tree.text : jsonOf(tree));
+  };
+  for (const tree of trees) {
+    if (tree.kind !== "map")
+      file.refuse(tree.line, 'expected names with their values, such as {"app":{"color":"green"}}');
+    for (const [name, inner] of tree.entries) read(name, inner);
+  }
+}
+
+function jsonOf(tree: Tree): string {
+  if (tree.kind === "list") return `[${tree.items.map(jsonOf).join(",")}]`;
+  if (tree.kind === "map")
+    return `{${tree.entries.map(([name, inner]) => `${JSON.stringify(name)}:${jsonOf(inner)}`).join(",")}}`;
+  return tree.style !== "string" && jsonLiteral.test(tree.text)
+    ? tree.text
+    : JSON.stringify(tree.text);
+}

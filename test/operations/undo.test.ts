@@ -1,0 +1,297 @@
+// Taking changes back among leases, locks, busy keys and limits, on Go's etcd and on ours.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { after, test as testOnce } from "node:test";
+import { connect, type Etcd, op } from "../../src/client/index.ts";
+import { applyPlan, planRevert, reportNotes, scan } from "../../src/operations/history/index.ts";
+import { startTestEtcd } from "../../src/testing/index.ts";
+import { Cable, testsOnEachServer } from "../client/servers.ts";
+import { patienceMs } from "../patience.ts";
+import { projectRoot } from "../peers/peers.ts";
+import { outputOf, quorate, refusalOf } from "./quorate.ts";
+
+const onEach = testsOnEachServer();
+const test = (name: string, body: (etcd: Etcd) => Promise<void>): void =>
+  onEach(name, (stage) => body(stage.connect({ timeoutMs: patienceMs })));
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-undo-"));
+after(() => rmSync(folder, { recursive: true }));
+
+function fileOf(records: readonly object[]): string {
+  writeFileSync(join(folder, "keys"), records.map((each) => JSON.stringify(each)).join("\n"));
+  return join(folder, "keys");
+}
+
+const numbered = (prefix: string, count: number): string[] =>
+  Array.from({ length: count }, (_, at) => prefix + String(at).padStart(4, "0"));
+
+/** Returns the last revision. */
+async function putAll(etcd: Etcd, keys: readonly string[], value: string): Promise<number> {
+  let revision = 0;
+  for (let at = 0; at < keys.length; at += 128) {
+    const puts = keys.slice(at, at + 128).map((key) => op.put(key, value));
+    ({ revision } = await etcd
+      .txn()
+      .then(...puts)
+      .commit());
+  }
+  return revision;
+}
+
+const countOf = async (etcd: Etcd, prefix: string, value: string): Promise<number> =>
+  (await etcd.list({ prefix }).all()).filter((pair) => pair.text === value).length;
+
+test("a repaired key does not vanish with the lease of the bad write", async (etcd) => {
+  for (const way of ["revert", "revert --prefix", "undo"]) {
+    const lease = await etcd.lease({ ttlSeconds: 600 });
+    const { revision } = await etcd.put("cfg", "good");
+    await etcd.put("cfg", "bad", { lease });
+    const argv =
+      way === "undo" ? [way, revision + 1] : [...way.split(" "), "cfg", "--to", revision];
+    assert.match(await outputOf(etcd, ...argv), /\(now bad\) {2}\(detached from lease [\da-f]{16}/);
+    await lease.revoke();
+    assert.equal((await etcd.get("cfg"))?.text, "good");
+  }
+});
+
+test("a change of the lease alone is shown, and taken back while the lease lives", async (etcd) => {
+  await using lease = await etcd.lease({ ttlSeconds: 600 });
+  const { revision } = await etcd.put("worker", "up", { lease });
+  await etcd.put("worker", "up");
+  const { status, out } = await quorate(etcd, "diff", "worker", "--from", revision);
+  assert.equal(status, 1);
+  assert.match(out, /^- worker {2}up {2}\(lease \w+\)\n\+ worker {2}up {2}\(no lease\)\n$/);
+  assert.match(await outputOf(etcd, "history", "worker"), /\(was up\) {2}\(lease removed\)/);
+  assert.match(await outputOf(etcd, "revert", "worker", "--to", revision), /with lease/);
+  assert.equal((await etcd.get("worker"))?.lease, lease.id);
+});
+
+test("commands on a prefix neither revive a released lock nor break a held one", async (etcd) => {
+  const { revision } = await etcd.put("app/conf", "1");
+  await (await etcd.lock("app/lock")).release();
+  await etcd.delete("app/conf");
+  const { out, err } = await quorate(etcd, "undelete", "app/", "--prefix");
+  assert.equal(out, "put    app/conf  1\n");
+  assert.match(err, /1 key left out for having a lease, as locks do: app\/lock\/\w+ \(--leased/);
+  await using lock = await etcd.tryLock("app/lock");
+  assert.ok(lock);
+  const held = await etcd.list({ prefix: "app/lock" }).all();
+  const exported = await quorate(etcd, "export", "app/", "--prefix");
+  assert.match(exported.err, /--skip-leased/);
+  assert.doesNotMatch(await outputOf(etcd, "export", "app/", "--skip-leased"), /lock/);
+  await outputOf(etcd, "revert", "app/", "--prefix", "--to", revision);
+  await outputOf(etcd, "undo", held[0]!.modRevision);
+  for (const value of ["", "other"])
+    await outputOf(etcd, "import", fileOf([{ key: held[0]!.key, value }]));
+  assert.equal((await etcd.get(held[0]!.key))?.modRevision, held[0]!.modRevision);
+});
+
+test("undo takes back a whole transaction, and names the rest of one that it splits", async (etcd) => {
+  const { revision } = await etcd
+    .txn()
+    .then(op.put("acct/a", "100"), op.put("ledger/b", "0"))
+    .commit();
+  await etcd.txn().then(op.put("acct/a", "40"), op.put("ledger/b", "60")).commit();
+  for (const argv of [
+    ["undo", revision + 1, "acct/"],
+    ["revert", "acct/a", "--to", revision],
+  ]) {
+    const { err } = await quorate(etcd, ...argv, "--dry-run");
+    assert.match(err, new RegExp(`revision ${revision + 1} also changed 1 key .*: ledger/b`));
+  }
+  await etcd.delete("ledger/b");
+  assert.match(await refusalOf(etcd, "undo", revision + 1), /ledger\/b was changed again later/);
+  assert.equal((await etcd.get("acct/a"))?.text, "40");
+  const report = JSON.parse(
+    await outputOf(etcd, "undo", revision + 1, "--force", "-w", "json"),
+  ) as { changes: unknown; revisions: unknown };
+  assert.deepEqual(report.revisions, [revision + 3]);
+  assert.deepEqual(report.changes, [
+    {
+      key: "acct/a",
+      status: "done",
+      before: { value: "40", lease: null },
+      after: { value: "100", lease: null },
+    },
+    {
+      key: "ledger/b",
+      status: "done",
+      before: null,
+      after: { value: "0", lease: null },
+      isChangedSince: true,
+    },
+  ]);
+  assert.match(await refusalOf(etcd, "undo", revision + 99), /no revision \d+ yet/);
+  assert.match(await refusalOf(etcd, "undo", "now"), /takes a revision/);
+});
+
+test("a busy key is named, and keeps no other transaction from being made", async (etcd) => {
+  const keys = numbered("busy/", 300);
+  const to = await putAll(etcd, keys, "good");
+  await putAll(etcd, keys, "bad");
+  const small = await planRevert(etcd, { prefix: "busy/015" }, { to });
+  const large = await planRevert(etcd, { prefix: "busy/" }, { to });
+  await etcd.put("busy/0150", "newer");
+  assert.deepEqual((await applyPlan(etcd, small)).done, []);
+  const report = await applyPlan(etcd, large);
+  assert.deepEqual(reportNotes(report), ["somebody changed 1 key meanwhile: busy/0150"]);
+  assert.equal(await countOf(etcd, "busy/", "good"), 299);
+  assert.equal(
+    await outputOf(etcd, "revert", "busy/", "--prefix", "--to", to, "--exclude", "busy/01*"),
+    "",
+  );
+  assert.equal((await etcd.get("busy/0150"))?.text, "newer");
+  assert.ok((await applyPlan(etcd, large, { onConflict: "overwrite" })).isComplete);
+});
+
+test("a value that is too large is named before anything is written", async (etcd) => {
+  for (const bytes of [1_700_000, 3_000_000]) {
+    const records = numbered("large/", 200).map((key, at) => ({
+      key,
+      value: "x".repeat(at === 150 ? bytes : 1),
+    }));
+    for (const flags of [["--dry-run"], []])
+      assert.match(
+        await refusalOf(etcd, "import", fileOf(records), ...flags),
+        /keys:151: the value of large\/0150 .*--max-request-bytes/,
+      );
+  }
+  assert.equal(await etcd.count({ prefix: "large/" }), 0);
+});
+
+test("the version that outlived a compaction can be restored, and a listing goes on", async (etcd) => {
+  const { revision } = await etcd.put("kept", "good");
+  const compacted = await putAll(etcd, numbered("scan/", 600), "1");
+  await etcd.compact(compacted);
+  await etcd.put("kept", "bad");
+  assert.equal(
+    await outputOf(etcd, "revert", "kept", "--to", revision),
+    "put    kept  good  (now bad)\n",
+  );
+  assert.match(await refusalOf(etcd, "undo", revision), /compacted/);
+  assert.match((await quorate(etcd, "revert", "scan/", "--to", compacted)).err, /add --prefix/);
+  let [count, compactions] = [0, 0];
+  for await (const pairs of scan(etcd, { prefix: "scan/" }, { onCompacted: () => compactions++ })) {
+    count += pairs.length;
+    await etcd.compact((await etcd.put("kept", "")).revision);
+  }
+  assert.deepEqual([count, compactions], [600, 1]);
+});
+
+test("top counts every key once while compactions go on", async (etcd) => {
+  const keys = numbered("top/a/", 2000);
+  await putAll(etcd, keys, "x".repeat(1000));
+  const running = new AbortController();
+  const compactions = (async () => {
+    for (let count = 0; count < 8 && !running.signal.aborted; count++)
+      await etcd.compact((await etcd.put(keys[count * 200]!, "")).revision);
+  })();
+  const out = await outputOf(etcd, "top", "top/", "--json").finally(() => running.abort());
+  await compactions;
+  assert.equal((JSON.parse(out) as { keys: number }).keys, 2000);
+});
+
+void testOnce(
+  "a server's own limits are met by smaller transactions, or before the first",
+  async () => {
+    const flags = {
+      "max-txn-ops": 32,
+      "max-request-bytes": 20_000,
+      "quota-backend-bytes": 2 << 20,
+    };
+    await using server = await startTestEtcd({ flags });
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+    const fileWith = (bytes: number) =>
+      fileOf(numbered("k", 300).map((key) => ({ key, value: "x".repeat(bytes) })));
+    assert.match(await refusalOf(etcd, "import", fileWith(10_000)), /the quota leaves/);
+    assert.equal(await etcd.count({ prefix: "k" }), 0);
+    await outputOf(etcd, "import", fileWith(1000));
+    assert.equal(await etcd.count({ prefix: "k" }), 300);
+  },
+);
+
+void testOnce("a refusal leaves a report, and a user who may only write can import", async () => {
+  await using server = await startTestEtcd({ flags: { "bcrypt-cost": 4 } });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+  for (const name of ["root", "ann"]) {
+    await etcd.auth.addUser(name, "secret");
+    await etcd.auth.addRole(name);
+    await etcd.auth.grantRole(name, name);
+  }
+  await etcd.auth.allow("ann", "write", { prefix: "a" });
+  await etcd.auth.allow("ann", "readwrite", { prefix: "own/" });
+  const { revision } = await etcd.put("own/a", "1");
+  await etcd.put("own/a", "2");
+  await etcd.auth.enable();
+  const file = fileOf([...numbered("a", 128), "b"].map((key) => ({ key, value: "1" })));
+  assert.match(
+    await refusalOf(etcd, "import", file, "--user=ann:secret"),
+    /not compared[^]*128 keys put\n.*permission denied\n1 key still to do: b\n/,
+  );
+  const { err } = await quorate(etcd, "revert", "own/a", "--to", revision, "--user=ann:secret");
+  assert.match(err, /further keys is not known[^]*1 key changed/);
+});
+
+onEach("a transaction without an answer is reported as uncertain", async (stage) => {
+  await using cable = await Cable.to(stage.server.endpoint);
+  const keys = numbered("lost/", 300);
+  const to = await putAll(stage.connect(), keys, "good");
+  await putAll(stage.connect(), keys, "bad");
+  const plan = await planRevert(stage.connect(), { prefix: "lost/" }, { to });
+  const etcd = stage.connect({ endpoints: cable.endpoint });
+  // The client gives up on the second transaction, which the server never sees.
+  const onProgress = (): void => {
+    cable.silence();
+    setImmediate(() => etcd.close());
+  };
+  const report = await applyPlan(etcd, plan, { onProgress });
+  assert.deepEqual(
+    [report.done.length, report.uncertain.length, report.remaining.length],
+    [128, 128, 44],
+  );
+});
+
+void testOnce("Ctrl-C leaves a report, and a closed pipe does not stop the work", async () => {
+  await using server = await startTestEtcd();
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+  const keys = numbered("m/", 3000);
+  const to = await putAll(etcd, keys, "good");
+  await putAll(etcd, keys, "bad".repeat(60));
+  const start = () =>
+    spawn(join(projectRoot, "bin/quorate"), [
+      "revert",
+      "m/",
+      "--prefix",
+      `--to=${to}`,
+      `--endpoints=${server.endpoint}`,
+    ]);
+
+  // The output is larger than a pipe holds, so the command cannot finish before the signal.
+  const interrupted = start();
+  await once(interrupted.stdout, "readable");
+  interrupted.kill("SIGINT");
+  const [err, out, [status]] = await Promise.all([
+    text(interrupted.stderr),
+    text(interrupted.stdout),
+    once(interrupted, "exit"),
+  ]);
+  const done = await countOf(etcd, "m/", "good");
+  assert.equal(status, 130);
+  assert.match(
+    err,
+    new RegExp(`${done} keys changed\nError: stopped by SIGINT\n${3000 - done} keys still`),
+  );
+  assert.equal(out.split("\n").length - 1, done);
+
+  const piped = start();
+  piped.stdout.destroy();
+  const [report, exit] = await Promise.all([text(piped.stderr), once(piped, "exit")]);
+  assert.match(report, new RegExp(`${3000 - done} keys changed\n$`));
+  assert.deepEqual(exit, [0, null]);
+  assert.equal(await countOf(etcd, "m/", "good"), 3000);
+});
