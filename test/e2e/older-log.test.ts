@@ -56,7 +56,7 @@ test("a member alone ends with both indexes, and --force-new-cluster in etcd's w
   assert.deepEqual(forced[1], forced[0]);
 });
 
-test("a former leader gets the rest of its log from its successor, and keeps what it acknowledges", async () => {
+test("a former leader catches up from its successor, and keeps what it acknowledges", async () => {
   await using cluster = await TestCluster.start(three, { flags: [steadyLeader] });
   const member = cluster.members[1]!;
   // A leader remembers what a follower had, and raft ends that one, as etcd's does: this one's successor has

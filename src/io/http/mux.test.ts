@@ -164,7 +164,7 @@ test("a port without HTTP/1 handlers closes HTTP/1 connections, and the other wa
   await onlyHttp1.close();
 });
 
-test("TLS: a client that offers h2 gets it, others get http/1.1, and the verified name is known", async (context) => {
+test("TLS: h2 is chosen if offered, else http/1.1, and the verified name is known", async (context) => {
   const errors: string[] = [];
   const { port, peers } = await serve(context, {
     tls: await serverTls(context, serverIdentity, clientIdentity),
