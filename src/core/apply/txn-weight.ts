@@ -1,6 +1,6 @@
 // How much a transaction changes and answers: what is too much for one go is applied in steps.
 import { rangeEndOf, type Store, visitedKeysMax } from "../mvcc/index.ts";
-import type { RequestOp, TxnRequest } from "../proto/index.ts";
+import { type RequestOp, SortTarget, type TxnRequest } from "../proto/index.ts";
 import { stepBytes } from "./large-change.ts";
 import type { PathReader } from "./txn-path.ts";
 
@@ -78,7 +78,9 @@ function weigh(store: Store, request: TxnRequest, path: PathReader, weight: TxnW
       weight.bytes += weight.putBytes;
       const count = store.ranges.count(key, rangeEndOf(rangeEnd), store.currentRevision);
       weight.keys += Math.min(count, visitedKeysMax(operation.value)) / readsPerChange;
-      if (!countOnly && !keysOnly) answers(key, rangeEnd, limit || Infinity);
+      // A sort by value reads every value, whatever it answers.
+      if (!countOnly && operation.value.sortTarget === SortTarget.VALUE) answers(key, rangeEnd);
+      else if (!countOnly && !keysOnly) answers(key, rangeEnd, limit || Infinity);
     }
   }
 }

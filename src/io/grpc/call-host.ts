@@ -1,9 +1,9 @@
 import type { ConnectionHost } from "../http2/index.ts";
+import type { Backlog } from "./backlog.ts";
 import type { DeadlineWheel } from "./deadline-wheel.ts";
 import type { KeptRequests } from "./kept-requests.ts";
 import type { MethodHandler, Peer, ServerCall } from "./method.ts";
 import type { MethodCounts } from "./method-counts.ts";
-import type { GrpcCall } from "./server-call.ts";
 import type { Status } from "./status.ts";
 
 /** Plain counters; read at each scrape. */
@@ -20,6 +20,14 @@ export interface SlowCalls {
   /** From here on a call is slow. */
   readonly thresholdMs: number;
   report(call: ServerCall, stats: CallStats): void;
+}
+
+export function reportSlowCall(slowCalls: SlowCalls, call: ServerCall, stats: CallStats): void {
+  try {
+    slowCalls.report(call, stats);
+  } catch {
+    // An exception would end the connection's turn, and with it the member.
+  }
 }
 
 export interface CallStats {
@@ -42,8 +50,12 @@ export type Gunzip = (
 /** What the calls of one connection share. */
 export interface ConnectionState {
   readonly peer: Peer;
-  /** Unary requests that wait until the client has taken more of its answers. */
-  readonly parked: { readonly call: GrpcCall; readonly message: Uint8Array }[];
+  /** Unread bytes of unary answers. While it is full, unary requests wait. */
+  readonly answers: Backlog;
+  /** Unread bytes of streams. */
+  readonly streams: Backlog;
+  /** Bytes of long requests that wait for their answers. While it is full, further ones wait. */
+  readonly requests: Backlog;
   /** Makes the streams of requests that are no gRPC; without it those are refused. */
   readonly openOther: ConnectionHost["openStream"] | undefined;
 }
@@ -61,9 +73,5 @@ export interface CallHost {
   readonly kept: KeptRequests;
   nowMs(): number;
   onFault(call: ServerCall, error: unknown): void;
-  /** Whether the connection has so many answers waiting that its next request must wait too. */
-  mustPark(call: GrpcCall): boolean;
-  park(state: ConnectionState, call: GrpcCall, message: Uint8Array): void;
-  /** Answers have left: requests that waited may continue. */
-  unpark(state: ConnectionState): void;
+  readonly isShortLived: (path: string) => boolean;
 }

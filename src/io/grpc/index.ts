@@ -5,7 +5,14 @@
 export type { CallCounts, CallStats, Gunzip, SlowCalls } from "./call-host.ts";
 export { unknownMethod as unknownMethodStatus } from "./call-head.ts";
 export type { Metadata } from "./metadata.ts";
-export type { CancelReason, MethodHandler, Peer, RequestSink, ServerCall } from "./method.ts";
+export type {
+  CallUsage,
+  CancelReason,
+  MethodHandler,
+  Peer,
+  RequestSink,
+  ServerCall,
+} from "./method.ts";
 export { MethodCounts } from "./method-counts.ts";
 export {
   GrpcServer,

@@ -13,6 +13,17 @@ export interface Peer {
 
 export type CancelReason = "reset" | "connection" | "deadline";
 
+/** The account of one client, to which each layer adds what a call costs it. */
+export interface CallUsage {
+  sentBytes: number;
+  /** Time spent reading the store. */
+  readMs: number;
+  /** Time spent waiting for admission. */
+  waitMs: number;
+  /** The client has cost little lately, compared with others. */
+  readonly isLight: boolean;
+}
+
 export interface ServerCall {
   /** `/package.Service/Method`. */
   readonly path: string;
@@ -37,6 +48,14 @@ export interface ServerCall {
   send(message: Uint8Array): boolean;
   /** Message bytes that wait for the client. */
   readonly bufferedBytes: number;
+  /** True while the connection has more than its share of unread bytes. Nothing more should be made. */
+  readonly isBacklogged?: boolean;
+  /** Calls `resume` once the connection is not backlogged, unless the call ends first. */
+  afterBacklog?(resume: () => void): void;
+  /** Drops what is unsent and resets the stream. Clients see ResourceExhausted. */
+  abort?(): void;
+  /** Set where traffic is accounted. */
+  usage?: CallUsage | undefined;
   /** Ends the call after what was sent; a status alone when nothing was. */
   end(status: Status): void;
   /** Stops the delivery of messages, and with it, once the windows are used, the client. */

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { defaultConnectionOptions, Http2Connection } from "../http2/index.ts";
 import { frame, goodRequest, settingsAck, TestClient, uint32 } from "../http2/http2.fixture.ts";
 import type { Clock } from "../host/index.ts";
+import { Backlog, BacklogPool } from "./backlog.ts";
 import type { CallHost } from "./call-host.ts";
 import { DeadlineWheel } from "./deadline-wheel.ts";
 import { KeptRequests } from "./kept-requests.ts";
@@ -34,7 +35,7 @@ class Conversation {
       wakeSoon: () => {},
     };
     this.connection = new Http2Connection(sockets, defaultConnectionOptions, 0);
-    this.connection.owner = { peer: undefined, parked: [] };
+    this.connection.owner = connectionState();
     const client = new TestClient();
     this.#receive(client.preface);
     this.#receive(settingsAck);
@@ -61,6 +62,11 @@ class Conversation {
   }
 }
 
+function connectionState(): object {
+  const backlog = (): Backlog => new Backlog(new BacklogPool(Infinity, { later: () => {} }));
+  return { answers: backlog(), streams: backlog(), requests: backlog() };
+}
+
 function hostOf(method: MethodHandler): CallHost {
   const clock = { nowMs: () => 0 } as Clock;
   return {
@@ -77,9 +83,7 @@ function hostOf(method: MethodHandler): CallHost {
     onFault: (_call, error) => {
       throw error;
     },
-    mustPark: () => false,
-    park: () => assert.fail("a stream's messages are not parked"),
-    unpark: () => {},
+    isShortLived: () => false,
   };
 }
 
@@ -118,7 +122,7 @@ test("a call whose short deadline passes before its turn is not begun", () => {
       wakeSoon: () => {},
     };
     const connection = new Http2Connection(sockets, defaultConnectionOptions, 0);
-    connection.owner = { peer: undefined, parked: [] };
+    connection.owner = connectionState();
     const client = new TestClient();
     const fields = [...goodRequest, ["grpc-timeout", timeout] as const];
     for (const bytes of [

@@ -1,22 +1,40 @@
 // One call: a stream of HTTP/2 that speaks gRPC.
 import { emptyBytes, InvariantError, ownBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
-import { FieldList, type Http2Connection, Http2Stream, type RequestHead } from "../http2/index.ts";
+import {
+  errorCode,
+  FieldList,
+  type Http2Connection,
+  Http2Stream,
+  type RequestHead,
+} from "../http2/index.ts";
+import type { Backlog } from "./backlog.ts";
 import { type CallHead, readCallHead } from "./call-head.ts";
-import type { CallHost, CallStats, ConnectionState, SlowCalls } from "./call-host.ts";
+import {
+  type CallHost,
+  type CallStats,
+  type ConnectionState,
+  reportSlowCall,
+} from "./call-host.ts";
 import type { Deadlined } from "./deadline-wheel.ts";
 import { quoted } from "./go-text.ts";
+import { gunzipStatus } from "./gunzip-status.ts";
 import type { Piece } from "./kept-requests.ts";
 import { lengthAt, MessageReader, type MessageSink, prefixBytes } from "./message-reader.ts";
 import type { Metadata } from "./metadata.ts";
-import type { CancelReason, Peer, RequestSink, ServerCall } from "./method.ts";
+import type { CallUsage, CancelReason, Peer, RequestSink, ServerCall } from "./method.ts";
 import { okTrailers, type Status, trailersOf, trailersOnly } from "./status.ts";
 
 /** What `send` lets wait for one client before it says false; below half of it `onDrain` comes. */
 export const sendBufferBytesHigh = 1024 * 1024;
 
+/** A shorter request takes less memory than its call, and is not counted as pending. */
+const countedRequestBytes = 2048;
+/** A longer request needed a grant of window, and has waited for that. */
+const grantedRequestBytes = 65_535;
+
 /** Bytes kept from each end of an answer that is sent in parts. */
-const shownBytes = 64;
+const loggedBytes = 64;
 
 interface AnswerParts {
   readonly total: number;
@@ -30,36 +48,13 @@ const shortTimeoutMs = 20;
 // The prefix of the message being sent; copied before the call that uses it returns.
 const prefix = new Uint8Array(prefixBytes);
 
-// grpc-go's error for a message that is too large after decompression (rpc_util.go).
-const tooLargeUnpacked = (max: number): Status => ({
-  code: Code.ResourceExhausted,
-  message: `grpc: received message after decompression larger than max ${max}`,
-});
-const unpackFailures = {
-  "cut short": "grpc: failed to decompress the message: unexpected EOF",
-  "no gzip header": "grpc: failed to decompress the message: gzip: invalid header",
-  damaged: "grpc: failed to read decompressed data: gzip: invalid checksum",
-};
-const notUnpacked = (why: keyof typeof unpackFailures): Status => ({
-  code: Code.Internal,
-  message: unpackFailures[why],
-});
-
-/** A failure to log a slow call must not affect the call. */
-function tellSafely(slowCalls: SlowCalls, call: ServerCall, stats: CallStats): void {
-  try {
-    slowCalls.report(call, stats);
-  } catch {
-    // An exception would end the connection's turn, and with it the member.
-  }
-}
-
 export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, Deadlined {
   readonly path: string;
   readonly deadlineMs: number | undefined;
   onCancel: ((reason: CancelReason) => void) | undefined = undefined;
   onDrain: (() => void) | undefined = undefined;
   context: unknown = undefined;
+  usage: CallUsage | undefined = undefined;
   wheelNext: Deadlined | undefined = undefined;
   wheelPrevious: Deadlined | undefined = undefined;
   wheelSlot = -1;
@@ -70,14 +65,18 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   /** The only request of a server-streaming call, until the client has closed its side. */
   #onlyRequest: Uint8Array | undefined = undefined;
   /** Nothing more of the request is wanted. */
-  #isSated = false;
+  #wantsNoMore = false;
   #isPaused = false;
   /** Counted as begun, and not yet as ended. */
   #isStarted = false;
   #bodyEnded = false;
   #wantsDrain = false;
-  /** A whole request that waits for its turn (see CallHost.mustPark). */
+  /** A whole request that waits for a backlog. */
   #parkedBytes = 0;
+  #waitsFor: Backlog | undefined = undefined;
+  /** What this call has added to its connection's backlogs. */
+  #unreadBytes = 0;
+  #pendingBytes = 0;
   /** Size of a unary request; -1 before it was whole. */
   #requestBytes = -1;
   /** The request, kept until its answer for the slow-call log. */
@@ -117,8 +116,27 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     return this.queuedBytes;
   }
 
+  get isBacklogged(): boolean {
+    return this.#backlog.isFull;
+  }
+
+  get #backlog(): Backlog {
+    return this.#call.method?.kind === "unary" ? this.shared.answers : this.shared.streams;
+  }
+
+  afterBacklog(resume: () => void): void {
+    if (!this.ended) this.#wait(this.#backlog, resume);
+  }
+
+  abort(): void {
+    if (this.ended) return;
+    this.#countEnd(Code.ResourceExhausted);
+    this.reset(errorCode.enhanceYourCalm);
+    this.onAborted("reset");
+  }
+
   get isDone(): boolean {
-    return this.#isSated || this.ended;
+    return this.#wantsNoMore || this.ended;
   }
 
   get wantsMessages(): boolean {
@@ -129,16 +147,17 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     if (this.ended) return;
     this.#finish();
     this.#countSent(message.length);
-    this.#tellIfSlow(message.length, { head: message, tail: message });
+    this.#reportIfSlow(message.length, { head: message, tail: message });
     this.#countEnd(Code.OK);
     const { replyHead } = this.#call;
     if (replyHead instanceof FieldList) {
       this.respond(replyHead, prefix, message, okTrailers);
-      return;
+    } else {
+      if (!this.headSent) this.sendHead(replyHead, false);
+      this.sendBody(prefix, message, false);
+      this.sendTrailers(okTrailers);
     }
-    if (!this.headSent) this.sendHead(replyHead, false);
-    this.sendBody(prefix, message, false);
-    this.sendTrailers(okTrailers);
+    this.#countUnread();
   }
 
   send(message: Uint8Array): boolean {
@@ -153,10 +172,11 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     if (this.ended) return true;
     if (total !== undefined) {
       this.#countSent(total);
-      this.#parts = { total, head: ownBytes(part.subarray(0, shownBytes)), tail: emptyBytes };
+      this.#endPending();
+      this.#parts = { total, head: ownBytes(part.subarray(0, loggedBytes)), tail: emptyBytes };
       if (!this.headSent) this.sendHead(this.#call.replyHead, false);
     }
-    if (this.#parts !== undefined) this.#parts.tail = ownBytes(part.subarray(-shownBytes));
+    if (this.#parts !== undefined) this.#parts.tail = ownBytes(part.subarray(-loggedBytes));
     this.sendBody(total === undefined ? emptyBytes : prefix, part, false);
     return this.#isBelowMark();
   }
@@ -164,7 +184,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   end(status: Status): void {
     if (this.ended) return;
     this.#finish();
-    this.#tellIfSlow(this.#parts?.total ?? -1, this.#parts);
+    this.#reportIfSlow(this.#parts?.total ?? -1, this.#parts);
     this.#countEnd(status.code);
     if (this.headSent) {
       this.sendTrailers(trailersOf(status));
@@ -191,7 +211,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   onOpen(isEnd: boolean): void {
     const { refusal, method, encoding } = this.#call;
     if (refusal !== undefined) {
-      this.#isSated = true;
+      this.#wantsNoMore = true;
       this.sendHead(trailersOnly(refusal.httpStatus, this.#call.contentType, refusal), true);
       return;
     }
@@ -247,7 +267,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     const max = this.#host.maxReceiveBytes;
     const plain = this.#host.gunzip!(view, max);
     if (typeof plain !== "string") return this.#take(plain);
-    this.end(plain === "too large" ? tooLargeUnpacked(max) : notUnpacked(plain));
+    this.end(gunzipStatus(plain, max));
   }
 
   onAborted(cause: "reset" | "connection"): void {
@@ -255,16 +275,16 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     this.#release();
     this.#countEnd(Code.Canceled);
     this.#host.counts.callsCancelled++;
+    this.#countUnread();
     this.onCancel?.(cause);
-    this.#host.unpark(this.shared);
   }
 
   onSent(): void {
+    this.#countUnread();
     if (this.#wantsDrain && this.queuedBytes * 2 <= sendBufferBytesHigh && !this.ended) {
       this.#wantsDrain = false;
       this.onDrain?.();
     }
-    this.#host.unpark(this.shared);
   }
 
   onDeadline(): void {
@@ -275,11 +295,15 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   }
 
   /** Hands a unary request to its method. */
-  dispatch(message: Uint8Array): void {
+  #dispatch(message: Uint8Array): void {
     this.#parkedBytes = 0;
     if (this.ended || this.#isLate() || this.#isRefused()) return;
     const method = this.#call.method!;
     if (method.kind !== "unary") return;
+    if (message.length > countedRequestBytes && this.#host.isShortLived(this.path)) {
+      this.#pendingBytes = message.length;
+      this.shared.requests.add(message.length);
+    }
     if (this.#host.slowCalls !== undefined) this.#keep(message);
     try {
       method.handle(this, message);
@@ -316,6 +340,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
 
   #countSent(length: number): void {
     this.#host.counts.messageBytesSent += length;
+    if (this.usage !== undefined) this.usage.sentBytes += length;
     const { counts } = this.#call;
     if (counts !== undefined) counts.sent++;
     prefix[1] = length >>> 24;
@@ -334,7 +359,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     this.#kept = undefined;
   }
 
-  #tellIfSlow(responseBytes: number, response?: CallStats["response"]): void {
+  #reportIfSlow(responseBytes: number, response?: CallStats["response"]): void {
     const { slowCalls } = this.#host;
     const requestBytes = this.#requestBytes;
     if (slowCalls === undefined || requestBytes < 0) return;
@@ -342,23 +367,46 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     if (tookMs >= slowCalls.thresholdMs) {
       const request = this.#kept?.bytes.subarray(this.#keptAt, this.#keptAt + requestBytes);
       const stats = { tookMs, requestBytes, responseBytes, request, response };
-      tellSafely(slowCalls, this, stats);
+      reportSlowCall(slowCalls, this, stats);
     }
     this.#release();
   }
 
   /** Once false, false until `onDrain`: a small message between the two marks must not forget it. */
   #isBelowMark(): boolean {
-    if (this.queuedBytes > sendBufferBytesHigh) this.#wantsDrain = true;
+    this.#countUnread();
+    if (this.queuedBytes === 0) return !this.#wantsDrain;
+    // When streams hold much, each stops at its first unread message, so that many fit in the pool.
+    const { pool } = this.#backlog;
+    const isScarce = pool === this.shared.streams.pool && 2 * pool.bytes > pool.bytesMax;
+    if (isScarce || this.queuedBytes > sendBufferBytesHigh) this.#wantsDrain = true;
     return !this.#wantsDrain;
+  }
+
+  #countUnread(): void {
+    if (this.queuedBytes === this.#unreadBytes) return;
+    this.#backlog.add(this.queuedBytes - this.#unreadBytes);
+    this.#unreadBytes = this.queuedBytes;
+  }
+
+  #endPending(): void {
+    if (this.#pendingBytes > 0) this.shared.requests.add(-this.#pendingBytes);
+    this.#pendingBytes = 0;
+  }
+
+  #wait(backlog: Backlog, resume: () => void): void {
+    this.#waitsFor = backlog;
+    backlog.wait(this, () => this.#guarded(resume));
   }
 
   /** Nothing of the request matters from here on. */
   #finish(): void {
-    this.#isSated = true;
+    this.#wantsNoMore = true;
     this.awaitsBody = false;
     this.#reader = undefined;
     this.#onlyRequest = undefined;
+    this.#waitsFor?.cancel(this);
+    this.#endPending();
     if (this.wheelSlot >= 0) this.#host.deadlines.remove(this);
   }
 
@@ -390,12 +438,16 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   }
 
   #takeUnary(message: Uint8Array): void {
-    this.#isSated = true;
+    this.#wantsNoMore = true;
     this.awaitsBody = false;
     this.#requestBytes = message.length;
-    if (!this.#host.mustPark(this)) return this.dispatch(message);
-    this.#parkedBytes = message.length;
-    this.#host.park(this.shared, this, ownBytes(message));
+    const { answers, requests } = this.shared;
+    const isCounted = message.length > countedRequestBytes && message.length <= grantedRequestBytes;
+    const backlog = answers.mustWait ? answers : isCounted && requests.mustWait && requests;
+    if (backlog === false) return this.#dispatch(message);
+    const own = ownBytes(message);
+    this.#parkedBytes = own.length;
+    this.#wait(backlog, () => this.#dispatch(own));
     this.#account();
   }
 
@@ -421,7 +473,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
       this.#violation("received no request message from non-client-streaming RPC");
     } else {
       if (this.#onlyRequest !== undefined) this.#deliver(this.#onlyRequest);
-      this.#isSated = true;
+      this.#wantsNoMore = true;
       if (!this.ended) this.#guarded(() => this.#sink!.halfClose());
     }
   }

@@ -2,13 +2,16 @@ import type { Clock } from "../host/index.ts";
 import {
   concurrentStreamsMax,
   type ConnectionOptions,
+  defaultBudgetLimits,
   defaultConnectionOptions,
   type DuplexStream,
   Http2Server,
   type Http2Stats,
+  ReceiveBudget,
   type RequestListener,
   requestStreams,
 } from "../http2/index.ts";
+import { Backlog, BacklogPool } from "./backlog.ts";
 import type { CallCounts, CallHost, ConnectionState, Gunzip, SlowCalls } from "./call-host.ts";
 import { DeadlineWheel } from "./deadline-wheel.ts";
 import { KeptRequests } from "./kept-requests.ts";
@@ -37,18 +40,27 @@ export interface GrpcServerOptions {
   readonly slowCalls?: SlowCalls;
   /** A handler threw something; the call has failed with Internal. */
   readonly onFault?: (call: ServerCall, error: unknown) => void;
-  /** Answer bytes waiting for one client above which its next unary requests wait. */
+  /** Unread bytes of unary answers above which the largest holders' next requests wait. */
   readonly waitingAnswerBytesMax?: number;
+  /** Unread bytes of streams above which the largest holders' calls are backlogged. */
+  readonly waitingStreamBytesMax?: number;
+  /** Bytes of unanswered requests above which uploads wait. */
+  readonly pendingRequestBytesMax?: number;
+  /** Whether a method's calls end by themselves. Only their requests count as pending. */
+  readonly isShortLived?: (path: string) => boolean;
+  /** Bytes of incomplete requests above which the largest holder loses its newest ones. */
+  readonly partialRequestBytesMax?: number;
 }
 
 export interface GrpcStats extends Http2Stats, Readonly<CallCounts> {}
 
-/** Served while one client has this much of its answers still to take. */
+/** The default for unread answers, for unread streams, and for pending requests. */
 export const waitingAnswerBytesMax = 128 * 1024 * 1024;
 
 /** gRPC over HTTP/2 on any duplex streams, with grpc-go's behaviour and texts. */
 export class GrpcServer {
   readonly #http2: Http2Server;
+  readonly #pools: Readonly<Record<"answers" | "streams" | "requests", BacklogPool>>;
   readonly #counts: CallCounts = {
     callsStarted: 0,
     callsCancelled: 0,
@@ -59,8 +71,16 @@ export class GrpcServer {
   constructor(options: GrpcServerOptions) {
     const host = this.#makeHost(options);
     const streams = options.maxConcurrentStreams ?? concurrentStreamsMax;
+    const pool = (bytesMax = waitingAnswerBytesMax): BacklogPool =>
+      new BacklogPool(bytesMax, options.clock);
+    this.#pools = {
+      answers: pool(options.waitingAnswerBytesMax),
+      streams: pool(options.waitingStreamBytesMax),
+      requests: pool(options.pendingRequestBytesMax),
+    };
     const connection = {
       ...defaultConnectionOptions,
+      budget: receiveBudget(options.partialRequestBytesMax, this.#pools.requests),
       ...options.connection,
       maxConcurrentStreams: Math.min(streams, concurrentStreamsMax),
     };
@@ -84,7 +104,13 @@ export class GrpcServer {
    */
   accept(duplex: DuplexStream, peer: Peer, first?: Uint8Array, others?: RequestListener): void {
     const openOther = others && requestStreams(others, duplex);
-    const state: ConnectionState = { peer, parked: [], openOther };
+    const state: ConnectionState = {
+      peer,
+      answers: new Backlog(this.#pools.answers),
+      streams: new Backlog(this.#pools.streams),
+      requests: new Backlog(this.#pools.requests),
+      openOther,
+    };
     const connection = this.#http2.accept(duplex, state, first);
     if (openOther !== undefined) connection.freePings();
   }
@@ -109,9 +135,6 @@ export class GrpcServer {
   }
 
   #makeHost(options: GrpcServerOptions): CallHost {
-    const limit = options.waitingAnswerBytesMax ?? waitingAnswerBytesMax;
-    const waiting = ({ parked }: ConnectionState): number =>
-      parked.length === 0 ? 0 : parked[0]!.call.connection.sender.queuedBytes;
     return {
       methods: options.methods,
       methodCounts: options.methodCounts,
@@ -124,15 +147,23 @@ export class GrpcServer {
       kept: new KeptRequests(),
       nowMs: () => options.clock.nowMs(),
       onFault: options.onFault ?? (() => {}),
-      mustPark: (call) =>
-        call.connection.sender.queuedBytes > limit || call.shared.parked.length > 0,
-      park: (state, call, message) => void state.parked.push({ call, message }),
-      unpark: (state) => {
-        while (state.parked.length > 0 && waiting(state) <= limit) {
-          const { call, message } = state.parked.shift()!;
-          call.dispatch(message);
-        }
-      },
+      isShortLived: options.isShortLived ?? (() => false),
     };
   }
+}
+
+/** Makes the budget for uploads, which grants no window while too many requests are pending. */
+function receiveBudget(partialBytesMax: number | undefined, pending: BacklogPool): ReceiveBudget {
+  const scale =
+    (partialBytesMax ?? defaultBudgetLimits.looseBytesMax) / defaultBudgetLimits.looseBytesMax;
+  const budget = new ReceiveBudget({
+    ...defaultBudgetLimits,
+    looseBytesMax: scale * defaultBudgetLimits.looseBytesMax,
+    overdueBytesMax: scale * defaultBudgetLimits.overdueBytesMax,
+    // A thousand clients may each begin one message, however small the budget is.
+    looseBytesEver: Math.max(80 * 1024 * 1024, scale * defaultBudgetLimits.looseBytesEver),
+  });
+  budget.isPaused = () => pending.isOverLimit;
+  pending.onRelieved = () => budget.resume();
+  return budget;
 }

@@ -15,6 +15,7 @@ export { type FloodLimits } from "./flood-guard.ts";
 export type { FieldToSend } from "./hpack/encoder.ts";
 export { HeaderField } from "./hpack/header-field.ts";
 export { type KeepalivePolicy } from "./pings.ts";
+export { defaultBudgetLimits, ReceiveBudget } from "./receive-budget.ts";
 export { type ReceiveLimits } from "./receive-windows.ts";
 export { RequestHead } from "./request-head.ts";
 export { type RequestListener, requestStreams } from "./request-stream.ts";

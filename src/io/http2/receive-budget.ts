@@ -71,6 +71,8 @@ export class ReceiveBudget {
   loose = 0;
   /** Kept by the readers of headers. */
   longHeads = 0;
+  /** While this returns true, nothing is granted. `resume` must follow. */
+  isPaused: () => boolean = () => false;
 
   constructor(limits: BudgetLimits = defaultBudgetLimits) {
     this.limits = limits;
@@ -102,7 +104,7 @@ export class ReceiveBudget {
   grant(user: BudgetUser, bytes: number): boolean {
     const fits = this.granted === 0 || this.granted + bytes <= this.limits.grantedBytesMax;
     this.#queue.add(user);
-    this.#isShort = !fits || this.#first() !== user;
+    this.#isShort = !fits || this.isPaused() || this.#first() !== user;
     if (this.#isShort) return false;
     this.#queue.delete(user);
     this.#prefersSmall = !this.isAwaited || !this.#prefersSmall;
@@ -119,6 +121,11 @@ export class ReceiveBudget {
     this.granted -= bytes;
     assert(this.granted >= 0, "no more is given back than was granted");
     if (bytes > 0) this.#serve();
+  }
+
+  /** Grants what waited during a pause. */
+  resume(): void {
+    this.#serve();
   }
 
   /** Frees a slow message's grant for others. Returns false if too many are slow already. */

@@ -78,6 +78,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly unsafeNoFsync: boolean;
   /** Size of the database's page cache. */
   readonly pageCacheBytes: number;
+  /** What clients' calls may hold; 0 to follow the memory limit of the process. */
+  readonly requestMemoryBytes: number;
   readonly heals: boolean;
   readonly clearsNoSpaceAlarm: boolean;
   readonly spaceRecovery: { readonly keepRevisions: number } | undefined;

@@ -203,6 +203,12 @@ const otherGroups: readonly FlagGroup[] = [
     flags: [
       flag("quorate-console", "string", "", "Loopback address of the web console, or off."),
       flag("quorate-page-cache-bytes", "uint", "67108864", "Database pages kept in memory."),
+      flag(
+        "quorate-request-memory-bytes",
+        "uint",
+        "0",
+        "Memory for clients' calls; 0 is automatic.",
+      ),
       flag("quorate-heal", "bool", "true", "Repair damaged files from the other members."),
       flag("quorate-disarm-nospace", "bool", "false", "Disarm NOSPACE when there is room again."),
       flag(

@@ -169,6 +169,7 @@ function readOwn(
   Config,
   | "heals"
   | "pageCacheBytes"
+  | "requestMemoryBytes"
   | "clearsNoSpaceAlarm"
   | "spaceRecovery"
   | "socketReusePort"
@@ -180,6 +181,7 @@ function readOwn(
     socketReusePort: text.get("socket-reuse-port") === "true",
     socketReuseAddress: text.get("socket-reuse-address") === "true",
     pageCacheBytes: Number(text.get("quorate-page-cache-bytes")),
+    requestMemoryBytes: Number(text.get("quorate-request-memory-bytes")),
     heals: text.get("quorate-heal") === "true",
     clearsNoSpaceAlarm: recoversSpace || text.get("quorate-disarm-nospace") === "true",
     spaceRecovery: recoversSpace ? { keepRevisions } : undefined,

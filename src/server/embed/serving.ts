@@ -19,7 +19,7 @@ import {
   metricsHttp,
 } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { grpcOverheadBytes, requiresLeader } from "../rpc/index.ts";
+import { grpcOverheadBytes, type MemoryBudget, requiresLeader } from "../rpc/index.ts";
 import { type ClientHttp, clientHttpOf } from "./client-http.ts";
 import type { Config } from "../config/index.ts";
 import type { ServerMetrics } from "./metrics.ts";
@@ -39,6 +39,7 @@ interface Parts {
   readonly server: EtcdMember;
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly metrics: ServerMetrics;
+  readonly memory: MemoryBudget;
   readonly intercept?: Intercept | undefined;
 }
 
@@ -74,7 +75,10 @@ const faultLogger =
   (call: ServerCall, error: unknown): void =>
     log.error("a request failed unexpectedly", { path: call.path, error });
 
-function makeGrpc({ config, log, methods, metrics }: Parts, intercept: Intercept): GrpcServer {
+function makeGrpc(
+  { config, log, methods, metrics, memory }: Parts,
+  intercept: Intercept,
+): GrpcServer {
   return new GrpcServer({
     methods,
     methodCounts: metrics.methods,
@@ -84,6 +88,12 @@ function makeGrpc({ config, log, methods, metrics }: Parts, intercept: Intercept
     intercept,
     slowCalls: requestStats(config.warningUnaryRequestMs, log, nodeClock),
     maxConcurrentStreams: config.maxConcurrentStreams,
+    waitingAnswerBytesMax: memory.unreadAnswers,
+    waitingStreamBytesMax: memory.unreadStreams,
+    pendingRequestBytesMax: memory.pendingRequests,
+    partialRequestBytesMax: memory.partialRequests,
+    // A call for a lock or an election may wait for days.
+    isShortLived: (path) => path.startsWith("/etcdserverpb."),
     connection: {
       keepalive: {
         minTimeMs: config.keepaliveMinTimeMs,

@@ -43,6 +43,7 @@ import {
   refusingDoubtful,
 } from "./repair.ts";
 import { logClientTls } from "./security.ts";
+import { requestMemory } from "./request-memory.ts";
 import { type Serving, servingOf } from "./serving.ts";
 import { closingFields, logServing, logStarting } from "./start-log.ts";
 import { type RunningServer, Supervisor } from "./supervisor.ts";
@@ -116,12 +117,12 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   await checkFounding(healer, server, link);
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
   const audit = run.owned(await openAudit(place, server));
-  const { timeline } = times;
-  const served = services(server, { ...config, ...audit, sha256, watchPlace, timeline });
+  const [{ timeline }, memory] = [times, requestMemory(config)];
+  const served = services(server, { ...config, ...audit, sha256, watchPlace, timeline, memory });
   const { methods, endTraces } = await traced(served.methods, config.tracing, { host, log });
   run.own(endTraces);
   const intercept = refusingDoubtful(healer, options.intercept);
-  const serving = servingOf({ config, log, server, methods, metrics, intercept });
+  const serving = servingOf({ config, log, server, methods, metrics, intercept, memory });
   run.owned(serving.grpc);
   flush = () => serving.grpc.flush();
   logServing(config, log, server);

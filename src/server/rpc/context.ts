@@ -9,6 +9,8 @@ import {
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import type { EtcdMember } from "../member/index.ts";
+import { Admission } from "./admission.ts";
+import { memoryBudget } from "./memory-budget.ts";
 import { ReadPace } from "./read-pace.ts";
 
 export interface ServerContext {
@@ -20,10 +22,13 @@ export interface RpcContext extends ServerContext {
   readonly pace: ReadPace;
   /** Reads of one key take turns here, but only after long values have filled a round. */
   readonly keyPace: ReadPace;
+  /** Large answers wait here before they are made. */
+  readonly admission: Admission;
 }
 
-export const contextOf = (server: EtcdMember): RpcContext => ({
+export const contextOf = (server: EtcdMember, memory = memoryBudget()): RpcContext => ({
   server,
+  admission: new Admission(memory.largeAnswers, server.clock),
   pace: new ReadPace(server.clock),
   keyPace: new ReadPace(server.clock),
 });

@@ -17,10 +17,12 @@ import { LeaderStreams } from "./leader-streams.ts";
 import { leaseMethods } from "./lease.ts";
 import { LearnerGate } from "./learner-gate.ts";
 import { maintenanceMethods } from "./maintenance.ts";
+import type { MemoryBudget } from "./memory-budget.ts";
 import { WatchService } from "./watch.ts";
 import type { WatchPlace } from "./watch-options.ts";
 
 export { ownPeer, userNameOf } from "./identity.ts";
+export { budgetBytesFor, type MemoryBudget, memoryBudget } from "./memory-budget.ts";
 export { monitorLeader } from "./leader-monitor.ts";
 export type { WatchPlace } from "./watch-options.ts";
 export { requiresLeader } from "./leader-streams.ts";
@@ -41,6 +43,7 @@ export interface ServiceOptions extends KvOptions {
   /** The gate StopGRPCServiceOnDefrag. */
   readonly stopsOnDefrag?: boolean;
   readonly sha256: () => Digest;
+  readonly memory?: MemoryBudget;
   readonly watchPlace?: WatchPlace | undefined;
   /** The times of revisions, where the member records them. */
   readonly timeline?: Timeline;
@@ -53,7 +56,7 @@ export const grpcOverheadBytes = 512 * 1024;
 
 /** Every method this member answers, by its path. What is not here is Unimplemented. */
 export function services(server: EtcdMember, options: ServiceOptions): Services {
-  const context = contextOf(server);
+  const context = contextOf(server, options.memory);
   const health = new HealthService(context);
   const leaderStreams = new LeaderStreams();
   const watch = new WatchService({
@@ -65,6 +68,7 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     fragmentBytesMax: options.maxRequestBytes + grpcOverheadBytes,
     place: options.watchPlace,
     pace: context.pace,
+    heldBytesMax: options.memory && options.memory.unreadStreams / 2,
     countRanges: (count) => (server.store.counts.ranges += count),
   });
   const late = new LateTokens(context);

@@ -18,7 +18,7 @@ import {
   readShortTxn,
   SlicedTxn,
 } from "../../core/apply/index.ts";
-import { PiecedWriter, RangeStream, SlicedRange, type SlicedSort } from "../../core/mvcc/index.ts";
+import { PiecedWriter, RangeStream, SlicedRange, SlicedSort } from "../../core/mvcc/index.ts";
 import {
   decodeCompactionRequest,
   decodeDeleteRangeRequest,
@@ -30,6 +30,8 @@ import {
   type TxnRequest,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
+import type { Permit } from "./admission.ts";
+import { rangeBytes, sortBytesOf, txnAnswerBytes } from "./answer-size.ts";
 import { isDecodedByGo } from "./deep-txn.ts";
 import type { LargeAnswer as AnswerSize, Settled } from "../member/index.ts";
 import { fail, type RpcContext, serverStream, unary } from "./context.ts";
@@ -69,6 +71,8 @@ function whenReadable(
 ): void {
   const attempt = (): void => {
     if (call.ended) return;
+    // Reads that became readable together must not all be answered to a client that reads none.
+    if (call.isBacklogged === true) return call.afterBacklog!(go);
     try {
       read();
     } catch (error) {
@@ -93,7 +97,8 @@ const range =
     checkRangeRequest(borrowed);
     const { server, pace, keyPace } = context;
     const isOne = borrowed.rangeEnd.length === 0;
-    const isNow = borrowed.serializable && isOne && server.member.current.isNow && !keyPace.isFull;
+    const mayWait = keyPace.isFull || call.isBacklogged === true;
+    const isNow = borrowed.serializable && isOne && server.member.current.isNow && !mayWait;
     const request = isNow ? borrowed : ownRange(borrowed);
     const startedMs = server.clock.nowMs();
     const read = (): void => {
@@ -105,7 +110,7 @@ const range =
         const { ranges } = store.counts;
         const short = readShortRange(store, request, wholeBytesMax);
         if (short !== undefined) {
-          tellRange(server, request, short, times);
+          reportRange(server, request, short, times);
           const isLongValue = isOne && (short.body?.length ?? 0) > shortValueBytesMax;
           replyShort(context, call, short);
           if (isLongValue) keyPace.spend(server.clock.nowMs() - readFromMs);
@@ -113,10 +118,14 @@ const range =
         }
         // The range starts over, and counts once.
         store.counts.ranges = ranges;
-        const told = (outcome: ReadOutcome): void => tellRange(server, request, outcome, times);
-        replySliced(context, call, SlicedRange.of(store, request), told);
+        const report = (outcome: ReadOutcome): void => reportRange(server, request, outcome, times);
+        const own = isNow ? ownRange(request) : request;
+        replySliced(context, call, SlicedSort.bytesNeeded(store, own), report, () => {
+          requireRange(context, call, own.key, own.rangeEnd);
+          return SlicedRange.of(server.store, own);
+        });
       } catch (error) {
-        if (error instanceof EtcdError) tellRange(server, request, error, times);
+        if (error instanceof EtcdError) reportRange(server, request, error, times);
         throw error;
       }
     };
@@ -141,7 +150,7 @@ interface ReadTimes {
   readonly readFromMs: number;
 }
 
-function tellRange(
+function reportRange(
   { clock, member }: RpcContext["server"],
   request: RangeRequest,
   outcome: ReadOutcome,
@@ -155,24 +164,50 @@ function tellRange(
 const hasChanged = ({ isEnabled, revision }: AuthStore, since: number): boolean =>
   isEnabled && revision !== since;
 
-/** Runs a large read in steps, and stops if its client leaves. */
+type SlicedRead = SlicedRange | SlicedSort | SlicedTxn;
+
+/** Runs a large read in steps once it is admitted, and stops if its client leaves. */
 function replySliced(
   context: RpcContext,
   call: ServerCall,
-  sliced: SlicedRange | SlicedSort | SlicedTxn,
-  told: (outcome: ReadOutcome) => void,
+  sortBytes: number,
+  report: (outcome: ReadOutcome) => void,
+  begin: () => SlicedRead,
+): void {
+  context.admission.admit(call, { kind: "read", bytes: sortBytes }, (permit) => {
+    let sliced: SlicedRead;
+    try {
+      sliced = begin();
+    } catch (error) {
+      permit.release();
+      if (error instanceof EtcdError) report(error);
+      return fail(context, call, error);
+    }
+    readInSteps(context, call, sliced, permit, report);
+  });
+}
+
+function readInSteps(
+  context: RpcContext,
+  call: ServerCall,
+  sliced: SlicedRead,
+  permit: Permit,
+  report: (outcome: ReadOutcome) => void,
 ): void {
   const { auth, clock } = context.server;
   const authRevision = auth.revision;
   const { headerRevision: revision, body } = sliced;
-  replyWhenMade(context, call, { revision, body, close: () => sliced.close() }, () => {
-    const endMs = clock.nowMs() + roundMs;
-    if (!sliced.step(() => clock.nowMs() > endMs)) return false;
+  body.heldBytesMax = permit.heldBytesMax;
+  replyWhenMade(context, call, { revision, body, permit, close: () => sliced.close() }, () => {
+    const startedMs = clock.nowMs();
+    const isWhole = sliced.step(() => clock.nowMs() > startedMs + roundMs);
+    if (call.usage !== undefined) call.usage.readMs += clock.nowMs() - startedMs;
+    if (!isWhole) return false;
     if (hasChanged(auth, authRevision)) {
-      told(errors.authOldRevision());
+      report(errors.authOldRevision());
       throw errors.authOldRevision();
     }
-    told({ revision, bytes: body.length, counts: sliced.counts });
+    report({ revision, bytes: body.length, counts: sliced.counts });
     return true;
   });
 }
@@ -204,15 +239,17 @@ function sendChunks(
   authRevision: number,
 ): void {
   const { auth } = context.server;
+  const resume = (): void =>
+    context.pace.run(() => sendChunks(context, call, stream, authRevision));
   call.onDrain = undefined;
   try {
     while (!call.ended) {
       if (hasChanged(auth, authRevision)) throw errors.authOldRevision();
+      if (call.isBacklogged === true) return call.afterBacklog!(resume);
       const chunk = stream.next();
       if (chunk === undefined) return call.end({ code: 0, message: "" });
       if (call.send(encodeStreamChunk(chunk, context.server.header))) continue;
-      const goOn = (): void => sendChunks(context, call, stream, authRevision);
-      call.onDrain = () => context.pace.run(goOn);
+      call.onDrain = resume;
       return;
     }
   } catch (error) {
@@ -230,8 +267,28 @@ const deleteRange = (context: RpcContext): MethodHandler =>
   unary(context, decodeDeleteRangeRequest, (call, request, bytes) => {
     checkDeleteRangeRequest(request);
     const info = identify(context, call);
-    context.server.member.propose("deleteRange", bytes, replying(context, call), info);
+    const { store, member } = context.server;
+    const answerBytes = request.prevKv ? rangeBytes(store, request) : 0;
+    if (answerBytes <= wholeBytesMax) {
+      return member.propose("deleteRange", bytes, replying(context, call), info);
+    }
+    const own = ownBytes(bytes);
+    writeWhenAdmitted(context, call, answerBytes, (settle) =>
+      member.propose("deleteRange", own, settle, info),
+    );
   });
+
+/** A write's answer is made when it is applied, so a large one is admitted before it is proposed. */
+function writeWhenAdmitted(
+  context: RpcContext,
+  call: ServerCall,
+  bytes: number,
+  propose: (settle: (outcome: Settled) => void) => void,
+): void {
+  context.admission.admit(call, { kind: "write", bytes }, (permit) =>
+    propose(replying(context, call, permit)),
+  );
+}
 
 /** One that nests too deep for us has, for etcd, too many operations. */
 function decodeTxn(bytes: Uint8Array): TxnRequest {
@@ -248,12 +305,20 @@ function txn(context: RpcContext, options: KvOptions): MethodHandler {
   return unary(context, decodeTxn, (call, request, bytes) => {
     checkTxnRequest(request, options.maxTxnOps);
     if (!isReadOnlyTxn(request)) {
-      return server.writes.txn(request, bytes, replying(context, call), identify(context, call));
+      const info = identify(context, call);
+      const answerBytes = txnAnswerBytes(server, request);
+      if (answerBytes <= wholeBytesMax) {
+        return server.writes.txn(request, bytes, replying(context, call), info);
+      }
+      const own = ownBytes(bytes);
+      return writeWhenAdmitted(context, call, answerBytes, (settle) =>
+        server.writes.txn(decodeTxnRequest(own), own, settle, info),
+      );
     }
     const isSerializable = isSerializableTxn(request);
     const own = decodeTxnRequest(ownBytes(bytes));
     const startedMs = server.clock.nowMs();
-    const told = (outcome: ReadOutcome): void =>
+    const report = (outcome: ReadOutcome): void =>
       server.member.meters.readTxn(own, outcome, server.clock.nowMs() - startedMs);
     const read = (): void => {
       requireReadTxn(context, call, own);
@@ -262,13 +327,16 @@ function txn(context: RpcContext, options: KvOptions): MethodHandler {
         const { ranges } = store.counts;
         const short = readShortTxn(store, own, wholeBytesMax);
         if (short !== undefined) {
-          told(short);
+          report(short);
           return replyShort(context, call, short);
         }
         store.counts.ranges = ranges;
-        replySliced(context, call, new SlicedTxn(store, own), told);
+        replySliced(context, call, sortBytesOf(store, own), report, () => {
+          requireReadTxn(context, call, own);
+          return new SlicedTxn(server.store, own);
+        });
       } catch (error) {
-        if (error instanceof EtcdError) told(error);
+        if (error instanceof EtcdError) report(error);
         throw error;
       }
     };

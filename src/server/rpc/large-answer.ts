@@ -10,15 +10,18 @@ import {
   sizePieces,
 } from "../../core/apply/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
-import { PiecedWriter } from "../../core/mvcc/index.ts";
+import { PiecedWriter, type Store } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Settled } from "../member/index.ts";
+import type { Permit } from "./admission.ts";
 import { fail, headerOf, type RpcContext } from "./context.ts";
 
 /** An answer that is whole, but for what is written when the client takes it. */
 export interface LargeAnswer extends PiecedResponse {
-  /** Releases what the answer holds. */
+  /** Lets go of the store. */
   close(): void;
+  /** The memory reserved for it, if it was admitted. */
+  readonly permit?: Permit | undefined;
 }
 
 /** Copied into frames, or made into JSON, at once. */
@@ -28,8 +31,10 @@ const turnBytes = 1024 * 1024;
 const turnMs = 2;
 /** An answer no longer is given to the client whole. */
 export const wholeBytesMax = 256 * 1024;
-/** How long a compaction waits for clients that are slow to take their answers. */
-const patienceMs = 10_000;
+/** An answer that is being sent is checked this often, for a stalled client or a waiting compaction. */
+const checkMs = 10_000;
+/** So many checks in a row may find it in the way. Then its call is reset. */
+const checksMax = 6;
 
 /** Sends a large answer as the client takes it, and gives its memory back as it goes. */
 export function replyLarge(context: RpcContext, call: ServerCall, answer: LargeAnswer): void {
@@ -40,10 +45,11 @@ export function replyLarge(context: RpcContext, call: ServerCall, answer: LargeA
     const whole = encodeWhole(answer, header);
     answer.close();
     call.reply(whole);
-    return body.release();
+    return discard(answer);
   }
+  answer.permit?.shrink(body.heldBytes);
   const pieceAt = (at: number): Uint8Array => encodePiece(answer, at, header);
-  new AnswerInParts(context, call, { answer, total, pieceAt }).goOn();
+  new AnswerInParts(context, call, { answer, total, pieceAt }).resume();
 }
 
 /** Calls `step` once a round until it returns true, then sends the answer. Stops if the client leaves. */
@@ -54,13 +60,20 @@ export function replyWhenMade(
   step: () => boolean,
 ): void {
   try {
-    if (call.ended) answer.close();
+    if (call.ended) discard(answer);
     else if (step()) replyLarge(context, call, answer);
     else context.pace.later(() => replyWhenMade(context, call, answer, step));
   } catch (error) {
-    answer.close();
+    discard(answer);
     fail(context, call, error);
   }
+}
+
+/** Frees all that an answer holds. */
+function discard(answer: LargeAnswer): void {
+  answer.close();
+  answer.body.release();
+  answer.permit?.release();
 }
 
 /** Sends an encoded message, in slices if it is long. */
@@ -68,7 +81,7 @@ export function replyBytes(context: RpcContext, call: ServerCall, message: Uint8
   const { length: total } = message;
   if (call.sendPart === undefined || total <= wholeBytesMax) return call.reply(message);
   const answer = { revision: 0, body: new PiecedWriter(), close: () => {} };
-  new AnswerInParts(context, call, { answer, total, pieceAt: () => message }).goOn();
+  new AnswerInParts(context, call, { answer, total, pieceAt: () => message }).resume();
 }
 
 interface Parts {
@@ -84,7 +97,11 @@ class AnswerInParts {
   readonly #answer: LargeAnswer;
   readonly #total: number;
   readonly #pieceAt: Parts["pieceAt"];
-  #endPatience: (() => void) | undefined;
+  #cancelCheck: (() => void) | undefined;
+  /** Bytes that the client had taken at the last check. Its first window proves nothing. */
+  #takenBefore = turnBytes;
+  #stalledChecks = 0;
+  #blockingChecks = 0;
   #sent = 0;
   /** The piece being sent, and how much of it was. */
   #at = 0;
@@ -99,11 +116,11 @@ class AnswerInParts {
     this.#total = total;
     this.#pieceAt = pieceAt;
     call.onCancel = () => this.#close();
-    this.#bePatient();
+    this.#checkLater(context.server.store);
   }
 
   /** One turn. */
-  goOn(): void {
+  resume(): void {
     this.#orFail(() => this.#sendParts());
   }
 
@@ -131,10 +148,11 @@ class AnswerInParts {
         return call.end({ code: Code.OK, message: "" });
       }
       if (takesMore) continue;
-      call.onDrain = () => pace.run(() => this.goOn());
+      this.#answer.permit?.shrink(Math.max(0, this.#answer.body.heldBytes - this.#sent));
+      call.onDrain = () => pace.run(() => this.resume());
       return;
     } while (this.#sent < end && server.clock.nowMs() <= endMs);
-    pace.later(() => this.goOn());
+    pace.later(() => this.resume());
   }
 
   #sendPart(): boolean {
@@ -152,16 +170,32 @@ class AnswerInParts {
     return takesMore;
   }
 
-  /** Unread parts of an answer block compaction, and a replaced database is closed after a minute. */
-  #bePatient(): void {
-    const { body } = this.#answer;
-    if (body.isHeld) return;
-    const { clock, store } = this.#context.server;
-    this.#endPatience = clock.after(patienceMs, () => {
+  #checkLater(store: Store): void {
+    this.#cancelCheck = this.#context.server.clock.after(checkMs, () => {
+      this.#checkLater(store);
+      const taken = this.#sent - this.#call.bufferedBytes;
+      this.#stalledChecks = taken > this.#takenBefore ? 0 : this.#stalledChecks + 1;
+      this.#takenBefore = taken;
+      const isAwaited = this.#answer.permit !== undefined && this.#context.admission.isShort;
+      if (this.#stalledChecks >= (isAwaited ? 1 : checksMax)) return this.#abort();
+      // Unread parts block compaction, and a replaced database is closed after a minute.
       const isReplaced = store !== this.#context.server.store;
-      if (isReplaced || store.pendingCompactions > 0) this.#hold(this.#at);
-      else this.#bePatient();
+      if (isReplaced || store.pendingCompactions > 0) this.#unpin();
     });
+  }
+
+  /** Reads the rest into memory if that fits. Otherwise the client gets a minute to take it. */
+  #unpin(): void {
+    const { body, permit } = this.#answer;
+    if (body.isHeld) return;
+    if (permit?.grow(body.length - body.heldBytes) !== false) this.#hold(this.#at);
+    else if (++this.#blockingChecks >= checksMax) this.#abort();
+  }
+
+  #abort(): void {
+    this.#close();
+    this.#call.abort?.();
+    this.#call.end({ code: Code.ResourceExhausted, message: "the answer was not read in time" });
   }
 
   /** Takes the rest into memory, piece by piece from one on, and lets the store go. */
@@ -176,27 +210,35 @@ class AnswerInParts {
   #close(): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#endPatience?.();
-    this.#answer.close();
-    this.#answer.body.release();
+    this.#cancelCheck?.();
+    discard(this.#answer);
   }
 }
 
 /** Answers a call with what its log entry came to. */
 export const replying =
-  (context: RpcContext, call: ServerCall) =>
+  (context: RpcContext, call: ServerCall, permit?: Permit) =>
   (outcome: Settled): void => {
+    if (permit !== undefined && (call.ended || !isPiecedOutcome(outcome))) permit.release();
     if (call.ended) return;
     if (outcome instanceof EtcdError) return call.end(outcome);
     if ("encode" in outcome) {
       return replyBytes(context, call, outcome.encode(headerOf(context, outcome.revision)));
     }
     if (!isPieced(outcome)) return call.reply(encodeResponse(outcome, context.server.header));
-    replyFromHistory(context, call, outcome);
+    replyFromHistory(context, call, outcome, permit);
   };
 
+const isPiecedOutcome = (outcome: Settled): boolean =>
+  !(outcome instanceof EtcdError) && !("encode" in outcome) && isPieced(outcome);
+
 /** Completes and sends the answer of a large change. The store keeps its history until that is read. */
-function replyFromHistory(context: RpcContext, call: ServerCall, response: PiecedResponse): void {
+function replyFromHistory(
+  context: RpcContext,
+  call: ServerCall,
+  response: PiecedResponse,
+  permit: Permit | undefined,
+): void {
   const { revision, body, rest } = response;
   const { store } = context.server;
   let isPinned = true;
@@ -205,7 +247,7 @@ function replyFromHistory(context: RpcContext, call: ServerCall, response: Piece
     if (isPinned) store.unpin();
     isPinned = false;
   };
-  replyWhenMade(context, call, { revision, body, close }, () => {
+  replyWhenMade(context, call, { revision, body, close, permit }, () => {
     if (rest?.next().done === false) return false;
     if (body.isHeld) close();
     return true;

@@ -1,7 +1,7 @@
 import { PiecedWriter } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import type { RpcContext } from "./context.ts";
-import { replyWhenMade } from "./large-answer.ts";
+import { fail, type RpcContext } from "./context.ts";
+import { replyLarge, replyWhenMade } from "./large-answer.ts";
 
 /** Bytes of a list encoded in one turn. */
 const turnBytes = 256 * 1024;
@@ -18,7 +18,8 @@ export function replyInSteps(
   revision = context.server.store.currentRevision,
 ): void {
   const body = new PiecedWriter();
-  replyWhenMade(context, call, { revision, body, close: () => {} }, () => {
+  const answer = { revision, body, close: () => {} };
+  const step = (): boolean => {
     const end = body.length + turnBytes;
     for (let left = turnSteps; left > 0 && body.length < end; left--) {
       const { value } = steps.next();
@@ -26,5 +27,13 @@ export function replyInSteps(
       body.room(value.length).bytes(value, 0, value.length);
     }
     return false;
-  });
+  };
+  try {
+    if (step()) return replyLarge(context, call, answer);
+  } catch (error) {
+    return fail(context, call, error);
+  }
+  context.admission.admit(call, { kind: "read", bytes: 0 }, (permit) =>
+    context.pace.later(() => replyWhenMade(context, call, { ...answer, permit }, step)),
+  );
 }

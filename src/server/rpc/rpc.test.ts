@@ -294,6 +294,7 @@ test("a large answer is sent in parts, as the client takes them", () => {
   let reads = false;
   const one = new OneCall("/etcdserverpb.KV/Range");
   const asCall = Object.assign(one, {
+    peer: { address: "client" },
     sendPart: (part: Uint8Array, length?: number) => {
       assert.equal(length === undefined, parts.length > 0, "the length comes with the first part");
       total = length ?? total;

@@ -437,3 +437,13 @@ test("leases, and the keys of one, are listed in slices", () => {
   turns.check();
   assert.ok(turns.mostSent <= MiB + 200_000);
 });
+
+test("an answer that is not read for a minute is given up, and lets the store go", (context) => {
+  const { turns, call } = unread("Range", encodeRangeRequest(everything()));
+  const { clock, server } = turns.test;
+  const end = context.mock.method(call, "end", () => {});
+  clock.advance(59_000);
+  assert.deepEqual([end.mock.callCount(), server.store.isPinned], [0, true]);
+  clock.advance(2_000);
+  assert.deepEqual([end.mock.calls[0]?.arguments[0]?.code, server.store.isPinned], [8, false]);
+});

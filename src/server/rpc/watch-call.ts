@@ -58,6 +58,11 @@ export class WatchCall implements WatchSink {
   }
 
   get ready(): boolean {
+    if (!this.#full && this.call.isBacklogged === true) {
+      // The watchers catch up from history when their connection has been read.
+      this.#full = true;
+      this.call.afterBacklog!(() => this.#drained());
+    }
     return !this.#full && !this.#closed;
   }
 

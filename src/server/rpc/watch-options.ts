@@ -31,6 +31,8 @@ export interface WatchServiceOptions {
   /** From this size on a response to a watcher that allows it is split: the receive limit. */
   readonly fragmentBytesMax: number;
   readonly place?: WatchPlace | undefined;
+  /** With this much unread on all streams, each stops when its transport says so. */
+  readonly heldBytesMax?: number | undefined;
   /** Long responses take turns here. */
   readonly pace: ReadPace;
   /** etcd counts each previous value of an event in etcd_mvcc_range_total. */

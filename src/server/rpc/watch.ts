@@ -5,8 +5,7 @@ import type { WatchServiceOptions } from "./watch-options.ts";
 
 /** What a stream may hold unread beyond io/grpc's own mark before its watchers are parked. */
 const streamBytesMax = 1024 * 1024;
-/** When all streams together hold this much, each is held to io/grpc's mark. */
-const heldBytesMax = 256 * 1024 * 1024;
+const heldBytesDefault = 256 * 1024 * 1024;
 const recountEvery = 64;
 
 /**
@@ -27,6 +26,7 @@ export class WatchService {
 
   /** How much one stream may hold now. */
   get allowance(): number {
+    const { heldBytesMax = heldBytesDefault } = this.options;
     if (this.heldBytes >= heldBytesMax && this.#asked++ % recountEvery === 0) {
       // Streams that were written out since they last spoke are still counted as they were then.
       for (const call of this.#calls) call.recount();

@@ -13,6 +13,8 @@ export interface RangeChunk {
 }
 
 const firstChunkKeys = 10;
+/** A longer chunk is read again with fewer keys. */
+const chunkBytesMax = 16 * 1024 * 1024;
 const moreTag = 0x18;
 const countTag = 0x20;
 
@@ -70,7 +72,15 @@ export class RangeStream {
   #keyChunk(): RangeChunk {
     const request = this.#request;
     const writer = new ByteWriter(1024);
-    const { written, more, lastKey } = this.#ranges.write(request, writer, true);
+    const bytesMax = request.limit > 1 ? chunkBytesMax : Infinity;
+    const outcome = this.#ranges.write(request, writer, true, undefined, bytesMax);
+    if (outcome.isCut) {
+      // Long values follow many short ones.
+      writer.release();
+      request.limit = Math.max(1, Math.floor(Math.min(outcome.written, request.limit) / 2));
+      return this.#keyChunk();
+    }
+    const { written, more, lastKey } = outcome;
     this.#sent += written;
     const nextKey = more ? keyAfter(lastKey) : lastKey;
     if (!more || this.#sent === this.#total) {

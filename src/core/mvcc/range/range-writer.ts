@@ -8,7 +8,6 @@ import { type RangeEnd, rangeEndOf } from "../key.ts";
 import { KeyValueView } from "../record/key-value.ts";
 import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
-import { EventMemory } from "../store-event.ts";
 import { KeyState, type Ref } from "../tree/index.ts";
 import { gatherKeysMax, gatherKeysMin, RecordGather } from "./record-gather.ts";
 import { numberBy, type RangeItem, rangeItem, sortItems } from "./sorted-range.ts";
@@ -70,7 +69,9 @@ export class RangeWriter {
   readonly #record: RecordCursor;
   readonly #state = new KeyState();
   readonly #view = new KeyValueView();
-  readonly #values = new EventMemory();
+  /** Values that one `gather` copied. The next one overwrites them. */
+  #values: Uint8Array = emptyBytes;
+  #valuesEnd = 0;
   /** Allocated by the first range that needs it. */
   #gathered: RecordGather | undefined;
 
@@ -344,6 +345,7 @@ export class RangeWriter {
     const isOne = limits.isCutSorted && request.limit === 1 && request.sortOrder !== SortOrder.NONE;
     const number = isOne ? numberBy(request.sortTarget) : undefined;
     const sign = request.sortOrder === SortOrder.DESCEND ? -1 : 1;
+    this.#valuesEnd = 0;
     let least = Infinity;
     let found = 0;
     let keysLeft = limits.keys;
@@ -363,25 +365,32 @@ export class RangeWriter {
         items.length = 0;
       }
       const item = rangeItem(state);
-      if (byValue) this.#copyValue(state, item);
+      if (byValue) this.#copyValue(item);
       bytesLeft -= item.end - item.start;
       items.push(item);
     }
     return { items, found, next: undefined };
   }
 
-  #copyValue(state: KeyState, item: RangeItem): void {
-    this.#seek(state);
+  /** The value of a key that `gather` found. It is borrowed until the next read. */
+  valueAt(item: RangeItem): Uint8Array {
+    this.#seek(item);
     this.#view.read(this.#record.buffer, this.#record.start, this.#record.end);
-    const { value } = this.#view;
-    this.#values.allocate(value.length);
-    item.values = this.#values.buffer;
-    item.start = this.#values.start;
-    item.end = item.start + value.length;
-    item.values.set(value, item.start);
+    return this.#view.value;
   }
 
-  #seek(state: KeyState): void {
+  #copyValue(item: RangeItem): void {
+    const value = this.valueAt(item);
+    if (this.#values.length === 0) this.#values = new Uint8Array(valuesBytes);
+    const fits = this.#valuesEnd + value.length <= valuesBytes;
+    item.values = fits ? this.#values : new Uint8Array(value.length);
+    item.start = fits ? this.#valuesEnd : 0;
+    item.end = item.start + value.length;
+    item.values.set(value, item.start);
+    if (fits) this.#valuesEnd = item.end;
+  }
+
+  #seek(state: Pick<KeyState, "main" | "sub">): void {
     const found = this.#record.seek(state.main, state.sub);
     assert(found, "an indexed record is in the backend");
   }
@@ -448,6 +457,8 @@ export function writeRangeEnd(writer: ByteWriter, more: boolean, count: number):
 
 /** A field's head, and what `writeRangeEnd` writes. */
 export const rangeEndBytes = 32;
+/** Holds the values of one step of a sort. Further ones get memory of their own. */
+const valuesBytes = 2 << 20;
 const guessKeys = 2;
 /** Longer records take a copy each, in whatever order. */
 const gatheredBytesMax = 16 * 1024;

@@ -12,6 +12,7 @@ import {
   ByteWriter,
   MemoryBackend,
   type PiecedWriter,
+  RangeStream,
   SlicedRange,
   type SlicedSort,
   Store,
@@ -226,4 +227,40 @@ test("a range given up lets compaction go on", () => {
   sliced.close();
   sliced.close();
   assert.ok(store.compactStep(1_000_000));
+});
+
+test("a sort that drops all but its first keys on the way gives the same answer", () => {
+  const store = filled(24_000);
+  const { KEY, VERSION, MOD, VALUE } = SortTarget;
+  for (const sortTarget of [KEY, VERSION, MOD, VALUE]) {
+    const request = all({ sortTarget, sortOrder: SortOrder.DESCEND, limit: 4000 });
+    const { answer } = inSteps(SlicedRange.of(store, request), () => {});
+    assert.ok(equalBytes(answer, atOnce(store, request)), `target ${sortTarget}`);
+  }
+});
+
+test("values that differ only far behind their start are merged in order, also when none is held", () => {
+  const store = new Store(new MemoryBackend());
+  for (let at = 0; at < 700; at++) put(store, at, `${"v".repeat(5000)}${(at * 37) % 300}`);
+  for (const length of [255, 256, 257]) put(store, 1000 - length, "v".repeat(length));
+  for (const sortOrder of [SortOrder.ASCEND, SortOrder.DESCEND]) {
+    const request = all({ sortTarget: SortTarget.VALUE, sortOrder });
+    const sliced = SlicedRange.of(store, request);
+    sliced.body.heldBytesMax = 1;
+    assert.ok(equalBytes(inSteps(sliced, () => {}).answer, atOnce(store, request)));
+  }
+});
+
+test("a stream's chunk stays short when long values follow many short ones", () => {
+  const store = new Store(new MemoryBackend());
+  for (let at = 0; at < 150; at++) put(store, at, "v");
+  for (let at = 150; at < 190; at++) put(store, at, "v".repeat(1 << 20));
+  const stream = new RangeStream(store, all(), 1 << 20);
+  let keys = 0;
+  for (let chunk = stream.next(); chunk !== undefined; chunk = stream.next()) {
+    const { buffer, start, at } = chunk.writer;
+    assert.ok(at - start < 18 << 20);
+    keys += decodeRangeResponse(buffer.subarray(start, at)).kvs.length;
+  }
+  assert.equal(keys, 190);
 });

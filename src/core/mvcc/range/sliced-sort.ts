@@ -1,4 +1,4 @@
-import { assert, MinHeap } from "../../../base/index.ts";
+import { assert } from "../../../base/index.ts";
 import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter } from "../record/pieced-writer.ts";
@@ -6,30 +6,28 @@ import { rangeEndOf } from "../key.ts";
 import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
 import { rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
-import { compareItems, type RangeItem, sortItems } from "./sorted-range.ts";
-import { sortedItemsMax } from "./range-options.ts";
+import { ItemList, listedItemBytes } from "./item-list.ts";
+import { RunMerger } from "./run-merger.ts";
+import { type RangeItem, sortItems } from "./sorted-range.ts";
+import { isSorted, sortedItemsMax } from "./range-options.ts";
 
 /** Limits of one sorting or merging step of a few milliseconds. */
 const runItemsMax = 4096;
 const lookedAtMax = 32_768;
 const mergedItemsMax = 4096;
 const stepBytesMax = 1024 * 1024;
-/** The time is checked after so many. Long equal values take long to compare. */
+/** The time is checked after so many. */
 const timedItems = 128;
 /** Approximate size of one item. */
 const itemBytes = 1024;
 
-/** Items in order, of which some are written already. */
-interface Run {
-  readonly items: readonly RangeItem[];
-  /** The run's position, which follows key order. */
-  readonly place: number;
-  at: number;
-}
+/** A sort with a limit drops all but its first keys when it holds twice the limit and this many more. */
+const surplusItemsMax = 8192;
 
 /**
  * A large range in another order than by key, read in steps as `SlicedRange` reads one in key order:
- * runs of some thousand keys are gathered and sorted one by one, then merged into the answer.
+ * runs of some thousand keys are gathered and sorted one by one, then merged into the answer. Values are
+ * held only while their run is sorted.
  */
 export class SlicedSort {
   readonly body = new PiecedWriter();
@@ -39,13 +37,24 @@ export class SlicedSort {
   readonly #end: Uint8Array | undefined;
   readonly #moment: Moment;
   readonly #count: number;
-  readonly #merging: MinHeap<Run>;
+  readonly #merger: RunMerger;
+  /** The first items of all runs, while they are being picked. */
+  #kept: ItemList | undefined;
   #next: Uint8Array | undefined;
-  #runs = 0;
   #gathered = 0;
   #written = 0;
   #isRead = false;
   #isClosed = false;
+
+  /** Estimates the memory that sorting takes, beside the answer. It is 0 for a range in key order. */
+  static bytesNeeded(store: Store, request: RangeRequest): number {
+    const end = rangeEndOf(request.rangeEnd);
+    if (end === "single" || !isSorted(request) || request.countOnly) return 0;
+    const count = store.ranges.count(request.key, end, store.currentRevision);
+    const held = request.limit > 0 ? 2 * request.limit + surplusItemsMax : Infinity;
+    // Items are listed in their runs, and again in the pieces that are written late.
+    return 2 * listedItemBytes * Math.min(count, held);
+  }
 
   /** Made by `SlicedRange.of`, which has counted the keys; `request` is its own. */
   constructor(store: Store, request: RangeRequest, found: { moment: Moment; count: number }) {
@@ -58,13 +67,7 @@ export class SlicedSort {
     this.#moment = found.moment;
     this.#count = found.count;
     this.#next = this.#request.key;
-    const descending = request.sortOrder === SortOrder.DESCEND;
-    const compare = compareItems(request.sortTarget, descending);
-    const isReversed = request.sortTarget === SortTarget.KEY;
-    this.#merging = new MinHeap((a, b) => {
-      const order = isReversed ? b.place - a.place : compare(a.items[a.at]!, b.items[b.at]!);
-      return order < 0 || (order === 0 && a.place < b.place);
-    });
+    this.#merger = new RunMerger(request, (item) => store.ranges.valueAt(item));
     store.pin();
   }
 
@@ -76,7 +79,8 @@ export class SlicedSort {
   /** Reads on; true when the answer is whole. Merging ends early when `isLate` says so. */
   step(isLate?: () => boolean): boolean {
     if (this.#isRead || this.#isClosed) return true;
-    if (this.#next !== undefined) this.#gather(this.#next);
+    if (this.#kept !== undefined) this.#prune(this.#kept, isLate);
+    else if (this.#next !== undefined) this.#gather(this.#next);
     else this.#merge(isLate);
     return this.#isRead;
   }
@@ -85,6 +89,7 @@ export class SlicedSort {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#merger.clear();
     this.#store.unpin();
   }
 
@@ -104,7 +109,10 @@ export class SlicedSort {
     );
     sortItems(items, request.sortTarget, request.sortOrder === SortOrder.DESCEND);
     this.#gathered += found;
-    if (items.length > 0) this.#merging.push({ items, place: this.#runs++, at: 0 });
+    const { limit } = request;
+    this.#merger.add(ItemList.of(limit > 0 ? items.slice(0, limit) : items));
+    const hasSurplus = limit > 0 && this.#merger.size > 2 * limit + surplusItemsMax;
+    if (hasSurplus) this.#kept = new ItemList(limit);
     this.#next = found === wanted ? undefined : next;
   }
 
@@ -122,26 +130,42 @@ export class SlicedSort {
         this.#written++;
         if (late !== undefined) items.push(item);
       }
-      if (this.#written % timedItems === 0 && isLate?.() === true) break;
+      if (this.#isTimed(this.#written) && isLate?.() === true) break;
     }
-    if (late !== undefined) this.#addLate(items, late);
+    if (late !== undefined) this.#addLate(ItemList.of(items), late);
     if (this.#isRead) this.#finish();
+  }
+
+  /** Moves the first `limit` items into one run, and drops the others. */
+  #prune(kept: ItemList, isLate: (() => boolean) | undefined): void {
+    const { limit } = this.#request;
+    for (let left = mergedItemsMax; left > 0 && kept.length < limit; left--) {
+      kept.push(this.#merger.take()!);
+      if (this.#isTimed(kept.length) && isLate?.() === true) break;
+    }
+    if (kept.length < limit) return;
+    this.#merger.clear();
+    this.#merger.add(kept);
+    this.#kept = undefined;
+  }
+
+  /** Long equal values take long to compare, so a sort by value checks the time after each. */
+  #isTimed(count: number): boolean {
+    return count % timedItems === 0 || this.#request.sortTarget === SortTarget.VALUE;
   }
 
   #nextItem(): RangeItem | undefined {
     const { limit } = this.#request;
-    const run = limit > 0 && this.#written === limit ? undefined : this.#merging.pop();
-    if (run === undefined) return undefined;
-    const item = run.items[run.at++]!;
-    if (run.at < run.items.length) this.#merging.push(run);
-    return item;
+    return limit > 0 && this.#written === limit ? undefined : this.#merger.take();
   }
 
   /** Only its length is needed until it is sent. */
-  #addLate(items: readonly RangeItem[], first: ByteWriter): void {
+  #addLate(items: ItemList, first: ByteWriter): void {
     const write = (writer: ByteWriter): void => {
       assert(this.#store.isPinned, "history is kept until it has been sent");
-      for (const item of items) this.#store.ranges.writeItem(this.#request, item, writer);
+      for (let at = 0; at < items.length; at++) {
+        this.#store.ranges.writeItem(this.#request, items.at(at), writer);
+      }
     };
     this.body.addLate({ length: first.length, write });
     first.release();
@@ -149,6 +173,7 @@ export class SlicedSort {
 
   #finish(): void {
     const { body } = this;
+    this.#merger.clear();
     const more = this.#gathered > this.#written;
     writeRangeEnd(body.room(rangeEndBytes), more, this.#count);
     // A fully buffered answer no longer needs the store.

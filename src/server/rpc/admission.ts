@@ -1,0 +1,179 @@
+// Decides when a large answer may be made. A few are made at a time, so that they finish; the others
+// wait and hold nothing. Clients take turns, and one that asks little goes first.
+import type { ServerCall } from "../../io/grpc/index.ts";
+
+const MiB = 1024 * 1024;
+/** Reads that scan the store at once. Light clients may add as many again. */
+const scansMax = 2;
+/** Answers of one client that are being made or sent. */
+const answersPerClientMax = 4;
+/** Every large answer holds its first piece and the piece that is being sent. */
+const baseBytes = 2 * MiB;
+/** An answer holds up to this much more if the budget allows, to avoid reading it twice. */
+const optionalBytesMax = 31 * MiB;
+
+export interface AnswerNeeds {
+  /** A read scans the store at once. A write waits for the log, and its answer's size is estimated. */
+  readonly kind: "read" | "write";
+  /** Memory that it cannot do without, beyond the pieces being sent. */
+  readonly bytes: number;
+}
+
+interface Waiter extends AnswerNeeds {
+  readonly call: ServerCall;
+  readonly sinceMs: number;
+  readonly start: (permit: Permit) => void;
+}
+
+interface Client {
+  readonly key: unknown;
+  readonly waiters: Set<Waiter>;
+  admitted: number;
+}
+
+/** The memory reserved for one answer. */
+export interface Permit {
+  /** How much of the answer's body may stay in memory. */
+  readonly heldBytesMax: number;
+  /** Ends the scan, if any, and reduces the reservation to what the body still holds. */
+  shrink(heldBytes: number): void;
+  /** Reserves more, if that leaves enough for light clients. */
+  grow(bytes: number): boolean;
+  /** May be called more than once. */
+  release(): void;
+}
+
+export class Admission {
+  /** Bytes reserved by permits. */
+  reservedBytes = 0;
+  /** Calls that wait. */
+  waiting = 0;
+  /** True if a client that has no answer under way waits for memory. */
+  isShort = false;
+  readonly #bytesMax: number;
+  readonly #clock: { nowMs(): number; later(fn: () => void): void };
+  /** Clients with permits or waiters. The one admitted last is last. */
+  readonly #clients = new Map<unknown, Client>();
+  #scans = 0;
+  #isDue = false;
+
+  constructor(bytesMax: number, clock: { nowMs(): number; later(fn: () => void): void }) {
+    this.#bytesMax = bytesMax;
+    this.#clock = clock;
+  }
+
+  /** Calls `start` now or when the call's turn has come, unless it is cancelled first. */
+  admit(call: ServerCall, needs: AnswerNeeds, start: (permit: Permit) => void): void {
+    const key = call.usage ?? call.peer.address;
+    const client = this.#clients.get(key) ?? { key, waiters: new Set(), admitted: 0 };
+    this.#clients.set(key, client);
+    const waiter = { ...needs, call, start, sinceMs: this.#clock.nowMs() };
+    if (this.waiting === 0 && this.#obstacle(client, waiter) === undefined) {
+      return this.#start(client, waiter);
+    }
+    client.waiters.add(waiter);
+    this.waiting++;
+    call.onCancel = () => {
+      this.#dequeue(client, waiter);
+      this.#forgetIfIdle(client);
+      this.#admitLater();
+    };
+    this.#admitLater();
+  }
+
+  #obstacle(client: Client, waiter: Waiter): "turn" | "memory" | undefined {
+    if (client.admitted >= answersPerClientMax) return "turn";
+    const light = isLight(client, waiter);
+    if (waiter.kind === "read" && this.#scans >= (light ? 2 : 1) * scansMax) return "turn";
+    // An answer that needs more than the whole budget runs alone.
+    if (this.reservedBytes === 0) return undefined;
+    const keptFree = light ? 0 : this.#bytesMax / (client.admitted === 0 ? 4 : 2);
+    if (this.#freeBytes - baseBytes - waiter.bytes >= keptFree) return undefined;
+    return client.admitted === 0 ? "memory" : "turn";
+  }
+
+  get #freeBytes(): number {
+    return this.#bytesMax - this.reservedBytes;
+  }
+
+  #admitLater(): void {
+    if (this.waiting === 0) this.isShort = false;
+    if (this.#isDue || this.waiting === 0) return;
+    this.#isDue = true;
+    this.#clock.later(() => {
+      this.#isDue = false;
+      this.isShort = false;
+      if (this.#admitOne(true) || this.#admitOne(false)) this.#admitLater();
+    });
+  }
+
+  #admitOne(light: boolean): boolean {
+    for (const client of this.#clients.values()) {
+      const [waiter] = client.waiters;
+      if (waiter === undefined || isLight(client, waiter) !== light) continue;
+      const obstacle = this.#obstacle(client, waiter);
+      if (obstacle === "memory") this.isShort = true;
+      // Smaller answers of heavy clients must not overtake a large one for ever.
+      if (obstacle === "memory" && !light) return false;
+      if (obstacle !== undefined) continue;
+      this.#dequeue(client, waiter);
+      this.#clients.delete(client.key);
+      this.#clients.set(client.key, client);
+      if (waiter.call.ended) this.#forgetIfIdle(client);
+      else this.#start(client, waiter);
+      return true;
+    }
+    return false;
+  }
+
+  #dequeue(client: Client, waiter: Waiter): void {
+    if (!client.waiters.delete(waiter)) return;
+    this.waiting--;
+    const { call } = waiter;
+    call.onCancel = undefined;
+    if (call.usage !== undefined) call.usage.waitMs += this.#clock.nowMs() - waiter.sinceMs;
+  }
+
+  #forgetIfIdle(client: Client): void {
+    if (client.admitted === 0 && client.waiters.size === 0) this.#clients.delete(client.key);
+  }
+
+  #start(client: Client, { kind, bytes, start }: Waiter): void {
+    let isScanning = kind === "read";
+    let reserved = 0;
+    const reserve = (total: number): void => {
+      this.reservedBytes += total - reserved;
+      reserved = total;
+    };
+    const shrinkTo = (total: number): void => {
+      if (isScanning) this.#scans--;
+      isScanning = false;
+      reserve(Math.min(reserved, total));
+      this.#admitLater();
+    };
+    client.admitted++;
+    if (isScanning) this.#scans++;
+    reserve(baseBytes + bytes);
+    const spare = Math.max(0, Math.floor(this.#freeBytes / 3));
+    const optional = isScanning ? Math.min(optionalBytesMax, spare) : 0;
+    reserve(reserved + optional);
+    start({
+      heldBytesMax: MiB + optional,
+      shrink: (heldBytes) => shrinkTo(baseBytes + heldBytes + (kind === "read" ? bytes : 0)),
+      grow: (more) => {
+        const fits = reserved > 0 && this.#freeBytes - more >= this.#bytesMax / 4;
+        if (fits) reserve(reserved + more);
+        return fits;
+      },
+      release: () => {
+        if (reserved === 0) return;
+        client.admitted--;
+        this.#forgetIfIdle(client);
+        shrinkTo(0);
+      },
+    });
+  }
+}
+
+const isLight = (client: Client, { call }: Waiter): boolean =>
+  client.admitted === 0 && call.usage?.isLight !== false;

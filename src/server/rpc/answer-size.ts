@@ -1,0 +1,61 @@
+// Estimates the memory of an answer before it is made, for admission.
+import { rangeEndOf, SlicedSort, type Store } from "../../core/mvcc/index.ts";
+import type { RangeRequest, RequestOp, TxnRequest } from "../../core/proto/index.ts";
+import type { EtcdMember } from "../member/index.ts";
+
+/** A write's answer holds no more than this (`heldBytesDefault`). */
+const heldBytesMax = 32 * 1024 * 1024;
+/** The records of longer ranges are extrapolated from this many. */
+const sampledKeys = 64;
+/** Approximate size of a record without its value. */
+const keyOnlyBytes = 128;
+/** Up to so many single keys of a write are not looked up, unless many proposals wait. */
+const uncheckedKeysMax = 4;
+const uncheckedProposalsMax = 64;
+
+/** Memory that sorting the ranges of either branch takes. */
+export function sortBytesOf(store: Store, { success, failure }: TxnRequest): number {
+  let bytes = 0;
+  for (const { request } of [...success, ...failure]) {
+    if (request?.case === "requestRange") bytes += SlicedSort.bytesNeeded(store, request.value);
+  }
+  return bytes;
+}
+
+type Read = Pick<RangeRequest, "key" | "rangeEnd"> &
+  Partial<Pick<RangeRequest, "limit" | "keysOnly">>;
+
+/** Bytes that the records of a range would take now, about. */
+export function rangeBytes(store: Store, { key, rangeEnd, limit = 0, keysOnly }: Read): number {
+  const end = rangeEndOf(rangeEnd);
+  const found = end === "single" ? 1 : store.ranges.count(key, end, store.currentRevision);
+  const count = limit > 0 ? Math.min(limit, found) : found;
+  if (count === 0 || keysOnly === true) return Math.min(heldBytesMax, count * keyOnlyBytes);
+  const keys = Math.min(count, sampledKeys);
+  const sampled = store.ranges.recordBytes(key, end, { keys, bytes: heldBytesMax });
+  return Math.min(heldBytesMax, Math.ceil((sampled * count) / keys));
+}
+
+/** Bytes that the answer of a writing transaction would hold now, about. */
+export function txnAnswerBytes({ store, member }: EtcdMember, txn: TxnRequest): number {
+  const isBusy = member.pendingProposals > uncheckedProposalsMax;
+  const bytesOf = (operations: readonly RequestOp[], isNested: boolean): number => {
+    const checksKeys = isBusy || isNested || operations.length > uncheckedKeysMax;
+    let bytes = 0;
+    for (const { request } of operations) {
+      if (request === undefined || bytes >= heldBytesMax) break;
+      if (request.case === "requestTxn") {
+        bytes += bytesOf(request.value.success, true) + bytesOf(request.value.failure, true);
+      } else if (request.case === "requestPut") {
+        if (!checksKeys || !request.value.prevKv) continue;
+        bytes += rangeBytes(store, { key: request.value.key, rangeEnd: new Uint8Array(0) });
+      } else if (checksKeys || request.value.rangeEnd.length > 0) {
+        const isRange = request.case === "requestRange";
+        const hasRecords = isRange ? !request.value.countOnly : request.value.prevKv;
+        if (hasRecords) bytes += rangeBytes(store, request.value);
+      }
+    }
+    return bytes;
+  };
+  return Math.min(heldBytesMax, Math.max(bytesOf(txn.success, false), bytesOf(txn.failure, false)));
+}

@@ -1,0 +1,144 @@
+// Each flood here asks for many times the budget at once. The member's peak memory must stay near its budget.
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { after, before, test } from "node:test";
+import { encodeUtf8 } from "../../src/base/index.ts";
+import {
+  encodeRangeRequest,
+  encodeTxnRequest,
+  encodeWatchRequest,
+  makePutRequest,
+  makeRangeRequest,
+  makeRequestOp,
+  makeTxnRequest,
+  makeWatchCreateRequest,
+  makeWatchRequest,
+  SortOrder,
+  SortTarget,
+} from "../../src/core/proto/index.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { untilTrue } from "../until.ts";
+import { type Answer, answerOf, Connection, list, MiB, prefixRange, times } from "./connection.ts";
+
+/** The budget, the caches, and garbage that the collector has not reached yet. */
+const growthMax = 256 * MiB;
+const podBytes = 2000 * 6000;
+let member: ServerProcess;
+let idleBytes: number;
+
+before(async () => {
+  const flags = [`--quorate-request-memory-bytes=${64 * MiB}`];
+  member = await ServerProcess.start({ kind: "quorate", flags });
+  using client = new Connection(member.endpoint);
+  await Promise.all(times(2000, (at) => client.put(`pods/${at}`, randomBytes(6000))));
+  await client.put("large", randomBytes(MiB));
+  idleBytes = member.usage().residentBytes;
+});
+after(() => member.dispose());
+
+function assertBounded(t: { diagnostic(text: string): void }): void {
+  const grown = member.usage().residentPeakBytes - idleBytes;
+  t.diagnostic(`peak: ${Math.round(grown / MiB)} MiB above the idle member`);
+  assert.ok(grown <= growthMax, `${Math.round(grown / MiB)} MiB above the idle member`);
+}
+
+function assertWhole(answers: readonly Answer[], bytesMin: number): void {
+  assert.deepEqual(
+    answers.filter(({ code, bytes }) => code !== 0 || bytes < bytesMin),
+    [],
+  );
+}
+
+/** Another client can write, and read a long list. It also lets the member catch up. */
+async function assertServed(): Promise<void> {
+  using other = new Connection(member.endpoint);
+  assertWhole([await other.put("other", randomBytes(100_000))], 1);
+  assertWhole([await other.call("KV/Range", list("pods/"))], podBytes);
+}
+
+async function metric(name: string): Promise<number> {
+  const text = await (await fetch(`http://${member.endpoint}/metrics`)).text();
+  const line = text.split("\n").find((one) => one.startsWith(name));
+  return Number(line!.split(" ").at(-1));
+}
+
+test("lists that arrive together are all answered", async (t) => {
+  using client = new Connection(member.endpoint);
+  assertWhole(await Promise.all(times(40, () => client.call("KV/Range", list("pods/")))), podBytes);
+  assertBounded(t);
+});
+
+test("sorts by value with a limit hold no values", async (t) => {
+  using client = new Connection(member.endpoint);
+  const order = { sortTarget: SortTarget.VALUE, sortOrder: SortOrder.DESCEND, limit: 1 };
+  const answers = times(60, () => client.call("KV/Range", list("pods/", order)));
+  assertWhole(await Promise.all(answers), 6000);
+  assertBounded(t);
+});
+
+test("lists that nobody reads wait, and are not made once they are cancelled", async (t) => {
+  const rangesBefore = await metric("etcd_mvcc_range_total");
+  {
+    using client = new Connection(member.endpoint);
+    times(500, () => client.open("KV/Range", list("pods/")));
+    await assertServed();
+  }
+  await assertServed();
+  assert.ok((await metric("etcd_mvcc_range_total")) - rangesBefore < 20);
+  assertBounded(t);
+});
+
+test("reads of a long value wait for a client that does not read, and come when it does", async (t) => {
+  using client = new Connection(member.endpoint);
+  const request = encodeRangeRequest(makeRangeRequest({ key: encodeUtf8("large") }));
+  const streams = times(350, () => client.open("KV/Range", request));
+  const answers = streams.map((stream) => answerOf(stream.pause()));
+  await assertServed();
+  for (const stream of streams) stream.resume();
+  assertWhole(await Promise.all(answers), MiB);
+  assertBounded(t);
+});
+
+test("transactions that write and list wait before they are proposed", async (t) => {
+  using client = new Connection(member.endpoint);
+  const success = [
+    makeRequestOp({
+      request: { case: "requestPut", value: makePutRequest({ key: encodeUtf8("t") }) },
+    }),
+    makeRequestOp({ request: { case: "requestRange", value: prefixRange("pods/") } }),
+  ];
+  const request = encodeTxnRequest(makeTxnRequest({ success }));
+  assertWhole(await Promise.all(times(30, () => client.call("KV/Txn", request))), podBytes);
+  assertBounded(t);
+});
+
+test("watches that replay history to a client that does not read are held back", async (t) => {
+  using client = new Connection(member.endpoint);
+  const { key, rangeEnd } = prefixRange("pods/");
+  const value = makeWatchCreateRequest({ key, rangeEnd, startRevision: 1 });
+  const create = encodeWatchRequest(
+    makeWatchRequest({ requestUnion: { case: "createRequest", value } }),
+  );
+  const streams = times(600, () => client.open("Watch/Watch", create, { isLast: false }));
+  const created = async (): Promise<boolean> =>
+    (await metric("etcd_debugging_mvcc_watcher_total")) === 600;
+  await untilTrue("all watchers are created", created);
+  await assertServed();
+  // The last one catches up when the others no longer hold its connection's share.
+  const last = streams.pop()!;
+  for (const stream of streams) stream.destroy();
+  let bytes = 0;
+  last.on("data", (chunk: Buffer) => (bytes += chunk.length));
+  await untilTrue("the history has arrived", () => bytes > podBytes);
+  assertBounded(t);
+});
+
+test("uploads on many connections wait for window, and none is refused", async (t) => {
+  const clients = times(20, () => new Connection(member.endpoint));
+  t.after(() => clients.forEach((client) => client[Symbol.dispose]()));
+  // Reads of long keys, because the log and the database would hold written values.
+  const request = encodeRangeRequest(makeRangeRequest({ key: randomBytes(MiB) }));
+  const answers = clients.flatMap((client) => times(15, () => client.call("KV/Range", request)));
+  assertWhole(await Promise.all(answers), 1);
+  assertBounded(t);
+});
