@@ -6,6 +6,7 @@ import { nodeRandom } from "../io/host/node/index.ts";
 import { configFrom, loadStart, parseFlags, type RunningMember } from "../server/embed/index.ts";
 import { PlannedFailures } from "./failures.ts";
 import { MemoryDisk } from "./memory-disk.ts";
+import { withPosixPaths } from "./posix-paths.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
 export interface MemberPlace {
@@ -64,7 +65,7 @@ export class TestMember {
     this.#running = await startServer(config, this.place.log ?? silentLog, {
       fail: (error) => void (this.#failure = error),
       removed: () => void this.stop(),
-      host: { clock, disk: this.#disk, random: nodeRandom },
+      host: { clock, disk: withPosixPaths(this.#disk), random: nodeRandom },
       dialer,
       intercept: (call) => this.failures.take(call),
     });

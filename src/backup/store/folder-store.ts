@@ -65,7 +65,7 @@ export class FolderStore implements ObjectStore {
 
   async #makeFolder(folder: string): Promise<void> {
     await this.#files.mkdir(folder);
-    for (let path = folder; path !== "/"; path = parentDirectory(path)) {
+    for (let path = folder; path !== parentDirectory(path); path = parentDirectory(path)) {
       const synced = this.#files.syncDirectory(parentDirectory(path));
       // Folders above the root may belong to somebody else, or be read-only.
       await (path.length > this.location.length ? synced : synced.catch(() => {}));

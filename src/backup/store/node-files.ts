@@ -50,14 +50,15 @@ async function write(path: string, pieces: readonly Uint8Array[]): Promise<void>
 }
 
 async function syncDirectory(path: string): Promise<void> {
-  const directory = await fs.open(path, "r");
+  // Windows flushes only handles that may write.
+  const directory = await fs.open(path, process.platform === "win32" ? "r+" : "r");
   await directory.sync().finally(() => directory.close());
 }
 
 /** Node's recursive mkdir never returns on some file systems that refuse new names. */
 async function mkdir(path: string): Promise<void> {
   if ((await fs.stat(path).catch(() => undefined)) !== undefined) return;
-  await mkdir(dirname(path));
+  if (dirname(path) !== path) await mkdir(dirname(path));
   await fs.mkdir(path, 0o700).catch((error: unknown) => {
     if (codeOf(error) !== "EEXIST") throw error;
   });

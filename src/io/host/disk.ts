@@ -128,8 +128,10 @@ export function unlinkIfThere(disk: Disk, path: string): void {
   }
 }
 
-export function parentDirectory(path: string): string {
-  const cut = path.replace(/\/+$/, "").lastIndexOf("/");
-  if (cut < 0) return ".";
-  return cut === 0 ? "/" : path.slice(0, cut);
+/** Like `dirname` of `node:path`, which the playground's browser lacks. A root is its own parent. */
+export function parentDirectory(path: string, platform = globalThis.process?.platform): string {
+  const slashed = platform === "win32" ? path.replaceAll("\\", "/") : path;
+  const rootLength = (platform === "win32" ? /^([a-z]:)?\/?/i : /^\/?/).exec(slashed)![0].length;
+  const cut = slashed.replace(/\/+$/, "").lastIndexOf("/");
+  return path.slice(0, Math.max(cut, rootLength)) || ".";
 }

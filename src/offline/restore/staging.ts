@@ -1,5 +1,5 @@
 // Where a member's files are made until they are whole, and how they come to their place at once.
-import { relative, resolve } from "node:path";
+import { isAbsolute, relative, resolve } from "node:path";
 import {
   type Disk,
   type DiskLock,
@@ -39,7 +39,7 @@ export class Staging {
     this.#member = `${dataDirectory}/${stagedName}`;
     this.snapDirectory = `${this.#member}/snap`;
     const within = relative(resolve(dataDirectory, "member"), resolve(place.walDirectory));
-    const isApart = within === "" || within.startsWith("..");
+    const isApart = within === "" || within.startsWith("..") || isAbsolute(within);
     this.#apart = isApart ? resolve(place.walDirectory) : undefined;
     this.walDirectory = isApart ? `${this.#apart}.restoring` : `${this.#member}/${within}`;
     this.#refuseTaken();

@@ -12,7 +12,7 @@ const loggers = /\/(?:node-log|console-log|log-caller)\.ts:/;
 
 /** Logging is rare enough to look at the stack. */
 export function logCaller(): string {
-  const [, ...frames] = new Error("caller").stack?.split("\n") ?? [];
+  const [, ...frames] = new Error("caller").stack?.replaceAll("\\", "/").split("\n") ?? [];
   for (const frame of frames) {
     const [, file, line] = sourcePlace.exec(frame) ?? [];
     if (file !== undefined && !loggers.test(frame)) return `${file}:${line}`;
