@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { digestOf, isInstalled, root, runtime, stampPath } from "./runtime.mjs";
+import { digestOf, isInstalled, npmCommand, root, runtime, stampPath } from "./runtime.mjs";
 
 /** The interval of progress messages while npm runs silently. */
 const silenceMs = 8000;
@@ -28,7 +28,8 @@ async function whenChanged(name, inputs, outputs, steps) {
 /** Runs a command. Resolves to the reason if it fails, and to undefined otherwise. */
 function run(command, args, cwd) {
   // Everything a step prints goes to stderr: stdout belongs to the command that follows.
-  const child = spawn(command, args, { cwd, stdio: ["ignore", 2, 2] });
+  const call = command === "npm" ? npmCommand(...args) : [command, args];
+  const child = spawn(...call, { cwd, stdio: ["ignore", 2, 2] });
   const timer = setInterval(() => {
     if (command === "npm") {
       console.error(

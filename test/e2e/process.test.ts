@@ -16,7 +16,7 @@ test("--version prints etcd's four lines", async () => {
   assert.equal(done.code, 0);
   const lines = done.stdout.trimEnd().split("\n");
   assert.equal(lines.length, 4, done.stdout);
-  assert.match(lines[0] ?? "", /^etcd Version: 3\.7\.4$/);
+  assert.match(lines[0] ?? "", /^etcd Version: 3\.7\.5$/);
   assert.match(lines[1] ?? "", /^Git SHA: /);
   assert.match(lines[2] ?? "", /^Go Version: /);
   assert.match(lines[3] ?? "", /^Go OS\/Arch: linux\/(amd64|arm64)$/);
@@ -153,7 +153,7 @@ test("health and version answer over HTTP on the client port", async () => {
   assert.deepEqual(await health.json(), { health: "true", reason: "" });
   await versionsDecided(server.endpoint);
   const version = await (await fetch(`http://${server.endpoint}/version`)).json();
-  assert.match(JSON.stringify(version), /"etcdserver":"3\.7\.4"/);
+  assert.match(JSON.stringify(version), /"etcdserver":"3\.7\.5"/);
   assert.match(JSON.stringify(version), /"etcdcluster":"3\.7\.0"/);
 });
 

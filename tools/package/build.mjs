@@ -1,18 +1,10 @@
 // node tools/package/build.mjs [--types]: bundles every program and library entry point from src/
 // into dist/. `--types` adds type declarations. This is plain JavaScript, because an install from
 // git runs it on the user's Node.
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../runtime.mjs";
-import { bundle, madeApart } from "./bundle.mjs";
+import { builtSeparately, bundle } from "./bundle.mjs";
 import { writeDeclarations } from "./declarations.mjs";
 import { oneScript } from "./one-script.mjs";
 import { replaceFolder } from "./replace-folder.mjs";
@@ -24,34 +16,32 @@ import { writePages } from "./pages.mjs";
 const begun = new Date();
 
 /** The library entry points that `exports` in package.json lists. */
-const doors = Object.entries({
+const libraries = {
   index: "src/index.ts",
   client: "src/client/index.ts",
   testing: "src/testing/index.ts",
-}).filter(isThere);
+};
 
-/** Programs are folders of src/cli with a main.ts; bin/ has an executable of the same name. */
-const programs = readdirSync(join(root, "src/cli"))
-  .map((name) => [name, `src/cli/${name}/main.ts`])
-  .filter(isThere);
-
-function isThere([, path]) {
-  return existsSync(join(root, path));
+/** dist/NAME.js is each program's executable. It is small, and loads the rest through a cache. */
+const programs = ["etcd", "etcdctl", "etcdutl", "quorate"];
+const executables = [];
+for (const name of programs) {
+  executables.push(...(await bundle([[name, `src/cli/${name}/cached-main.ts`]])));
 }
 
 // The client is bundled separately, so that its users load no server code. The other bundles import
 // it, so that all share the same error classes.
-const isShared = ([name]) => !["client", "etcd", "etcdctl"].includes(name);
-const [client] = await bundle([["client-script", "src/client/index.ts"]]);
-const scripts = [
-  client,
-  ...(await bundle([["etcd", "src/cli/etcd/cached-main.ts"]])),
-  ...(await bundle([["etcdctl", "src/cli/etcdctl/cached-main.ts"]])),
-  ...(await bundle(
-    [...doors, ...programs, ["run-etcd", "src/cli/etcd/run-etcd.ts"]].filter(isShared),
-    madeApart("src/client/index.ts", "./client.js"),
-  )),
-];
+const [client] = await bundle([["client-script", libraries.client]]);
+const shared = await bundle(
+  Object.entries({
+    index: libraries.index,
+    testing: libraries.testing,
+    "run-etcd": "src/cli/etcd/run-etcd.ts",
+    "run-etcdutl": "src/cli/etcdutl/main.ts",
+    "run-quorate": "src/cli/quorate/main.ts",
+  }),
+  builtSeparately(libraries.client, "./client.js"),
+);
 
 // Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
 const etcdctlScript = oneScript(await bundle([["main", "src/cli/etcdctl/main.ts"]]));
@@ -60,7 +50,7 @@ const etcdctlScript = oneScript(await bundle([["main", "src/cli/etcdctl/main.ts"
 const made = join(root, `.dist-${process.pid}`);
 mkdirSync(made);
 try {
-  write(made, scripts, await writePages(made));
+  write(made, [client, ...shared], await writePages(made));
   replaceFolder(join(root, "dist"), made);
 } finally {
   rmSync(made, { recursive: true, force: true });
@@ -74,8 +64,11 @@ function facadeOf({ fileName, exports }) {
 
 function write(directory, chunks, pageChunks) {
   const put = (name, text) => writeFileSync(join(directory, name), text);
-  for (const { fileName, code } of chunks) {
-    put(fileName, code.replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n"));
+  const textOf = (code) => code.replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n");
+  for (const { fileName, code } of chunks) put(fileName, textOf(code));
+  for (const { fileName, code } of executables) {
+    const text = `#!/usr/bin/env node\n${textOf(code)}`;
+    writeFileSync(join(directory, fileName), text, { mode: 0o755 });
   }
   cpSync(join(root, "src/io/host/node/addon"), join(directory, "addon"), { recursive: true });
   put("client.js", facadeOf(client));
@@ -83,11 +76,7 @@ function write(directory, chunks, pageChunks) {
   put("log-callers.json", JSON.stringify(logCallers(chunks)));
   put("third-party-licences.txt", licenceTexts(root, [...chunks, ...pageChunks]));
   if (process.argv.includes("--types")) {
-    writeDeclarations(
-      root,
-      doors.map(([, path]) => path),
-      directory,
-    );
+    writeDeclarations(root, Object.values(libraries), directory);
   }
   put("package.json", `${JSON.stringify({ type: "commonjs" })}\n`);
   utimesSync(join(directory, "package.json"), begun, begun);

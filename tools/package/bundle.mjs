@@ -4,11 +4,11 @@ import { rolldown } from "rolldown";
 import { root } from "../runtime.mjs";
 import { ownUrls } from "./own-urls.mjs";
 
-/** Bundles the entry points `doors`, each a name and a path from the root. Common code is shared. */
-export async function bundle(doors, ...plugins) {
+/** Bundles the `entries`, each a name and a path from the root. Common code is shared. */
+export async function bundle(entries, ...plugins) {
   const made = await rolldown({
     cwd: root,
-    input: Object.fromEntries(doors),
+    input: Object.fromEntries(entries),
     platform: "node",
     // Prefer the ES modules of libraries, because CommonJS cannot be tree-shaken.
     resolve: { mainFields: ["module", "main"] },
@@ -35,8 +35,8 @@ export async function bundle(doors, ...plugins) {
 }
 
 /** A plugin that redirects imports of `path` to the separately built `script`. */
-export const madeApart = (path, script) => ({
-  name: "made-apart",
+export const builtSeparately = (path, script) => ({
+  name: "built-separately",
   resolveId(target, importer) {
     if (importer === undefined || !target.startsWith(".")) return null;
     const isIt = join(dirname(importer), target) === join(root, path);

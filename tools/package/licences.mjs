@@ -6,7 +6,7 @@ const compare = (one, other) => (one < other ? -1 : 1);
 const modulePath = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/;
 
 export function licenceTexts(root, chunks) {
-  const ids = chunks.flatMap(({ moduleIds }) => moduleIds);
+  const ids = chunks.flatMap(({ moduleIds }) => moduleIds).map((id) => id.replaceAll("\\", "/"));
   const folders = new Set(
     ids.map((id) => modulePath.exec(id)?.[0]).filter((path) => path !== undefined),
   );

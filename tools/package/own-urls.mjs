@@ -1,6 +1,6 @@
 // Rewrites `new URL("…", import.meta.url)` references. Worker modules become separate entry points
 // in dist/, and other paths become relative to dist/.
-import { basename, dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative, sep } from "node:path";
 
 const form = /new URL\("([^"]+)", import\.meta\.url\)/g;
 
@@ -15,7 +15,8 @@ export const ownUrls = (root) => ({
     const named = code.replace(form, (_whole, name) => {
       const path = join(dirname(id), name);
       if (besideScripts.includes(name)) return urlOf(name);
-      if (!path.endsWith(".ts")) return urlOf(relative(join(root, "dist"), path));
+      if (!path.endsWith(".ts"))
+        return urlOf(relative(join(root, "dist"), path).replaceAll(sep, "/"));
       const fileName = `${basename(path, ".ts")}.js`;
       this.emitFile({ type: "chunk", id: path, fileName });
       return urlOf(fileName);

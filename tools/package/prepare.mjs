@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../runtime.mjs";
+import { npmCommand, root } from "../runtime.mjs";
 
 if (!existsSync(join(root, "node_modules/rolldown"))) {
   // These settings of the calling npm would install the packages in the wrong place.
@@ -14,7 +14,12 @@ if (!existsSync(join(root, "node_modules/rolldown"))) {
   const args = ["install", "--no-save", "--ignore-scripts", "--include=dev"];
   const quietly = ["--no-audit", "--no-fund", "--loglevel=error"];
   // Keep stdout clean, because `npm pack` prints the file name there.
-  const done = spawnSync("npm", [...args, ...quietly], { cwd: root, env, stdio: ["ignore", 2, 2] });
+  const done = spawnSync(...npmCommand(...args, ...quietly), {
+    cwd: root,
+    env,
+    stdio: ["ignore", 2, 2],
+  });
+  if (done.error !== undefined) console.error(`prepare: cannot run npm: ${done.error.message}`);
   if (done.status !== 0) process.exit(done.status ?? 1);
 }
 unlinkClone();
@@ -28,9 +33,13 @@ await import("./build.mjs");
 function unlinkClone() {
   const { npm_config_global: isGlobal, npm_config_prefix: prefix = "" } = process.env;
   if (isGlobal !== "true" || !/[\\/]git-clone[^\\/]*$/.test(root.replace(/[\\/]$/, ""))) return;
-  const place = join(prefix, "lib/node_modules/quorate");
-  const isLink = lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink() === true;
-  if (!isLink || realpathSync(place) !== realpathSync(root)) return;
-  rmSync(place);
-  mkdirSync(place);
+  const installPath = join(
+    prefix,
+    process.platform === "win32" ? "" : "lib",
+    "node_modules/quorate",
+  );
+  const isLink = lstatSync(installPath, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  if (!isLink || realpathSync(installPath) !== realpathSync(root)) return;
+  rmSync(installPath);
+  mkdirSync(installPath);
 }

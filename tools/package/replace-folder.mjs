@@ -1,9 +1,11 @@
-import { renameSync, rmSync } from "node:fs";
+import { existsSync, renameSync, rmSync } from "node:fs";
 
 /** Moves the folder `made` to `target`. Of several builds that do so at once, the last one wins. */
 export function replaceFolder(target, made) {
   const setAside = [];
-  while (!tryRename(made, target, ["ENOTEMPTY", "EEXIST"])) {
+  // Windows answers EPERM where the target exists, and for real refusals too.
+  const inTheWay = () => ["ENOTEMPTY", "EEXIST", ...(existsSync(target) ? ["EPERM"] : [])];
+  while (!tryRename(made, target, inTheWay())) {
     setAside.push(`${made}-old${setAside.length}`);
     tryRename(target, setAside.at(-1), ["ENOENT"]);
   }

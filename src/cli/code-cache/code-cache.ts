@@ -49,7 +49,9 @@ function readCache(file: string, sourceSum: number): Buffer | undefined {
     descriptor = openSync(file, "r");
     const { uid, mode } = fstatSync(descriptor);
     // Bytecode runs with our rights, so only this user or root may have written it.
-    if ((uid !== 0 && uid !== process.geteuid!()) || (mode & 0o022) !== 0) return undefined;
+    // Windows reports no owners. There, the access list of the folder protects the file.
+    const isOthers = (uid !== 0 && uid !== process.geteuid?.()) || (mode & 0o022) !== 0;
+    if (isOthers && process.platform !== "win32") return undefined;
     const content = readFileSync(descriptor);
     const code = content.subarray(0, -checksumBytes);
     return content.readUInt32LE(code.length) === crc32(code, sourceSum) ? code : undefined;

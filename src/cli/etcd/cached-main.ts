@@ -3,14 +3,15 @@
 import { createRequire } from "node:module";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { CachedModules } from "../code-cache/index.ts";
+import { launch } from "../launch/index.ts";
 import type { runEtcd } from "./run-etcd.ts";
 import { tuneV8 } from "./tune-v8.ts";
 
 /** Requests are served between two scripts. A run that only prints its version has ended by then. */
 const savePauseMs = 10;
 
-async function run(): Promise<void> {
-  const cacheFolder = process.env["NODE_COMPILE_CACHE"];
+async function run(cacheFolder: string | undefined): Promise<void> {
+  tuneV8();
   const modules = cacheFolder ? new CachedModules(import.meta.dirname, cacheFolder) : undefined;
   const load = modules?.load ?? createRequire(import.meta.filename);
   await (load("./run-etcd.js") as { runEtcd: typeof runEtcd }).runEtcd(process.argv.slice(2));
@@ -20,5 +21,4 @@ async function run(): Promise<void> {
   nodeClock.after(savePauseMs, save);
 }
 
-tuneV8();
-void run();
+launch("etcd", import.meta.filename, (cacheFolder) => void run(cacheFolder));

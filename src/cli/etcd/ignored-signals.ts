@@ -1,4 +1,7 @@
-// Signals that no program in Go dies of, unlike one on Node: log rotation and supervisors send some.
+// Go's programs survive these signals, and Node's do not. Log rotation and supervisors send some of them.
+import { isatty } from "node:tty";
+import { closeUnwantedDebugger, disableDebuggerSignal } from "../launch/index.ts";
+
 const ignored = [
   "SIGUSR2",
   "SIGALRM",
@@ -9,24 +12,24 @@ const ignored = [
   "SIGXFSZ",
 ] as const;
 
-/** Go leaves these as they were at the start (os/signal): nohup and jobs of scripts count on it. */
+/** Go keeps ignoring these if they were ignored at its start. nohup and background jobs count on it. */
 const inherited = { SIGHUP: 1, SIGINT: 2 } as const;
 
-/**
- * SIGUSR1 would open a debugger's port to every local user. A flag of bin/launch.sh disables that for good;
- * where Node is too old for it, a listener takes the signal from the debugger.
- */
+/** Makes the server ignore the signals that Go's etcd ignores. */
 export function ignoreSignals(): void {
-  if (!process.allowedNodeEnvironmentFlags.has("--disable-sigusr1")) {
-    process.on("SIGUSR1", () => {});
-  }
-  for (const signal of ignored) process.on(signal, () => {});
-  for (const signal of ignoredAtStart(process.env)) process.on(signal, () => {});
+  disableDebuggerSignal();
+  setImmediate(closeUnwantedDebugger);
+  for (const signal of [...ignored, ...ignoredAtStart()]) process.on(signal, () => {});
 }
 
-/** `bin/etcd` brings the kernel's mask: a bit a signal, in hexadecimal digits. */
-function ignoredAtStart(environment: NodeJS.ProcessEnv): (keyof typeof inherited)[] {
-  const mask = Number.parseInt(environment["QUORATE_SIGNALS_IGNORED"]?.slice(-2) ?? "0", 16);
+/**
+ * Node resets ignored signals before any script runs. On Linux, bin/launch.sh passes the kernel's mask on.
+ * Without it, output that goes to no terminal is taken for nohup, which always redirects it.
+ */
+function ignoredAtStart(): (keyof typeof inherited)[] {
+  const hexMask = process.env["QUORATE_SIGNALS_IGNORED"];
+  if (hexMask === undefined) return isatty(1) || isatty(2) ? [] : ["SIGHUP"];
+  const mask = Number.parseInt(hexMask.slice(-2), 16);
   const names = Object.keys(inherited) as (keyof typeof inherited)[];
   return names.filter((name) => (mask & (1 << (inherited[name] - 1))) !== 0);
 }

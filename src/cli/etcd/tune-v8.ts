@@ -1,4 +1,7 @@
-import { setFlagsFromString } from "node:v8";
+// The server's V8 settings (docs/adr/0030-short-paths.md). They are set while it runs, so they need no
+// flags from whatever starts it.
+import { PerformanceObserver } from "node:perf_hooks";
+import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 
 /** Every server loads these. */
 const nodeModules = [
@@ -12,14 +15,36 @@ const nodeModules = [
   "worker_threads",
 ];
 
+/** This size trades pauses against memory. It is V8's own limit before Node 23. */
+const semiSpaceBytesMax = 16 * 1024 * 1024;
+
 export function tuneV8(): void {
   // Node ships its modules as bytecode that fits only V8's default flags, so they are loaded first.
   for (const name of nodeModules) process.getBuiltinModule(name);
+  const nodeMajor = Number.parseInt(process.versions.node, 10);
+  const options = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].join(" ");
+  if (nodeMajor >= 23 && !/semi.space/.test(options)) limitYoungGeneration();
+  // Helper threads for young collections cost more processor time than they save: 7 % of a put.
+  setFlagsFromString("--no-parallel-scavenge");
   // Where V8 guesses that a request's objects will live long, dead requests keep their successors alive.
   // Without that guess a request of the JSON gateway takes 40 % less processor time.
   setFlagsFromString("--no-allocation-site-pretenuring");
   // By default, every few dozen megabytes of new buffers cause a full collection, which takes 40 % of the
   // time under puts of 1 MB. V8 complains about flags that it does not know.
-  if (process.versions.node.startsWith("26."))
-    setFlagsFromString("--external-memory-accounted-in-global-limit");
+  if (nodeMajor === 26) setFlagsFromString("--external-memory-accounted-in-global-limit");
+}
+
+/**
+ * V8 reads `--max-semi-space-size` only at its start, but the growth factor at every growth. A factor
+ * of 1 holds the size. V8 still shrinks an idle heap, which may then double again.
+ */
+function limitYoungGeneration(): void {
+  let factor = 2;
+  new PerformanceObserver(() => {
+    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
+    const bytes = young === undefined ? 0 : young.space_used_size + young.space_available_size;
+    const wanted = bytes > 0.75 * semiSpaceBytesMax ? 1 : 2;
+    if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`);
+    factor = wanted;
+  }).observe({ type: "gc" });
 }

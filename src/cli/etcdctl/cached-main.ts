@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { compileCached, loaderOf, type Require } from "../code-cache/index.ts";
+import { launch } from "../launch/index.ts";
 
 /** What tools/package/one-script.mjs writes. */
 type Modules = Readonly<Record<string, (exports: object, require: Require) => void>>;
@@ -32,17 +33,12 @@ function takeVariable(name: string): string | undefined {
   return value;
 }
 
-function run(): void {
+function run(cacheFolder: string | undefined): void {
   const extraRoots = takeVariable("QUORATE_EXTRA_CA_CERTS");
   if (extraRoots) process.env["NODE_EXTRA_CA_CERTS"] = extraRoots;
-  const script = compile(takeVariable("QUORATE_CODE_CACHE"));
+  const script = compile(cacheFolder);
   const modules = script.runInThisContext() as Modules;
   loaderOf((name, members, load) => modules[name]!(members, load))("./main.js");
 }
 
-if (typeof process.getBuiltinModule === "function") run();
-else {
-  const found = `this machine has ${process.version}`;
-  process.stderr.write(`etcdctl: needs Node 20.19, 22.12 or newer; ${found}\n`);
-  process.exitCode = 1;
-}
+launch("etcdctl", import.meta.filename, run);

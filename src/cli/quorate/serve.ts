@@ -1,3 +1,4 @@
+import { realpathSync } from "node:fs";
 import { type Front, runServer } from "../../server/embed/index.ts";
 import { ignoreSignals, tuneV8 } from "../etcd/index.ts";
 import { clientCommand, greeting } from "./greeting.ts";
@@ -19,7 +20,13 @@ function terminalFront(): Front {
   return {
     log: log.asLog(),
     ready: (config, consoleUrl) => {
-      write(greeting(config, clientCommand(process.env, process.argv[1] ?? ""), consoleUrl));
+      write(
+        greeting(
+          config,
+          clientCommand(process.env, realpathSync(process.argv[1] ?? ".")),
+          consoleUrl,
+        ),
+      );
       log.started();
     },
   };

@@ -10,6 +10,22 @@ import {
   type Log,
   unlinkIfThere,
 } from "../../io/host/index.ts";
+import type { Config } from "../config/index.ts";
+
+/**
+ * The container image names its volume in `QUORATE_FALLBACK_DATA_DIR`. A server that was given no data
+ * directory takes that one if it holds a member. `ETCD_DATA_DIR` would conflict with `--data-dir`.
+ */
+export function withFallbackDirectory(
+  config: Config,
+  environment: NodeJS.ProcessEnv,
+  disk: Disk,
+): Config {
+  const directory = environment["QUORATE_FALLBACK_DATA_DIR"];
+  if (!directory || config.given.has("data-dir")) return config;
+  const holdsMember = disk.stat(join(directory, "member")) !== undefined;
+  return holdsMember ? { ...config, dataDirectory: directory } : config;
+}
 
 /** Logs whether the directory holds a member. Throws if it is unreadable, so it cannot pass for empty. */
 export function logDirectory(directory: string, disk: Disk, log: Log): void {

@@ -1,5 +1,11 @@
 // The process: flags, log, signals and exit codes, as etcdmain has them.
-import { drainLogPipes, nodeDisk, notifyReady, nodeLog } from "../../io/host/node/index.ts";
+import {
+  drainLogPipes,
+  nodeDisk,
+  notifyReady,
+  nodeLog,
+  setProcessTitle,
+} from "../../io/host/node/index.ts";
 import { type Log, type LogLevel, shownArguments, shownValue } from "../../io/host/index.ts";
 import {
   type Config,
@@ -13,7 +19,7 @@ import {
   flagsText,
   usageText,
 } from "../config/index.ts";
-import { logDirectory } from "./data-directory.ts";
+import { logDirectory, withFallbackDirectory } from "./data-directory.ts";
 import { withDefaultHost } from "./default-host.ts";
 import { DiscoveryError } from "./discovery/discovery.ts";
 import type { RunningServer } from "./supervisor.ts";
@@ -40,13 +46,13 @@ export async function runServer(
   argv: readonly string[],
   { front, offersConsole = false }: RunOptions = {},
 ): Promise<void> {
+  setProcessTitle(argv);
   const early = front?.log ?? nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
   const values = readFlags(argv, early);
   if (values === undefined) return;
   logVariables(values, early);
   const given = await readConfig(values, early);
   if (given === undefined) return;
-  process.title = "etcd";
   const saysHow = logFlags.some((name) => given.given.has(name));
   const log = front === undefined || saysHow ? openLog(given, early) : front.log;
   if (log === undefined) return;
@@ -59,7 +65,9 @@ export async function runServer(
     );
   }
   log.info("Running: ", { args: [process.argv[1] ?? "etcd", ...shownArguments(argv)] });
-  const config = withDefaultHost(given, log);
+  // A configuration file overrides all variables.
+  const variables = path === "" ? process.env : {};
+  const config = withDefaultHost(withFallbackDirectory(given, variables, nodeDisk), log);
   warn(config, log);
   try {
     logDirectory(config.dataDirectory, nodeDisk, log);

@@ -1,4 +1,5 @@
-import { spawn } from "node:child_process";
+// Unlike Node's spawn, this finds Windows's .cmd files, such as npm.
+import spawn from "cross-spawn";
 import { constants } from "node:os";
 import { parseArgs } from "node:util";
 import { startTestCluster } from "../test-cluster.ts";

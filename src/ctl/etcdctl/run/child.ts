@@ -1,5 +1,6 @@
 // A command run for the user, with our own outputs; it reads nothing.
-import { spawn } from "node:child_process";
+// Unlike Node's spawn, this finds Windows's .cmd files, such as npm.
+import spawn from "cross-spawn";
 
 export interface ChildEnd {
   readonly status: number;

@@ -8,3 +8,4 @@ export { notifyReady } from "./notify-ready.ts";
 export { nodeRandom } from "./node-random.ts";
 export { drainLogPipes, logPipe } from "./log-pipe.ts";
 export { type LogOptions, nodeLog } from "./node-log.ts";
+export { setProcessTitle } from "./process-title.ts";

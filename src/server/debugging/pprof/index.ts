@@ -57,7 +57,7 @@ export async function serveProfiles(): Promise<RequestListener> {
       case "cmdline":
         response.setHeader("Content-Type", "text/plain; charset=utf-8");
         return void response.end(
-          [process.title, ...shownArguments(process.argv.slice(2))].join("\0"),
+          [process.title.split(" ")[0], ...shownArguments(process.argv.slice(2))].join("\0"),
         );
       case "profile":
         return void answer(response, "cpu", profiler.processor(secondsOf(searchParams)));

@@ -1,0 +1,13 @@
+import { writeFileSync } from "node:fs";
+import { shownArguments } from "../shown-arguments.ts";
+
+/** Makes `ps` show `etcd` and its arguments without secrets. Checkers such as kube-bench read them there. */
+export function setProcessTitle(argv: readonly string[]): void {
+  process.title = ["etcd", ...shownArguments(argv)].join(" ");
+  try {
+    // Node also sets Linux's short name to the start of the title. `pgrep -x etcd` needs it to be exact.
+    if (process.platform === "linux") writeFileSync("/proc/self/comm", "etcd");
+  } catch {
+    // /proc is missing or read-only.
+  }
+}

@@ -1,0 +1,81 @@
+// The ways to start a program: the shell scripts through links, and dist/PROGRAM.js without any shell.
+import assert from "node:assert/strict";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { after, test } from "node:test";
+import { etcdctl } from "../e2e/command.ts";
+import { freePorts, ServerProcess } from "../e2e/server-process.ts";
+import { projectRoot } from "../peers/peers.ts";
+import { untilTrue } from "../until.ts";
+import { newFolder, run } from "./packed.ts";
+
+const folder = newFolder();
+after(() => rmSync(folder, { recursive: true }));
+const script = join(projectRoot, "bin/etcdctl");
+
+test("a script starts through links to it and to its folder, and runs nothing of the working folder", () => {
+  writeFileSync(join(folder, "launch.sh"), "echo the wrong file\n");
+  symlinkSync(dirname(script), join(folder, "assets"));
+  mkdirSync(join(folder, "deep/er"), { recursive: true });
+  symlinkSync("../../assets/etcdctl", join(folder, "deep/er/relative"));
+  symlinkSync("deep/er", join(folder, "short"));
+  symlinkSync(join(folder, "short/relative"), join(folder, "chain"));
+  for (const args of [["assets/etcdctl"], ["short/relative"], ["chain"], [join(folder, "chain")]]) {
+    const options = { cwd: folder, env: { PATH: "/nonexistent" }, encoding: "utf8" } as const;
+    const { stdout, stderr } = spawnSync("/bin/sh", [...args, "version"], options);
+    assert.match(stdout, /^etcdctl version: /, stderr);
+  }
+  assert.match(run("./etcdctl", ["version"], { cwd: dirname(script) }), /^etcdctl version: /);
+});
+
+test("a copied script says that it must be linked", () => {
+  mkdirSync(join(folder, "bin"));
+  const copy = join(folder, "bin/etcdctl");
+  copyFileSync(script, copy);
+  assert.throws(() => run(copy, ["version"], { cwd: folder }), /exit 1[^]*link this file, do not/);
+});
+
+test("started by `node`, the server opens no debugger, survives nohup and shows its flags", async (t) => {
+  process.env["QUORATE_SERVER"] = join(projectRoot, "dist/etcd.js");
+  t.after(() => delete process.env["QUORATE_SERVER"]);
+  await using server = await ServerProcess.start({
+    kind: "quorate",
+    wrapper: ["nohup", process.execPath],
+    flags: ["--discovery-password", "hunter2", "--max-txn-ops=7"],
+  });
+  for (const signal of ["SIGUSR1", "SIGHUP"]) process.kill(server.pid, signal);
+  assert.equal((await etcdctl(server.endpoint, ["put", "a", "1"])).code, 0);
+  assert.doesNotMatch(server.log, /Debugger|Warning:/);
+  const shown = readFileSync(`/proc/${server.pid}/cmdline`, "utf8");
+  assert.match(shown, /^etcd --data-dir=.* --discovery-password <redacted> --max-txn-ops=7\0/);
+  assert.equal(readFileSync(`/proc/${server.pid}/comm`, "utf8"), "etcd\n");
+  assert.equal((await server.end("SIGTERM")).signal, "SIGTERM");
+});
+
+test("a proxy is named etcd too, and a waiting etcdctl opens no debugger", async (t) => {
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  const start = (program: string, ...args: string[]) => {
+    const child = spawn(process.execPath, [join(projectRoot, "dist", program), ...args]);
+    t.after(() => child.kill("SIGKILL"));
+    const started = { child, output: "" };
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.setEncoding("utf8").on("data", (text: string) => (started.output += text));
+    }
+    return started;
+  };
+  const endpoints = `--endpoints=${server.endpoint}`;
+  const listen = `--listen-addr=127.0.0.1:${(await freePorts(1))[0]}`;
+  const proxy = start("etcd.js", "grpc-proxy", "start", endpoints, listen);
+  await once(proxy.child.stderr, "data");
+  assert.match(readFileSync(`/proc/${proxy.child.pid}/cmdline`, "utf8"), /^etcd grpc-proxy start /);
+
+  const watch = start("etcdctl.js", endpoints, "watch", "a", "--rev=1");
+  for (const value of ["before", "after"]) {
+    await etcdctl(server.endpoint, ["put", "a", value]);
+    await untilTrue(`the watch to print ${value}`, () => watch.output.includes(value));
+    watch.child.kill("SIGUSR1");
+  }
+  assert.doesNotMatch(watch.output, /Debugger/);
+});
