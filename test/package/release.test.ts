@@ -1,12 +1,24 @@
 // What `npm run release` makes: an archive that needs no Node, and a container image.
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import {
+  chownSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+} from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { quorateVersion } from "../../src/server/embed/index.ts";
 import { patientFlags } from "../e2e/ctl/patient-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
+import { makeCast } from "../integration/tls/cast.ts";
+import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { projectRoot } from "../peers/peers.ts";
+import { Container, type ContainerOptions } from "./container.ts";
 import { newFolder, run } from "./packed.ts";
 
 const folder = newFolder();
@@ -17,7 +29,7 @@ const made = (end: string): string => {
 };
 
 before(() => {
-  run(process.execPath, ["tools/package/release.mjs", release], { cwd: projectRoot });
+  run(process.execPath, ["tools/package/release.mjs", release, process.arch], { cwd: projectRoot });
 });
 after(() => {
   rmSync(folder, { recursive: true, force: true });
@@ -35,85 +47,145 @@ test("the archive's server runs where there is no Node, and its sums are right",
   // No `node` is in these folders but where a distribution put one; the archive's own goes first.
   const environment = { PATH: "/usr/bin:/bin", HOME: "/nonexistent" };
   await using server = await ServerProcess.start({ kind: "quorate", environment });
-  const etcdctl = (...args: string[]): string =>
+  const call = (...args: string[]): string =>
     run(join(unpacked, "etcdctl"), ["--endpoints", server.endpoint, ...patientFlags, ...args], {
       cwd: "/",
     });
-  assert.equal(etcdctl("put", "a", "1"), "OK\n");
-  assert.equal(etcdctl("get", "a"), "a\n1\n");
+  assert.equal(call("put", "a", "1"), "OK\n");
+  assert.equal(call("get", "a"), "a\n1\n");
 });
 
-const isThere = (program: string): boolean => spawnSync(program, ["--version"]).status === 0;
+const canRunContainers =
+  process.getuid?.() === 0 &&
+  ["umoci", "runc"].every((program) => spawnSync(program, ["--version"]).status === 0);
+const withContainers = { skip: !canRunContainers && "containers need root, umoci and runc" };
+const bundle = join(folder, "bundle");
+const data = "/var/lib/etcd";
+const etcdctl = ["etcdctl", ...patientFlags];
 
-test("the image starts as a user of its own that may write its data alone", async (t) => {
-  const archive = made(".oci.tar");
-  if (archive === "") return t.diagnostic("no image was made: apt-get download is missing here");
-  if (!isThere("umoci") || process.getuid?.() !== 0) {
-    return t.diagnostic("umoci is missing, or we are not root");
+function start(options: ContainerOptions): Container {
+  if (!existsSync(bundle)) {
+    const layout = join(folder, "layout");
+    mkdirSync(layout);
+    run("tar", ["-xf", made(".oci.tar"), "-C", layout], { cwd: folder });
+    run("umoci", ["unpack", "--image", `${layout}:${quorateVersion()}`, bundle], { cwd: folder });
   }
-  const layout = join(folder, "layout");
-  mkdirSync(layout);
-  run("tar", ["-xf", archive, "-C", layout], { cwd: folder });
-  const manifest = readFileSync(join(projectRoot, "package.json"), "utf8");
-  const { version } = JSON.parse(manifest) as { version: string };
-  run("umoci", ["unpack", "--image", `${layout}:${version}`, "bundle"], { cwd: folder });
-  configure(join(folder, "bundle/config.json"));
-  const container = await start(join(folder, "bundle"), (why) => t.diagnostic(why));
-  if (container === undefined) return;
-  const { runner, name, child } = container;
-  try {
-    const inside = (...command: string[]): string =>
-      run(runner, ["exec", name, ...command], { cwd: folder });
-    assert.equal(inside("etcdctl", ...patientFlags, "put", "a", "1"), "OK\n");
-    assert.match(inside("ls", "-ld", "/var/lib/etcd"), /^drwx------ .* etcd +etcd /);
-    assert.throws(() => inside("sh", "-c", "echo > /opt/quorate/x"), /Permission denied/);
-    const ended = new Promise((resolve) => child.once("exit", resolve));
-    run(runner, ["kill", name, "TERM"], { cwd: folder });
-    assert.equal(await ended, 0);
-  } finally {
-    spawnSync(runner, ["delete", "--force", name]);
-  }
-});
-
-interface Container {
-  readonly runner: string;
-  readonly name: string;
-  readonly child: ChildProcess;
+  return new Container(bundle, options);
 }
 
-/** By the first program that can make containers on this machine; not all know its control groups. */
-async function start(bundle: string, tell: (why: string) => void): Promise<Container | undefined> {
-  const name = `quorate-${process.pid}`;
-  for (const runner of ["crun", "runc"].filter(isThere)) {
-    const child = spawn(runner, ["run", name], { cwd: bundle });
-    const log = await ready(child);
-    if (log === undefined) return { runner, name, child };
-    assert.ok(!log.includes('{"level"'), `the server did not start: ${log}`);
-    tell(`${runner} makes no containers here: ${log.trim()}`);
-  }
-  tell("the image was unpacked and not started: it takes crun or runc");
-  return undefined;
+/** An empty folder with mode 0700, as kubeadm makes it. */
+function newVolume(owner = 0): string {
+  const volume = mkdtempSync(join(folder, "volume-"));
+  chownSync(volume, owner, owner);
+  return volume;
 }
 
-/** No terminal, and the image's own folder for data in place of a new volume. */
-function configure(path: string): void {
-  const config = JSON.parse(readFileSync(path, "utf8")) as {
-    process: { terminal: boolean };
-    mounts: { destination: string }[];
-  };
-  config.process.terminal = false;
-  config.mounts = config.mounts.filter(({ destination }) => destination !== "/var/lib/etcd");
-  writeFileSync(path, JSON.stringify(config));
-}
+test(
+  "the image runs kubeadm's command on root's directory, with a read-only root",
+  withContainers,
+  async () => {
+    using certificates = new CertificateFolder();
+    const { ca, server, clients } = await makeCast(certificates);
+    const client = clients.get("good")!;
+    const pki = "/etc/kubernetes/pki/etcd";
+    const files = { ca, server, peer: server, "healthcheck-client": client };
+    const volumes = { [data]: newVolume(), [pki]: newVolume() };
+    for (const [name, { certFile, keyFile }] of Object.entries(files)) {
+      copyFileSync(certFile, join(volumes[pki], `${name}.crt`));
+      if (name !== "ca") copyFileSync(keyFile, join(volumes[pki], `${name}.key`));
+    }
+    const command = [
+      "etcd",
+      "--advertise-client-urls=https://127.0.0.2:2379",
+      `--cert-file=${pki}/server.crt`,
+      "--client-cert-auth=true",
+      "--data-dir=/var/lib/etcd",
+      "--feature-gates=InitialCorruptCheck=true",
+      "--initial-advertise-peer-urls=https://127.0.0.2:2380",
+      "--initial-cluster=control-plane=https://127.0.0.2:2380",
+      `--key-file=${pki}/server.key`,
+      "--listen-client-urls=https://127.0.0.1:2379,https://127.0.0.2:2379",
+      "--listen-metrics-urls=http://127.0.0.1:2381",
+      "--listen-peer-urls=https://127.0.0.2:2380",
+      "--name=control-plane",
+      `--peer-cert-file=${pki}/peer.crt`,
+      "--peer-client-cert-auth=true",
+      `--peer-key-file=${pki}/peer.key`,
+      `--peer-trusted-ca-file=${pki}/ca.crt`,
+      "--snapshot-count=10000",
+      `--trusted-ca-file=${pki}/ca.crt`,
+      "--watch-progress-notify-interval=5s",
+    ];
+    await using pod = start({ command, volumes, readOnlyRoot: true });
+    await pod.logs();
+    const tls = [
+      "--endpoints=https://127.0.0.1:2379",
+      `--cacert=${pki}/ca.crt`,
+      `--cert=${pki}/healthcheck-client.crt`,
+      `--key=${pki}/healthcheck-client.key`,
+    ];
+    assert.equal(pod.exec(...etcdctl, ...tls, "put", "/registry/a", "1"), "OK\n");
+    assert.equal(pod.exec("cat", "/proc/1/cmdline").split("\0")[0], command.join(" "));
+    assert.equal(await pod.end("TERM"), 0);
+    assert.deepEqual(readdirSync(volumes[data]), ["member"]);
+  },
+);
 
-/** Undefined when clients are served; else what was said before the end. */
-function ready(child: ChildProcess): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    let log = "";
-    child.stderr?.setEncoding("utf8").on("data", (text: string) => {
-      log += text;
-      if (log.includes("ready to serve client requests")) resolve(undefined);
+test(
+  "a second container on the volume waits until the first has died",
+  withContainers,
+  async () => {
+    const volumes = { "/etcd-data": newVolume() };
+    // The usual command of a Compose file.
+    const command = [
+      "/usr/local/bin/etcd",
+      "--name",
+      "s1",
+      "--data-dir",
+      "/etcd-data",
+      "--listen-client-urls",
+      "http://0.0.0.0:2379",
+      "--advertise-client-urls",
+      "http://etcd:2379",
+    ];
+    await using first = start({ command, volumes });
+    await first.logs();
+    await using second = start({ command, volumes });
+    await second.logs("waiting for the lock");
+    assert.equal(first.exec(...etcdctl, "put", "a", "1"), "OK\n");
+    assert.doesNotMatch(second.log, /ready to serve/);
+    await first.end("KILL");
+    await second.logs();
+    assert.equal(second.exec(...etcdctl, "get", "a"), "a\n1\n");
+  },
+);
+
+test(
+  "a snapshot restores into the empty volume, where a server without flags finds it",
+  withContainers,
+  async () => {
+    const backups = newVolume(999);
+    const firstVolume = newVolume(999);
+    await using first = start({
+      volumes: { [data]: firstVolume, "/backups": backups },
+      userId: 999,
     });
-    child.once("close", () => resolve(log));
-  });
-}
+    await first.logs();
+    first.exec(...etcdctl, "put", "a", "1");
+    first.exec(...etcdctl, "snapshot", "save", "/backups/s.db");
+    assert.deepEqual(
+      readdirSync(firstVolume),
+      ["default.etcd"],
+      "a new volume is laid out as etcd's",
+    );
+
+    const volumes = { [data]: newVolume(999), "/backups": backups };
+    const command = ["etcdutl", "snapshot", "restore", "/backups/s.db", "--data-dir", data];
+    await using restore = start({ command, volumes, userId: 999, variables: [`HOME=${data}`] });
+    assert.equal(await restore.end(), 0, restore.log);
+    // The volume is now as version 0.2.0's image left it: user 999's, with `member` at the top.
+    await using restored = start({ volumes });
+    await restored.logs();
+    assert.equal(restored.exec(...etcdctl, "get", "a"), "a\n1\n");
+  },
+);

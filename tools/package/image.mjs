@@ -7,7 +7,6 @@ import {
   cpSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -16,29 +15,37 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { debianArchitectures, run, tar, unpackDebianPackages } from "./commands.mjs";
 
-/** busybox is the shell, and has the `flock` that keeps two members off one directory. */
+/** BusyBox is the shell that bin/launch.sh needs. */
 const packages = ["libc6", "libgcc-s1", "libstdc++6", "libatomic1", "busybox-static"];
-const commands = ["sh", "cat", "find", "flock", "head", "ls", "readlink"];
+const commands = ["sh", "cat", "find", "head", "ls", "readlink"];
+/** The image runs as root, like etcd's. This user is for those who choose to run without privileges. */
 const user = { id: 999, name: "etcd" };
 const home = "/opt/quorate";
 const dataFolder = "var/lib/etcd";
-const debianNames = { x64: "amd64", arm64: "arm64" };
 
-/** Without apt there is no image; the rest of a release does not need it. */
-export function writeImage({ files, arch, manifest, tar, run, archive }) {
+/** Another processor's packages need `dpkg --add-architecture` first. */
+export function canBuildImage(arch) {
+  const known = ["--print-architecture", "--print-foreign-architectures"].flatMap(
+    (flag) => spawnSync("dpkg", [flag], { encoding: "utf8" }).stdout?.split("\n") ?? [],
+  );
+  return known.includes(debianArchitectures[arch]);
+}
+
+/** Writes the image of the release archive's `files` to `archive`. */
+export function writeImage({ files, arch, manifest, archive }) {
   const work = mkdtempSync(join(tmpdir(), "quorate-image-"));
   try {
     const tree = join(work, "root");
-    if (!fetchPackages(join(work, "packages"), tree, arch)) {
-      console.error("release: no container image, since Debian's packages are not to be had here");
-      return;
-    }
+    const names = packages.map((name) => `${name}:${debianArchitectures[arch]}`);
+    unpackDebianPackages(names, tree);
     fillTree(tree, files, Object.keys(manifest.bin));
     const layers = [join(work, "files.tar.gz"), join(work, "data.tar.gz")];
     tar(layers[0], tree, ["."]);
-    // The data folder is the only one that the server's user owns.
-    mkdirSync(join(work, dataFolder), { recursive: true, mode: 0o700 });
+    // Root without capabilities and the unprivileged user can both write to a new volume.
+    mkdirSync(join(work, dataFolder), { recursive: true });
+    chmodSync(join(work, dataFolder), 0o770);
     tar(layers[1], work, [dataFolder], user.id);
     const layout = join(work, "layout");
     writeLayout(layout, layers, { arch, manifest });
@@ -46,23 +53,6 @@ export function writeImage({ files, arch, manifest, tar, run, archive }) {
   } finally {
     rmSync(work, { recursive: true });
   }
-}
-
-function fetchPackages(folder, tree, arch) {
-  mkdirSync(folder);
-  const names = packages.map((name) => `${name}:${debianNames[arch]}`);
-  const fetched = spawnSync(
-    "apt-get",
-    ["download", "-q", "-o", "APT::Sandbox::User=root", ...names],
-    {
-      cwd: folder,
-      stdio: ["ignore", "ignore", 2],
-    },
-  );
-  if (fetched.status !== 0) return false;
-  return readdirSync(folder).every(
-    (file) => spawnSync("dpkg-deb", ["-x", join(folder, file), tree]).status === 0,
-  );
 }
 
 function fillTree(tree, files, programs) {
@@ -79,7 +69,7 @@ function fillTree(tree, files, programs) {
   chmodSync(join(tree, "tmp"), 0o1777);
   writeFileSync(
     join(tree, "etc/passwd"),
-    `root:x:0:0:root:/root:/bin/sh\n${user.name}:x:${user.id}:${user.id}::/${dataFolder}:/bin/sh\n`,
+    `root:x:0:0:root:/root:/bin/sh\n${user.name}:x:${user.id}:${user.id}::/nonexistent:/bin/sh\n`,
   );
   writeFileSync(join(tree, "etc/group"), `root:x:0:\n${user.name}:x:${user.id}:\n`);
 }
@@ -114,11 +104,11 @@ function writeLayout(layout, layers, { arch, manifest }) {
   };
   const config = putJson(
     {
-      architecture: debianNames[arch],
+      architecture: debianArchitectures[arch],
       os: "linux",
       config: {
-        User: `${user.id}:${user.id}`,
-        Env: ["PATH=/usr/local/bin:/usr/bin:/bin", `ETCD_DATA_DIR=/${dataFolder}`],
+        User: "0",
+        Env: ["PATH=/usr/local/bin:/usr/bin:/bin", `QUORATE_FALLBACK_DATA_DIR=/${dataFolder}`],
         ExposedPorts: { "2379/tcp": {}, "2380/tcp": {} },
         Volumes: { [`/${dataFolder}`]: {} },
         WorkingDir: `/${dataFolder}`,

@@ -1,29 +1,25 @@
-// node tools/package/pack.mjs DIRECTORY: builds the npm package into DIRECTORY. It equals the
-// result of `npm pack`, except that its manifest omits scripts and tools that are not shipped.
-import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+// node tools/package/pack.mjs [DIRECTORY]: builds the npm package and prints its path. The default directory
+// is release/. It equals the result of `npm pack`, except that its manifest omits scripts and build tools.
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { root } from "../runtime.mjs";
+import { npmCommand, root } from "../runtime.mjs";
+import { run } from "./commands.mjs";
 
-const target = resolve(process.argv[2] ?? ".");
+const target = resolve(process.argv[2] ?? join(root, "release"));
 const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const staged = mkdtempSync(join(tmpdir(), "quorate-pack-"));
 
-function run(command, args, cwd) {
-  const done = spawnSync(command, args, { cwd, stdio: ["ignore", 2, 2] });
-  if (done.status !== 0)
-    throw new Error(`${command} failed: ${done.error?.message ?? done.status}`);
-}
-
 try {
-  run(process.execPath, ["tools/package/build.mjs", "--types"], root);
+  run(process.execPath, ["tools/package/prepare.mjs"], root);
   const { scripts: _scripts, devDependencies: _tools, ...rest } = manifest;
   for (const path of [...manifest.files, "README.md", "LICENSE"]) {
     cpSync(join(root, path), join(staged, path), { recursive: true });
   }
   writeFileSync(join(staged, "package.json"), `${JSON.stringify(rest, undefined, 2)}\n`);
-  run("npm", ["pack", "--silent", "--pack-destination", target], staged);
+  mkdirSync(target, { recursive: true });
+  run(...npmCommand("pack", "--silent", "--pack-destination", target), staged);
+  console.log(join(target, `${manifest.name}-${manifest.version}.tgz`));
 } finally {
   rmSync(staged, { recursive: true });
 }
