@@ -1,5 +1,6 @@
 // The package is installed as people do it, and its programs run on the Nodes they have.
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import {
   chmodSync,
   existsSync,
@@ -7,6 +8,7 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
@@ -45,6 +47,9 @@ async function putAndGet(path: string): Promise<void> {
       });
     assert.equal(call("put", "greeting", "hello"), "OK\n");
     assert.equal(call("get", "greeting"), "greeting\nhello\n");
+    process.kill(server.pid, "SIGUSR1");
+    assert.equal(call("del", "greeting"), "1\n");
+    assert.doesNotMatch(server.log, /Debugger|Warning:/);
     const { signal } = await server.end("SIGTERM");
     assert.equal(signal, "SIGTERM", "the signal reaches the server itself");
   } finally {
@@ -53,24 +58,46 @@ async function putAndGet(path: string): Promise<void> {
 }
 
 for (const version of nodeVersions) {
-  test(`the installed server and its tool run on Node ${version}`, async (t) => {
+  test(`the installed server and its tool run on Node ${version}`, async () => {
     const path = nodeFolder(version);
-    if (path === undefined) return t.diagnostic(`Node ${version} is not to be had here`);
     const text = run(program("quorate"), ["--version"], { cwd: folder, path });
     assert.match(text, new RegExp(`on Node v${version}\\)\n`));
     await putAndGet(path);
   });
 }
 
-test("an install brings one package of at most 8 MB, and no scripts that run", () => {
+test("the README's program prints what the README says and ends, on the oldest Node", async () => {
+  const readme = readFileSync(join(installed, "node_modules/quorate/README.md"), "utf8");
+  const [, code = "", prints] = /^```js\n([^]*?)^```\n\n```text\n([^]*?)^```/m.exec(readme) ?? [];
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  writeFileSync(join(installed, "hello.mjs"), code.replace("127.0.0.1:2379", server.endpoint));
+  const path = nodeFolder(nodeVersions[0]);
+  assert.equal(run("node", ["hello.mjs"], { cwd: installed, path }), prints);
+  for (const [, link = ""] of readme.matchAll(/\]\((?!https?:)([^)#]+)/g)) {
+    assert.ok(existsSync(join(installed, "node_modules/quorate", link)), `${link} is packed`);
+  }
+});
+
+test("a global install prints no warning, and a link to `quorate` alone gives all programs", () => {
+  const prefix = join(folder, "own prefix");
+  const args = ["install", "-g", "--prefix", prefix, "--no-audit", "--offline", archive];
+  const { status, stderr } = spawnSync("npm", args, { cwd: folder, encoding: "utf8" });
+  assert.deepEqual({ status, stderr }, { status: 0, stderr: "" });
+  symlinkSync(join(prefix, "bin/quorate"), join(folder, "quorate"));
+  for (const tool of ["ctl", "utl"]) {
+    assert.match(run("./quorate", [tool, "version"], { cwd: folder }), /^etcd.tl version: /);
+  }
+});
+
+test("an install brings one package of at most 8 MB beside its manual, and no scripts that run", () => {
   const packages = run("npm", ["ls", "--all", "--parseable"], { cwd: installed })
     .trim()
     .split("\n");
   assert.equal(packages.length, 2, "the folder itself and the package");
   const bytes = Number(
-    run("du", ["-sb", "--exclude=.cache", "node_modules/quorate"], { cwd: installed }).split(
-      "\t",
-    )[0],
+    run("du", ["-sb", "--exclude=.cache", "--exclude=docs", "node_modules/quorate"], {
+      cwd: installed,
+    }).split("\t")[0],
   );
   assert.ok(bytes <= 8 * 1024 * 1024, `${bytes} bytes`);
   const manifest = readFileSync(join(installed, "node_modules/quorate/package.json"), "utf8");
@@ -104,7 +131,7 @@ test("import and require give the same library, which starts a server in process
 });
 
 test("another user runs it from a tree that is read-only", (t) => {
-  if (process.getuid?.() !== 0) return t.diagnostic("only root can be another user");
+  if (process.getuid?.() !== 0) return t.skip("only root can be another user");
   const nobody = 65_534;
   const global = join(folder, "global prefix");
   run("npm", ["install", "-g", "--prefix", global, ...quietly, archive], { cwd: folder });

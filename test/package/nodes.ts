@@ -3,13 +3,8 @@ import { join } from "node:path";
 import { npmTool } from "../npm-tool.ts";
 
 /** The oldest that is supported, and the last of each line when this was written. */
-export const nodeVersions = ["20.19.5", "22.24.0", "24.24.0", "26.15.1"] as const;
+export const nodeVersions = ["20.19.0", "22.24.0", "24.24.0", "26.15.1"] as const;
 
-/** The folder that holds `node` of a version; undefined where it is not to be had. */
-export function nodeFolder(version: string): string | undefined {
-  try {
-    return join(npmTool(`node-${process.platform}-${process.arch}`, version), "bin");
-  } catch {
-    return undefined;
-  }
-}
+/** The folder that holds `node` of a version. */
+export const nodeFolder = (version: string): string =>
+  join(npmTool(`node-${process.platform}-${process.arch}`, version), "bin");

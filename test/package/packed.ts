@@ -1,6 +1,6 @@
 // The package as `npm run release` makes it, and what the tests of it share.
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { projectRoot } from "../peers/peers.ts";
@@ -26,12 +26,8 @@ export function run(
   throw new Error(`${command} ${args.join(" ")}: ${why}\n${done.stdout}\n${done.stderr}`);
 }
 
-/** The npm package alone, in a folder of its own; gives its path. */
-export function pack(folder: string): string {
-  run(process.execPath, ["tools/package/pack.mjs", folder], { cwd: projectRoot });
-  const name = readdirSync(folder).find((file) => file.endsWith(".tgz"));
-  if (name === undefined) throw new Error("no package was made");
-  return join(folder, name);
-}
+/** Builds the npm package into a folder, and returns its path. */
+export const pack = (folder: string): string =>
+  run(process.execPath, ["tools/package/pack.mjs", folder], { cwd: projectRoot }).trim();
 
 export const quietly = ["--no-audit", "--no-fund", "--prefer-offline", "--loglevel=error"];
