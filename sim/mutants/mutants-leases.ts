@@ -26,7 +26,7 @@ const streamMutants = bugs(`${watchers}stream.ts`, [
   [
     "timed-progress-while-behind",
     "W6: the notification in time comes to watchers that are behind",
-    "if (!due || revision === undefined || watcher.place !== Place.synced) continue;",
+    "if (!due || revision === undefined || watcher.state !== WatcherState.synced) continue;",
     "if (!due || revision === undefined) continue;",
   ],
   [
@@ -38,8 +38,8 @@ const streamMutants = bugs(`${watchers}stream.ts`, [
   [
     "cancelled-while-parked-lives",
     "W12: a watch that is cancelled while its stream is full goes on afterwards",
-    "    if (watcher.place === Place.parked) {\n",
-    "    if (watcher.place === Place.parked && watcher.id < 0) {\n",
+    "    if (watcher.state === WatcherState.parked) {\n",
+    "    if (watcher.state === WatcherState.parked && watcher.id < 0) {\n",
   ],
 ]);
 
@@ -53,8 +53,8 @@ const hubMutants = bugs(`${watchers}hub.ts`, [
   [
     "cancelled-stays-behind",
     "W13: a watch that was behind when it was cancelled counts as behind for ever",
-    "    if (watcher.place !== Place.synced) {\n      watcher.stream.behindCount--;\n",
-    "    if (watcher.place !== Place.synced) {\n",
+    "    if (watcher.state !== WatcherState.synced) {\n      watcher.stream.behindCount--;\n",
+    "    if (watcher.state !== WatcherState.synced) {\n",
   ],
 ]);
 
@@ -113,8 +113,8 @@ const lessorMutants = bugs("core/lease/lessor.ts", [
   [
     "promotion-gives-no-time",
     "a new leader gives the leases it finds no time",
-    "promotion.place((lease.remainingTtl || lease.ttl) * 1000)",
-    "promotion.place(0)",
+    "promotion.schedule((lease.remainingTtl || lease.ttl) * 1000)",
+    "promotion.schedule(0)",
   ],
   [
     "lease-below-the-least",

@@ -152,7 +152,7 @@ const memberMutants = mutantsOf(
       "turn/append-thread.ts",
       "if (snapshot === undefined) return wal.save(state, message.entries, saved);",
       "if (snapshot === undefined) {\n      wal.save(state, message.entries, () => {});\n" +
-        "      return this.#parts.clock.soon(() => saved(undefined));\n    }",
+        "      return this.#deps.clock.soon(() => saved(undefined));\n    }",
     ],
   ],
   "src/server/member/",

@@ -22,7 +22,7 @@ export const stepMutants: readonly Mutant[] = mutantsOf("seeds", [
     "server/member/turn/applied-entries.ts",
     "return outcome !== undefined && this.#applied(entry, outcome);",
     "if (outcome !== undefined) this.#applied(entry, outcome);\n" +
-      "        else this.#passed(entry);\n        return outcome !== undefined;",
+      "        else this.#advance(entry);\n        return outcome !== undefined;",
   ],
   [
     "installed-amid-a-deletion",

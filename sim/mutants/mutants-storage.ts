@@ -59,7 +59,7 @@ const crashMutants = mutantsOf("crash suite", [
     "a new segment gets its name before its first records are durable",
     "io/wal/log-writer.ts",
     "    this.#sync((error) => this.#synced(error, waiting, sealed));",
-    "    if (this.#newborn !== undefined) this.#synced(undefined, waiting, sealed);\n" +
+    "    if (this.#unnamed !== undefined) this.#synced(undefined, waiting, sealed);\n" +
       "    else this.#sync((error) => this.#synced(error, waiting, sealed));",
   ],
 ]);

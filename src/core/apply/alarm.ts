@@ -13,7 +13,7 @@ import type { Machine } from "./machine.ts";
 
 export function applyAlarm(machine: Machine, request: AlarmRequest): Answer {
   const alarms = changed(machine, request);
-  // etcd fills no header in here; the server's is added on the way out.
+  // As in etcd, the header stays empty here. The RPC layer fills it.
   return answer(machine.store.currentRevision, (header) =>
     encodeAlarmResponse(makeAlarmResponse({ header, alarms })),
   );

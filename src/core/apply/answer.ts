@@ -15,8 +15,8 @@ export interface Answer {
 }
 
 /**
- * A KV answer waits for its header bytes, a rare one for the message; see `"encode" in response`. What was
- * applied in steps is answered in pieces.
+ * The response to an applied request. A KV response lacks its header, an `Answer` is encoded when it is
+ * sent, and a large change is answered in pieces.
  */
 export type Response = KvResponse | PiecedResponse | Answer;
 

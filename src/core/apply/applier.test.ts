@@ -53,7 +53,7 @@ const tokens = new SimpleTokens({ ttlMs: 300_000, nowMs: () => 0 });
 const silent = (): void => {};
 const silentLog = { debug: silent, info: silent, warn: silent, error: silent };
 
-const told: string[] = [];
+const answers: string[] = [];
 let isOver = false;
 let backend = new MemoryBackend();
 let { machine, applier } = start();
@@ -72,17 +72,17 @@ function start(): { machine: Machine; applier: Applier } {
     isOverQuota: () => isOver,
     nowMs: () => 0,
     effects: {
-      published: (revision) => told.push(`published ${revision}`),
+      published: (revision) => answers.push(`published ${revision}`),
       publishedLarge: (revision, { key, end }) =>
-        told.push(
+        answers.push(
           `published ${revision} of ${latin1FromBytes(key)}..${end && latin1FromBytes(end)}`,
         ),
       applied: (at, term) => records.saveConsistentIndex(at, term),
-      alarmChanged: ({ alarm }, raised) => told.push(`alarm ${alarm} ${raised}`),
-      memberChanged: (id, member, isNew) => told.push(`member ${id} ${member?.name} ${isNew}`),
-      clusterVersionChanged: (version, previous) => told.push(`version ${previous}>${version}`),
-      compactionAccepted: (revision) => told.push(`compaction ${revision}`),
-      legacyDropped: (request) => told.push(`dropped ${request}`),
+      alarmChanged: ({ alarm }, raised) => answers.push(`alarm ${alarm} ${raised}`),
+      memberChanged: (id, member, isNew) => answers.push(`member ${id} ${member?.name} ${isNew}`),
+      clusterVersionChanged: (version, previous) => answers.push(`version ${previous}>${version}`),
+      compactionAccepted: (revision) => answers.push(`compaction ${revision}`),
+      legacyDropped: (request) => answers.push(`dropped ${request}`),
     },
   };
   made.alarms.restore(records.alarms());
@@ -97,7 +97,7 @@ beforeEach(() => {
   isOver = false;
   index = 0;
   ({ machine, applier } = start());
-  told.length = 0;
+  answers.length = 0;
 });
 
 const entryOf = (kind: InternalRaftRequestRequestCase, value: Uint8Array): Uint8Array =>
@@ -169,7 +169,7 @@ const applyChange = (type: ConfChangeType, id: bigint): EntryOutcome["outcome"] 
 
 // What was applied before ----------------------------------------------------------------------------
 
-test("an entry at or below the consistent index changes nothing, and its caller still hears of it", () => {
+test("an entry at or below the consistent index changes nothing, and its caller is still notified", () => {
   const entry = entryOf("put", put("a"));
   applier.apply(4, 3, entry);
   assert.equal(machine.store.currentRevision, 2);
@@ -191,7 +191,7 @@ test("a conf change below the consistent index reaches raft and the membership o
   given.length = 0;
   applyChange(ConfChangeType.ConfChangeAddNode, 7n);
   ({ machine, applier } = start());
-  told.length = 0;
+  answers.length = 0;
   applier.applyConfChange(
     1,
     3,
@@ -199,7 +199,7 @@ test("a conf change below the consistent index reaches raft and the membership o
     raft,
   );
   assert.deepEqual(given, [7n]);
-  assert.deepEqual(told, []);
+  assert.deepEqual(answers, []);
   assert.equal(machine.cluster.members().length, 1);
 });
 
@@ -230,7 +230,7 @@ test("names and versions of the second API are passed over, everything unreadabl
   for (const path of ["/0/members/8e9e05c52164694d/attributes", "/0/version"]) {
     const { outcome } = applyEntry(++index, legacy("PUT", path));
     assert.equal(outcome, undefined);
-    assert.deepEqual(told.splice(0), [`dropped RequestV2{ID:5 Method:"PUT" Path:"${path}"}`]);
+    assert.deepEqual(answers.splice(0), [`dropped RequestV2{ID:5 Method:"PUT" Path:"${path}"}`]);
   }
   assert.equal(applier.consistentIndex, index);
   const refused: readonly [Uint8Array, RegExp][] = [
@@ -259,7 +259,7 @@ const txnPut = encodeTxnRequest(
 const remove = encodeDeleteRangeRequest(makeDeleteRangeRequest({ key: encodeUtf8("a") }));
 const grant = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID: 6n, TTL: 10 }));
 
-test("without space what grows is refused, and deleting and compacting go on", () => {
+test("under NOSPACE puts are refused, and deletions and compactions work", () => {
   apply("put", put("a"));
   raise(AlarmType.NOSPACE);
   const full = "etcdserver: mvcc: database space exceeded";
@@ -290,7 +290,7 @@ test("a corrupt cluster reads and writes nothing; alarms and leases' checkpoints
   assert.equal(textOf(apply("alarm", alarm(AlarmAction.DEACTIVATE, AlarmType.CORRUPT))), "ok");
 });
 
-test("what is over the quota when it is applied is done and answered with no space", () => {
+test("a write that exceeds the quota when applied takes effect and is answered with no space", () => {
   isOver = true;
   assert.equal(textOf(apply("put", put("a"))), "etcdserver: mvcc: database space exceeded");
   assert.equal(machine.store.currentRevision, 2);
@@ -320,7 +320,7 @@ test("raising again answers again; disarming what is not raised answers nothing"
   assert.equal(alarmsOf(apply("alarm", alarm(AlarmAction.GET, AlarmType.NONE, 0n))), 1);
   assert.equal(alarmsOf(apply("alarm", alarm(AlarmAction.GET, AlarmType.CORRUPT, 0n))), 0);
   assert.equal(alarmsOf(apply("alarm", alarm(AlarmAction.DEACTIVATE, AlarmType.CORRUPT))), 0);
-  assert.deepEqual(told, ["alarm 1 true"]);
+  assert.deepEqual(answers, ["alarm 1 true"]);
 });
 
 test("an alarm of two members lasts until both are disarmed", () => {
@@ -374,10 +374,10 @@ test("revoking deletes the keys in one revision, in byte order, also after a res
   apply("leaseGrant", grant);
   for (const key of ["b", "a", "c"]) apply("put", put(key, 6n));
   ({ machine, applier } = start());
-  told.length = 0;
+  answers.length = 0;
   const revoke = encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID: 6n }));
   assert.equal(textOf(apply("leaseRevoke", revoke)), "ok");
-  assert.deepEqual(told, ["published 5"]);
+  assert.deepEqual(answers, ["published 5"]);
   assert.equal(machine.store.currentRevision, 5);
   assert.deepEqual(contents("lease"), []);
   assert.equal(textOf(apply("leaseRevoke", revoke)), "etcdserver: requested lease not found");
@@ -428,7 +428,11 @@ test("members are kept by hex id without padding; a removed one moves over for e
     textOf(applyChange(ConfChangeType.ConfChangeAddNode, 0xabn)),
     "etcdserver: member not found",
   );
-  assert.deepEqual(told, ["member 171  true", "member 171 n false", "member 171 undefined false"]);
+  assert.deepEqual(answers, [
+    "member 171  true",
+    "member 171 n false",
+    "member 171 undefined false",
+  ]);
 });
 
 test("attributes of a member nobody knows are passed over", () => {
@@ -452,7 +456,7 @@ test("cluster version and downgrade are kept in etcd's words", () => {
   assert.equal(get("cluster", key), `{"target-version":"","enabled":false}`);
   machine.records.saveStorageVersion("3.7.0");
   assert.equal(get("meta", encodeUtf8("storageVersion")), "3.7.0");
-  assert.deepEqual(told, ["version undefined>3.7.0"]);
+  assert.deepEqual(answers, ["version undefined>3.7.0"]);
 });
 
 test("an empty backend knows nothing", () => {

@@ -1,5 +1,5 @@
-// The replicated machine: a committed entry in, its answer and its changes out. The same entries make
-// the same state on every member (etcdserver/apply/uber_applier.go).
+// The replicated state machine. It applies a committed entry, and returns the answer and the changes
+// (etcdserver/apply/uber_applier.go).
 import { assert, type Id64, zeroId } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
 import {
@@ -51,7 +51,7 @@ import {
   applyLeaseRevoke,
   largeRevocation,
 } from "./lease.ts";
-import { carryOut, type Machine } from "./machine.ts";
+import { publishChanges, type Machine } from "./machine.ts";
 import { applyPut } from "./put.ts";
 import { applyTxn, largeTxn } from "./txn.ts";
 
@@ -96,12 +96,12 @@ export class Applier {
     return this.#consistentIndex;
   }
 
-  /** The state was replaced by a snapshot's: entries count from what it holds. */
+  /** Continues from the consistent index of an installed snapshot. */
   restored(): void {
     this.#consistentIndex = this.#machine.records.consistentIndex();
   }
 
-  /** A leader's first entry: it changes nothing but how far we are. */
+  /** Applies a leader's empty first entry, which only advances the consistent index. */
   applyEmpty(index: number, term: number): void {
     if (this.#isNew(index)) this.#advance(index, term);
   }
@@ -146,7 +146,7 @@ export class Applier {
     return { requestId: request.id, outcome: undefined };
   }
 
-  /** Some milliseconds more of the entry that `apply` has begun; what came of it at its end. */
+  /** Continues the entry that `apply` began, for a few milliseconds. Returns its outcome at the end. */
   step(): EntryOutcome | undefined {
     assert(this.#unfinished !== undefined, "only what was begun goes on");
     const { change, requestId, kind, index, term } = this.#unfinished;
@@ -199,7 +199,7 @@ export class Applier {
     return answer(this.#machine.store.currentRevision, () => new Uint8Array(0));
   }
 
-  /** What this member does not know it cannot pass over: its state would be another than the others'. */
+  /** Runs a request. An unknown kind stops the member: skipping it would make its state diverge. */
   #run(
     request: InternalRaftRequestRequest | undefined,
     header: RequestHeader | undefined,
@@ -289,7 +289,7 @@ export class Applier {
   }
 
   #changed({ response, changes }: KvOutcome): Response {
-    carryOut(this.#machine, changes);
+    publishChanges(this.#machine, changes);
     return response;
   }
 
@@ -300,7 +300,7 @@ export class Applier {
     return response;
   }
 
-  /** A request that passed the quota when it was proposed is still carried out when it does not now. */
+  /** Runs a request that passed the quota when it was proposed, even if it exceeds the quota now. */
   #withinQuota(bytes: number, run: () => Response): Outcome {
     const isOver = bytes > 0 && this.#machine.isOverQuota(bytes);
     const applied = run();

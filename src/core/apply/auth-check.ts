@@ -29,7 +29,10 @@ export function checkDeleteRangeAuth(
   if (request.prevKv) auth.checkRange(info, request.key, request.rangeEnd);
 }
 
-/** Both arms and all that is nested in them. @throws userEmpty, authOldRevision, permissionDenied */
+/**
+ * Checks both branches and all nested operations.
+ * @throws userEmpty, authOldRevision, permissionDenied
+ */
 export function checkTxnAuth(guard: Guard, info: AuthInfo | undefined, request: TxnRequest): void {
   for (const { key, rangeEnd } of request.compare) guard.auth.checkRange(info, key, rangeEnd);
   for (const operation of request.success) checkOperationAuth(guard, info, operation);

@@ -62,7 +62,7 @@ export class ClusterRecords {
   members(): Member[] {
     return this.#all("members").map(([, value]) => {
       const context = parseConfChangeContext(decodeUtf8(value) ?? "");
-      // A quorum counted without one of its members would be none (etcd panics here, too).
+      // Skipping an unreadable member would make the quorum wrong. etcd panics here too.
       assert(context !== undefined, "a member's record can be read");
       return context.member;
     });
@@ -92,7 +92,7 @@ export class ClusterRecords {
     this.#backend.put("cluster", downgradeKey, bytesFromLatin1(text));
   }
 
-  /** Before 3.6 a database did not say it, but had the term (schema.DetectSchemaVersion). */
+  /** A database before 3.6 stores no version. Its term key identifies 3.5 (schema.DetectSchemaVersion). */
   storageVersion(): string | undefined {
     return this.#text("meta", storageVersionKey) ?? (this.term() > 0 ? "3.5.0" : undefined);
   }

@@ -11,7 +11,7 @@ import {
 import { type Answer, answer } from "./answer.ts";
 import type { Machine } from "./machine.ts";
 
-/** These requests are answered by nothing: their proposer only waits for them. */
+/** These requests have an empty answer. */
 const done = (machine: Machine): Answer =>
   answer(machine.store.currentRevision, () => new Uint8Array(0));
 

@@ -1,5 +1,4 @@
-// etcd's key-value semantics said as plainly as possible: the oracle of the KV tests. Every state is
-// a map, every revision keeps its own, nothing is fast.
+// A plain, slow model of etcd's key-value semantics, for the KV tests. Each revision keeps its own map.
 import { crc32c } from "../../base/index.ts";
 import {
   type Compare,

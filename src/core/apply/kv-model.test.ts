@@ -114,7 +114,7 @@ class History extends RandomRequests {
   }
 
   deleteRange(): void {
-    const request = makeDeleteRangeRequest({ ...this.span(), prevKv: this.chance(50) });
+    const request = makeDeleteRangeRequest({ ...this.span(), prevKv: this.withPercent(50) });
     const first = this.model.records.length;
     const expected = this.model.deleteRange(request);
     const { response, changes } = applyDeleteRange(this.store, request);
@@ -128,7 +128,7 @@ class History extends RandomRequests {
     if (failureOfCheck(request)) return;
     const first = this.model.records.length;
     const expected = this.model.txn(request);
-    const answered = this.chance(90);
+    const answered = this.withPercent(90);
     if (typeof expected === "string") {
       const run = (): unknown => applyTxn(this.store, request, leaseTable, answered);
       assert.equal(failureOf(run), expected);
@@ -162,8 +162,8 @@ class History extends RandomRequests {
     const request = makeRangeRequest({
       ...this.span(),
       limit: this.random.below(4),
-      keysOnly: this.chance(30),
-      countOnly: this.chance(10),
+      keysOnly: this.withPercent(30),
+      countOnly: this.withPercent(10),
     });
     const expected = this.model.readRange(request);
     assert.ok(typeof expected !== "string");
@@ -250,7 +250,7 @@ class History extends RandomRequests {
 
   /** HashKV, stepped, with puts between the steps. What is not yet deleted must not show. */
   hash(): void {
-    const revision = this.chance(30) ? 0 : this.model.revision + 1 - this.random.below(15);
+    const revision = this.withPercent(30) ? 0 : this.model.revision + 1 - this.random.below(15);
     if (revision < 0) return;
     const at = revision === 0 ? this.model.revision : revision;
     const compactRevision = this.model.compacted;
@@ -271,9 +271,9 @@ class History extends RandomRequests {
     const job = this.store.hashByRevision(revision);
     let result = job.step(1 + this.random.below(4));
     for (; result === undefined; result = job.step(1 + this.random.below(4))) {
-      if (this.chance(30)) this.put();
-      if (this.chance(10)) this.compact();
-      if (this.chance(10)) this.store.compactStep(1);
+      if (this.withPercent(30)) this.put();
+      if (this.withPercent(10)) this.compact();
+      if (this.withPercent(10)) this.store.compactStep(1);
     }
     assert.deepEqual(result, {
       hash: storedHash?.hash ?? clean.hash(compactRevision, at, false),

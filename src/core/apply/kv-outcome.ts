@@ -8,7 +8,7 @@ export interface KvOutcome {
   readonly changes: Changes;
 }
 
-/** The one thing a KV request asks of the lease table. */
+/** The lookup that KV requests need in the lease table. */
 export interface LeaseLookup {
   leaseExists(lease: Id64): boolean;
 }

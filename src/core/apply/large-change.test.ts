@@ -51,7 +51,7 @@ const log = { debug: silent, info: silent, warn: silent, error: silent };
 const header = new HeaderTemplate(1n, 2n, 3);
 
 /** A machine that changes so many keys in a step. */
-class Place {
+class TestMachine {
   readonly backend = new MemoryBackend();
   readonly store = new Store(this.backend);
   readonly lessor = new Lessor({ minTtl: 2 });
@@ -135,15 +135,15 @@ function textOf(outcome: Outcome | undefined): string {
 }
 
 class Requests extends RandomRequests {
-  readonly place: Place;
+  readonly machine: TestMachine;
 
-  constructor(random: number, place: Place) {
+  constructor(random: number, target: TestMachine) {
     super(random);
-    this.place = place;
+    this.machine = target;
   }
 
   get newestRevision(): number {
-    return this.place.store.currentRevision;
+    return this.machine.store.currentRevision;
   }
 
   next(): [InternalRaftRequestRequestCase, Uint8Array] {
@@ -153,15 +153,15 @@ class Requests extends RandomRequests {
     if (kind === 7) {
       return ["leaseRevoke", encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID: leases[0]! }))];
     }
-    const value = makeDeleteRangeRequest({ ...this.span(), prevKv: this.chance(50) });
+    const value = makeDeleteRangeRequest({ ...this.span(), prevKv: this.withPercent(50) });
     return ["deleteRange", encodeDeleteRangeRequest(value)];
   }
 }
 
-const grant = (place: Place): void => {
+const grant = (target: TestMachine): void => {
   for (const ID of leases) {
-    if (place.lessor.has(ID)) continue;
-    place.apply("leaseGrant", encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID, TTL: 60 })));
+    if (target.lessor.has(ID)) continue;
+    target.apply("leaseGrant", encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID, TTL: 60 })));
   }
 };
 
@@ -187,10 +187,10 @@ function looks(requests: Requests): (store: Store) => string {
 test("what is applied in steps answers and leaves the same as at once, and is not seen before", (context) => {
   context.diagnostic(`QUORATE_SEED=${seed}`);
   for (let life = 0; life < 40; life++) {
-    const [whole, stepped] = [new Place(Infinity), new Place(1 + (life % 3))];
+    const [whole, stepped] = [new TestMachine(Infinity), new TestMachine(1 + (life % 3))];
     const requests = new Requests(seed + life, whole);
     for (let step = 0; step < 150; step++) {
-      for (const place of [whole, stepped]) grant(place);
+      for (const target of [whole, stepped]) grant(target);
       const look = looks(requests);
       const before = look(whole.store);
       const [kind, value] = requests.next();
@@ -219,59 +219,59 @@ test("what is applied in steps answers and leaves the same as at once, and is no
 });
 
 test("a deletion in steps counts as one, and keeps compaction waiting", () => {
-  const place = new Place(2);
+  const target = new TestMachine(2);
   for (const key of ["a", "b", "c", "d", "e", "f"]) {
-    place.apply("put", encodePutRequest(makePutRequest({ key: bytesFromLatin1(key) })));
+    target.apply("put", encodePutRequest(makePutRequest({ key: bytesFromLatin1(key) })));
   }
-  place.store.compact(4);
+  target.store.compact(4);
   const seen: string[] = [];
   const request = makeDeleteRangeRequest({ key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) });
-  place.apply("deleteRange", encodeDeleteRangeRequest(request), () => {
-    seen.push(`${place.store.compactStep(1000)} ${place.store.keyCount}`);
+  target.apply("deleteRange", encodeDeleteRangeRequest(request), () => {
+    seen.push(`${target.store.compactStep(1000)} ${target.store.keyCount}`);
   });
   assert.deepEqual(seen, ["false 6", "false 6", "false 6"]);
-  assert.equal(place.store.counts.deletes, 1);
-  assert.equal(place.store.compactStep(1000), true);
-  assert.equal(place.store.keyCount, 0);
+  assert.equal(target.store.counts.deletes, 1);
+  assert.equal(target.store.compactStep(1000), true);
+  assert.equal(target.store.keyCount, 0);
 });
 
 test("keys of a lease are deleted in byte order, whatever steps sorted them", () => {
-  const place = new Place(2);
-  grant(place);
+  const target = new TestMachine(2);
+  grant(target);
   const lease = leases[0]!;
   for (const key of ["d", "a", "\xff", "b", "e", "c", "a\x00"]) {
-    place.apply("put", encodePutRequest(makePutRequest({ key: bytesFromLatin1(key), lease })));
+    target.apply("put", encodePutRequest(makePutRequest({ key: bytesFromLatin1(key), lease })));
   }
-  place.apply("leaseRevoke", encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID: lease })));
+  target.apply("leaseRevoke", encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID: lease })));
   const deleted: string[] = [];
-  const { currentRevision } = place.store;
-  place.store.eventsBetween(currentRevision, currentRevision, 100, ({ key }) => {
+  const { currentRevision } = target.store;
+  target.store.eventsBetween(currentRevision, currentRevision, 100, ({ key }) => {
     deleted.push(latin1FromBytes(key));
     return true;
   });
   assert.deepEqual(deleted, ["a", "a\x00", "b", "c", "d", "e", "\xff"]);
-  assert.equal(place.large, 1);
-  assert.equal(place.lessor.has(lease), false);
+  assert.equal(target.large, 1);
+  assert.equal(target.lessor.has(lease), false);
 });
 
 test("leased keys are replaced, deleted and revoked without reading their values", (context) => {
-  const place = new Place(2);
-  grant(place);
+  const target = new TestMachine(2);
+  grant(target);
   const lease = leases[0]!;
-  const cursors = Object.getPrototypeOf(place.store.recordCursor) as Store["recordCursor"];
+  const cursors = Object.getPrototypeOf(target.store.recordCursor) as Store["recordCursor"];
   const seek = context.mock.method(cursors, "seek");
   for (const key of ["a", "b", "c", "d", "a"]) {
-    place.apply("put", encodePutRequest(makePutRequest({ key: bytesFromLatin1(key), lease })));
+    target.apply("put", encodePutRequest(makePutRequest({ key: bytesFromLatin1(key), lease })));
   }
   const deletion = makeDeleteRangeRequest({ key: bytesFromLatin1("b") });
-  place.apply("deleteRange", encodeDeleteRangeRequest(deletion));
-  assert.deepEqual(place.lessor.keyTexts(lease), ["a", "c", "d"]);
-  place.apply("leaseRevoke", encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID: lease })));
-  assert.deepEqual([place.store.keyCount, seek.mock.callCount()], [0, 0]);
+  target.apply("deleteRange", encodeDeleteRangeRequest(deletion));
+  assert.deepEqual(target.lessor.keyTexts(lease), ["a", "c", "d"]);
+  target.apply("leaseRevoke", encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID: lease })));
+  assert.deepEqual([target.store.keyCount, seek.mock.callCount()], [0, 0]);
 });
 
 test("a transaction holds none of the long values that it sees between its changes", () => {
-  const [whole, stepped] = [new Place(Infinity), new Place(1)];
+  const [whole, stepped] = [new TestMachine(Infinity), new TestMachine(1)];
   const [a, b, c, d] = [Uint8Array.of(1), Uint8Array.of(2), Uint8Array.of(3), Uint8Array.of(4)];
   const value = new Uint8Array(10_000);
   const all = { key: a, rangeEnd: Uint8Array.of(0) };
@@ -288,10 +288,10 @@ test("a transaction holds none of the long values that it sees between its chang
     { case: "requestPut", value: makePutRequest({ key: d }) },
   ];
   const txn = makeTxnRequest({ success: operations.map((request) => makeRequestOp({ request })) });
-  const [expected, answer] = [whole, stepped].map((place) => {
+  const [expected, answer] = [whole, stepped].map((target) => {
     for (const key of [a, b, c])
-      place.apply("put", encodePutRequest(makePutRequest({ key, value })));
-    return place.apply("txn", encodeTxnRequest(txn));
+      target.apply("put", encodePutRequest(makePutRequest({ key, value })));
+    return target.apply("txn", encodeTxnRequest(txn));
   });
   assert.equal(answer, expected);
   assert.equal(Math.floor(stepped.lateBytes / value.length), 1 + 3 + 3 + 1 + 1 + 1);
@@ -299,7 +299,7 @@ test("a transaction holds none of the long values that it sees between its chang
 });
 
 test("a transaction takes steps if it reads much of its own puts, or of the past", () => {
-  const place = new Place(2048);
+  const target = new TestMachine(2048);
   const key = Uint8Array.of(1);
   const run = (value: Uint8Array, revision: number): number => {
     const put = makeRequestOp({
@@ -309,9 +309,9 @@ test("a transaction takes steps if it reads much of its own puts, or of the past
       request: { case: "requestRange", value: makeRangeRequest({ key, revision }) },
     });
     const success = [put, ...Array.from({ length: 20 }, () => get)];
-    place.apply("txn", encodeTxnRequest(makeTxnRequest({ success })));
-    place.apply("deleteRange", encodeDeleteRangeRequest(makeDeleteRangeRequest({ key })));
-    return place.large;
+    target.apply("txn", encodeTxnRequest(makeTxnRequest({ success })));
+    target.apply("deleteRange", encodeDeleteRangeRequest(makeDeleteRangeRequest({ key })));
+    return target.large;
   };
   assert.deepEqual([run(new Uint8Array(60_000), 0), run(key, 0), run(key, 2)], [1, 1, 2]);
 });

@@ -12,7 +12,7 @@ export const stepBytes = 1024 * 1024;
 export interface LargeWork {
   /** Holds all that changes. */
   readonly range: KeyRange;
-  /** Makes the changes, with a pause whenever enough was done; an EtcdError must not come of it. */
+  /** Makes the changes, and yields after each step. It must not throw an EtcdError. */
   run(tx: WriteTx): Iterator<void, void>;
   /** Runs after all keys are changed, and returns the answer. */
   finish(revision: number): Outcome;
@@ -30,8 +30,7 @@ export class LargeChange {
     this.#machine = machine;
     this.#store = machine.store;
     this.#work = work;
-    // What compaction deletes is older than a batch that grows to a million records: putting each in its
-    // place there would cost more than all the rest.
+    // Pause compaction. Its deletions sort before a huge batch, so each would shift the whole batch.
     this.#store.pin();
     this.#tx = this.#store.write(true);
     this.#steps = work.run(this.#tx);

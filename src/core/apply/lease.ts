@@ -17,7 +17,7 @@ import {
 import { type Answer, answer } from "./answer.ts";
 import { leaseKey } from "./cluster-records.ts";
 import { type LargeWork, stepKeysDefault } from "./large-change.ts";
-import { carryOut, type Machine } from "./machine.ts";
+import { publishChanges, type Machine } from "./machine.ts";
 
 function save(machine: Machine, record: LeaseRecord): void {
   const lease = makeLease({ ID: record.id, TTL: record.ttl, remainingTTL: record.remainingTtl });
@@ -42,7 +42,7 @@ export function applyLeaseRevoke(machine: Machine, id: Id64): Answer {
   const keys = machine.lessor.keysToRevoke(id);
   const changes = deleteKeys(machine, keys);
   const revoked = endLease(machine, id);
-  carryOut(machine, changes);
+  publishChanges(machine, changes);
   return revoked;
 }
 

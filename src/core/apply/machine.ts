@@ -1,4 +1,4 @@
-// The replicated state of one member, and what applying an entry to it means for the host.
+// The replicated state of one member, and the callbacks that applying an entry makes.
 import type { Id64 } from "../../base/index.ts";
 import type { AuthStore } from "../auth/index.ts";
 import type { Lessor } from "../lease/index.ts";
@@ -23,12 +23,12 @@ export interface Effects {
   /** Everything up to this entry is applied; its effects go into the next backend commit. */
   applied(index: number, term: number): void;
   alarmChanged(alarm: AlarmMember, raised: boolean): void;
-  /** `member` is undefined when it was removed; `previous` is given when its place has changed. */
+  /** `member` is undefined after a removal. `previous` is set if its peer URLs or its role changed. */
   memberChanged(id: Id64, member: Member | undefined, isNew: boolean, previous?: Member): void;
   clusterVersionChanged(version: string, previous: string | undefined): void;
-  /** Deleted in steps by the host from now on. */
+  /** The host must now delete the compacted records, in steps. */
   compactionAccepted(revision: number): void;
-  /** A request of etcd 3.5 or older that says nothing to members of today. */
+  /** Reports a request of etcd 3.5 or older that has no effect on this version. */
   legacyDropped(request: string): void;
 }
 
@@ -47,12 +47,12 @@ export interface Machine {
   readonly heldBytesMax?: number | undefined;
   /** Whether this many more bytes would exceed the quota. */
   isOverQuota(bytes: number): boolean;
-  /** Only the primary lessor lives by it; members may differ. */
+  /** The local clock. Only the primary lessor uses it, so members may differ. */
   nowMs(): number;
 }
 
-/** Hands a transaction's changes on: keys to their leases, events to the watchers. */
-export function carryOut(machine: Machine, changes: Changes): void {
+/** Attaches a transaction's keys to their leases, and publishes its events. */
+export function publishChanges(machine: Machine, changes: Changes): void {
   for (const { key, attached } of changes.leaseChanges) machine.lessor.setLease(key, attached);
   if (changes.events.length > 0) machine.effects.published(changes.revision, changes.events);
 }

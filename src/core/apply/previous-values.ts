@@ -10,8 +10,8 @@ import { stepBytes } from "./large-change.ts";
 
 /** Relative cost of a key whose record is read, at worst from a page of its own. */
 const recordCost = 8;
-/** Free in a piece before the records of a range are written to it. */
-const roomBytes = 64 * 1024;
+/** The space reserved in a piece before a range's records are written to it. */
+const reserveBytes = 64 * 1024;
 
 /**
  * Returns the steps that write a range's records, as they are now, as fields of `tag`. What `body` does not
@@ -25,7 +25,7 @@ export function previousValues(
 ): Generator<void, void> {
   const { ranges } = store;
   const most = { keys: Math.ceil(stepKeys / recordCost), bytes: stepBytes };
-  const room = end === "single" ? 0 : roomBytes;
+  const reserved = end === "single" ? 0 : reserveBytes;
   // An answer outlives its log entry.
   const range = {
     ...store.momentToRead(),
@@ -34,7 +34,7 @@ export function previousValues(
   function* stepsFrom(first: Uint8Array): Generator<void, void> {
     for (let from = first; ; yield) {
       const isLate = body.isFull;
-      const writer = isLate ? new ByteWriter(stepBytes + roomBytes) : body.room(room);
+      const writer = isLate ? new ByteWriter(stepBytes + reserveBytes) : body.room(reserved);
       const next = ranges.writeRecordsAt({ ...range, from }, tag, writer, most);
       if (isLate) {
         const part = { ...range, from, end: next ?? range.end };

@@ -1,4 +1,4 @@
-// Random KV requests over few keys, so that they meet.
+// Random KV requests over a few keys, so that they often conflict.
 import { id64, type RandomSource, seededRandom } from "../../base/index.ts";
 import {
   type CompareTargetUnion,
@@ -31,33 +31,34 @@ export abstract class RandomRequests {
     return items[this.random.below(items.length)]!;
   }
 
-  chance(percent: number): boolean {
+  withPercent(percent: number): boolean {
     return this.random.below(100) < percent;
   }
 
   revision(): number {
-    if (this.chance(50)) return 0;
-    if (this.chance(5)) return this.pick([-1, -5, Infinity, -Infinity]);
+    if (this.withPercent(50)) return 0;
+    if (this.withPercent(5)) return this.pick([-1, -5, Infinity, -Infinity]);
     return Math.max(0, this.newestRevision + 2 - this.random.below(30));
   }
 
   span(): { key: Uint8Array; rangeEnd: Uint8Array } {
     const key = bytesOf(this.pick(keys));
-    if (this.chance(40)) return { key, rangeEnd: new Uint8Array(0) };
-    if (this.chance(20)) return { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-    return { key, rangeEnd: this.chance(30) ? Uint8Array.of(0) : bytesOf(this.pick(keys)) };
+    if (this.withPercent(40)) return { key, rangeEnd: new Uint8Array(0) };
+    if (this.withPercent(20)) return { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+    return { key, rangeEnd: this.withPercent(30) ? Uint8Array.of(0) : bytesOf(this.pick(keys)) };
   }
 
   rangeRequest(): RangeRequest {
-    const bound = (): number => (this.chance(12) ? this.random.below(this.newestRevision + 2) : 0);
+    const bound = (): number =>
+      this.withPercent(12) ? this.random.below(this.newestRevision + 2) : 0;
     return makeRangeRequest({
       ...this.span(),
       revision: this.revision(),
-      limit: this.chance(50) ? 0 : this.random.below(6) - 1,
-      sortOrder: this.chance(60) ? 0 : this.random.below(3),
-      sortTarget: this.chance(60) ? 0 : this.random.below(5),
-      keysOnly: this.chance(20),
-      countOnly: this.chance(10),
+      limit: this.withPercent(50) ? 0 : this.random.below(6) - 1,
+      sortOrder: this.withPercent(60) ? 0 : this.random.below(3),
+      sortTarget: this.withPercent(60) ? 0 : this.random.below(5),
+      keysOnly: this.withPercent(20),
+      countOnly: this.withPercent(10),
       minModRevision: bound(),
       maxModRevision: bound(),
       minCreateRevision: bound(),
@@ -66,13 +67,14 @@ export abstract class RandomRequests {
   }
 
   putRequest(): PutRequest {
-    const [ignoreValue, ignoreLease] = [this.chance(10), this.chance(10)];
+    const [ignoreValue, ignoreLease] = [this.withPercent(10), this.withPercent(10)];
     const value = "v".repeat(this.random.below(4)) + String(this.random.below(100));
     return makePutRequest({
       key: bytesOf(this.pick(keys)),
-      value: bytesOf(ignoreValue || this.chance(5) ? "" : value),
-      lease: ignoreLease || this.chance(60) ? 0n : this.chance(5) ? 77n : this.pick(leases),
-      prevKv: this.chance(40),
+      value: bytesOf(ignoreValue || this.withPercent(5) ? "" : value),
+      lease:
+        ignoreLease || this.withPercent(60) ? 0n : this.withPercent(5) ? 77n : this.pick(leases),
+      prevKv: this.withPercent(40),
       ignoreValue,
       ignoreLease,
     });
@@ -96,7 +98,9 @@ export abstract class RandomRequests {
   }
 
   target(): CompareTargetUnion | undefined {
-    const value = this.chance(50) ? this.random.below(3) : this.random.below(this.newestRevision);
+    const value = this.withPercent(50)
+      ? this.random.below(3)
+      : this.random.below(this.newestRevision);
     return this.pick<CompareTargetUnion | undefined>([
       { case: "version", value },
       { case: "createRevision", value },
@@ -112,7 +116,7 @@ export abstract class RandomRequests {
     if (kind < 2)
       return makeRequestOp({ request: { case: "requestPut", value: this.putRequest() } });
     if (kind === 2) {
-      const value = makeDeleteRangeRequest({ ...this.span(), prevKv: this.chance(50) });
+      const value = makeDeleteRangeRequest({ ...this.span(), prevKv: this.withPercent(50) });
       return makeRequestOp({ request: { case: "requestDeleteRange", value } });
     }
     if (kind === 3) {

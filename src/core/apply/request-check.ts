@@ -88,8 +88,8 @@ interface Footprint {
 }
 
 /**
- * Refuses a branch in which a key would be written twice. As etcd does it, puts of a nested txn are
- * held against the deletes of its own level and of the nested ones before it, not of later ones.
+ * Refuses a branch that would write a key twice. As in etcd, a nested transaction's puts are compared
+ * only with the deletes of its own level and of earlier nested transactions.
  */
 function checkIntervals(operations: readonly RequestOp[]): Footprint {
   const deletes: Interval[] = [];

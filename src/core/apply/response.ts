@@ -1,5 +1,5 @@
-// Answers as bytes. What a member puts into every header is encoded once; a body keeps room in
-// front of itself, so that an answer gets its header without being copied.
+// Encodes responses. The constant part of the header is encoded once, and a body has free space in front,
+// so the header is added without a copy.
 import {
   assert,
   concatBytes,

@@ -56,7 +56,7 @@ export class SlicedTxn {
     return false;
   }
 
-  /** Gives it up, or what is left of it when it is sent; compaction may delete again. */
+  /** Releases the transaction, whether or not it has finished, and lets compaction continue. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

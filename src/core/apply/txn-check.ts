@@ -6,7 +6,10 @@ import type { LeaseLookup } from "./kv-outcome.ts";
 import { checkPut } from "./put.ts";
 import type { PathReader } from "./txn-path.ts";
 
-/** @throws what a transaction's operations are refused for, each on the arms chosen */
+/**
+ * Checks the operations of the chosen branches.
+ * @throws leaseNotFound, keyNotFound, futureRev, compacted
+ */
 export function checkTxn(
   store: Store,
   request: TxnRequest,

@@ -5,7 +5,7 @@ import type { RequestOp, TxnRequest } from "../proto/index.ts";
 export const isReadOnlyTxn = (request: TxnRequest): boolean =>
   request.success.every(isRange) && request.failure.every(isRange);
 
-/** Whether it is read-only and all its ranges are content with this member's state. */
+/** Whether the transaction is read-only and all its ranges are serializable. */
 export const isSerializableTxn = (request: TxnRequest): boolean =>
   request.success.every(isSerializable) && request.failure.every(isSerializable);
 

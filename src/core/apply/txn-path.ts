@@ -1,4 +1,4 @@
-/** Hands out the arms chosen, in the order the transactions are come upon. */
+/** Yields the chosen branches, in the order in which the nested transactions run. */
 export class PathReader {
   readonly #path: readonly boolean[];
   #at = 0;

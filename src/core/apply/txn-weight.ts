@@ -1,4 +1,4 @@
-// How much a transaction changes and answers: what is too much for one go is applied in steps.
+// Estimates how much a transaction changes and returns. A large one is applied in steps.
 import { rangeEndOf, type Store, visitedKeysMax } from "../mvcc/index.ts";
 import { type RequestOp, SortTarget, type TxnRequest } from "../proto/index.ts";
 import { stepBytes } from "./large-change.ts";
@@ -9,7 +9,7 @@ const recordsUnseen = 4;
 /** Reading this many keys counts as one change. A lock with thousands of waiters thus stays one step. */
 const readsPerChange = 8;
 
-/** Whether it might be too much; to be sure one must look at the store. */
+/** Whether the request could be large. Only `weightOf` can tell for sure. */
 export const mayBeLarge = ({ success, failure }: TxnRequest, keys: number): boolean =>
   mayBeLargeIn(success, keys) || mayBeLargeIn(failure, keys);
 

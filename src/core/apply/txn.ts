@@ -1,4 +1,4 @@
-// Txn: which arm runs is decided and every operation on the way checked before the first change
+// Applies a Txn. It chooses the branches and checks all their operations before the first change
 // (etcdserver/txn/txn.go).
 import { emptyBytes, sizeCount } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
@@ -334,12 +334,12 @@ function writeDeletionHeader(
   request: DeleteRangeRequest,
   body: ByteWriter,
 ): void {
-  // The header stands first and says whether something was changed, so count before deleting.
+  // The header comes first and its revision depends on the outcome, so count before deleting.
   const count = store.ranges.count(request.key, rangeEndOf(request.rangeEnd), tx.revision);
   writeInnerHeader(body, count > 0 ? tx.nextRevision : tx.revision);
 }
 
-/** False when it ended early, for the length of the body. */
+/** Returns false if it stopped early because the body grew too long. */
 function runRange(
   store: Store,
   request: RangeRequest,

@@ -3,7 +3,7 @@
 export {
   type LeaseCheckpointed,
   type LeaseRecord,
-  type LeaseStanding,
+  type LeaseStatus,
   type LeaseView,
   Lessor,
   type LessorOptions,

@@ -83,7 +83,7 @@ test("a new leader spreads the expiry of many leases", () => {
   assert.equal(seen, 3000);
 });
 
-test("a checkpoint changes no expiry, and is what a new leader goes on from", () => {
+test("a checkpoint changes no expiry, and a new leader resumes from it", () => {
   const lessor = primary();
   lessor.grant(1n, 100, 0);
   assert.deepEqual(lessor.checkpoint(1n, 30, 0), { id: 1n, ttl: 100, remainingTtl: 30 });
@@ -102,11 +102,11 @@ test("a long lease is checkpointed every interval, a short or renewed one is not
   assert.deepEqual(lessor.checkpointsDue(300_000, 10), [{ id: 1n, remainingTtl: 700 }]);
   assert.deepEqual(lessor.checkpointsDue(300_001, 10), [], "until it is applied");
   lessor.checkpoint(1n, 700, 300_100);
-  assert.equal(lessor.standing(1n, 300_100), "checkpointed");
+  assert.equal(lessor.status(1n, 300_100), "checkpointed");
   assert.deepEqual(lessor.checkpointsDue(600_100, 10), [{ id: 1n, remainingTtl: 400 }]);
   lessor.checkpoint(1n, 0, 600_200);
   lessor.renew(1n, 600_200);
-  assert.equal(lessor.standing(1n, 600_200), "alive");
+  assert.equal(lessor.status(1n, 600_200), "alive");
   lessor.renew(1n, 900_200);
   assert.deepEqual(lessor.checkpointsDue(900_200, 10), [], "all of its time is left");
   assert.deepEqual(lessor.checkpointsDue(1_200_200, 10), [{ id: 1n, remainingTtl: 700 }]);

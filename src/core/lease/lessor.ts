@@ -11,7 +11,7 @@ import {
   MinHeap,
 } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
-import { Appointments } from "./appointments.ts";
+import { DeadlineHeap } from "./deadline-heap.ts";
 import { Promotion } from "./promotion.ts";
 
 /** Largest TTL etcd takes, in seconds. */
@@ -32,15 +32,15 @@ interface Lease {
   keys: Set<string> | undefined;
 }
 
-const appointments = (): Appointments<Lease> => new Appointments();
+const deadlines = (): DeadlineHeap<Lease> => new DeadlineHeap();
 
 /**
  * A lease's state at a renewal. `checkpointed`: its checkpoint must be cleared through the log first,
  * or the next leader would resume from it. `expired`: it is being revoked.
  */
-export type LeaseStanding = "unknown" | "expired" | "checkpointed" | "alive";
+export type LeaseStatus = "unknown" | "expired" | "checkpointed" | "alive";
 
-/** How much of a lease was left, to be made known to all members. */
+/** A lease's remaining time, which is replicated to all members. */
 export interface LeaseCheckpointed {
   readonly id: Id64;
   readonly remainingTtl: number;
@@ -49,7 +49,7 @@ export interface LeaseCheckpointed {
 export interface LessorOptions {
   /** Seconds: ceil(1.5 × election timeout) of this member. */
   readonly minTtl: number;
-  /** How often the primary makes a long lease's remaining time known; undefined: never. */
+  /** How often the primary replicates a long lease's remaining time; undefined for never. */
   readonly checkpointIntervalMs?: number | undefined;
   /** Whether checkpoints are kept on disk whatever the cluster's version. */
   readonly persistsCheckpoints?: boolean | undefined;
@@ -60,7 +60,7 @@ interface Expiry {
   readonly expiryMs: number;
 }
 
-/** Leases in order, of which some were taken. */
+/** A sorted list of leases, and the position of the next one. */
 interface Run {
   readonly leases: readonly Expiry[];
   at: number;
@@ -95,13 +95,13 @@ export class Lessor {
   readonly persistsCheckpoints: boolean;
   #leases = new Map<Id64, Lease>();
   #leaseOfKey = new Map<string, Lease>();
-  #expiries = appointments();
-  #checkpoints = appointments();
+  #expiries = deadlines();
+  #checkpoints = deadlines();
   #primary = false;
   #promotion: Promotion<Lease> | undefined;
   /** Total time that the member was stalled. No client could renew then, so lease time excludes it. */
   #standstillMs = 0;
-  /** Since the start; what etcd_debugging_lease_* say. */
+  /** Counts since the start, for the etcd_debugging_lease_* metrics. */
   readonly counts = {
     granted: 0,
     revoked: 0,
@@ -153,14 +153,14 @@ export class Lessor {
     this.restoreMore(records);
   }
 
-  /** Adds to what `restore` took over, where there are too many leases for one go. */
+  /** Continues `restore` with more records, so that a large table can be loaded in steps. */
   restoreMore(records: Iterable<LeaseRecord>): void {
     for (const record of records) {
       this.#add({ ...record, ttl: Math.max(record.ttl, this.#minTtl) });
     }
   }
 
-  /** Puts the leases and keys of another, which is not used any more, in the place of its own. */
+  /** Replaces all leases and keys by those of `other`, which must not be used afterwards. */
   replaceBy(other: Lessor): void {
     this.#leases = other.#leases;
     this.#leaseOfKey = other.#leaseOfKey;
@@ -228,7 +228,7 @@ export class Lessor {
   }
 
   /** The lease's state for a renewal on the primary. */
-  standing(id: Id64, nowMs: number): LeaseStanding {
+  status(id: Id64, nowMs: number): LeaseStatus {
     const lease = this.#leases.get(id);
     if (lease === undefined) return "unknown";
     if (lease.expiryMs <= this.#own(nowMs)) return "expired";
@@ -241,11 +241,11 @@ export class Lessor {
     const lease = this.#leases.get(id);
     const now = this.#own(nowMs);
     if (lease === undefined || !this.#primary || lease.expiryMs <= now) return undefined;
-    // A lease that a promotion has not come to yet is looked at then.
+    // A lease that the promotion has not reached yet gets its deadline then.
     const isNew = lease.expiryMs === Infinity;
     lease.expiryMs = now + lease.ttl * 1000;
     this.counts.renewed++;
-    if (isNew) this.#expiries.make(lease, lease.expiryMs);
+    if (isNew) this.#expiries.add(lease, lease.expiryMs);
     return { ttl: lease.ttl };
   }
 
@@ -296,8 +296,8 @@ export class Lessor {
   }
 
   /**
-   * The same, some at a time, and none where a step only sorts. What is granted or ends between the steps
-   * may be among them or not.
+   * Like `ids`, in batches, some of them empty. Leases granted or revoked between steps may be missing
+   * or included.
    */
   *idsInSteps(): Generator<readonly Id64[], void> {
     const runs = new MinHeap<Run>((a, b) => compareExpiry(a.leases[a.at]!, b.leases[b.at]!) < 0);
@@ -338,7 +338,7 @@ export class Lessor {
     return this.#promotion !== undefined;
   }
 
-  /** Gives up to `limit` leases their time. */
+  /** Resets the deadlines of up to `limit` more leases. */
   promoteMore(limit: number): void {
     const promotion = this.#promotion;
     for (let count = 0; promotion !== undefined && count < limit; count++) {
@@ -349,7 +349,7 @@ export class Lessor {
       }
       // Granted or renewed meanwhile.
       if (lease.expiryMs !== Infinity) continue;
-      const atMs = promotion.place((lease.remainingTtl || lease.ttl) * 1000);
+      const atMs = promotion.schedule((lease.remainingTtl || lease.ttl) * 1000);
       this.#begin(lease, promotion.startMs, atMs - promotion.startMs);
     }
   }
@@ -377,24 +377,24 @@ export class Lessor {
       const { subject: lease } = first;
       if (this.#leases.get(lease.id) !== lease) continue;
       if (lease.expiryMs > now) {
-        this.#expiries.make(lease, lease.expiryMs);
+        this.#expiries.add(lease, lease.expiryMs);
         continue;
       }
       due.push(lease.id);
       // The lease stays due until its revocation is applied: a lost proposal is made again.
-      this.#expiries.make(lease, now + retryMs);
+      this.#expiries.add(lease, now + retryMs);
     }
     return due;
   }
 
-  /** The host's time without its standstills; everything here is kept in it. */
+  /** The host's time minus its stalls. All deadlines here use it. */
   #own(nowMs: number): number {
     return nowMs - this.#standstillMs;
   }
 
   #begin(lease: Lease, now: number, lifeMs: number): void {
     lease.expiryMs = now + lifeMs;
-    this.#expiries.make(lease, lease.expiryMs);
+    this.#expiries.add(lease, lease.expiryMs);
     this.#scheduleCheckpoint(lease, now);
   }
 
@@ -402,12 +402,12 @@ export class Lessor {
     const intervalMs = this.#checkpointIntervalMs;
     if (intervalMs === undefined) return;
     if ((lease.remainingTtl || lease.ttl) * 1000 <= intervalMs) return;
-    this.#checkpoints.make(lease, now + intervalMs);
+    this.#checkpoints.add(lease, now + intervalMs);
   }
 
   #forgetTimes(): void {
-    this.#expiries = appointments();
-    this.#checkpoints = appointments();
+    this.#expiries = deadlines();
+    this.#checkpoints = deadlines();
     this.#promotion = undefined;
   }
 }

@@ -1,5 +1,5 @@
-// The expiry times a new primary gives its leases (lessor.Promote). With many of them it spreads what
-// would expire together: three quarters of the 1000 revocations a second that etcd allows itself.
+// Computes the deadlines that a new primary gives its leases (lessor.Promote). As in etcd, it spreads them
+// so that at most 750 leases expire in a second.
 
 const spreadFrom = 1000;
 const perSecondMax = 750;
@@ -20,14 +20,14 @@ export class Promotion<Lease> {
     this.#isSpread = leases.size >= spreadFrom;
   }
 
-  /** A lease of those there were at the start or came since; undefined at the end. */
+  /** Returns the next lease, including those granted since the start; undefined at the end. */
   next(): Lease | undefined {
     const { done, value } = this.#leases.next();
     return done === true ? undefined : value;
   }
 
   /** Returns the expiry for a lease with `leftMs` remaining. It may be later, but never earlier. */
-  place(leftMs: number): number {
+  schedule(leftMs: number): number {
     const atMs = this.startMs + leftMs;
     if (!this.#isSpread) return atMs;
     const wanted = Math.floor(atMs / 1000);

@@ -1,5 +1,4 @@
-// What mvcc asks of the place its data is kept. Synchronous: an implementation over a file keeps a
-// write buffer and reads pages through a cache; one in memory keeps everything.
+// The storage interface of mvcc. It is synchronous: the file backend has a write buffer and a page cache.
 
 import { emptyBytes } from "../../base/index.ts";
 import type { BucketName } from "./buckets.ts";
@@ -21,14 +20,14 @@ export interface BackendReader {
 }
 
 export interface Backend extends BackendReader {
-  /** Copies both. */
+  /** Stores a copy of the key and the value. */
   put(bucket: BucketName, key: Uint8Array, value: Uint8Array): void;
   delete(bucket: BucketName, key: Uint8Array): void;
   /** Bucket `key`, by revision. */
   readonly records: RecordBucket;
   /**
-   * Set by the store while a revision is half made: what was written since it began must not become
-   * durable, nor be copied, before it is whole.
+   * Set by the store while a revision is partly written. The backend must not commit or be copied
+   * meanwhile.
    */
   isHeld: boolean;
 }
@@ -46,19 +45,19 @@ export interface RecordBucket {
   ): void;
   /** Removes a record; does nothing when it is not there. */
   remove(main: number, sub: number, tombstone: boolean): void;
-  /** A reader of its own; as many as one likes, each with its own scratch. */
+  /** Returns a new cursor. Reads by other cursors do not invalidate its record. */
   cursor(): RecordCursor;
-  /** One that copies nothing: what it points at is good only until the next read of any kind. */
+  /** Returns a cursor that copies nothing. Its record is valid only until the next read by any cursor. */
   borrowingCursor(): RecordCursor;
 }
 
-/** The revision at which a scan of the records goes on. */
-export interface ScanPlace {
+/** The revision at which a scan of the records continues. */
+export interface ScanPosition {
   readonly main: number;
   readonly sub: number;
 }
 
-/** Neighbours taken in one go: of each its revision and where it lies in `buffer`. */
+/** A batch of consecutive records: each one's revision and its offsets in `buffer`. */
 export class RecordRun {
   static readonly countMax = 256;
   buffer: Uint8Array = emptyBytes;
@@ -84,8 +83,8 @@ export class RecordRun {
 }
 
 /**
- * Reads records one at a time and allocates nothing for each. A position is good until the bucket
- * changes; what it points at, until the next seek or next of this cursor or change of the bucket.
+ * Reads records one at a time, without allocating. The current record is valid until the cursor moves or
+ * the bucket changes.
  */
 export interface RecordCursor {
   /** The record is buffer[start, end). */
@@ -102,8 +101,8 @@ export interface RecordCursor {
   /** Goes to the next record; false at the end. */
   next(): boolean;
   /**
-   * Fills `run` with the record it stands on and those behind it that lie in the same memory, and
-   * stands on the last of them. They are borrowed as `buffer` is.
+   * Fills `run` with the current record and the following ones in the same buffer, and moves to the last
+   * of them. They are borrowed like `buffer`.
    */
   takeRun(run: RecordRun): void;
 }

@@ -45,7 +45,7 @@ export class HistoricEvent implements StoreEvent {
   }
 }
 
-/** A stored tombstone names only its key; its event also says when (watchable_store.go). */
+/** Adds mod_revision, which a tombstone's event has and its stored record lacks (watchable_store.go). */
 function withModRevision(stored: Uint8Array, main: number): Uint8Array {
   const field = new Uint8Array(1 + sizeCount(main));
   field[0] = modTag;

@@ -15,8 +15,8 @@ export interface IndexCheckpoint {
 }
 
 /**
- * Whether the records that the checkpoint speaks of are still the backend's: the newest is there, as one
- * that came later than what a power loss left is not, and no compaction has deleted any.
+ * Whether the checkpoint matches the backend: its newest record survived any power loss, and no
+ * compaction has finished since.
  */
 export function isOfBackend(checkpoint: IndexCheckpoint, backend: Backend): boolean {
   const { revision, compacted, blocks } = checkpoint;
@@ -34,7 +34,7 @@ export class CheckpointJob {
   readonly #writer: IndexImageWriter;
   #isOver = false;
 
-  /** Undefined while a compaction deletes: what is being deleted is half in the index. */
+  /** Returns undefined during a compaction, when the index is partly updated. */
   static begin(store: Store): CheckpointJob | undefined {
     return store.pendingCompactions > 0 ? undefined : new CheckpointJob(store);
   }
@@ -47,7 +47,7 @@ export class CheckpointJob {
     store.pin();
   }
 
-  /** Writes about `count` keys; "failed" for an index that no image is made of. */
+  /** Writes about `count` keys. Returns "failed" if the index exceeds the limits of an image. */
   step(count: number): "again" | "done" | "failed" {
     assert(!this.#isOver, "a job that is over takes no steps");
     const isOver = this.#writer.step(count);
@@ -56,12 +56,12 @@ export class CheckpointJob {
     return this.#writer.isPossible ? "done" : "failed";
   }
 
-  /** Blocks that are full since this was called last. */
+  /** Removes and returns the blocks that are full. */
   takeBlocks(): Uint8Array[] {
     return this.#writer.blocks.splice(0);
   }
 
-  /** Compaction may delete again. */
+  /** Abandons the checkpoint, and lets compaction continue. */
   cancel(): void {
     if (this.#isOver) return;
     this.#isOver = true;

@@ -9,7 +9,7 @@ export {
   type RecordBucket,
   type RecordCursor,
   RecordRun,
-  type ScanPlace,
+  type ScanPosition,
 } from "./backend.ts";
 export { BackendHash, type HashIgnores, memberHashIgnores } from "./hash/backend-hash.ts";
 export { ByteWriter, headroomBytes } from "./record/byte-writer.ts";

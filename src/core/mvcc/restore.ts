@@ -1,5 +1,5 @@
 import { bytesFromLatin1, type Id64, latin1FromBytes, zeroId } from "../../base/index.ts";
-import type { Backend, RecordCursor, ScanPlace } from "./backend.ts";
+import type { Backend, RecordCursor, ScanPosition } from "./backend.ts";
 import { KeyValueView } from "./record/key-value.ts";
 import { KeyState, TreeIndex } from "./tree/index.ts";
 
@@ -25,8 +25,8 @@ export class IndexRestore {
     this.#more = this.#cursor.seekFrom(from + 1, 0);
   }
 
-  /** Where `step` reads next, if it does. */
-  get place(): ScanPlace | undefined {
+  /** The revision that `step` reads next; undefined at the end. */
+  get position(): ScanPosition | undefined {
     return this.#more ? { main: this.#cursor.main, sub: this.#cursor.sub } : undefined;
   }
 
@@ -44,7 +44,7 @@ export class IndexRestore {
     return !this.#more;
   }
 
-  /** When all is read: every key that ever named a lease, with the one it names now or 0. */
+  /** Yields every key that ever had a lease, with its current lease or 0. Call it after the last step. */
   *leasedKeys(): Generator<[key: Uint8Array, lease: Id64], void> {
     const state = new KeyState();
     for (const [text, lease] of this.#leases) {

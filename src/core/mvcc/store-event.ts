@@ -5,7 +5,7 @@ export interface StoreEvent {
   readonly tombstone: boolean;
   /** A part of `kv`. */
   readonly key: Uint8Array;
-  /** The KeyValue message an Event carries; of a tombstone its key and mod_revision. */
+  /** The KeyValue message of the event. A tombstone's has only the key and mod_revision. */
   readonly kv: Uint8Array;
   readonly mainRevision: number;
   readonly subRevision: number;
@@ -37,12 +37,12 @@ const sharedBytesMax = chunkBytes / 4;
 /** Memory for events: pieces of chunks that are left to the collector when they are full. */
 export class EventMemory {
   buffer: Uint8Array = new Uint8Array(0);
-  /** Where the piece asked for last begins in `buffer`. */
+  /** The offset of the latest allocation in `buffer`. */
   start = 0;
   #shared: Uint8Array = new Uint8Array(0);
   #used = 0;
 
-  /** Nothing allocated so far is needed any more. Memory that the processor has cached is used again. */
+  /** Reuses the current chunk from its start. All earlier allocations become invalid. */
   rewind(): void {
     this.#used = 0;
   }
@@ -63,7 +63,7 @@ export class EventMemory {
   }
 }
 
-/** Everything an event is made from; a transaction fills one of these again and again. */
+/** The fields of an event. A transaction reuses one such object for all its changes. */
 export class EventFields {
   tombstone = false;
   mainRevision = 0;

@@ -10,7 +10,7 @@ const everything = { rangeEnd: "\x00", previousKv: true };
 const eventsOf = (sink: RecordingSink): SeenEvent[] =>
   sink.seen.flatMap((response) => (response.kind === "events" ? response.events : []));
 
-test("a watcher that reads the store's history is told what a watcher was told as it happened", () => {
+test("a watcher that reads the store's history gets the same events as a synced one", () => {
   const random = seededRandom(3);
   const store = new Store(new MemoryBackend());
   const hub = new WatchHub({

@@ -1,8 +1,8 @@
-// The multi-version store: every change a record in the backend, every key in the index
+// The multi-version store: each change is a record in the backend, and each key is in the index
 // (storage/mvcc/kvstore.go).
 import { assert, type Id64, ownBytes } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
-import type { Backend, RecordCursor, ScanPlace } from "./backend.ts";
+import type { Backend, RecordCursor, ScanPosition } from "./backend.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 import { type Compaction, Compactor } from "./compaction/compactor.ts";
 import { HistoricEvent } from "./historic-event.ts";
@@ -19,11 +19,11 @@ import { WriteScratch, WriteTx } from "./write-tx.ts";
 
 export class Store {
   readonly backend: Backend;
-  /** The rest is for this room: it reads index and records without a call between. */
+  /** This field and the next two are internal to core/mvcc. */
   readonly index: TreeIndex;
   readonly recordCursor: RecordCursor;
   readonly keyCursor: TreeCursor;
-  /** Operations since the start; what etcd_mvcc_*_total say. */
+  /** Operations since the start, for the etcd_mvcc_*_total metrics. */
   readonly counts = { puts: 0, deletes: 0, ranges: 0, txns: 0, putBytes: 0 };
   /** Reads ranges. */
   readonly ranges: RangeWriter;
@@ -41,9 +41,8 @@ export class Store {
   #paused: WriteTx | undefined;
 
   /**
-   * Reads what the backend holds, or only what is newer than a checkpoint that is of this backend, or
-   * nothing when all of it was read in steps before; an unfinished compaction is taken up again by
-   * `compactStep`.
+   * Builds the index from the backend. With a matching checkpoint it reads only newer records, and with
+   * a finished `IndexRestore` none. `compactStep` resumes an unfinished compaction.
    */
   constructor(backend: Backend, known?: IndexCheckpoint | IndexRestore) {
     this.backend = backend;
@@ -70,7 +69,7 @@ export class Store {
     return this.#paused?.keysBefore ?? this.index.liveCount;
   }
 
-  /** What reads see at this moment: the revision being made by a transaction that changed things. */
+  /** The revision that reads see. Inside a transaction that has changed something, it is the new one. */
   get readRevision(): number {
     return this.#writing?.revision ?? this.#current;
   }
@@ -80,10 +79,7 @@ export class Store {
     return this.#paused?.nextRevision ?? this.readRevision;
   }
 
-  /**
-   * Keys of a range that a paused transaction has deleted, where the index need not be asked key by key
-   * for the state before it.
-   */
+  /** The number of keys in a range that the paused transaction has deleted; undefined if unknown. */
   deletedMeanwhile(key: Uint8Array, end: Uint8Array | undefined, at: number): number | undefined {
     return at === this.#current ? this.#paused?.deletedOf(key, end) : undefined;
   }
@@ -146,8 +142,8 @@ export class Store {
   }
 
   /**
-   * The stored KeyValue of a key as it was at a revision, borrowed until the store is next used;
-   * undefined when the key did not exist then, or the revision is compacted or to come.
+   * The stored KeyValue of a key at a revision, borrowed until the store is next used. Returns undefined
+   * if the key did not exist then, or the revision is compacted or in the future.
    */
   recordAt(key: Uint8Array, revision: number): Uint8Array | undefined {
     if (revision < this.#compacted || revision > this.readRevision) return undefined;
@@ -155,7 +151,7 @@ export class Store {
     return this.readRecord(this.#state.main, this.#state.sub);
   }
 
-  /** The revision of the record that (main, sub) replaced; 0 when there is none or not any more. */
+  /** The revision of the record that (main, sub) replaced; 0 if there was none or it is compacted. */
   previousOf(key: Uint8Array, main: number, sub: number): { main: number; sub: number } {
     const { keys } = this.index;
     // The chain is whole only above the compacted revision.
@@ -210,14 +206,14 @@ export class Store {
     return this.#compactor.accept(revision, previous);
   }
 
-  /** Deletes on; `budget` is about a microsecond a unit. True when nothing is left to delete. */
+  /** Continues the compaction for about `budget` µs. Returns true when nothing is left to delete. */
   compactStep(budget: number): boolean {
     return this.#compactor.step(budget);
   }
 
-  /** Where `compactStep` reads records next, if it does. */
-  get compactionPlace(): ScanPlace | undefined {
-    return this.#compactor.place;
+  /** The revision that `compactStep` reads next; undefined if it reads nothing. */
+  get compactionPosition(): ScanPosition | undefined {
+    return this.#compactor.position;
   }
 
   /** Compactions accepted and not done. */
@@ -230,7 +226,7 @@ export class Store {
     return this.#compactor.deletedRecords;
   }
 
-  /** Keeps all that is readable now where it is, until as many `unpin` have followed. */
+  /** Pauses compaction until the matching `unpin`, so that everything now readable stays readable. */
   pin(): void {
     this.#compactor.pin();
   }
@@ -243,7 +239,7 @@ export class Store {
     return this.#compactor.isPinned;
   }
 
-  /** What compactions hashed, oldest first; at most ten. */
+  /** The hashes of the last ten compactions, oldest first. */
   compactionHashes(): readonly KeyValueHash[] {
     return this.#hashes.all();
   }
@@ -324,12 +320,12 @@ export class HashJob {
     if (running !== undefined) compactor.pin();
   }
 
-  /** Where `step` reads records next, if it does. */
-  get place(): ScanPlace | undefined {
-    return this.#running?.place;
+  /** The revision that `step` reads next; undefined at the end. */
+  get position(): ScanPosition | undefined {
+    return this.#running?.position;
   }
 
-  /** Hashes on; `budget` is about a microsecond a unit. The hash when it is complete. */
+  /** Continues for about `budget` µs. Returns the hash once it is complete. */
   step(budget: number): KeyValueHash | undefined {
     if (this.#running !== undefined && this.#running.step(budget) > 0) {
       this.#result = this.#running.result();
@@ -338,7 +334,7 @@ export class HashJob {
     return this.#result;
   }
 
-  /** Gives the job up; compaction may delete again. */
+  /** Abandons the hash, and lets compaction continue. */
   cancel(): void {
     if (this.#running === undefined) return;
     this.#running = undefined;

@@ -1,4 +1,4 @@
-// Comparing: which arm of a transaction runs (etcdserver/txn/txn.go applyCompare).
+// Evaluates a transaction's comparisons, which choose its branch (etcdserver/txn/txn.go applyCompare).
 import { assert, compareBytes, id64Signed, zeroId } from "../../base/index.ts";
 import { type Compare, CompareResult, CompareTarget, type TxnRequest } from "../proto/index.ts";
 import { rangeEndOf } from "./key.ts";
@@ -10,8 +10,8 @@ const state = new KeyState();
 const view = new KeyValueView();
 
 /**
- * The arms a transaction and those nested in it take, depth first: all comparisons of the tree are
- * made against the state before it.
+ * Returns the branches that a transaction and its nested ones take, depth first. All comparisons see the
+ * state before the transaction.
  */
 export function choosePath(store: Store, request: TxnRequest, path: boolean[] = []): boolean[] {
   const succeeded = request.compare.every((compare) => holds(store, compare));
@@ -22,7 +22,7 @@ export function choosePath(store: Store, request: TxnRequest, path: boolean[] = 
   return path;
 }
 
-/** Whether every key of the range compares; without any, whether the record of no key does. */
+/** Whether the comparison holds for every key of its range. An empty range compares as a missing key. */
 function holds(store: Store, compare: Compare): boolean {
   store.counts.ranges++;
   const { index, keyCursor, readRevision, liveRevision } = store;
@@ -77,7 +77,7 @@ function readState(store: Store): void {
   view.read(recordCursor.buffer, recordCursor.start, recordCursor.end);
 }
 
-/** The count asked for; a union that is unset or does not fit the target reads as 0. */
+/** Compares with the request's number. A missing or mismatched one counts as 0. */
 function orderOfCount(compare: Compare, actual: number): number {
   const union = compare.targetUnion;
   let asked = 0;

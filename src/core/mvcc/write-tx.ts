@@ -45,12 +45,12 @@ export class WriteTx {
   /** Keys that existed when it began. */
   readonly keysBefore: number;
   #changes = 0;
-  /** Deleted range by range, one behind the other; good while nothing else was changed. */
+  /** The contiguous range deleted so far. It is valid only while nothing else was changed. */
   #swept: { readonly from: Uint8Array; to: Uint8Array | undefined; deleted: number } | undefined;
   readonly #events: StoreEvent[] = [];
   #leaseChanges: LeaseChange[] | undefined;
 
-  /** A large one keeps no events: a million of them are a quarter of a gigabyte. */
+  /** A large transaction keeps no events, because a million of them take 250 MB. */
   constructor(store: Store, scratch: WriteScratch, isLarge: boolean) {
     this.#store = store;
     this.#scratch = scratch;
@@ -172,7 +172,7 @@ export class WriteTx {
     return { revision, events: this.#events, leaseChanges: this.takeLeaseChanges() };
   }
 
-  /** The index has its tombstone: writes the record, and notes the event. */
+  /** Writes the record and the event of a deletion that the index already has. */
   #deleted(key: Uint8Array): void {
     const { before, memory } = this.#scratch;
     const { backend } = this.#store;

@@ -250,11 +250,11 @@ test("a failed sync stops the member", () => {
   const onFailure = (error: Error): void => void (failure = error);
   const backend = FileBackend.open({ disk, path, onFailure });
   disk.files.get(path)!.syncError = new DiskError("sync", path, "EIO");
-  let told: Error | undefined;
-  backend.commit((error) => (told = error));
+  let answers: Error | undefined;
+  backend.commit((error) => (answers = error));
   settle(disk, backend, 0);
   assert.equal(failure?.message, "sync db: input/output error");
-  assert.equal(told, failure);
+  assert.equal(answers, failure);
   assert.equal(backend.maybeCommit(10_000), false);
 });
 
@@ -307,24 +307,24 @@ test("while it is held no batch is closed, and what was asked for waits", () => 
   const disk = new MemoryDisk();
   const backend = open(disk);
   const [first, half] = [bytesFromLatin1("first"), bytesFromLatin1("half")];
-  const told: string[] = [];
+  const answers: string[] = [];
   backend.put("lease", first, noBytes);
-  backend.commit(() => told.push("commit"));
+  backend.commit(() => answers.push("commit"));
   backend.maybeCommit(0);
   backend.isHeld = true;
   backend.put("lease", half, noBytes);
   settle(disk, backend, 0);
-  assert.deepEqual(told, ["commit"], "a commit under way goes on");
+  assert.deepEqual(answers, ["commit"], "a commit under way goes on");
   backend.snapshot((copy) => {
-    told.push("snapshot");
+    answers.push("snapshot");
     if (!(copy instanceof Error)) copy.close();
   });
-  backend.defragment(() => told.push("defragmentation"));
+  backend.defragment(() => answers.push("defragmentation"));
   for (let nowMs = 0; nowMs < 2000; nowMs += 100) settle(disk, backend, nowMs);
-  assert.deepEqual([told, backend.commits], [["commit"], 1]);
+  assert.deepEqual([answers, backend.commits], [["commit"], 1]);
   backend.isHeld = false;
   settle(disk, backend, 2000);
-  assert.equal(told[1], "snapshot");
+  assert.equal(answers[1], "snapshot");
   assert.ok(backend.commits > 1);
 });
 
@@ -343,15 +343,15 @@ test("stopping while it is held leaves out what was written since the last commi
 
 test("closing fails the running commit, those that wait, and later ones", () => {
   const backend = open(new MemoryDisk());
-  const told: unknown[] = [];
-  const commit = (): void => backend.commit((error) => told.push(error?.message));
+  const answers: unknown[] = [];
+  const commit = (): void => backend.commit((error) => answers.push(error?.message));
   commit();
   backend.maybeCommit(0);
   commit();
   backend.close();
   commit();
   assert.deepEqual(
-    told,
+    answers,
     Array.from({ length: 3 }, () => "the backend is closed"),
   );
 });

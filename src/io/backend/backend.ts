@@ -7,7 +7,7 @@ import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
-import { RecordScout } from "./record-scout.ts";
+import { RecordPrefetcher } from "./record-prefetcher.ts";
 import { fillOf, packedFillOf } from "./schema.ts";
 import { BackendSnapshot } from "./snapshot.ts";
 
@@ -292,9 +292,9 @@ export class FileBackend implements Backend {
     });
   }
 
-  /** Each long scan of the records needs its own. */
-  scout(): RecordScout {
-    return new RecordScout(this.#database);
+  /** Creates a prefetcher. Each long scan of the records needs its own. */
+  prefetcher(): RecordPrefetcher {
+    return new RecordPrefetcher(this.#database);
   }
 
   /** Shrinks the file while it stays in use. A call during a defragmentation joins the running one. */

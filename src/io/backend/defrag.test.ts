@@ -167,13 +167,13 @@ test("a defragmentation beside a pinned snapshot ends, and the snapshot stays wh
   });
 });
 
-test("who asks for a second defragmentation is told when the first one ends", () => {
+test("a second call for a defragmentation ends with the first", () => {
   const disk = new MemoryDisk();
   const { backend } = aged(disk, 0.5);
-  const told: string[] = [];
-  backend.defragment(() => told.push("first"));
+  const answers: string[] = [];
+  backend.defragment(() => answers.push("first"));
   backend.maybeCommit(0);
-  backend.defragment(() => told.push("second"));
-  work(disk, backend, () => told.length > 0);
-  assert.deepEqual(told, ["first", "second"]);
+  backend.defragment(() => answers.push("second"));
+  work(disk, backend, () => answers.length > 0);
+  assert.deepEqual(answers, ["first", "second"]);
 });

@@ -78,15 +78,15 @@ function assertWarm(disk: ColdDisk, branches = 0): void {
 for (const recordBytes of [900, 20_000, 300_000]) {
   test(`a scan of records of ${recordBytes} bytes finds them loaded`, () => {
     const { disk, backend, count } = coldBackend(recordBytes);
-    const scout = backend.scout();
+    const prefetcher = backend.prefetcher();
     const cursor = backend.records.borrowingCursor();
     let main = 1;
     const step = (): void => {
       const end = Math.min(count + 1, main + 2e6 / recordBytes);
       for (; main < end; main++) assert.ok(cursor.seek(main, 0));
-      if (main <= count) scout.whenLoaded({ main, sub: 0 }, step);
+      if (main <= count) prefetcher.whenLoaded({ main, sub: 0 }, step);
     };
-    scout.whenLoaded({ main, sub: 0 }, step);
+    prefetcher.whenLoaded({ main, sub: 0 }, step);
     while (disk.settle());
     assert.equal(main, count + 1);
     assertWarm(disk);
@@ -141,7 +141,7 @@ test("a copy of the file finds its bytes loaded", () => {
 test("a scan goes on when its backend closes during a prefetch", () => {
   const { disk, backend } = coldBackend(900);
   let steps = 0;
-  backend.scout().whenLoaded({ main: 1, sub: 0 }, () => steps++);
+  backend.prefetcher().whenLoaded({ main: 1, sub: 0 }, () => steps++);
   assert.equal(steps, 0);
   backend.close();
   while (disk.settle());

@@ -36,7 +36,7 @@ export class BufferCursor {
   #tree: Cursor | undefined;
   #newerAt = 0;
   #olderAt = 0;
-  #treeStands = false;
+  #hasTreeElement = false;
   /** Where the current element is: 0 the active batch, 1 the one in commit, 2 the tree. */
   #layer = noLayer;
 
@@ -65,7 +65,7 @@ export class BufferCursor {
     this.#newer ??= this.#buffer.active.find(this.#bucket)?.operations;
     this.#newerAt = this.#newer?.lowerBound(key) ?? 0;
     this.#olderAt = this.#older?.lowerBound(key) ?? 0;
-    this.#treeStands = this.#tree !== undefined && this.#tree.seek(key);
+    this.#hasTreeElement = this.#tree !== undefined && this.#tree.seek(key);
     return this.#settle();
   }
 
@@ -97,7 +97,7 @@ export class BufferCursor {
   /** Skips elements of the same leaf: fewer than `countInLeaf`. */
   skip(count: number): void {
     this.#tree!.skip(count);
-    this.#standOnTree();
+    this.#moveToTree();
   }
 
   #refresh(): void {
@@ -112,7 +112,7 @@ export class BufferCursor {
   #pass(layer: number): void {
     if (layer === 0) this.#newerAt++;
     else if (layer === 1) this.#olderAt++;
-    else this.#treeStands = this.#tree!.next();
+    else this.#hasTreeElement = this.#tree!.next();
   }
 
   /** Moves to the lowest key that is not deleted. For equal keys, the newest layer wins. */
@@ -122,12 +122,13 @@ export class BufferCursor {
       const older = this.#older;
       const hasNewer = newer !== undefined && this.#newerAt < newer.count;
       const hasOlder = older !== undefined && this.#olderAt < older.count;
-      if (!hasNewer && !hasOlder) return this.#standOnTree();
+      if (!hasNewer && !hasOlder) return this.#moveToTree();
       const layer = this.#leastLayer(hasNewer ? newer : undefined, hasOlder ? older : undefined);
-      if (layer === treeLayer) return this.#standOnTree();
+      if (layer === treeLayer) return this.#moveToTree();
       const operations = layer === 0 ? newer! : older!;
       const at = layer === 0 ? this.#newerAt : this.#olderAt;
-      if (operations.valueLength(at) !== deleted) return this.#standOn(operations, at, layer);
+      if (operations.valueLength(at) !== deleted)
+        return this.#moveToOperation(operations, at, layer);
       this.#pass(layer);
     }
   }
@@ -155,15 +156,15 @@ export class BufferCursor {
 
   /** Whether `key` comes before the tree's element; an equal one in the tree is skipped. */
   #hidesTree(key: Buffer): boolean {
-    if (!this.#treeStands) return true;
+    if (!this.#hasTreeElement) return true;
     const { leaf, position } = this.#tree!;
     const start = leaf.leafKeyStart(position);
     const order = compareKeyAt(leaf.bytes, start, leaf.leafKeyLength(position), key);
-    if (order === 0) this.#treeStands = this.#tree!.next();
+    if (order === 0) this.#hasTreeElement = this.#tree!.next();
     return order >= 0;
   }
 
-  #standOn(operations: Operations, at: number, layer: number): boolean {
+  #moveToOperation(operations: Operations, at: number, layer: number): boolean {
     this.#layer = layer;
     this.bytes = operations.chunk(at);
     this.keyStart = operations.keyStart(at);
@@ -173,8 +174,8 @@ export class BufferCursor {
     return true;
   }
 
-  #standOnTree(): boolean {
-    if (!this.#treeStands) {
+  #moveToTree(): boolean {
+    if (!this.#hasTreeElement) {
       this.#layer = noLayer;
       return false;
     }

@@ -202,7 +202,7 @@ export class Commit {
     if (found >= 0) return found;
     const id = this.#highWater;
     this.#highWater += pages;
-    freelist.noteGivenOut(id, pages, this.#txid);
+    freelist.noteAllocated(id, pages, this.#txid);
     pager.grow(this.#highWater);
     return id;
   }

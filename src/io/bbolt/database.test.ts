@@ -229,7 +229,7 @@ test("only one process writes a file", () => {
   Database.open({ disk, path }).close();
 });
 
-test("a file that only grows is changed without a look at its pages, and stays sound", () => {
+test("a file that only grows is changed without reading its pages, and stays sound", () => {
   const disk = new MemoryDisk();
   filled(disk, 4000).close();
   const database = Database.open({ disk, path, onlyGrows: true, cacheBytesMax: 0 });

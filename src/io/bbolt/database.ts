@@ -191,7 +191,7 @@ export class Database {
     const freelist = this.#freelist;
     const highWater = this.#running?.commit?.meta.highWater ?? Number.POSITIVE_INFINITY;
     if (id >= Math.min(highWater, this.meta.highWater)) return false;
-    return !freelist.isFree(id) && freelist.givenOutTo(id) <= txid;
+    return !freelist.isFree(id) && freelist.allocatedBy(id) <= txid;
   }
 
   beginWrite(): WriteTransaction {

@@ -1,5 +1,5 @@
-// Takes in the database of another member: `tmp…` while it comes, `<index>.snap.db` once it is
-// durable under that name (etcdserver/api/snap/db.go SaveDBFrom).
+// Receives the database of another member. The file is named `tmp…` until it is durable, and then
+// `<index>.snap.db` (etcdserver/api/snap/db.go SaveDBFrom).
 import { assert } from "../../base/index.ts";
 import {
   type Clock,

@@ -5,7 +5,7 @@ export interface SnapMeter {
   encodedSnap(seconds: number): void;
   syncedSnap(seconds: number): void;
   savedSnap(seconds: number): void;
-  /** A database of another member: its sync, and all of it from the first byte. */
+  /** Records the time of a received database's sync, and of its whole transfer. */
   syncedDatabase(seconds: number): void;
   savedDatabase(seconds: number): void;
 }

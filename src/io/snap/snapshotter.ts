@@ -176,7 +176,7 @@ export class Snapshotter {
     return removed;
   }
 
-  /** Removes what receptions that died left behind: for the start of a member. */
+  /** Removes the files of interrupted transfers. Call it at a member's start. */
   removeTemporary(): void {
     for (const name of this.#disk.readdir(this.#directory)) {
       if (name.startsWith("tmp")) this.#disk.rmtree(this.#pathOf(name));
@@ -213,7 +213,7 @@ export class Snapshotter {
       return readSnapFile(this.#disk, path);
     } catch (error) {
       this.#log.warn("failed to read a snap file", { path, error });
-      // A disk that refuses says nothing about the file.
+      // An I/O error does not show that the file is broken.
       if (!(error instanceof SnapError)) return undefined;
     }
     const fields = { path, "broken-path": `${path}.broken` };

@@ -87,13 +87,13 @@ class V2Store {
 
   /** A ring: with more events than places the newest overwrite the oldest. */
   #queueJson(): string {
-    const places = Array.from({ length: historyCapacity }, () => "null");
-    for (const [at, event] of this.#events.entries()) places[at % historyCapacity] = event;
+    const slots = Array.from({ length: historyCapacity }, () => "null");
+    for (const [at, event] of this.#events.entries()) slots[at % historyCapacity] = event;
     const count = this.#events.length;
     const size = Math.min(count, historyCapacity);
     const front = count > historyCapacity ? count % historyCapacity : 0;
     return (
-      `{"Events":[${places.join(",")}],"Size":${size},"Front":${front},` +
+      `{"Events":[${slots.join(",")}],"Size":${size},"Front":${front},` +
       `"Back":${count % historyCapacity},"Capacity":${historyCapacity}}`
     );
   }

@@ -8,7 +8,7 @@ export {
   validSnapshotEntries,
   verifyWal,
   type WalContent,
-  type WalPlace,
+  type WalLocation,
   type WalStart,
 } from "./read.ts";
 export { repairWal } from "./repair.ts";

@@ -1,5 +1,5 @@
-// Brings encoded records to disk: one write and one sync at a time, and what came meanwhile in the
-// next one. It knows segments as files, not what the records say.
+// Writes encoded records to the segments. One write and sync runs at a time, and records that arrive
+// meanwhile share the next.
 import { assert, formatDuration, errorText } from "../../base/index.ts";
 import { type Cancel, type DiskFile, hasNoRoom, type Synced } from "../host/index.ts";
 import { RecordEncoder } from "./record-encoder.ts";
@@ -13,31 +13,31 @@ import type { WalOptions } from "./wal-options.ts";
 import { writePieces, writePiecesInBackground } from "./write-pieces.ts";
 import { ZeroAhead } from "./zero-ahead.ts";
 
-/** Records to be written before those in the encoder, and who waits for them. */
+/** Records that are written before those in the encoder, and their callbacks. */
 interface SealedBatch {
   readonly pieces: readonly Uint8Array[];
   readonly bytes: number;
   readonly waiting: Synced[];
-  /** What the next segment is called, when they end theirs. */
+  /** The name of the next segment, if these records end the current one. */
   readonly next: SegmentName | undefined;
 }
 
 /** A segment that bears its temporary name until its first records are durable. */
-interface NewbornSegment {
+interface UnnamedSegment {
   readonly temporaryPath: string;
   readonly path: string;
 }
 
 const slowSyncMs = 1000;
-const roomRetryMs = 500;
+const spaceRetryMs = 500;
 const zeroAheadBytesDefault = 1024 * 1024;
-/** The page cache takes it in a tenth of a millisecond, or in four where it must find memory first. */
+/** Larger writes run off the main thread. One of this size takes 0.1 ms, or 4 ms when memory is short. */
 const largeWriteBytesDefault = 1024 * 1024;
 /** Syncs of this size or more get no zeros ahead. It is about half of what a journal commit writes. */
 const zeroAheadSyncBytesMax = 8 * 1024;
 /** Weight of the newest write in the moving average. */
 const averageShare = 1 / 16;
-const nobody: Synced[] = [];
+const noWaiters: Synced[] = [];
 
 export class LogWriter {
   readonly encoder: RecordEncoder;
@@ -49,13 +49,13 @@ export class LogWriter {
   #file: DiskFile;
   /** Where the next write to #file goes. */
   #offset: number;
-  #newborn: NewbornSegment | undefined;
+  #unnamed: UnnamedSegment | undefined;
   #sealed: SealedBatch[] = [];
   #waiting: Synced[] = [];
   #mustSync = false;
   #busy = false;
   /** Whether a write is under way on another thread. */
-  #isAway = false;
+  #isWritingInBackground = false;
   #zeroAhead: ZeroAhead | undefined;
   #averageBytes = 0;
   readonly #mark: SyncedMark | undefined;
@@ -81,7 +81,7 @@ export class LogWriter {
     const { disk, directory } = options;
     if (options.unsafeNoFsync === true) removeSyncedMark(disk, directory);
     else if (options.keepsMark === true) {
-      const failed = (error: unknown): void => this.#fail(error, nobody);
+      const failed = (error: unknown): void => this.#fail(error, noWaiters);
       this.#mark = SyncedMark.open(disk, directory, options.clock, failed);
     }
   }
@@ -100,7 +100,10 @@ export class LogWriter {
     return this.encoder.position;
   }
 
-  /** What the encoder holds shall become durable, or with `mustSync` false may wait for company. */
+  /**
+   * Calls `done` when the encoder's records are durable. Without `mustSync`, they wait for the next
+   * sync.
+   */
   submit(mustSync: boolean, done: Synced): void {
     if (!mustSync && !this.#busy && this.#waiting.length === 0) {
       this.answer([done], undefined);
@@ -111,7 +114,7 @@ export class LogWriter {
     if (!this.#busy) this.flush();
   }
 
-  /** What the encoder holds ends the segment. The caller then encodes the head of `next`. */
+  /** Ends the segment with the encoder's records. The caller then encodes the head of `next`. */
   endSegment(next: SegmentName, done: Synced): void {
     this.#waiting.push(done);
     this.#sealed.push(this.#seal(next));
@@ -126,7 +129,7 @@ export class LogWriter {
     return sealed;
   }
 
-  /** Calls each `done`, after the running call where answers are deferred. */
+  /** Calls each `done`. If answers are deferred, that happens after the running call has returned. */
   answer(waiting: readonly Synced[], error: Error | undefined): void {
     if (waiting.length === 0) return;
     const call = (): void => {
@@ -139,11 +142,11 @@ export class LogWriter {
   close(done: Synced): void {
     assert(this.#closing === undefined, "a log is closed once");
     this.#closing = done;
-    if (this.isFull && !this.#isAway) {
+    if (this.isFull && !this.#isWritingInBackground) {
       this.#cancelRetry?.();
       this.#busy = false;
     }
-    if (this.#failure !== undefined) this.#letGo();
+    if (this.#failure !== undefined) this.#closeFiles();
     else {
       this.#mustSync = true;
       if (!this.#busy) this.flush();
@@ -154,7 +157,7 @@ export class LogWriter {
   flush(): void {
     if (this.#busy || this.#failure !== undefined) return;
     let sealed = this.#sealed.shift();
-    if (sealed === undefined && !this.#mustSync && this.#newborn === undefined) {
+    if (sealed === undefined && !this.#mustSync && this.#unnamed === undefined) {
       const waiting = this.#waiting;
       if (waiting.length > 0) this.#waiting = [];
       this.answer(waiting, undefined);
@@ -188,7 +191,7 @@ export class LogWriter {
   }
 
   #refused(error: unknown, waiting: Synced[], sealed: SealedBatch | undefined): void {
-    if (this.#mayWait(error)) this.#waitForRoom(waiting, sealed, error);
+    if (this.#mayWait(error)) this.#waitForSpace(waiting, sealed, error);
     else this.#fail(error, waiting);
   }
 
@@ -209,11 +212,11 @@ export class LogWriter {
 
   /** A partial write can be repeated with the same bytes. Only a sync must never be retried. */
   #mayWait(error: unknown): boolean {
-    if (this.#options.waitsForRoom !== true || this.#closing !== undefined) return false;
+    if (this.#options.waitsForSpace !== true || this.#closing !== undefined) return false;
     return hasNoRoom(error);
   }
 
-  #waitForRoom(waiting: Synced[], sealed: SealedBatch | undefined, error: unknown): void {
+  #waitForSpace(waiting: Synced[], sealed: SealedBatch | undefined, error: unknown): void {
     if (!this.isFull)
       this.#options.log?.warn("no room for the write-ahead log; waiting", { error });
     if (sealed !== undefined) this.#sealed.unshift(sealed);
@@ -221,7 +224,7 @@ export class LogWriter {
       this.#waiting = [...waiting, ...this.#waiting];
       this.#mustSync = true;
     }
-    this.#cancelRetry = this.#options.clock.after(roomRetryMs, () => {
+    this.#cancelRetry = this.#options.clock.after(spaceRetryMs, () => {
       this.#busy = false;
       this.flush();
     });
@@ -233,9 +236,9 @@ export class LogWriter {
     const start = this.#offset;
     // Advance now, so that no zeros are written over this range.
     this.#offset += sealed.bytes;
-    this.#isAway = true;
+    this.#isWritingInBackground = true;
     writePiecesInBackground(this.#file, sealed.pieces, start, (error) => {
-      this.#isAway = false;
+      this.#isWritingInBackground = false;
       if (this.#failure !== undefined) return this.#fail(this.#failure, sealed.waiting);
       if (error === undefined) {
         this.#wrote(sealed.bytes, before);
@@ -299,26 +302,26 @@ export class LogWriter {
       this.#fail(thrown, waiting);
       return;
     }
-    if (this.#newborn === undefined) this.#settled(waiting, sealed);
-    else this.#name(this.#newborn, waiting, sealed);
+    if (this.#unnamed === undefined) this.#settled(waiting, sealed);
+    else this.#name(this.#unnamed, waiting, sealed);
   }
 
-  /** The new segment's head is durable: it takes its name, and so do its records. */
-  #name(newborn: NewbornSegment, waiting: Synced[], sealed: SealedBatch | undefined): void {
+  /** Renames a new segment, whose first records are now durable, and syncs its directory. */
+  #name(unnamed: UnnamedSegment, waiting: Synced[], sealed: SealedBatch | undefined): void {
     const { disk, directory, unsafeNoFsync } = this.#options;
     const named: Synced = (error) => {
       if (error !== undefined || this.#failure !== undefined) {
         this.#fail(error ?? this.#failure, waiting);
         return;
       }
-      this.#newborn = undefined;
-      this.#options.log?.info("created a new WAL segment", { path: newborn.path });
+      this.#unnamed = undefined;
+      this.#options.log?.info("created a new WAL segment", { path: unnamed.path });
       this.#settled(waiting, sealed);
     };
     try {
-      disk.rename(newborn.temporaryPath, newborn.path);
+      disk.rename(unnamed.temporaryPath, unnamed.path);
       // Reopened so that errors show the file's final name.
-      const file = disk.open(newborn.path, { recordLock: true });
+      const file = disk.open(unnamed.path, { recordLock: true });
       this.#file.close();
       this.#file = file;
       if (this.#policy.inline && !unsafeNoFsync) disk.syncDirectoryNow(directory);
@@ -341,16 +344,16 @@ export class LogWriter {
       } catch (error) {
         // The records that ended the old segment are still durable.
         this.answer(waiting, undefined);
-        this.#fail(error, nobody);
+        this.#fail(error, noWaiters);
         return;
       }
     }
-    // Deferred answers are heard only after the next sync has started: a listener may take its time.
+    // Deferred callbacks run after the next sync has started, so a slow one does not delay it.
     this.answer(waiting, undefined);
     this.flush();
     if (next === undefined) this.#markSynced(syncedTo);
     if (this.#busy) return;
-    if (this.#closing !== undefined) this.#letGo();
+    if (this.#closing !== undefined) this.#closeFiles();
     else this.#zeroAhead?.advance();
   }
 
@@ -367,16 +370,16 @@ export class LogWriter {
     this.#file.close();
     this.#file = file;
     this.#offset = 0;
-    this.#newborn = { temporaryPath, path: `${directory}/${next.name}` };
+    this.#unnamed = { temporaryPath, path: `${directory}/${next.name}` };
     this.#prepareSpare();
   }
 
-  /** Ahead of time: where there is no room for a name now there may be when it is needed. */
+  /** Creates the next segment's file in advance. On a full disk, that is tried again when it is needed. */
   #prepareSpare(): void {
     try {
       this.#spare.prepare();
     } catch (error) {
-      if (this.#options.waitsForRoom !== true || !hasNoRoom(error)) throw error;
+      if (this.#options.waitsForSpace !== true || !hasNoRoom(error)) throw error;
     }
   }
 
@@ -390,12 +393,12 @@ export class LogWriter {
       aheadBytes,
       position: () => this.#offset,
       isWorthIt: () => this.#averageBytes < zeroAheadSyncBytesMax,
-      onError: (error) => this.#fail(error, nobody),
+      onError: (error) => this.#fail(error, noWaiters),
     });
     this.#zeroAhead.advance();
   }
 
-  /** Ends the log. Nothing that waits may be taken for durable. */
+  /** Ends the log, and fails every waiting save. */
   #fail(cause: unknown, waiting: readonly Synced[]): void {
     const message = errorText(cause);
     this.#failure ??= new WalError("failed", message, cause);
@@ -406,10 +409,10 @@ export class LogWriter {
     this.#sealed = [];
     this.#waiting = [];
     this.answer(everyone, this.#failure);
-    if (this.#closing !== undefined) this.#letGo();
+    if (this.#closing !== undefined) this.#closeFiles();
   }
 
-  #letGo(): void {
+  #closeFiles(): void {
     const done = this.#closing;
     this.#closing = undefined;
     if (done === undefined) return;

@@ -1,4 +1,5 @@
-// What the records carry, read strictly: their sum held, so anything odd is another program's work.
+// Decodes the payloads of records strictly. Their checksums are valid, so malformed bytes come from
+// another program.
 import {
   decodeEntry,
   decodeHardState,

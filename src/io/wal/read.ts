@@ -1,4 +1,4 @@
-// Reading a log back: all of it for a member that starts, its snapshots, or just whether it holds.
+// Reads a log: completely for a starting member, only its snapshots, or only to verify it.
 import { equalBytes } from "../../base/index.ts";
 import type { Entry, HardState, WalSnapshot } from "../../core/proto/index.ts";
 import { emptyHardState } from "./hard-state.ts";
@@ -36,7 +36,7 @@ export interface WalContent {
   readonly snapshotFound: boolean;
 }
 
-export interface WalPlace {
+export interface WalLocation {
   readonly disk: Disk;
   readonly directory: string;
   readonly log?: Log;
@@ -121,7 +121,7 @@ function isStart(decoder: RecordDecoder, start: WalStart): boolean {
 
 /** Opens the files, lets `read` look at them and closes them again. */
 function reading<Result>(
-  { disk, directory }: WalPlace,
+  { disk, directory }: WalLocation,
   segments: readonly SegmentName[],
   read: (decoder: RecordDecoder) => Result,
   skims = false,
@@ -138,10 +138,10 @@ function reading<Result>(
 }
 
 /** Reads a log without locking or changing it; a torn end is skipped. */
-export function readWal(place: WalPlace, start: WalStart): WalContent {
-  const segments = listSegments(place.disk, place.directory, place.log ?? silentLog);
+export function readWal(location: WalLocation, start: WalStart): WalContent {
+  const segments = listSegments(location.disk, location.directory, location.log ?? silentLog);
   const chosen = segmentsFrom(segments, start.index);
-  return reading(place, chosen, (decoder) => readRecords(decoder, start, true));
+  return reading(location, chosen, (decoder) => readRecords(decoder, start, true));
 }
 
 /**
@@ -150,15 +150,15 @@ export function readWal(place: WalPlace, start: WalStart): WalContent {
  *
  * A segment that is purged meanwhile makes it start over, three times at most.
  */
-export function validSnapshotEntries(place: WalPlace): WalSnapshot[] {
-  const log = place.log ?? silentLog;
+export function validSnapshotEntries(location: WalLocation): WalSnapshot[] {
+  const log = location.log ?? silentLog;
   for (let attempt = 1; ; attempt++) {
     try {
-      return readSnapshots(place, listSegments(place.disk, place.directory, log));
+      return readSnapshots(location, listSegments(location.disk, location.directory, log));
     } catch (error) {
       if (!isDiskError(error, "ENOENT") || attempt === 3) throw error;
       log.warn("retrying WAL snapshot scan after transient file removal", {
-        "wal-dir": place.directory,
+        "wal-dir": location.directory,
         attempt,
         "max-attempts": 3,
         error,
@@ -172,28 +172,28 @@ export function validSnapshotEntries(place: WalPlace): WalSnapshot[] {
  * known to be durable, so it misses damage in obsolete records. Opening the log there verifies the
  * rest.
  */
-export function newestSnapshotEntry(place: WalPlace): WalSnapshot | undefined {
+export function newestSnapshotEntry(location: WalLocation): WalSnapshot | undefined {
   try {
-    const segments = listSegments(place.disk, place.directory, place.log ?? silentLog);
+    const segments = listSegments(location.disk, location.directory, location.log ?? silentLog);
     for (let last = 1; last <= Math.min(segments.length, skimmedSegmentsMax); last++) {
-      const found = readSnapshots(place, segments.slice(-last), true).at(-1);
+      const found = readSnapshots(location, segments.slice(-last), true).at(-1);
       if (found !== undefined) return found;
     }
   } catch (error) {
     if (!(error instanceof WalError || isDiskError(error, "ENOENT"))) throw error;
   }
-  return validSnapshotEntries(place).at(-1);
+  return validSnapshotEntries(location).at(-1);
 }
 
 function readSnapshots(
-  place: WalPlace,
+  location: WalLocation,
   segments: readonly SegmentName[],
   skims = false,
 ): WalSnapshot[] {
   const snapshots: WalSnapshot[] = [];
   let commit = 0;
   reading(
-    place,
+    location,
     segments,
     (decoder) => {
       while (nextOrEnd(decoder, true)) {
@@ -211,16 +211,16 @@ function readSnapshots(
 }
 
 /**
- * Checks the chain of sums, the metadata and the snapshot without keeping anything; returns the last
- * hard state. Throws WalError, `snapshotNotFound` when no record of `start` is there.
+ * Verifies the checksums, the metadata and the snapshot, and returns the last hard state. Throws
+ * WalError, with `snapshotNotFound` if `start` has no record.
  */
-export function verifyWal(place: WalPlace, start: WalStart): HardState {
-  const segments = listSegments(place.disk, place.directory, place.log ?? silentLog);
+export function verifyWal(location: WalLocation, start: WalStart): HardState {
+  const segments = listSegments(location.disk, location.directory, location.log ?? silentLog);
   const chosen = segmentsFrom(segments, start.index);
   let metadata: Uint8Array | undefined;
   let hardState = emptyHardState;
   let found = false;
-  reading(place, chosen, (decoder) => {
+  reading(location, chosen, (decoder) => {
     while (nextOrEnd(decoder, true)) {
       switch (decoder.type) {
         case RecordType.metadata:

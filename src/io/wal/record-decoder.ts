@@ -3,17 +3,17 @@ import { crc32c } from "../../base/index.ts";
 import type { DiskFile } from "../host/index.ts";
 import { frameHeaderBytes, RecordType, sectorBytes } from "./record.ts";
 import { SegmentReader } from "./segment-reader.ts";
-import { isBefore, type SyncedPlace } from "./synced-mark.ts";
+import { isBefore, type SyncedPosition } from "./synced-mark.ts";
 import { WireCursor } from "./wire-cursor.ts";
 import { WalError, walErrors } from "./wal-error.ts";
 
-/** A record that ends in as many zero bytes, where nothing follows, was not written whole. */
+/** A last record that ends in this many zero bytes was written only partly. */
 const zerosMin = 9;
 
 /** After `next()` said true, the fields describe the record; they change with the next call. */
 export class RecordDecoder {
   readonly #readers: SegmentReader[];
-  readonly #mark: SyncedPlace | undefined;
+  readonly #mark: SyncedPosition | undefined;
   readonly #skims: boolean;
   readonly #cursor = new WireCursor();
   #at = 0;
@@ -29,7 +29,7 @@ export class RecordDecoder {
   end = 0;
 
   /** With `skims`, checksums of entries below the mark are not verified. Do not use it to read entries. */
-  constructor(files: readonly DiskFile[], mark?: SyncedPlace, skims = false) {
+  constructor(files: readonly DiskFile[], mark?: SyncedPosition, skims = false) {
     this.#readers = files.map((file) => new SegmentReader(file));
     this.#mark = mark;
     this.#skims = skims;
@@ -51,9 +51,8 @@ export class RecordDecoder {
   }
 
   /**
-   * False at the clean end of the last file. Throws WalError `unexpectedEof` for what a crash may
-   * leave behind, `crcMismatch` or `malformed` for what it may not, and `lost` where that lies below
-   * the mark.
+   * Returns false at the clean end of the last file. Throws WalError: `unexpectedEof` for a torn write,
+   * `crcMismatch` or `malformed` for other damage, and `lost` for damage below the synced mark.
    */
   next(): boolean {
     for (;;) {
@@ -136,16 +135,16 @@ export class RecordDecoder {
     frame: { parsed: boolean; sum: number; length: number },
   ): WalError {
     const isLast = this.#at === this.#readers.length - 1;
-    const place = `in file '${nameOf(reader.file.path)}' at position: ${this.#offset}`;
+    const location = `in file '${nameOf(reader.file.path)}' at position: ${this.#offset}`;
     if (this.#isBelowMark(reader)) return this.#lost(reader, "a record is damaged");
     if (isLast && this.#isTorn(reader, frame.length)) {
-      return new WalError("unexpectedEof", `unexpected EOF: ${place}`);
+      return new WalError("unexpectedEof", `unexpected EOF: ${location}`);
     }
-    if (!frame.parsed) return new WalError("malformed", `wal: record is not valid: ${place}`);
+    if (!frame.parsed) return new WalError("malformed", `wal: record is not valid: ${location}`);
     const expected = this.recordCrc.toString(16);
     const computed = frame.sum.toString(16);
     const sums = `expected: ${expected} computed: ${computed}`;
-    return new WalError("crcMismatch", `walpb: crc mismatch: ${sums}: ${place}`);
+    return new WalError("crcMismatch", `walpb: crc mismatch: ${sums}: ${location}`);
   }
 
   #isBelowMark(reader: SegmentReader): boolean {

@@ -1,5 +1,4 @@
-// Builds the bytes of one write. Entry data is copied once, from where it lies into this buffer; that of a
-// large entry is written from where it lies.
+// Builds the bytes of one write. An entry's data is copied once, or not at all if it is large.
 import { assert, crc32c, writeCount } from "../../base/index.ts";
 import { type Entry, type HardState, writeHardState } from "../../core/proto/index.ts";
 import { frameHeaderBytes, paddingOf, recordBytesMax, RecordType, sectorBytes } from "./record.ts";
@@ -16,24 +15,23 @@ export class RecordEncoder {
   #bytes = new Uint8Array(startBytes);
   /** The used length of `#bytes`. */
   #length = 0;
-  /** What waits in front of `#bytes` from `#start` on. */
+  /** Waiting bytes that come before `#bytes[#start]`. */
   #pieces: Uint8Array[] = [];
   #piecesBytes = 0;
   #start = 0;
   /** Where in the file the first of the waiting bytes goes. */
   #firstAt: number;
   #crc: number;
-  readonly #apartBytesMin: number;
+  readonly #uncopiedBytesMin: number;
 
   /**
-   * `crc` is the sum the chain of records has reached, `position` where in its file the first goes. The
-   * data of an entry that has `apartBytesMin`, two sectors at least, is not copied: a write more costs
-   * less, most of all where the copy's memory was not used before.
+   * `crc` continues the chain of checksums, and `position` is the file offset of the first record. Entry
+   * data of `uncopiedBytesMin` or more, which must be at least two sectors, is written without a copy.
    */
-  constructor(crc: number, position = 0, apartBytesMin = Infinity) {
+  constructor(crc: number, position = 0, uncopiedBytesMin = Infinity) {
     this.#crc = crc;
     this.#firstAt = position;
-    this.#apartBytesMin = apartBytesMin;
+    this.#uncopiedBytesMin = uncopiedBytesMin;
   }
 
   get crc(): number {
@@ -66,7 +64,7 @@ export class RecordEncoder {
     if (this.#bytes.length > keptBytesMax) this.#bytes = new Uint8Array(startBytes);
   }
 
-  /** Gives the waiting bytes away and begins with a buffer of its own. */
+  /** Removes and returns the waiting bytes. The encoder continues in another buffer. */
   take(): readonly Uint8Array[] {
     const taken = this.pieces();
     this.clear();
@@ -100,7 +98,7 @@ export class RecordEncoder {
     const start = this.#length + prefixMax;
     const end = writeHardState(state, this.#bytes, start);
     this.#crc = crc32c(this.#crc, this.#bytes, start, end);
-    this.#closeUp(RecordType.hardState, start, end, end - start);
+    this.#writeHead(RecordType.hardState, start, end, end - start);
   }
 
   /**
@@ -110,9 +108,9 @@ export class RecordEncoder {
   appendEntry(entry: Entry): void {
     const data = entry.data;
     const length = data.length;
-    const isApart = length >= this.#apartBytesMin;
+    const isUncopied = length >= this.#uncopiedBytesMin;
     assert(length <= recordBytesMax, "a record fits into a file");
-    this.#reserve(overheadMax + (isApart ? 2 * sectorBytes : length));
+    this.#reserve(overheadMax + (isUncopied ? 2 * sectorBytes : length));
     const bytes = this.#bytes;
     const start = this.#length + prefixMax;
     let at = start;
@@ -130,8 +128,8 @@ export class RecordEncoder {
     }
     this.#crc = crc32c(this.#crc, bytes, start, at);
     if (length > 0) this.#crc = crc32c(this.#crc, data);
-    const end = this.#closeUp(RecordType.entry, start, at, at - start + length);
-    if (isApart) this.#finishApart(end, data);
+    const end = this.#writeHead(RecordType.entry, start, at, at - start + length);
+    if (isUncopied) this.#finishUncopied(end, data);
     else if (length > 0) {
       bytes.set(data, end);
       this.#finish(end + length);
@@ -139,11 +137,11 @@ export class RecordEncoder {
   }
 
   /**
-   * Writes the prefix and moves the payload's head, which was written at its farthest possible
-   * place, up to it: the prefix holds the sum of what follows, and its length depends on that sum.
-   * Ends the record unless data is still to be put at the returned place.
+   * Writes the prefix, and moves the payload's head down to it. The head is written first, because the
+   * prefix holds its checksum and so has a variable length. Returns where the data goes, and ends a
+   * record that has none.
    */
-  #closeUp(type: RecordType, start: number, end: number, payloadLength: number): number {
+  #writeHead(type: RecordType, start: number, end: number, payloadLength: number): number {
     const bytes = this.#bytes;
     const prefixed = this.#writePrefix(this.#length + frameHeaderBytes, type);
     const at = this.#writeLength(prefixed, payloadLength);
@@ -169,27 +167,27 @@ export class RecordEncoder {
   }
 
   /**
-   * Ends the record with `data`, of which only the two ends are copied: no sector is written in two
-   * goes, or a power loss could leave one that holds half of each and is no torn end.
+   * Ends the record with `data`, and copies only its two ends. Each sector must be in one write: after a
+   * power loss, a half-written sector would not look like a torn end.
    */
-  #finishApart(end: number, data: Uint8Array): void {
+  #finishUncopied(end: number, data: Uint8Array): void {
     const position = this.#firstAt + this.#piecesBytes + end - this.#start;
     const head = -position & (sectorBytes - 1);
-    const lent = (data.length - head) & -sectorBytes;
+    const uncopied = (data.length - head) & -sectorBytes;
     const cut = end + head;
     this.#bytes.set(data.subarray(0, head), end);
-    this.#bytes.set(data.subarray(head + lent), cut);
-    this.#pieces.push(this.#bytes.subarray(this.#start, cut), data.subarray(head, head + lent));
-    this.#piecesBytes += cut - this.#start + lent;
+    this.#bytes.set(data.subarray(head + uncopied), cut);
+    this.#pieces.push(this.#bytes.subarray(this.#start, cut), data.subarray(head, head + uncopied));
+    this.#piecesBytes += cut - this.#start + uncopied;
     this.#start = cut;
-    this.#finish(end + data.length - lent, lent);
+    this.#finish(end + data.length - uncopied, uncopied);
   }
 
-  /** Fills in the frame of the record that ends at `end`; `lent` bytes of it lie elsewhere. */
-  #finish(end: number, lent = 0): void {
+  /** Fills in the frame of the record that ends at `end`; `uncopied` bytes of it lie elsewhere. */
+  #finish(end: number, uncopied = 0): void {
     const bytes = this.#bytes;
     const frame = this.#length;
-    const recordBytes = end - frame - frameHeaderBytes + lent;
+    const recordBytes = end - frame - frameHeaderBytes + uncopied;
     const padding = paddingOf(recordBytes);
     bytes[frame] = recordBytes;
     bytes[frame + 1] = recordBytes >>> 8;
@@ -207,7 +205,7 @@ export class RecordEncoder {
     assert(more <= recordBytesMax, "a record fits into a file");
     const needed = this.#length + more;
     if (needed <= this.#bytes.length) return;
-    // What pieces were made of stays where it is.
+    // Earlier pieces keep the old buffer.
     const rest = this.#bytes.subarray(this.#start, this.#length);
     const grown = new Uint8Array(Math.max(rest.length + more, 2 * this.#bytes.length));
     grown.set(rest);

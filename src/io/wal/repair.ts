@@ -1,20 +1,20 @@
 // Cutting off what a crash left half written at the end of the last segment
 // (server/storage/wal/repair.go). A member does it once per start at most.
 import { type Disk, type DiskFile, silentLog } from "../host/index.ts";
-import type { WalPlace } from "./read.ts";
+import type { WalLocation } from "./read.ts";
 import { RecordType } from "./record.ts";
 import { RecordDecoder } from "./record-decoder.ts";
 import { listSegments } from "./segment-name.ts";
-import { readSyncedMark, type SyncedPlace } from "./synced-mark.ts";
+import { readSyncedMark, type SyncedPosition } from "./synced-mark.ts";
 import { isWalError } from "./wal-error.ts";
 
 /**
  * Cuts the last segment behind its last good record and keeps the whole of it as `<name>.broken`.
  * False when that would not help: another holder has the lock, or the damage is not at the end.
  */
-export function repairWal(place: WalPlace): boolean {
-  const log = place.log ?? silentLog;
-  const { disk, directory } = place;
+export function repairWal(location: WalLocation): boolean {
+  const log = location.log ?? silentLog;
+  const { disk, directory } = location;
   let path = directory;
   const lock = disk.tryLock(directory);
   if (lock === undefined) return false;
@@ -43,7 +43,7 @@ export function repairWal(place: WalPlace): boolean {
 }
 
 /** Undefined when the file ends cleanly. */
-function endOfGoodRecords(file: DiskFile, mark: SyncedPlace | undefined): number | undefined {
+function endOfGoodRecords(file: DiskFile, mark: SyncedPosition | undefined): number | undefined {
   const decoder = new RecordDecoder([file], mark);
   try {
     while (decoder.next()) if (decoder.type === RecordType.crc) decoder.acceptCrc();

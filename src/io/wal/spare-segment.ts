@@ -19,7 +19,7 @@ export class SpareSegment {
   prepare(): void {
     if (this.#ready !== undefined) return;
     const path = `${this.#directory}/${this.#count % 2}.tmp`;
-    // What an earlier run left under this name must not show behind our records.
+    // Truncate the file, so that bytes of an earlier run cannot follow our records.
     const file = this.#disk.open(path, { create: true, truncate: true });
     try {
       file.allocate(this.#segmentBytes);

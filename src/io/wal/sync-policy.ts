@@ -1,10 +1,10 @@
-/** What `adaptive` takes for a quick disk, in milliseconds. */
+/** `adaptive` treats a sync of at most this many milliseconds as fast. */
 const quickMs = 0.25;
 /** Consecutive fast syncs needed before syncing on the calling thread. */
 const quickStreak = 64;
 /** Penalty for a sync that is neither fast nor slow. One among many fast ones changes nothing. */
-const hesitation = 8;
-/** An answer that would hold up a member's turn. */
+const mediumPenalty = 8;
+/** A sync longer than this would noticeably delay a turn. */
 const slowMs = 4;
 /** After a slow answer the streak begins this far below zero for each millisecond it took. */
 const penaltyEachMs = 32;
@@ -35,6 +35,6 @@ export class SyncPolicy {
   took(ms: number): void {
     if (ms <= quickMs) this.#streak = Math.min(this.#streak + 1, 2 * quickStreak);
     else if (ms > slowMs) this.#streak = -Math.min(ms * penaltyEachMs, penaltyMax);
-    else if (this.#streak > 0) this.#streak = Math.max(0, this.#streak - hesitation);
+    else if (this.#streak > 0) this.#streak = Math.max(0, this.#streak - mediumPenalty);
   }
 }

@@ -117,7 +117,7 @@ test("a torn or missing mark only protects less: the log opens", () => {
   assert.equal(readWal(options, start).lastIndex, entriesSaved);
 });
 
-test("a sync of the mark that fails ends the log, but for want of room", () => {
+test("a sync of the mark that fails ends the log, unless the disk is full", () => {
   for (const [code, isOver] of [
     ["EIO", true],
     ["ENOSPC", false],

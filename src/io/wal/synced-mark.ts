@@ -11,15 +11,15 @@ import {
   unlinkIfThere,
 } from "../host/index.ts";
 
-/** All before this place was synced once. */
-export interface SyncedPlace {
+/** The log position up to which everything was synced. */
+export interface SyncedPosition {
   /** Name of the segment. */
   readonly segment: string;
   readonly offset: number;
 }
 
 const fileName = "synced.mark.tmp";
-/** Two places of a sector each, written in turns: a torn write spares the other. */
+/** The mark alternates between two sectors, so a torn write leaves the other intact. */
 const slotBytes = 512;
 /** A mark lost in a power cut protects less; one sync a second bounds how much. */
 const syncIntervalMs = 1000;
@@ -33,7 +33,7 @@ export class SyncedMark {
   readonly #clock: Clock;
   readonly #onError: (error: Error) => void;
   /** Not yet in the mark. */
-  #ahead: SyncedPlace | undefined;
+  #ahead: SyncedPosition | undefined;
   #cancelWrite: Cancel | undefined;
   #slot = 0;
   #writtenMs = -Infinity;
@@ -48,8 +48,8 @@ export class SyncedMark {
   }
 
   /**
-   * Undefined when it cannot be kept: the log does not depend on it. `onError` hears of a failed sync:
-   * such a disk may lose what else was written to it.
+   * Returns undefined if the file cannot be opened; the log works without it. `onError` reports a failed
+   * sync, because such a disk may lose other writes too.
    */
   static open(
     disk: Disk,
@@ -66,9 +66,9 @@ export class SyncedMark {
   }
 
   /** The log is durable up to here. */
-  advance(place: SyncedPlace): void {
+  advance(position: SyncedPosition): void {
     if (this.#isOver) return;
-    this.#ahead = place;
+    this.#ahead = position;
     if (this.#cancelWrite !== undefined) return;
     const sinceMs = this.#clock.nowMs() - this.#writtenMs;
     if (sinceMs >= writeIntervalMs) this.#write();
@@ -80,14 +80,14 @@ export class SyncedMark {
   }
 
   #write(): void {
-    const place = this.#ahead;
-    if (place === undefined || this.#isOver) return;
+    const position = this.#ahead;
+    if (position === undefined || this.#isOver) return;
     this.#ahead = undefined;
     const nowMs = this.#clock.nowMs();
     this.#writtenMs = nowMs;
     this.#slot = 1 - this.#slot;
     try {
-      this.#file.write(encodeMark(place), this.#slot * slotBytes);
+      this.#file.write(encodeMark(position), this.#slot * slotBytes);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return this.#giveUp();
@@ -116,13 +116,13 @@ export class SyncedMark {
   }
 }
 
-function encodeMark({ segment, offset }: SyncedPlace): Buffer {
+function encodeMark({ segment, offset }: SyncedPosition): Buffer {
   const text = `${segment} ${offset} `;
   const sum = crc32c(0, Buffer.from(text, "latin1"), 0, text.length);
   return Buffer.from(`${text}${sum.toString(16)}\n`, "latin1");
 }
 
-function decodeMark(bytes: Uint8Array): SyncedPlace | undefined {
+function decodeMark(bytes: Uint8Array): SyncedPosition | undefined {
   const line = Buffer.from(bytes).toString("latin1").split("\n", 1)[0]!;
   const [segment = "", offset = "", sum = ""] = line.split(" ");
   const text = `${segment} ${offset} `;
@@ -131,7 +131,7 @@ function decodeMark(bytes: Uint8Array): SyncedPlace | undefined {
 }
 
 /** The furthest place that either slot reports; undefined when neither can be read. */
-export function readSyncedMark(disk: Disk, directory: string): SyncedPlace | undefined {
+export function readSyncedMark(disk: Disk, directory: string): SyncedPosition | undefined {
   const path = markPath(directory);
   if (disk.stat(path) === undefined) return undefined;
   const bytes = new Uint8Array(2 * slotBytes);
@@ -153,7 +153,7 @@ export function readSyncedMark(disk: Disk, directory: string): SyncedPlace | und
 }
 
 /** Whether a place lies before the mark. Names of segments sort as they follow each other. */
-export const isBefore = (segment: string, offset: number, mark: SyncedPlace): boolean =>
+export const isBefore = (segment: string, offset: number, mark: SyncedPosition): boolean =>
   segment === mark.segment ? offset < mark.offset : segment < mark.segment;
 
 /** Without syncs there is nothing to mark, and an old mark may be wrong by now. */

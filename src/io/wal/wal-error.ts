@@ -15,7 +15,7 @@ export type WalErrorCode =
   | "snapshotNotFound"
   | "sliceOutOfRange"
   | "unexpectedBlock"
-  /** Bytes whose checksum holds and that are no protobuf message: another program's work. */
+  /** A record with a valid checksum is no protobuf message. Another program wrote it. */
   | "malformed"
   /** A write or sync failed before: the log takes nothing more until it is reopened. */
   | "failed"

@@ -10,7 +10,7 @@ import { RecordEncoder } from "./record-encoder.ts";
 import { repairWal } from "./repair.ts";
 import { listSegments, segmentName, segmentsFrom, walExists } from "./segment-name.ts";
 import { Wal } from "./wal.ts";
-import { readSyncedMark, type SyncedPlace } from "./synced-mark.ts";
+import { readSyncedMark, type SyncedPosition } from "./synced-mark.ts";
 import { isWalError, walErrors } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";
 
@@ -73,7 +73,7 @@ function writeFirstSegment(options: WalOptions, path: string, head: Uint8Array):
   }
 }
 
-/** A log whose name may be lost again must not be found at the next start either. */
+/** Syncs the rename. If that fails, the log is set aside, because its name might not survive a crash. */
 function persistRename({ disk, directory, clock, unsafeNoFsync }: WalOptions): void {
   if (unsafeNoFsync) return;
   try {
@@ -142,7 +142,7 @@ export function openWal(options: WalOptions, start: WalStart): { wal: Wal; conte
  * Rewrites the bytes that may not be synced. After a failed sync, the page cache shows data that never
  * reached the disk. Rewriting makes it dirty, so the next sync stores it or fails.
  */
-function rewriteTail(file: DiskFile, mark: SyncedPlace | undefined, end: number): void {
+function rewriteTail(file: DiskFile, mark: SyncedPosition | undefined, end: number): void {
   if (mark === undefined || !file.path.endsWith(mark.segment)) return;
   const bytes = new Uint8Array(Math.max(0, end - mark.offset));
   if (bytes.length === 0 || bytes.length > rewrittenBytesMax) return;
@@ -158,7 +158,7 @@ function rewriteTail(file: DiskFile, mark: SyncedPlace | undefined, end: number)
 function clearBehind(file: DiskFile, offset: number, segmentBytes: number): void {
   const fileBytes = file.size();
   const size = Math.max(fileBytes, segmentBytes);
-  // Zeros that are there already are room that a full disk would not give again.
+  // Keep existing zeros: on a full disk, their blocks could not be allocated again.
   if (hasBytes(file, offset, fileBytes)) file.truncate(offset);
   file.truncate(size);
 }

@@ -28,7 +28,7 @@ export interface WalOptions {
   /** Keeps a mark beside the log of how far it was synced, so that damage is told from a torn end. */
   readonly keepsMark?: boolean;
   /** A write that finds no room is tried again, while nothing is acknowledged; else it ends the log. */
-  readonly waitsForRoom?: boolean;
+  readonly waitsForSpace?: boolean;
   /**
    * Where syncs run. `background`: on another thread; `done` comes after `save` returned.
    * `inline`: on the calling thread; everything is done when `save` returns (tools, enumeration).

@@ -142,7 +142,7 @@ test("a state that only moves the commit costs no disk, a vote or a term does", 
   assert.equal(operations.length, 4);
 });
 
-test("the first failed sync ends the log: everyone who waits hears it, and no sync is tried again", () => {
+test("the first failed sync ends the log: every waiting save fails, and no sync is tried again", () => {
   let syncs = 0;
   const fault = (operation: DiskOperation): DiskFault | undefined => {
     if (operation !== "sync") return undefined;
@@ -167,7 +167,7 @@ test("the first failed sync ends the log: everyone who waits hears it, and no sy
   assert.deepEqual(indexesOf(content.entries), [1]);
 });
 
-test("a sync of the zeros ahead that fails ends the log too, and nobody hears of success after it", () => {
+test("a sync of the zeros ahead that fails ends the log too, and no save succeeds after it", () => {
   let syncs = 0;
   const fault = (operation: DiskOperation): DiskFault | undefined =>
     operation === "sync" && ++syncs === 3 ? { code: "EIO", losesPages: true } : undefined;
@@ -435,13 +435,13 @@ test("without fsync nothing is synced and all is answered", () => {
 
 test("while a large write is away the log gathers records, and a close waits for both", () => {
   const made = makeWal({ largeWriteBytes: 1000, segmentBytes: 1 << 20 });
-  const told: string[] = [];
-  made.wal.save(state(1, 0), [entry(1, 1, 3000)], () => told.push("large"));
-  made.wal.save(undefined, [entry(2), entry(3)], () => told.push("small"));
+  const answers: string[] = [];
+  made.wal.save(state(1, 0), [entry(1, 1, 3000)], () => answers.push("large"));
+  made.wal.save(undefined, [entry(2), entry(3)], () => answers.push("small"));
   assert.ok(made.wal.offset > 3000, "it knows where the next record goes");
-  made.wal.close(() => told.push("closed"));
+  made.wal.close(() => answers.push("closed"));
   made.host.settle();
-  assert.deepEqual(told, ["large", "small", "closed"]);
+  assert.deepEqual(answers, ["large", "small", "closed"]);
   const { content } = openWal(made.options, start);
   assert.deepEqual(indexesOf(content.entries), [1, 2, 3]);
   assert.equal(content.entries[0]!.data.length, 3000);
@@ -457,16 +457,18 @@ test("a large write that finds no room is tried again, from where it began", () 
     return () => {};
   };
   const clock = { ...host.clock, after };
-  const made = makeWal({ largeWriteBytes: 1000, waitsForRoom: true, clock }, host);
+  const made = makeWal({ largeWriteBytes: 1000, waitsForSpace: true, clock }, host);
   isFull = true;
-  const told: unknown[] = [];
-  made.wal.save(state(1, 0), [entry(1, 1, 3000), entry(2, 1, 2000)], (error) => told.push(error));
+  const answers: unknown[] = [];
+  made.wal.save(state(1, 0), [entry(1, 1, 3000), entry(2, 1, 2000)], (error) =>
+    answers.push(error),
+  );
   for (let steps = 0; steps < 20; steps++) made.host.step();
-  assert.deepEqual([told.length, made.wal.isFull], [0, true]);
-  made.wal.save(undefined, [entry(3)], (error) => told.push(error));
+  assert.deepEqual([answers.length, made.wal.isFull], [0, true]);
+  made.wal.save(undefined, [entry(3)], (error) => answers.push(error));
   isFull = false;
   made.host.settle();
-  assert.deepEqual(told, [undefined, undefined]);
+  assert.deepEqual(answers, [undefined, undefined]);
   closed(made);
   assert.deepEqual(indexesOf(openWal(made.options, start).content.entries), [1, 2, 3]);
 });
@@ -477,11 +479,11 @@ test("a large write that fails ends the log for whoever waits", () => {
     isBroken && operation === "write" ? { code: "EIO", writtenBytes: 0 } : undefined;
   const made = makeWal({ largeWriteBytes: 1000 }, diskHost({ fault }));
   isBroken = true;
-  const told: boolean[] = [];
+  const answers: boolean[] = [];
   made.wal.save(state(1, 0), [entry(1, 1, 3000)], (error) =>
-    told.push(isWalError(error, "failed")),
+    answers.push(isWalError(error, "failed")),
   );
-  made.wal.save(undefined, [entry(2)], (error) => told.push(isWalError(error, "failed")));
+  made.wal.save(undefined, [entry(2)], (error) => answers.push(isWalError(error, "failed")));
   made.host.settle();
-  assert.deepEqual(told, [true, true]);
+  assert.deepEqual(answers, [true, true]);
 });

@@ -14,7 +14,7 @@ import { segmentName, type SegmentName } from "./segment-name.ts";
 import { WalError } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";
 
-/** Where an open log stands. */
+/** The end of an open log. */
 export interface WalTail {
   readonly lock: DiskLock;
   /** The segments this log reads from or writes to, oldest first; purging leaves them alone. */
@@ -150,7 +150,7 @@ export class Wal {
     return removed;
   }
 
-  /** Writes and syncs what waits, then lets everything go. Calls after it get an error. */
+  /** Writes and syncs the waiting records, then closes the files. Later calls get an error. */
   close(done: Synced): void {
     if (this.#closed) {
       this.#writer.answer([done], undefined);

@@ -1,4 +1,4 @@
-// Writes bytes that lie in several places one behind the other.
+// Writes several buffers to consecutive positions of a file.
 import type { DiskFile, Synced } from "../host/index.ts";
 
 export function writePieces(file: DiskFile, pieces: readonly Uint8Array[], position: number): void {

@@ -7,7 +7,7 @@ import {
   legacyRequestOf,
   messageDescriptors,
 } from "../../core/proto/index.ts";
-import { validSnapshotEntries, readWal, type WalPlace } from "../../io/wal/index.ts";
+import { validSnapshotEntries, readWal, type WalLocation } from "../../io/wal/index.ts";
 import { parseVersion } from "../../base/index.ts";
 import { isLess, type StorageVersion } from "./storage-version.ts";
 
@@ -15,7 +15,7 @@ const requests = messageDescriptors["etcdserverpb.InternalRaftRequest"]!;
 const sinceByCase = new Map(requests.fields.map(({ property, since }) => [property, since]));
 
 /** Looks at the entries behind the newest snapshot. Throws DiskError and WalError. */
-export function oldestReaderOf(place: WalPlace): StorageVersion | undefined {
+export function oldestReaderOf(place: WalLocation): StorageVersion | undefined {
   const newest = validSnapshotEntries(place).at(-1) ?? { index: 0, term: 0 };
   const { entries, snapshotFound } = readWal(place, newest);
   if (!snapshotFound) throw new Error("failed to read wal: wal: snapshot not found");

@@ -62,7 +62,7 @@ export class OpenedBackend {
   /** Opens the file `received` where it lies, to be read and closed before it is put in place. */
   openReceived(received: string): ReceivedReader {
     const backend = this.#open("received", received);
-    return { backend, scout: backend.scout(), close: () => backend.close() };
+    return { backend, prefetcher: backend.prefetcher(), close: () => backend.close() };
   }
 
   /** Puts the file `received` in its place and opens it. The one before closes by and by. */

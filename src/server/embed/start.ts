@@ -10,7 +10,7 @@ import {
   type Digest,
   EtcdMember,
   recoverSpace,
-  type ServerParts,
+  type MemberDeps,
   watchSpace,
 } from "../member/index.ts";
 import type { RevisionTimes } from "../revision-times/index.ts";
@@ -214,7 +214,7 @@ interface Place extends TransportPlace {
   readonly run: MemberRun;
 }
 
-type Hooks = Pick<ServerParts, "credentials" | "endTurn" | "fail" | "failpoint" | "removed"> & {
+type Hooks = Pick<MemberDeps, "credentials" | "endTurn" | "fail" | "failpoint" | "removed"> & {
   readonly hold: MemberHold | undefined;
 };
 

@@ -16,7 +16,7 @@ import type { Clock, Log, Random } from "../../io/host/index.ts";
 import type { Credentials } from "./credentials.ts";
 import type { RaftLoop, Settled } from "./turn/raft-loop.ts";
 
-export interface AuthenticatorParts {
+export interface AuthenticatorDeps {
   readonly auth: AuthStore;
   readonly member: RaftLoop;
   readonly credentials: Credentials;
@@ -27,21 +27,21 @@ export interface AuthenticatorParts {
 /** What a caller gets: the outcome of the entry, or an error from before it. */
 type Settle = (outcome: Settled | Error) => void;
 
-/** bcrypt looks at no more; Go refuses a longer password rather than pass over its end. */
+/** bcrypt ignores further bytes, so Go refuses a longer password. */
 const passwordBytesMax = 72;
 
 export class Authenticator {
-  readonly #parts: AuthenticatorParts;
+  readonly #deps: AuthenticatorDeps;
   readonly #random: Random;
 
-  constructor(parts: AuthenticatorParts, random: Random) {
-    this.#parts = parts;
+  constructor(deps: AuthenticatorDeps, random: Random) {
+    this.#deps = deps;
     this.#random = random;
   }
 
-  /** Compares the password with what is known linearizably, then has every member make the token. */
+  /** Checks the password after a linearizable read, then proposes the token for all members. */
   authenticate(request: AuthenticateRequest, settle: Settle): void {
-    const { member, clock } = this.#parts;
+    const { member, clock } = this.#deps;
     const untilMs = clock.nowMs() + member.settings.requestTimeoutMs;
     member.readIndex((error) => {
       if (error !== undefined) return settle(error);
@@ -50,7 +50,7 @@ export class Authenticator {
   }
 
   #attempt(request: AuthenticateRequest, untilMs: number, settle: Settle): void {
-    const { auth, credentials, log } = this.#parts;
+    const { auth, credentials, log } = this.#deps;
     if (!auth.isEnabled) return settle(errors.authNotEnabled());
     const { name } = request;
     const { revision } = auth;
@@ -69,8 +69,8 @@ export class Authenticator {
   #refusalOf(name: string, hasPassword: boolean, result: boolean | Error): Error {
     if (result instanceof Error) return result;
     if (!hasPassword) return errors.noPasswordUser();
-    const known = this.#parts.auth.passwordOf(name) !== undefined;
-    if (known) this.#parts.log.info("invalid password", { "user-name": name });
+    const known = this.#deps.auth.passwordOf(name) !== undefined;
+    if (known) this.#deps.log.info("invalid password", { "user-name": name });
     return errors.authFailed();
   }
 
@@ -80,7 +80,7 @@ export class Authenticator {
     untilMs: number,
     settle: Settle,
   ): void {
-    const { auth, member, clock, log } = this.#parts;
+    const { auth, member, clock, log } = this.#deps;
     const { name } = request;
     const fill = (target: Uint8Array): void => this.#random.fill(target);
     const simpleToken = auth.tokens.wantsPrefix ? tokenPrefix(fill) : "";
@@ -101,9 +101,9 @@ export class Authenticator {
 
   addUser(request: AuthUserAddRequest, info: AuthInfo | undefined, settle: Settle): void {
     const propose = (hashedPassword: string): void => {
-      // A password that is not to be had is not to be in the log either.
+      // The plain password must never reach the log.
       const hashed = { ...request, password: "", hashedPassword };
-      this.#parts.member.propose("authUserAdd", encodeAuthUserAddRequest(hashed), settle, info);
+      this.#deps.member.propose("authUserAdd", encodeAuthUserAddRequest(hashed), settle, info);
     };
     if (request.options?.noPassword) return propose("");
     this.#hash(request.password, info, settle, propose);
@@ -117,7 +117,7 @@ export class Authenticator {
     const propose = (hashedPassword: string): void => {
       const hashed = { ...request, password: "", hashedPassword };
       const bytes = encodeAuthUserChangePasswordRequest(hashed);
-      this.#parts.member.propose("authUserChangePassword", bytes, settle, info);
+      this.#deps.member.propose("authUserChangePassword", bytes, settle, info);
     };
     // Without a password none is hashed, and the user has none that could ever match.
     if (request.password === "") return propose(request.hashedPassword);
@@ -131,7 +131,7 @@ export class Authenticator {
     settle: Settle,
     propose: (hashedPassword: string) => void,
   ): void {
-    const { auth, credentials } = this.#parts;
+    const { auth, credentials } = this.#deps;
     const refusal = auth.adminRefusal(info);
     if (refusal !== undefined) return settle(refusal);
     credentials.passwords.hash(password, (hash) => {

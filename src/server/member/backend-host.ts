@@ -1,9 +1,9 @@
-// Where a member keeps its state, as the member sees it.
+// The member's interface to its database.
 import {
   type Backend,
   type IndexCheckpoint,
   MemoryBackend,
-  type ScanPlace,
+  type ScanPosition,
 } from "../../core/mvcc/index.ts";
 
 export type BackendDone = (error: Error | undefined) => void;
@@ -28,16 +28,16 @@ export interface Digest {
 }
 
 /** Loads records ahead of one long scan. */
-export interface Scout {
-  /** Calls `go` when a step from this revision on need not wait for the disk, which may be at once. */
-  whenLoaded(next: ScanPlace | undefined, go: () => void): void;
+export interface Prefetcher {
+  /** Calls `go` once the records from this revision on are in the system's cache, which may be at once. */
+  whenLoaded(next: ScanPosition | undefined, go: () => void): void;
 }
 
 /** For records in memory. */
-export const noScout: Scout = { whenLoaded: (_next, go) => go() };
+export const noPrefetcher: Prefetcher = { whenLoaded: (_next, go) => go() };
 
-export const scoutOf = ({ durable }: Pick<BackendHost, "durable">): Scout =>
-  durable?.scout() ?? noScout;
+export const prefetcherOf = ({ durable }: Pick<BackendHost, "durable">): Prefetcher =>
+  durable?.prefetcher() ?? noPrefetcher;
 
 /** What only a backend on a disk can do. */
 export interface DurableBackend {
@@ -47,12 +47,12 @@ export interface DurableBackend {
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;
   snapshot(done: (copy: BackendCopy | Error) => void): void;
-  scout(): Scout;
+  prefetcher(): Prefetcher;
   defragment(done: BackendDone): void;
   stop(done: BackendDone): void;
 }
 
-/** Takes the blocks of a checkpoint in order; the one before stays until `finish` says true. */
+/** Writes a checkpoint's blocks in order. The previous checkpoint stays until `finish` returns true. */
 export interface CheckpointWriter {
   append(block: Uint8Array): void;
   finish(revision: number, compacted: number): boolean;
@@ -73,11 +73,11 @@ export interface BackendHost {
   /** Bytes allocated, as Status shows them and the quota counts them. */
   sizeBytes(): number;
   inUseBytes(): number;
-  /** Whether its disk has no room for more, or next to none. */
+  /** Whether the database's disk is full or nearly full. */
   isDiskFull?(): boolean;
   /** States of the database that readers pin. */
   readonly openReaders?: () => number;
-  /** Undefined for one that forgets with the process: its log is replayed from the beginning. */
+  /** Undefined for a backend in memory, whose log is replayed from the beginning at each start. */
   readonly durable: DurableBackend | undefined;
   readonly checkpoints?: CheckpointFile | undefined;
 }

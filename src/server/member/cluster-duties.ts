@@ -11,7 +11,7 @@ import { LostLeader } from "./cluster/lost-leader.ts";
 import { MembershipChanges } from "./cluster/membership-changes.ts";
 import { PromotionForwarding } from "./cluster/promotion-forwarding.ts";
 import type { MemberState } from "./member-state.ts";
-import type { ServerParts } from "./server-parts.ts";
+import type { MemberDeps } from "./member-deps.ts";
 import { VersionMonitor } from "./cluster/version-monitor.ts";
 
 export class ClusterDuties {
@@ -23,20 +23,20 @@ export class ClusterDuties {
   readonly #checkpoints: Checkpoints;
   readonly #advance: ElectionAdvance;
   readonly #hungDisk: HungDisk;
-  readonly #place: MemberState;
+  readonly #state: MemberState;
 
-  constructor(place: MemberState, parts: Pick<ServerParts, "ask" | "sha1" | "random">) {
-    const { ask, sha1 = noSha1 } = parts;
-    this.#place = place;
-    const { member, memberId, cluster, peers, raft, clock, log, options } = place;
+  constructor(state: MemberState, deps: Pick<MemberDeps, "ask" | "sha1" | "random">) {
+    const { ask, sha1 = noSha1 } = deps;
+    this.#state = state;
+    const { member, memberId, cluster, peers, raft, clock, log, options } = state;
     const { electionMs, heartbeatMs, serverVersion, strictReconfigCheck = true } = options;
-    const forwarding = forwardingOf(place, ask);
+    const forwarding = forwardingOf(state, ask);
     this.lostLeader = new LostLeader({
       member,
       clock,
       log,
       electionMs,
-      random: parts.random,
+      random: deps.random,
       preVote: options.preVote,
       isActive: (id) => peers?.transport.activeSinceMs(id) !== undefined,
     });
@@ -58,10 +58,10 @@ export class ClusterDuties {
       memberId,
       ask,
       serverVersion,
-      downgrade: () => place.downgradeInfo(),
+      downgrade: () => state.downgradeInfo(),
     });
-    this.#checkpoints = new Checkpoints(place);
-    this.corruption = new CorruptionDuty(place, options, ask);
+    this.#checkpoints = new Checkpoints(state);
+    this.corruption = new CorruptionDuty(state, options, ask);
     this.#advance = new ElectionAdvance({
       ...shared,
       memberId,
@@ -72,7 +72,7 @@ export class ClusterDuties {
   }
 
   start(members: readonly ClusterMember[]): void {
-    const { peers } = this.#place;
+    const { peers } = this.#state;
     if (peers !== undefined) this.#advance.start(peers, members);
     this.versions.start();
     this.versions.startDowngradeCheck();

@@ -1,4 +1,4 @@
-// The store as watchers see it: whichever is in force, since a snapshot replaces it.
+// Forwards the watch hub's reads to the current store, which a snapshot may replace.
 import type { Store } from "../../core/mvcc/index.ts";
 import type { StoreEvent, WatchSource } from "../../core/mvcc/watch/index.ts";
 

@@ -93,7 +93,7 @@ class Cluster {
     assert.equal(server.lessor.size, 1);
     clock.advance(1700);
     // The lease clock is due each half second; one of its next reads is the one past the expiry.
-    while (server.lessor.standing(7n, clock.now) === "alive") clock.advance(10);
+    while (server.lessor.status(7n, clock.now) === "alive") clock.advance(10);
     this.held = [];
     for (let waitedMs = 0; !this.held.some(({ context }) => context.length > 0); waitedMs += 10) {
       assert.ok(waitedMs < 1000);

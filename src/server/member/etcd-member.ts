@@ -19,7 +19,7 @@ import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../
 import type { Cancel, Clock, Log } from "../../io/host/index.ts";
 import { alarmTexts, logAlarm } from "./upkeep/alarm-text.ts";
 import { Authenticator } from "./authenticator.ts";
-import { type BackendHost, scoutOf } from "./backend-host.ts";
+import { type BackendHost, prefetcherOf } from "./backend-host.ts";
 import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";
 import { CompactionRunner } from "./upkeep/compaction.ts";
 import { ClusterDuties } from "./cluster-duties.ts";
@@ -40,14 +40,14 @@ import { endRemoved, logMemberChange, membersConfState } from "./cluster/members
 import { Peers } from "./cluster/peers.ts";
 import { publish, type Publishing } from "./start/publishing.ts";
 import type { Prepared } from "./snapshot/received-database.ts";
-import type { ServerOptions, ServerParts } from "./server-parts.ts";
+import type { ServerOptions, MemberDeps } from "./member-deps.ts";
 import type { MemberState } from "./member-state.ts";
 import { loopSettings, startRaft } from "./raft-setup.ts";
 import { compactByRetention } from "./upkeep/retention.ts";
 import { SnapshotService } from "./snapshot/snapshot-service.ts";
 import { LeaseService } from "./leases/lease-service.ts";
 
-/** About microseconds of watch history read in one turn. */
+/** The time, in about µs, that one turn spends on reading history for watchers. */
 const catchUpBudget = 1000;
 
 export class EtcdMember implements MemberState {
@@ -71,10 +71,10 @@ export class EtcdMember implements MemberState {
   readonly raft: RawNode;
   readonly leases: LeaseService;
   readonly compactions: CompactionRunner;
-  /** What this member does for its cluster, and has the leader do for it. */
+  /** The member's background work for its cluster. */
   readonly duties: ClusterDuties;
   readonly peers: Peers | undefined;
-  readonly #parts: ServerParts;
+  readonly #deps: MemberDeps;
   #records: ClusterRecords;
   readonly #machine: Machine;
   readonly #applier: Applier;
@@ -90,9 +90,9 @@ export class EtcdMember implements MemberState {
   #consistentIndex = 0;
   #consistentTerm = 0;
 
-  constructor(parts: ServerParts) {
-    const { options, booted, backend, clock, log } = parts;
-    this.#parts = parts;
+  constructor(deps: MemberDeps) {
+    const { options, booted, backend, clock, log } = deps;
+    this.#deps = deps;
     this.options = options;
     this.log = log;
     this.clock = clock;
@@ -106,7 +106,7 @@ export class EtcdMember implements MemberState {
     this.lessor = lessorFor(options);
     this.store = new Store(backend.backend, backend.checkpoints?.load());
     this.#restoreLeases();
-    this.credentials = parts.credentials ?? noCredentials;
+    this.credentials = deps.credentials ?? noCredentials;
     const { tokens } = this.credentials;
     this.auth = new AuthStore({ backend: backend.backend, tokens, log });
     log.info("kvstore restored", { "current-rev": this.store.currentRevision });
@@ -118,7 +118,7 @@ export class EtcdMember implements MemberState {
     }
     this.hub = new WatchHub({
       source: new CurrentStore(() => this.store),
-      random: seededRandom(parts.random.bits32()),
+      random: seededRandom(deps.random.bits32()),
       progressIntervalMs: options.watchProgressNotifyMs,
       onWork: (inMs) => {
         if (inMs === 0) this.member.wake();
@@ -126,22 +126,22 @@ export class EtcdMember implements MemberState {
       },
     });
     this.compactions = new CompactionRunner(this.store, clock, log, {
-      ...parts,
+      ...deps,
       sleepMs: options.compactionSleepMs,
       batchLimit: options.compactionBatchLimit,
-      scout: () => scoutOf(this.backend),
+      prefetcher: () => prefetcherOf(this.backend),
     });
     checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
-    this.raft = startRaft(parts);
-    this.#snapshots = new SnapshotService(this, parts);
+    this.raft = startRaft(deps);
+    this.#snapshots = new SnapshotService(this, deps);
     this.#machine = this.#makeMachine();
     this.#applier = new Applier(this.#machine);
     this.peers = this.#makePeers();
-    this.#fullDisk = new FullDiskPolicy(this, parts);
+    this.#fullDisk = new FullDiskPolicy(this, deps);
     this.member = this.#makeMember();
-    this.leases = new LeaseService(this, parts);
-    this.authenticator = new Authenticator(this, parts.random);
-    this.duties = new ClusterDuties(this, parts);
+    this.leases = new LeaseService(this, deps);
+    this.authenticator = new Authenticator(this, deps.random);
+    this.duties = new ClusterDuties(this, deps);
   }
 
   #restoreCluster(): void {
@@ -156,15 +156,15 @@ export class EtcdMember implements MemberState {
   }
 
   #makePeers(): Peers | undefined {
-    const { connect, clock, log, options } = this.#parts;
+    const { connect, clock, log, options } = this.#deps;
     if (connect === undefined) return undefined;
-    const parts = {
+    const deps = {
       memberId: this.memberId,
       cluster: this.cluster,
       clock,
       log,
       heartbeatMs: options.heartbeatMs,
-      heard: this.#parts.heard,
+      heard: this.#deps.heard,
       electionMs: options.electionMs,
       member: () => this.member,
       sendSnapshot: (message: Message) => this.#snapshots.send(message),
@@ -172,7 +172,7 @@ export class EtcdMember implements MemberState {
       connectionLost: (id: Id64, isReset: boolean) =>
         this.duties.lostLeader.connectionLost(id, isReset),
     };
-    return new Peers(parts, connect);
+    return new Peers(deps, connect);
   }
 
   /** Leases from their bucket, and the keys that name them from the store. */
@@ -183,16 +183,16 @@ export class EtcdMember implements MemberState {
   }
 
   #makeMember(): RaftLoop {
-    const { booted } = this.#parts;
+    const { booted } = this.#deps;
     return new RaftLoop({
-      ...this.#parts,
-      settings: loopSettings(this.#parts),
+      ...this.#deps,
+      settings: loopSettings(this.#deps),
       raft: this.raft,
       storage: booted.storage,
       wal: booted.wal,
       applier: this.#applier,
       appliedIndex: booted.snapshotIndex,
-      send: (messages) => (this.peers ?? this.#parts).send(messages),
+      send: (messages) => (this.peers ?? this.#deps).send(messages),
       isBacklogged: () => this.#isBacklogged(),
       endTurn: () => this.#endTurn(),
       leaderChanged: (isLeader) => this.#leaderChanged(isLeader),
@@ -253,7 +253,7 @@ export class EtcdMember implements MemberState {
    * `schedulePublish` can delay that.
    */
   start(ready: () => void, schedulePublish = (run: () => void): void => run()): void {
-    const { booted, clock, log } = this.#parts;
+    const { booted, clock, log } = this.#deps;
     const known = this.cluster.members();
     this.peers?.begin(known.length > 0 ? known : (booted.members ?? []), booted.remotes ?? []);
     this.member.start();
@@ -279,7 +279,7 @@ export class EtcdMember implements MemberState {
     this.member.stop();
     this.peers?.transport.stop();
     const { durable } = this.backend;
-    this.#parts.booted.wal.close((error) => {
+    this.#deps.booted.wal.close((error) => {
       if (durable === undefined) return done(error);
       stopBackend(durable, this.clock, (failed) => done(error ?? failed));
     });
@@ -291,7 +291,7 @@ export class EtcdMember implements MemberState {
     if (!isLeader) this.lessor.demote();
   }
 
-  /** Everything of earlier terms is applied: a leader knows every lease there is. */
+  /** All entries of earlier terms are applied, so a leader now knows every lease. */
   #termBegan(): void {
     if (!this.member.isLeader) return;
     this.lessor.promote(this.clock.nowMs(), this.options.electionMs);
@@ -301,7 +301,7 @@ export class EtcdMember implements MemberState {
   #removed(): void {
     if (this.#isRemoved) return;
     this.#isRemoved = true;
-    endRemoved(this, () => this.#parts.removed?.());
+    endRemoved(this, () => this.#deps.removed?.());
   }
 
   /** Installs a snapshot atomically, in the order of EtcdServer.applySnapshot. */
@@ -352,8 +352,8 @@ export class EtcdMember implements MemberState {
 
   #versionChanged(version: string, previous: string | undefined): void {
     const { options, log, clusterId, memberId } = this;
-    const place = { options, log, clusterId, memberId, records: this.#records };
-    if (clusterVersionChanged(place, version, previous)) this.#snapshots.force();
+    const state = { options, log, clusterId, memberId, records: this.#records };
+    if (clusterVersionChanged(state, version, previous)) this.#snapshots.force();
   }
 
   downgradeInfo(): { enabled: boolean; targetVersion: string } {
@@ -375,7 +375,7 @@ export class EtcdMember implements MemberState {
     const { puts } = this.store.counts;
     this.#fullDisk.poll({ hasWrites: puts !== this.#puts || this.#isBacklogged() });
     this.#puts = puts;
-    this.#parts.endTurn();
+    this.#deps.endTurn();
     this.#snapshots.applied(this.member.appliedIndex);
     if (this.backend.durable?.maybeCommit(nowMs)) this.member.wake();
   }

@@ -1,6 +1,6 @@
-// server/member: one running member. Every change of replicated state passes through its turn. Nothing
-// is acknowledged before the sync that covers it. A disk failure or a broken invariant stops the
-// member. This room never touches a socket.
+// server/member: one running member. Every change of replicated state passes through its turn. Nothing is
+// acknowledged before the sync that covers it. A disk failure or a broken invariant stops the member. This
+// module never touches a socket.
 export {
   type BackendCopy,
   type BackendDone,
@@ -44,7 +44,7 @@ export type { LargeAnswer } from "./turn/answer-text.ts";
 export { type KindSeconds } from "./turn/meters.ts";
 export { messageText } from "./turn/request-text.ts";
 export { EtcdMember } from "./etcd-member.ts";
-export type { ServerOptions, ServerParts } from "./server-parts.ts";
+export type { ServerOptions, MemberDeps } from "./member-deps.ts";
 export { watchSpace } from "./upkeep/space-watch.ts";
 export { requestTimeoutMs } from "./raft-setup.ts";
 export { recoverSpace } from "./upkeep/space-recovery.ts";

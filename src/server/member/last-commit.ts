@@ -1,4 +1,4 @@
-// At a stop the turns are over, in which commits get their steps: the last commit gets them here.
+// Drives the last commit of a stopping member, whose turns have ended.
 import type { Clock } from "../../io/host/index.ts";
 import type { BackendDone, DurableBackend } from "./backend-host.ts";
 

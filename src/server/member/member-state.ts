@@ -10,7 +10,7 @@ import type { Clock, Log } from "../../io/host/index.ts";
 import type { BackendHost } from "./backend-host.ts";
 import type { RaftLoop } from "./turn/raft-loop.ts";
 import type { Peers } from "./cluster/peers.ts";
-import type { ServerOptions } from "./server-parts.ts";
+import type { ServerOptions } from "./member-deps.ts";
 
 export interface MemberState {
   readonly options: ServerOptions;
@@ -30,7 +30,7 @@ export interface MemberState {
   readonly raft: RawNode;
   /** The other members; undefined without a transport. */
   readonly peers: Peers | undefined;
-  /** Whether the quota or the disk has no room for this many more bytes. */
+  /** Whether a write of this size must be refused, because of the quota or a full disk. */
   isOverQuota(bytes: number): boolean;
   /** Whether a downgrade is under way, and to which version. */
   downgradeInfo(): { enabled: boolean; targetVersion: string };

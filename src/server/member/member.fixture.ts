@@ -1,5 +1,4 @@
-// What the tests of the server rooms share: a clock moved by hand, a log that says when it is done, and
-// a member on both.
+// Fixtures for the server's tests: a manual clock, a manually synced log, and a member that uses both.
 import { encodeConfChangeContext } from "../../core/membership/index.ts";
 import { type Entry, type HardState, MemoryStorage } from "../../core/raft/index.ts";
 import {
@@ -15,7 +14,7 @@ import type { Wal } from "../../io/wal/index.ts";
 import { type BackendHost, memoryBackendHost } from "./backend-host.ts";
 import type { Booted } from "./start/bootstrap.ts";
 import { EtcdMember } from "./etcd-member.ts";
-import type { ServerOptions, ServerParts } from "./server-parts.ts";
+import type { ServerOptions, MemberDeps } from "./member-deps.ts";
 
 interface Timer {
   readonly atMs: number;
@@ -48,7 +47,7 @@ export class HandClock implements Clock {
     this.#due.push(fn);
   }
 
-  /** Runs what waits for no time to pass. */
+  /** Runs the callbacks that are due now. */
   settle(): void {
     for (let fn = this.#due.shift(); fn !== undefined; fn = this.#due.shift()) fn();
   }
@@ -82,7 +81,7 @@ export interface Save {
   readonly done: Synced;
 }
 
-/** A log that is durable when the test says so, or at once while it is prompt. */
+/** A log whose saves end when the test calls `finish`, or at once while `isPrompt` is set. */
 export class HandWal {
   isPrompt = true;
   saves: Save[] = [];
@@ -169,13 +168,13 @@ export interface TestServer {
 /** A member whose cluster is `peerIds`, itself by default; it is made, not started. */
 export function testServer(
   options: Partial<ServerOptions> = {},
-  parts: Partial<ServerParts> & { readonly peerIds?: readonly bigint[] } = {},
+  deps: Partial<MemberDeps> & { readonly peerIds?: readonly bigint[] } = {},
 ): TestServer {
   const clock = new HandClock();
   const wal = new HandWal(clock);
   const lines: Line[] = [];
   const failures: Error[] = [];
-  const peerIds = parts.peerIds ?? [testMemberId];
+  const peerIds = deps.peerIds ?? [testMemberId];
   const booted: Booted = {
     id: testMemberId,
     clusterId: testClusterId,
@@ -188,7 +187,7 @@ export function testServer(
     }),
     snapshotIndex: 0,
   };
-  const backend = parts.backend ?? memoryBackendHost();
+  const backend = deps.backend ?? memoryBackendHost();
   const server = new EtcdMember({
     options: { ...optionsOfTest, ...options },
     booted,
@@ -200,7 +199,7 @@ export function testServer(
     send: () => {},
     endTurn: () => {},
     fail: (error) => failures.push(error),
-    ...parts,
+    ...deps,
   });
   return { server, clock, wal, lines, failures, backend };
 }
@@ -208,9 +207,9 @@ export function testServer(
 /** A member alone that leads and has published itself. */
 export function leadingServer(
   options: Partial<ServerOptions> = {},
-  parts: Partial<ServerParts> = {},
+  deps: Partial<MemberDeps> = {},
 ): TestServer {
-  const test = testServer(options, parts);
+  const test = testServer(options, deps);
   let isReady = false;
   test.server.start(() => {
     isReady = true;

@@ -2,7 +2,7 @@ import { ByteWriter } from "../../core/mvcc/index.ts";
 import { makeRangeRequest } from "../../core/proto/index.ts";
 import type { EtcdMember } from "./etcd-member.ts";
 
-/** The read probes make: of nothing, by the way every range goes. Throws what a range throws. */
+/** Runs the empty range of a health probe through the normal read path. Throws like a range. */
 export function probeRead(
   { clock, member, store }: Pick<EtcdMember, "clock" | "member" | "store">,
   startedMs: number,

@@ -3,13 +3,13 @@ import { RawNode } from "../../core/raft/index.ts";
 import { seededRandom } from "../../base/index.ts";
 import { raftLog } from "./cluster/raft-log.ts";
 import { replicationLimits } from "./cluster/replication-limits.ts";
-import type { ServerParts } from "./server-parts.ts";
-import type { MemberSettings } from "./turn/member-parts.ts";
+import type { MemberDeps } from "./member-deps.ts";
+import type { MemberSettings } from "./turn/raft-loop-deps.ts";
 
 /** How long a request may take: 5 s for the disk and time for two elections (etcd's ReqTimeout). */
 export const requestTimeoutMs = (electionMs: number): number => 5000 + 2 * electionMs;
 
-export function startRaft({ options, booted, random, log }: ServerParts): RawNode {
+export function startRaft({ options, booted, random, log }: MemberDeps): RawNode {
   const raft: RawNode = new RawNode({
     id: booted.id,
     electionTicks: Math.trunc(options.electionMs / options.heartbeatMs),
@@ -27,7 +27,7 @@ export function startRaft({ options, booted, random, log }: ServerParts): RawNod
   return raft;
 }
 
-export const loopSettings = ({ options, booted }: ServerParts): MemberSettings => ({
+export const loopSettings = ({ options, booted }: MemberDeps): MemberSettings => ({
   id: booted.id,
   clusterId: booted.clusterId,
   heartbeatMs: options.heartbeatMs,

@@ -38,7 +38,7 @@ function defragmenting(stopsOnDefrag: boolean) {
     maybeCommit: () => false,
     commit: (done) => done(undefined),
     snapshot: (done) => done(new Error("none")),
-    scout: () => assert.fail("nothing is scanned"),
+    prefetcher: () => assert.fail("nothing is scanned"),
     defragment: (done) => void begun.push(done),
     stop: (done) => done(undefined),
   };

@@ -1,4 +1,4 @@
-// What bucket `meta` remembers of compactions (storage/mvcc/store.go).
+// Reads and writes the compaction revisions in bucket `meta` (storage/mvcc/store.go).
 import { bytesFromLatin1 } from "../../../base/index.ts";
 import type { Backend, BackendReader } from "../backend.ts";
 import { neverCompacted } from "../revision.ts";

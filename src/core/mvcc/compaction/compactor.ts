@@ -1,5 +1,5 @@
 import { assert } from "../../../base/index.ts";
-import type { Backend, ScanPlace } from "../backend.ts";
+import type { Backend, ScanPosition } from "../backend.ts";
 import {
   finishedCompaction,
   scheduledCompaction,
@@ -24,11 +24,9 @@ interface Job {
 }
 
 /**
- * Deletes what compactions made garbage, in slices. The garbage was noted when it arose, so a slice
- * costs what it deletes. Jobs run in the order they were accepted (kvstore_compaction.go).
- *
- * Within a job superseded records go first and tombstones last: were a tombstone gone while the
- * record it deletes still stands, a crash between the two would bring the key back to life.
+ * Deletes compacted records in slices, one compaction after another (kvstore_compaction.go). The index
+ * queues records as they become garbage, so nothing is searched. Tombstones are deleted last: a crash
+ * must not leave a key's record without its tombstone.
  */
 export class Compactor {
   readonly #backend: Backend;
@@ -54,14 +52,16 @@ export class Compactor {
     return this.#jobs.length;
   }
 
-  /** Where the next step reads records, if it does. */
-  get place(): ScanPlace | undefined {
-    return this.#jobs[0]?.hashed === true ? (this.#hash?.place ?? { main: 0, sub: 0 }) : undefined;
+  /** The revision that the next step reads; undefined if it reads nothing. */
+  get position(): ScanPosition | undefined {
+    return this.#jobs[0]?.hashed === true
+      ? (this.#hash?.position ?? { main: 0, sub: 0 })
+      : undefined;
   }
 
   /** Notes in the backend that `revision` is compacted, and queues the deletion. */
   accept(revision: number, previous: number): Compaction {
-    // Only a compaction that finds its predecessor finished hashes every record since that one.
+    // As in etcd, a compaction has no hash if the previous one was unfinished.
     const hashed = scheduledCompaction(this.#backend) === finishedCompaction(this.#backend);
     setScheduledCompaction(this.#backend, revision);
     const job: Job = { revision, previous, hashed, done: false };
@@ -69,7 +69,7 @@ export class Compactor {
     return job;
   }
 
-  /** Keeps everything where it is until as many `unpin` have followed. */
+  /** Pauses all deletion until the matching `unpin`. */
   pin(): void {
     this.#pins++;
   }
@@ -83,7 +83,7 @@ export class Compactor {
     this.#pins--;
   }
 
-  /** Works on; `budget` is about a microsecond a unit. True when nothing is left to do. */
+  /** Continues for about `budget` µs. Returns true when nothing is left to do. */
   step(budget: number): boolean {
     let left = budget;
     while (this.#jobs.length > 0 && this.#pins === 0) {
@@ -136,7 +136,7 @@ export class Compactor {
     while (left > 0 && superseded.headMain() <= revision) {
       const node = superseded.refAt(0);
       superseded.dropHead();
-      // A superseded tombstone's record is the other queue's.
+      // A tombstone's record is deleted through the queue of tombstones.
       if (!keys.isDead(node)) {
         this.#backend.records.remove(keys.main(node), keys.sub(node), false);
         this.#deleted++;

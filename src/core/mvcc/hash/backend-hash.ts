@@ -1,5 +1,5 @@
 import { bytesFromLatin1, compareBytes, crc32c } from "../../../base/index.ts";
-import type { Backend, BackendReader, ScanPlace } from "../backend.ts";
+import type { Backend, BackendReader, ScanPosition } from "../backend.ts";
 import { keyAfter, leastKey } from "../key.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 import { type BucketName, bucketNames } from "../buckets.ts";
@@ -13,8 +13,8 @@ export const memberHashIgnores: HashIgnores = new Map([
 ]);
 
 /**
- * Hash: CRC-32C over every bucket's name, keys and values (backend.go Hash). Sliced; a result means
- * something only when nothing was written meanwhile, as in etcd.
+ * Computes CRC-32C over every bucket's name, keys and values, in slices (backend.go Hash). As in etcd,
+ * the result is meaningful only if nothing was written meanwhile.
  */
 export class BackendHash {
   readonly #backend: Backend;
@@ -31,13 +31,13 @@ export class BackendHash {
     this.#ignores = ignores;
   }
 
-  get place(): ScanPlace {
+  get position(): ScanPosition {
     return { main: this.#main, sub: this.#sub };
   }
 
   /** Hashes about `budget` rows or kilobytes; the hash when it is complete. */
   step(budget: number): number | undefined {
-    // As in etcd, a revision that is half made is waited for.
+    // As in etcd, wait for a revision that is partly written.
     if (this.#backend.isHeld) return undefined;
     let left = budget;
     for (; this.#bucket < bucketNames.length; this.#bucket++) {

@@ -1,10 +1,10 @@
 import { bytesFromLatin1, crc32c } from "../../../base/index.ts";
-import type { Backend, RecordCursor, ScanPlace } from "../backend.ts";
+import type { Backend, RecordCursor, ScanPosition } from "../backend.ts";
 import { neverCompacted } from "../revision.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 import type { TreeIndex } from "../tree/index.ts";
 
-/** A hash of the key space and the revisions it is about. */
+/** A hash of the key space, and the revisions that it covers. */
 export interface KeyValueHash {
   readonly hash: number;
   /** The compacted revision the hash was made with; -1 when there was none. */
@@ -16,12 +16,10 @@ const bucketName = bytesFromLatin1("key");
 const bytesPerUnit = 1024;
 
 /**
- * HashKV: CRC-32C over all records up to a revision, made so that members agree although one may
- * have deleted what another has only marked as compacted (storage/mvcc/hash.go). Sliced: the caller
- * steps it and must not let compaction delete anything meanwhile.
- *
- * etcd leaves out a record at or below the compacted revision when its index would not keep it.
- * What it would not keep is what waits in the index's garbage queues, so no key is looked up here.
+ * Computes HashKV in slices: CRC-32C over all records up to a revision (storage/mvcc/hash.go).
+ * Compaction must delete nothing meanwhile. Members agree however far their deletions have come, because
+ * the hash skips compacted records that etcd's index would not keep. Those are the ones in our garbage
+ * queues, so no key is looked up.
  */
 export class RevisionHash {
   readonly #cursor: RecordCursor;
@@ -43,7 +41,7 @@ export class RevisionHash {
     index: TreeIndex,
     about: { compactRevision: number; revision: number; keepsNothing: boolean },
   ) {
-    // Between its steps nothing is kept of what it points at.
+    // No record is kept between steps, so the cursor need not copy.
     this.#cursor = backend.records.borrowingCursor();
     this.#index = index;
     this.#compactRevision = about.compactRevision;
@@ -51,11 +49,11 @@ export class RevisionHash {
     this.#keepsNothing = about.keepsNothing;
   }
 
-  get place(): ScanPlace {
+  get position(): ScanPosition {
     return { main: this.#main, sub: this.#sub };
   }
 
-  /** Works on; `budget` is about a microsecond a unit. Returns what is left of it: more than 0 when done. */
+  /** Continues for about `budget` µs. Returns the unused budget, which is positive only at the end. */
   step(budget: number): number {
     let left = budget;
     if (this.#collecting) left = this.#collect(left);
@@ -103,7 +101,7 @@ export class RevisionHash {
       this.#crc = crc32c(this.#crc, this.#key, 0, keyEnd);
       this.#crc = crc32c(this.#crc, cursor.buffer, cursor.start, cursor.end);
     }
-    // A budget used up by the very last record is asked for once more.
+    // A positive result signals the end, even if the last record used up the budget.
     return more ? 0 : Math.max(left, Number.MIN_VALUE);
   }
 
@@ -113,7 +111,7 @@ export class RevisionHash {
   }
 }
 
-/** A revision as one number where a double has room for it. */
+/** Packs a revision into one number if it fits into a double, and otherwise into a string. */
 function nameOf(main: number, sub: number): number | string {
   const inDouble = main < 0x8000_0000 && sub < 0x20_0000;
   return inDouble ? main * 0x20_0000 + sub : `${main}_${sub}`;

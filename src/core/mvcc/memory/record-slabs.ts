@@ -6,9 +6,8 @@ const slabBytes = 1 << 20;
 const slabEntries = 1024;
 
 /**
- * Bucket `key` in memory: slabs of about 1 MiB in revision order. A revision is found by a search
- * over slabs, then mostly at the place its number says. A slab more than half dead is rewritten and
- * joined with its neighbour, so garbage never takes more room than what is kept.
+ * Bucket `key` in memory, as slabs of about 1 MiB in revision order. A slab that is more than half
+ * garbage is rewritten and merged with its neighbour.
  */
 export class RecordSlabs implements RecordBucket {
   readonly #slabs: Slab[] = [];
@@ -23,7 +22,7 @@ export class RecordSlabs implements RecordBucket {
     return this.#count;
   }
 
-  /** Bytes held for records, garbage and room to come included. */
+  /** Bytes allocated for records, including garbage and unused space. */
   get capacityBytes(): number {
     let total = 0;
     for (const slab of this.#slabs) total += slab.bytes.length;
@@ -93,7 +92,7 @@ export class RecordSlabs implements RecordBucket {
     return this.#slabs[at];
   }
 
-  /** Copies what is alive into a slab of its own, or behind the neighbour's when both fit. */
+  /** Copies a slab's live records into a new slab, or appends them to its neighbour if they fit. */
   #rewrite(at: number): void {
     const old = this.#slabs[at]!;
     const before = this.#slabs[at - 1];
@@ -108,13 +107,13 @@ export class RecordSlabs implements RecordBucket {
       bytes += part.liveBytes;
       entries += part.liveCount;
     }
-    const room = isLast ? Math.max(slabBytes, bytes) : bytes;
-    const made = new Slab(firstLiveMain(parts), room, isLast ? entries + slabEntries : entries);
+    const capacity = isLast ? Math.max(slabBytes, bytes) : bytes;
+    const made = new Slab(firstLiveMain(parts), capacity, isLast ? entries + slabEntries : entries);
     for (const part of parts) copyLive(part, made);
     this.#replace(at + 1 - parts.length, parts.length, made);
   }
 
-  /** Puts `slab`, or none, in the place of `count` slabs from `at` on. */
+  /** Replaces `count` slabs from `at` on by `slab`, or by nothing. */
   #replace(at: number, count: number, slab: Slab | undefined): void {
     const kept = at + count;
     const length = this.#slabs.length;

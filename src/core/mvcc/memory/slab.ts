@@ -83,7 +83,7 @@ export class Slab {
     this.liveBytes -= this.endAt(index) - this.startAt(index);
   }
 
-  /** Gives back the room the table has left. */
+  /** Shrinks the table to its used length. */
   seal(): void {
     this.#resize(this.count);
   }

@@ -1,9 +1,6 @@
 import { assert, emptyBytes, sizeCount, writeCount } from "../../../base/index.ts";
 
-/**
- * Room left in front of what is written, so that a response header, and a frame around it, can be
- * put there later without copying the rest.
- */
+/** Free space in front of a message, so that a header and a frame can be added without a copy. */
 export const headroomBytes = 64;
 
 const poolBytes = 1 << 16;
@@ -35,7 +32,7 @@ function takeSpare(at: number): Uint8Array {
 function giveBack(buffer: Uint8Array): void {
   const { length } = buffer;
   if (length <= poolBytes || length > spareBytesMax) return;
-  // The smallest make room: a larger one serves more.
+  // Evict the smallest buffers first, because a larger one fits more messages.
   while (sparesBytes + length > sparesBytesMax) {
     const least = spares.reduce((small, one) => (one.length < small.length ? one : small));
     if (least.length >= length) return;
@@ -47,7 +44,7 @@ function giveBack(buffer: Uint8Array): void {
 
 /** Reserves bytes in `pool` and returns their offset. */
 function takeFromPool(bytes: number): number {
-  // A place between two bytes would be no place: what is written there is lost.
+  // A typed array silently drops writes at a fractional offset.
   assert(Number.isInteger(bytes), "bytes are whole");
   if (poolUsed + bytes > pool.length) {
     pool = new Uint8Array(poolBytes);
@@ -100,7 +97,7 @@ export class ByteWriter {
     this.#end = isPooled ? to + wanted : grown.length;
   }
 
-  /** Gives the memory back: neither the writer nor what was taken from it may be used any more. */
+  /** Returns the buffer to the pool. The writer and all views of it become invalid. */
   release(): void {
     // Short answers follow one another, and so reuse memory that the processor has cached.
     if (this.buffer === pool && this.#end === poolUsed) poolUsed = this.start - headroomBytes;
@@ -143,7 +140,7 @@ export class ByteWriter {
     this.at = at + length;
   }
 
-  /** Begins a message inside this one; give what it returns to `endMessage`. */
+  /** Begins a nested message. Pass the result to `endMessage`. */
   beginMessage(tag: number): number {
     this.ensure(2);
     this.buffer[this.at] = tag;
@@ -151,7 +148,7 @@ export class ByteWriter {
     return this.length;
   }
 
-  /** Writes the length of the message begun, moving its body when that needs more room. */
+  /** Writes the length of a nested message, and moves its body if the length needs more bytes. */
   endMessage(begun: number): void {
     const length = this.length - begun;
     const more = sizeCount(length) - 1;

@@ -21,7 +21,7 @@ function written(count: number, value: number): PiecedWriter {
   return body;
 }
 
-test("what is appended, a little or much, stands behind what there was, and writing goes on", () => {
+test("short and long appended messages follow the existing bytes, and writing can continue", () => {
   const sizes = [0, 10, 64 * 1024, 64 * 1024 + 1, 3 * pieceBytes, 5, 0, 70_000];
   const whole = new PiecedWriter();
   const expected: Uint8Array[] = [];

@@ -5,10 +5,10 @@ import { ByteWriter } from "./byte-writer.ts";
 export const pieceBytes = 1024 * 1024;
 /** Bytes of a message that are held. The rest is written again when the client takes it. */
 const heldBytesDefault = 32 * 1024 * 1024;
-/** Another's bytes are copied behind ours when they are no more. */
+/** `append` copies up to this many bytes. It takes over the pieces of a longer message. */
 const copiedBytesMax = 64 * 1024;
 
-/** A piece that is not held: it is written once more when its turn has come. */
+/** A piece that is not kept in memory. It is written again when it is about to be sent. */
 export interface LatePiece {
   readonly length: number;
   /** Writes the same bytes as the first time. */
@@ -25,7 +25,7 @@ export class PiecedWriter {
   #bytesBefore = 0;
   /** Bytes in late pieces. */
   #lateBytes = 0;
-  /** Above it `isFull`. */
+  /** The limit for `isFull`. */
   heldBytesMax = heldBytesDefault;
 
   constructor(first = new ByteWriter(1024)) {
@@ -52,12 +52,12 @@ export class PiecedWriter {
     return this.#lateBytes === 0;
   }
 
-  /** Whether what comes next had better be a late piece. */
+  /** Whether further data should be added as late pieces. */
   get isFull(): boolean {
     return this.heldBytes >= this.heldBytesMax;
   }
 
-  /** Makes a part that is to be appended hold no more than this message still may. */
+  /** Limits a part that will be appended to the bytes that this message may still hold. */
   limit(part: PiecedWriter): PiecedWriter {
     part.heldBytesMax = this.heldBytesMax - this.heldBytes;
     return part;
@@ -67,7 +67,7 @@ export class PiecedWriter {
     return this.#pieces.at(-1)!;
   }
 
-  /** One of the pieces, in memory from now on. */
+  /** Returns a piece. A late one is written now, and stays in memory. */
   piece(at: number): ByteWriter {
     const piece = this.#pieces[at]!;
     if (piece instanceof ByteWriter) return piece;
@@ -100,7 +100,7 @@ export class PiecedWriter {
     this.#lateBytes += piece.length;
   }
 
-  /** Takes over what another has written, which must not be used any more. */
+  /** Appends another writer's content. That writer must not be used afterwards. */
   append(other: PiecedWriter): void {
     assert(other !== this, "a message does not contain itself");
     const { length } = other;

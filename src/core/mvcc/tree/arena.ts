@@ -1,6 +1,6 @@
 import { assert } from "../../../base/index.ts";
 
-/** A place in the arena, counted in units of 8 bytes; 0 is nowhere. */
+/** An offset in the arena, in units of 8 bytes; 0 is null. */
 export type Ref = number;
 
 const chunkShift = 17;
@@ -98,7 +98,7 @@ export class Arena {
       this.#free[left] = ref;
     }
     this.#open = this.#addChunk(chunkUnits);
-    // Ref 0 means nowhere, so the first unit of the first chunk is never given out.
+    // Ref 0 is null, so the first unit of the first chunk is never allocated.
     this.#next = this.#open === 0 ? 1 : 0;
   }
 

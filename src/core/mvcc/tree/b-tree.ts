@@ -1,5 +1,5 @@
-// A B+tree of key entries, ordered by key, that counts: every inner node knows how many live keys
-// stand below each child and the newest revision among them. Leaves are packed typed arrays.
+// A B+tree of key entries in key order. For each child, an inner node stores the number of live keys and
+// the newest revision below it. Leaves are packed typed arrays.
 import { assert } from "../../../base/index.ts";
 import type { Ref } from "./arena.ts";
 import { innerCapacity, InnerNode } from "./inner-node.ts";
@@ -22,7 +22,7 @@ import {
 import { Separators } from "./separators.ts";
 import type { TreePath } from "./tree-path.ts";
 
-/** Nodes with fewer entries look for a sibling to join; joined ones hold at most this many. */
+/** A node with fewer entries is merged with a sibling, if the result has at most `mergedMax`. */
 const mergeBelow = 16;
 const mergedMax = 56;
 
@@ -38,7 +38,7 @@ export class BTree {
   height = 0;
   /** The newest main revision while the root is a leaf. */
   #rootNewest = 0;
-  /** What bounds the search, as a common prefix with the key asked for. */
+  /** The lengths of the prefixes that the searched key shares with the search's bounds. */
   #sharedLow = 0;
   #sharedHigh = 0;
 
@@ -49,7 +49,7 @@ export class BTree {
     this.root = this.leaves.allocate();
   }
 
-  /** Takes a tree built elsewhere, in the pools of this one, in place of its own empty one. */
+  /** Replaces this empty tree by one that was built in its pools. */
   adopt(root: number, height: number, newest: number): void {
     assert(this.height === 0, "a tree is built once");
     this.leaves.free(this.root);
@@ -58,7 +58,7 @@ export class BTree {
     this.#rootNewest = newest;
   }
 
-  /** Leads `path` to the first entry not below `key`; true when it is `key` itself. */
+  /** Sets `path` to the first entry not below `key`. Returns true if that entry is `key`. */
   find(key: Uint8Array, path: TreePath): boolean {
     this.#sharedLow = 0;
     this.#sharedHigh = 0;
@@ -230,7 +230,7 @@ export class BTree {
     const right = this.leaves.allocate();
     const words = this.leaves.words(left);
     const base = this.leaves.base(left);
-    // A key behind all others is the sign of ascending keys: the left leaf then stays full.
+    // A key after all others suggests ascending inserts, so the left leaf stays full.
     const ascending = path.position === leafCapacity;
     const cut = ascending ? leafCapacity : leafCapacity / 2;
     const before = this.keys.key(words[base + leafRefs + cut - 1]!);
@@ -257,7 +257,7 @@ export class BTree {
     return id;
   }
 
-  /** Puts a new right sibling of the child taken at `level` beside it; level -1 is the root. */
+  /** Inserts a right sibling for the path's child at `level`. Level -1 is the root. */
   #insertChild(path: TreePath, level: number, made: NewChild): void {
     if (level < 0) {
       const id = this.#newInner();
@@ -286,8 +286,8 @@ export class BTree {
     const separator = right.separators[0]!;
     right.separators[0] = 0;
     const into = index <= cut ? inner : right;
-    const place = index <= cut ? index : index - cut;
-    into.insert(place, made.child, made.separator, made.live, made.newest);
+    const slot = index <= cut ? index : index - cut;
+    into.insert(slot, made.child, made.separator, made.live, made.newest);
     this.separators.refresh(inner);
     this.separators.refresh(right);
     if (level > 0) {
@@ -314,7 +314,7 @@ export class BTree {
     this.#dropChild(path, level, leftIndex + 1);
   }
 
-  /** Takes child `index`, whose content its left neighbour now has, out of the node at `level`. */
+  /** Removes child `index` from the node at `level`, after it was merged into its left neighbour. */
   #dropChild(path: TreePath, level: number, index: number): void {
     const inner = path.inners[level]!;
     inner.live[index - 1]! += inner.live[index]!;

@@ -1,4 +1,4 @@
-// Makes a tree of entries that are there already, in key order: leaves first, then what stands above.
+// Builds a tree bottom-up from entries that are already in key order.
 import type { Arena, Ref } from "./arena.ts";
 import { chunkMask, chunkOf, chunkUnits } from "./arena.ts";
 import type { BTree } from "./b-tree.ts";
@@ -8,7 +8,7 @@ import { entryKeyOffset } from "./key-index.ts";
 import { compareFrom, headOf, shared } from "./key-order.ts";
 import { leafHeads, leafRefs, setLive } from "./leaf-pool.ts";
 
-/** Nodes are left some room, for the next keys. */
+/** Nodes are not filled completely, so that the next inserts need no split. */
 const leafFill = 56;
 const innerFill = 56;
 const nodeUnits = 4;
@@ -23,7 +23,7 @@ interface Child {
   readonly newest: number;
 }
 
-/** Garbage found on the way, not yet in order. */
+/** Garbage found during the load, not yet sorted. */
 interface Garbage {
   readonly mains: number[];
   readonly subs: number[];
@@ -70,7 +70,7 @@ export class BulkLoad {
     return (entryKeyOffset + 4 + words[((entry & chunkMask) << 1) + 7]! + 7) >>> 3;
   }
 
-  /** Notes an entry and what is older than it; returns the last of these. */
+  /** Adds an entry and queues its older revisions. Returns the last of their nodes. */
   #take(entry: Ref): Ref {
     this.size++;
     this.#refs.push(entry);
@@ -136,7 +136,7 @@ export class BulkLoad {
     return this.#tree.keys.key(ref);
   }
 
-  /** Puts nodes above nodes until one is left. */
+  /** Builds inner levels until one root is left. */
   #raise(): void {
     let level: readonly Child[] = this.#children;
     if (level.length === 0) return;
@@ -183,7 +183,10 @@ function queue({ mains, subs, refs }: Garbage, into: GarbageQueue): void {
   for (const at of order) into.push(mains[at]!, subs[at]!, refs[at]!);
 }
 
-/** Places in order of their numbers: sorted natively, each number with its place in the low bits. */
+/**
+ * Returns the indexes that sort `mains`. Each index is packed into its number's low bits for a native
+ * sort.
+ */
 function orderOf(mains: readonly number[]): Iterable<number> {
   let least = Infinity;
   let most = 0;

@@ -29,10 +29,10 @@ export class GarbageQueue {
       this.#blocks.push(new Block());
     }
     const block = this.#blockAt(this.#tail);
-    const place = this.#tail % blockEntries;
-    block.mains[place] = main;
-    block.subs[place] = sub;
-    block.refs[place] = ref;
+    const slot = this.#tail % blockEntries;
+    block.mains[slot] = main;
+    block.subs[slot] = sub;
+    block.refs[slot] = ref;
     this.#tail++;
   }
 
@@ -41,7 +41,7 @@ export class GarbageQueue {
     return this.size === 0 ? Infinity : this.mainAt(0);
   }
 
-  /** The main revision of the one that is `index` behind the first. */
+  /** The main revision of the entry at position `index`, counted from the head. */
   mainAt(index: number): number {
     return this.#blockAt(this.#head + index).mains[(this.#head + index) % blockEntries]!;
   }

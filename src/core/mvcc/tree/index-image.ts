@@ -9,7 +9,7 @@ import type { TreeCursor } from "./tree-cursor.ts";
 import type { TreeIndex } from "./tree-index.ts";
 
 export const imageBlockBytes = chunkUnits * 8;
-/** An index with longer keys, or longer counts of versions, gets no image. */
+/** An index with a longer key, or a version beyond 32 bits, gets no image. */
 const keyBytesMax = 64 * 1024;
 const versionMax = 0xffff_fffe;
 const nodeUnits = 4;
@@ -84,16 +84,16 @@ export class IndexImageWriter {
       // The chain is not kept whole below the compacted revision.
       const older = keys.main(ref) > this.#compacted ? this.#keptOlder(keys, ref) : 0;
       if (!this.#copyNode(keys.arena, ref)) return false;
-      const place = (this.#unit << 1) + 5;
+      const slot = (this.#unit << 1) + 5;
       this.#unit += units;
       this.#records++;
       if (older === 0) {
-        this.#words[place] = 0;
+        this.#words[slot] = 0;
         return true;
       }
       const fits = this.#unit + nodeUnits <= chunkUnits;
       const next = fits ? this.#refAt(this.#block, this.#unit) : this.#refAt(this.#block + 1, 1);
-      this.#words[place] = next;
+      this.#words[slot] = next;
       units = nodeUnits;
       this.#fit(units);
       ref = older;

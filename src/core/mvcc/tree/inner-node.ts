@@ -3,12 +3,12 @@ import type { Ref } from "./arena.ts";
 export const innerCapacity = 64;
 
 /**
- * A node above the leaves. What it knows of each child makes counting fast: how many live keys are
- * below it, and the newest main revision of any of them.
+ * An inner node. For each child it stores the number of live keys and the newest main revision, which
+ * makes counting fast.
  */
 export class InnerNode {
   count = 0;
-  /** Length of the prefix all separators share, and four bytes behind it of each. */
+  /** The length of the prefix that all separators share. `heads` has the next four bytes of each. */
   prefixLength = 0;
   readonly heads = new Uint32Array(innerCapacity);
   /** Numbers of leaves or of inner nodes, as the level says. */
@@ -18,7 +18,7 @@ export class InnerNode {
   readonly live = new Uint32Array(innerCapacity);
   readonly newest = new Float64Array(innerCapacity);
 
-  /** The new separator's head is the caller's to set. */
+  /** The caller must set the new separator's head. */
   insert(index: number, child: number, separator: Ref, live: number, newest: number): void {
     const { children, separators, count } = this;
     children.copyWithin(index + 1, index, count);
@@ -43,7 +43,7 @@ export class InnerNode {
     this.count--;
   }
 
-  /** Moves the children from `index` on behind those of `other`; heads are not right afterwards. */
+  /** Appends the children from `index` on to `other`. The caller must then refresh the heads. */
   moveTo(other: InnerNode, index: number): void {
     const { count } = this;
     other.children.set(this.children.subarray(index, count), other.count);

@@ -40,13 +40,13 @@ export class KeyIndex {
     return ref;
   }
 
-  /** Gives up an entry whose key has left the index. */
+  /** Frees the entry of a key that has left the index. */
   release(ref: Ref): void {
     this.#longVersions.delete(ref);
     this.arena.free(ref, nodeBytes + this.keyLength(ref));
   }
 
-  /** Gives up a superseded revision's node. */
+  /** Frees the node of a superseded revision. */
   releaseNode(ref: Ref): void {
     this.#longVersions.delete(ref);
     this.arena.free(ref, nodeBytes);
@@ -97,7 +97,7 @@ export class KeyIndex {
     }
   }
 
-  /** Reads what `ref`, an entry or a node, says. */
+  /** Reads an entry or a node into `into`. */
   get(ref: Ref, into: KeyState): void {
     const chunk = chunkOf(ref);
     const unit = ref & chunkMask;
@@ -166,7 +166,7 @@ export class KeyIndex {
   }
 }
 
-/** A sub revision that the flags beside it leave room for. */
+/** Asserts that a sub revision fits beside the flags in its word. */
 export function assertSub(sub: number): void {
   assert(sub <= subMask, "one transaction changes at most 2^30 keys");
 }

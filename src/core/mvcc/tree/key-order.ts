@@ -1,4 +1,4 @@
-// Comparing a key asked for with a key that lies in the arena.
+// Compares a searched key with a key in the arena.
 
 /** How many leading bytes the last two keys compared have in common. Read it at once. */
 export let shared = 0;
@@ -24,12 +24,12 @@ export function compareFrom(
 /** The four bytes from `at` on as one unsigned number; a missing byte counts as zero. */
 export function headOf(bytes: Uint8Array, start: number, length: number, at: number): number {
   if (at + 4 <= length) {
-    const place = start + at;
+    const slot = start + at;
     return (
-      ((bytes[place]! << 24) |
-        (bytes[place + 1]! << 16) |
-        (bytes[place + 2]! << 8) |
-        bytes[place + 3]!) >>>
+      ((bytes[slot]! << 24) |
+        (bytes[slot + 1]! << 16) |
+        (bytes[slot + 2]! << 8) |
+        bytes[slot + 3]!) >>>
       0
     );
   }

@@ -3,7 +3,7 @@ import { entryKeyOffset, type KeyIndex } from "./key-index.ts";
 import { compareFrom, headOf, shared } from "./key-order.ts";
 import { isLive, leafHeads, type LeafId, type LeafPool, leafRefs, setLive } from "./leaf-pool.ts";
 
-/** What leaves know of their entries' keys: the prefix all share, and the head behind it of each. */
+/** Maintains each leaf's shared key prefix, and each entry's head: the four bytes after that prefix. */
 export class LeafKeys {
   readonly #keys: KeyIndex;
   readonly #leaves: LeafPool;
@@ -34,7 +34,7 @@ export class LeafKeys {
     if (shared < words[base + 1]!) this.#setPrefix(id, shared);
   }
 
-  /** Fewer keys may share more. A shorter prefix than could be is not wrong, only slower. */
+  /** Recomputes the shared prefix, which may be longer after removals. A short one is only slower. */
   lengthen(id: LeafId): void {
     const prefixLength = this.#sharedByAll(id);
     if (prefixLength > this.#leaves.words(id)[this.#leaves.base(id) + 1]!) {
@@ -42,7 +42,7 @@ export class LeafKeys {
     }
   }
 
-  /** Moves the entries of `from` at and behind `cut` to an empty leaf, whose prefix they bring. */
+  /** Moves the entries of `from`, starting at `cut`, to an empty leaf. */
   split(from: LeafId, to: LeafId, cut: number): void {
     const prefixLength = this.#leaves.words(from)[this.#leaves.base(from) + 1]!;
     this.#leaves.words(to)[this.#leaves.base(to) + 1] = prefixLength;
@@ -64,12 +64,12 @@ export class LeafKeys {
     const targetBase = this.#leaves.base(to);
     const count = source[sourceBase]!;
     for (let index = cut; index < count; index++) {
-      const place = target[targetBase]!;
-      target[targetBase + leafRefs + place] = source[sourceBase + leafRefs + index]!;
-      target[targetBase + leafHeads + place] = source[sourceBase + leafHeads + index]!;
-      setLive(target, targetBase, place, isLive(source, sourceBase, index));
+      const slot = target[targetBase]!;
+      target[targetBase + leafRefs + slot] = source[sourceBase + leafRefs + index]!;
+      target[targetBase + leafHeads + slot] = source[sourceBase + leafHeads + index]!;
+      setLive(target, targetBase, slot, isLive(source, sourceBase, index));
       setLive(source, sourceBase, index, false);
-      target[targetBase] = place + 1;
+      target[targetBase] = slot + 1;
     }
     source[sourceBase] = cut;
   }

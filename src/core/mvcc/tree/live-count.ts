@@ -1,5 +1,5 @@
-// How many keys of a range exist: now by rank, O(log n); at an older revision by looking only into
-// those subtrees that changed since.
+// Counts the keys of a range: in O(log n) by rank for the present, and for an older revision by visiting
+// the subtrees that changed since.
 import type { BTree } from "./b-tree.ts";
 import type { InnerNode } from "./inner-node.ts";
 import { leafRefs } from "./leaf-pool.ts";

@@ -16,7 +16,7 @@ export class TreeCursor {
   #words: Uint32Array = new Uint32Array(0);
   #base = 0;
   #position = 0;
-  /** Where this leaf ends for us. */
+  /** The position at which the range ends in this leaf. */
   #limit = 0;
 
   constructor(tree: BTree) {
@@ -56,8 +56,8 @@ export class TreeCursor {
     }
   }
 
-  /** Where the entry given last stands; good until the next is asked for. */
-  get place(): TreePath {
+  /** The path of the entry returned last, valid until the cursor moves. */
+  get path(): TreePath {
     this.#path.position = this.#position - 1;
     return this.#path;
   }

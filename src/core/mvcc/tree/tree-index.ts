@@ -10,7 +10,7 @@ import { countAt, countLive } from "./live-count.ts";
 import { TreeCursor } from "./tree-cursor.ts";
 import { TreePath } from "./tree-path.ts";
 
-/** The place of one change: its revision, and whether its record names a lease. */
+/** One change: its revision, and whether its record has a lease. */
 export interface Change {
   readonly main: number;
   readonly sub: number;
@@ -85,7 +85,7 @@ export class TreeIndex {
   /** Like `tombstone`, for the cursor's key. The cursor stays valid. */
   tombstoneAt(cursor: TreeCursor, main: number, sub: number, before: KeyState): void {
     assertSub(sub);
-    this.#delete(cursor.place, main, sub, before);
+    this.#delete(cursor.path, main, sub, before);
   }
 
   /** The key at the end of main revision `at`, which must not lie below the compacted one. */
@@ -114,9 +114,8 @@ export class TreeIndex {
   }
 
   /**
-   * A put found in the backend, in revision order. Create revision and version are its record's:
-   * what they could be counted from may be compacted away (kvstore.go restoreIntoIndex). etcd counts
-   * where it can, which comes to the same, as it deletes in revision order and we do not.
+   * Indexes a put found in the backend, in revision order (kvstore.go restoreIntoIndex). Create revision
+   * and version come from the record, because its predecessors may be compacted.
    */
   restorePut(key: Uint8Array, change: Change, createRevision: number, version: number): void {
     const state = restoredAfter;

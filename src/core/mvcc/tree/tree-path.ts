@@ -1,7 +1,7 @@
 import type { InnerNode } from "./inner-node.ts";
 import type { LeafId } from "./leaf-pool.ts";
 
-/** The way from the root to one place in one leaf. Scratch: good until the tree changes. */
+/** The path from the root to one position in a leaf. It is valid until the tree changes. */
 export class TreePath {
   /** The inner nodes passed, root first, and the child taken in each. */
   readonly inners: InnerNode[] = [];

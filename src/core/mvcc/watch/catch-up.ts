@@ -1,23 +1,22 @@
-// Reading history for the watchers that are behind. etcd reads, every 100 ms and under the store's
-// lock, all history from the oldest of up to 512 watchers to the present (syncWatchers in
-// watchable_store.go); here a few sweeps move forward in slices, and each event is read once for
-// all that ride along.
+// Reads history for unsynced watchers. A few sweeps move forward in slices, and each reads an event once
+// for all its watchers. etcd instead rereads all history every 100 ms, under the store's lock
+// (syncWatchers in watchable_store.go).
 import { assert } from "../../../base/index.ts";
 import type { StoreEvent } from "../store-event.ts";
 import type { WatchCounts } from "./counts.ts";
 import { Fanout } from "./fanout.ts";
 import type { WatchSource } from "./source.ts";
-import { Place, type Watcher } from "./watcher.ts";
+import { WatcherState, type Watcher } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";
 
 // Several sweeps run, so a watcher that is slightly behind does not wait for one that is far behind.
 const sweepsMax = 8;
-// A watcher this close above a sweep rides with it; a watcher this close to the present may take
-// the last free sweep, which is kept for such.
+// A watcher at most this far ahead of a sweep joins it. The last free sweep is reserved for watchers at
+// most this far behind the present.
 const nearRevisions = 2048;
 // A slice ends with the revision that reaches one of these.
 const sliceRecordsMax = 1000;
-const seatingsMax = 8;
+const assignRoundsMax = 8;
 // A watcher that changes its list costs as much as this many records read.
 const moveUnits = 4;
 const sliceBytesMax = 1024 * 1024;
@@ -28,11 +27,11 @@ const slicePendingMax = 4000;
 const overrun = 2;
 
 interface Sweep {
-  /** Everything below this revision has been read for its riders. */
+  /** Everything below this revision has been read for the sweep's watchers. */
   position: number;
   /** Changes of that revision already read. A watcher that joins now starts after the revision. */
   sub: number;
-  readonly riders: WatcherIndex;
+  readonly watchers: WatcherIndex;
   /** Events read but not yet delivered. */
   readonly fanout: Fanout;
 }
@@ -44,12 +43,12 @@ export class CatchUp {
   readonly #sweeps: Sweep[] = [];
   /** Fanouts of finished sweeps, kept for reuse. */
   readonly #spare: Fanout[] = [];
-  /** Came since the last run. */
+  /** Watchers added since the last run. */
   readonly #entering = new Set<Watcher>();
-  /** Found no sweep that could take them. */
+  /** Watchers for which no sweep is available. */
   #waiting = new Set<Watcher>();
   #turn = 0;
-  #seatings = 0;
+  #assignRounds = 0;
 
   // The slice being read; fields, so that one visitor serves all slices.
   #sweep: Sweep | undefined;
@@ -76,7 +75,7 @@ export class CatchUp {
    * watcher is acknowledged first.
    */
   enter(watcher: Watcher): void {
-    watcher.place = Place.waiting;
+    watcher.state = WatcherState.waiting;
     this.#entering.add(watcher);
   }
 
@@ -91,33 +90,33 @@ export class CatchUp {
    * something is one, a watcher moved to another list four. Returns whether more can be done now.
    */
   run(budget: number): boolean {
-    let left = budget - moveUnits * this.#seatEntering(Math.ceil(budget / moveUnits));
+    let left = budget - moveUnits * this.#assignEntering(Math.ceil(budget / moveUnits));
     // Start sweeps once all watchers that arrived together are assigned, so history is read once. The
     // count keeps endless arrivals from delaying the start.
-    if (this.#entering.size > 0 && ++this.#seatings < seatingsMax) return true;
-    this.#seatings = 0;
+    if (this.#entering.size > 0 && ++this.#assignRounds < assignRoundsMax) return true;
+    this.#assignRounds = 0;
     while (left > 0 && this.#sweeps.length > 0) {
       this.#turn = (this.#turn + 1) % this.#sweeps.length;
       const sweep = this.#sweeps[this.#turn]!;
       left -= this.#advance(sweep, left);
-      if (sweep.riders.size === 0) this.#close(sweep);
+      if (sweep.watchers.size === 0) this.#close(sweep);
     }
     return this.active;
   }
 
-  #seatEntering(max: number): number {
-    const seated: Watcher[] = [];
+  #assignEntering(max: number): number {
+    const assigned: Watcher[] = [];
     for (const watcher of this.#entering) {
-      if (seated.length >= max) break;
+      if (assigned.length >= max) break;
       this.#entering.delete(watcher);
-      seated.push(watcher);
+      assigned.push(watcher);
     }
-    this.#seat(seated);
-    return seated.length;
+    this.#assign(assigned);
+    return assigned.length;
   }
 
-  /** Lowest first, so that the rest can ride along. */
-  #seat(watchers: Watcher[]): void {
+  /** Assigns watchers to sweeps. The oldest go first, so that the others can join their sweeps. */
+  #assign(watchers: Watcher[]): void {
     watchers.sort((a, b) => a.nextRevision - b.nextRevision);
     for (const watcher of watchers) this.#join(watcher);
   }
@@ -129,17 +128,17 @@ export class CatchUp {
     const from = Math.min(watcher.nextRevision, head + 1);
     const below = this.#sweepBelow(from);
     if (below !== undefined && from - below.position <= nearRevisions) {
-      return this.#ride(below, watcher);
+      return this.#attach(below, watcher);
     }
     const near = head - from <= nearRevisions;
     if (this.#sweeps.length < (near ? sweepsMax : sweepsMax - 1)) {
       const fanout = this.#spare.pop() ?? new Fanout(this.#source, this.#counts);
-      const sweep = { position: from, sub: 0, riders: new WatcherIndex(), fanout };
+      const sweep = { position: from, sub: 0, watchers: new WatcherIndex(), fanout };
       this.#sweeps.push(sweep);
-      return this.#ride(sweep, watcher);
+      return this.#attach(sweep, watcher);
     }
-    if (below !== undefined) return this.#ride(below, watcher);
-    watcher.place = Place.waiting;
+    if (below !== undefined) return this.#attach(below, watcher);
+    watcher.state = WatcherState.waiting;
     this.#waiting.add(watcher);
   }
 
@@ -153,16 +152,16 @@ export class CatchUp {
     return best;
   }
 
-  #ride(sweep: Sweep, watcher: Watcher): void {
-    watcher.place = Place.riding;
-    sweep.riders.add(watcher);
+  #attach(sweep: Sweep, watcher: Watcher): void {
+    watcher.state = WatcherState.catchingUp;
+    sweep.watchers.add(watcher);
   }
 
   #advance(sweep: Sweep, budget: number): number {
     if (sweep.position < this.#source.compactedRevision) this.#skipCompacted(sweep);
     const head = this.#source.currentRevision;
     let work = 1;
-    if (sweep.position <= head && sweep.riders.size > 0) work += this.#slice(sweep, head, budget);
+    if (sweep.position <= head && sweep.watchers.size > 0) work += this.#slice(sweep, head, budget);
     if (sweep.position > head) {
       const moves = Math.max(1, Math.floor((budget - work) / moveUnits));
       work += moveUnits * this.#settle(sweep, moves);
@@ -186,7 +185,7 @@ export class CatchUp {
 
   #read(event: StoreEvent): boolean {
     const revision = event.mainRevision;
-    const { fanout, riders } = this.#sweep!;
+    const { fanout, watchers } = this.#sweep!;
     if (revision !== this.#lastRevision) {
       const { pendingBytes, pendingCount } = fanout;
       if (pendingBytes >= sliceBytesMax || pendingCount >= slicePendingMax) return false;
@@ -197,16 +196,16 @@ export class CatchUp {
       return false;
     }
     this.#records++;
-    fanout.gather(event, riders);
+    fanout.gather(event, watchers);
     return true;
   }
 
-  /** The sweep has read all there is: its riders become synced, as many as the budget allows. */
+  /** Marks the watchers of a finished sweep as synced, as many as the budget allows. */
   #settle(sweep: Sweep, budget: number): number {
-    const settled = sweep.riders.take(budget);
+    const settled = sweep.watchers.take(budget);
     for (const watcher of settled) {
       watcher.reached(sweep.position);
-      watcher.place = Place.synced;
+      watcher.state = WatcherState.synced;
       watcher.stream.behindCount--;
       this.#counts.slowWatchers--;
       this.#synced.add(watcher);
@@ -220,15 +219,15 @@ export class CatchUp {
     // The rest of a half-read revision is gone, so drop the first half too.
     sweep.fanout.drop();
     sweep.sub = 0;
-    for (const watcher of sweep.riders.take(Number.MAX_SAFE_INTEGER)) {
+    for (const watcher of sweep.watchers.take(Number.MAX_SAFE_INTEGER)) {
       if (watcher.nextRevision < compacted) this.#end(watcher);
-      else this.#ride(sweep, watcher);
+      else this.#attach(sweep, watcher);
     }
     sweep.position = compacted;
   }
 
   #end(watcher: Watcher): void {
-    watcher.place = Place.ended;
+    watcher.state = WatcherState.ended;
     watcher.stream.behindCount--;
     this.#counts.slowWatchers--;
     this.#counts.watchers--;
@@ -241,6 +240,6 @@ export class CatchUp {
     this.#spare.push(sweep.fanout);
     const waiting = this.#waiting;
     this.#waiting = new Set();
-    this.#seat([...waiting]);
+    this.#assign([...waiting]);
   }
 }

@@ -1,4 +1,4 @@
-/** What the metrics etcd_debugging_mvcc_* say of watching; read at scrape time. */
+/** The watch figures of the etcd_debugging_mvcc_* metrics. */
 export interface WatchCounts {
   /** Open streams (watch_stream_total). */
   streams: number;

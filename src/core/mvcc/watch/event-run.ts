@@ -30,7 +30,7 @@ export interface EventRun {
   readonly previousReads: number;
   /** True if the bytes are too large to be reused, so the sink may keep them. */
   readonly isLong: boolean;
-  /** Room for what a carrier made of this run and may use again for its other watchers. */
+  /** A cache for the sink's encoding of this run, shared by all watchers that receive it. */
   carried: object | undefined;
 }
 

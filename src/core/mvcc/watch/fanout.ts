@@ -84,7 +84,7 @@ export class Fanout {
     if (event.created || event.mainRevision - 1 < this.#source.compactedRevision) return undefined;
     const { previousMain } = event;
     if (previousMain === 0) return undefined;
-    // One revision may change a key twice, in nested transactions: what was before both is meant.
+    // Nested transactions may change a key twice in one revision. etcd sends the value before both.
     if (previousMain === event.mainRevision) {
       return this.#source.recordAt(event.key, event.mainRevision - 1);
     }
@@ -125,15 +125,15 @@ export class Fanout {
       const { nextRevision, options } = watcher;
       if (nextRevision <= first) {
         const variant = options & variantMask;
-        this.#hand(watcher, (runs[variant] ??= runsOf(events, options, first, coveredRevision)));
+        this.#send(watcher, (runs[variant] ??= runsOf(events, options, first, coveredRevision)));
       } else if (nextRevision <= last) {
-        this.#hand(watcher, runsOf(events, options, nextRevision, coveredRevision));
+        this.#send(watcher, runsOf(events, options, nextRevision, coveredRevision));
       }
       watcher = next;
     }
   }
 
-  #hand(watcher: Watcher, runs: readonly EventRun[]): void {
+  #send(watcher: Watcher, runs: readonly EventRun[]): void {
     const { stream } = watcher;
     for (const run of runs) {
       if (!stream.sink.ready) {

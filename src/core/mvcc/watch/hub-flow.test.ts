@@ -39,11 +39,11 @@ test("a progress request on a full stream is answered once, when it drains", () 
   const world = new World();
   const { sink, stream } = world.open();
   stream.create(specOf("a"));
-  sink.room = 0;
+  sink.capacity = 0;
   stream.requestProgress();
   stream.requestProgress();
   assert.deepEqual(sink.take(), []);
-  sink.room = 9;
+  sink.capacity = 9;
   stream.drained();
   assert.deepEqual(sink.take(), [{ kind: "progress", watchId: -1, revision: 1 }]);
 });
@@ -77,7 +77,7 @@ test("a watcher that is behind gets no progress notification", () => {
   stream.create(specOf("a", { startRevision: 2, progressNotify: true }));
   world.hub.tick(1100);
   assert.deepEqual(sink.take(), []);
-  sink.room = 0;
+  sink.capacity = 0;
   world.catchUp();
   world.hub.tick(2200);
   assert.deepEqual(sink.take(), []);
@@ -111,19 +111,19 @@ test("the progress interval is at least 100 ms", () => {
   assert.equal(sink.take().length, 1);
 });
 
-test("a full stream keeps its place only, and goes on without gap or duplicate when it drains", () => {
+test("a full stream keeps only its revision, and resumes without gap or duplicate when it drains", () => {
   const world = new World();
   const { sink, stream } = world.open();
   const fast = world.open();
   stream.create(specOf("a"));
   fast.stream.create(specOf("a"));
-  sink.room = 1;
+  sink.capacity = 1;
   for (let round = 0; round < 6; round++) world.write("a=1");
   assert.deepEqual(sink.texts(), ["put a@2"]);
   assert.equal(fast.sink.texts().length, 6, "another stream is not held up");
   assert.equal(world.hub.counts.slowWatchers, 1);
   assert.equal(world.hub.hasWork, false, "a full stream asks for no turn");
-  sink.room = 99;
+  sink.capacity = 99;
   stream.drained();
   assert.equal(world.works, 1);
   world.write("a=2");
@@ -141,12 +141,12 @@ test("watchers of a full stream that nothing matches stay synced", () => {
   const { sink, stream } = world.open();
   stream.create(specOf("a"));
   stream.create(specOf("b"));
-  sink.room = 0;
+  sink.capacity = 0;
   world.write("a=1");
   assert.equal(world.hub.counts.slowWatchers, 1);
 });
 
-test("after the store is replaced every watcher goes on from where it was", () => {
+test("after the store is replaced every watcher resumes at its revision", () => {
   const world = new World();
   const { sink, stream } = world.open();
   stream.create(specOf("a"));
@@ -178,7 +178,7 @@ test("a replaced store that has compacted past a watcher cancels it", () => {
   assert.deepEqual(sink.take(), [{ kind: "compacted", watchId: 0, compactedRevision: 4 }]);
 });
 
-test("history is read once for all watchers that ride along", () => {
+test("history is read once for all watchers of a sweep", () => {
   const world = new World();
   for (let round = 0; round < 100; round++) world.write("a=1", "b=1");
   for (let count = 0; count < 50; count++) {
@@ -244,7 +244,7 @@ test("closing a stream ends its watchers wherever they stand", () => {
   stream.create(specOf("b", { startRevision: 2 }));
   world.hub.catchUp(1);
   stream.create(specOf("b", { startRevision: 2, progressNotify: true }));
-  sink.room = 0;
+  sink.capacity = 0;
   world.write("a=3");
   stream.close();
   stream.close();
@@ -255,14 +255,14 @@ test("closing a stream ends its watchers wherever they stand", () => {
   assert.deepEqual(sink.take(), []);
 });
 
-test("a carrier that closes while it is given something stops getting more", () => {
+test("a sink that closes during a delivery gets no more events", () => {
   const world = new World();
   const { sink, stream } = world.open();
   for (let count = 0; count < 5; count++) stream.create(specOf("a"));
   const events = sink.events.bind(sink);
   sink.events = (watchId, run, fragment) => {
     events(watchId, run, fragment);
-    sink.room = 0;
+    sink.capacity = 0;
     stream.close();
   };
   world.write("a=1");

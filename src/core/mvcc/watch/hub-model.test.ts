@@ -202,9 +202,9 @@ class Model {
     else if (action < 12) world.hub.catchUp(1 + this.random.below(40));
     else if (action < 15) this.create(model);
     else if (action === 15) this.cancel(model);
-    else if (action === 16) model.sink.room = this.random.below(4);
+    else if (action === 16) model.sink.capacity = this.random.below(4);
     else if (action === 17) {
-      model.sink.room = 1 + this.random.below(20);
+      model.sink.capacity = 1 + this.random.below(20);
       model.stream.drained();
     } else if (action === 18) world.hub.tick((this.nowMs += this.random.below(900)));
     else if (action === 19) model.stream.requestProgress();
@@ -249,7 +249,7 @@ class Model {
 
   finish(): void {
     for (const model of this.streams) {
-      model.sink.room = Number.MAX_SAFE_INTEGER;
+      model.sink.capacity = Number.MAX_SAFE_INTEGER;
       model.stream.drained();
     }
     this.world.hub.flush();

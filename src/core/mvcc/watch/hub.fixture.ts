@@ -1,4 +1,4 @@
-// What the tests of this room share: a hub over a history, and sinks that write down what they get.
+// Fixtures for the watch tests: a hub over a history, and sinks that record what they get.
 import { assert, bytesFromLatin1, seededRandom } from "../../../base/index.ts";
 import { decodeEvent, decodeKeyValue } from "../../proto/index.ts";
 import type { EventRun } from "./event-run.ts";
@@ -47,18 +47,18 @@ function seenEvent(frame: Uint8Array): SeenEvent {
   };
 }
 
-/** A sink that takes `room` responses, or any number. */
+/** A sink that takes `capacity` responses, by default any number. */
 export class RecordingSink implements WatchSink {
   seen: Seen[] = [];
-  room: number = Number.MAX_SAFE_INTEGER;
+  capacity: number = Number.MAX_SAFE_INTEGER;
 
   get ready(): boolean {
-    return this.room > 0;
+    return this.capacity > 0;
   }
 
   events(watchId: number, run: EventRun, fragment: boolean): void {
     assert(this.ready, "a hub looks before it sends events");
-    this.room--;
+    this.capacity--;
     const revision = run.headerRevision;
     this.seen.push({
       kind: "events",

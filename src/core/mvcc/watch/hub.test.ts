@@ -212,13 +212,13 @@ test("compaction that passes a slow watcher cancels it once, never leaving a gap
   const world = new World();
   const { sink, stream } = world.open();
   stream.create(specOf("a"));
-  sink.room = 0;
+  sink.capacity = 0;
   world.write("a=1");
   world.write("a=2");
   world.history.compact(3);
   world.catchUp();
   assert.deepEqual(sink.take(), []);
-  sink.room = 9;
+  sink.capacity = 9;
   stream.drained();
   world.catchUp();
   assert.deepEqual(sink.take(), [{ kind: "compacted", watchId: 0, compactedRevision: 3 }]);
@@ -227,7 +227,7 @@ test("compaction that passes a slow watcher cancels it once, never leaving a gap
   assert.deepEqual(sink.take(), []);
 });
 
-test("compaction during a long catch-up cancels who still needed it and lets the others go on", () => {
+test("compaction during a long catch-up cancels the watchers that needed the history, and no others", () => {
   const world = new World();
   const { sink, stream } = world.open();
   for (let round = 0; round < 50; round++) world.write("a=1");

@@ -6,7 +6,7 @@ import { Fanout } from "./fanout.ts";
 import type { WatchSink } from "./sink.ts";
 import type { WatchSource } from "./source.ts";
 import { type StreamHost, WatchStream } from "./stream.ts";
-import { option, Place, type Watcher } from "./watcher.ts";
+import { option, WatcherState, type Watcher } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";
 
 // A turn that publishes more than this is delivered in several parts.
@@ -30,7 +30,7 @@ export interface WatchHubOptions {
   readonly onWork?: (inMs: number) => void;
 }
 
-/** All watchers of one member. See the door for the order in which its driver calls it. */
+/** All watchers of one member. index.ts describes the order of calls. */
 export class WatchHub {
   readonly counts: WatchCounts = { streams: 0, watchers: 0, slowWatchers: 0, events: 0 };
   readonly #source: WatchSource;
@@ -162,11 +162,11 @@ export class WatchHub {
     if (this.#catchUp.active) this.#onWork?.(0);
   }
 
-  /** A watcher that is behind, counted as such, and in no list. */
+  /** Queues an unsynced watcher for catching up, or parks it if its sink is full. */
   #goBehind(watcher: Watcher): void {
     if (watcher.stream.sink.ready) this.#catchUp.enter(watcher);
     else {
-      watcher.place = Place.parked;
+      watcher.state = WatcherState.parked;
       watcher.stream.park(watcher, watcher.nextRevision);
     }
   }
@@ -175,7 +175,7 @@ export class WatchHub {
     this.counts.watchers++;
     const current = this.#source.currentRevision;
     if (startRevision === 0 || startRevision > current) {
-      watcher.place = Place.synced;
+      watcher.state = WatcherState.synced;
       watcher.nextRevision = Math.max(current + 1, startRevision);
       if (startRevision > 0) watcher.options |= option.awaitsStart;
       this.#synced.add(watcher);
@@ -188,13 +188,13 @@ export class WatchHub {
   }
 
   #dismiss(watcher: Watcher): void {
-    if (watcher.place === Place.ended) return;
+    if (watcher.state === WatcherState.ended) return;
     this.counts.watchers--;
-    if (watcher.place !== Place.synced) {
+    if (watcher.state !== WatcherState.synced) {
       watcher.stream.behindCount--;
       this.counts.slowWatchers--;
     }
-    if (watcher.place === Place.waiting) this.#catchUp.forget(watcher);
+    if (watcher.state === WatcherState.waiting) this.#catchUp.forget(watcher);
     watcher.group?.index.remove(watcher);
   }
 
@@ -212,7 +212,7 @@ export class WatchHub {
     this.#expectProgress(stream.progressDueMs);
   }
 
-  /** Asks for a tick then, if the member's own ticks may be a large part of the interval apart. */
+  /** Requests a tick at `dueMs` if the member's heartbeats are too coarse for the interval. */
   #expectProgress(dueMs: number): void {
     if (dueMs >= this.#progressDueMs) return;
     this.#progressDueMs = dueMs;
@@ -226,12 +226,9 @@ export class WatchHub {
     if (!wasActive && this.#catchUp.active) this.#onWork?.(0);
   }
 
-  /** A carrier may close or drain while it is being given something; that waits until the end. */
+  /** Runs a delivery. If a sink closes or drains during it, that is handled afterwards. */
   #deliver<Result>(work: () => Result): Result {
-    assert(
-      !this.#delivering,
-      "a carrier does not make the hub deliver while it is given something",
-    );
+    assert(!this.#delivering, "a sink does not make the hub deliver while it is given something");
     this.#delivering = true;
     const result = work();
     this.#delivering = false;
@@ -247,7 +244,7 @@ export class WatchHub {
       dismiss: (watcher) => this.#dismiss(watcher),
       flush: () => void this.flush(),
       assertQuiet: () =>
-        assert(!this.#delivering, "a carrier makes no request while it is given something"),
+        assert(!this.#delivering, "a sink makes no request while it is given something"),
       whenQuiet: (task) => {
         if (this.#delivering) this.#afterDelivery.push(task);
         else task();

@@ -1,6 +1,6 @@
-// Half-open intervals of text, each with a value, asked "which hold this point?". A treap ordered by
-// (start, end) in which every node knows the greatest end below it (CLRS 14.3; etcd has pkg/adt).
-// Insert and delete cost O(log n) expected, a question O(log n + answers).
+// Maps half-open intervals of text to values, and finds those that contain a point. It is a treap ordered
+// by (start, end), whose nodes store the greatest end below them (CLRS 14.3; etcd has pkg/adt). Updates
+// take O(log n), and a query O(log n + results).
 
 interface Node<Value> {
   readonly start: string;
@@ -117,7 +117,7 @@ function deleteBelow<Value>(
   return refresh(node);
 }
 
-/** One tree of two, all of `left` before all of `right`. */
+/** Joins two trees. All of `left` must come before all of `right`. */
 function join<Value>(
   left: Node<Value> | undefined,
   right: Node<Value> | undefined,

@@ -7,14 +7,14 @@ import type { EventRun } from "./event-run.ts";
  * The sink must call `WatchStream.drained()` when `ready` becomes true again.
  */
 export interface WatchSink {
-  /** Whether the carrier takes more events now. */
+  /** Whether the sink takes more events now. */
   readonly ready: boolean;
   /**
    * Events for one watcher. Never refused; `run` and its bytes are borrowed, unless it is long: then they
    * may be kept.
    */
   events(watchId: number, run: EventRun, fragment: boolean): void;
-  /** A response without events: every event up to `revision` has been given to this carrier. */
+  /** Sends a response without events: the sink has received every event up to `revision`. */
   progress(watchId: number, revision: number): void;
   /** The watcher ended, because the history it needs was compacted at `compactedRevision`. */
   compacted(watchId: number, compactedRevision: number): void;

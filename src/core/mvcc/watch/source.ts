@@ -1,4 +1,4 @@
-// What the watch machine asks of the store. The store fulfils it; nothing here changes a store.
+// The read-only interface of the store that the watch hub uses.
 import type { StoreEvent } from "../store-event.ts";
 
 export interface WatchSource {

@@ -2,7 +2,7 @@ import { assert } from "../../../base/index.ts";
 import { watchCancelReasons } from "../../errors/index.ts";
 import { keyText, openEnd, singleKey } from "./key-text.ts";
 import type { WatchSink } from "./sink.ts";
-import { option, Place, Watcher } from "./watcher.ts";
+import { option, WatcherState, Watcher } from "./watcher.ts";
 
 /** A client's watch request. Bytes are borrowed. */
 export interface WatchSpec {
@@ -33,7 +33,7 @@ const duplicateId: WatchCreated = { watchId: -1, refused: watchCancelReasons.dup
 export interface StreamHost {
   /** The newest revision, of which everything was published; undefined while publishing lags. */
   progressRevision(): number | undefined;
-  /** Puts a new watcher where it belongs. */
+  /** Adds a new watcher as synced or unsynced, depending on its start revision. */
   admit(watcher: Watcher, startRevision: number): void;
   /** Takes up again a watcher that was parked. */
   resume(watcher: Watcher): void;
@@ -121,7 +121,7 @@ export class WatchStream {
     if (revision === undefined || this.behindCount > 0) return;
     let live = 0;
     for (const watcher of this.#watchers.values()) {
-      if (watcher.place === Place.ended) continue;
+      if (watcher.state === WatcherState.ended) continue;
       if (awaitsStart(watcher, revision)) return;
       live++;
     }
@@ -146,11 +146,11 @@ export class WatchStream {
 
   /** Keeps a watcher that is in no list, to resume at `nextRevision` when the sink drains. */
   park(watcher: Watcher, nextRevision: number): void {
-    if (watcher.place === Place.synced) {
+    if (watcher.state === WatcherState.synced) {
       this.behindCount++;
       this.#host.streamParked();
     }
-    watcher.place = Place.parked;
+    watcher.state = WatcherState.parked;
     watcher.nextRevision = nextRevision;
     watcher.next = this.#parked;
     if (this.#parked !== undefined) this.#parked.previous = watcher;
@@ -163,7 +163,7 @@ export class WatchStream {
       if (!watcher.has(option.progress)) continue;
       const due = watcher.has(option.progressDue);
       watcher.options |= option.progressDue;
-      if (!due || revision === undefined || watcher.place !== Place.synced) continue;
+      if (!due || revision === undefined || watcher.state !== WatcherState.synced) continue;
       if (this.#closed || !this.sink.ready || awaitsStart(watcher, revision)) continue;
       this.sink.progress(watcher.id, revision);
     }
@@ -189,7 +189,7 @@ export class WatchStream {
   }
 
   #dismiss(watcher: Watcher): void {
-    if (watcher.place === Place.parked) {
+    if (watcher.state === WatcherState.parked) {
       if (watcher.previous === undefined) this.#parked = watcher.next;
       else watcher.previous.next = watcher.next;
       if (watcher.next !== undefined) watcher.next.previous = watcher.previous;

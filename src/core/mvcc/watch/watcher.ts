@@ -3,20 +3,20 @@ import { singleKey } from "./key-text.ts";
 import type { WatcherIndex } from "./watcher-index.ts";
 import type { WatchStream } from "./stream.ts";
 
-/** Where a watcher stands. Every watcher is in exactly one place. */
-export const Place = {
+/** The states of a watcher. */
+export const WatcherState = {
   /** In the hub's index: it has been given everything that matches, up to the present. */
   synced: 0,
   /** In a sweep's index: history is being read for it. */
-  riding: 1,
-  /** Behind, and no sweep has room for it yet. */
+  catchingUp: 1,
+  /** Unsynced, and no sweep is available yet. */
   waiting: 2,
   /** Behind, and its stream takes nothing now: only `nextRevision` is kept. */
   parked: 3,
   /** Ended by compaction; its id stays taken until the client cancels it, as in etcd. */
   ended: 4,
 } as const;
-export type Place = (typeof Place)[keyof typeof Place];
+export type WatcherState = (typeof WatcherState)[keyof typeof WatcherState];
 
 // The options share one small integer: with 100,000 watchers each field of its own is 800 kB.
 // The lowest three bits are the variant: watchers of one group with the same variant receive
@@ -43,10 +43,10 @@ export class Watcher {
   /** `singleKey`, `openEnd`, or the first key past the range. */
   readonly end: string;
   options: number;
-  place: Place = Place.waiting;
+  state: WatcherState = WatcherState.waiting;
   /**
    * The watcher gets no event below this revision. The value is exact while it is parked or waiting.
-   * While it is synced or riding, it is only a lower bound.
+   * While it is synced or catching up, it is only a lower bound.
    */
   nextRevision: number;
   group: WatcherGroup | undefined = undefined;
@@ -74,7 +74,7 @@ export class Watcher {
     return this.end === singleKey;
   }
 
-  /** Everything below `revision` was given to it, or it never asked for it. */
+  /** Records that the watcher needs no event below `revision`. */
   reached(revision: number): void {
     if (this.nextRevision >= revision) return;
     this.nextRevision = revision;

@@ -11,7 +11,7 @@ interface PendingPages {
   /** Pairs: first id, number of pages. */
   runs: number[];
   /** The value of `#readersEnded` when these pages were last checked. */
-  lookedAt: number;
+  checkedAt: number;
 }
 
 /**
@@ -22,7 +22,7 @@ interface PendingPages {
 export class Freelist {
   #bits = new Uint32Array(64);
   /** The transaction that allocated each page, counted from `#epoch`; 0 if earlier. */
-  #givenOut = new Uint32Array(2048);
+  #allocatedAt = new Uint32Array(2048);
   readonly #epoch: number;
   #freeCount = 0;
   #pending: PendingPages[] = [];
@@ -70,18 +70,18 @@ export class Freelist {
     this.#lowest = 0;
     this.#runHints.fill(0);
     for (const batch of this.#pending) {
-      if (batch.lookedAt !== this.#readersEnded) this.#releaseFrom(batch, readers);
+      if (batch.checkedAt !== this.#readersEnded) this.#releaseFrom(batch, readers);
     }
     this.#pending = this.#pending.filter((batch) => batch.runs.length > 0);
   }
 
   #releaseFrom(batch: PendingPages, readers: readonly number[]): void {
-    batch.lookedAt = this.#readersEnded;
+    batch.checkedAt = this.#readersEnded;
     const kept: number[] = [];
     for (let at = 0; at < batch.runs.length; at += 2) {
       const id = batch.runs[at]!;
       const pages = batch.runs[at + 1]!;
-      const from = this.givenOutTo(id);
+      const from = this.allocatedBy(id);
       if (readers.some((reader) => reader >= from && reader < batch.txid)) {
         kept.push(id, pages);
       } else {
@@ -102,7 +102,7 @@ export class Freelist {
     assert(id >= 2, "meta pages are never freed");
     let batch = this.#pending.at(-1);
     if (batch === undefined || batch.txid !== txid) {
-      batch = { txid, runs: [], lookedAt: -1 };
+      batch = { txid, runs: [], checkedAt: -1 };
       this.#pending.push(batch);
     }
     batch.runs.push(id, pages);
@@ -115,20 +115,20 @@ export class Freelist {
     if (id === undefined) return -1;
     for (let page = id; page < id + pages; page++) this.#bits[page >>> 5]! &= ~(1 << (page & 31));
     this.#freeCount -= pages;
-    this.noteGivenOut(id, pages, txid);
+    this.noteAllocated(id, pages, txid);
     this.#taken.push(id, pages);
     return id;
   }
 
   /** Records the allocating transaction, also for pages from above the high-water mark. */
-  noteGivenOut(id: number, pages: number, txid: number): void {
+  noteAllocated(id: number, pages: number, txid: number): void {
     this.#reserve(id + pages);
-    this.#givenOut.fill(txid - this.#epoch, id, id + pages);
+    this.#allocatedAt.fill(txid - this.#epoch, id, id + pages);
   }
 
   /** The transaction that last allocated the page, or 0 if that was before the list was built. */
-  givenOutTo(id: number): number {
-    const since = this.#givenOut[id] ?? 0;
+  allocatedBy(id: number): number {
+    const since = this.#allocatedAt[id] ?? 0;
     return since === 0 ? 0 : since + this.#epoch;
   }
 
@@ -251,10 +251,10 @@ export class Freelist {
       bits.set(this.#bits);
       this.#bits = bits;
     }
-    if (limit > this.#givenOut.length) {
-      const givenOut = new Uint32Array(Math.max(2 * this.#givenOut.length, limit));
-      givenOut.set(this.#givenOut);
-      this.#givenOut = givenOut;
+    if (limit > this.#allocatedAt.length) {
+      const allocatedAt = new Uint32Array(Math.max(2 * this.#allocatedAt.length, limit));
+      allocatedAt.set(this.#allocatedAt);
+      this.#allocatedAt = allocatedAt;
     }
   }
 }

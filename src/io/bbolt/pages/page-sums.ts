@@ -67,7 +67,7 @@ export class PageSums {
   load(stamp: SumsStamp | undefined): boolean {
     const words = stamp === undefined ? undefined : this.#readFile();
     if (stamp === undefined || words === undefined) return false;
-    let isVouchedFor = false;
+    let isTrusted = false;
     let end = 0;
     for (;;) {
       const record = decodeRecord(words, end);
@@ -76,16 +76,16 @@ export class PageSums {
       if (!isFirst && record.chainBefore !== this.#chain) break;
       this.#chain = record.chain;
       end = record.end;
-      if (isVouchedFor) {
+      if (isTrusted) {
         this.#forgetPagesOf(words, record);
         continue;
       }
       this.#apply(words, record);
       // A base record from a failed commit is still valid for the state before that commit.
       const isForThis = record.chain === stamp.chain && record.txid === stamp.txid;
-      isVouchedFor = isForThis || (isFirst && record.chainBefore === stamp.chain);
+      isTrusted = isForThis || (isFirst && record.chainBefore === stamp.chain);
     }
-    if (!isVouchedFor) {
+    if (!isTrusted) {
       this.#forget();
       return false;
     }

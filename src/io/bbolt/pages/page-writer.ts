@@ -28,14 +28,14 @@ export class PageWriter {
     if (!follows || this.#filled + length > this.bytes.length) {
       this.flush();
       this.#firstId = id;
-      this.#makeRoom(length);
+      this.#reserve(length);
     }
     const start = this.#filled;
     this.#filled += length;
     return start;
   }
 
-  #makeRoom(length: number): void {
+  #reserve(length: number): void {
     if (length > stageBytes) {
       this.bytes = Buffer.allocUnsafeSlow(length);
       this.words = wordsOf(this.bytes);

@@ -12,7 +12,7 @@ export class Arena {
   }
 
   /** Allocates `length` uninitialized bytes and returns their offset in `chunk`. */
-  room(length: number): number {
+  allocate(length: number): number {
     if (this.#used + length > this.chunk.length) {
       // Chunks double from small, so that a batch of a few keys takes little.
       const next = Math.min(chunkBytes, Math.max(1024, 2 * this.chunk.length));

@@ -61,7 +61,7 @@ export function* planMoves(
     const key = from !== undefined && name === from.bucket ? from.key : undefined;
     planner.enter(name);
     const walk = { from: key, pagesMax: view.meta.highWater };
-    yield* walkTree(pager, bucket.root, walk, work, (page) => planner.look(page));
+    yield* walkTree(pager, bucket.root, walk, work, (page) => planner.visit(page));
     planner.leave();
     if (planner.next !== undefined) break;
   }
@@ -102,7 +102,7 @@ class MovePlanner {
   }
 
   /** Returns false when enough was planned. */
-  look(page: Page): boolean {
+  visit(page: Page): boolean {
     if (!page.isLeaf) {
       if (page.id >= this.#options.cutoff) this.#branchIsWanted = true;
       return true;

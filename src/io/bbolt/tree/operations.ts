@@ -54,12 +54,12 @@ export class Operations {
     const at =
       this.#count === 0 || this.#compare(this.#count - 1, key) < 0 ? -1 : this.lowerBound(key);
     if (at === -1) {
-      this.#makeOrderRoom();
+      this.#reserveOrder();
       this.#order[this.#count++] = entry;
     } else if (this.#compare(at, key) === 0) {
       this.#order[at] = entry;
     } else {
-      this.#makeOrderRoom();
+      this.#reserveOrder();
       this.#order.copyWithin(at + 1, at, this.#count++);
       this.#order[at] = entry;
     }
@@ -69,7 +69,7 @@ export class Operations {
   #newEntry(key: Uint8Array, valueLength: number): number {
     const entry = this.#chunks.length;
     if (entry === this.#start.length) this.#growEntries();
-    const start = this.#arena.room(key.length + Math.max(0, valueLength));
+    const start = this.#arena.allocate(key.length + Math.max(0, valueLength));
     const { chunk } = this.#arena;
     for (let at = 0; at < key.length; at++) chunk[start + at] = key[at]!;
     this.#chunks.push(chunk);
@@ -90,7 +90,7 @@ export class Operations {
     this.#valueLength = grow(this.#valueLength);
   }
 
-  #makeOrderRoom(): void {
+  #reserveOrder(): void {
     if (this.#count < this.#order.length) return;
     const grown = new Int32Array(2 * this.#order.length);
     grown.set(this.#order);

@@ -170,7 +170,7 @@ export class TreeUpdate {
     const operations = this.#operations;
     const { id } = page;
     const keyLength = page.leafKeyLength(0);
-    const keyStart = this.#keys.room(keyLength);
+    const keyStart = this.#keys.allocate(keyLength);
     const { chunk } = this.#keys;
     page.bytes.copy(chunk, keyStart, page.leafKeyStart(0), page.leafKeyStart(0) + keyLength);
     const key = chunk.subarray(keyStart, keyStart + keyLength);
@@ -255,7 +255,7 @@ export class TreeUpdate {
     for (let lower = 0; lower < below; lower++) this.#close(lower);
     const row = this.#level(below);
     if (row.count > 0 && this.#isUnderfull(row) && !this.#isLoneLeaf(parent.child(at), below)) {
-      this.#drawIn(parent.child(at), below);
+      this.#absorb(parent.child(at), below);
     } else {
       this.#close(below);
       this.#level(height).take(parent, at, at + 1);
@@ -267,7 +267,7 @@ export class TreeUpdate {
   }
 
   /** Absorbs a page into a row that would otherwise produce an underfull page. */
-  #drawIn(id: number, height: number): void {
+  #absorb(id: number, height: number): void {
     const page = this.#pageAt(id, height);
     this.#work.left -= 1 + page.overflow;
     this.#source.free(page);
@@ -335,7 +335,7 @@ export class TreeUpdate {
   #emit(row: Level, count: number): void {
     const keyLength = row.firstKeyLength;
     const above = this.#level(row.height + 1);
-    const keyStart = this.#keys.room(keyLength);
+    const keyStart = this.#keys.allocate(keyLength);
     row.firstSource.copy(this.#keys.chunk, keyStart, row.firstStart, row.firstStart + keyLength);
     const { chunk } = this.#keys;
     above.push(chunk, keyStart, keyLength, this.#writePage(row, count), 0);
@@ -349,7 +349,7 @@ export class TreeUpdate {
     const valueLength = row.elementSize(0) - headerBytes - keyLength;
     const pages = Math.ceil(row.size / pageBytes);
     const id = this.#source.allocate(pages);
-    const keyStart = this.#keys.room(keyLength);
+    const keyStart = this.#keys.allocate(keyLength);
     source.copy(this.#keys.chunk, keyStart, start, start + keyLength);
     this.#level(1).push(this.#keys.chunk, keyStart, keyLength, id, 0);
     const element = { source, start, keyLength, valueLength };

@@ -13,17 +13,17 @@ const recordsAt = (term: number): ClusterRecords => {
 
 test("a database says its version from 3.6 on: etcd refuses one that says 3.0", () => {
   const records = recordsAt(2);
-  const place = {
+  const state = {
     options: { serverVersion: "3.7.5" },
     log: silentLog,
     clusterId: 1n,
     memberId: 2n,
   };
-  const told = ["3.0.0", "3.7.0", "3.6.0"].map((version, at, all) => {
-    clusterVersionChanged({ ...place, records }, version, all[at - 1]);
+  const answers = ["3.0.0", "3.7.0", "3.6.0"].map((version, at, all) => {
+    clusterVersionChanged({ ...state, records }, version, all[at - 1]);
     return records.storageVersion();
   });
-  assert.deepEqual(told, ["3.5.0", "3.7.0", "3.6.0"]);
+  assert.deepEqual(answers, ["3.5.0", "3.7.0", "3.6.0"]);
 });
 
 test("a database that came without its version gets the cluster's", () => {

@@ -1,10 +1,9 @@
-// Versions as the cluster compares them, by major and minor alone, and what this member says and keeps of the
-// one it speaks.
+// Compares versions by major and minor number, and logs and stores changes of the cluster version.
 import { type Id64, id64Hex, parseVersion } from "../../../base/index.ts";
 import type { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 
-export interface VersionPlace {
+export interface VersionDeps {
   readonly options: { readonly serverVersion: string };
   readonly log: Log;
   readonly clusterId: Id64;
@@ -17,16 +16,16 @@ export interface VersionPlace {
  * current log. Throws if this member is too old for the version.
  */
 export function clusterVersionChanged(
-  place: VersionPlace,
+  state: VersionDeps,
   version: string,
   previous: string | undefined,
 ): boolean {
-  const { options, log, records } = place;
-  if (isLessMinor(options.serverVersion, version)) throw invalidDowngrade(place, version);
+  const { options, log, records } = state;
+  if (isLessMinor(options.serverVersion, version)) throw invalidDowngrade(state, version);
   const cluster = { "cluster-version": shortText(version) };
   const fields = {
-    "cluster-id": id64Hex(place.clusterId),
-    "local-member-id": id64Hex(place.memberId),
+    "cluster-id": id64Hex(state.clusterId),
+    "local-member-id": id64Hex(state.memberId),
   };
   if (previous === undefined) log.info("set initial cluster version", { ...fields, ...cluster });
   else {
@@ -53,7 +52,7 @@ export function clusterVersionChanged(
   return isLowered;
 }
 
-/** The first whose database says its version. */
+/** The first version of etcd that stores a version in its database. */
 const firstStorageVersion = "3.6.0";
 
 /**

@@ -6,7 +6,7 @@ import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import type { Peers } from "./peers.ts";
 
-export interface ElectionAdvanceParts {
+export interface ElectionAdvanceDeps {
   readonly memberId: Id64;
   readonly member: RaftLoop;
   readonly clock: Clock;
@@ -21,15 +21,15 @@ const intervalMs = 50;
 const patienceMs = 5000;
 
 export class ElectionAdvance {
-  readonly #parts: ElectionAdvanceParts;
+  readonly #deps: ElectionAdvanceDeps;
   #cancel: Cancel = () => {};
 
-  constructor(parts: ElectionAdvanceParts) {
-    this.#parts = parts;
+  constructor(deps: ElectionAdvanceDeps) {
+    this.#deps = deps;
   }
 
   start(peers: Peers, members: readonly ClusterMember[]): void {
-    const { log, electionTicks, isWanted } = this.#parts;
+    const { log, electionTicks, isWanted } = this.#deps;
     // A member alone begins its term at once.
     if (members.length === 1) return;
     if (!isWanted) {
@@ -46,7 +46,7 @@ export class ElectionAdvance {
 
   #poll(peers: Peers, left: number): void {
     if (left === 0) return;
-    this.#cancel = this.#parts.clock.after(intervalMs, () => {
+    this.#cancel = this.#deps.clock.after(intervalMs, () => {
       const active = peers.transport.activePeers();
       if (active > 1) this.#advance(active);
       else this.#poll(peers, left - 1);
@@ -54,7 +54,7 @@ export class ElectionAdvance {
   }
 
   #advance(active: number): void {
-    const { member, memberId, log, electionTicks, heartbeatMs } = this.#parts;
+    const { member, memberId, log, electionTicks, heartbeatMs } = this.#deps;
     const ticks = electionTicks - 2;
     log.info("initialized peer connections; fast-forwarding election ticks", {
       "local-member-id": id64Hex(memberId),

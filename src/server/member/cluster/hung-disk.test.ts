@@ -25,7 +25,7 @@ function leader(): { clock: HandClock; written: [number, number, number]; moved:
   return { clock, written, moved };
 }
 
-test("a leader whose log stands still while others write on hands over to who has written most", () => {
+test("a leader whose log stalls hands over to the follower with the longest log", () => {
   const { clock, written, moved } = leader();
   written[0] = 5;
   for (let second = 0; second < 10; second++) {

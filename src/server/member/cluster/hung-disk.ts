@@ -6,7 +6,7 @@ import type { RawNode } from "../../../core/raft/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
 import type { Leadership } from "./leadership.ts";
 
-export interface HungDiskParts {
+export interface HungDiskDeps {
   readonly memberId: Id64;
   readonly raft: Pick<RawNode, "status">;
   readonly leadership: Pick<Leadership, "move">;
@@ -16,20 +16,20 @@ export interface HungDiskParts {
 }
 
 export class HungDisk {
-  readonly #parts: HungDiskParts;
-  /** How far our own log was written when it was last seen to move, or to lack nothing. */
+  readonly #deps: HungDiskDeps;
+  /** The length of our own log when it last grew, or last held all committed entries. */
   #written = 0;
   #sinceMs = 0;
   #cancel: Cancel = () => {};
 
-  constructor(parts: HungDiskParts) {
-    this.#parts = parts;
+  constructor(deps: HungDiskDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    this.#cancel = this.#parts.clock.after(this.#parts.electionMs / 2, () => {
+    this.#cancel = this.#deps.clock.after(this.#deps.electionMs / 2, () => {
       this.start();
-      this.#look();
+      this.#poll();
     });
   }
 
@@ -37,8 +37,8 @@ export class HungDisk {
     this.#cancel();
   }
 
-  #look(): void {
-    const { memberId, raft, leadership, clock, log, electionMs } = this.#parts;
+  #poll(): void {
+    const { memberId, raft, leadership, clock, log, electionMs } = this.#deps;
     const { progress, hardState } = raft.status();
     const written = progress.get(memberId)?.match ?? hardState.commit;
     const nowMs = clock.nowMs();

@@ -1,12 +1,12 @@
-// Asking the leader by its peer port for what only it can do, until it answers or time is up
-// (the loops of EtcdServer.LeaseRenew, LeaseTimeToLive and PromoteMember).
+// Forwards a request to the leader's peer port, and retries until it answers or the time is up (the loops
+// of EtcdServer.LeaseRenew, LeaseTimeToLive and PromoteMember).
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import type { AskPeer, PeerAnswer, PeerQuestion } from "../../../io/rafthttp/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
-export interface LeaderForwardingParts {
+export interface LeaderForwardingDeps {
   readonly member: RaftLoop;
   readonly cluster: Cluster;
   readonly clock: Clock;
@@ -19,19 +19,19 @@ export type LeaderQuestion = Omit<PeerQuestion, "url" | "timeoutMs"> & { readonl
 const pauseMs = 50;
 
 export class LeaderForwarding {
-  readonly #parts: LeaderForwardingParts;
+  readonly #deps: LeaderForwardingDeps;
 
-  constructor(parts: LeaderForwardingParts) {
-    this.#parts = parts;
+  constructor(deps: LeaderForwardingDeps) {
+    this.#deps = deps;
   }
 
   get term(): number {
-    return this.#parts.member.term;
+    return this.#deps.member.term;
   }
 
   /**
-   * Puts the question to the leader, again and again. `read` makes an outcome of an answer, or
-   * undefined of one that does not count; `isOver` tells that nobody waits any more.
+   * Sends the request to the leader until `read` accepts an answer by returning an outcome. `isOver`
+   * reports that the caller has left.
    */
   ask<Outcome>(
     question: LeaderQuestion,
@@ -39,7 +39,7 @@ export class LeaderForwarding {
     done: (outcome: Outcome | EtcdError) => void,
     isOver: () => boolean = () => false,
   ): void {
-    const { member, cluster, clock, ask } = this.#parts;
+    const { member, cluster, clock, ask } = this.#deps;
     const endMs = clock.nowMs() + member.settings.requestTimeoutMs;
     const round = (): void => {
       if (isOver()) return;
@@ -64,23 +64,23 @@ export class LeaderForwarding {
       const { lead } = member;
       const timeoutMs = Math.max(1, endMs - clock.nowMs());
       const cancelAsking = ask({ ...rest, url: base + path, timeoutMs }, (answer) => {
-        cancelLook();
+        cancelPoll();
         const outcome = answer instanceof Error ? undefined : read(answer);
         if (outcome === undefined) next(urls, at + 1);
         else if (!isOver()) done(outcome);
       });
-      // One that hangs must not keep its successor from being asked; one that is slow is not asked twice.
-      const look = (): void => {
+      // Retry only when the leader has changed. A slow leader is not asked twice.
+      const poll = (): void => {
         const isSame = member.lead === lead && !member.isStopped;
         if (isSame && at + 1 === urls.length && !isOver()) {
-          cancelLook = clock.after(attemptMs, look);
+          cancelPoll = clock.after(attemptMs, poll);
           return;
         }
         cancelAsking();
         if (isSame) next(urls, at + 1);
         else round();
       };
-      let cancelLook = clock.after(attemptMs, look);
+      let cancelPoll = clock.after(attemptMs, poll);
     };
     round();
   }
@@ -90,7 +90,7 @@ const attemptMs = 2000;
 
 /** Returns undefined for a member that cannot reach others. */
 export const forwardingOf = (
-  { member, cluster, clock }: Omit<LeaderForwardingParts, "ask">,
+  { member, cluster, clock }: Omit<LeaderForwardingDeps, "ask">,
   ask: AskPeer | undefined,
 ): LeaderForwarding | undefined =>
   ask === undefined ? undefined : new LeaderForwarding({ member, cluster, clock, ask });

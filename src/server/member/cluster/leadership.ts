@@ -7,7 +7,7 @@ import type { Clock, Log } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import type { Peers } from "./peers.ts";
 
-export interface LeadershipParts {
+export interface LeadershipDeps {
   readonly member: RaftLoop;
   readonly cluster: Cluster;
   readonly peers: Peers | undefined;
@@ -19,25 +19,25 @@ export interface LeadershipParts {
 export type Moved = (error: EtcdError | undefined) => void;
 
 export class Leadership {
-  readonly #parts: LeadershipParts;
+  readonly #deps: LeadershipDeps;
 
-  constructor(parts: LeadershipParts) {
-    this.#parts = parts;
+  constructor(deps: LeadershipDeps) {
+    this.#deps = deps;
   }
 
   /** Only a leader hands over, and only to a voter. */
   move(transferee: Id64, done: Moved): void {
-    const { member, cluster } = this.#parts;
+    const { member, cluster } = this.#deps;
     if (!member.isLeader) return done(errors.notLeader());
     const target = cluster.member(transferee);
     if (target === undefined || target.isLearner) return done(errors.badLeaderTransferee());
     // raft gives a transfer up after one election timeout.
-    this.#transfer(transferee, 2 * this.#parts.electionMs, done);
+    this.#transfer(transferee, 2 * this.#deps.electionMs, done);
   }
 
-  /** Before this member stops: its cluster need not wait for an election timeout. */
+  /** Transfers leadership before a stop, so that the cluster need not wait for an election timeout. */
   handOver(done: () => void): void {
-    const { member, cluster, peers, log } = this.#parts;
+    const { member, cluster, peers, log } = this.#deps;
     const fields = {
       "local-member-id": id64Hex(member.settings.id),
       "current-leader-member-id": id64Hex(member.lead),
@@ -67,7 +67,7 @@ export class Leadership {
   }
 
   #transfer(transferee: Id64, patienceMs: number, done: Moved): void {
-    const { member, clock, log } = this.#parts;
+    const { member, clock, log } = this.#deps;
     const startMs = clock.nowMs();
     const oldLead = id64Hex(member.lead);
     const local = { "local-member-id": id64Hex(member.settings.id) };

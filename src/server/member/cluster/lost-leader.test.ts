@@ -85,7 +85,7 @@ test("a leader that is connected again is kept", () => {
   assert.deepEqual(it.asked, []);
 });
 
-test("who found a leader meanwhile does not campaign", () => {
+test("a follower that found a leader meanwhile does not campaign", () => {
   const it = scene();
   it.lost.connectionLost(leader, true);
   it.clock.advance(50);

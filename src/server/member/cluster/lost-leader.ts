@@ -6,7 +6,7 @@ import { type Id64, id64Hex, type RandomSource } from "../../../base/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
-export interface LostLeaderParts {
+export interface LostLeaderDeps {
   readonly member: Pick<RaftLoop, "lead" | "isLeader" | "isStopped" | "request">;
   readonly clock: Clock;
   readonly random: Pick<RandomSource, "bits32">;
@@ -30,16 +30,16 @@ const againShare = 0.2;
 const campaignsMax = 4;
 
 export class LostLeader {
-  readonly #parts: LostLeaderParts;
+  readonly #deps: LostLeaderDeps;
   #cancel: Cancel | undefined;
 
-  constructor(parts: LostLeaderParts) {
-    this.#parts = parts;
+  constructor(deps: LostLeaderDeps) {
+    this.#deps = deps;
   }
 
   /** See RaftPort.connectionLost. */
   connectionLost(id: Id64, isReset: boolean): void {
-    const { member, preVote } = this.#parts;
+    const { member, preVote } = this.#deps;
     if (!isReset || !preVote || this.#cancel !== undefined) return;
     if (member.isLeader || member.lead !== id) return;
     this.#later(confirmShare, () => this.#confirm(id));
@@ -51,7 +51,7 @@ export class LostLeader {
   }
 
   #confirm(id: Id64): void {
-    const { member, log, isActive } = this.#parts;
+    const { member, log, isActive } = this.#deps;
     if (member.isStopped || member.lead !== id || isActive(id)) return;
     log.info("lost the connections to the leader; campaigning early", {
       "leader-member-id": id64Hex(id),
@@ -62,7 +62,7 @@ export class LostLeader {
   }
 
   #campaign(id: Id64, left: number): void {
-    const { member, isActive } = this.#parts;
+    const { member, isActive } = this.#deps;
     if (member.isStopped || member.lead !== 0n || isActive(id)) return;
     member.request((raft) => {
       // Another may have begun a term since.
@@ -72,11 +72,11 @@ export class LostLeader {
   }
 
   #spread(): number {
-    return (spreadShare * (this.#parts.random.bits32() >>> 0)) / 2 ** 32;
+    return (spreadShare * (this.#deps.random.bits32() >>> 0)) / 2 ** 32;
   }
 
   #later(share: number, then: () => void): void {
-    const { clock, electionMs } = this.#parts;
+    const { clock, electionMs } = this.#deps;
     this.#cancel = clock.after(share * electionMs, () => {
       this.#cancel = undefined;
       then();

@@ -13,7 +13,7 @@ import type { RaftLoop } from "../turn/raft-loop.ts";
 import type { Peers } from "./peers.ts";
 import type { PromotionForwarding } from "./promotion-forwarding.ts";
 
-export interface MembershipChangesParts {
+export interface MembershipChangesDeps {
   readonly member: RaftLoop;
   readonly raft: RawNode;
   readonly cluster: Cluster;
@@ -36,10 +36,10 @@ const readyShare = 0.9;
 export class MembershipChanges {
   /** Learners promoted through this member; failures by their reason. */
   readonly promotionCounts = { succeeded: 0, failed: new Map<string, number>() };
-  readonly #parts: MembershipChangesParts;
+  readonly #deps: MembershipChangesDeps;
 
-  constructor(parts: MembershipChangesParts) {
-    this.#parts = parts;
+  constructor(deps: MembershipChangesDeps) {
+    this.#deps = deps;
   }
 
   /** Adds a member with these URLs, sorted already; its id is made of them and the time. */
@@ -48,7 +48,7 @@ export class MembershipChanges {
     { isLearner }: { isLearner: boolean },
     done: (outcome: readonly Member[] | EtcdError, added: Member) => void,
   ): void {
-    const { sha1, clock } = this.#parts;
+    const { sha1, clock } = this.#deps;
     const seconds = Math.trunc(clock.wallMs() / 1000);
     const digest = sha1(encodeUtf8(peerUrls.join("") + String(seconds)));
     const id = new DataView(digest.buffer, digest.byteOffset).getBigUint64(0);
@@ -87,7 +87,7 @@ export class MembershipChanges {
       answer(outcome);
     };
     this.promoteHere(id, (outcome) => {
-      const { promotions } = this.#parts;
+      const { promotions } = this.#deps;
       if (outcome !== errors.notLeader() || promotions === undefined) return done(outcome);
       promotions.promote(id, { token }, done);
     });
@@ -103,7 +103,7 @@ export class MembershipChanges {
   }
 
   #configure(change: ConfChange, done: Changed): void {
-    const { member, cluster, log } = this.#parts;
+    const { member, cluster, log } = this.#deps;
     member.proposeConfChange(change, (outcome) => {
       if (outcome instanceof EtcdError) return done(outcome);
       log.info("applied a configuration change through raft", {
@@ -116,15 +116,15 @@ export class MembershipChanges {
   }
 
   #voters(): Member[] {
-    return this.#parts.cluster.members().filter(({ isLearner }) => !isLearner);
+    return this.#deps.cluster.members().filter(({ isLearner }) => !isLearner);
   }
 
   #mayAdd(member: Member): EtcdError | undefined {
-    if (!this.#parts.strictReconfigCheck) return undefined;
+    if (!this.#deps.strictReconfigCheck) return undefined;
     const voters = this.#voters();
     const size = voters.length + 1;
     const started = voters.filter(isStarted).length;
-    // One member may take in a second: so a cluster is restored from one.
+    // A cluster of one may add a second member, which is how a cluster is restored.
     const isFirst = started === 1 && size === 2;
     const fields = { "requested-member-add": id64Hex(member.id) };
     if (!member.isLearner && !isFirst && started < quorumOf(size)) {
@@ -139,7 +139,7 @@ export class MembershipChanges {
   }
 
   #mayRemove(id: Id64): EtcdError | undefined {
-    const { strictReconfigCheck, cluster, peers, member } = this.#parts;
+    const { strictReconfigCheck, cluster, peers, member } = this.#deps;
     if (!strictReconfigCheck || cluster.member(id)?.isLearner === true) return undefined;
     const voters = this.#voters();
     const left = voters.filter((voter) => voter.id !== id);
@@ -160,14 +160,14 @@ export class MembershipChanges {
   }
 
   #mayPromote(id: Id64): EtcdError | undefined {
-    const { raft, strictReconfigCheck, member } = this.#parts;
+    const { raft, strictReconfigCheck, member } = this.#deps;
     const { progress } = raft.status();
     const own = progress.get(member.settings.id);
     if (own === undefined) return errors.notLeader();
     const learner = progress.get(id);
     if (learner === undefined) return errors.memberNotFound();
     if (learner.match / own.match < readyShare) {
-      this.#parts.log.error("rejecting promote learner: learner is not ready", {
+      this.#deps.log.error("rejecting promote learner: learner is not ready", {
         "learner-ready-percent": learner.match / own.match,
         "ready-percent-threshold": readyShare,
       });
@@ -183,13 +183,13 @@ export class MembershipChanges {
   }
 
   #connected(voters: readonly Member[]): number {
-    const { peers, clock } = this.#parts;
+    const { peers, clock } = this.#deps;
     return peers?.connectedSince(voters, clock.nowMs() - healthIntervalMs) ?? voters.length;
   }
 
   #refuse(words: string, fields: Record<string, unknown>, error: EtcdError): EtcdError {
-    const local = { "local-member-id": id64Hex(this.#parts.member.settings.id) };
-    this.#parts.log.warn(words, { ...local, ...fields, error });
+    const local = { "local-member-id": id64Hex(this.#deps.member.settings.id) };
+    this.#deps.log.warn(words, { ...local, ...fields, error });
     return error;
   }
 }

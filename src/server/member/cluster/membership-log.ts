@@ -57,14 +57,14 @@ export function logMemberChange(
   }
 }
 
-/** An update brings URLs, a promotion none; both end a learner's learning, as in etcd. */
+/** An update has URLs, and a promotion has none. As in etcd, both make a learner a voter. */
 const isPromotion = (previous: Member | undefined, member: Member): boolean =>
   previous?.isLearner === true && !member.isLearner && previous.peerUrls === member.peerUrls;
 
 /** Delay between a member's removal and its exit, so that its last messages arrive (etcdserver). */
 const removalDelayMs = 1000;
 
-/** The member is no longer in its cluster: says so, and has its process end. */
+/** Logs that this member was removed, and ends its process after a delay. */
 export function endRemoved({ log, clock }: { log: Log; clock: Clock }, end: () => void): void {
   const error = "the member has been permanently removed from the cluster";
   clock.after(removalDelayMs, () => {

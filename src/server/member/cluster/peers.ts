@@ -1,5 +1,5 @@
-// What goes between this member and the others: it stands between the member's turns and the transport
-// (the transport's part of etcdserver's raft.go and server.go).
+// Connects the raft loop to the peer transport (the transport's part of etcdserver's raft.go and
+// server.go).
 import { formatDuration, type Id64, id64Hex } from "../../../base/index.ts";
 import { errors, type EtcdError } from "../../../core/errors/index.ts";
 import type { Cluster, Member as ClusterMember } from "../../../core/membership/index.ts";
@@ -8,7 +8,7 @@ import type { Clock, Log } from "../../../io/host/index.ts";
 import type { RaftPort, Transport } from "../../../io/rafthttp/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
-export interface PeersParts {
+export interface PeersDeps {
   readonly memberId: Id64;
   readonly cluster: Cluster;
   readonly clock: Clock;
@@ -16,7 +16,7 @@ export interface PeersParts {
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly member: () => RaftLoop;
-  /** A message that only means something with the database behind it. */
+  /** Sends a snapshot message together with the database. */
   readonly sendSnapshot: (message: Message) => void;
   /** Another member says that this one is no longer in the cluster. */
   readonly removed: () => void;
@@ -25,7 +25,7 @@ export interface PeersParts {
   readonly connectionLost: (id: Id64, isReset: boolean) => void;
 }
 
-/** The transport as this file needs it: a simulator and tests bring less than the real one. */
+/** The part of the transport that this file uses. The simulator and tests implement only this. */
 export type PeerTransport = Pick<
   Transport,
   | "send"
@@ -41,7 +41,7 @@ export type PeerTransport = Pick<
 >;
 
 export class Peers implements RaftPort {
-  readonly #parts: PeersParts;
+  readonly #deps: PeersDeps;
   readonly transport: PeerTransport;
   /** When each member was last sent a heartbeat. */
   readonly #heartbeatMs = new Map<Id64, number>();
@@ -49,15 +49,15 @@ export class Peers implements RaftPort {
   /** Heartbeats that went out late (etcd_server_heartbeat_send_failures_total). */
   lateHeartbeats = 0;
 
-  constructor(parts: PeersParts, connect: (port: RaftPort) => PeerTransport) {
-    this.#parts = parts;
+  constructor(deps: PeersDeps, connect: (port: RaftPort) => PeerTransport) {
+    this.#deps = deps;
     this.transport = connect(this);
   }
 
   // Incoming messages.
 
   process(message: Message, settled: (error: Error | undefined) => void): void {
-    const { cluster, memberId, log } = this.#parts;
+    const { cluster, memberId, log } = this.#deps;
     const local = (): Record<string, string> => ({ "local-member-id": id64Hex(memberId) });
     if (cluster.isRemoved(message.from)) {
       const fields = { ...local(), "removed-member-id": id64Hex(message.from) };
@@ -69,46 +69,46 @@ export class Peers implements RaftPort {
       log.warn("rejected Raft message to mismatch member", fields);
       return settled(new Error("cannot process message to mismatch member"));
     }
-    const member = this.#parts.member();
+    const member = this.#deps.member();
     if (member.isStopped) return settled(new Error("raft: stopped"));
-    this.#parts.heard?.(message);
+    this.#deps.heard?.(message);
     member.receive(message, settled);
   }
 
   isIdRemoved(id: Id64): boolean {
-    return this.#parts.cluster.isRemoved(id);
+    return this.#deps.cluster.isRemoved(id);
   }
 
   reportUnreachable(id: Id64): void {
-    this.#parts.member().request((raft) => raft.reportUnreachable(id));
+    this.#deps.member().request((raft) => raft.reportUnreachable(id));
   }
 
   reportSnapshot(id: Id64, outcome: "finished" | "failed"): void {
-    this.#parts.member().request((raft) => raft.reportSnapshot(id, outcome));
+    this.#deps.member().request((raft) => raft.reportSnapshot(id, outcome));
   }
 
   connectionLost(id: Id64, isReset: boolean): void {
-    this.#parts.connectionLost(id, isReset);
+    this.#deps.connectionLost(id, isReset);
   }
 
   localMemberRemoved(): void {
-    this.#parts.removed();
+    this.#deps.removed();
   }
 
-  // What goes -----------------------------------------------------------------------------------
+  // Outgoing messages.
 
   /**
    * Sends one turn's raft messages. Only the last acknowledgement to each member is sent. Messages to
    * removed members are dropped, and snapshots go separately.
    */
   send(messages: readonly Message[]): void {
-    const { cluster } = this.#parts;
+    const { cluster } = this.#deps;
     const going: Message[] = [];
     for (const [at, message] of messages.entries()) {
       if (cluster.isRemoved(message.to)) continue;
       switch (message.type) {
         case MessageType.MsgSnap:
-          this.#parts.sendSnapshot(message);
+          this.#deps.sendSnapshot(message);
           continue;
         case MessageType.MsgAppResp:
           if (isOutdone(message, messages[at + 1])) continue;
@@ -123,9 +123,12 @@ export class Peers implements RaftPort {
     if (going.length > 0) this.transport.send(going);
   }
 
-  /** Says so when heartbeats come late: a leader that is busy is soon none (contention.TimeoutDetector). */
+  /**
+   * Warns about late heartbeats, which can cost a busy leader its leadership
+   * (contention.TimeoutDetector).
+   */
   #observeHeartbeat(to: Id64): void {
-    const { clock, heartbeatMs, log } = this.#parts;
+    const { clock, heartbeatMs, log } = this.#deps;
     const nowMs = clock.nowMs();
     const lastMs = this.#heartbeatMs.get(to);
     this.#heartbeatMs.set(to, nowMs);
@@ -148,7 +151,7 @@ export class Peers implements RaftPort {
 
   /** Connects to the members known at the start; `remotes` may be asked for a snapshot by us. */
   begin(members: readonly ClusterMember[], remotes: readonly ClusterMember[]): void {
-    const { memberId } = this.#parts;
+    const { memberId } = this.#deps;
     for (const { id, peerUrls } of remotes) {
       if (id !== memberId) this.transport.addRemote(id, peerUrls);
     }
@@ -159,7 +162,7 @@ export class Peers implements RaftPort {
 
   /** An applied change; `member` is undefined when it was removed. */
   memberChanged(id: Id64, member: ClusterMember | undefined, isNew: boolean): void {
-    if (id === this.#parts.memberId) return;
+    if (id === this.#deps.memberId) return;
     if (member === undefined) this.transport.removePeer(id);
     else if (isNew) this.transport.addPeer(id, member.peerUrls);
     else this.transport.updatePeer(id, member.peerUrls);
@@ -167,7 +170,7 @@ export class Peers implements RaftPort {
 
   /** Replaces all peers with the members of an installed snapshot. */
   replace(): void {
-    const { cluster, log } = this.#parts;
+    const { cluster, log } = this.#deps;
     log.info("removing old peers from network");
     this.transport.removeAllPeers();
     log.info("removed old peers from network");
@@ -178,7 +181,7 @@ export class Peers implements RaftPort {
 
   leaderChanged(isLeader: boolean): void {
     this.#heartbeatMs.clear();
-    if (isLeader) this.#leadElectedMs = this.#parts.clock.nowMs();
+    if (isLeader) this.#leadElectedMs = this.#deps.clock.nowMs();
   }
 
   isConnectedSince(id: Id64, sinceMs: number): boolean {
@@ -186,9 +189,9 @@ export class Peers implements RaftPort {
     return activeMs !== undefined && activeMs < sinceMs;
   }
 
-  /** How many of the members this one was connected to all the time since then, itself included. */
+  /** Counts the members, including this one, that have been connected without interruption since then. */
   connectedSince(members: readonly ClusterMember[], sinceMs: number): number {
-    const { memberId } = this.#parts;
+    const { memberId } = this.#deps;
     return members.filter(({ id }) => id === memberId || this.isConnectedSince(id, sinceMs)).length;
   }
 
@@ -207,10 +210,10 @@ export class Peers implements RaftPort {
 
   /** The error for a request that began at `sinceMs` and timed out (EtcdServer.parseProposeCtxErr). */
   timeoutError(sinceMs: number): EtcdError {
-    const { electionMs, cluster, memberId } = this.#parts;
+    const { electionMs, cluster, memberId } = this.#deps;
     const lostMs = this.#leadElectedMs - 2 * electionMs;
     if (sinceMs > lostMs && sinceMs < this.#leadElectedMs) return errors.timeoutDueToLeaderFail();
-    const lead = this.#parts.member().lead;
+    const lead = this.#deps.member().lead;
     if (lead === 0n) return errors.timeout();
     const members = cluster.members();
     const isConnected =

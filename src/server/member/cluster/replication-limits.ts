@@ -7,8 +7,8 @@ export const replicationLimits = {
   /** Appends on their way. */
   inflightMessagesMax: 512,
   /**
-   * What they carry; etcd sets no limit. Without one a follower that comes back is sent all it lacks in one
-   * turn, half a gigabyte at most, and everybody else waits for that.
+   * Bytes in those appends; etcd sets no limit. Without one, a returning follower would be sent up to
+   * 500 MB in one turn, and all clients would wait.
    */
   inflightBytesMax: 2 * 1024 * 1024,
 } as const;

@@ -1,6 +1,5 @@
-// Which version the cluster speaks (etcdserver's api/membership and version packages): the leader asks
-// every member for its version and has the log raise the cluster's to the lowest of them, or lower it
-// when a downgrade was asked for.
+// Decides the cluster version (etcdserver's api/membership and version packages). The leader asks every
+// member for its version, and proposes the lowest, or the target of a downgrade.
 import { decodeUtf8, type Id64, id64Hex } from "../../../base/index.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
 import type { Cluster, Member as ClusterMember } from "../../../core/membership/index.ts";
@@ -16,7 +15,7 @@ import { minClusterVersion } from "../../../release/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import { isLessMinor, isOneMinorBelow, minorOf, minorText } from "./cluster-version.ts";
 
-export interface VersionMonitorParts {
+export interface VersionMonitorDeps {
   readonly memberId: Id64;
   readonly cluster: Cluster;
   readonly clock: Clock;
@@ -31,28 +30,28 @@ export interface VersionMonitorParts {
 const intervalMs = 4000;
 const downgradeIntervalMs = 5000;
 
-/** Versions by member; undefined for one that did not say. */
+/** Versions by member; undefined for one that did not answer. */
 type Versions = ReadonlyMap<Id64, string | undefined>;
 
 export class VersionMonitor {
-  readonly #parts: VersionMonitorParts;
+  readonly #deps: VersionMonitorDeps;
   #cancel: Cancel = () => {};
   #cancelDowngrade: Cancel = () => {};
   #isAsking = false;
 
-  constructor(parts: VersionMonitorParts) {
-    this.#parts = parts;
+  constructor(deps: VersionMonitorDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    this.#cancel = this.#parts.clock.after(intervalMs, () => {
+    this.#cancel = this.#deps.clock.after(intervalMs, () => {
       this.start();
       this.check();
     });
   }
 
   startDowngradeCheck(): void {
-    this.#cancelDowngrade = this.#parts.clock.after(downgradeIntervalMs, () => {
+    this.#cancelDowngrade = this.#deps.clock.after(downgradeIntervalMs, () => {
       this.startDowngradeCheck();
       this.#cancelDowngradeWhenDone();
     });
@@ -65,10 +64,10 @@ export class VersionMonitor {
 
   /** On a leader, decides the cluster version again. Also call it when the term begins. */
   check(): void {
-    const { member, cluster, ask, memberId } = this.#parts;
+    const { member, cluster, ask, memberId } = this.#deps;
     if (!member.isLeader || this.#isAsking) return;
     const isAlone = cluster.members().every(({ id }) => id === memberId);
-    if (ask === undefined || isAlone) return this.#decide(this.#parts.serverVersion);
+    if (ask === undefined || isAlone) return this.#decide(this.#deps.serverVersion);
     this.#isAsking = true;
     this.#versions((versions) => {
       this.#isAsking = false;
@@ -78,7 +77,7 @@ export class VersionMonitor {
 
   /** Monitor.decideClusterVersion. `lowest` is undefined when somebody's version is not known. */
   #decide(lowest: string | undefined): void {
-    const { cluster, log, downgrade } = this.#parts;
+    const { cluster, log, downgrade } = this.#deps;
     const current = cluster.version;
     if (current === undefined) {
       return this.#propose(lowest === undefined ? minClusterVersion : minorText(lowest));
@@ -108,7 +107,7 @@ export class VersionMonitor {
   }
 
   #propose(version: string): void {
-    const { cluster, log, member } = this.#parts;
+    const { cluster, log, member } = this.#deps;
     const text = version.replace(/\.\d+$/, "");
     const from = cluster.version;
     if (from === version) return;
@@ -128,7 +127,7 @@ export class VersionMonitor {
 
   /** A downgrade is over when every member runs the version it was meant for. */
   #cancelDowngradeWhenDone(): void {
-    const { downgrade, log, member } = this.#parts;
+    const { downgrade, log, member } = this.#deps;
     const { enabled, targetVersion } = downgrade();
     if (!enabled || !member.isLeader) return;
     this.#versions((versions) => {
@@ -152,7 +151,7 @@ export class VersionMonitor {
   }
 
   #versions(done: (versions: Versions) => void): void {
-    const { cluster, memberId, serverVersion, ask, log } = this.#parts;
+    const { cluster, memberId, serverVersion, ask, log } = this.#deps;
     const versions = new Map<Id64, string | undefined>();
     const members = cluster.members();
     let left = members.length;
@@ -170,11 +169,11 @@ export class VersionMonitor {
   }
 
   get #timeoutMs(): number {
-    return this.#parts.member.settings.requestTimeoutMs;
+    return this.#deps.member.settings.requestTimeoutMs;
   }
 
   #lowest(versions: Versions): string | undefined {
-    const { log, serverVersion } = this.#parts;
+    const { log, serverVersion } = this.#deps;
     let lowest: string | undefined;
     for (const [id, version] of versions) {
       if (version === undefined) return undefined;

@@ -27,11 +27,11 @@ function leader(): { renewals: ForwardedRenewals; asked: bigint[]; answer: () =>
 
 test("renewals of one lease that are still to be asked for are made one", () => {
   const { renewals, asked, answer } = leader();
-  const told: string[] = [];
+  const answers: string[] = [];
   const renew = (id: number, name: string, isOver = false): void =>
     renewals.renew(
       BigInt(id),
-      (outcome) => void told.push(`${name}: ${String(outcome)}`),
+      (outcome) => void answers.push(`${name}: ${String(outcome)}`),
       () => isOver,
     );
   const atOnce = 128;
@@ -41,10 +41,10 @@ test("renewals of one lease that are still to be asked for are made one", () => 
   renew(1, "1 once more");
   assert.equal(asked.length, atOnce, "the leader is not asked for more at a time");
   answer();
-  assert.deepEqual([asked.slice(atOnce), told], [[1n], ["1: 15"]]);
+  assert.deepEqual([asked.slice(atOnce), answers], [[1n], ["1: 15"]]);
   for (let id = 2; id <= atOnce; id++) answer();
-  told.length = 0;
+  answers.length = 0;
   answer();
-  assert.deepEqual(told, ["1 again: 15", "1 once more: 15"]);
+  assert.deepEqual(answers, ["1 again: 15", "1 once more: 15"]);
   assert.equal(asked.length, atOnce + 1);
 });

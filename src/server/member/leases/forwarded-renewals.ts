@@ -1,6 +1,6 @@
-// A follower forwards each lease renewal to the leader in its own HTTP request (lease/leasehttp). clientv3
-// asks twice a second for every lease it has no answer for yet. Where many leases meet a slow leader, these
-// repetitions would take the time that leases not yet renewed need, so those that still wait are made one.
+// Forwards lease renewals to the leader, each in its own HTTP request (lease/leasehttp). clientv3 repeats
+// an unanswered renewal twice a second, which would swamp a slow leader. Waiting renewals of one lease are
+// therefore merged.
 import type { Id64 } from "../../../base/index.ts";
 import type { EtcdError } from "../../../core/errors/index.ts";
 import {

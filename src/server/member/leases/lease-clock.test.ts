@@ -116,7 +116,7 @@ test("of many that expire together five hundred are under way, and more as these
   assert.equal(member.proposed.length, 5000);
 });
 
-test("a refusal is told once and tried again at the next tick, not before", () => {
+test("a refusal is logged once and tried again at the next tick, not before", () => {
   const { clock, member, lines } = host(400);
   clock.advance(2000);
   for (const { settle } of member.proposed.splice(0)) settle(errors.requestTooManyRequests());
@@ -139,7 +139,7 @@ test("nothing is revoked before a read has shown that this member still leads", 
   assert.deepEqual(member.revoked, [1n]);
 });
 
-test("one who lost the leadership meanwhile revokes nothing", () => {
+test("a leader that was deposed meanwhile revokes nothing", () => {
   const { clock, lessor, member } = host(1);
   member.reads = [];
   clock.advance(2000);
@@ -149,7 +149,7 @@ test("one who lost the leadership meanwhile revokes nothing", () => {
   assert.equal(member.proposed.length, 0);
 });
 
-test("one who is deposed, or hands over, between the read and its turn revokes nothing", () => {
+test("a leader that is deposed, or hands over, between the read and its turn revokes nothing", () => {
   const { clock, member } = host(1);
   member.raft.takesProposals = false;
   clock.advance(3000);
@@ -163,7 +163,7 @@ test("one who is deposed, or hands over, between the read and its turn revokes n
   assert.deepEqual(member.revoked, [1n]);
 });
 
-test("after a standstill what is applied brings no further revocation before the next tick", () => {
+test("after a stall, an applied revocation triggers no further one before the next tick", () => {
   const { clock, lessor, member } = host(1000);
   clock.advance(2000);
   assert.equal(member.proposed.length, 500);
@@ -286,19 +286,19 @@ test("a member that stood still renews nothing before it knows that it leads", (
 });
 
 test("a renewal that a member held up cannot answer is sent elsewhere in time", () => {
-  const { clock: patience, lessor, member } = host(0);
+  const { clock: timeoutClock, lessor, member } = host(0);
   const held = new HandClock();
   const asMember = member as unknown as RaftLoop;
-  const leaseClock = new LeaseClock(lessor, asMember, held, keptLog([]), authOff, patience);
+  const leaseClock = new LeaseClock(lessor, asMember, held, keptLog([]), authOff, timeoutClock);
   lessor.grant(1n, 60, 0);
   leaseClock.start();
   member.reads = [];
   held.pause(1000);
   const outcomes: (number | EtcdError)[] = [];
   leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isWanted);
-  patience.advance(6999);
+  timeoutClock.advance(6999);
   assert.deepEqual(outcomes, []);
-  patience.advance(1);
+  timeoutClock.advance(1);
   assert.deepEqual(outcomes, [errors.notPrimaryLessor()]);
   for (const done of member.reads) done(undefined);
   assert.equal(outcomes.length, 1);

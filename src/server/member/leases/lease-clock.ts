@@ -23,7 +23,7 @@ const lateMs = 500;
 const pendingMax = 500;
 /** A revocation that was lost is proposed again after this. */
 const retryMs = 3000;
-/** Leases given their time in one go after an election. */
+/** Leases whose deadlines are reset in one step after an election. */
 const promotedAtOnce = 10_000;
 /** Leases in one checkpoint entry, and such entries in one interval (lessor.go). */
 const checkpointLeasesMax = 1000;
@@ -34,7 +34,7 @@ const checkpointIntervalMs = 5 * 60_000;
 export interface LeaseOptions {
   readonly heartbeatMs: number;
   readonly electionMs: number;
-  /** Whether the leader makes the remaining time of long leases known to the others. */
+  /** Whether the leader replicates the remaining time of long leases. */
   readonly leaseCheckpoint?: boolean;
   /** Interval between checkpoints. Default: five minutes, as in etcd. */
   readonly leaseCheckpointIntervalMs?: number | undefined;
@@ -42,7 +42,7 @@ export interface LeaseOptions {
   readonly leaseCheckpointPersist?: boolean;
 }
 
-/** Half as long again as an election takes, in whole ticks (etcdserver.NewServer). */
+/** One and a half election timeouts, in whole ticks (etcdserver.NewServer). */
 const leastTicks = ({ electionMs, heartbeatMs }: LeaseOptions): number =>
   Math.floor((3 * Math.floor(electionMs / heartbeatMs)) / 2);
 
@@ -76,21 +76,21 @@ export class LeaseClock {
   /** Something was refused since the last tick: the next one tries again. */
   #isRefused = false;
 
-  /** `patience` is a clock that keeps running while a failpoint holds the member. */
+  /** `timeoutClock` keeps running while a failpoint holds the member. */
   constructor(
     lessor: Lessor,
     member: RaftLoop,
     clock: Clock,
     log: Log,
     auth: AuthStore,
-    patience = clock,
+    timeoutClock = clock,
   ) {
     this.#lessor = lessor;
     this.#member = member;
     this.#clock = clock;
     this.#log = log;
     this.#auth = auth;
-    this.renewals = new LeaseRenewals({ lessor, member, clock, patience });
+    this.renewals = new LeaseRenewals({ lessor, member, clock, timeoutClock });
   }
 
   start(): void {
@@ -119,7 +119,7 @@ export class LeaseClock {
     if (standstillMs > lateMs) this.#lessor.stoodStill(standstillMs);
     if (!this.#lessor.isPrimary || this.#member.isStopped) return;
     this.#promoteMore();
-    // Another may lead by now: a read shows whether one did before this tick.
+    // Another member may lead by now. A linearizable read confirms our leadership first.
     this.#member.readIndex((error) => {
       if (error !== undefined) return;
       this.#whileLeading(() => {
@@ -147,9 +147,9 @@ export class LeaseClock {
   }
 
   #revokeExpired(): void {
-    const room = pendingMax - this.#pending;
-    if (this.#member.isStopped || room < pendingMax / 2) return;
-    for (const ID of this.#lessor.expired(this.#clock.nowMs(), room, retryMs)) {
+    const capacity = pendingMax - this.#pending;
+    if (this.#member.isStopped || capacity < pendingMax / 2) return;
+    for (const ID of this.#lessor.expired(this.#clock.nowMs(), capacity, retryMs)) {
       const request = encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID }));
       this.#pending++;
       const observed = this.observer?.(ID);
@@ -175,13 +175,13 @@ export class LeaseClock {
     this.#isFollowUpDue = true;
     this.#clock.later(() => {
       this.#isFollowUpDue = false;
-      // After a standstill the next tick must first give everybody that time.
+      // After a stall, the next tick must first extend all leases by its length.
       if (this.#clock.nowMs() - this.#lastMs > intervalMs + lateMs) return;
       this.#whileLeading(() => this.#revokeExpired());
     });
   }
 
-  /** Makes the remaining time of long leases known, so that the next leader continues from there. */
+  /** Replicates the remaining time of long leases, so that the next leader continues from there. */
   #checkpoint(): void {
     for (let count = 0; count < checkpointsPerInterval; count++) {
       const due = this.#lessor.checkpointsDue(this.#clock.nowMs(), checkpointLeasesMax);

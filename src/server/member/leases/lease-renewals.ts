@@ -32,18 +32,18 @@ export class LeaseRenewals {
   readonly #lessor: Lessor;
   readonly #member: RaftLoop;
   readonly #clock: Clock;
-  readonly #patience: Clock;
+  readonly #timeoutClock: Clock;
   #cancel: Cancel = () => {};
   #lastMs = 0;
   /** The member stalled, and no read has shown since that it leads. */
   #isDoubtful = false;
   #waiting: Waiting[] = [];
 
-  constructor(parts: { lessor: Lessor; member: RaftLoop; clock: Clock; patience?: Clock }) {
-    this.#lessor = parts.lessor;
-    this.#member = parts.member;
-    this.#clock = parts.clock;
-    this.#patience = parts.patience ?? parts.clock;
+  constructor(deps: { lessor: Lessor; member: RaftLoop; clock: Clock; timeoutClock?: Clock }) {
+    this.#lessor = deps.lessor;
+    this.#member = deps.member;
+    this.#clock = deps.clock;
+    this.#timeoutClock = deps.timeoutClock ?? deps.clock;
   }
 
   start(): void {
@@ -64,7 +64,7 @@ export class LeaseRenewals {
    */
   renew(id: Id64, done: Renewed, isOver: () => boolean): void {
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
-    this.#look();
+    this.#poll();
     if (!this.#isDoubtful) return this.#renewHere(id, done, isOver);
     this.#ensureLeadership((isLeader) => {
       if (!isLeader) return done(errors.notPrimaryLessor());
@@ -75,10 +75,10 @@ export class LeaseRenewals {
 
   /** Renews a lease if that needs no waiting. Returns its new TTL, or 0. */
   renewAtOnce(id: Id64): number {
-    this.#look();
+    this.#poll();
     if (!this.#lessor.isPrimary || this.#isDoubtful) return 0;
     const nowMs = this.#clock.nowMs();
-    if (this.#lessor.standing(id, nowMs) !== "alive") return 0;
+    if (this.#lessor.status(id, nowMs) !== "alive") return 0;
     return this.#lessor.renew(id, nowMs)?.ttl ?? 0;
   }
 
@@ -91,7 +91,7 @@ export class LeaseRenewals {
       cancel();
       done(isLeader);
     };
-    const cancel = this.#patience.after(this.#member.settings.requestTimeoutMs, () =>
+    const cancel = this.#timeoutClock.after(this.#member.settings.requestTimeoutMs, () =>
       answer(false),
     );
     this.#member.readIndex((error) => answer(error === undefined));
@@ -100,7 +100,7 @@ export class LeaseRenewals {
   #renewHere(id: Id64, done: Renewed, isOver: () => boolean): void {
     const nowMs = this.#clock.nowMs();
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
-    switch (this.#lessor.standing(id, nowMs)) {
+    switch (this.#lessor.status(id, nowMs)) {
       case "alive":
         return done(this.#lessor.renew(id, nowMs)?.ttl ?? 0);
       case "checkpointed":
@@ -128,36 +128,36 @@ export class LeaseRenewals {
   #schedule(): void {
     this.#cancel = this.#clock.after(this.#member.settings.heartbeatMs, () => {
       this.#schedule();
-      this.#look();
+      this.#poll();
       this.#lastMs = this.#clock.nowMs();
-      if (this.#waiting.length > 0) this.#lookAtWaiting();
+      if (this.#waiting.length > 0) this.#pollWaiting();
     });
   }
 
   /** Notes that the member stalled, whether a timer or a request wakes it. */
-  #look(): void {
+  #poll(): void {
     const missed = (this.#clock.nowMs() - this.#lastMs) / this.#member.settings.heartbeatMs;
     if (missed > missedHeartbeatsMax) this.#isDoubtful = true;
   }
 
-  /** An expired lease is waited for until it is revoked, or another member leads. */
-  #lookAtWaiting(): void {
+  /** Checks the waiting renewals. That of an expired lease waits for the revocation or a new leader. */
+  #pollWaiting(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const one of waiting) if (!one.isOver()) this.#lookAt(one);
+    for (const one of waiting) if (!one.isOver()) this.#check(one);
   }
 
-  #lookAt(one: Waiting): void {
+  #check(one: Waiting): void {
     const { id, done, isOver } = one;
     const nowMs = this.#clock.nowMs();
     const isApplied = this.#member.appliedIndex >= one.index;
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
-    const standing = this.#lessor.standing(id, nowMs);
-    if (standing === "unknown" && isApplied) return done(0);
-    if (standing === "alive" || standing === "checkpointed") {
+    const status = this.#lessor.status(id, nowMs);
+    if (status === "unknown" && isApplied) return done(0);
+    if (status === "alive" || status === "checkpointed") {
       return this.#renewHere(id, done, isOver);
     }
-    if (standing === "unknown" && nowMs >= one.endMs) {
+    if (status === "unknown" && nowMs >= one.endMs) {
       return done(errors.timeoutWaitAppliedIndex());
     }
     this.#waiting.push(one);

@@ -10,14 +10,14 @@ import {
 } from "../../../core/proto/index.ts";
 import { behind, type Failpoint } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
-import type { ServerParts } from "../server-parts.ts";
+import type { MemberDeps } from "../member-deps.ts";
 import { RenewalBatches } from "./renewal-batches.ts";
 import { forwardingOf, type LeaderForwarding } from "../cluster/leader-forwarding.ts";
 import { applyTimeoutMs, type LeaseRenewals, type Renewed } from "./lease-renewals.ts";
 import { askAboutLease } from "./lease-question.ts";
 import { type ExpiryObserver, LeaseClock } from "./lease-clock.ts";
 
-interface LeaseParts extends Pick<MemberState, "lessor" | "member" | "clock"> {
+interface LeaseDeps extends Pick<MemberState, "lessor" | "member" | "clock"> {
   readonly forwarding: LeaderForwarding | undefined;
   readonly failpoint: Failpoint | undefined;
 }
@@ -26,7 +26,7 @@ export interface LeaseTime {
   /** Seconds left. */
   readonly ttl: number;
   readonly grantedTtl: number;
-  /** To be gone through once. */
+  /** The attached keys. They can be iterated once. */
   readonly keys: Iterable<Uint8Array>;
 }
 
@@ -38,14 +38,14 @@ const pollMs = 20;
 export class LeaseService {
   /** Renews leases while this member leads. */
   readonly renewals: LeaseRenewals;
-  readonly #parts: LeaseParts;
+  readonly #deps: LeaseDeps;
   readonly #expiry: LeaseClock;
   readonly #forwarded: RenewalBatches | undefined;
 
-  constructor(owner: MemberState, { ask, failpoint, hold }: ServerParts) {
+  constructor(owner: MemberState, { ask, failpoint, hold }: MemberDeps) {
     const { lessor, member, clock, log, auth } = owner;
     const forwarding = forwardingOf(owner, ask);
-    this.#parts = { lessor, member, clock, forwarding, failpoint };
+    this.#deps = { lessor, member, clock, forwarding, failpoint };
     this.#expiry = new LeaseClock(lessor, member, clock, log, auth, hold?.free);
     this.renewals = this.#expiry.renewals;
     if (forwarding !== undefined) this.#forwarded = new RenewalBatches(forwarding);
@@ -65,7 +65,7 @@ export class LeaseService {
 
   /** `isOver` tells that nobody waits any more. */
   renew(id: Id64, done: Renewed, isOver: () => boolean): void {
-    const { lessor, forwarding } = this.#parts;
+    const { lessor, forwarding } = this.#deps;
     if (!lessor.isPrimary) return this.#renewThere(id, done, isOver);
     const renewed: Renewed = (outcome) => {
       const isLost = outcome === errors.notPrimaryLessor() && !lessor.isPrimary;
@@ -80,9 +80,9 @@ export class LeaseService {
     this.#forwarded.renew(id, done, isOver);
   }
 
-  /** For another member that asks: as the primary lessor, or not at all. */
+  /** Renews a lease for another member. It fails unless this member is the primary lessor. */
   renewHere(id: Id64, done: Renewed, isOver: () => boolean): void {
-    const { lessor } = this.#parts;
+    const { lessor } = this.#deps;
     this.#whenKnown(id, (error) => {
       if (error !== undefined) return done(error);
       this.#behind("beforeServeHTTPLeaseRenew", () => {
@@ -92,28 +92,28 @@ export class LeaseService {
     });
   }
 
-  #behind(name: string, goOn: () => void): void {
-    behind(this.#parts.failpoint, name, this.#parts.clock, goOn);
+  #behind(name: string, resume: () => void): void {
+    behind(this.#deps.failpoint, name, this.#deps.clock, resume);
   }
 
   /** Calls back when the lease is here, or everything known to be committed is applied. */
   #whenKnown(id: Id64, done: (error: EtcdError | undefined) => void): void {
-    const { lessor, member, clock } = this.#parts;
+    const { lessor, member, clock } = this.#deps;
     const target = member.committedIndex;
     const endMs = clock.nowMs() + applyTimeoutMs;
-    const look = (): void => {
+    const poll = (): void => {
       if (lessor.has(id) || member.appliedIndex >= target) return done(undefined);
       if (member.isStopped) return done(errors.stopped());
       if (clock.nowMs() >= endMs) return done(errors.timeoutWaitAppliedIndex());
-      clock.after(pollMs, look);
+      clock.after(pollMs, poll);
     };
-    look();
+    poll();
   }
 
   timeToLive(id: Id64, options: { wantsKeys: boolean }, done: Timed, isOver: () => boolean): void {
-    const { forwarding, lessor, member } = this.#parts;
+    const { forwarding, lessor, member } = this.#deps;
     if (lessor.isPrimary || forwarding === undefined) {
-      // A leader that was replaced without knowing must not tell what is no longer so.
+      // Confirm the leadership first, because a deposed leader would report a stale time.
       member.readIndex((error) => {
         if (error !== undefined) return done(error);
         this.#behind("beforeLookupWhenLeaseTimeToLive", () => {
@@ -135,21 +135,21 @@ export class LeaseService {
     );
   }
 
-  /** For another member that asks: as the primary lessor, or not at all. */
+  /** Reports a lease's time to another member. It fails unless this member is the primary lessor. */
   timeHere(id: Id64, options: { wantsKeys: boolean }, done: Timed): void {
     this.#whenKnown(id, (error) => {
       if (error !== undefined) return done(error);
       this.#behind("beforeLookupWhenForwardLeaseTimeToLive", () => {
         const time = this.#lookUp(id, options);
         // Its time would be wrong: only the primary lessor knows it.
-        const isKnown = time === undefined || this.#parts.lessor.isPrimary;
+        const isKnown = time === undefined || this.#deps.lessor.isPrimary;
         done(isKnown ? time : errors.notPrimaryLessor());
       });
     });
   }
 
   #lookUp(id: Id64, { wantsKeys }: { wantsKeys: boolean }): LeaseTime | undefined {
-    const { lessor, clock } = this.#parts;
+    const { lessor, clock } = this.#deps;
     const view = lessor.view(id, clock.nowMs());
     if (view === undefined) return undefined;
     const keys = wantsKeys ? lessor.eachKeyOf(id) : [];

@@ -9,7 +9,7 @@ import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
 import { answerRenewalBatch, RenewalBatches, renewalBatchPath } from "./renewal-batches.ts";
 
 /** Renews the leases 1 to 8 at each call. In a batch a TTL is ten times the id, and lease 7 must wait. */
-function follower(batchStatus: number): (term: number) => { batches: number; told: unknown[] } {
+function follower(batchStatus: number): (term: number) => { batches: number; outcomes: unknown[] } {
   const answers: (() => void)[] = [];
   const single = encodeLeaseKeepAliveResponse(makeLeaseKeepAliveResponse({ TTL: 1 }));
   let batches = 0;
@@ -27,32 +27,32 @@ function follower(batchStatus: number): (term: number) => { batches: number; tol
   return (term) => {
     forwarding.term = term;
     batches = 0;
-    const told: unknown[] = [];
+    const outcomes: unknown[] = [];
     for (let at = 0; at < 8; at++) {
       renewals.renew(
         BigInt(at + 1),
-        (outcome) => (told[at] = outcome),
+        (outcome) => (outcomes[at] = outcome),
         () => false,
       );
     }
     while (answers.length > 0) answers.shift()!();
-    return { batches, told };
+    return { batches, outcomes };
   };
 }
 
 test("a busy follower renews in batches, and singly what a batch left out", () => {
-  assert.deepEqual(follower(200)(1), { batches: 2, told: [1, 1, 1, 1, 50, 60, 1, 80] });
+  assert.deepEqual(follower(200)(1), { batches: 2, outcomes: [1, 1, 1, 1, 50, 60, 1, 80] });
 });
 
 test("a leader that knows no batches gets single renewals for the rest of its term", () => {
   const renew = follower(404);
-  const told = [1, 1, 1, 1, 1, 1, 1, 1];
+  const outcomes = [1, 1, 1, 1, 1, 1, 1, 1];
   assert.deepEqual(
     [1, 1, 2].map(renew),
-    [2, 0, 2].map((batches) => ({ batches, told })),
+    [2, 0, 2].map((batches) => ({ batches, outcomes })),
   );
 });
 
-test("everyone in a batch hears that it timed out", () => {
-  assert.deepEqual(new Set(follower(500)(1).told.slice(4)), new Set([errors.timeout()]));
+test("every renewal in a batch gets its timeout", () => {
+  assert.deepEqual(new Set(follower(500)(1).outcomes.slice(4)), new Set([errors.timeout()]));
 });

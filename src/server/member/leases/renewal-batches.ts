@@ -40,7 +40,7 @@ export class RenewalBatches {
   readonly #singles: ForwardedRenewals;
   readonly #waiting: { id: Id64; done: Renewed; isOver: () => boolean }[] = [];
   #isAsking = false;
-  /** The leader of this term knows no batches. */
+  /** The term whose leader does not support batches. */
   #unsupportedTerm = -1;
 
   constructor(forwarding: LeaderForwarding) {

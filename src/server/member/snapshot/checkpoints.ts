@@ -17,16 +17,16 @@ const keysPerStep = 500;
 /** Keys per step during a stop, when no requests wait. */
 const keysPerStepAtStop = 10_000;
 
-type Place = Pick<MemberState, "store" | "backend" | "clock" | "log">;
+type Deps = Pick<MemberState, "store" | "backend" | "clock" | "log">;
 
 interface Running {
   readonly job: CheckpointJob;
   readonly writer: CheckpointWriter;
-  readonly store: Place["store"];
+  readonly store: Deps["store"];
 }
 
 export class Checkpoints {
-  readonly #place: Place;
+  readonly #deps: Deps;
   #cancel: Cancel = () => {};
   #running: Running | undefined;
   #lastRevision: number;
@@ -34,23 +34,23 @@ export class Checkpoints {
   #lastMs: number;
   #seenRevision = 0;
 
-  constructor(place: Place) {
-    this.#place = place;
-    this.#lastRevision = place.store.checkpointRevision;
-    this.#lastCompacted = place.store.compactedRevision;
-    this.#lastMs = place.clock.nowMs();
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.#lastRevision = deps.store.checkpointRevision;
+    this.#lastCompacted = deps.store.compactedRevision;
+    this.#lastMs = deps.clock.nowMs();
     if (this.#lastRevision === 0) return;
-    place.log.debug("the index begins at a checkpoint", { revision: this.#lastRevision });
+    deps.log.debug("the index begins at a checkpoint", { revision: this.#lastRevision });
   }
 
   start(): void {
-    this.#cancel = this.#place.clock.after(intervalMs, () => {
+    this.#cancel = this.#deps.clock.after(intervalMs, () => {
       this.start();
       this.#consider();
     });
   }
 
-  /** Makes one more at once, if it is worth it: the member is about to end. */
+  /** Writes a last checkpoint synchronously, if the existing one is outdated. */
   stop(): void {
     this.#cancel();
     this.#abandon();
@@ -61,7 +61,7 @@ export class Checkpoints {
   }
 
   #isWanted(): boolean {
-    const { store, backend } = this.#place;
+    const { store, backend } = this.#deps;
     if (backend.checkpoints === undefined || store.index.size < keysMin) return false;
     return (
       this.#lastRevision === 0 ||
@@ -72,7 +72,7 @@ export class Checkpoints {
 
   /** Starts a checkpoint when writes pause, or when the last one is old. */
   #consider(): void {
-    const { store, clock } = this.#place;
+    const { store, clock } = this.#deps;
     const isQuiet = store.currentRevision === this.#seenRevision;
     this.#seenRevision = store.currentRevision;
     if (this.#running !== undefined || !this.#isWanted()) return;
@@ -82,7 +82,7 @@ export class Checkpoints {
     this.#running = running;
     const step = (): void => {
       if (this.#running !== running) return;
-      if (store !== this.#place.store) return this.#abandon();
+      if (store !== this.#deps.store) return this.#abandon();
       if (!this.#step(running, keysPerStep)) return clock.later(step);
       this.#running = undefined;
     };
@@ -90,7 +90,7 @@ export class Checkpoints {
   }
 
   #begin(): Running | undefined {
-    const { store, backend } = this.#place;
+    const { store, backend } = this.#deps;
     const job = CheckpointJob.begin(store);
     if (job === undefined) return undefined;
     const writer = backend.checkpoints!.begin();
@@ -106,11 +106,11 @@ export class Checkpoints {
     if (state === "again") return false;
     if (state === "failed") writer.abandon();
     else if (writer.finish(job.revision, job.compacted)) {
-      this.#place.log.debug("saved a checkpoint of the index", { revision: job.revision });
+      this.#deps.log.debug("saved a checkpoint of the index", { revision: job.revision });
     }
     this.#lastRevision = job.revision;
     this.#lastCompacted = job.compacted;
-    this.#lastMs = this.#place.clock.nowMs();
+    this.#lastMs = this.#deps.clock.nowMs();
     return true;
   }
 

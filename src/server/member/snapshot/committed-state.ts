@@ -27,8 +27,8 @@ export function committedState(
 }
 
 /**
- * The log begins where the database should be: without it what was acknowledged is gone, and an empty
- * store must not be served in its place (etcdserver.recoverSnapshotBackend).
+ * Throws if the database is older than the log's start. Acknowledged writes are then lost, and must not
+ * be served as an empty store (etcdserver.recoverSnapshotBackend).
  */
 export function checkDatabaseReaches(snapshotIndex: number, consistentIndex: number): void {
   if (snapshotIndex <= consistentIndex) return;

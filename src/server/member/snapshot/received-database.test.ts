@@ -57,7 +57,7 @@ function leasesOf(backend: MemoryBackend, store: Store): Lessor {
   return lessor;
 }
 
-const told = (lessor: Lessor): unknown[] =>
+const answers = (lessor: Lessor): unknown[] =>
   lessor.ids().map((id) => {
     const view = lessor.view(id, 0)!;
     return { ...view, keys: lessor.keyTexts(id).toSorted() };
@@ -103,7 +103,7 @@ test("what is prepared in steps is what a start reads all at once", () => {
   const leases = leasesOf(backend, atOnce);
   const isLeased = (id: Id64): boolean => leases.keysOf(id).length > 0;
   assert.ok(leases.ids().filter(isLeased).length > 100, "others had keys once, or never");
-  assert.deepEqual(told(lessor), told(leases));
+  assert.deepEqual(answers(lessor), answers(leases));
 });
 
 test("a member that stops between two steps reads no more, and puts nothing in place", () => {
@@ -118,7 +118,7 @@ test("a member that stops between two steps reads no more, and puts nothing in p
   assert.deepEqual([closed, received.take(7)], [1, undefined]);
 });
 
-test("a database that cannot be opened or read is left to whoever puts it in place", () => {
+test("a database that cannot be opened or read is left to the installation, which reports it", () => {
   const refuse = (): never => {
     throw new Error("no");
   };

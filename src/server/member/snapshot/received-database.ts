@@ -3,25 +3,25 @@
 // leases.
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Lessor } from "../../../core/lease/index.ts";
-import { type Backend, IndexRestore, type ScanPlace } from "../../../core/mvcc/index.ts";
+import { type Backend, IndexRestore, type ScanPosition } from "../../../core/mvcc/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
-import { noScout, type Scout } from "../backend-host.ts";
+import { noPrefetcher, type Prefetcher } from "../backend-host.ts";
 
-/** Some milliseconds: two microseconds or so each. */
+/** Records per step. Each takes about 2 µs. */
 const stepRecords = 2048;
 
-/** A received database that is only read; nothing of it is in force. */
+/** A received database that is opened for reading and not yet installed. */
 export interface ReceivedReader {
   readonly backend: Backend;
-  readonly scout?: Scout;
+  readonly prefetcher?: Prefetcher;
   close(): void;
 }
 
-export interface ReceivedParts {
+export interface ReceivedDeps {
   readonly clock: Clock;
-  /** Without it nothing is prepared: all is made when the database is put in place. */
+  /** Opens the received database. Without it, the index is built during the installation. */
   readonly openReceived?: ((index: number) => ReceivedReader) | undefined;
-  /** One without leases. */
+  /** Creates an empty lessor. */
   readonly newLessor: () => Lessor;
 }
 
@@ -32,21 +32,21 @@ export interface Prepared {
   readonly lessor: Lessor;
 }
 
-/** A step may end with the place where the next one reads records. */
-type Steps = Generator<ScanPlace | undefined, void>;
+/** A step may yield the revision that the next one reads. */
+type Steps = Generator<ScanPosition | undefined, void>;
 
 export class ReceivedDatabase {
-  readonly #parts: ReceivedParts;
+  readonly #deps: ReceivedDeps;
   #ready: Prepared | undefined;
   #isStopped = false;
 
-  constructor(parts: ReceivedParts) {
-    this.#parts = parts;
+  constructor(deps: ReceivedDeps) {
+    this.#deps = deps;
   }
 
   /** Reads the database received for the snapshot at `index`, then calls `done`. */
   prepare(index: number, done: () => void): void {
-    const { openReceived, newLessor } = this.#parts;
+    const { openReceived, newLessor } = this.#deps;
     this.#ready = undefined;
     if (openReceived === undefined) return done();
     let reader: ReceivedReader | undefined;
@@ -61,7 +61,7 @@ export class ReceivedDatabase {
     }
   }
 
-  /** What was prepared for `index`, once. */
+  /** Removes and returns what was prepared for `index`. */
   take(index: number): Prepared | undefined {
     const ready = this.#ready;
     this.#ready = undefined;
@@ -74,7 +74,7 @@ export class ReceivedDatabase {
   }
 
   #later(reader: ReceivedReader, steps: Steps, done: () => void): void {
-    this.#parts.clock.later(() => {
+    this.#deps.clock.later(() => {
       let step: ReturnType<Steps["next"]> | undefined;
       try {
         if (!this.#isStopped) step = steps.next();
@@ -82,18 +82,18 @@ export class ReceivedDatabase {
         // Installing the database will report the error.
       }
       if (step?.done === false) {
-        const goOn = (): void => this.#later(reader, steps, done);
-        return (reader.scout ?? noScout).whenLoaded(step.value, goOn);
+        const resume = (): void => this.#later(reader, steps, done);
+        return (reader.prefetcher ?? noPrefetcher).whenLoaded(step.value, resume);
       }
       reader.close();
       if (!this.#isStopped) done();
     });
   }
 
-  /** Leases can be given their keys only when all of both are known. */
+  /** Reads the keys and the leases, and then attaches the keys to their leases. */
   *#read(backend: Backend, ready: Prepared): Steps {
     const { restore, lessor } = ready;
-    while (!restore.step(stepRecords)) yield restore.place;
+    while (!restore.step(stepRecords)) yield restore.position;
     const records = new ClusterRecords(backend);
     let leases = records.leases(stepRecords);
     while (leases.length > 0) {

@@ -1,4 +1,4 @@
-// How long a copy of the database on its way lets others go first.
+// Paces the sending of a database, so that it does not starve writers.
 import type { Clock } from "../../../io/host/index.ts";
 
 /** Writes come in bursts, so the member counts as busy this long after applying an entry. */

@@ -1,5 +1,5 @@
-// Sending the database to a member that is too far behind for entries (etcdserver's snapshot_merge.go
-// and sendMergedSnap): raft's message gets the index of a copy of the database, and both go together.
+// Sends the database to a member that is too far behind for log entries (etcdserver's snapshot_merge.go
+// and sendMergedSnap). Raft's message gets the index of the copy that goes with it.
 import { formatDuration, id64Hex } from "../../../base/index.ts";
 import type { Message } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
@@ -9,7 +9,7 @@ import type { CommittedState } from "./committed-state.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import { SnapshotPace } from "./snapshot-pace.ts";
 
-export interface SnapshotSendingParts {
+export interface SnapshotSendingDeps {
   readonly member: () => RaftLoop;
   readonly clock: Clock;
   readonly log: Log;
@@ -25,13 +25,13 @@ const waitingMax = 16;
 const releaseDelayMs = 30_000;
 
 export class SnapshotSending {
-  readonly #parts: SnapshotSendingParts;
+  readonly #deps: SnapshotSendingDeps;
   #making = 0;
   /** The index of each snapshot that is on its way, or was sent a short while ago. */
   readonly #sent: number[] = [];
 
-  constructor(parts: SnapshotSendingParts) {
-    this.#parts = parts;
+  constructor(deps: SnapshotSendingDeps) {
+    this.#deps = deps;
   }
 
   /** Infinity without a recent snapshot, and 0 while the index of one is not known yet. */
@@ -41,14 +41,14 @@ export class SnapshotSending {
 
   /** Sends the snapshot that raft asked for, and reports the result to raft. */
   send(message: Message): void {
-    const durable = this.#parts.durable();
+    const durable = this.#deps.durable();
     if (durable === undefined || this.#making >= waitingMax) return this.#failed(message);
     this.#making++;
     durable.snapshot((copy) => {
       this.#making--;
       if (copy instanceof Error) return this.#failed(message);
-      const isCurrent = durable === this.#parts.durable() && !this.#parts.member().isStopped;
-      const committed = isCurrent ? this.#parts.committed() : undefined;
+      const isCurrent = durable === this.#deps.durable() && !this.#deps.member().isStopped;
+      const committed = isCurrent ? this.#deps.committed() : undefined;
       if (committed !== undefined) return this.#merge(message, copy, committed);
       copy.close();
       this.#failed(message);
@@ -56,11 +56,11 @@ export class SnapshotSending {
   }
 
   #failed({ to }: Message): void {
-    this.#parts.member().request((raft) => raft.reportSnapshot(to, "failed"));
+    this.#deps.member().request((raft) => raft.reportSnapshot(to, "failed"));
   }
 
   #merge(message: Message, copy: BackendCopy, committed: CommittedState): void {
-    const { clock, log, send } = this.#parts;
+    const { clock, log, send } = this.#deps;
     const { index, term, confState } = committed;
     message.snapshot = { data: committed.data(), metadata: { index, term, confState } };
     const fields = {
@@ -70,7 +70,7 @@ export class SnapshotSending {
     };
     const startMs = clock.nowMs();
     this.#sent.push(index);
-    const pace = new SnapshotPace(this.#parts.member, clock);
+    const pace = new SnapshotPace(this.#deps.member, clock);
     const source = sourceOf(copy, pace, (error) => {
       const release = (): void => {
         this.#sent.splice(this.#sent.indexOf(index), 1);

@@ -5,7 +5,7 @@ import { type Message, type Snapshot, snapshotIndex } from "../../../core/raft/i
 import type { StoredMembership } from "../../../io/snap/index.ts";
 import type { BackendHost } from "../backend-host.ts";
 import { lessorFor } from "../leases/lease-clock.ts";
-import type { ServerParts } from "../server-parts.ts";
+import type { MemberDeps } from "../member-deps.ts";
 import type { MemberState } from "../member-state.ts";
 import { type CommittedState, committedState } from "./committed-state.ts";
 import { type Prepared, ReceivedDatabase } from "./received-database.ts";
@@ -16,22 +16,22 @@ type Owner = Pick<MemberState, "backend" | "cluster" | "member" | "peers">;
 
 export class SnapshotService {
   readonly #owner: Owner;
-  readonly #parts: ServerParts;
+  readonly #deps: MemberDeps;
   /** Undefined for a member whose backend lives in memory. */
   readonly #files: Snapshots | undefined;
   readonly #received: ReceivedDatabase;
   readonly #sending: SnapshotSending;
   #committed: CommittedState | undefined;
 
-  constructor(owner: Owner, parts: ServerParts) {
+  constructor(owner: Owner, deps: MemberDeps) {
     this.#owner = owner;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#files = this.#makeFiles();
-    this.#received = new ReceivedDatabase({ ...parts, newLessor: () => lessorFor(parts.options) });
+    this.#received = new ReceivedDatabase({ ...deps, newLessor: () => lessorFor(deps.options) });
     this.#sending = new SnapshotSending({
       member: () => owner.member,
-      clock: parts.clock,
-      log: parts.log,
+      clock: deps.clock,
+      log: deps.log,
       durable: () => owner.backend.durable,
       committed: () => this.#committed ?? this.#stateAtOpening(),
       send: (snapshot) => owner.peers?.transport.sendSnapshot(snapshot),
@@ -81,7 +81,7 @@ export class SnapshotService {
 
   /** Puts a received database in place. `restore` rebuilds the member's state from it. */
   install(index: number, restore: (backend: BackendHost, prepared?: Prepared) => void): void {
-    const { installDatabase, failpoint, log } = this.#parts;
+    const { installDatabase, failpoint, log } = this.#deps;
     if (installDatabase === undefined) throw new Error("this member takes no snapshots");
     failpoint?.("applyBeforeOpenSnapshot");
     const backend = installDatabase(index);
@@ -95,11 +95,11 @@ export class SnapshotService {
   }
 
   #makeFiles(): Snapshots | undefined {
-    const { booted, backend, snapshotter, options } = this.#parts;
+    const { booted, backend, snapshotter, options } = this.#deps;
     if (backend.durable === undefined || snapshotter === undefined) return undefined;
-    const parts = {
+    const deps = {
       ...options,
-      ...this.#parts,
+      ...this.#deps,
       memberId: booted.id,
       wal: booted.wal,
       storage: booted.storage,
@@ -108,7 +108,7 @@ export class SnapshotService {
       confState: () => this.#owner.member.confState,
       membership: () => this.#membership(),
     };
-    return new Snapshots(parts, booted.snapshotIndex);
+    return new Snapshots(deps, booted.snapshotIndex);
   }
 
   /** Before its first commit, a database holds what it held when it was opened. */

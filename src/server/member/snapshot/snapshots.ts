@@ -1,5 +1,5 @@
-// When the log is cut: a snapshot says that everything up to an entry is in the database, so that a
-// restart begins there and older log files may go (etcdserver's snapshotIfNeededAndCompactRaftLog).
+// Makes snapshots. A snapshot records that the database holds everything up to an entry, so a restart
+// begins there and older log files can be removed (etcdserver's snapshotIfNeededAndCompactRaftLog).
 import { assert, type Id64, id64Hex } from "../../../base/index.ts";
 import type { WalSnapshot } from "../../../core/proto/index.ts";
 import {
@@ -21,11 +21,11 @@ import { encodeV2Store, type Snapshotter, type StoredMembership } from "../../..
 import type { Wal } from "../../../io/wal/index.ts";
 import type { DurableBackend } from "../backend-host.ts";
 
-export interface SnapshotParts {
+export interface SnapshotDeps {
   readonly wal: Wal;
   readonly storage: MemoryStorage;
   readonly snapshotter: Snapshotter;
-  /** The present one: an installed snapshot brings another. */
+  /** Returns the current database, which an installed snapshot replaces. */
   readonly durable: () => DurableBackend | undefined;
   readonly clock: Clock;
   readonly log: Log;
@@ -44,7 +44,7 @@ const purgeIntervalMs = 30_000;
 const fullDiskRetryMs = 10_000;
 
 export class Snapshots {
-  readonly #parts: SnapshotParts;
+  readonly #deps: SnapshotDeps;
   #lastIndex: number;
   #isMaking = false;
   #isForced = false;
@@ -52,15 +52,15 @@ export class Snapshots {
   #isStopped = false;
   #cancelPurge: Cancel = () => {};
 
-  constructor(parts: SnapshotParts, lastIndex: number) {
-    this.#parts = parts;
+  constructor(deps: SnapshotDeps, lastIndex: number) {
+    this.#deps = deps;
     this.#lastIndex = lastIndex;
   }
 
   /** Purges at once, so that a member that restarts often purges too, and then every 30 s. */
   start(): void {
     this.#purge();
-    this.#cancelPurge = this.#parts.clock.after(purgeIntervalMs, () => this.start());
+    this.#cancelPurge = this.#deps.clock.after(purgeIntervalMs, () => this.start());
   }
 
   /** Abandons a snapshot in progress, as a power cut would. The log does not record it. */
@@ -70,7 +70,7 @@ export class Snapshots {
   }
 
   #purge(): void {
-    const { wal, snapshotter, maxWalFiles, maxSnapshotFiles, log } = this.#parts;
+    const { wal, snapshotter, maxWalFiles, maxSnapshotFiles, log } = this.#deps;
     try {
       wal.purge(maxWalFiles);
       snapshotter.purge(maxSnapshotFiles);
@@ -81,29 +81,29 @@ export class Snapshots {
 
   /** Makes one when enough has been applied since the last. */
   applied(index: number): void {
-    const isDue = this.#isForced || index - this.#lastIndex > this.#parts.snapshotCount;
+    const isDue = this.#isForced || index - this.#lastIndex > this.#deps.snapshotCount;
     if (this.#isMaking || !isDue || index === this.#lastIndex || this.#isStopped) return;
     this.#isMaking = true;
-    this.#parts.log.info("triggering snapshot", {
-      "local-member-id": id64Hex(this.#parts.memberId),
+    this.#deps.log.info("triggering snapshot", {
+      "local-member-id": id64Hex(this.#deps.memberId),
       "local-member-applied-index": index,
       "local-member-snapshot-index": this.#lastIndex,
-      "local-member-snapshot-count": this.#parts.snapshotCount,
+      "local-member-snapshot-count": this.#deps.snapshotCount,
       "snapshot-forced": this.#isForced,
     });
     this.#isForced = false;
-    const confState = this.#parts.confState();
-    const data = encodeV2Store(this.#parts.membership());
-    // Made now, while the log still has the entry; by the time it is durable it may be cut off.
-    const term = this.#parts.storage.term(index);
+    const confState = this.#deps.confState();
+    const data = encodeV2Store(this.#deps.membership());
+    // Read the term now, because the entry may have left the log when the commit ends.
+    const term = this.#deps.storage.term(index);
     assert(term !== undefined, "snapshots are made of entries in the log");
     const snapshot: Snapshot = { data, metadata: { confState, index, term } };
-    // The database must hold everything the snapshot stands for before anything says so.
-    this.#parts.durable()?.commit((error) => {
+    // The database must be durable up to this entry before the snapshot is recorded.
+    this.#deps.durable()?.commit((error) => {
       // A received snapshot closes the database that it replaces. That is no failure.
       if (this.#isStopped || index <= this.#receivedIndex) return;
       if (error === undefined) this.#save(snapshot, { index, term, confState });
-      else this.#parts.fail(error);
+      else this.#deps.fail(error);
     });
   }
 
@@ -113,11 +113,11 @@ export class Snapshots {
   }
 
   /**
-   * Makes a snapshot of another member durable: its file, then the record in the log. Its database is
-   * kept until `installed`. What is saved of our own state from now on would be older: it is dropped.
+   * Makes a received snapshot durable: first its file, then its record in the log. Its database is kept
+   * until `installed`. Our own older snapshots are dropped from now on.
    */
   saveReceived(snapshot: Snapshot, done: (error: Error | undefined) => void): void {
-    const { snapshotter, wal, failpoint } = this.#parts;
+    const { snapshotter, wal, failpoint } = this.#deps;
     const index = snapshotIndex(snapshot);
     failpoint?.("raftBeforeSaveSnap");
     this.#receivedIndex = index;
@@ -132,7 +132,7 @@ export class Snapshots {
       };
       failpoint?.("raftBeforeWALSaveSnaphot");
       wal.saveSnapshot(record, (failed) => {
-        if (failed !== undefined) this.#parts.fail(failed);
+        if (failed !== undefined) this.#deps.fail(failed);
       });
       failpoint?.("raftAfterSaveSnap");
       failpoint?.("raftBeforeApplySnap");
@@ -143,10 +143,10 @@ export class Snapshots {
 
   /** The state of the received snapshot is in force. */
   installed(index: number): void {
-    const { snapshotter, wal } = this.#parts;
+    const { snapshotter, wal } = this.#deps;
     snapshotter.unpinDatabase(index);
     wal.releaseLockTo(index);
-    this.#parts.failpoint?.("raftAfterWALRelease");
+    this.#deps.failpoint?.("raftAfterWALRelease");
     snapshotter.releaseDatabases(index);
     this.#lastIndex = index;
     this.#isMaking = false;
@@ -154,13 +154,13 @@ export class Snapshots {
 
   /** Retries later. Until then, old log files are kept. */
   #makeLater(): void {
-    this.#parts.clock.after(fullDiskRetryMs, () => {
+    this.#deps.clock.after(fullDiskRetryMs, () => {
       this.#isMaking = false;
     });
   }
 
   #save(snapshot: Snapshot, record: WalSnapshot): void {
-    const { snapshotter, wal, log, failpoint, fail } = this.#parts;
+    const { snapshotter, wal, log, failpoint, fail } = this.#deps;
     const { index } = record;
     snapshotter.saveSnap(snapshot, (error) => {
       if (this.#isStopped) return;

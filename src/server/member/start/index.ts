@@ -1,5 +1,5 @@
 // server/member/start: derives a cluster's first members from flags, for offline tools. Ids and error
-// texts match those of a starting member. Servers use the door of server/member.
+// texts match those of a starting member. Servers import server/member instead.
 export {
   checkAdvertised,
   type InitialMembers,

@@ -74,7 +74,7 @@ export function namedMembers(
   return { members, local };
 }
 
-/** The founders of a cluster, which has its id of theirs. */
+/** The founding members and the cluster id, which is derived from their ids. */
 export function initialMembers(options: InitialOptions, sha1: Sha1): InitialMembers {
   const { members, local } = namedMembers(options, sha1);
   return {

@@ -31,13 +31,13 @@ const join = (initialCluster: string): Promise<JoinedCluster> =>
     requestTimeoutMs: 1,
   });
 
-test("who was added by an address joins by the name that has it, and gets its id", async () => {
+test("a member added by its address joins by a name for that address, and gets its id", async () => {
   const joined = await join("a=http://m1:1,b=http://m2:1");
   assert.equal(joined.local.id, 11n);
   assert.equal(joined.clusterId, 0xcafen);
 });
 
-test("who names other members than there are is told which there are, as etcd prints them", async () => {
+test("a wrong list of members is refused with the actual ones, as etcd prints them", async () => {
   const cluster =
     "{ClusterID:cafe Members:[" +
     "&{ID:a RaftAttributes:{PeerURLs:[http://m1:1] IsLearner:false} " +

@@ -153,7 +153,7 @@ async function memberAt(
   named: readonly Member[],
   resolve: ResolveHost,
 ): Promise<Member> {
-  // Names are asked for only where no text agrees: those of members that are down may be gone.
+  // Resolve names only if no text matches. The name of a member that is down may not resolve.
   const urls = peerUrls.toSorted().join(",");
   const same = named.find((one) => one.peerUrls.toSorted().join(",") === urls);
   if (same !== undefined) return same;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { errors } from "../../../core/errors/index.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
 import type { Settled } from "../turn/raft-loop.ts";
-import { publish, type PublishingParts } from "./publishing.ts";
+import { publish, type PublishingDeps } from "./publishing.ts";
 import { keptLog, type Line, testServer } from "../member.fixture.ts";
 
 function publishing() {
@@ -20,7 +20,7 @@ function publishing() {
   let done = 0;
   const { snapshotInstalled } = publish(
     {
-      member: member as unknown as PublishingParts["member"],
+      member: member as unknown as PublishingDeps["member"],
       cluster: { member: () => record } as unknown as Cluster,
       clusterId: 1n,
       clock,

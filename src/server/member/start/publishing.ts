@@ -10,7 +10,7 @@ import type { Cluster } from "../../../core/membership/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
-export interface PublishingParts {
+export interface PublishingDeps {
   readonly member: RaftLoop;
   readonly cluster: Cluster;
   readonly clusterId: Id64;
@@ -28,8 +28,8 @@ export interface Publishing {
 }
 
 /** Tries until it succeeds or the member stops; then calls `done`, once. */
-export function publish(parts: PublishingParts, done: () => void): Publishing {
-  const { member, cluster, clock, log, name, clientUrls } = parts;
+export function publish(deps: PublishingDeps, done: () => void): Publishing {
+  const { member, cluster, clock, log, name, clientUrls } = deps;
   const { id, requestTimeoutMs } = member.settings;
   const request = makeClusterMemberAttrSetRequest({
     memberID: id,
@@ -42,7 +42,7 @@ export function publish(parts: PublishingParts, done: () => void): Publishing {
     log.info("published local member to cluster through raft", {
       "local-member-id": id64Hex(id),
       "local-member-attributes": `{Name:${name} ClientURLs:[${clientUrls.join(" ")}]}`,
-      "cluster-id": id64Hex(parts.clusterId),
+      "cluster-id": id64Hex(deps.clusterId),
       "publish-timeout": `${requestTimeoutMs / 1000}s`,
     });
     done();

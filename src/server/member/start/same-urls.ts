@@ -1,5 +1,5 @@
-// Whether two lists of URLs name the same places, though one may say names where the other says
-// addresses (pkg/netutil's URLStringsEqual).
+// Compares two lists of URLs, and resolves host names to addresses if needed (pkg/netutil's
+// URLStringsEqual).
 import { errorText } from "../../../base/index.ts";
 
 /** The address of a URL's host; rejects when there is none. */
@@ -25,7 +25,7 @@ export async function differenceOfUrls(
 function firstDifference(left: readonly string[], right: readonly string[]): string | undefined {
   const others = right.map(normalized).toSorted();
   const [at, url] =
-    [...left.map(normalized).toSorted().entries()].find(([place, one]) => one !== others[place]) ??
+    [...left.map(normalized).toSorted().entries()].find(([index, one]) => one !== others[index]) ??
     [];
   return at === undefined ? undefined : `resolved urls: "${url}" != "${others[at]}"`;
 }

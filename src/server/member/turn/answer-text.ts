@@ -1,5 +1,5 @@
-// Answers as etcd's log lines show them (server/etcdserver/txn/util.go): how many pairs, and
-// how many bytes. They are looked at as they are encoded: a line must not cost another decoding.
+// Formats answers as etcd's log lines do, by their counts and sizes (server/etcdserver/txn/util.go). It
+// reads the encoded bytes, to avoid decoding them again.
 
 import { emptyBytes, readCount, readEnd, sizeCount } from "../../../base/index.ts";
 

@@ -1,7 +1,7 @@
 // The work of raft's append thread: it makes entries, hard states and snapshots durable, in order.
 import type { Message, Snapshot } from "../../../core/raft/index.ts";
 import type { ApplyThread } from "./apply-thread.ts";
-import type { MemberParts } from "./member-parts.ts";
+import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 import { RepeatedAcks } from "./repeated-acks.ts";
 import type { TermGuard } from "./term-guard.ts";
 
@@ -12,19 +12,19 @@ interface Loop {
   readonly install: (snapshot: Snapshot) => void;
   readonly deliver: (responses: readonly Message[]) => void;
   /** Stops the member. */
-  readonly giveUp: (error: Error) => void;
-  readonly orGiveUp: (run: () => void) => void;
+  readonly fail: (error: Error) => void;
+  readonly orFail: (run: () => void) => void;
 }
 
 export class AppendThread {
-  readonly #parts: MemberParts;
+  readonly #deps: RaftLoopDeps;
   readonly #loop: Loop;
   readonly #acks = new RepeatedAcks();
   /** Appends that wait for a snapshot to be installed. */
   #behindSnapshot: Message[] | undefined;
 
-  constructor(parts: MemberParts, loop: Loop) {
-    this.#parts = parts;
+  constructor(deps: RaftLoopDeps, loop: Loop) {
+    this.#deps = deps;
     this.#loop = loop;
   }
 
@@ -38,17 +38,17 @@ export class AppendThread {
   /** The snapshot's file and record are saved before the entries after it (raft.go `start`). */
   #saveSnapshot(message: Message, snapshot: Snapshot): void {
     this.#behindSnapshot = [];
-    this.#parts.saveSnapshot(snapshot, (error) => {
-      if (error !== undefined) return this.#loop.giveUp(error);
-      // Raft hands out nothing to apply behind it, but what it did before may not be applied yet.
+    this.#deps.saveSnapshot(snapshot, (error) => {
+      if (error !== undefined) return this.#loop.fail(error);
+      // Earlier entries may still be waiting to be applied. Raft hands out no later ones meanwhile.
       this.#loop.applying.whenIdle(() => {
-        if (!this.#loop.state.isStopped) this.#loop.orGiveUp(() => this.#save(message, snapshot));
+        if (!this.#loop.state.isStopped) this.#loop.orFail(() => this.#save(message, snapshot));
       });
     });
   }
 
   #save(message: Message, snapshot: Snapshot | undefined): void {
-    const { failpoint, raft, wal, storage } = this.#parts;
+    const { failpoint, raft, wal, storage } = this.#deps;
     const hasState = message.term > 0 || message.commit > 0;
     const state = hasState
       ? { term: message.term, vote: message.vote, commit: message.commit }
@@ -57,12 +57,12 @@ export class AppendThread {
     const isCommitOnly =
       hasState && !isNew && message.entries.length === 0 && snapshot === undefined;
     const saved = (error: Error | undefined): void => {
-      if (error !== undefined) return this.#loop.giveUp(error);
+      if (error !== undefined) return this.#loop.fail(error);
       if (this.#loop.state.isStopped) return;
       failpoint?.("raftAfterSave");
       if (!this.#loop.state.isLeader) failpoint?.("raftBeforeFollowerSend");
       failpoint?.("raftBeforeAdvance");
-      this.#loop.orGiveUp(() => {
+      this.#loop.orFail(() => {
         if (snapshot !== undefined) this.#loop.install(snapshot);
         storage.append(message.entries);
         if (isNew) this.#loop.terms.saved();

@@ -12,15 +12,15 @@ import {
   snapshotIndex,
   snapshotTerm,
 } from "../../../core/raft/index.ts";
-import type { MemberParts, Settled } from "./member-parts.ts";
+import type { RaftLoopDeps, Settled } from "./raft-loop-deps.ts";
 import type { MemberMeters } from "./meters.ts";
 import type { ReadIndex } from "./read-index.ts";
 import type { RequestIds } from "./request-ids.ts";
 import type { Wait, Waiting } from "./wait.ts";
 
 /** The parts that are notified of applied entries. */
-export interface AppliedEntriesParts {
-  readonly parts: MemberParts;
+export interface AppliedEntriesDeps {
+  readonly deps: RaftLoopDeps;
   readonly ids: RequestIds;
   readonly meters: MemberMeters;
   readonly wait: Wait<Settled>;
@@ -30,7 +30,7 @@ export interface AppliedEntriesParts {
 const noEntries: readonly Entry[] = [];
 
 export class AppliedEntries {
-  readonly #parts: MemberParts;
+  readonly #deps: RaftLoopDeps;
   readonly #ids: RequestIds;
   readonly #meters: MemberMeters;
   readonly #wait: Wait<Settled>;
@@ -43,14 +43,14 @@ export class AppliedEntries {
   #at = 0;
   #startedMs = 0;
 
-  constructor({ parts, ids, meters, wait, reads }: AppliedEntriesParts) {
-    this.#parts = parts;
+  constructor({ deps, ids, meters, wait, reads }: AppliedEntriesDeps) {
+    this.#deps = deps;
     this.#ids = ids;
     this.#meters = meters;
     this.#wait = wait;
     this.#reads = reads;
-    this.#index = parts.appliedIndex;
-    this.#confState = confStateOf(parts.raft);
+    this.#index = deps.appliedIndex;
+    this.#confState = confStateOf(deps.raft);
   }
 
   /** Index of the last applied entry. */
@@ -69,18 +69,21 @@ export class AppliedEntries {
   apply(entries: readonly Entry[]): boolean {
     assert(this.#entries === noEntries, "entries are applied one after another");
     this.#entries = entries;
-    return this.#goOn();
+    return this.#resume();
   }
 
-  /** Some milliseconds of an entry that needs more; true when the entries behind it are applied, too. */
+  /**
+   * Continues a large entry for a few milliseconds. Returns true when it and all later entries are
+   * applied.
+   */
   step(): boolean {
-    const outcome = this.#parts.applier.step();
+    const outcome = this.#deps.applier.step();
     if (outcome === undefined) return false;
     this.#applied(this.#entries[this.#at]!, outcome);
-    return this.#goOn();
+    return this.#resume();
   }
 
-  #goOn(): boolean {
+  #resume(): boolean {
     while (this.#at < this.#entries.length) {
       const entry = this.#entries[this.#at]!;
       assert(entry.index === this.#index + 1, "entries are applied in order, once");
@@ -91,14 +94,14 @@ export class AppliedEntries {
     return true;
   }
 
-  #passed({ index, term }: Entry): true {
+  #advance({ index, term }: Entry): true {
     this.#index = index;
     this.#term = term;
     this.#at++;
     return true;
   }
 
-  /** A snapshot's state has taken the place of what entries made. */
+  /** Continues from an installed snapshot. */
   installed(snapshot: Snapshot): void {
     this.#index = snapshotIndex(snapshot);
     this.#term = snapshotTerm(snapshot);
@@ -107,26 +110,26 @@ export class AppliedEntries {
 
   /** Returns false if the entry needs more steps. */
   #applyEntry(entry: Entry): boolean {
-    const { applier, raft, clock } = this.#parts;
+    const { applier, raft, clock } = this.#deps;
     switch (entry.type) {
       case EntryType.EntryNormal: {
-        this.#parts.failpoint?.("beforeApplyOneEntryNormal");
+        this.#deps.failpoint?.("beforeApplyOneEntryNormal");
         if (entry.data.length === 0) {
           // The first entry of a leader: reads asked for before it were not answered.
           this.#reads.askAgain();
           applier.applyEmpty(entry.index, entry.term);
-          this.#parts.termBegan();
-          return this.#passed(entry);
+          this.#deps.termBegan();
+          return this.#advance(entry);
         }
         this.#startedMs = clock.nowMs();
         const outcome = applier.apply(entry.index, entry.term, entry.data);
         return outcome !== undefined && this.#applied(entry, outcome);
       }
       case EntryType.EntryConfChange: {
-        this.#parts.failpoint?.("beforeApplyOneConfChange");
+        this.#deps.failpoint?.("beforeApplyOneConfChange");
         this.#settle(entry, applier.applyConfChange(entry.index, entry.term, entry.data, raft));
         this.#confState = confStateOf(raft);
-        return this.#passed(entry);
+        return this.#advance(entry);
       }
       default:
         throw new Error(`unknown entry type ${entry.type}`);
@@ -134,18 +137,18 @@ export class AppliedEntries {
   }
 
   #applied(entry: Entry, outcome: EntryOutcome): true {
-    this.#meters.applied(entry, outcome, this.#startedMs, this.#parts.clock.nowMs());
+    this.#meters.applied(entry, outcome, this.#startedMs, this.#deps.clock.nowMs());
     this.#settle(entry, outcome);
-    return this.#passed(entry);
+    return this.#advance(entry);
   }
 
   #settle(entry: Entry, applied: EntryOutcome): void {
-    if (applied.outcome !== errors.noSpace()) return this.#tell(entry, applied);
-    this.#parts.raiseNoSpace(() => this.#tell(entry, applied));
+    if (applied.outcome !== errors.noSpace()) return this.#answerProposer(entry, applied);
+    this.#deps.raiseNoSpace(() => this.#answerProposer(entry, applied));
   }
 
   /** Answers the local proposer. An entry carries its caller, unless it was read from the log. */
-  #tell(entry: Entry, { requestId, outcome }: EntryOutcome): void {
+  #answerProposer(entry: Entry, { requestId, outcome }: EntryOutcome): void {
     // The caller will time out, as in etcd.
     if (outcome === undefined) return;
     const { tag } = entry;

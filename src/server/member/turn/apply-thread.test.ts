@@ -22,19 +22,19 @@ const deletion = encodeDeleteRangeRequest(makeDeleteRangeRequest(everyKey));
 /** A member with the keys a to g that deletes two in a step, one step in ten milliseconds. */
 function withKeys(): TestServer & {
   keys: () => string;
-  told: string[];
-  tell: (s: Settled) => void;
+  answers: string[];
+  record: (s: Settled) => void;
 } {
   const test = leadingServer({ applyStepKeys: 2, applyPauseMs: 10 });
   const { server, clock } = test;
-  const told: string[] = [];
+  const answers: string[] = [];
   for (const key of "abcdefg") server.member.propose("put", put(key), () => {});
   clock.settle();
   return {
     ...test,
-    told,
-    tell: (outcome) => {
-      told.push(outcome instanceof EtcdError ? outcome.message : `revision ${outcome.revision}`);
+    answers,
+    record: (outcome) => {
+      answers.push(outcome instanceof EtcdError ? outcome.message : `revision ${outcome.revision}`);
     },
     keys: () => {
       const { body } = readRange(server.store, makeRangeRequest(everyKey));
@@ -44,33 +44,33 @@ function withKeys(): TestServer & {
   };
 }
 
-test("while many keys are deleted a member reads what was, and does what comes behind afterwards", () => {
-  const { server, clock, keys, told, tell } = withKeys();
+test("while many keys are deleted a member reads the old state, and applies later entries afterwards", () => {
+  const { server, clock, keys, answers, record } = withKeys();
   const { appliedIndex } = server.member;
-  server.member.propose("deleteRange", deletion, tell);
+  server.member.propose("deleteRange", deletion, record);
   clock.settle();
-  server.member.propose("put", put("new"), tell);
-  server.member.readIndex(() => told.push(`read ${keys()}`));
+  server.member.propose("put", put("new"), record);
+  server.member.readIndex(() => answers.push(`read ${keys()}`));
   for (let step = 0; step < 3; step++) {
     clock.advance(10);
     assert.deepEqual([keys(), server.store.currentRevision], ["abcdefg", 8]);
     assert.equal(server.member.appliedIndex, appliedIndex);
     assert.equal(server.backend.backend.isHeld, true);
-    assert.deepEqual(told, []);
+    assert.deepEqual(answers, []);
   }
   // Both are in the log already.
   assert.equal(server.member.committedIndex, appliedIndex + 2);
   clock.advance(10);
-  assert.deepEqual(told, ["revision 9", "read ", "revision 10"]);
+  assert.deepEqual(answers, ["revision 9", "read ", "revision 10"]);
   assert.equal(server.backend.backend.isHeld, false);
 });
 
-test("a member that stops while it deletes many keys tells nobody that it has", () => {
-  const { server, clock, keys, told, tell } = withKeys();
-  server.member.propose("deleteRange", deletion, tell);
+test("a member that stops while it deletes many keys does not acknowledge the deletion", () => {
+  const { server, clock, keys, answers, record } = withKeys();
+  server.member.propose("deleteRange", deletion, record);
   clock.advance(15);
-  server.stop(() => told.push("stopped"));
+  server.stop(() => answers.push("stopped"));
   clock.advance(1000);
-  assert.deepEqual(told, ["etcdserver: server stopped", "stopped"]);
+  assert.deepEqual(answers, ["etcdserver: server stopped", "stopped"]);
   assert.equal(keys(), "abcdefg");
 });

@@ -6,10 +6,10 @@ import type { AppliedEntries } from "./applied-entries.ts";
 import type { MemoryCompaction } from "./memory-compaction.ts";
 import type { ReadIndex } from "./read-index.ts";
 
-/** Proposed or applied in one turn: some milliseconds of work, then others have theirs done. */
+/** The most bytes proposed or applied in one turn, which is a few milliseconds of work. */
 export const turnBytesMax = 2 * 1024 * 1024;
 
-export interface ApplyThreadParts {
+export interface ApplyThreadDeps {
   readonly entries: AppliedEntries;
   /** Notified of the applied index. */
   readonly reads: ReadIndex;
@@ -25,7 +25,7 @@ export interface ApplyThreadParts {
 }
 
 export class ApplyThread {
-  readonly #parts: ApplyThreadParts;
+  readonly #deps: ApplyThreadDeps;
   /** Queued apply messages. Raft hands out more while one is applied, up to its byte limit. */
   readonly #messages: Message[] = [];
   /** Bytes applied in this turn. */
@@ -33,20 +33,20 @@ export class ApplyThread {
   #dueMs = 0;
   #whenIdle: (() => void) | undefined;
 
-  constructor(parts: ApplyThreadParts) {
-    this.#parts = parts;
+  constructor(deps: ApplyThreadDeps) {
+    this.#deps = deps;
   }
 
   /** Takes one step of an entry that needs many. */
   beginTurn(): void {
     this.#bytes = 0;
-    if (this.#messages.length === 0 || this.#parts.clock.nowMs() < this.#dueMs) return;
-    this.#goOn(this.#parts.entries.step());
+    if (this.#messages.length === 0 || this.#deps.clock.nowMs() < this.#dueMs) return;
+    this.#resume(this.#deps.entries.step());
   }
 
   apply(message: Message): void {
     this.#messages.push(message);
-    if (this.#messages.length === 1) this.#goOn(this.#parts.entries.apply(message.entries));
+    if (this.#messages.length === 1) this.#resume(this.#deps.entries.apply(message.entries));
   }
 
   /** Runs the task when nothing is left to apply, which may be now; there is one such task at a time. */
@@ -55,12 +55,12 @@ export class ApplyThread {
     else this.#whenIdle = task;
   }
 
-  #goOn(isFirstApplied: boolean): void {
-    const { entries, clock, pauseMs, wake } = this.#parts;
+  #resume(isFirstApplied: boolean): void {
+    const { entries, clock, pauseMs, wake } = this.#deps;
     for (let isApplied = isFirstApplied; isApplied;) {
       this.#answer(this.#messages.shift()!);
       const next = this.#messages[0];
-      if (next === undefined) return this.#rest();
+      if (next === undefined) return this.#runIdleTask();
       isApplied = entries.apply(next.entries);
     }
     this.#dueMs = pauseMs === 0 ? 0 : clock.nowMs() + pauseMs;
@@ -70,8 +70,8 @@ export class ApplyThread {
 
   /** All entries of the message are applied. */
   #answer({ entries, responses }: Message): void {
-    const { reads, memory, answerNow, answerNextTurn } = this.#parts;
-    const { index, confState } = this.#parts.entries;
+    const { reads, memory, answerNow, answerNextTurn } = this.#deps;
+    const { index, confState } = this.#deps.entries;
     reads.applied(index);
     this.#bytes += payloadSize(entries);
     if (this.#bytes < turnBytesMax) answerNow(responses);
@@ -80,7 +80,7 @@ export class ApplyThread {
     memory.applied(index, confState);
   }
 
-  #rest(): void {
+  #runIdleTask(): void {
     const task = this.#whenIdle;
     this.#whenIdle = undefined;
     task?.();

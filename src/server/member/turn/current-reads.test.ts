@@ -4,7 +4,7 @@ import { CurrentReads } from "./current-reads.ts";
 
 const follower = { isLeader: false, isStopped: false, committedIndex: 5, appliedIndex: 5 };
 
-test("a follower reads when its turn has looked at what has come, a leader at once", () => {
+test("a follower reads after its next turn, and a leader at once", () => {
   let turns = 0;
   const member = { ...follower, wake: () => void turns++ };
   const hold = { isHeld: false };

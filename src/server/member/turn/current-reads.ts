@@ -1,7 +1,7 @@
 // Serializable reads. A client may ask a follower for a write the leader just answered. So a follower
 // first takes a turn, and then waits a moment for its disk if it knows of commits that it has not applied.
 import type { Cancel, Clock } from "../../../io/host/index.ts";
-import type { MemberParts } from "./member-parts.ts";
+import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 
 interface Loop {
   readonly isLeader: boolean;
@@ -11,7 +11,7 @@ interface Loop {
   wake(): void;
 }
 
-type Parts = Pick<MemberParts, "hold"> & { readonly clock: Pick<Clock, "after"> };
+type Deps = Pick<RaftLoopDeps, "hold"> & { readonly clock: Pick<Clock, "after"> };
 
 /** Reads that wait until `index` is applied. */
 interface Batch {
@@ -25,23 +25,23 @@ const catchUpMsMax = 10;
 
 export class CurrentReads {
   readonly #member: Loop;
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   /** Reads that came since the last turn. */
   #arrived: (() => void)[] = [];
   /** Oldest first. */
   readonly #batches: Batch[] = [];
-  /** A wait was in vain. Nobody waits again until the member has caught up. */
+  /** Set after a wait has timed out. No read waits again until the member has caught up. */
   #isLagging = false;
 
-  constructor(member: Loop, parts: Parts) {
+  constructor(member: Loop, deps: Deps) {
     this.#member = member;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
-  /** Whether `read` calls back at once: then a request may be looked at where it lies. */
+  /** Whether `read` calls back synchronously. The caller then need not copy the request. */
   get isNow(): boolean {
     const { isLeader, isStopped } = this.#member;
-    return isLeader || isStopped || this.#parts.hold?.isHeld === true;
+    return isLeader || isStopped || this.#deps.hold?.isHeld === true;
   }
 
   read(done: () => void): void {
@@ -63,7 +63,7 @@ export class CurrentReads {
       for (const done of reads) done();
       return;
     }
-    const cancelTimeout = this.#parts.clock.after(catchUpMsMax, () => {
+    const cancelTimeout = this.#deps.clock.after(catchUpMsMax, () => {
       this.#isLagging = true;
       this.#release(Infinity);
     });

@@ -5,7 +5,7 @@ import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import { type Entry, type Message, MessageType, payloadSize } from "../../../core/raft/index.ts";
 import { turnBytesMax } from "./apply-thread.ts";
 import { HeldMessages, proposalDropped, type Stepped } from "./held-messages.ts";
-import type { MemberParts, Settled } from "./member-parts.ts";
+import type { RaftLoopDeps, Settled } from "./raft-loop-deps.ts";
 import { forwardable, ProposalQueue } from "./proposal-queue.ts";
 import { isAwaited, type Wait, type Waiting } from "./wait.ts";
 
@@ -15,7 +15,7 @@ const applyGapMax = 5000;
 const unappliedBytesMax = 16 * 1024 * 1024;
 
 export interface FlowControlDeps extends Pick<
-  MemberParts,
+  RaftLoopDeps,
   "raft" | "clock" | "isBacklogged" | "timeoutError"
 > {
   readonly wait: Wait<Settled>;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { makeConfState } from "../../../core/proto/index.ts";
 import { EntryType, MemoryStorage, newEntry } from "../../../core/raft/index.ts";
 import { MemoryCompaction } from "./memory-compaction.ts";
-import type { MemberSettings } from "./member-parts.ts";
+import type { MemberSettings } from "./raft-loop-deps.ts";
 
 /** First indexes of the log after each of 300 applied entries; the distinct ones. */
 function firstIndexes(

@@ -1,20 +1,20 @@
 // Cuts the log in memory: it keeps only the entries a slow follower may still ask for.
 import { emptyBytes } from "../../../base/index.ts";
 import type { ConfState } from "../../../core/proto/index.ts";
-import type { MemberParts } from "./member-parts.ts";
+import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 
 // A snapshot in memory lets the log be cut; etcd makes one every so many applied entries, and with each
 // one on disk (snapshotIfNeededAndCompactRaftLog).
 const intervalEntriesMax = 100;
 
-type Parts = Pick<MemberParts, "storage" | "settings" | "logNeededAfter">;
+type Deps = Pick<RaftLoopDeps, "storage" | "settings" | "logNeededAfter">;
 
 export class MemoryCompaction {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   #doneAt = 0;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: Deps) {
+    this.#deps = deps;
   }
 
   /** A snapshot took the place of everything up to `index`. */
@@ -23,7 +23,7 @@ export class MemoryCompaction {
   }
 
   applied(index: number, confState: ConfState): void {
-    const { storage, settings, logNeededAfter } = this.#parts;
+    const { storage, settings, logNeededAfter } = this.#deps;
     const interval = Math.min(intervalEntriesMax, settings.snapshotCount + 1);
     if (index < this.#doneAt + interval) return;
     this.#doneAt = index;

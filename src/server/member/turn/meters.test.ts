@@ -44,7 +44,7 @@ function meters(): { lines: [string, LogFields | undefined][]; meters: MemberMet
   return { lines, meters: new MemberMeters(log, 100) };
 }
 
-test("an entry that fails or takes too long is told with its request, but not its value", () => {
+test("an entry that fails or takes too long is logged with its request, but not its value", () => {
   const { lines, meters: own } = meters();
   const refused = { requestId: 77n, kind: "put", outcome: errors.noSpace() } as const;
   own.applied(newEntry(EntryType.EntryNormal, put), refused, 0, 100);
@@ -83,7 +83,7 @@ const answerOf = (revision: number, bytes: Uint8Array): PlainAnswer => ({
   body: { buffer: bytes, start: 0, at: bytes.length },
 });
 
-test("a slow range is told as a read", () => {
+test("a slow range is logged as a read", () => {
   const { lines, meters: own } = meters();
   const request = makeRangeRequest({ key: encodeUtf8("k"), serializable: true });
   const body = encodeRangeResponse(
@@ -100,7 +100,7 @@ test("a slow range is told as a read", () => {
   assert.equal(own.rangeSeconds.ok.get("range")?.sum, 0.001);
 });
 
-test("a slow transaction that only reads tells of each of its ranges", () => {
+test("a slow transaction that only reads logs each of its ranges", () => {
   const { lines, meters: own } = meters();
   const range = (count: number): ResponseOp => {
     const kvs = Array.from({ length: count }, () =>

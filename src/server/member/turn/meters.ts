@@ -4,7 +4,7 @@ import type { EntryOutcome } from "../../../core/apply/index.ts";
 import { errors, EtcdError } from "../../../core/errors/index.ts";
 import type { Entry } from "../../../core/raft/index.ts";
 import type { Log } from "../../../io/host/index.ts";
-import type { Settled } from "./member-parts.ts";
+import type { Settled } from "./raft-loop-deps.ts";
 import type { ReadCounts } from "./read-index.ts";
 import {
   type LargeAnswer,
@@ -94,7 +94,7 @@ export class MemberMeters {
     this.#log.warn("failed to apply request", { took, request, response, error });
   }
 
-  /** A range was read, or was not: `readMs` of it after the state was fresh enough. */
+  /** Records a successful or failed range. `readMs` excludes the wait for a read index. */
   ranged(
     request: object,
     outcome: PlainAnswer | LargeAnswer | EtcdError,

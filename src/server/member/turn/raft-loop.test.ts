@@ -26,8 +26,8 @@ const put = (key: string, valueBytes = 1): Uint8Array =>
 const textOf = (outcome: Settled): string =>
   outcome instanceof EtcdError ? outcome.message : `revision ${outcome.revision}`;
 
-const told: string[] = [];
-const tell = (outcome: Settled): unknown => told.push(textOf(outcome));
+const answers: string[] = [];
+const record = (outcome: Settled): unknown => answers.push(textOf(outcome));
 
 test("nothing is acknowledged before the log says that it is durable", () => {
   const { server, clock, wal } = leadingServer();
@@ -44,7 +44,7 @@ test("nothing is acknowledged before the log says that it is durable", () => {
   assert.deepEqual(outcomes, ["revision 2"]);
 });
 
-test("what comes in one turn is one save, answered in order", () => {
+test("the proposals of one turn share one save, and are answered in order", () => {
   const { server, clock, wal } = leadingServer();
   const outcomes: string[] = [];
   wal.isPrompt = false;
@@ -61,7 +61,7 @@ test("what comes in one turn is one save, answered in order", () => {
   assert.deepEqual(outcomes, ["revision 2", "revision 3", "revision 4"]);
 });
 
-test("what is more than a turn's share is logged in several saves, each answered by its own", () => {
+test("proposals beyond a turn's limit go into several saves, each with its own answers", () => {
   const { server, clock, wal } = leadingServer({ maxRequestBytes: 2 << 20 });
   const outcomes: string[] = [];
   wal.isPrompt = false;
@@ -103,7 +103,7 @@ test("saves that overlap are acknowledged each by its own", () => {
   assert.deepEqual(outcomes, ["a revision 2", "b revision 3"]);
 });
 
-test("a log that fails stops the member: all who wait hear it, nothing is acknowledged", () => {
+test("a log that fails stops the member: all waiting callers fail, and nothing is acknowledged", () => {
   const { server, clock, wal, failures } = leadingServer();
   const outcomes: string[] = [];
   wal.isPrompt = false;
@@ -136,11 +136,11 @@ test("a stopped member takes nothing any more and says so at once", () => {
 
 test("a request longer than --max-request-bytes is refused before it is logged", () => {
   const { server, clock, wal } = leadingServer({ maxRequestBytes: 100 });
-  told.length = 0;
+  answers.length = 0;
   wal.isPrompt = false;
-  server.member.propose("put", put("a", 100), tell);
+  server.member.propose("put", put("a", 100), record);
   clock.settle();
-  assert.deepEqual(told, ["etcdserver: request is too large"]);
+  assert.deepEqual(answers, ["etcdserver: request is too large"]);
   assert.deepEqual(wal.saves, []);
 });
 
@@ -150,14 +150,14 @@ test("without a leader a proposal waits for its time and is then forgotten", () 
     {},
     { peerIds: [testMemberId, 2n, 3n], send: (messages) => sent.push(...messages) },
   );
-  told.length = 0;
+  answers.length = 0;
   server.start(() => {});
   clock.advance(50);
-  server.member.propose("put", put("a"), tell);
+  server.member.propose("put", put("a"), record);
   clock.advance(6949);
-  assert.deepEqual(told, []);
+  assert.deepEqual(answers, []);
   clock.advance(151);
-  assert.deepEqual(told, ["context deadline exceeded"]);
+  assert.deepEqual(answers, ["context deadline exceeded"]);
   // A leader that comes now is not asked to do what its caller was told had failed.
   const { term } = server.member;
   const heartbeat = newMessage(MessageType.MsgHeartbeat, testMemberId);
@@ -176,14 +176,14 @@ test("proposals that wait for a leader are bounded in bytes", () => {
     { maxRequestBytes: 40 * 1024 * 1024 },
     { peerIds: [testMemberId, 2n, 3n] },
   );
-  told.length = 0;
+  answers.length = 0;
   const large = put("a", 32 * 1024 * 1024);
-  for (let count = 0; count < 9; count++) server.member.propose("put", large, tell);
-  assert.deepEqual(told, ["etcdserver: too many requests", "etcdserver: too many requests"]);
+  for (let count = 0; count < 9; count++) server.member.propose("put", large, record);
+  assert.deepEqual(answers, ["etcdserver: too many requests", "etcdserver: too many requests"]);
   server.start(() => {});
   clock.advance(8000);
-  server.member.propose("put", large, tell);
-  assert.equal(told.filter((text) => text.endsWith("too many requests")).length, 2);
+  server.member.propose("put", large, record);
+  assert.equal(answers.filter((text) => text.endsWith("too many requests")).length, 2);
 });
 
 /** A follower that hears of so many committed entries, which its disk does not take. */
@@ -203,7 +203,7 @@ function behind(
       .map(({ data }) => decodeInternalRaftRequest(data).request?.case)
       .filter((kind) => kind !== "clusterMemberAttrSet");
   const { server, clock, wal } = made;
-  told.length = 0;
+  answers.length = 0;
   server.start(() => {});
   clock.settle();
   const first = server.member.appliedIndex;
@@ -228,7 +228,7 @@ function behind(
 
 test("a member more than 5000 entries behind lets proposals wait until it has caught up", () => {
   const { server, clock, wal, first, append, forwarded } = behind({}, 5000);
-  server.member.propose("put", put("a"), tell);
+  server.member.propose("put", put("a"), record);
   clock.settle();
   append(1);
   assert.deepEqual(forwarded(), ["put"]);
@@ -236,16 +236,16 @@ test("a member more than 5000 entries behind lets proposals wait until it has ca
     [server.member.committedIndex, server.member.appliedIndex],
     [first + 5001, first],
   );
-  server.member.propose("put", put("a"), tell);
-  server.member.propose("leaseRevoke", new Uint8Array(0), tell);
+  server.member.propose("put", put("a"), record);
+  server.member.propose("leaseRevoke", new Uint8Array(0), record);
   clock.settle();
   assert.deepEqual(forwarded(), []);
   while (wal.saves.length > 0) wal.finish();
   clock.settle();
-  assert.deepEqual([forwarded(), told], [["put", "leaseRevoke"], []]);
+  assert.deepEqual([forwarded(), answers], [["put", "leaseRevoke"], []]);
 });
 
-test("what is committed at once is applied a turn's share at a time", () => {
+test("a large commit is applied over several turns", () => {
   const request = makeInternalRaftRequest({
     header: makeRequestHeader({ ID: 7n }),
     request: { case: "put", value: put("a", 1 << 20) },
@@ -263,27 +263,27 @@ test("what is committed at once is applied a turn's share at a time", () => {
 
 test("with the gate PriorityRequest the revocation of a lease overtakes waiting writes", () => {
   const { server, clock, forwarded } = behind({ prioritizesRevokes: true }, 10_000);
-  server.member.propose("put", put("a"), tell);
-  server.member.propose("leaseRevoke", new Uint8Array(0), tell);
+  server.member.propose("put", put("a"), record);
+  server.member.propose("leaseRevoke", new Uint8Array(0), record);
   clock.settle();
-  assert.deepEqual([forwarded(), told], [["leaseRevoke"], []]);
+  assert.deepEqual([forwarded(), answers], [["leaseRevoke"], []]);
 });
 
 test("an apply that contradicts itself stops the member instead of the process", () => {
   const { server, clock, failures } = leadingServer();
-  told.length = 0;
+  answers.length = 0;
   const write = (): never => {
     throw new InvariantError("two revisions are one");
   };
   Object.defineProperty(server.store, "write", { value: write });
-  server.member.propose("put", put("a"), tell);
+  server.member.propose("put", put("a"), record);
   clock.advance(0);
   assert.equal(failures.length, 1);
   assert.match(failures[0]!.message, /two revisions are one/);
-  assert.deepEqual(told, ["etcdserver: server stopped"]);
+  assert.deepEqual(answers, ["etcdserver: server stopped"]);
 });
 
-test("a term and vote are on disk before anybody hears of them", () => {
+test("a term and vote are on disk before any message carries them", () => {
   const sent: Message[] = [];
   const { server, clock, wal } = testServer(
     { preVote: false },
@@ -316,12 +316,12 @@ test("a read that waits is answered once a member alone leads", () => {
 
 test("a member too busy to publish itself at its start does so later", () => {
   const { server, clock } = testServer({ maxRequestBytes: 32 * 1024 * 1024 });
-  told.length = 0;
+  answers.length = 0;
   let ready = 0;
   const large = put("a", 32 * 1024 * 1024 - 100);
-  for (let count = 0; count < 9; count++) server.member.propose("put", large, tell);
+  for (let count = 0; count < 9; count++) server.member.propose("put", large, record);
   const rest = put("a", 1);
-  while (told.length < 2) server.member.propose("put", rest, tell);
+  while (answers.length < 2) server.member.propose("put", rest, record);
   server.start(() => ready++);
   clock.settle();
   assert.equal(ready, 0);

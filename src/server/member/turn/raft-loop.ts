@@ -1,5 +1,5 @@
-// The loop that drives raft. Everything that may happen to a member gathers in its inbox; a turn takes all of
-// it, steps raft once and carries out what raft asks for (docs/adr/0002-pure-core-and-turn.md).
+// The loop that drives raft. Ticks, messages and proposals gather in an inbox. A turn steps them into raft
+// and processes the resulting Ready (docs/adr/0002-pure-core-and-turn.md).
 import { assert, type Id64 } from "../../../base/index.ts";
 import type { AuthInfo } from "../../../core/auth/index.ts";
 import { errors } from "../../../core/errors/index.ts";
@@ -30,14 +30,14 @@ import type { Stepped } from "./held-messages.ts";
 import { MemoryCompaction } from "./memory-compaction.ts";
 import { MemberMeters } from "./meters.ts";
 import { ReadIndex, type ReadDone } from "./read-index.ts";
-import type { MemberParts, MemberSettings, Settled } from "./member-parts.ts";
+import type { RaftLoopDeps, MemberSettings, Settled } from "./raft-loop-deps.ts";
 import { slowReadLog } from "./slow-read-log.ts";
 import { contextOf, RequestIds } from "./request-ids.ts";
 import { TermGuard } from "./term-guard.ts";
 import { Ticker } from "./ticker.ts";
 import { Wait } from "./wait.ts";
 
-export type { Settled } from "./member-parts.ts";
+export type { Settled } from "./raft-loop-deps.ts";
 
 const isForStorage = ({ type }: Message): boolean =>
   type === MessageType.MsgStorageAppend || type === MessageType.MsgStorageApply;
@@ -47,7 +47,7 @@ export class RaftLoop {
   readonly ids: RequestIds;
   readonly meters: MemberMeters;
   readonly current: CurrentReads;
-  readonly #parts: MemberParts;
+  readonly #deps: RaftLoopDeps;
   readonly #wait = new Wait<Settled>();
   readonly #reads: ReadIndex;
   // The inbox. Proposals wait in `#flow`.
@@ -56,7 +56,7 @@ export class RaftLoop {
   #stepped: (Stepped | undefined)[] = [];
   #requests: ((raft: RawNode) => void)[] = [];
   #ticks = 0;
-  /** What goes to others at the end of this turn: most of it only says what is committed. */
+  /** Messages that are sent at the end of this turn. Most only announce a commit. */
   #late: Message[] = [];
   #turnIsDue = false;
   #stopped = false;
@@ -72,33 +72,33 @@ export class RaftLoop {
   readonly #terms: TermGuard;
   readonly #appending: AppendThread;
 
-  constructor(parts: MemberParts) {
-    this.#parts = parts;
-    this.#terms = new TermGuard(parts.storage.initialState().hardState, parts.send);
-    this.settings = parts.settings;
-    this.#memory = new MemoryCompaction(parts);
+  constructor(deps: RaftLoopDeps) {
+    this.#deps = deps;
+    this.#terms = new TermGuard(deps.storage.initialState().hardState, deps.send);
+    this.settings = deps.settings;
+    this.#memory = new MemoryCompaction(deps);
     const applyGap = (): number => this.#committedIndex - this.#applied.index;
-    this.#flow = new FlowControl({ ...parts, wait: this.#wait, applyGap });
-    this.current = new CurrentReads(this, parts);
-    this.meters = new MemberMeters(parts.log, parts.settings.warningApplyMs);
-    this.#committedIndex = parts.appliedIndex;
-    this.ids = new RequestIds(parts.settings.id, parts.clock.wallMs());
+    this.#flow = new FlowControl({ ...deps, wait: this.#wait, applyGap });
+    this.current = new CurrentReads(this, deps);
+    this.meters = new MemberMeters(deps.log, deps.settings.warningApplyMs);
+    this.#committedIndex = deps.appliedIndex;
+    this.ids = new RequestIds(deps.settings.id, deps.clock.wallMs());
     this.#reads = new ReadIndex(
       {
-        ask: (context) => parts.raft.readIndex(context),
+        ask: (context) => deps.raft.readIndex(context),
         nextContext: () => contextOf(this.ids.next()),
-        nowMs: () => parts.clock.nowMs(),
-        onSlow: slowReadLog(parts.log, parts.settings.requestTimeoutMs),
+        nowMs: () => deps.clock.nowMs(),
+        onSlow: slowReadLog(deps.log, deps.settings.requestTimeoutMs),
       },
-      { timeoutMs: parts.settings.requestTimeoutMs, counts: this.meters.reads },
+      { timeoutMs: deps.settings.requestTimeoutMs, counts: this.meters.reads },
     );
-    this.#ticker = new Ticker(parts.clock, parts.settings.heartbeatMs, () => {
+    this.#ticker = new Ticker(deps.clock, deps.settings.heartbeatMs, () => {
       this.#ticks++;
       this.turn();
     });
     const { ids, meters } = this;
     this.#applied = new AppliedEntries({
-      parts,
+      deps,
       ids,
       meters,
       wait: this.#wait,
@@ -108,20 +108,20 @@ export class RaftLoop {
       entries: this.#applied,
       reads: this.#reads,
       memory: this.#memory,
-      clock: parts.clock,
-      pauseMs: parts.settings.applyPauseMs ?? 0,
+      clock: deps.clock,
+      pauseMs: deps.settings.applyPauseMs ?? 0,
       answerNow: (responses) => this.#deliver(responses),
       answerNextTurn: (response) => this.receive(response),
       wake: () => this.wake(),
     });
-    this.#appending = new AppendThread(parts, {
+    this.#appending = new AppendThread(deps, {
       state: this,
       terms: this.#terms,
       applying: this.#applying,
       install: (snapshot) => this.#install(snapshot),
       deliver: (responses) => this.#deliver(responses),
-      giveUp: (error) => this.#giveUp(error),
-      orGiveUp: (run) => this.#orGiveUp(run),
+      fail: (error) => this.#fail(error),
+      orFail: (run) => this.#orFail(run),
     });
   }
 
@@ -132,7 +132,7 @@ export class RaftLoop {
     return this.#lead === this.settings.id;
   }
   get term(): number {
-    return this.#parts.raft.term;
+    return this.#deps.raft.term;
   }
   get committedIndex(): number {
     return this.#committedIndex;
@@ -208,7 +208,7 @@ export class RaftLoop {
     const data = encodeInternalRaftRequest(makeInternalRaftRequest({ header, request }));
     if (data.length > this.settings.maxRequestBytes) return settle(errors.requestTooLarge());
     if (!this.#flow.own.fits(data.length)) return settle(errors.requestTooManyRequests());
-    const waiting = this.#wait.open(suffix, this.#parts.clock.nowMs(), settle);
+    const waiting = this.#wait.open(suffix, this.#deps.clock.nowMs(), settle);
     this.#flow.own.add(newEntry(EntryType.EntryNormal, data, waiting), { isUrgent });
     this.wake();
   }
@@ -218,7 +218,7 @@ export class RaftLoop {
     if (this.#stopped) return settle(errors.stopped());
     const suffix = this.ids.nextSuffix();
     const data = encodeConfChange({ ...change, id: this.ids.whole(suffix) });
-    const waiting = this.#wait.open(suffix, this.#parts.clock.nowMs(), settle);
+    const waiting = this.#wait.open(suffix, this.#deps.clock.nowMs(), settle);
     this.#flow.own.add(newEntry(EntryType.EntryConfChange, data, waiting), { isUrgent: true });
     this.wake();
   }
@@ -231,14 +231,17 @@ export class RaftLoop {
     this.wake();
   }
 
-  /** A message of a peer. `stepped` is called when raft has taken it, or with why it has not. */
+  /**
+   * Queues a peer's message. `stepped` is called when raft has taken it, or with the reason for a
+   * refusal.
+   */
   receive(message: Message, stepped?: Stepped): void {
     this.#messages.push(message);
     this.#stepped.push(stepped);
     this.wake();
   }
 
-  /** Asks raft itself in the next turn, between messages and proposals: a transfer, a report. */
+  /** Runs `ask` on raft in the next turn, after the messages and before the proposals. */
   request(ask: (raft: RawNode) => void): void {
     this.#requests.push(ask);
     this.wake();
@@ -248,7 +251,7 @@ export class RaftLoop {
   wake(): void {
     if (this.#turnIsDue || this.#stopped) return;
     this.#turnIsDue = true;
-    this.#parts.clock.later(this.#dueTurn);
+    this.#deps.clock.later(this.#dueTurn);
   }
 
   /** Only this turn clears the flag. Otherwise each tick would add a chain of turns to every round. */
@@ -259,54 +262,54 @@ export class RaftLoop {
 
   /** Drains the inbox into raft, then processes each Ready. */
   turn(): void {
-    if (this.#stopped || this.#parts.hold?.isHeld === true) return;
-    this.#orGiveUp(() => {
+    if (this.#stopped || this.#deps.hold?.isHeld === true) return;
+    this.#orFail(() => {
       this.#stepInbox();
       this.#applying.beginTurn();
-      this.#carryOutAll();
+      this.#processReady();
       if (this.#mayCampaignAlone) this.#campaignAlone();
       // Followers learn of a commit before clients do, because a client may read from one next.
       this.#sendLate();
       this.#reads.applied(this.#applied.index);
       this.current.settle();
-      this.#parts.endTurn();
+      this.#deps.endTurn();
       if (this.#flow.hasWork) this.wake();
     });
   }
 
-  #orGiveUp(run: () => void): void {
+  #orFail(run: () => void): void {
     try {
       run();
     } catch (error) {
-      this.#giveUp(error as Error);
+      this.#fail(error as Error);
     }
   }
 
   /** A member alone need not wait for an election timeout: nobody else can be leading. */
   #campaignAlone(): void {
-    const { raft, settings } = this.#parts;
+    const { raft, settings } = this.#deps;
     if (raft.lead !== 0n || raft.committed === 0 || raft.applied < raft.committed) return;
     this.#mayCampaignAlone = false;
     const { voters } = this.#applied.confState;
     if (voters.length !== 1 || voters[0] !== settings.id) return;
     raft.campaign();
-    this.#carryOutAll();
+    this.#processReady();
   }
 
-  #giveUp(error: Error): void {
+  #fail(error: Error): void {
     if (this.#stopped) return;
     this.stop();
-    this.#parts.fail(error);
+    this.#deps.fail(error);
   }
 
   #stepInbox(): void {
-    const { raft } = this.#parts;
+    const { raft } = this.#deps;
     if (this.#ticks > 0) {
       for (; this.#ticks > 0; this.#ticks--) raft.tick();
       this.#reads.tick();
-      const limitMs = this.#parts.clock.nowMs() - this.settings.requestTimeoutMs;
+      const limitMs = this.#deps.clock.nowMs() - this.settings.requestTimeoutMs;
       this.meters.proposalsFailed += this.#flow.expire(limitMs);
-      this.meters.proposalsFailed += this.#wait.expire(limitMs, this.#parts.timeoutError);
+      this.meters.proposalsFailed += this.#wait.expire(limitMs, this.#deps.timeoutError);
     }
     if (this.#messages.length > 0) this.#stepMessages();
     if (this.#requests.length > 0) {
@@ -327,16 +330,15 @@ export class RaftLoop {
   }
 
   /**
-   * A leader knows what is committed once an entry of its own term is. raft waits for that itself,
-   * except where it leads alone: it then answers from a commit index that a crash has set back, since
-   * commits are not synced, and a read would miss what was acknowledged before the crash.
+   * Whether the commit index is current. A new leader's is only after an entry of its term is committed.
+   * Raft skips that check for a single voter, whose unsynced commit index a crash may have set back.
    */
   #knowsCommit(): boolean {
-    return !this.isLeader || this.#applied.term === this.#parts.raft.term;
+    return !this.isLeader || this.#applied.term === this.#deps.raft.term;
   }
 
-  #carryOutAll(): void {
-    const { raft } = this.#parts;
+  #processReady(): void {
+    const { raft } = this.#deps;
     while (raft.hasReady()) {
       const ready = raft.ready();
       if (ready.softState !== undefined) this.#noteLeader(ready.softState.lead);
@@ -345,10 +347,10 @@ export class RaftLoop {
       for (const message of ready.messages) {
         (isForStorage(message) ? local : this.#late).push(message);
       }
-      // The others write what is new while this disk does, unless it is of a term not yet on disk.
-      if (this.isLeader) this.#parts.failpoint?.("raftBeforeLeaderSend");
+      // Followers write new entries in parallel with us, unless our term is not on disk yet.
+      if (this.isLeader) this.#deps.failpoint?.("raftBeforeLeaderSend");
       if (ready.entries.length > 0 && !this.#terms.isNew(ready.hardState)) this.#sendLate();
-      this.#parts.failpoint?.("raftBeforeSave");
+      this.#deps.failpoint?.("raftBeforeSave");
       for (const message of local) {
         if (message.type === MessageType.MsgStorageAppend) this.#appending.append(message);
         else this.#applying.apply(message);
@@ -377,12 +379,12 @@ export class RaftLoop {
       if (this.#hadLeader) this.#reads.leaderChanged();
       this.#hadLeader = true;
     }
-    this.#parts.leaderChanged(this.isLeader);
+    this.#deps.leaderChanged(this.isLeader);
   }
 
   /** The snapshot is durable. Its state now replaces ours, and raft continues from it. */
   #install(snapshot: Snapshot): void {
-    const { storage, installSnapshot } = this.#parts;
+    const { storage, installSnapshot } = this.#deps;
     const index = snapshotIndex(snapshot);
     assert(index > this.#applied.index, "a snapshot is ahead of what is applied");
     storage.applySnapshot(snapshot);
@@ -395,9 +397,9 @@ export class RaftLoop {
   #deliver(responses: readonly Message[]): void {
     const outgoing: Message[] = [];
     for (const response of responses) {
-      if (response.to === this.settings.id) this.#parts.raft.step(response);
+      if (response.to === this.settings.id) this.#deps.raft.step(response);
       else outgoing.push(response);
     }
-    if (outgoing.length > 0) this.#parts.send(outgoing);
+    if (outgoing.length > 0) this.#deps.send(outgoing);
   }
 }

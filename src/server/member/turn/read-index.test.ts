@@ -5,7 +5,7 @@ import { ReadIndex } from "./read-index.ts";
 interface Rounds {
   readonly reads: ReadIndex;
   readonly asked: Uint8Array[];
-  readonly told: string[];
+  readonly answers: string[];
   now: number;
   join(name: string): void;
 }
@@ -13,12 +13,12 @@ interface Rounds {
 function rounds(): Rounds {
   let next = 0;
   const asked: Uint8Array[] = [];
-  const told: string[] = [];
+  const answers: string[] = [];
   const all: Rounds = {
     now: 0,
     asked,
-    told,
-    join: (name) => all.reads.join((error) => told.push(`${name} ${error?.message ?? "ok"}`)),
+    answers,
+    join: (name) => all.reads.join((error) => answers.push(`${name} ${error?.message ?? "ok"}`)),
     reads: new ReadIndex(
       {
         ask: (context) => asked.push(context),
@@ -39,7 +39,7 @@ test("reads that wait together are one question", () => {
   assert.equal(all.asked.length, 1);
   all.reads.confirm(5, all.asked[0]!);
   all.reads.applied(5);
-  assert.deepEqual(all.told, ["a ok", "b ok"]);
+  assert.deepEqual(all.answers, ["a ok", "b ok"]);
 });
 
 test("a read that comes while a question is under way waits for the next one", () => {
@@ -51,11 +51,11 @@ test("a read that comes while a question is under way waits for the next one", (
   assert.equal(all.asked.length, 1);
   all.reads.confirm(5, all.asked[0]!);
   all.reads.applied(9);
-  assert.deepEqual(all.told, ["a ok"]);
+  assert.deepEqual(all.answers, ["a ok"]);
   all.reads.start();
   all.reads.confirm(9, all.asked[1]!);
   all.reads.applied(9);
-  assert.deepEqual(all.told, ["a ok", "late ok"]);
+  assert.deepEqual(all.answers, ["a ok", "late ok"]);
 });
 
 test("a confirmed read waits until its index is applied", () => {
@@ -64,9 +64,9 @@ test("a confirmed read waits until its index is applied", () => {
   all.reads.start();
   all.reads.confirm(5, all.asked[0]!);
   all.reads.applied(4);
-  assert.deepEqual(all.told, []);
+  assert.deepEqual(all.answers, []);
   all.reads.applied(5);
-  assert.deepEqual(all.told, ["a ok"]);
+  assert.deepEqual(all.answers, ["a ok"]);
 });
 
 test("an answer to another round's question confirms nothing", () => {
@@ -75,7 +75,7 @@ test("an answer to another round's question confirms nothing", () => {
   all.reads.start();
   all.reads.confirm(3, Uint8Array.of(9, 9, 9, 9, 9, 9, 9, 9));
   all.reads.applied(99);
-  assert.deepEqual(all.told, []);
+  assert.deepEqual(all.answers, []);
 });
 
 test("a question is repeated every 500 ms, and the answer to any repetition counts", () => {
@@ -93,7 +93,7 @@ test("a question is repeated every 500 ms, and the answer to any repetition coun
   assert.notDeepEqual(all.asked[0], all.asked[1]);
   all.reads.confirm(5, all.asked[0]!);
   all.reads.applied(5);
-  assert.deepEqual(all.told, ["a ok"]);
+  assert.deepEqual(all.answers, ["a ok"]);
 });
 
 test("a round nobody answers times out, and the reads behind it get a round of their own", () => {
@@ -103,11 +103,11 @@ test("a round nobody answers times out, and the reads behind it get a round of t
   all.join("b");
   all.now = 7000;
   all.reads.tick();
-  assert.deepEqual(all.told, ["a etcdserver: request timed out"]);
+  assert.deepEqual(all.answers, ["a etcdserver: request timed out"]);
   all.reads.start();
   all.reads.confirm(8, all.asked.at(-1)!);
   all.reads.applied(8);
-  assert.deepEqual(all.told.slice(1), ["b ok"]);
+  assert.deepEqual(all.answers.slice(1), ["b ok"]);
 });
 
 test("a change of leader fails the reads under way, not those already confirmed", () => {
@@ -119,9 +119,9 @@ test("a change of leader fails the reads under way, not those already confirmed"
   all.reads.start();
   all.join("waiting");
   all.reads.leaderChanged();
-  assert.deepEqual(all.told, ["under way etcdserver: leader changed"]);
+  assert.deepEqual(all.answers, ["under way etcdserver: leader changed"]);
   all.reads.applied(5);
-  assert.deepEqual(all.told.slice(1), ["confirmed ok"]);
+  assert.deepEqual(all.answers.slice(1), ["confirmed ok"]);
   assert.equal(all.reads.waiting, 1);
 });
 
@@ -135,7 +135,7 @@ test("the first commit of a term asks again at once, with another context", () =
   assert.equal(all.asked.length, 2);
 });
 
-test("a stop tells every read, in whatever state it is", () => {
+test("a stop fails every read, in whatever state it is", () => {
   const all = rounds();
   all.join("confirmed");
   all.reads.start();
@@ -144,7 +144,7 @@ test("a stop tells every read, in whatever state it is", () => {
   all.reads.start();
   all.join("waiting");
   all.reads.stop();
-  assert.deepEqual(all.told.toSorted(), [
+  assert.deepEqual(all.answers.toSorted(), [
     "confirmed etcdserver: server stopped",
     "under way etcdserver: server stopped",
     "waiting etcdserver: server stopped",

@@ -12,7 +12,7 @@ export interface ReadRound {
   /** A context of 8 bytes never used before. */
   nextContext(): Uint8Array;
   nowMs(): number;
-  /** A round took long: it is asked again, or was given up. */
+  /** Reports a slow round, which is either repeated or has timed out. */
   onSlow?(what: "asked again" | "given up", context: Uint8Array): void;
 }
 

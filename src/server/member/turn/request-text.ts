@@ -22,7 +22,7 @@ const named = new Map([
   [0x5c, "\\\\"],
 ]);
 
-/** What stands for a request, or a part of one, that cannot be read: no line is worth a call or a member. */
+/** Stands in for a request that cannot be decoded. Logging must never fail a call or stop the member. */
 const unreadable = "<unreadable>";
 
 /** The request in an entry of the log. Never throws. */

@@ -1,13 +1,13 @@
-// What must not be said before a term and a vote are on disk.
+// Holds back messages until their term and vote are on disk.
 import type { Id64 } from "../../../base/index.ts";
 import type { HardState, Message } from "../../../core/raft/index.ts";
 
 type Send = (messages: readonly Message[]) => void;
 
 /**
- * Sends, unless a term or vote is still on its way to the disk. A candidate may win without its own
- * vote; one that led, lost its term in a crash and was elected in it once more would write two
- * entries at one place. etcd's member, too, saves before it sends unless it leads already.
+ * Sends messages, unless a term or vote is still being saved. A candidate can win without its own vote.
+ * If a crash then lost its term, it could win that term again and write two entries at one index. etcd
+ * also saves before it sends, except on a leader.
  */
 export class TermGuard {
   readonly #deliver: Send;
@@ -27,7 +27,7 @@ export class TermGuard {
     return state !== undefined && (state.term !== this.#term || state.vote !== this.#vote);
   }
 
-  /** A hard state is handed to the log; true when `saved` is to follow. */
+  /** Notes that a hard state is being saved. Returns true if the caller must call `saved` afterwards. */
   begin(state: HardState): boolean {
     if (!this.isNew(state)) return false;
     this.#term = state.term;

@@ -1,20 +1,19 @@
 // Callers that wait for their log entry to be applied here.
 
-/** One caller; it rides on the log entry as raft's `tag`, and comes back with it when committed. */
+/** One caller. It is attached to its log entry as raft's `tag`. */
 export interface Waiting<Outcome> {
   readonly suffix: number;
   readonly sinceMs: number;
-  /** Undefined once the caller has been told. */
+  /** Undefined once the caller has been answered. */
   settle: ((outcome: Outcome) => void) | undefined;
 }
 
-/** Whether the caller that rides on an entry still waits. */
+/** Whether the caller in an entry's `tag` still waits. */
 export const isAwaited = (tag: unknown): boolean => (tag as Waiting<unknown>).settle !== undefined;
 
 /**
- * Open requests, oldest first; all wait equally long at most. An entry that was proposed here brings
- * its caller with it, so that nothing is looked up; one that went to the leader and came back by the
- * log is searched for by its id.
+ * Open requests, oldest first. All have the same timeout. A leader finds the caller in its entry's tag;
+ * a follower looks it up by the request id.
  */
 export class Wait<Outcome> {
   #queue: Waiting<Outcome>[] = [];
@@ -32,17 +31,17 @@ export class Wait<Outcome> {
     return waiting;
   }
 
-  /** Tells the caller, if it still waits. */
+  /** Answers the caller, if it still waits. */
   settle(waiting: Waiting<Outcome>, outcome: Outcome): void {
     const { settle } = waiting;
     if (settle === undefined) return;
     waiting.settle = undefined;
     this.#open--;
-    this.#forgetTold();
+    this.#dropSettled();
     settle(outcome);
   }
 
-  /** Tells the caller of this id, if one still waits. Ids ascend, as they were given out. */
+  /** Answers the caller with this id, if it still waits. Ids ascend along the queue. */
   settleSuffix(suffix: number, outcome: Outcome): void {
     const queue = this.#queue;
     let low = this.#head;
@@ -58,10 +57,10 @@ export class Wait<Outcome> {
 
   /** Answers all callers waiting since `limitMs` or earlier, and counts them. It visits only those. */
   expire(limitMs: number, outcome: (sinceMs: number) => Outcome): number {
-    for (let told = 0; ; told++) {
-      this.#forgetTold();
+    for (let answered = 0; ; answered++) {
+      this.#dropSettled();
       const oldest = this.#queue[this.#head];
-      if (oldest === undefined || oldest.sinceMs > limitMs) return told;
+      if (oldest === undefined || oldest.sinceMs > limitMs) return answered;
       this.settle(oldest, outcome(oldest.sinceMs));
     }
   }
@@ -72,7 +71,7 @@ export class Wait<Outcome> {
   }
 
   /** Drops settled waiters from the front. The array is compacted only when half of it is gone. */
-  #forgetTold(): void {
+  #dropSettled(): void {
     const queue = this.#queue;
     while (this.#head < queue.length && queue[this.#head]!.settle === undefined) this.#head++;
     if (this.#head > 1024 && this.#head * 2 > queue.length) {

@@ -45,7 +45,7 @@ test("compaction deletes slice by slice, with the pause asked for between them",
   assert.equal(store.left, 0);
 });
 
-test("the log tells of a compaction what etcd's tells", () => {
+test("a compaction logs the same lines as in etcd", () => {
   const clock = new HandClock();
   const lines: Line[] = [];
   const backend = { sizeBytes: () => 24_576, inUseBytes: () => 20_480 };
@@ -82,24 +82,24 @@ test("a second run while one is under way changes nothing", () => {
   assert.equal(store.left, 2);
 });
 
-test("those who wait for a physical compaction hear of its end, or at once when none is left", () => {
+test("callers of a physical compaction are answered at its end, or at once when none is left", () => {
   const clock = new HandClock();
   const store = sliced(2);
   const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
-  let told = 0;
+  let answers = 0;
   const done = (): void => {
-    told++;
+    answers++;
   };
   runner.whenDone(done);
   runner.whenDone(done);
-  assert.equal(told, 0);
+  assert.equal(answers, 0);
   clock.advance(10);
-  assert.equal(told, 2);
+  assert.equal(answers, 2);
   runner.whenDone(done);
-  assert.equal(told, 3);
+  assert.equal(answers, 3);
 });
 
-test("a stopped runner touches the store no more and tells nobody", () => {
+test("a stopped runner leaves the store alone and calls no waiter", () => {
   const clock = new HandClock();
   const store = sliced(3);
   const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });

@@ -3,10 +3,10 @@
 import { assert, exponentialBounds, formatDuration, Histogram } from "../../../base/index.ts";
 import type { Store } from "../../../core/mvcc/index.ts";
 import type { Cancel, Clock, Failpoint, Log } from "../../../io/host/index.ts";
-import { noScout, type Scout } from "../backend-host.ts";
+import { noPrefetcher, type Prefetcher } from "../backend-host.ts";
 import { type DatabaseSize, sizeFields } from "./database-size.ts";
 
-/** About microseconds of deleting between two pauses, for each record of the batch. */
+/** The time, in about µs, that one slice may spend for each record of `batchLimit`. */
 const recordBudget = 2;
 const batchLimitDefault = 1000;
 
@@ -15,8 +15,8 @@ export interface CompactionOptions {
   /** etcd's `--compaction-batch-limit`: records looked at between two pauses. */
   readonly batchLimit?: number | undefined;
   readonly backend?: DatabaseSize;
-  /** Makes a scout for the present database. */
-  readonly scout?: () => Scout;
+  /** Creates a prefetcher for the current database. */
+  readonly prefetcher?: () => Prefetcher;
   readonly failpoint?: Failpoint | undefined;
 }
 
@@ -27,7 +27,7 @@ export class CompactionRunner {
   readonly #log: Log;
   readonly #waiting: (() => void)[] = [];
   readonly #options: CompactionOptions;
-  #scout = noScout;
+  #prefetcher = noPrefetcher;
   #running = false;
   #stopped = false;
   #startedMs = 0;
@@ -55,8 +55,8 @@ export class CompactionRunner {
     // The applied entry has scheduled it: the mark is in the batch that the next commit writes.
     this.#options.failpoint?.("compactBeforeCommitScheduledCompact");
     this.#options.failpoint?.("compactAfterCommitScheduledCompact");
-    this.#scout = this.#options.scout?.() ?? noScout;
-    this.#goOn();
+    this.#prefetcher = this.#options.prefetcher?.() ?? noPrefetcher;
+    this.#resume();
   }
 
   /** Calls back when every compaction accepted so far has deleted what it could. */
@@ -69,7 +69,7 @@ export class CompactionRunner {
   /** A snapshot brought another store, and perhaps a compaction begun elsewhere. */
   storeReplaced(store: Store): void {
     this.#store = store;
-    this.#scout = this.#options.scout?.() ?? noScout;
+    this.#prefetcher = this.#options.prefetcher?.() ?? noPrefetcher;
     if (store.pendingCompactions > 0 || this.#waiting.length > 0) this.run();
   }
 
@@ -79,8 +79,8 @@ export class CompactionRunner {
     this.#waiting.length = 0;
   }
 
-  #goOn(): void {
-    this.#scout.whenLoaded(this.#store.compactionPlace, () => this.#slice());
+  #resume(): void {
+    this.#prefetcher.whenLoaded(this.#store.compactionPosition, () => this.#slice());
   }
 
   #slice(): void {
@@ -93,7 +93,7 @@ export class CompactionRunner {
     this.pauses.observe(this.#clock.nowMs() - fromMs);
     failpoint?.("compactAfterCommitBatch");
     if (!isDone) {
-      this.#clock.after(this.#options.sleepMs, () => this.#goOn());
+      this.#clock.after(this.#options.sleepMs, () => this.#resume());
       return;
     }
     this.#running = false;

@@ -1,5 +1,5 @@
-// A member's part in finding out that members hold different data: before it serves, and as a leader
-// every now and then (etcdserver's monitorKVHash and monitorCompactHash).
+// Schedules the corruption checks: once before serving, and periodically on the leader (etcdserver's
+// monitorKVHash and monitorCompactHash).
 import { type Id64, id64Hex } from "../../../base/index.ts";
 import {
   AlarmAction,
@@ -14,29 +14,29 @@ import { hashAt } from "./hashing.ts";
 import { peerHashes } from "./peer-hashes.ts";
 import type { MemberState } from "../member-state.ts";
 
-type Place = Pick<
+type Deps = Pick<
   MemberState,
   "store" | "backend" | "cluster" | "clusterId" | "memberId" | "member" | "clock" | "log"
 >;
 
 export class CorruptionDuty {
-  readonly #place: Place;
+  readonly #state: Deps;
   readonly #options: CorruptionOptions;
   readonly #checker: CorruptionChecker;
   readonly #cancels: Cancel[] = [];
 
-  constructor(place: Place, options: CorruptionOptions, ask: AskPeer | undefined) {
-    this.#place = place;
+  constructor(state: Deps, options: CorruptionOptions, ask: AskPeer | undefined) {
+    this.#state = state;
     this.#options = options;
-    const { log, memberId, member } = place;
+    const { log, memberId, member } = state;
     this.#checker = new CorruptionChecker({
       memberId,
       log,
       timeoutMs: member.settings.requestTimeoutMs,
-      currentRevision: () => place.store.currentRevision,
-      hash: (done) => hashAt(place, 0, done),
-      compactionHashes: () => place.store.compactionHashes(),
-      askPeers: peerHashes(place, ask),
+      currentRevision: () => state.store.currentRevision,
+      hash: (done) => hashAt(state, 0, done),
+      compactionHashes: () => state.store.compactionHashes(),
+      askPeers: peerHashes(state, ask),
       readIndex: (done) => member.readIndex(done),
       raiseAlarm: (id) => this.#raise(id),
     });
@@ -48,7 +48,7 @@ export class CorruptionDuty {
   }
 
   start(): void {
-    const { clock, log, memberId, member } = this.#place;
+    const { clock, log, memberId, member } = this.#state;
     const { corruptCheckMs = 0, compactHashCheckMs = 0 } = this.#options;
     const isLeader = (): boolean => member.isLeader;
     if (corruptCheckMs > 0) {
@@ -86,6 +86,6 @@ export class CorruptionDuty {
   #raise(id: Id64): void {
     const request = { action: AlarmAction.ACTIVATE, memberID: id, alarm: AlarmType.CORRUPT };
     const bytes = encodeAlarmRequest(makeAlarmRequest(request));
-    this.#place.member.propose("alarm", bytes, () => {});
+    this.#state.member.propose("alarm", bytes, () => {});
   }
 }

@@ -1,5 +1,5 @@
-// Whether the members still hold the same data: hashes of one revision, or those that compactions leave
-// behind, are held against each other (etcdserver/corrupt.go). Asking the peers is a port.
+// Detects diverging members by comparing their hashes of one revision or of one compaction
+// (etcdserver/corrupt.go).
 import { type Id64, id64Hex } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { KeyValueHash } from "../../../core/mvcc/index.ts";
@@ -30,7 +30,7 @@ export interface PeerHash {
 /** Asks every other member for its hash at a revision; calls back once, with one item a member. */
 export type AskPeers = (revision: number, done: (answers: readonly PeerHash[]) => void) => void;
 
-export interface CorruptionParts {
+export interface CorruptionDeps {
   readonly memberId: Id64;
   readonly log: Log;
   readonly timeoutMs: number;
@@ -51,16 +51,16 @@ export const clusterIdMismatch = "etcdserver: cluster ID mismatch";
 type Done = (error: Error | undefined) => void;
 
 export class CorruptionChecker {
-  readonly #parts: CorruptionParts;
+  readonly #deps: CorruptionDeps;
   #latestChecked = 0;
 
-  constructor(parts: CorruptionParts) {
-    this.#parts = parts;
+  constructor(deps: CorruptionDeps) {
+    this.#deps = deps;
   }
 
   /** Before anything is served: an error when a peer has another hash at the same compaction. */
   initialCheck(done: Done): void {
-    const { log, hash, askPeers, timeoutMs } = this.#parts;
+    const { log, hash, askPeers, timeoutMs } = this.#deps;
     const me = { "local-member-id": this.#me };
     log.info("starting initial corruption check", { ...me, timeout: `${timeoutMs / 1000}s` });
     hash((local) => {
@@ -79,11 +79,11 @@ export class CorruptionChecker {
   }
 
   get #me(): string {
-    return id64Hex(this.#parts.memberId);
+    return id64Hex(this.#deps.memberId);
   }
 
   #differsAtStart(local: KeyValueHash, peer: PeerHash): boolean {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     const fields = {
       "local-member-id": this.#me,
       "local-member-revision": local.revision,
@@ -115,7 +115,7 @@ export class CorruptionChecker {
 
   /** The leader's check at `--corrupt-check-time`. Raises CORRUPT for the first inconsistent member. */
   periodicCheck(done: Done): void {
-    const { hash, askPeers, readIndex, currentRevision } = this.#parts;
+    const { hash, askPeers, readIndex, currentRevision } = this.#deps;
     hash((before) => {
       if (before instanceof Error) return done(before);
       askPeers(before.revision, (peers) => {
@@ -135,7 +135,7 @@ export class CorruptionChecker {
     local: { before: KeyValueHash; after: KeyValueHash; newest: number },
     peers: readonly PeerHash[],
   ): void {
-    const { log, memberId, raiseAlarm } = this.#parts;
+    const { log, memberId, raiseAlarm } = this.#deps;
     const { before, after } = local;
     const wrong: Id64[] = [];
     const isSameState =
@@ -167,7 +167,7 @@ export class CorruptionChecker {
     id: Id64,
     answer: HashAnswer,
   ): boolean {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     const { before, after, newest } = local;
     const follower = { "follower-peer-id": id64Hex(id) };
     let isWrong = false;
@@ -205,7 +205,7 @@ export class CorruptionChecker {
    * conclusive.
    */
   compactHashCheck(done: () => void): void {
-    const { log, timeoutMs, compactionHashes } = this.#parts;
+    const { log, timeoutMs, compactionHashes } = this.#deps;
     log.info("starting compact hash check", {
       "local-member-id": this.#me,
       timeout: `${timeoutMs / 1000}s`,
@@ -222,15 +222,15 @@ export class CorruptionChecker {
   #checkFrom(hashes: readonly KeyValueHash[], at: number, done: (checked: number) => void): void {
     const hash = hashes[at];
     if (hash === undefined) return done(hashes.length);
-    this.#parts.askPeers(hash.revision, (peers) => {
+    this.#deps.askPeers(hash.revision, (peers) => {
       if (peers.length > 0 && this.#isSettledBy(hash, peers)) return done(at + 1);
       this.#checkFrom(hashes, at + 1, done);
     });
   }
 
-  /** True when every member was compared, or an alarm was raised: older hashes need no look. */
+  /** Returns true if every member was compared or an alarm was raised. Older hashes are then skipped. */
   #isSettledBy(leader: KeyValueHash, peers: readonly PeerHash[]): boolean {
-    const members = new Map<number, Id64[]>([[leader.hash, [this.#parts.memberId]]]);
+    const members = new Map<number, Id64[]>([[leader.hash, [this.#deps.memberId]]]);
     let checked = 0;
     for (const { id, answer } of peers) {
       const reason = skipReason(leader, answer);
@@ -239,7 +239,7 @@ export class CorruptionChecker {
         const hash = (answer as HashAnswer).hash;
         members.set(hash, [...(members.get(hash) ?? []), id]);
       } else {
-        this.#parts.log.warn("Skipped peer's hash", {
+        this.#deps.log.warn("Skipped peer's hash", {
           "number-of-peers": peers.length,
           "leader-id": this.#me,
           "peer-id": id64Hex(id),
@@ -253,7 +253,7 @@ export class CorruptionChecker {
   }
 
   #agreed({ revision, compactRevision }: KeyValueHash, checked: number, peers: number): boolean {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     const fields = { "number-of-peers-checked": checked, revision, compactRevision };
     if (checked < peers) {
       const text = "skipped revision in compaction hash check; was not able to check all peers";
@@ -265,9 +265,9 @@ export class CorruptionChecker {
     return true;
   }
 
-  /** Members outside the majority are wrong; without a majority nobody knows who is. */
+  /** Raises CORRUPT for the members outside the majority, or for the cluster if there is no majority. */
   #disagreed(leader: KeyValueHash, members: Map<number, Id64[]>, memberCount: number): void {
-    const { log, raiseAlarm } = this.#parts;
+    const { log, raiseAlarm } = this.#deps;
     const fields = {
       "leader-id": this.#me,
       "leader-revision": leader.revision,

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Cluster } from "../../../core/membership/index.ts";
 import type { AlarmType } from "../../../core/proto/index.ts";
 import { FullDiskPolicy } from "./full-disk.ts";
-import type { ServerParts } from "../server-parts.ts";
+import type { MemberDeps } from "../member-deps.ts";
 import { HandClock, testServer } from "../member.fixture.ts";
 
 /** Members by their ids; the disks of `full` are full, for their logs or for their databases. */
@@ -49,7 +49,7 @@ class Hosts {
       peers: { isConnectedSince: (id: bigint) => !this.ended.has(id) },
     };
     const wal = { isFull: this.#lacks === "log" && isFull() };
-    const booted = { wal } as ServerParts["booted"];
+    const booted = { wal } as MemberDeps["booted"];
     return new FullDiskPolicy(deps, { booted, fail: () => void this.ended.add(memberId) });
   }
 

@@ -4,7 +4,7 @@
 import type { Id64 } from "../../../base/index.ts";
 import { AlarmType } from "../../../core/proto/index.ts";
 import type { MemberState } from "../member-state.ts";
-import type { ServerParts } from "../server-parts.ts";
+import type { MemberDeps } from "../member-deps.ts";
 
 type FullDiskDeps = Pick<
   MemberState,
@@ -23,12 +23,12 @@ const graceMs = 2000;
 
 export class FullDiskPolicy {
   readonly #deps: FullDiskDeps;
-  readonly #parts: Pick<ServerParts, "booted" | "fail">;
+  readonly #host: Pick<MemberDeps, "booted" | "fail">;
   #fullSinceMs: number | undefined;
 
-  constructor(deps: FullDiskDeps, parts: Pick<ServerParts, "booted" | "fail">) {
+  constructor(deps: FullDiskDeps, host: Pick<MemberDeps, "booted" | "fail">) {
     this.#deps = deps;
-    this.#parts = parts;
+    this.#host = host;
   }
 
   /** Whether to refuse writes for lack of space. */
@@ -46,7 +46,7 @@ export class FullDiskPolicy {
    */
   poll({ hasWrites }: { readonly hasWrites: boolean }): void {
     const { cluster, memberId, clock, member } = this.#deps;
-    const isBlocked = hasWrites || this.#parts.booted.wal.isFull;
+    const isBlocked = hasWrites || this.#host.booted.wal.isFull;
     if (!isBlocked && this.#fullSinceMs === undefined) return;
     // Without a leader nothing is written, and a freshly started member has no connections yet.
     if (!this.#isFull() || member.lead === 0n) {
@@ -59,13 +59,11 @@ export class FullDiskPolicy {
     const rank = cluster.members().filter(({ id }) => id < memberId).length;
     if (nowMs - this.#fullSinceMs < exitDelayMs + rank * rankDelayMs) return;
     if (!this.#othersAreEnough(nowMs)) return;
-    this.#parts.fail(
-      new Error("no space left on device; the other members go on without this one"),
-    );
+    this.#host.fail(new Error("no space left on device; the other members go on without this one"));
   }
 
   #isFull(): boolean {
-    return this.#parts.booted.wal.isFull || this.#deps.backend.isDiskFull?.() === true;
+    return this.#host.booted.wal.isFull || this.#deps.backend.isDiskFull?.() === true;
   }
 
   /** Whether no other member could take the writes either. */
@@ -77,8 +75,8 @@ export class FullDiskPolicy {
   #othersAreEnough(nowMs: number): boolean {
     const { cluster, memberId, peers, raft } = this.#deps;
     const { hardState, applied } = raft.basicStatus();
-    // What they commit while this member cannot write it, they commit without it.
-    if (this.#parts.booted.wal.isFull && hardState.commit <= applied) return false;
+    // With a full log, only a commit that we have not applied proves that the others can do without us.
+    if (this.#host.booted.wal.isFull && hardState.commit <= applied) return false;
     const voters = cluster.members().filter(({ isLearner }) => !isLearner);
     const isConnected = (id: Id64): boolean =>
       id !== memberId && peers?.isConnectedSince(id, nowMs) === true;

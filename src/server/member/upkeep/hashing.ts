@@ -5,12 +5,12 @@ import {
   BackendHash,
   type KeyValueHash,
   memberHashIgnores,
-  type ScanPlace,
+  type ScanPosition,
 } from "../../../core/mvcc/index.ts";
-import { scoutOf } from "../backend-host.ts";
+import { prefetcherOf } from "../backend-host.ts";
 import type { MemberState } from "../member-state.ts";
 
-/** About microseconds of hashing between two rounds of the event loop. */
+/** The time, in about µs, that hashing takes in one round of the event loop. */
 const stepBudget = 2000;
 
 type Hashed = Pick<MemberState, "store" | "backend" | "clock" | "member">;
@@ -24,7 +24,7 @@ interface Caller {
 }
 
 interface Job<Hash> {
-  readonly place: ScanPlace | undefined;
+  readonly position: ScanPosition | undefined;
   step(budget: number): Hash | undefined;
   cancel?(): void;
 }
@@ -48,18 +48,18 @@ function run<Hash>(state: Hashed, begin: () => Job<Hash>, done: Done<Hash>, call
   const { backend, clock } = state;
   const job = orError(begin);
   if (job instanceof Error) return done(job);
-  const scout = scoutOf(backend);
-  const goOn = (): void => clock.later(() => scout.whenLoaded(job.place, step));
+  const prefetcher = prefetcherOf(backend);
+  const resume = (): void => clock.later(() => prefetcher.whenLoaded(job.position, step));
   const step = (): void => {
     if (caller?.ended === true) return job.cancel?.();
     // A database that a snapshot has replaced is closed soon, so the hash starts over on the new one.
     if (state.backend !== backend) return run(state, begin, done, caller);
     const hash = state.member.isStopped ? errors.stopped() : orError(() => job.step(stepBudget));
-    if (hash === undefined) return goOn();
+    if (hash === undefined) return resume();
     job.cancel?.();
     done(hash);
   };
-  goOn();
+  resume();
 }
 
 function orError<Result>(act: () => Result): Result | Error {

@@ -8,18 +8,18 @@ import type { MemberState } from "../member-state.ts";
 
 const hashKvPath = "/members/hashkv";
 
-type Place = Pick<MemberState, "cluster" | "clusterId" | "memberId" | "log" | "member">;
+type Deps = Pick<MemberState, "cluster" | "clusterId" | "memberId" | "log" | "member">;
 
-/** All at once; of each member its URLs one after the other, until one answers. */
-export function peerHashes(place: Place, ask: AskPeer | undefined): AskPeers {
+/** Asks all members in parallel. Each member's URLs are tried in order until one answers. */
+export function peerHashes(state: Deps, ask: AskPeer | undefined): AskPeers {
   return (revision, done) => {
-    const { cluster, memberId } = place;
+    const { cluster, memberId } = state;
     const others = cluster.members().filter(({ id, peerUrls }) => id !== memberId && peerUrls[0]);
     if (ask === undefined || others.length === 0) return done([]);
     const answers: PeerHash[] = [];
     let left = others.length;
     for (const [at, member] of others.entries()) {
-      askOne({ place, ask, revision }, member, (answer) => {
+      askOne({ state, ask, revision }, member, (answer) => {
         answers[at] = { id: member.id, endpoints: member.peerUrls, answer };
         if (--left === 0) done(answers);
       });
@@ -28,17 +28,17 @@ export function peerHashes(place: Place, ask: AskPeer | undefined): AskPeers {
 }
 
 interface Question {
-  readonly place: Place;
+  readonly state: Deps;
   readonly ask: AskPeer;
   readonly revision: number;
 }
 
 function askOne(
-  { place, ask, revision }: Question,
+  { state, ask, revision }: Question,
   { peerUrls }: ClusterMember,
   done: (answer: HashAnswer | Error) => void,
 ): void {
-  const { clusterId, memberId, log, member } = place;
+  const { clusterId, memberId, log, member } = state;
   const next = (at: number, last: Error): void => {
     const base = peerUrls[at];
     if (base === undefined) return done(last);

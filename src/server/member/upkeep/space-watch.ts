@@ -1,5 +1,5 @@
-// Takes a member's own NOSPACE alarm back when there is room again. etcd leaves that to an operator
-// (etcdctl alarm disarm), and so does this unless a flag asks for it.
+// Disarms a member's own NOSPACE alarm when there is space again. It runs only if a flag asks for it; etcd
+// leaves this to an operator (etcdctl alarm disarm).
 import {
   AlarmAction,
   type AlarmMember,
@@ -11,8 +11,8 @@ import type { Cancel } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
 
 const intervalMs = 1000;
-/** Looks in a row that must find room: a disk that fills and empties must not raise and clear in turns. */
-const looksNeeded = 3;
+/** Consecutive polls that must find space, so that a nearly full disk does not make the alarm flap. */
+const pollsNeeded = 3;
 /** The part of the quota that must be free again. */
 const quotaPartFree = 0.05;
 
@@ -27,21 +27,21 @@ export function watchSpace(server: Watched): Cancel {
   const isOwn = ({ memberID }: AlarmMember): boolean => memberID === memberId;
   const request = makeAlarmRequest({ action: AlarmAction.DEACTIVATE, memberID: memberId, alarm });
   const margin = Math.max(0, options.quotaBackendBytes) * quotaPartFree;
-  let looks = 0;
+  let polls = 0;
   let isAsking = false;
   let cancel: Cancel = () => {};
-  const look = (): void => {
-    cancel = clock.after(intervalMs, look);
+  const poll = (): void => {
+    cancel = clock.after(intervalMs, poll);
     const mayClear = alarms.list(alarm).some(isOwn) && !server.isOverQuota(margin);
-    looks = mayClear ? looks + 1 : 0;
-    if (looks < looksNeeded || isAsking) return;
+    polls = mayClear ? polls + 1 : 0;
+    if (polls < pollsNeeded || isAsking) return;
     log.info("space is back; disarming the NOSPACE alarm of this member");
     isAsking = true;
-    looks = 0;
+    polls = 0;
     member.propose("alarm", encodeAlarmRequest(request), () => {
       isAsking = false;
     });
   };
-  cancel = clock.after(intervalMs, look);
+  cancel = clock.after(intervalMs, poll);
   return () => cancel();
 }

@@ -43,7 +43,7 @@ export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   readonly initialElectionTickAdvance?: boolean;
 }
 
-export interface ServerParts {
+export interface MemberDeps {
   readonly options: ServerOptions;
   readonly booted: Booted;
   readonly backend: BackendHost;
@@ -52,12 +52,12 @@ export interface ServerParts {
   readonly failpoint?: Failpoint | undefined;
   /** While a failpoint holds the member up, it takes no turn. */
   readonly hold?: { readonly isHeld: boolean; readonly free?: Clock } | undefined;
-  /** Without them nobody can log in. */
+  /** Tokens and password hashing. Without them, nobody can log in. */
   readonly credentials?: Credentials | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  /** Makes the transport to the other members, which brings what they say to the port. */
+  /** Creates the peer transport, which delivers incoming messages to the port. */
   readonly connect?: ((port: RaftPort) => PeerTransport) | undefined;
   /** Sees each message of another member before raft does. */
   readonly heard?: ((message: Message) => void) | undefined;
@@ -65,17 +65,17 @@ export interface ServerParts {
   /** Asks other members by plain HTTP. */
   readonly ask?: AskPeer | undefined;
   /**
-   * Puts the database received for the snapshot at `index` in place of the present one and opens
-   * it; the one before it is closed when nobody reads it any more.
+   * Replaces the database by the one received for the snapshot at `index`, and opens it. The old one is
+   * closed after its last reader.
    */
   readonly installDatabase?: ((index: number) => BackendHost) | undefined;
   /** Opens the database received for the snapshot at `index` where it lies, only to read it. */
   readonly openReceived?: ((index: number) => ReceivedReader) | undefined;
   /** The member was removed from the cluster, so the process should exit cleanly. */
   readonly removed?: (() => void) | undefined;
-  /** Hands messages to the other members where there is no transport: in a simulator. */
+  /** Sends messages to other members if there is no transport, as in the simulator. */
   readonly send: (messages: readonly Message[]) => void;
-  /** The end of a turn: connections write. */
+  /** Called at the end of each turn, so that connections flush. */
   readonly endTurn: () => void;
   /** The member stopped for good. */
   readonly fail: (error: Error) => void;

@@ -19,19 +19,19 @@ export interface MemberSettings {
   readonly snapshotCount: number;
   /** --warning-apply-duration; without it nothing is too slow. */
   readonly warningApplyMs?: number | undefined;
-  /** Between two steps of a large change; a simulator leaves time for others to come in. */
+  /** The pause between two steps of a large change. The simulator uses it to interleave other work. */
   readonly applyPauseMs?: number | undefined;
   /** The feature gate PriorityRequest: clients' revocations of leases do not wait behind other writes. */
   readonly prioritizesRevokes?: boolean | undefined;
 }
 
-export interface MemberParts {
+export interface RaftLoopDeps {
   readonly settings: MemberSettings;
   readonly raft: RawNode;
   readonly storage: MemoryStorage;
   readonly wal: Wal;
   readonly applier: Applier;
-  /** The last entry the state holds that raft will not give out again. */
+  /** The index after which raft hands out entries to apply. */
   readonly appliedIndex: number;
   readonly clock: Clock;
   readonly log: Log;
@@ -47,15 +47,15 @@ export interface MemberParts {
   readonly failpoint?: Failpoint | undefined;
   /** While a failpoint holds the member up, it takes no turn. */
   readonly hold?: { readonly isHeld: boolean } | undefined;
-  /** A write found the backend over its quota: `answer` when the alarm about it is raised. */
+  /** Raises NOSPACE for a write that exceeded the quota, and then calls `answer`. */
   readonly raiseNoSpace: (answer: () => void) => void;
-  /** A leader's first entry was applied: everything before it is. */
+  /** Called when a leader's first entry, and so every earlier one, has been applied. */
   readonly termBegan: () => void;
   /** The error for a request that began at `sinceMs` and timed out (EtcdServer.parseProposeCtxErr). */
   readonly timeoutError: (sinceMs: number) => EtcdError;
-  /** Makes a snapshot that came durable, its record in the log included. */
+  /** Makes a received snapshot durable, including its record in the log. */
   readonly saveSnapshot: (snapshot: Snapshot, done: (error: Error | undefined) => void) => void;
-  /** Puts the state that came with a snapshot in place of ours. */
+  /** Replaces the member's state by that of a received snapshot. */
   readonly installSnapshot: (snapshot: Snapshot) => void;
   /** The log in memory keeps the entries after this index, for the receivers of snapshots. */
   readonly logNeededAfter: () => number;

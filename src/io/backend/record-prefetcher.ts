@@ -1,14 +1,14 @@
-import { revisionKeyLength, type ScanPlace, writeRevisionKey } from "../../core/mvcc/index.ts";
+import { revisionKeyLength, type ScanPosition, writeRevisionKey } from "../../core/mvcc/index.ts";
 import { CorruptFileError, type Database, type ReadTransaction } from "../bbolt/index.ts";
 import { DiskError } from "../host/index.ts";
 
 /** Sorts behind every revision. */
 const behindAll = Uint8Array.of(0xff);
 
-/** Goes ahead of one scan of bucket `key`, so that the scan's steps need not wait for the disk. */
-export class RecordScout {
+/** Loads pages ahead of one scan of bucket `key`, so that the scan's steps need not wait for the disk. */
+export class RecordPrefetcher {
   readonly #database: Database;
-  /** The keys that were loaded last. A step that starts before them ends among them at the latest. */
+  /** The range of keys that was loaded last. */
   #from: Uint8Array = new Uint8Array(0);
   #end: Uint8Array = this.#from;
 
@@ -17,7 +17,7 @@ export class RecordScout {
   }
 
   /** Calls `go` when the records from this revision on are loaded, which may be at once. */
-  whenLoaded(next: ScanPlace | undefined, go: () => void): void {
+  whenLoaded(next: ScanPosition | undefined, go: () => void): void {
     if (next === undefined || !this.#database.prefetches) return go();
     const key = new Uint8Array(revisionKeyLength);
     writeRevisionKey(next.main, next.sub, false, key, 0);
