@@ -15,7 +15,7 @@ import {
   PlainExchange,
   serveWebSocket,
 } from "../gateway/index.ts";
-import { type AccessController, cleanPath, namedText, setFields, redirect } from "../http/index.ts";
+import { type AccessController, cleanPath, setFields, redirect } from "../http/index.ts";
 import { etcdVersion } from "./version.ts";
 
 export interface ClientHttp {
@@ -71,11 +71,9 @@ export function clientHttpOf({ access, gateway, others }: ClientHttpParts): Clie
       return exchange;
     },
     upgrade: (request, stream, first) => {
-      const refusal = access.refusalOfHost(request);
-      if (refusal !== undefined) return refuseUpgrade(stream, 421, "Misdirected Request", refusal);
-      if (access.refusesName(request)) return refuseUpgrade(stream, 400, "Bad Request", namedText);
-      if (access.refusesOrigin(request)) {
-        return refuseUpgrade(stream, 403, "Forbidden", "request origin not allowed");
+      const refusal = access.refusalOfUpgrade(request);
+      if (refusal !== undefined) {
+        return refuseUpgrade(stream, refusal.status, refusal.reason, refusal.text);
       }
       serveWebSocket(gateway!, pathOf(request), request, stream, first);
     },

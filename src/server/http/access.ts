@@ -20,6 +20,15 @@ export interface AccessOptions {
 
 type Request = Pick<IncomingMessage, "url" | "headers" | "socket">;
 
+interface Refusal {
+  readonly status: number;
+  /** The reason phrase of the status line. */
+  readonly reason: string;
+  readonly text: string;
+  /** The unknown host name, if that is the cause. */
+  readonly host?: string;
+}
+
 /** Host names are compared on plain connections only: a certificate tells the same. */
 export class AccessController {
   readonly #origins: ReadonlySet<string>;
@@ -36,17 +45,13 @@ export class AccessController {
   }
 
   /**
-   * The fields the answer of an admitted request shall have, names and values in turn; undefined when
-   * it goes no further and has been answered.
+   * Checks a request. Returns the header fields for its answer, as names and values in turn. Returns
+   * undefined if the request was refused or is a preflight; it has then been answered.
    */
   admit(request: IncomingMessage, response: ServerResponse): readonly string[] | undefined {
-    const refusal = this.refusalOfHost(request);
+    const refusal = this.#logged(this.#check(request));
     if (refusal !== undefined) {
-      replyError(response, 421, refusal);
-      return undefined;
-    }
-    if (this.refusesName(request)) {
-      replyError(response, 400, namedText);
+      replyError(response, refusal.status, refusal.text);
       return undefined;
     }
     const fields = this.#corsFields(request);
@@ -59,35 +64,45 @@ export class AccessController {
 
   /** Like `admit` for a POST, but a refused request is neither answered nor logged. */
   fieldsIfAdmitted(request: Request): readonly string[] | undefined {
-    const isAdmitted = this.#knowsHost(request) && !this.refusesName(request);
-    return isAdmitted ? this.#corsFields(request) : undefined;
+    return this.#check(request) === undefined ? this.#corsFields(request) : undefined;
   }
 
   /**
-   * Whether a gateway caller's certificate has a common name. The gateway ignores that name, so the
-   * caller is refused instead of being treated as anonymous.
+   * Checks a request for a WebSocket. Browsers send no preflight for one, so its origin is checked here.
+   * etcd lets any origin through.
    */
-  refusesName(request: Request): boolean {
-    if (request.url?.startsWith("/v3/") !== true || !this.#knowsByCertificate()) return false;
-    return (clientCommonName(request) ?? "") !== "";
+  refusalOfUpgrade(request: Request): Refusal | undefined {
+    const refusal = this.#logged(this.#check(request));
+    if (refusal !== undefined || this.#allowsOrigin(request)) return refusal;
+    return { status: 403, reason: "Forbidden", text: "request origin not allowed" };
   }
 
-  /**
-   * Whether a page of elsewhere asks for a WebSocket, which no preflight keeps from it: it would read by it
-   * what it may not read otherwise. etcd lets it.
-   */
-  refusesOrigin({ headers }: IncomingMessage): boolean {
+  /** Holds every check that applies to all requests, whichever way they come. */
+  #check(request: Request): Refusal | undefined {
+    if (!this.#knowsHost(request)) {
+      const host = hostName(request.headers.host ?? "");
+      return { status: 421, reason: "Misdirected Request", text: rebindingText(host), host };
+    }
+    // The gateway ignores a certificate's common name. Such a caller must not be taken for anonymous.
+    const isChecked = request.url?.startsWith("/v3/") === true && this.#knowsByCertificate();
+    if (isChecked && (clientCommonName(request) ?? "") !== "") {
+      return { status: 400, reason: "Bad Request", text: namedText };
+    }
+    return undefined;
+  }
+
+  #logged(refusal: Refusal | undefined): Refusal | undefined {
+    const host = refusal?.host;
+    if (host !== undefined) {
+      this.#log.warn("rejecting HTTP request to prevent DNS rebinding attacks", { host });
+    }
+    return refusal;
+  }
+
+  #allowsOrigin({ headers }: Request): boolean {
     const { origin, host } = headers;
-    if (origin === undefined || this.#allows("*") || this.#allows(origin)) return false;
-    return origin.replace(/^[^/]*\/\//, "") !== host;
-  }
-
-  /** The reason to refuse this host name without TLS, or undefined. */
-  refusalOfHost(request: IncomingMessage): string | undefined {
-    if (this.#knowsHost(request)) return undefined;
-    const host = hostName(request.headers.host ?? "");
-    this.#log.warn("rejecting HTTP request to prevent DNS rebinding attacks", { host });
-    return rebindingText(host);
+    if (origin === undefined || this.#allows("*") || this.#allows(origin)) return true;
+    return origin.replace(/^[^/]*\/\//, "") === host;
   }
 
   #knowsHost({ socket, headers }: Request): boolean {
@@ -107,7 +122,7 @@ export class AccessController {
 }
 
 /** etcd's text, for `curl` users to find. */
-export const namedText =
+const namedText =
   "CommonName of client sending a request against gateway will be ignored and not used as expected";
 
 /** Without port; what cannot be split is taken as it is. */

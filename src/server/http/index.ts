@@ -11,7 +11,7 @@ import { type Handler, onlyGet, replyJson, router } from "./reply.ts";
 
 export { HealthCounts } from "./health-counts.ts";
 export type { ProcessVariables } from "./debug-vars.ts";
-export { AccessController, type AccessOptions, namedText, setFields } from "./access.ts";
+export { AccessController, type AccessOptions, setFields } from "./access.ts";
 
 export { isProbeUrl, repairingHttp } from "./repairing.ts";
 export { cleanPath, redirect } from "./redirect.ts";
