@@ -11,6 +11,7 @@ import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
 import { editorScenes } from "./editor.scenes.ts";
 import { keyScenes } from "./keys.scenes.ts";
 import { operatorScenes } from "./operator.scenes.ts";
+import { planScenes } from "./plans.scenes.ts";
 import { button, card, confirm, inTab, link, press, sees, stageFor } from "./stage.ts";
 
 const browser = await launchBrowser();
@@ -60,6 +61,7 @@ for (const { kind, colorScheme, width } of runs) {
       for (const [name, play] of Object.entries({
         ...keyScenes,
         ...editorScenes,
+        ...planScenes,
         ...operatorScenes,
       })) {
         // Later scenes build on this one, so a failure ends the run.
@@ -81,6 +83,14 @@ test("the leadership is handed over, and the console outlives the member that it
   await inTab(browser, `${stage.url}#cluster`, async (page) => {
     await page.emulateMedia({ colorScheme: "dark" });
     await button(page, "Make leader").nth(1).waitFor();
+    assert.deepEqual(
+      await Promise.all(
+        ["Quorate", "Go etcd"].map((text) =>
+          page.getByRole("article").getByText(text, { exact: true }).count(),
+        ),
+      ),
+      [2, 1],
+    );
     await inspect(page, "console-cluster");
     await press(button(card(page, `Member ${heir.name}`), "Make leader"));
     await confirm(page, "Hand over");

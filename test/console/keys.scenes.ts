@@ -54,9 +54,10 @@ async function undo({ page, etcd, hasTimes, inspect }: Scene): Promise<void> {
   await button(culprit, "Undo").click();
   await sees(dialog(page), "This will change 2 keys");
   await dialog(page).getByText("Copy as").click();
-  await inspect("console-undo");
+  await inspect();
   await etcd.put("/shop/flags/debug", "verbose");
   await press(button(dialog(page), "Undo"));
+  await sees(dialog(page), "Not finished: 0 of 2 keys changed");
   await sees(dialog(page), "/shop/flags/debug was changed again later");
   assert.match((await etcd.get(databaseKey))!.text, /staging/);
   await confirm(page, "Undo");
@@ -165,7 +166,7 @@ async function alphabets({ page, etcd, go }: Scene): Promise<void> {
   const names = [markup, "a b&c=#%", "ключ", "مفتاح", "कुंजी", "鍵", "🔑"];
   for (const name of [...names, "🔑\n\u202e"]) await etcd.put(`/odd/${name}`, `=${name}`);
   await go("keys", { prefix: "/odd/" });
-  const csv = await downloaded(page, button(page, "Export CSV"));
+  const csv = await downloaded(page, button(page, "Export as CSV"));
   assert.match(String(csv.bytes), /^"\/odd\/ключ","'=ключ","1",/m);
   await link(tree(page), String.raw`🔑\n\u{202e}`).waitFor();
   for (const name of names) {

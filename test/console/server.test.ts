@@ -65,7 +65,8 @@ test("other origins, other host names and files outside the page are refused", a
   assert.equal(await statusOf("POST", "/api/run", { origin, "content-length": "99999999" }), 413);
   await assert.rejects(ask(url, "constructor"), /no call/);
   assert.match((await fetch(url)).headers.get("content-security-policy")!, /^default-src 'none'/);
-  const link = url + (await ask<string>(url, "keysAsCsv", { prefix: "" }));
+  const link =
+    url + (await ask<string>(url, "exportKeys", { selection: { prefix: "" }, format: "csv" }));
   assert.deepEqual([(await fetch(link)).status, (await fetch(link)).status], [200, 404]);
 });
 

@@ -4,11 +4,11 @@ import type { Context } from "./context.ts";
 import { failureOf } from "./failure.ts";
 import { accounts, identity, signIn, whoMay } from "./reads/access.ts";
 import { authors } from "./reads/authors.ts";
-import { changes, watch } from "./reads/changes.ts";
+import { changes, oldestVersion, watch } from "./reads/changes.ts";
 import { cluster, largest } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
 import { draftCalls } from "./reads/drafts.ts";
-import { keysAsCsv, search, value, valueAsFile } from "./reads/keys.ts";
+import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
 import { moment } from "./reads/times.ts";
@@ -21,12 +21,13 @@ const calls = {
   changes,
   cluster,
   compare,
+  exportKeys,
   identity,
-  keysAsCsv,
   largest,
   leases,
   metrics,
   moment,
+  oldestVersion,
   preview,
   run,
   search,

@@ -1,8 +1,8 @@
 // What a call of the page works with. The page names keys as `shown` writes them, and ids in hexadecimal.
-import { compareBytes, concatBytes, emptyBytes, equalBytes } from "../../base/index.ts";
+import { emptyBytes, equalBytes, isOpenEnd, openEnd, prefixEnd } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
-import { openEnd, prefixEnd } from "../../client/wire/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";
+import { contains, keyAfter, type KeyRange } from "../../operations/history/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { unescaped } from "../../operations/values/index.ts";
 import type { Downloads } from "./downloads.ts";
@@ -14,11 +14,6 @@ export interface Scope {
   readonly label: string;
   readonly from: string;
   readonly to: string;
-}
-
-export interface KeyRange {
-  readonly from: Uint8Array;
-  readonly to: Uint8Array;
 }
 
 export interface ConsoleOptions {
@@ -42,15 +37,6 @@ export interface Context extends ConsoleOptions {
   readonly downloads: Downloads;
   readonly clock: Clock;
 }
-
-export const keyAfter = (key: Uint8Array): Uint8Array => concatBytes([key, openEnd]);
-
-export const isOpenEnd = (end: Uint8Array): boolean => equalBytes(end, openEnd);
-
-export const contains = ({ from, to }: KeyRange, key: Uint8Array): boolean =>
-  compareBytes(from, key) <= 0 && (isOpenEnd(to) || compareBytes(key, to) < 0);
-
-export const isOneKey = ({ from, to }: KeyRange): boolean => equalBytes(keyAfter(from), to);
 
 /** The prefix that covers exactly this range, if there is one. */
 export function prefixOf({ from, to }: KeyRange): Uint8Array | undefined {

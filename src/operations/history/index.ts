@@ -5,7 +5,6 @@ export { applyPlan, type ApplyOptions, type Report } from "./apply-plan.ts";
 export { batchesOf } from "./batches.ts";
 export { checkLimits } from "./check-limits.ts";
 export { changesBetween, type Difference } from "./differences.ts";
-export { applyGuarded, type GuardedChange } from "./guarded-changes.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export { keyCount, leaseNote, leaseText, type PlanNote, planNotes, reportNotes } from "./notes.ts";
 export { type NamespaceOptions, planNamespace } from "./plan-namespace.ts";
@@ -23,6 +22,6 @@ export type {
   PlanOptions,
   WantedKey,
 } from "./plan.ts";
-export { scan } from "./ranges.ts";
+export { contains, isOneKey, keyAfter, type KeyRange, scan } from "./ranges.ts";
 export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
 export { oldestRevision, storedVersions } from "./versions.ts";

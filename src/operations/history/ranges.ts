@@ -16,7 +16,7 @@ export interface KeyRange {
   readonly to: Uint8Array;
 }
 
-const keyAfter = (key: Uint8Array): Uint8Array => concatBytes([key, Uint8Array.of(0)]);
+export const keyAfter = (key: Uint8Array): Uint8Array => concatBytes([key, Uint8Array.of(0)]);
 
 export function rangeOf(target: Target): KeyRange {
   if (typeof target === "string" || ArrayBuffer.isView(target)) {

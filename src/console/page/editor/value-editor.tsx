@@ -4,6 +4,7 @@ import { errorText } from "../../../base/index.ts";
 import type { Draft } from "../../../operations/values/index.ts";
 import type { Layout, Syntax } from "../../server/index.ts";
 import { call } from "../api.ts";
+import { encodedFile } from "../files.ts";
 import { sleep, useTask } from "../loading.ts";
 import { Choice } from "../parts/basics.tsx";
 import type { CodeEditor } from "./code-editor.ts";
@@ -25,16 +26,16 @@ const hints = {
   hex: "Two digits for each byte. White space is ignored.",
 };
 
-/** Each encoding has an editor of its own, so that Ctrl-Z never brings back text of another encoding. */
+/** Another encoding or a loaded file gets a new editor, so Ctrl-Z never mixes encodings or line endings. */
 export function ValueEditor(props: EditorProps) {
-  const [hasSwitched, setSwitched] = useState(false);
+  const [switches, setSwitches] = useState(0);
   return (
     <EncodedEditor
       {...props}
-      key={props.draft.encoding}
-      takesFocus={props.takesFocus || hasSwitched}
+      key={switches}
+      takesFocus={props.takesFocus || switches > 0}
       onSwitch={(draft) => {
-        setSwitched(true);
+        setSwitches(switches + 1);
         props.onChange(draft);
       }}
     />
@@ -91,6 +92,55 @@ function useSyntaxCheck(editor: CodeEditor | undefined, { draft, name }: EditorP
   return { ...check, syntax, choose };
 }
 
+interface ToolbarProps {
+  readonly encoding: Draft["encoding"];
+  readonly syntax: Syntax;
+  readonly onSyntax: (syntax: Syntax) => void;
+  readonly onLayout: (layout: Layout) => void;
+  readonly onEncoding: (encoding: Draft["encoding"]) => void;
+  readonly onFile: (file: File) => void;
+}
+
+function Toolbar({ encoding, syntax, onSyntax, onLayout, onEncoding, onFile }: ToolbarProps) {
+  const picker = useRef<HTMLInputElement>(null);
+  const tool = (name: string, onClick: () => void) => (
+    <button type="button" class="quiet" onClick={onClick}>
+      {name}
+    </button>
+  );
+  return (
+    <div class="row">
+      <b>Value</b>
+      {encoding === "text" && (
+        <Choice
+          label="Syntax"
+          options={["Text", "JSON", "YAML"]}
+          chosen={syntax}
+          onChoice={onSyntax}
+        />
+      )}
+      {syntax !== "Text" && tool("Format", () => onLayout(syntax))}
+      {syntax === "JSON" && tool("Compact", () => onLayout("compact JSON"))}
+      {tool("Load a file", () => picker.current!.click())}
+      <input
+        ref={picker}
+        type="file"
+        hidden
+        onChange={({ currentTarget: { files } }) => files?.[0] && onFile(files[0])}
+      />
+      <div class="row at-end">
+        <span class="muted">Written as</span>
+        <Choice
+          label="Written as"
+          options={["text", "escaped", "hex"]}
+          chosen={encoding}
+          onChoice={onEncoding}
+        />
+      </div>
+    </div>
+  );
+}
+
 function EncodedEditor(props: EditorProps & { onSwitch: (draft: Draft) => void }) {
   const { draft, onSwitch } = props;
   const { host, endings, editor, loadError } = useCodeEditor(props);
@@ -104,47 +154,30 @@ function EncodedEditor(props: EditorProps & { onSwitch: (draft: Draft) => void }
   ): void => {
     const asked = editor?.text;
     answer.then(
-      (result) => editor?.text === asked && apply(result),
+      (result) => (asked === undefined || editor?.text === asked) && apply(result),
       (error: unknown) => setRefusal(errorText(error)),
     );
   };
   const layOut = (layout: Layout): void =>
-    whenAnswered(call("layOut", { text: editor!.text, layout }), (text) => editor!.replace(text));
+    editor &&
+    whenAnswered(call("layOut", { text: editor.text, layout }), (text) => editor.replace(text));
   const switchTo = (encoding: Draft["encoding"]): void => {
     if (encoding !== draft.encoding)
       whenAnswered(call("convertDraft", { draft, encoding }), onSwitch);
   };
+  const draftOfFile = async (file: File): Promise<Draft> =>
+    call("convertDraft", { draft: { encoding: "hex", text: await encodedFile(file, "hex") } });
   const problem = loadError ?? refusal;
   return (
     <div class="editor">
-      <div class="row toolbar">
-        <b>Value</b>
-        {draft.encoding === "text" && (
-          <Choice
-            label="Syntax"
-            options={["Text", "JSON", "YAML"]}
-            chosen={syntax}
-            onChoice={choose}
-          />
-        )}
-        {syntax !== "Text" && (
-          <button type="button" class="quiet" onClick={() => layOut(syntax)}>
-            Format
-          </button>
-        )}
-        {syntax === "JSON" && (
-          <button type="button" class="quiet" onClick={() => layOut("compact JSON")}>
-            Compact
-          </button>
-        )}
-        <span class="muted at-end">Written as</span>
-        <Choice
-          label="Written as"
-          options={["text", "escaped", "hex"]}
-          chosen={draft.encoding}
-          onChoice={switchTo}
-        />
-      </div>
+      <Toolbar
+        encoding={draft.encoding}
+        syntax={syntax}
+        onSyntax={choose}
+        onLayout={layOut}
+        onEncoding={switchTo}
+        onFile={(file) => whenAnswered(draftOfFile(file), onSwitch)}
+      />
       <div class="code" ref={host} aria-busy={editor === undefined && loadError === undefined} />
       <div class="row spread status">
         <span role="status" class={problem !== undefined || isBad ? "verdict bad" : "verdict"}>

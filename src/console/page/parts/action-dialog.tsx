@@ -8,9 +8,8 @@ import { type Answer, download, stream } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
 import { isReadOnly } from "../session.ts";
 import { counted, Dialog, Pending } from "./basics.tsx";
-import { CopyCommand } from "./commands.tsx";
-import { Edits } from "./edits.tsx";
 import { type Field, Fields, type Values } from "./fields.tsx";
+import { PlanView } from "./plan-view.tsx";
 import { announce } from "./toast.tsx";
 
 interface Proposal {
@@ -20,6 +19,8 @@ interface Proposal {
   readonly title: string;
   readonly verb?: string;
   readonly fields?: readonly Field[];
+  /** The fields do not say what will change, so the preview must be there before the action can run. */
+  readonly needsPreview?: boolean;
   readonly isDangerous?: boolean;
   readonly onDone?: (values: Values) => void;
 }
@@ -51,44 +52,72 @@ export function Action<Name extends ActionName>(
 export const ActionDialog = () =>
   proposal.value === undefined ? null : <OpenDialog {...proposal.value} />;
 
+type Report = NonNullable<Answer<"run">["report"]>;
+
 function useRun({ action, title, onDone }: Proposal) {
   const [stage, setStage] = useState<"ready" | "running" | "done">("ready");
   const [results, setResults] = useState<readonly string[]>([]);
   const [failure, setFailure] = useState<string>();
+  const [report, setReport] = useState<Report>();
+  const [doneCount, setDoneCount] = useState<number>();
   const run = async (args: Values): Promise<void> => {
     let reported: readonly string[] = [];
+    let last: Answer<"run"> = {};
     setStage("running");
-    setFailure(undefined);
+    for (const reset of [setFailure, setReport, setDoneCount]) reset(undefined);
     try {
-      for await (const { link, stepResult } of stream("run", { action, args })) {
-        if (link !== undefined) download(link);
-        if (stepResult !== undefined) setResults((reported = [...reported, stepResult]));
+      for await (last of stream("run", { action, args })) {
+        if (last.link !== undefined) download(last.link);
+        if (last.stepResult !== undefined) setResults((reported = [...reported, last.stepResult]));
+        setDoneCount(last.doneCount);
       }
-      setStage("done");
-      if (reported.length === 0) close();
-      announce(`Done: ${title}`);
-      onDone?.(args);
+      setReport(last.report);
+      setStage(last.report === undefined ? "done" : "ready");
+      if (last.report === undefined) {
+        if (reported.length === 0) close();
+        announce(`Done: ${title}`);
+        onDone?.(args);
+      }
     } catch (error) {
-      setFailure(errorText(error));
+      if (last.doneCount === undefined) setFailure(errorText(error));
+      else
+        setReport({
+          summary: `At least ${counted(last.doneCount, "key")} changed.`,
+          notes: [errorText(error)],
+        });
       setStage("ready");
     }
     refresh();
   };
-  return { stage, results, failure, run };
+  return { stage, results, failure, report, doneCount, run };
 }
+
+const reveal = (element: HTMLElement | null): void => element?.scrollIntoView({ block: "center" });
+
+const ReportView = ({ summary, notes }: Report) => (
+  <div class="notice bad report" role="alert" ref={reveal}>
+    <b>Not finished: {summary}</b>
+    <ul>
+      {notes.map((note) => (
+        <li>{note}</li>
+      ))}
+    </ul>
+    <p>The preview shows what remains. Check it, and confirm again to finish.</p>
+  </div>
+);
 
 function OpenDialog(props: Proposal) {
   const { action, title, verb = title.split(" ")[0], fields = [], isDangerous = false } = props;
   const [values, setValues] = useState(props.args as Values);
   const change = (changed: object): void => setValues((before) => ({ ...before, ...changed }));
-  const preview = useCall("preview", {
-    action,
-    args: useSettled({ ...values, password: undefined }),
-  });
-  const { stage, results, failure, run } = useRun(props);
+  const settled = useSettled(values);
+  const preview = useCall("preview", { action, args: { ...settled, password: undefined } });
+  const { stage, results, failure, report, doneCount, run } = useRun(props);
   const plan = preview.data;
-  // A form states its own change. Any other action must have been seen.
-  const isSeen = fields.length > 0 || (plan !== undefined && !preview.isLoading);
+  const isCurrent =
+    !preview.isLoading && Object.keys(values).every((name) => values[name] === settled[name]);
+  const { needsPreview = fields.length === 0 } = props;
+  const isSeen = !needsPreview || (plan !== undefined && isCurrent);
   const canRun = stage === "ready" && isSeen && plan?.count !== 0 && plan?.conflict === undefined;
   const cancel = (): void => {
     const hasDraft = values["text"] !== (props.args as Values)["text"];
@@ -97,12 +126,13 @@ function OpenDialog(props: Proposal) {
   return (
     <Dialog title={title} onCancel={cancel} onSubmit={() => run({ ...values, at: plan?.at })}>
       <Fields fields={fields} values={values} onChange={change} />
+      {report && <ReportView {...report} />}
       {stage === "ready" && preview.error !== failure && preview.error !== undefined && (
         <Pending {...preview} />
       )}
       {plan === undefined && preview.isLoading && <Pending />}
       {plan && (stage === "ready" || results.length === 0) && (
-        <PlanView plan={plan} onOverride={change} />
+        <PlanView plan={plan} values={values} onChange={change} />
       )}
       {results.length > 0 && (
         <ol class="steps done" aria-live="polite">
@@ -117,6 +147,9 @@ function OpenDialog(props: Proposal) {
         </p>
       )}
       <div class="buttons">
+        {stage === "running" && doneCount !== undefined && (
+          <progress aria-label="Keys changed" value={doneCount} max={plan?.count ?? doneCount} />
+        )}
         <button type="button" disabled={stage === "running"} onClick={cancel}>
           {stage === "done" ? "Close" : "Cancel"}
         </button>
@@ -127,46 +160,5 @@ function OpenDialog(props: Proposal) {
         )}
       </div>
     </Dialog>
-  );
-}
-
-function PlanView({
-  plan,
-  onOverride,
-}: {
-  plan: Answer<"preview">;
-  onOverride: (args: object) => void;
-}) {
-  const { conflict, warnings = [], count, edits, steps, commands } = plan;
-  return (
-    <>
-      {conflict && (
-        <p class="notice warn row" role="alert">
-          <span class="grow">{conflict.message}</span>
-          <button type="button" onClick={() => onOverride(conflict.override)}>
-            Keep my version
-          </button>
-        </p>
-      )}
-      {warnings.map((warning) => (
-        <p class="notice warn">{warning}</p>
-      ))}
-      {count !== undefined && (
-        <p>
-          {count === 0
-            ? "There is nothing to change."
-            : `This will change ${counted(count, "key")}:`}
-        </p>
-      )}
-      {edits && <Edits edits={edits} count={count ?? 0} isPlanned />}
-      {steps && (
-        <ol class="steps">
-          {steps.map((step) => (
-            <li>{step}</li>
-          ))}
-        </ol>
-      )}
-      <CopyCommand commands={commands} />
-    </>
   );
 }

@@ -19,6 +19,15 @@ function Line({ line }: { line: DiffLine | undefined }) {
   );
 }
 
+export const DiffLines = ({ lines }: { lines: readonly DiffLine[] }) => (
+  <div class="diff">
+    {lines.map((line) => (
+      <Line line={line} />
+    ))}
+    {lines.length === 0 && <div class="line gap">same value as before</div>}
+  </div>
+);
+
 export const EditTitle = ({
   edit: { kind, key, note },
   isPlanned = false,
@@ -50,12 +59,7 @@ export const Edits = ({
     {edits.map((edit) => (
       <>
         <EditTitle edit={edit} isPlanned={isPlanned} />
-        <div class="diff">
-          {edit.lines.map((line) => (
-            <Line line={line} />
-          ))}
-          {edit.lines.length === 0 && <div class="line gap">same value as before</div>}
-        </div>
+        <DiffLines lines={edit.lines} />
       </>
     ))}
     {count > edits.length && <p class="muted">and {counted(count - edits.length, "more key")}</p>}

@@ -1,6 +1,9 @@
 // The inputs of an action's dialog.
+import { useState } from "preact/hooks";
+import { errorText } from "../../../base/index.ts";
 import type { Draft } from "../../../operations/values/index.ts";
 import { ValueEditor } from "../editor/value-editor.tsx";
+import { encodedFile } from "../files.ts";
 
 export type Values = Readonly<Record<string, unknown>>;
 
@@ -9,7 +12,7 @@ export interface Field {
   readonly name: string;
   readonly label: string;
   /** A kind of input, or the options to choose from. */
-  readonly input?: "password" | "number" | "editor" | readonly string[];
+  readonly input?: "password" | "number" | "editor" | "file" | readonly string[];
   readonly placeholder?: string;
   readonly isOptional?: boolean;
 }
@@ -31,6 +34,8 @@ export function Fields(props: {
             takesFocus={at === 0}
             onChange={onChange}
           />
+        ) : field.input === "file" ? (
+          <FileInput field={field} onFile={(file) => onChange({ [field.name]: file })} />
         ) : (
           <FieldInput
             field={field}
@@ -38,6 +43,38 @@ export function Fields(props: {
             onInput={(value) => onChange({ [field.name]: value })}
           />
         ),
+      )}
+    </div>
+  );
+}
+
+function FileInput({
+  field,
+  onFile,
+}: {
+  field: Field;
+  onFile: (file: object | undefined) => void;
+}) {
+  const [problem, setProblem] = useState<string>();
+  const read = async (file: File | undefined): Promise<void> => {
+    setProblem(undefined);
+    onFile(undefined);
+    if (file !== undefined) onFile({ name: file.name, base64: await encodedFile(file, "base64") });
+  };
+  return (
+    <div class="field wide">
+      <label for={`field-${field.name}`}>{field.label}</label>
+      <input
+        id={`field-${field.name}`}
+        type="file"
+        onChange={({ currentTarget }) =>
+          read(currentTarget.files?.[0]).catch((error: unknown) => setProblem(errorText(error)))
+        }
+      />
+      {problem && (
+        <p class="notice bad" role="alert">
+          {problem}
+        </p>
       )}
     </div>
   );

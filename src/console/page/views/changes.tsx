@@ -113,7 +113,7 @@ export function Changes() {
           <>
             <Action
               action="undo"
-              args={{ selection, revision }}
+              args={{ ...filter, revision }}
               title={`Undo revision ${revision}`}
               isStop
             >
@@ -151,7 +151,7 @@ export function Deleted() {
           <>
             <Action
               action="undelete"
-              args={{ selection, revision }}
+              args={{ ...filter, revision }}
               title={`Restore what revision ${revision} deleted`}
               isStop
             >

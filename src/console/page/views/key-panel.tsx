@@ -7,10 +7,13 @@ import { useCall } from "../loading.ts";
 import { Action } from "../parts/action-dialog.tsx";
 import { Choice, Icon, More, Pending } from "../parts/basics.tsx";
 import { CopyCommand } from "../parts/commands.tsx";
+import { DiffLines } from "../parts/edits.tsx";
 import { Feed, PauseButton, useFeed } from "../parts/feed.tsx";
 import type { Field } from "../parts/fields.tsx";
+import { ChangeTime } from "../parts/time.tsx";
 import { announceError } from "../parts/toast.tsx";
 import { linkTo } from "../route.ts";
+import { ExportButtons, MoveButtons } from "./transfer.tsx";
 
 export const valueField: Field = { name: "text", label: "Value", input: "editor" };
 export const leaseField: Field = {
@@ -42,12 +45,14 @@ export function KeyPanel({ name }: { name: string }) {
         {value && <ValueView name={name} value={value} onFormat={setFormat} />}
       </section>
       <div class="row">
-        <h2 class="grow">History</h2>
+        <h2>History</h2>
+        <small class="grow">Restore brings back the value after a change.</small>
         <PauseButton feed={feed} />
       </div>
       <Feed
         feed={feed}
         empty="History has no change of this key."
+        oldest={(compactedAt) => <OldestVersion name={name} compactedAt={compactedAt} />}
         buttons={({ revision, edits }) =>
           revision === newest || edits[0]?.kind === "deleted" ? (
             <Action
@@ -60,13 +65,7 @@ export function KeyPanel({ name }: { name: string }) {
             </Action>
           ) : (
             <>
-              <Action
-                action="revert"
-                args={{ selection, to: revision }}
-                title={`Restore the value of revision ${revision}`}
-              >
-                Restore
-              </Action>
+              <RestoreButton name={name} revision={revision} />
               <a href={linkTo("compare", { key: name, from: revision })}>Compare</a>
             </>
           )
@@ -76,13 +75,44 @@ export function KeyPanel({ name }: { name: string }) {
   );
 }
 
+const RestoreButton = ({ name, revision }: { name: string; revision: number }) => (
+  <Action
+    action="revert"
+    args={{ selection: { key: name }, to: revision }}
+    title={`Restore the value of revision ${revision}`}
+  >
+    Restore
+  </Action>
+);
+
+function OldestVersion({ name, compactedAt }: { name: string; compactedAt: number }) {
+  const loaded = useCall("oldestVersion", { key: name, compactedAt });
+  if (!loaded.data) return <Pending {...loaded} />;
+  const { revision, time, lines } = loaded.data;
+  return (
+    <article class="card change" aria-label={`Revision ${revision}`}>
+      <div class="when">
+        <b>Rev {revision}</b>
+        {time && <ChangeTime {...time} />}
+      </div>
+      <div class="edits">
+        <p class="muted">The oldest version that is left</p>
+        <DiffLines lines={lines} />
+      </div>
+      <div class="change-buttons">
+        <RestoreButton name={name} revision={revision} />
+      </div>
+    </article>
+  );
+}
+
 interface ValueProps {
   readonly name: string;
   readonly value: NonNullable<Answer<"value">>;
 }
 
 const ValueButtons = ({ name: key, value: { draft, lease, modRevision } }: ValueProps) => (
-  <>
+  <div class="row">
     <Action
       action="put"
       args={{ key, ...draft, lease, modRevision }}
@@ -93,13 +123,11 @@ const ValueButtons = ({ name: key, value: { draft, lease, modRevision } }: Value
     >
       Edit
     </Action>
-    <button onClick={() => call("valueAsFile", { key }).then(download, announceError)}>
-      Download
-    </button>
+    <MoveButtons selection={{ key }} />
     <Action action="remove" args={{ selection: { key } }} title={`Delete ${key}`} isDangerous>
       Delete
     </Action>
-  </>
+  </div>
 );
 
 const ValueView = ({
@@ -116,7 +144,16 @@ const ValueView = ({
       {value.lease && <a href={linkTo("leases", { text: value.lease })}>Lease {value.lease}</a>}
       <a href={linkTo("access", { key: name })}>Who may write?</a>
     </div>
-    <Choice label="Format" options={value.formats} chosen={value.format} onChoice={onFormat} />
+    <div class="row">
+      <Choice label="Format" options={value.formats} chosen={value.format} onChoice={onFormat} />
+      <ExportButtons selection={{ key: name }} />
+      <button
+        class="quiet"
+        onClick={() => call("valueAsFile", { key: name }).then(download, announceError)}
+      >
+        Download
+      </button>
+    </div>
     <pre
       key={value.format}
       class={value.format === "Hex" ? "value unwrapped" : "value"}

@@ -1,12 +1,11 @@
 // The key tree beside the selected key or folder.
-import { call, download } from "../api.ts";
 import { refresh, useSettled } from "../loading.ts";
 import { Action } from "../parts/action-dialog.tsx";
 import { Heading } from "../parts/basics.tsx";
-import { announceError } from "../parts/toast.tsx";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
 import { KeyPanel, leaseField, valueField } from "./key-panel.tsx";
 import { KeyList } from "./key-tree.tsx";
+import { ExportButtons, ImportButton, MoveButtons } from "./transfer.tsx";
 
 export function Keys() {
   const [key, prefix] = [setting("key"), setting("prefix")];
@@ -15,6 +14,7 @@ export function Keys() {
     <>
       <Heading title="Keys" hint="Browse, edit, and look back at earlier versions.">
         <button onClick={refresh}>Refresh</button>
+        <ImportButton />
         <Action
           action="put"
           args={{ key: prefix, text: "", encoding: "text", lease: "", ttl: "", modRevision: 0 }}
@@ -78,9 +78,7 @@ const FolderPanel = ({ prefix }: { prefix: string }) => (
   <section class="card stack">
     <div class="row">
       <h2 class={prefix === "" ? "grow" : "grow key"}>{prefix || "All keys"}</h2>
-      <button onClick={() => call("keysAsCsv", { prefix }).then(download, announceError)}>
-        Export CSV
-      </button>
+      {prefix !== "" && <MoveButtons selection={{ prefix }} />}
       {prefix !== "" && (
         <Action
           action="remove"
@@ -96,6 +94,7 @@ const FolderPanel = ({ prefix }: { prefix: string }) => (
       <a href={linkTo("changes", { prefix })}>Recent changes here</a>
       <a href={linkTo("deleted", { prefix })}>Deleted from here</a>
       <a href={linkTo("compare", { prefix })}>Compare revisions</a>
+      <ExportButtons selection={{ prefix }} />
     </div>
     <p class="empty">Select a key to see its value and its history.</p>
   </section>

@@ -7,10 +7,12 @@ import { historyActions } from "./history.ts";
 import { keyActions } from "./keys.ts";
 import { leaseActions } from "./leases.ts";
 import type { Plan, Progress } from "./plan.ts";
+import { transferActions } from "./transfer.ts";
 
 const actions = {
   ...keyActions,
   ...historyActions,
+  ...transferActions,
   ...leaseActions,
   ...accessActions,
   ...clusterActions,

@@ -12,13 +12,27 @@ export interface Plan {
   readonly edits?: readonly Edit[];
   readonly steps?: readonly string[];
   readonly warnings?: readonly string[];
+  /** Arguments that the user may switch on, each with the warning that is the reason to offer it. */
+  readonly options?: readonly PlanOption[];
+  /** What the user must still enter, or how their input was understood. */
+  readonly prompt?: string;
   readonly recipe?: Recipe | undefined;
   /** Blocks the action until the user agrees to the arguments in `override`. */
   readonly conflict?: { readonly message: string; readonly override: object } | undefined;
   readonly run: () => Promise<unknown> | AsyncIterable<Progress>;
 }
 
+export interface PlanOption {
+  readonly name: string;
+  readonly label: string;
+  readonly warning?: string | undefined;
+}
+
 export interface Progress {
+  /** How many keys are changed so far. */
+  readonly doneCount?: number;
+  /** The work ended before it was complete: how far it got, why, and which keys remain. */
+  readonly report?: { readonly summary: string; readonly notes: readonly string[] };
   /** A step that is done, with its result. */
   readonly stepResult?: string;
   /** A link for the page to download. */

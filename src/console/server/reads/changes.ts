@@ -1,9 +1,9 @@
 // Changes by revision, newest first, from history and as they happen.
 import { isCompacted, type WatchEvent } from "../../../client/index.ts";
-import { shown } from "../../../operations/values/index.ts";
+import { shown, unescaped } from "../../../operations/values/index.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
 import { type Context, currentRevision, rangeOf } from "../context.ts";
-import { eventsBetween } from "../differences.ts";
+import { eventsBetween } from "../events.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
@@ -161,6 +161,24 @@ export async function changes(
     compactedAt,
     commands,
   };
+}
+
+/** The version of a key that outlived a compaction. History has no event for it. Null if there is none. */
+export async function oldestVersion(
+  context: Context,
+  { key, compactedAt }: { key: string; compactedAt: number },
+) {
+  const pair = await context.etcd.get(unescaped(key), {
+    revision: compactedAt,
+    signal: context.signal,
+  });
+  if (pair === undefined || pair.modRevision >= compactedAt) return null;
+  const edit = editOfVersions(pair.keyBytes, [undefined, pair]);
+  const lines = edit.lines.map((line) =>
+    line.kind === "added" ? { ...line, kind: "same" as const } : line,
+  );
+  const [version] = await withTimes(context, [{ revision: pair.modRevision, lines }]);
+  return version!;
 }
 
 /**

@@ -1,8 +1,8 @@
 // Members, alarms and what fills the database.
 import { id64Hex } from "../../../base/index.ts";
-import type { MemberStatus } from "../../../client/index.ts";
+import { Code, type Etcd, EtcdError, type MemberStatus } from "../../../client/index.ts";
 import { alarmsOf, clusterFindings } from "../../../operations/doctor/index.ts";
-import { nameOf, seenMembers } from "../../../operations/members/index.ts";
+import { nameOf, type SeenMember, seenMembers } from "../../../operations/members/index.ts";
 import { storedSizes } from "../../../operations/sizes/index.ts";
 import type { Context } from "../context.ts";
 
@@ -15,15 +15,29 @@ const statusOf = ({ memberId: _member, leaderId: _leader, ...status }: MemberSta
   databaseBytesMax: status.databaseBytesMax > 0 ? status.databaseBytesMax : usualQuotaBytes,
 });
 
+/** Both report the same version, but only Quorate records the times of revisions. */
+async function implementationOf(etcd: Etcd, { endpoint, status }: SeenMember): Promise<string> {
+  if (status === undefined) return "unknown";
+  const { revision } = status;
+  try {
+    await etcd.times.spans({ first: revision, last: revision }, { endpoint, timeoutMs: 3000 });
+    return "Quorate";
+  } catch (error) {
+    return error instanceof EtcdError && error.code === Code.Unimplemented ? "Go etcd" : "unknown";
+  }
+}
+
 /** Needs no quorum. */
 export async function cluster({ etcd }: Context) {
   const seen = await seenMembers(etcd);
+  const implementations = await Promise.all(seen.map((each) => implementationOf(etcd, each)));
   const members = seen
-    .map(({ member, status, isLeader }) => ({
+    .map(({ member, status, isLeader }, at) => ({
       ...member,
       id: id64Hex(member.id),
       name: nameOf(member),
       isLeader,
+      implementation: implementations[at]!,
       status: status && statusOf(status),
     }))
     .toSorted((a, b) => a.name.localeCompare(b.name));

@@ -1,8 +1,7 @@
 // What differs between two revisions.
-import { oldestRevision } from "../../../operations/history/index.ts";
+import { changesBetween, oldestRevision } from "../../../operations/history/index.ts";
 import { shown, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
-import { differences } from "../differences.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { moment, withTimes } from "./times.ts";
@@ -39,7 +38,13 @@ export async function compare(
     next: undefined,
     commands: commandsFor(context, listRecipe(range, from)),
   };
-  for await (const [before, after] of differences(context, rest, from, to)) {
+  for await (const [before, after] of changesBetween(
+    context.etcd,
+    rest,
+    from,
+    to,
+    context.signal,
+  )) {
     const { keyBytes } = (before ?? after)!;
     if (page.items.length === comparedKeysMax) return { ...page, next: shown(keyBytes) };
     page.items.push(editOfVersions(keyBytes, [before, after], "full"));

@@ -4,8 +4,8 @@ import type { Context } from "../context.ts";
 import { checkSyntax, layOut, type Layout, type Syntax } from "../syntax.ts";
 
 export const draftCalls = {
-  /** The same bytes in another encoding. */
-  convertDraft: async (_context: Context, asked: { draft: Draft; encoding: Draft["encoding"] }) =>
+  /** The same bytes in another encoding, or without one in the encoding that suits them. */
+  convertDraft: async (_context: Context, asked: { draft: Draft; encoding?: Draft["encoding"] }) =>
     draftOf(bytesOfDraft(asked.draft), asked.encoding),
   checkSyntax: async (
     _context: Context,

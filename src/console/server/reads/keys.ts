@@ -1,7 +1,8 @@
 // Finding keys and reading their values.
 import { id64Hex } from "../../../base/index.ts";
+import { keyAfter } from "../../../operations/history/index.ts";
+import { exporter, type ExportFormat, exportFormats } from "../../../operations/transfer/index.ts";
 import {
-  csvLine,
   draftOf,
   type Format,
   formatted,
@@ -9,7 +10,7 @@ import {
   unescaped,
 } from "../../../operations/values/index.ts";
 import { keyMentions, valueMentions } from "../change-filter.ts";
-import { type Context, currentRevision, keyAfter, rangeOf } from "../context.ts";
+import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { commandsFor, getRecipe } from "../recipes.ts";
 import type { TreeEntry } from "./tree.ts";
 
@@ -74,21 +75,20 @@ export async function valueAsFile(
   });
 }
 
-export async function keysAsCsv(context: Context, { prefix }: { prefix: string }): Promise<string> {
-  const range = rangeOf(context, { prefix });
+export async function exportKeys(
+  context: Context,
+  { selection, format }: { selection: Selection; format: ExportFormat },
+): Promise<string> {
+  if (!exportFormats.includes(format)) throw new Error("There is no such format. Reload the page.");
+  const { header, textOf } = exporter(format);
+  const range = rangeOf(context, selection);
   const revision = await currentRevision(context, range);
   return context.downloads.offer({
-    fileName: `keys-${revision}.csv`,
+    fileName: `keys-${revision}.${format}`,
     async *contents() {
-      // Excel needs the byte order mark to read UTF-8.
-      yield `\ufeff${csvLine(["key", "value", "version", "mod_revision"])}`;
-      for await (const { pairs } of context.etcd.list(range, { revision }).pages()) {
-        yield pairs
-          .map((pair) =>
-            csvLine([shown(pair.keyBytes), shown(pair.bytes), pair.version, pair.modRevision]),
-          )
-          .join("");
-      }
+      yield header;
+      for await (const { pairs } of context.etcd.list(range, { revision }).pages())
+        yield pairs.map(textOf).join("");
     },
   });
 }

@@ -1,7 +1,9 @@
 // One level of the key tree. etcd has no folders, so the listing jumps over the keys inside each one.
+import { isOpenEnd } from "../../../base/index.ts";
 import { prefixEnd } from "../../../client/wire/index.ts";
+import { contains, keyAfter } from "../../../operations/history/index.ts";
 import { shown, unescaped } from "../../../operations/values/index.ts";
-import { contains, type Context, isOpenEnd, keyAfter, rangeOf } from "../context.ts";
+import { type Context, rangeOf } from "../context.ts";
 
 export interface TreeEntry {
   /** The whole key, or a folder's prefix. */

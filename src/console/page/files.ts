@@ -1,0 +1,15 @@
+// Files that the user chooses.
+import { hexOf, humanSize, latin1FromBytes } from "../../base/index.ts";
+
+/** A file travels in a call, as text, and a call has at most 16 MiB. */
+const fileBytesMax = 6_000_000;
+
+/** Throws if the file is too large. */
+export async function encodedFile(file: File, encoding: "base64" | "hex"): Promise<string> {
+  if (file.size > fileBytesMax)
+    throw new Error(
+      `The page takes files of up to ${humanSize(fileBytesMax)}. quorate import takes larger ones.`,
+    );
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  return encoding === "hex" ? hexOf(bytes) : btoa(latin1FromBytes(bytes));
+}

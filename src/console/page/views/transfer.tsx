@@ -1,0 +1,79 @@
+// The buttons that copy, rename, import and export a key or a prefix.
+import type { Selection } from "../../server/index.ts";
+import { call, download } from "../api.ts";
+import { Action } from "../parts/action-dialog.tsx";
+import { announceError } from "../parts/toast.tsx";
+import { changeSettings } from "../route.ts";
+
+export function MoveButtons({ selection }: { selection: Selection }) {
+  const [kind, name] = "key" in selection ? ["key", selection.key] : ["prefix", selection.prefix];
+  return (
+    <>
+      {(["copy", "rename"] as const).map((action) => {
+        const verb = action === "copy" ? "Copy" : "Rename";
+        return (
+          <Action
+            action={action}
+            args={{ selection, target: name }}
+            title={`${verb} ${name}`}
+            fields={[{ name: "target", label: `New ${kind}` }]}
+            needsPreview
+            onDone={({ target }) =>
+              changeSettings({ key: "", prefix: "", [kind]: target as string })
+            }
+          >
+            {verb}
+          </Action>
+        );
+      })}
+    </>
+  );
+}
+
+const importFormats = [
+  "automatic",
+  "list",
+  "etcdctl",
+  "consul",
+  "nested",
+  "env",
+  "csv",
+  "plain-csv",
+];
+
+export const ImportButton = () => (
+  <Action
+    action="importFile"
+    args={{ prefix: "", format: "automatic" }}
+    title="Import keys"
+    fields={[
+      { name: "file", label: "File", input: "file" },
+      { name: "prefix", label: "Put before every key", placeholder: "nothing", isOptional: true },
+      { name: "format", label: "Read as", input: importFormats },
+    ]}
+    needsPreview
+  >
+    Import
+  </Action>
+);
+
+const exportFormats = [
+  ["ndjson", "JSON lines"],
+  ["yaml", "YAML"],
+  ["csv", "CSV"],
+] as const;
+
+export const ExportButtons = ({ selection }: { selection: Selection }) => (
+  <span class="export muted">
+    Export as
+    {exportFormats.map(([format, name]) => (
+      <button
+        class="quiet"
+        aria-label={`Export as ${name}`}
+        onClick={() => call("exportKeys", { selection, format }).then(download, announceError)}
+      >
+        {name}
+      </button>
+    ))}
+  </span>
+);

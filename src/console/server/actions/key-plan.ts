@@ -1,0 +1,113 @@
+// Shows and applies a plan of `operations/history`. Undo, restore, copy, rename and import all end here.
+import {
+  applyPlan,
+  type ApplyOptions,
+  batchesOf,
+  checkLimits,
+  keyCount,
+  leaseNote,
+  type Plan as KeyPlan,
+  type PlanNote,
+  planNotes,
+  type PlanOptions,
+  reportNotes,
+} from "../../../operations/history/index.ts";
+import type { Context } from "../context.ts";
+import { editOf } from "../reads/edit.ts";
+import { writesRecipe } from "../recipes.ts";
+import { type Plan, previewedKeysMax, type Progress } from "./plan.ts";
+
+export const plannedKeysMax = 100_000;
+export const plannedBytesMax = 256 * 1024 * 1024;
+const progressMs = 500;
+
+export interface PlanArguments {
+  /** The revision of the preview. */
+  readonly at?: number | undefined;
+  readonly includeLeased?: boolean;
+}
+
+/** A box that is not ticked leaves the default, by which a single key may have a lease. */
+export const planOptions = (
+  { signal }: Context,
+  { at, includeLeased }: PlanArguments,
+): PlanOptions => ({
+  at,
+  includeLeased: includeLeased || undefined,
+  limit: { keys: plannedKeysMax, bytes: plannedBytesMax },
+  signal,
+});
+
+/** A note about later changes begins with a key, which must keep its spelling. */
+const sentenceOf = ({ kind, text }: PlanNote): string =>
+  `${kind === "changedSince" ? text : text[0]!.toUpperCase() + text.slice(1)}.`;
+
+interface Extras extends Pick<ApplyOptions, "onConflict"> {
+  readonly warnings?: readonly string[];
+  /** The label of the option `isWhole`, which takes in the other keys of the transaction. */
+  readonly wholeLabel?: string;
+}
+
+export async function presented(
+  context: Context,
+  plan: KeyPlan,
+  args: PlanArguments & { readonly isWhole?: boolean },
+  { warnings = [], wholeLabel, onConflict }: Extras = {},
+): Promise<Plan> {
+  await checkLimits(context.etcd, plan);
+  const notes = planNotes(plan);
+  const offers = [
+    { kind: "otherKeys", name: "isWhole", label: wholeLabel },
+    { kind: "leased", name: "includeLeased", label: "Include keys with leases" },
+  ] as const;
+  const options = offers.flatMap(({ kind, name, label }) => {
+    const note = notes.find((each) => each.kind === kind);
+    if (label === undefined || (note === undefined && args[name] !== true)) return [];
+    return [{ name, label, warning: note && sentenceOf(note) }];
+  });
+  const { changes } = plan;
+  const writes = changes.map(({ key, current, wanted }) => ({
+    key,
+    value: wanted?.value,
+    modRevision: current?.modRevision ?? 0,
+    lease: wanted?.lease ?? 0n,
+  }));
+  return {
+    at: plan.revision,
+    warnings: [
+      ...warnings,
+      ...notes.map(sentenceOf).filter((text) => !options.some(({ warning }) => warning === text)),
+    ],
+    options,
+    count: changes.length,
+    edits: changes.slice(0, previewedKeysMax).map((change) => ({
+      ...editOf(
+        change.key,
+        [change.current?.value, change.wanted?.value],
+        changes.length === 1 ? "full" : "brief",
+      ),
+      note: leaseNote(change),
+    })),
+    recipe: [...batchesOf(changes)].length === 1 ? writesRecipe(writes) : undefined,
+    run: () => applied(context, plan, onConflict),
+  };
+}
+
+/** The work goes on to its end if the tab is closed. */
+async function* applied(
+  { etcd, clock }: Context,
+  plan: KeyPlan,
+  onConflict: ApplyOptions["onConflict"],
+): AsyncGenerator<Progress> {
+  let doneCount = 0;
+  const applying = applyPlan(etcd, plan, {
+    onConflict,
+    onProgress: (done) => (doneCount += done.length),
+  });
+  const pause = () => new Promise<void>((resolve) => void clock.after(progressMs, resolve));
+  while ((await Promise.race([applying, pause()])) === undefined) yield { doneCount };
+  const report = await applying;
+  if (report.isComplete) return;
+  const summary = `${report.done.length} of ${keyCount(plan.changes.length)} changed.`;
+  yield { report: { summary, notes: reportNotes(report) } };
+}

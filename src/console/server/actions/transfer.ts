@@ -1,0 +1,133 @@
+// Copying, renaming and importing keys.
+import { concatBytes, equalBytes, humanSize } from "../../../base/index.ts";
+import {
+  contains,
+  keyCount,
+  type Plan as KeyPlan,
+  planState,
+  type WantedKey,
+} from "../../../operations/history/index.ts";
+import { importFormats, parseImport } from "../../../operations/transfer/index.ts";
+import { shown, unescaped } from "../../../operations/values/index.ts";
+import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
+import {
+  type PlanArguments,
+  plannedBytesMax,
+  plannedKeysMax,
+  planOptions,
+  presented,
+} from "./key-plan.ts";
+import type { Plan } from "./plan.ts";
+
+export interface Move extends PlanArguments {
+  readonly selection: Selection;
+  /** The new name of the key, or the new prefix. */
+  readonly target: string;
+}
+
+export interface Import extends PlanArguments {
+  readonly file?: { readonly name: string; readonly base64: string };
+  readonly prefix: string;
+  /** One of `importFormats`. Anything else lets the file decide. */
+  readonly format: string;
+  readonly ifAbsent?: boolean;
+}
+
+const waitingFor = (prompt: string): Plan => ({
+  prompt,
+  count: 0,
+  run: () => Promise.reject(new Error(prompt)),
+});
+
+function overwriteWarnings({ changes }: KeyPlan): string[] {
+  const count = changes.filter(({ current, wanted }) => current && wanted).length;
+  return count === 0
+    ? []
+    : [`This overwrites ${keyCount(count)} that ${count === 1 ? "exists" : "exist"} already.`];
+}
+
+/** Each key keeps its lease. A rename deletes a key after it has written the copy. */
+async function wantedByMove(
+  context: Context,
+  { selection, target }: Move,
+  at: number,
+  isRename: boolean,
+): Promise<WantedKey[]> {
+  const source = rangeOf(context, selection);
+  const [sourceLength, start] = [
+    unescaped("key" in selection ? selection.key : selection.prefix).length,
+    unescaped(target),
+  ];
+  const wanted: WantedKey[] = [];
+  let size = 0;
+  for await (const { keyBytes, bytes, lease } of context.etcd.list(source, {
+    revision: at,
+    signal: context.signal,
+  })) {
+    const key = concatBytes([start, keyBytes.subarray(sourceLength)]);
+    if (isRename && contains(source, key))
+      throw new Error(
+        `${shown(key)} would lie among the keys that are renamed. Choose a name outside them.`,
+      );
+    wanted.push({ key, value: bytes, lease });
+    if (isRename) wanted.push({ key: keyBytes, value: undefined });
+    size += bytes.length;
+    if (wanted.length > plannedKeysMax || size > plannedBytesMax)
+      throw new Error(
+        `This is more than ${plannedKeysMax} writes or ${humanSize(plannedBytesMax)}. Take a longer prefix.`,
+      );
+  }
+  return wanted;
+}
+
+const moveAction =
+  ({ isRename }: { isRename: boolean }) =>
+  async (context: Context, args: Move): Promise<Plan> => {
+    const { selection, target } = args;
+    const source = "key" in selection ? selection.key : selection.prefix;
+    if (target === "" || equalBytes(unescaped(target), unescaped(source)))
+      return waitingFor("Enter another name.");
+    const at = args.at ?? (await currentRevision(context, rangeOf(context, selection)));
+    const options = planOptions(context, {
+      at,
+      includeLeased: args.includeLeased === true || "key" in selection,
+    });
+    const plan = await planState(
+      context.etcd,
+      await wantedByMove(context, args, at, isRename),
+      options,
+    );
+    const warnings = overwriteWarnings(plan);
+    if ("prefix" in selection && source.endsWith("/") && !target.endsWith("/"))
+      warnings.push("The old prefix ends with a slash, and the new one does not.");
+    // Skipping a copy that met a conflict would delete its original.
+    return presented(context, plan, args, { warnings, onConflict: isRename ? "stop" : undefined });
+  };
+
+async function importFile(context: Context, args: Import): Promise<Plan> {
+  const { file, ifAbsent } = args;
+  if (file === undefined)
+    return waitingFor(
+      "Choose an export of Quorate, etcdctl or Consul, or a JSON, YAML, CSV or .env file.",
+    );
+  const { keys, notes, format } = parseImport(Buffer.from(file.base64, "base64"), {
+    name: file.name,
+    format: importFormats.find((each) => each === args.format),
+    prefix: unescaped(args.prefix),
+  });
+  const plan = await planState(context.etcd, keys, { ...planOptions(context, args), ifAbsent });
+  const { options = [], ...rest } = await presented(context, plan, args, { warnings: notes });
+  const [warning] = overwriteWarnings(plan);
+  const keep = { name: "ifAbsent", label: "Keep the keys that exist", warning };
+  return {
+    ...rest,
+    prompt: `The file was read as "${format}": ${keyCount(keys.length)}, ${plan.unchanged} unchanged.`,
+    options: warning !== undefined || ifAbsent === true ? [keep, ...options] : options,
+  };
+}
+
+export const transferActions = {
+  copy: moveAction({ isRename: false }),
+  rename: moveAction({ isRename: true }),
+  importFile,
+};

@@ -1,0 +1,172 @@
+// Undo, restore, copy, rename and import through the console's server, among leases and other writers.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { op } from "../../src/client/index.ts";
+import type { Edit } from "../../src/console/server/index.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { ask, stageFor } from "./stage.ts";
+
+const server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
+const stage = await stageFor([server.endpoint]);
+const { url, etcd } = stage;
+after(async () => {
+  stage[Symbol.dispose]();
+  await server.dispose();
+});
+
+interface Preview {
+  readonly at: number;
+  readonly count: number;
+  readonly edits: Edit[];
+  readonly warnings: string[];
+  readonly options: { name: string; warning?: string }[];
+}
+
+const preview = (action: string, args: object) => ask<Preview>(url, "preview", { action, args });
+
+/** Returns the report of work that was not finished. */
+const run = async (action: string, args: object) =>
+  (
+    await ask<{ report?: { summary: string; notes: string[] } } | undefined>(url, "run", {
+      action,
+      args,
+    })
+  )?.report;
+
+const state = async (prefix: string): Promise<Record<string, string>> =>
+  Object.fromEntries(
+    (await etcd.list({ prefix }).all()).map(({ key, text }) => [key.slice(prefix.length), text]),
+  );
+
+async function putMany(prefix: string, count: number, value: string): Promise<number> {
+  let revision = 0;
+  for (let at = 0; at < count; at += 100) {
+    const puts = Array.from({ length: 100 }, (_, more) =>
+      op.put(`${prefix}${1000 + at + more}`, value),
+    );
+    ({ revision } = await etcd
+      .txn()
+      .then(...puts)
+      .commit());
+  }
+  return revision;
+}
+
+test("an undo shows a lease that a write attached, and detaches it", async () => {
+  const lease = await etcd.lease({ ttlSeconds: 600 });
+  await etcd.put("leased/cfg", "good");
+  const { revision } = await etcd.put("leased/cfg", "good", { lease });
+  const selection = { prefix: "leased/" };
+  const compared = await ask<{ items: Edit[] }>(url, "compare", {
+    selection,
+    from: String(revision - 1),
+    to: "",
+  });
+  assert.match(compared.items[0]!.note!, /^attached to lease/);
+  assert.match(
+    (await preview("undo", { selection, revision })).edits[0]!.note!,
+    /^detached from lease/,
+  );
+  await run("undo", { selection, revision });
+  await lease.revoke();
+  assert.deepEqual(await state("leased/"), { cfg: "good" });
+});
+
+test("a revert and a rename of a prefix leave a held lock alone, unless they are asked not to", async () => {
+  await using lease = await etcd.lease({ ttlSeconds: 600 });
+  const { revision: to } = await etcd.put("app/conf", "good");
+  await etcd.put("app/conf", "bad");
+  await etcd.put("app/lock", "held", { lease });
+  const selection = { prefix: "app/" };
+  assert.match(
+    (await preview("revert", { selection, to })).options[0]!.warning!,
+    /1 key left out.*app\/lock/,
+  );
+  assert.equal((await preview("revert", { selection, to, includeLeased: true })).count, 2);
+  await run("revert", { selection, to });
+  await run("rename", { selection, target: "moved/" });
+  assert.deepEqual(
+    [await state("app/"), await state("moved/")],
+    [{ lock: "held" }, { conf: "good" }],
+  );
+  await run("rename", { selection: { key: "app/lock" }, target: "moved/lock" });
+  assert.equal((await etcd.get("moved/lock"))!.lease, lease.id);
+});
+
+test("a search restores only the keys that it shows, and names the others", async () => {
+  await etcd
+    .txn()
+    .then(...["ann", "bob", "eve"].map((name) => op.put(`people/${name}`, name)))
+    .commit();
+  const { revision } = await etcd.delete({ prefix: "people/" });
+  const args = { selection: { prefix: "" }, text: "bob", revision };
+  assert.match((await preview("undelete", args)).options[0]!.warning!, /people\/ann, people\/eve/);
+  await run("undelete", args);
+  assert.deepEqual(await state("people/"), { bob: "bob" });
+  await run("undelete", { ...args, isWhole: true });
+  assert.equal(await etcd.count({ prefix: "people/" }), 3);
+});
+
+test("an undo warns when the key was deleted later", async () => {
+  await etcd.put("gone", "1");
+  const { revision } = await etcd.put("gone", "2");
+  await etcd.delete("gone");
+  const { warnings } = await preview("undo", { selection: { key: "gone" }, revision });
+  assert.match(warnings.join(), /^gone was changed again later/);
+});
+
+test("a revert that meets a busy key reports it, and finishes when it is repeated", async () => {
+  const args = { selection: { prefix: "many/" }, to: await putMany("many/", 300, "good") };
+  await putMany("many/", 300, "bad");
+  const { at } = await preview("revert", args);
+  await etcd.put("many/1150", "busy");
+  const report = await run("revert", { ...args, at });
+  assert.equal(report?.summary, "299 of 300 keys changed.");
+  assert.match(report.notes.join(), /many\/1150/);
+  assert.equal(await run("revert", args), undefined);
+  assert.deepEqual(new Set(Object.values(await state("many/"))), new Set(["good"]));
+});
+
+test("a rename that stops half way loses no value, and finishes when it is repeated", async () => {
+  await putMany("old/", 200, "mine");
+  const args = { selection: { prefix: "old/" }, target: "new/" };
+  const { at } = await preview("rename", args);
+  await etcd.put("new/1100", "theirs");
+  assert.match((await run("rename", { ...args, at }))!.notes.join(), /new\/1100.*still to do/);
+  const values = [...Object.values(await state("old/")), ...Object.values(await state("new/"))];
+  assert.equal(values.filter((value) => value === "mine").length, 200);
+  assert.match((await preview("rename", args)).warnings.join(), /overwrites 1 key/);
+  await run("rename", args);
+  assert.deepEqual(
+    [await etcd.count({ prefix: "old/" }), await etcd.count({ prefix: "new/" })],
+    [0, 200],
+  );
+  await assert.rejects(
+    preview("rename", { selection: { prefix: "new/" }, target: "new/in/" }),
+    /outside them/,
+  );
+});
+
+test("every export is imported again, byte for byte", async () => {
+  const stored = [
+    Uint8Array.of(255, 0),
+    Buffer.from("=1\r\n"),
+    Buffer.from("'010"),
+    Buffer.alloc(0),
+  ];
+  for (const [at, value] of stored.entries()) await etcd.put(`bytes/${at}`, value);
+  for (const format of ["ndjson", "yaml", "csv"]) {
+    const link = await ask<string>(url, "exportKeys", { selection: { prefix: "bytes/" }, format });
+    const base64 = Buffer.from(await (await fetch(url + link)).arrayBuffer()).toString("base64");
+    await run("importFile", {
+      file: { name: `keys.${format}`, base64 },
+      prefix: `${format}/`,
+      format: "automatic",
+    });
+    const pairs = await etcd.list({ prefix: `${format}/bytes/` }).all();
+    assert.deepEqual(
+      pairs.map(({ bytes }) => [...bytes]),
+      stored.map((bytes) => [...bytes]),
+    );
+  }
+});
