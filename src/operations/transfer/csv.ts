@@ -71,6 +71,8 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
         );
       return isOurs === true ? decoded : literal;
     };
+    if (value === "" && /^(?:total|sum)$/i.test(key))
+      file.note(line, `${quoted(key)} looks like a row of sums, and is read as a key`);
     file.add(line, read(key), read(value));
   }
   return isOurs === true ? "csv" : "plain-csv";
@@ -81,9 +83,13 @@ function rowsOf(file: ImportFile, header: { line: number; separator: string }) {
   const above = text.split("\n", header.line - 1);
   if (above.some((line) => /[^\s,;|]/.test(line) && !/^sep=.$/.test(line)))
     file.note(1, "the lines above the header are skipped");
+  // In a file whose header has a space after the separator, such spaces belong to no cell.
+  const padding = text.split("\n", header.line).at(-1)!.includes(`${header.separator} `)
+    ? " *"
+    : "";
   const stop = `[${header.separator}\\n]`;
   const cell = new RegExp(
-    `(?: *"([^"]*(?:""[^"]*)*)" *|(?! *")([^${header.separator}\\n]*))(${stop}|$)`,
+    `(?: *"([^"]*(?:""[^"]*)*)" *|(?! *")${padding}([^${header.separator}\\n]*))(${stop}|$)`,
     "y",
   );
   cell.lastIndex = above.reduce((sum, { length }) => sum + length + 1, 0);

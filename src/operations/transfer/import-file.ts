@@ -54,16 +54,16 @@ export class ImportFile {
     const marks: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
     const encoding = marks[Buffer.from(bytes.subarray(0, 2)).toString("hex")] ?? "utf-8";
     const text = new TextDecoder(encoding).decode(bytes);
-    let wrongAt = text.indexOf("\0");
+    let [wrongAt, what] = [text.indexOf("\0"), "this line has a zero byte"];
     try {
       if (text.includes("\uFFFD")) new TextDecoder(encoding, { fatal: true }).decode(bytes);
     } catch {
-      wrongAt = text.indexOf("\uFFFD");
+      [wrongAt, what] = [text.indexOf("\uFFFD"), `this is not ${encoding} text`];
     }
     if (wrongAt < 0) return text;
     return this.refuse(
       text.slice(0, wrongAt).split("\n").length,
-      `this is not ${encoding} text. Save the file as UTF-8`,
+      `${what}. Save the file as UTF-8 text`,
     );
   }
 }

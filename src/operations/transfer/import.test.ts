@@ -43,6 +43,7 @@ const samples = {
   CSV: "key,value\ndb/host,db.example.com\ndb/user,\n",
   "CSV with a title and semicolons":
     'Settings;;\n;;\n"Value";Key;\n"db.example.com";db/host;\n;;\n;db/user;\n',
+  "CSV with spaces": "key, value\ndb/host, db.example.com\ndb/user, \n",
   "CSV with tabs": "sep=\t\nkey\tvalue\ndb/host\tdb.example.com\ndb/user\t\n",
 };
 
@@ -101,6 +102,9 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
     ['{\n"a": "1",\n"b": tru\n}', /^f:3: .*expected a value, found "tru"/],
     ['{\n"a": null}', /^f:2: "a" is null/],
     ["a/b: 1\na:\n  b: 2", /^f:3: the key "a\/b" is also in line 1/],
+    ['{"data":[{"key":"a","value":"1"}]}', /"data" holds records/],
+    ["- key: a\n\tvalue: 1", /^f:2: .*a tab/],
+    ["```json\n{}\n```", /Markdown/],
     ["a: &a [*a]", /nested too deeply/],
     ["app/color\ngreen\n", /^f:1: .* is not a key with a value/],
     ["A=1\nB 2\n", /^f:2: expected NAME=value/],

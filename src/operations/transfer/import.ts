@@ -53,7 +53,9 @@ export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported
   if (bytes.length > fileBytesMax)
     throw new OperationError("a file for import has at most 500 MiB. Split it");
   const file = new ImportFile(bytes, options.name, options.prefix ?? emptyBytes);
-  return { format: read(file, options), keys: file.keys, notes: file.notes };
+  const format = read(file, options);
+  if (file.keys.length === 0) file.note(1, "this file has no keys");
+  return { format, keys: file.keys, notes: file.notes };
 }
 
 function read(file: ImportFile, { name, format, separator = "/" }: ImportOptions): ImportFormat {
@@ -62,6 +64,8 @@ function read(file: ImportFile, { name, format, separator = "/" }: ImportOptions
     .slice(/^(?:\s+|(?:#|\/\/).*|\/\*[^]*?\*\/)*/.exec(file.text)![0].length)
     .slice(0, 4096);
   if (start === "") return format ?? "list";
+  if (start.startsWith("```"))
+    file.refuse(1, "remove the ``` lines of Markdown around the content");
   const kind = format ?? flatFormatOf(name, start, file.text);
   if (kind === "csv" || kind === "plain-csv") return readCsv(file, format && format === "csv");
   if (kind === "env") {
@@ -72,7 +76,7 @@ function read(file: ImportFile, { name, format, separator = "/" }: ImportOptions
   const isJson = /^[[{]/.test(start) && !/^[[\s]*\{\s*[\w']/.test(start);
   const trees = isJson ? jsonTrees(file) : yamlTrees(file);
   const found = kind ?? recordFormatOf(trees, isJson) ?? "nested";
-  if (found === "nested") readNested(file, trees, separator);
+  if (found === "nested") readNested(file, trees, { separator, isGuessed: format === undefined });
   else readRecords(file, trees, found, format === undefined);
   return found;
 }

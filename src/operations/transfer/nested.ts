@@ -1,8 +1,13 @@
 // JSON and YAML whose names are the keys. The names of nested maps are joined by a separator.
 import { type ImportFile, quoted } from "./import-file.ts";
 import { jsonLiteral, type Tree } from "./syntax-tree.ts";
+import { isRecord } from "./records.ts";
 
-export function readNested(file: ImportFile, trees: readonly Tree[], separator: string): void {
+export function readNested(
+  file: ImportFile,
+  trees: readonly Tree[],
+  { separator, isGuessed }: { separator: string; isGuessed: boolean },
+): void {
   const lines = new Map<string, number>();
   const join = (parent: string, name: string): string =>
     parent.endsWith(separator) || name.startsWith(separator)
@@ -27,7 +32,15 @@ export function readNested(file: ImportFile, trees: readonly Tree[], separator: 
   for (const tree of trees) {
     if (tree.kind !== "map")
       file.refuse(tree.line, 'expected names with their values, such as {"app":{"color":"green"}}');
-    for (const [name, inner] of tree.entries) read(name, inner);
+    for (const [name, inner] of tree.entries) {
+      if (isGuessed && inner.kind === "list" && isRecord(inner.items[0]))
+        file.refuse(
+          inner.line,
+          `${quoted(name)} holds records with a key and a value. Import that list alone, or ` +
+            `choose the format nested to store it as one value`,
+        );
+      read(name, inner);
+    }
   }
 }
 

@@ -33,6 +33,9 @@ const plainName = (name: string): string => name.trim().toLowerCase();
 const fieldOf = (tree: Tree | undefined, wanted: string): Tree | undefined =>
   tree?.kind === "map" ? tree.entries.find(([name]) => plainName(name) === wanted)?.[1] : undefined;
 
+export const isRecord = (tree: Tree | undefined): boolean =>
+  fieldOf(tree, "key") !== undefined && fieldOf(tree, "value") !== undefined;
+
 /** An answer to a Range request, as `etcdctl get -w json` and the JSON gateway print it. */
 const isRangeAnswer = (tree: Tree): boolean =>
   fieldOf(tree, "kvs")?.kind === "list" ||

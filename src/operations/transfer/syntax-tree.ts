@@ -104,8 +104,19 @@ export function yamlTrees(file: ImportFile): Tree[] {
   let aliasedNodes = 0;
   return parseAllDocuments(file.text, options).flatMap((document) => {
     const [mistake] = [...document.errors, ...document.warnings];
-    if (mistake !== undefined)
-      file.refuse(lineAt(mistake.pos[0]), `this is not valid YAML: ${shownText(mistake.message)}`);
+    if (mistake !== undefined) {
+      const line = lineAt(mistake.pos[0]);
+      const isOdd = /^ *\t|:\u00a0/m.test(
+        file.text
+          .split("\n", line + 1)
+          .slice(line - 1)
+          .join("\n"),
+      );
+      const why = isOdd
+        ? "it has a tab or a no-break space where YAML needs a plain space"
+        : mistake.message;
+      file.refuse(line, `this is not valid YAML: ${shownText(why)}`);
+    }
     const treeOf = (node: unknown, parentLine: number, depth: number, isAliased: boolean): Tree => {
       const offset = (node as { range?: number[] } | null)?.range?.[0];
       const line = offset === undefined ? parentLine : lineAt(offset);
