@@ -7,6 +7,9 @@ const valueBytesMax = 200;
 const contextBytes = 40;
 const fieldsMax = 6;
 
+/** Every object has these, so a short summary of one object leaves them out. */
+const identity = /^(?:apiVersion|kind|metadata\.(?:name|namespace|uid|creationTimestamp))$/;
+
 /**
  * A long value is cut to the part that holds its first difference from `other`. A Kubernetes object is
  * its kind and name, with the fields in which it differs.
@@ -46,6 +49,7 @@ function objectSummary(
   const [mine, theirs] = [fieldsOf(object), otherObject && fieldsOf(otherObject)];
   const paths = [...new Set([...mine.keys(), ...(theirs?.keys() ?? [])])]
     .filter((path) => mine.get(path) !== theirs?.get(path))
+    .filter((path) => isWhole || theirs !== undefined || !identity.test(path))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const listed = isWhole ? paths : paths.slice(0, fieldsMax);
   const fields = listed.map((path) => {
@@ -61,7 +65,9 @@ function objectSummary(
   if (paths.length > listed.length) fields.push(`${paths.length - listed.length} more`);
   const { namespace, name } = object.metadata ?? {};
   const title = `${object.kind} ${[namespace, name].filter(Boolean).join("/")}`;
-  return `${escapeForTerminal(title)}: ${fields.join(", ") || "the same fields, managedFields aside"}`;
+  if (theirs !== undefined && paths.length === 0)
+    fields.push("the same fields, managedFields aside");
+  return escapeForTerminal(title) + (fields.length === 0 ? "" : `: ${fields.join(", ")}`);
 }
 
 /** What people set comes before what Kubernetes sets. */

@@ -11,7 +11,13 @@ import { projectRoot } from "../../../peers/peers.ts";
 
 /** An object of Kubernetes, of which only what is asked for is known. */
 export interface KubeObject {
-  metadata: { name: string; resourceVersion?: string; continue?: string; labels?: object };
+  metadata: {
+    name: string;
+    uid?: string;
+    resourceVersion?: string;
+    continue?: string;
+    labels?: object;
+  };
   data?: Record<string, string>;
   items?: KubeObject[];
   reason?: string;
@@ -55,7 +61,11 @@ export class ApiServer {
   }
 
   /** Starts one over these endpoints, separated by commas, and returns when it is ready. */
-  static async start(program: string, endpoints: string): Promise<ApiServer> {
+  static async start(
+    program: string,
+    endpoints: string,
+    more: readonly string[] = [],
+  ): Promise<ApiServer> {
     const home = mkdtempSync(join(tmpdir(), "quorate-kube-"));
     const [port = 0] = await freePorts(1);
     const [key, publicKey] = [join(home, "sa.key"), join(home, "sa.pub")];
@@ -77,6 +87,7 @@ export class ApiServer {
       `--token-auth-file=${tokens}`,
       "--authorization-mode=RBAC",
       "--disable-admission-plugins=ServiceAccount",
+      ...more,
     ];
     const child = spawn(program, flags, { stdio: ["ignore", "ignore", "pipe"], cwd: home });
     child.stderr.pipe(createWriteStream(join(home, "log")));
@@ -87,6 +98,19 @@ export class ApiServer {
     });
     await api.until("ready", async () => (await api.call("GET", "/readyz")).status === 200);
     return api;
+  }
+
+  /** Writes the file that lets Kubernetes' own programs use this server, and returns its path. */
+  kubeconfig(): string {
+    const cluster = { server: `https://127.0.0.1:${this.#port}`, "insecure-skip-tls-verify": true };
+    const config = {
+      clusters: [{ name: "test", cluster }],
+      users: [{ name: "test", user: { token } }],
+      contexts: [{ name: "test", context: { cluster: "test", user: "test" } }],
+      "current-context": "test",
+    };
+    writeFileSync(join(this.#home, "kubeconfig"), JSON.stringify(config));
+    return join(this.#home, "kubeconfig");
   }
 
   call(method: string, path: string, body?: object, type?: string): Promise<KubeAnswer> {
