@@ -6,7 +6,7 @@ import { globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
-import { runBackupCommand } from "../../src/ctl/backup/index.ts";
+import { runQuorate } from "../../src/cli/quorate/run-quorate.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { patienceMs } from "../patience.ts";
 import { projectRoot } from "../peers/peers.ts";
@@ -132,7 +132,7 @@ export class Site implements AsyncDisposable {
   async #run(argv: readonly string[]): Promise<{ status: number; text: string }> {
     let text = "";
     const out = (data: string | Uint8Array): void => void (text += String(data));
-    const status = await runBackupCommand(argv, { out, err: out, environment: this.environment });
+    const status = await runQuorate(argv, { out, err: out, environment: this.environment });
     return { status, text };
   }
 }

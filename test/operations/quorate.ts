@@ -1,7 +1,7 @@
 // Runs a command of `quorate` in this process.
 import assert from "node:assert/strict";
 import type { Etcd } from "../../src/client/index.ts";
-import { runOwnCommand } from "../../src/ctl/quorate/index.ts";
+import { runQuorate } from "../../src/cli/quorate/run-quorate.ts";
 import { patienceMs } from "../patience.ts";
 
 interface Said {
@@ -16,7 +16,7 @@ type Where = Pick<Etcd, "endpoints">;
 export async function quorate({ endpoints }: Where, ...argv: (string | number)[]): Promise<Said> {
   const said = { out: "", err: "" };
   const flags = [`--endpoints=${endpoints.join()}`, `--command-timeout=${patienceMs}ms`];
-  const status = await runOwnCommand([...flags, ...argv.map(String)], {
+  const status = await runQuorate([...flags, ...argv.map(String)], {
     out: (data) => void (said.out += Buffer.from(data).toString()),
     err: (text) => void (said.err += text),
     environment: {},

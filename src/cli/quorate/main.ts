@@ -1,6 +1,14 @@
 // bin/quorate.
-import { runQuorate } from "./run-quorate.ts";
+import { delegates } from "./delegates.ts";
 
-void runQuorate(process.argv.slice(2)).then((code) => {
-  if (code !== undefined) process.exitCode = code;
+/** etcd's programs start without loading the tree of commands. */
+async function main(argv: readonly string[]): Promise<number | void> {
+  const [name = "", ...rest] = argv;
+  if (Object.hasOwn(delegates, name)) return delegates[name as keyof typeof delegates](rest);
+  return (await import("./run-quorate.ts")).runQuorate(argv);
+}
+
+void main(process.argv.slice(2)).then((code) => {
+  // A server that keeps running sets its own exit code.
+  if (code !== undefined && code !== 0) process.exitCode = code;
 });

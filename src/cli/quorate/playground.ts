@@ -2,40 +2,19 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
+import { errorText } from "../../base/index.ts";
+import { type Call, ExitError } from "../../ctl/command-line/index.ts";
 import { nodeDisk } from "../../io/host/node/index.ts";
-
-export const playgroundHelp = `The page needs no server. Open FOLDER/index.html, or put FOLDER on a web site.
-
-  --force   Replace files of the same names in FOLDER.
-`;
 
 const indexUrl = new URL("../../../dist/console/playground/index.html", import.meta.url);
 
-/** Returns the exit code: 2 for wrong arguments, 1 if the files cannot be written. */
-export function writePlayground(argv: readonly string[]): number {
-  let asked;
+export function writePlayground({ arguments: [folder = ""], flags, out }: Call): void {
+  if (folder === "") throw new ExitError(2, "name a folder for the page, such as ./playground");
   try {
-    asked = readArguments(argv);
-    process.stdout.write(asked.help ? playgroundHelp : `Open ${copyPage(asked)} in a browser.\n`);
-    return 0;
+    out(`Open ${copyPage({ folder, force: flags.bool("force") })} in a browser.\n`);
   } catch (error) {
-    process.stderr.write(`quorate playground: ${(error as Error).message}\n`);
-    return asked === undefined ? 2 : 1;
+    throw new ExitError(1, errorText(error));
   }
-}
-
-function readArguments(argv: readonly string[]) {
-  const { values, positionals } = parseArgs({
-    args: [...argv],
-    options: { force: { type: "boolean" }, help: { type: "boolean", short: "h" } },
-    allowPositionals: true,
-  });
-  const [folder = "", ...more] = positionals;
-  if (!values.help && (folder === "" || more.length > 0)) {
-    throw new Error("name one folder for the page, as in: quorate playground ./playground");
-  }
-  return { folder, force: values.force === true, help: values.help === true };
 }
 
 /** Returns the URL of the copy. */

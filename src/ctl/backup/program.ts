@@ -5,14 +5,7 @@ import {
   policyFlags,
   retentionFlags,
 } from "../../backup/flags/index.ts";
-import {
-  type CommandSpec,
-  exactly,
-  flags,
-  type FlagSpec,
-  type Program,
-} from "../command-line/index.ts";
-import { connectionFlags } from "../etcdctl/cluster/index.ts";
+import { type CommandSpec, exactly, flags, type FlagSpec } from "../command-line/index.ts";
 
 const { bool, int64, string } = flags;
 
@@ -115,9 +108,4 @@ const restore: CommandSpec = {
   run: async (call) => (await import("./run/restore.ts")).restore(call),
 };
 
-export const program: Program = {
-  use: "quorate",
-  short: "Backups of any etcd.",
-  sharedFlags: connectionFlags.map((flag) => ({ ...flag, hidden: true })),
-  commands: [backup, restore],
-};
+export const commands = [backup, restore];

@@ -22,12 +22,28 @@ export interface CommandSpec {
   readonly flags?: readonly FlagSpec[];
   /** Flags of this command and of all below it. */
   readonly sharedFlags?: readonly FlagSpec[];
+  /** False for a command that takes none of its parents' shared flags. */
+  readonly inheritsFlags?: boolean;
   readonly arguments?: ArgumentRule;
+  /** The exit code for a wrong command line. Default: 1. */
+  readonly usageExitCode?: number;
   /** What a shell offers for the first argument. */
   readonly argumentCompletions?: readonly string[];
   readonly commands?: readonly CommandSpec[];
   /** Work of the command: a status, or nothing for 0. Load what it needs in here, not before. */
   readonly run?: (call: Call) => Promise<number | void> | number | void;
+  /** In place of `run`, for a command that is another program and reads its own arguments. */
+  readonly delegate?: Delegate;
+}
+
+/** Each function gets the words behind the command's name. */
+interface Delegate {
+  readonly run: (argv: readonly string[]) => Promise<number | void>;
+  readonly help: (topics: readonly string[], io: Surroundings) => Promise<number | void>;
+  readonly complete: (
+    words: readonly string[],
+    io: Surroundings & { readonly isPlain: boolean },
+  ) => Promise<number | void>;
 }
 
 export interface CommandGroup {
@@ -93,7 +109,7 @@ export class Command {
   }
 
   get isRunnable(): boolean {
-    return this.spec.run !== undefined;
+    return this.spec.run !== undefined || this.spec.delegate !== undefined;
   }
 
   /** Shown in help texts and offered by shells. */
@@ -142,6 +158,7 @@ export class Command {
   }
 
   #inherited(): Flag[] {
-    return this.parent === undefined ? [] : [...this.parent.#shared, ...this.parent.#inherited()];
+    if (this.parent === undefined || this.spec.inheritsFlags === false) return [];
+    return [...this.parent.#shared, ...this.parent.#inherited()];
   }
 }

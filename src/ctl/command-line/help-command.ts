@@ -19,10 +19,13 @@ export function addHelpCommand(root: Command, options: HelpOptions): void {
         `Simply type ${root.name} help [path to command] for full details.`,
       ...(options.group === undefined ? {} : { group: options.group }),
       run: (call) => {
-        const { command, error } = findCommand(root, call.arguments);
+        const { command, rest, error } = findCommand(root, call.arguments);
+        if (command.spec.delegate !== undefined) return command.spec.delegate.help(rest, call);
         if (error === undefined) return options.explain(command);
         const topics = call.arguments.map(plainlyQuoted).join(" ");
         call.err(`Unknown help topic [${topics}]\n${usageText(root)}`);
+        // As in cobra, this is no failure, unless the program has a code for wrong command lines.
+        return root.spec.usageExitCode;
       },
     },
     root,

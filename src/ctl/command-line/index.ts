@@ -17,5 +17,5 @@ export { ExitError, UsageError } from "./exit-error.ts";
 export { type Flag, type FlagSpec } from "./flag.ts";
 export { FlagSet, flagSetOf, parseArguments, type ParsedArguments } from "./flag-set.ts";
 export * as flags from "./flag-specs.ts";
-export { flagUsages } from "./help-text.ts";
+export { flagUsages, helpText } from "./help-text.ts";
 export { type Program, runProgram } from "./run.ts";

@@ -35,16 +35,23 @@ export async function runProgram(
   addHelpCommand(root, { group: program.helpGroup, explain });
   const asked = restBehind(root, given, completionRequests);
   if (asked !== undefined) {
-    const { answerCompletion } = await import("./complete.ts");
     const isPlain = asked.name === "__completeNoDesc";
+    const found = findCommand(root, asked.rest.slice(0, -1));
+    const { delegate } = found.command.spec;
+    const words = [...found.rest, ...asked.rest.slice(-1)];
+    if (delegate !== undefined)
+      return (await delegate.complete(words, { ...surroundings, isPlain })) ?? 0;
+    const { answerCompletion } = await import("./complete.ts");
     return answerCompletion(root, asked.rest, { ...surroundings, isPlain });
   }
   const { command, rest, error } = findCommand(root, given);
   const isSilent = program.isSilentAboutErrors === true;
+  const { delegate, usageExitCode = 1 } = command.spec;
+  if (delegate !== undefined) return (await delegate.run(rest)) ?? 0;
   if (error !== undefined) {
-    if (isSilent) return 1;
+    if (isSilent) return usageExitCode;
     surroundings.err(`Error: ${error}\nRun '${command.path} --help' for usage.\n`);
-    return 1;
+    return usageExitCode;
   }
   try {
     return await execute(command, rest, { ...surroundings, explain });
@@ -52,7 +59,7 @@ export async function runProgram(
     if (failure instanceof UsageError) {
       if (!isSilent) surroundings.err(`Error: ${failure.message}\n`);
       surroundings.err(`${usageText(command)}\n`);
-      return 1;
+      return usageExitCode;
     }
     if (!(failure instanceof ExitError)) throw failure;
     if (failure.message !== "") surroundings.err(`Error: ${failure.message}\n`);
@@ -61,13 +68,17 @@ export async function runProgram(
   }
 }
 
-interface Stage extends Surroundings {
+interface Context extends Surroundings {
   readonly explain: (command: Command) => void;
 }
 
-async function execute(command: Command, given: readonly string[], stage: Stage): Promise<number> {
+async function execute(
+  command: Command,
+  given: readonly string[],
+  context: Context,
+): Promise<number> {
   const { spec } = command;
-  const { explain, ...surroundings } = stage;
+  const { explain, ...surroundings } = context;
   const { err } = surroundings;
   if (spec.deprecated !== undefined) {
     err(`Command "${command.name}" is deprecated, ${spec.deprecated}\n`);

@@ -1,13 +1,5 @@
 // The commands as data.
-import {
-  atLeast,
-  between,
-  type CommandSpec,
-  exactly,
-  flags,
-  type Program,
-} from "../command-line/index.ts";
-import { connectionFlags } from "../etcdctl/cluster/index.ts";
+import { atLeast, between, type CommandSpec, exactly, flags } from "../command-line/index.ts";
 
 const { bool, int64, string } = flags;
 
@@ -189,23 +181,16 @@ const doctor: CommandSpec = {
   run: async (call) => (await import("./run/doctor.ts")).doctor(call),
 };
 
-export const program: Program = {
-  use: "quorate",
-  short: "What etcd's own tools do not do.",
-  flags: [bool("help", "help for quorate", { shorthand: "h", hidden: true })],
-  sharedFlags: connectionFlags.map((flag) => ({ ...flag, hidden: true })),
-  commands: [
-    history,
-    diff,
-    show,
-    undelete,
-    revert,
-    undo,
-    revertNamespace,
-    top,
-    exportKeys,
-    importKeys,
-    space,
-    doctor,
-  ],
-};
+export const keyCommands = [
+  history,
+  diff,
+  show,
+  undelete,
+  revert,
+  undo,
+  revertNamespace,
+  exportKeys,
+  importKeys,
+];
+
+export const clusterCommands = [top, space, doctor];

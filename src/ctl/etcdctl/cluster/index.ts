@@ -3,6 +3,5 @@
 export { connectionFlags } from "./connection-flags.ts";
 export { fetchMetrics, type MetricsAnswer } from "./metrics.ts";
 export { pause } from "./pause.ts";
-export { standardOutput } from "../../printing/index.ts";
 export { interruption } from "../run/interrupt.ts";
 export { loadTls, readSettings, type Settings } from "./settings.ts";

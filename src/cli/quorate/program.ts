@@ -1,0 +1,162 @@
+// The tree of `quorate`'s commands. Parsing, help and completion all come from it. A command's code is
+// loaded when it runs.
+import { commands as backupCommands } from "../../ctl/backup/index.ts";
+import {
+  type Call,
+  type CommandSpec,
+  completionCommand,
+  exactly,
+  flags,
+  helpText,
+  type Program,
+} from "../../ctl/command-line/index.ts";
+import { connectionFlags } from "../../ctl/etcdctl/cluster/index.ts";
+import { clusterCommands, keyCommands } from "../../ctl/quorate/index.ts";
+import { delegates } from "./delegates.ts";
+
+const serve: CommandSpec = {
+  use: "serve [flags]",
+  short: "Start one member; the flags are etcd's",
+  delegate: {
+    run: delegates.serve,
+    help: async (_topics, { out }) =>
+      out(`${serve.short}\n\nUsage:\n  quorate serve [flags]\n${await serverFlags()}`),
+    async complete(words, { out }) {
+      const names = (await serverFlags()).match(/(?<=^ {2})--\S+/gm) ?? [];
+      const begun = words.at(-1) ?? "";
+      const choices = names.filter((name) => begun.startsWith("-") && name.startsWith(begun));
+      out([...choices, ":0\n"].join("\n"));
+    },
+  },
+};
+
+const serverFlags = async (): Promise<string> =>
+  (await import("../../server/embed/index.ts")).flagsText();
+
+/** A program with a tree of its own, which answers for its help and completion. */
+const tool = (name: "ctl" | "utl", short: string): CommandSpec => ({
+  use: `${name} [command]`,
+  short,
+  delegate: {
+    run: delegates[name],
+    help: (topics) => delegates[name]([...topics, "--help"]),
+    complete: (words, { isPlain }) =>
+      delegates[name]([isPlain ? "__completeNoDesc" : "__complete", ...words]),
+  },
+});
+
+const testServer: CommandSpec = {
+  use: "test-server [flags] [-- COMMAND]",
+  short: "Run a command beside an etcd in memory",
+  long: `Starts an etcd in memory on a free port, runs COMMAND, and ends with its code.
+Without a command it runs until Ctrl-C.
+
+COMMAND finds the server in its environment:
+
+  ETCDCTL_ENDPOINTS, ETCD_ENDPOINTS        127.0.0.1:PORT, one for each member
+  ETCD_ADDR                                127.0.0.1:PORT of the first
+  ETCD_ENDPOINT, TEST_ETCD_HTTP_URL,
+  PYTHON_ETCD_HTTP_URL                     http://127.0.0.1:PORT of the first
+  QUORATE_TEST_URL                         where time and faults are asked for:
+
+  curl -X POST "$QUORATE_TEST_URL/advance?seconds=11"      leases end
+  …/reset  …/compact  …/restart  …/fill  …/make-room  …/fail?next=Put&message=leader%20changed
+  …/stop?member=0  …/start?member=0  …/partition?groups=0|1,2  …/heal`,
+  flags: [flags.string("members", "start a cluster of `N` members", { default: "1" })],
+  inheritsFlags: false,
+  usageExitCode: 2,
+  run: async (call) =>
+    (await import("../../testing/command/index.ts")).runTestServer({
+      members: call.flags.string("members"),
+      command: call.arguments.slice(call.countAtDash ?? 0),
+    }),
+};
+
+const consoleCommand: CommandSpec = {
+  use: "console [options]",
+  short: "Show any etcd in the browser, on loopback",
+  flags: [
+    flags.string(
+      "listen",
+      "loopback address (default 127.0.0.1:2378, or a free port if that is taken)",
+    ),
+    flags.bool("read-only", "refuse every change, and hide the buttons for them"),
+    {
+      name: "audit-log",
+      kind: "stringSlice",
+      usage: "members' audit logs, to show who made each change",
+    },
+  ],
+  arguments: exactly(0),
+  run: async (call) => (await import("./console.ts")).runConsole(call),
+};
+
+const playground: CommandSpec = {
+  use: "playground [options] <folder>",
+  short: "Write a web page that runs a cluster to learn from",
+  long: "Write a web page that runs a cluster to learn from. It needs no server: " + "open\nindex.html in the folder, or put the folder on a web site.",
+  flags: [flags.bool("force", "replace files of the same names in the folder")],
+  inheritsFlags: false,
+  usageExitCode: 2,
+  arguments: exactly(1),
+  run: async (call) => (await import("./playground.ts")).writePlayground(call),
+};
+
+async function printVersion({ out }: Call, isJson: boolean): Promise<void> {
+  const { etcdVersion, quorateVersion, versionText } = await import("../../server/embed/index.ts");
+  out(
+    isJson
+      ? `${JSON.stringify({ quorate: quorateVersion(), etcd: etcdVersion, node: process.versions.node })}\n`
+      : `quorate Version: ${quorateVersion()}\n${versionText()}`,
+  );
+}
+
+const version: CommandSpec = {
+  use: "version",
+  short: "Show Quorate's version and the etcd version it stands for",
+  flags: [
+    flags.bool("json", "print JSON"),
+    ...connectionFlags.filter(({ name }) => name === "write-out"),
+  ],
+  inheritsFlags: false,
+  run: (call) =>
+    printVersion(call, call.flags.bool("json") || call.flags.string("write-out") === "json"),
+};
+
+const groups = [
+  { id: "run", title: "Run:", commands: [serve, testServer, consoleCommand, playground] },
+  { id: "keys", title: "Keys and their history:", commands: keyCommands },
+  {
+    id: "cluster",
+    title: "Look after a cluster:",
+    commands: [...clusterCommands, ...backupCommands],
+  },
+  {
+    id: "tools",
+    title: "etcd's tools:",
+    commands: [
+      tool("ctl", "etcdctl: read and write keys, manage members and users"),
+      tool("utl", "etcdutl: work on the files of a stopped member"),
+    ],
+  },
+];
+
+/** All of etcdctl's connection flags work. Help and completion offer the usual ones. */
+const usualFlags = new Set(["endpoints", "user", "cacert", "cert", "key"]);
+
+export const program: Program = {
+  use: "quorate",
+  short:
+    "etcd on Node, with tools that work with any etcd. They take the flags of quorate ctl options.",
+  flags: [flags.bool("version", "show the version", { shorthand: "v" })],
+  sharedFlags: connectionFlags.map((flag) => ({ ...flag, hidden: !usualFlags.has(flag.name) })),
+  usageExitCode: 2,
+  groups,
+  commands: [
+    ...groups.flatMap(({ id, commands }) => commands.map((command) => ({ ...command, group: id }))),
+    version,
+    { ...completionCommand("quorate"), inheritsFlags: false },
+  ],
+  run: (call) =>
+    call.flags.bool("version") ? printVersion(call, false) : call.out(helpText(call.command)),
+};
