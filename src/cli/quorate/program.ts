@@ -94,7 +94,9 @@ const consoleCommand: CommandSpec = {
 const playground: CommandSpec = {
   use: "playground [options] <folder>",
   short: "Write a web page that runs a cluster to learn from",
-  long: "Write a web page that runs a cluster to learn from. It needs no server: " + "open\nindex.html in the folder, or put the folder on a web site.",
+  long:
+    "Write a web page that runs a cluster to learn from. It needs no server: " +
+    "open\nindex.html in the folder, or put the folder on a web site.",
   flags: [flags.bool("force", "replace files of the same names in the folder")],
   inheritsFlags: false,
   usageExitCode: 2,

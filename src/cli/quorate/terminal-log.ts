@@ -1,7 +1,7 @@
 import type { Log, LogFields } from "../../io/host/index.ts";
 
-/** What of etcd's log is news to a person. */
-const news: Readonly<Record<string, string>> = {
+/** The info messages that a terminal shows, in short form. All others are dropped. */
+const infoMessages: Readonly<Record<string, string>> = {
   "received signal; shutting down": "stopping …",
 };
 
@@ -17,7 +17,7 @@ export class TerminalLog {
     this.#write = write;
   }
 
-  /** From here on warnings are told at once. */
+  /** From now on, warnings are printed at once. */
   started(): void {
     this.#heldBack = undefined;
   }
@@ -30,7 +30,7 @@ export class TerminalLog {
     const log: Log = {
       debug: () => {},
       info: (message) => {
-        const text = news[message];
+        const text = infoMessages[message];
         if (text !== undefined) this.#write(`${text}\n`);
       },
       warn: (message, fields) => {
@@ -47,18 +47,18 @@ export class TerminalLog {
   }
 }
 
-/** A stack is for the log of a service. */
+/** Omits stack traces, which belong in a service's log. */
 function lineOf(
   kind: string,
   message: string,
   { stack: _stack, ...fields }: LogFields = {},
 ): string {
-  const details = Object.entries(fields).map(([name, value]) => `${name}: ${shown(value)}`);
-  const behind = details.length === 0 ? "" : ` (${details.join(", ")})`;
-  return `${kind}: ${message}${behind}\n`;
+  const details = Object.entries(fields).map(([name, value]) => `${name}: ${fieldText(value)}`);
+  const suffix = details.length === 0 ? "" : ` (${details.join(", ")})`;
+  return `${kind}: ${message}${suffix}\n`;
 }
 
-function shown(value: unknown): string {
+function fieldText(value: unknown): string {
   if (value instanceof Error) return value.message;
   if (typeof value === "string" || typeof value === "bigint") return String(value);
   return JSON.stringify(value, (_key, inner: unknown) =>

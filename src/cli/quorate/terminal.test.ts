@@ -7,7 +7,7 @@ import { configFrom, parseFlags } from "../../server/embed/index.ts";
 import { clientCommand, greeting } from "./greeting.ts";
 import { TerminalLog } from "./terminal-log.ts";
 
-test("a person reads what is wrong, and warnings of every start only when it fails", () => {
+test("a terminal shows errors, and routine start-up warnings only if the start fails", () => {
   const text: string[] = [];
   const terminal = new TerminalLog((line) => text.push(line));
   const log = terminal.asLog();
@@ -36,7 +36,7 @@ test("the greeting says where clients and data are, and a command that works the
   assert.match(other, /etcdctl --endpoints http:\/\/127\.0\.0\.1:7 get greeting\n/);
 });
 
-test("etcdctl is named as another terminal finds it", () => {
+test("the greeting names an etcdctl that works in another terminal", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-path-"));
   const program = join(folder, "it's here/dist/quorate.js");
   try {

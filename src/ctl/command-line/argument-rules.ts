@@ -21,12 +21,12 @@ export const between =
       ? undefined
       : `accepts between ${least} and ${most} arg(s), received ${length}`;
 
-/** One of the words that the command offers for completion. */
+/** Accepts only the words that the command offers for completion. */
 export const offered: ArgumentRule = (command, given) => {
   const known = command.spec.argumentCompletions ?? [];
-  const strange = given.find((argument) => !known.includes(argument));
-  if (strange === undefined) return undefined;
-  return `invalid argument ${quoteText(strange)} for ${quoteText(command.path)}`;
+  const invalid = given.find((argument) => !known.includes(argument));
+  if (invalid === undefined) return undefined;
+  return `invalid argument ${quoteText(invalid)} for ${quoteText(command.path)}`;
 };
 
 export const all =

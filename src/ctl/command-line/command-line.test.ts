@@ -73,7 +73,7 @@ async function run(
   return { status, out, err, call };
 }
 
-test("shared flags stand before or after the name of the command, in every spelling", async () => {
+test("shared flags are accepted before or after the command's name, in every spelling", async () => {
   const lines = [
     "-w json get a --prefix",
     "--write-out=json get -p a",
@@ -95,12 +95,12 @@ test("what follows -- is an argument", async () => {
   assert.equal(call.countAtDash, 1);
 });
 
-test("a command is found by an alias and by a beginning that only it has", async () => {
+test("a command is found by an alias and by a unique prefix", async () => {
   assert.equal((await run("fetch a")).call?.command.name, "get");
   assert.equal((await run("mem a b")).call?.command.path, "tool member add");
 });
 
-test("an unknown command ends with 1 and names what is near", async () => {
+test("an unknown command exits with 1 and suggests similar names", async () => {
   const { status, err } = await run("gte a");
   assert.equal(status, 1);
   assert.equal(
@@ -173,7 +173,7 @@ Global Flags:
   assert.equal((await run(["member"])).out, (await run("help member")).out);
 });
 
-test("a command ends the run with a status and an error of its own", async () => {
+test("a command can set its own exit code and error", async () => {
   const { status, err } = await run("member remove");
   assert.deepEqual({ status, err }, { status: 128, err: "Error: no\n" });
 });

@@ -1,4 +1,4 @@
-// The tree of commands: as a program declares it, and as one run walks it.
+// `CommandSpec` declares a command. `Command` holds its state during one run.
 import { Flag, type FlagSpec } from "./flag.ts";
 import { FlagSet } from "./flag-set.ts";
 
@@ -30,7 +30,7 @@ export interface CommandSpec {
   /** What a shell offers for the first argument. */
   readonly argumentCompletions?: readonly string[];
   readonly commands?: readonly CommandSpec[];
-  /** Work of the command: a status, or nothing for 0. Load what it needs in here, not before. */
+  /** Returns the exit code, or nothing for 0. It should import its code itself, so that starts stay fast. */
   readonly run?: (call: Call) => Promise<number | void> | number | void;
   /** In place of `run`, for a command that is another program and reads its own arguments. */
   readonly delegate?: Delegate;
@@ -56,7 +56,7 @@ export interface Surroundings {
   readonly out: (data: string | Uint8Array) => void;
   readonly err: (text: string) => void;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Standard input, opened when somebody wants to read it. */
+  /** Opens standard input. */
   readonly input?: () => AsyncIterable<Uint8Array>;
   /** Keeps signals and failed output from ending the process, until the shield is disposed of. */
   readonly shield?: () => Shield;
@@ -69,7 +69,7 @@ export interface Shield extends Disposable {
   readonly exitCode: () => number | undefined;
 }
 
-/** One call of one command. */
+/** What a command gets when it runs. */
 export interface Call extends Surroundings {
   readonly command: Command;
   readonly flags: FlagSet;
@@ -103,7 +103,7 @@ export class Command {
     return this.parent?.root ?? this;
   }
 
-  /** "etcdctl member add". */
+  /** The full name, such as "etcdctl member add". */
   get path(): string {
     return this.parent === undefined ? this.name : `${this.parent.path} ${this.name}`;
   }
@@ -119,7 +119,7 @@ export class Command {
     return this.isRunnable || this.commands.some((child) => child.isAvailable);
   }
 
-  /** By name. */
+  /** The subcommands, sorted by name. */
   get sortedCommands(): readonly Command[] {
     return this.commands.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   }
@@ -129,7 +129,7 @@ export class Command {
     return Math.max(leastNameWidth, ...this.commands.map((child) => child.name.length));
   }
 
-  /** `-h, --help`, which commands have from the moment they are called or explained. */
+  /** Adds `-h, --help`. As in cobra, a command gets it only when it runs or shows its help. */
   addHelpFlag(): void {
     if (this.flags.get("help") !== undefined) return;
     const usage = `help for ${this.name}`;
@@ -152,7 +152,7 @@ export class Command {
     );
   }
 
-  /** Set flags that no child takes: behind them a shell offers no commands. */
+  /** True if a flag is set that no subcommand takes. Completion then offers no subcommands. */
   get hasOwnFlagChanged(): boolean {
     return this.#own.some((flag) => flag.isChanged);
   }

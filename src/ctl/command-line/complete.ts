@@ -8,15 +8,15 @@ import type { Flag } from "./flag.ts";
 import { type FlagSet, parseArguments, type ParsedArguments } from "./flag-set.ts";
 import { readValue } from "./flag-value.ts";
 
-/** The numbers are cobra's: bits, of which these programs use three. */
-const goOn = { withFiles: 0, withoutFiles: 4, withDirectories: 16 } as const;
+/** The three of cobra's ShellCompDirective bits that these programs use. */
+const directives = { withFiles: 0, withoutFiles: 4, withDirectories: 16 } as const;
 const names: Readonly<Record<number, string>> = {
   0: "ShellCompDirectiveDefault",
   4: "ShellCompDirectiveNoFileComp",
   16: "ShellCompDirectiveFilterDirs",
 };
 
-interface Offer {
+interface Completion {
   readonly choices: readonly string[];
   readonly directive: number;
   readonly error?: string;
@@ -31,10 +31,10 @@ export function answerCompletion(
     err("Error: requires at least 1 arg(s), only received 0\n");
     return 1;
   }
-  const { choices, directive, error } = offerFor(root, words.slice(0, -1), words.at(-1)!);
+  const { choices, directive, error } = complete(root, words.slice(0, -1), words.at(-1)!);
   if (error !== undefined) err(`[Debug] [Error] ${error}\n`);
-  const wish = (name: string): string => environment[`${name}_COMPLETION_DESCRIPTIONS`] ?? "";
-  const described = readValue("bool", wish(root.name.toUpperCase()) || wish("COBRA"));
+  const setting = (name: string): string => environment[`${name}_COMPLETION_DESCRIPTIONS`] ?? "";
+  const described = readValue("bool", setting(root.name.toUpperCase()) || setting("COBRA"));
   const isPlain = asked.isPlain || (described.error === undefined && described.value === false);
   for (const choice of choices) {
     const [line = ""] = (isPlain ? choice.split("\t", 1)[0]! : choice).split("\n", 1);
@@ -45,7 +45,7 @@ export function answerCompletion(
   return 0;
 }
 
-function offerFor(root: Command, before: readonly string[], last: string): Offer {
+function complete(root: Command, before: readonly string[], last: string): Completion {
   const { command, rest, error } = findCommand(root, before);
   if (error !== undefined) {
     const words = before.join(" ");
@@ -53,7 +53,7 @@ function offerFor(root: Command, before: readonly string[], last: string): Offer
   }
   command.addHelpFlag();
   const { flags } = command;
-  const asked = flagAsked(flags, rest, last);
+  const asked = currentFlag(flags, rest, last);
   let parsed: ParsedArguments;
   try {
     parsed = parseArguments(flags, asked.before);
@@ -65,24 +65,28 @@ function offerFor(root: Command, before: readonly string[], last: string): Offer
   if (asked.unknown !== undefined && isAmongFlags) {
     return failed(`Subcommand '${command.name}' does not support flag '${asked.unknown}'`);
   }
-  if (flags.isChanged("help")) return { choices: [], directive: goOn.withoutFiles };
-  if (asked.flag !== undefined && isAmongFlags) return offerValues(asked.flag);
+  if (flags.isChanged("help")) return { choices: [], directive: directives.withoutFiles };
+  if (asked.flag !== undefined && isAmongFlags) return completeValue(asked.flag);
   if (asked.flag === undefined && isAmongFlags && /^-[^=]*$/.test(last)) {
-    return { choices: flagNames(command, last), directive: goOn.withoutFiles };
+    return { choices: flagNames(command, last), directive: directives.withoutFiles };
   }
-  return offerArguments(command, parsed.positional, last);
+  return completeArgument(command, parsed.positional, last);
 }
 
-const failed = (error: string): Offer => ({ choices: [], directive: goOn.withFiles, error });
+const failed = (error: string): Completion => ({
+  choices: [],
+  directive: directives.withFiles,
+  error,
+});
 
-interface AskedFlag {
+interface CurrentFlag {
   /** The flag whose value is being written. */
   readonly flag?: Flag;
   readonly unknown?: string;
   readonly before: readonly string[];
 }
 
-function flagAsked(flags: FlagSet, before: readonly string[], last: string): AskedFlag {
+function currentFlag(flags: FlagSet, before: readonly string[], last: string): CurrentFlag {
   const find = (name: string): Flag | undefined =>
     (name.length === 1 ? flags.byShorthand(name) : undefined) ?? flags.get(name);
   const inline = /^(?:--([^=]+)|-[^-=]*([^-=]))=/.exec(last);
@@ -96,61 +100,61 @@ function flagAsked(flags: FlagSet, before: readonly string[], last: string): Ask
   const name = previous[1] ?? previous[2]!;
   const flag = find(name);
   if (flag === undefined) return { unknown: name, before };
-  return flag.aloneValue === undefined ? { flag, before: before.slice(0, -1) } : { before };
+  return flag.impliedValue === undefined ? { flag, before: before.slice(0, -1) } : { before };
 }
 
-function offerValues({ spec: { completions } }: Flag): Offer {
-  if (completions === "directories") return { choices: [], directive: goOn.withDirectories };
+function completeValue({ spec: { completions } }: Flag): Completion {
+  if (completions === "directories") return { choices: [], directive: directives.withDirectories };
   const choices = typeof completions === "object" ? completions : [];
-  return { choices, directive: goOn.withFiles };
+  return { choices, directive: directives.withFiles };
 }
 
 /** While required flags are missing, only they are offered. */
-function flagNames(command: Command, begun: string): readonly string[] {
-  const required = requiredFlags(command, begun);
+function flagNames(command: Command, prefix: string): readonly string[] {
+  const required = requiredFlags(command, prefix);
   if (required.length > 0) return required;
   return allFlags(command)
     .filter((flag) => !flag.isChanged || flag.spec.kind === "stringSlice")
-    .flatMap((flag) => spellings(flag, begun));
+    .flatMap((flag) => spellings(flag, prefix));
 }
 
 const allFlags = (command: Command): Flag[] => [...command.inheritedFlags, ...command.localFlags];
 
-const requiredFlags = (command: Command, begun: string): string[] =>
+const requiredFlags = (command: Command, prefix: string): string[] =>
   allFlags(command)
     .filter((flag) => flag.spec.required === true && !flag.isChanged)
-    .flatMap((flag) => spellings(flag, begun));
+    .flatMap((flag) => spellings(flag, prefix));
 
-function spellings(flag: Flag, begun: string): string[] {
+function spellings(flag: Flag, prefix: string): string[] {
   if (flag.isHidden) return [];
   const { shorthand } = flag.spec;
   return [`--${flag.name}`, ...(shorthand === undefined ? [] : [`-${shorthand}`])]
-    .filter((name) => name.startsWith(begun))
+    .filter((name) => name.startsWith(prefix))
     .map((name) => `${name}\t${flag.spec.usage}`);
 }
 
-function offerArguments(command: Command, given: readonly string[], begun: string): Offer {
+function completeArgument(command: Command, given: readonly string[], prefix: string): Completion {
   if (command === command.root.helpCommand) {
     const { command: topic, error } = findCommand(command.root, given);
-    const choices = error === undefined ? commandNames(topic, begun) : [];
-    return { choices, directive: goOn.withoutFiles };
+    const choices = error === undefined ? commandNames(topic, prefix) : [];
+    return { choices, directive: directives.withoutFiles };
   }
   const choices: string[] = [];
-  let directive: number = goOn.withFiles;
+  let directive: number = directives.withFiles;
   if (given.length === 0 && !command.hasOwnFlagChanged) {
-    choices.push(...commandNames(command, begun));
-    if (command.commands.length > 0) directive = goOn.withoutFiles;
+    choices.push(...commandNames(command, prefix));
+    if (command.commands.length > 0) directive = directives.withoutFiles;
   }
-  choices.push(...requiredFlags(command, begun));
+  choices.push(...requiredFlags(command, prefix));
   const words = command.spec.argumentCompletions;
   if (words === undefined) return { choices, directive };
   if (given.length > 0) return { choices, directive };
-  choices.push(...words.filter((word) => word.startsWith(begun)));
-  return { choices, directive: goOn.withoutFiles };
+  choices.push(...words.filter((word) => word.startsWith(prefix)));
+  return { choices, directive: directives.withoutFiles };
 }
 
-const commandNames = (parent: Command, begun: string): string[] =>
+const commandNames = (parent: Command, prefix: string): string[] =>
   parent.sortedCommands
     .filter((child) => child.isAvailable || child === parent.helpCommand)
-    .filter((child) => child.name.startsWith(begun))
+    .filter((child) => child.name.startsWith(prefix))
     .map((child) => `${child.name}\t${child.spec.short}`);

@@ -1,5 +1,5 @@
-// One record of comma-separated values: how a flag holds several. As Go's encoding/csv reads and
-// writes it, errors included.
+// A flag with several values holds them as one CSV record. It is read and written as by Go's
+// encoding/csv, with the same errors.
 import { encodeUtf8 } from "../../base/index.ts";
 
 export interface CsvReading {
@@ -36,13 +36,13 @@ export function readCsvRecord(text: string): CsvReading {
   }
 }
 
-/** Lines and columns count from one; a column is an octet. */
+/** Lines and columns count from one, and columns count bytes. */
 function problem(text: string, rest: string, at: number, what: string): string {
   const before = text.slice(0, text.length - rest.length + at);
   const lines = before.split("\n");
   const column = encodeUtf8(lines.at(-1) ?? "").length + 1;
-  const place = `parse error on line ${lines.length}, column ${column}: ${what}`;
-  return lines.length === 1 ? place : `record on line 1; ${place}`;
+  const message = `parse error on line ${lines.length}, column ${column}: ${what}`;
+  return lines.length === 1 ? message : `record on line 1; ${message}`;
 }
 
 export function writeCsvRecord(values: readonly string[]): string {

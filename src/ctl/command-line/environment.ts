@@ -1,9 +1,9 @@
-// Flags set by environment variables: ETCDCTL_WRITE_OUT=json is --write-out=json. Said twice, by flag and
-// by variable, the run ends; a variable of the family that sets no flag gives a warning.
+// Flags set by environment variables: ETCDCTL_WRITE_OUT=json is --write-out=json. Setting both is an
+// error. A variable that has the prefix and matches no flag causes a warning.
 import type { Flag } from "./flag.ts";
 
 export interface VariableFindings {
-  /** A variable whose flag stands on the command line: fatal. */
+  /** A variable whose flag is also on the command line, which is an error. */
   readonly shadowed?: string;
   /** `NAME=value` of variables with the prefix that belong to no flag. */
   readonly unknown: readonly string[];
@@ -33,7 +33,7 @@ export function setFlagsFromEnvironment(
       const error = flag.set(value);
       if (error === undefined) continue;
       unreadable.push({ variable, error });
-      // No time at all would end every command at once.
+      // A timeout of zero would fail every command at once.
       if (flag.spec.kind === "duration") flag.value = flag.default;
     }
   }

@@ -1,9 +1,9 @@
-// The two ways in which a command ends before its time.
+// The errors that end a command with a message and an exit code.
 
 /** Ends the program with a status of its own, after `Error: …` on standard error unless that is empty. */
 export class ExitError extends Error {
   readonly exitCode: number;
-  /** A line for people, printed after etcd's own: what to do about it. */
+  /** Advice on what to do, printed after the error. */
   readonly hint: string | undefined;
 
   constructor(exitCode: number, message: string, hint?: string) {
@@ -14,7 +14,7 @@ export class ExitError extends Error {
   }
 }
 
-/** The command line itself is wrong: the error is followed by the command's usage; status 1. */
+/** The command line is wrong. The command's usage is printed after the error. */
 export class UsageError extends Error {
   constructor(message: string) {
     super(message);

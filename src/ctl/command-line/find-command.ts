@@ -8,7 +8,7 @@ export interface Found {
   readonly command: Command;
   /** The arguments without the command names. */
   readonly rest: readonly string[];
-  /** No command has the name given; Go's tools say so only at the root. */
+  /** Set for an unknown command. Go's tools report that only at the top level. */
   readonly error?: string;
 }
 
@@ -33,7 +33,7 @@ export function findCommand(root: Command, given: readonly string[]): Found {
 }
 
 /** The remaining arguments, if the first command name is one of these. */
-export function restBehind(
+export function argumentsAfter(
   root: Command,
   given: readonly string[],
   names: readonly string[],
@@ -48,18 +48,18 @@ function childNamed(command: Command, name: string): Command | undefined {
   const names = (child: Command): readonly string[] => [child.name, ...(child.spec.aliases ?? [])];
   const exact = command.commands.find((child) => names(child).includes(name));
   if (exact !== undefined) return exact;
-  const begun = command.commands.filter((child) =>
+  const prefix = command.commands.filter((child) =>
     names(child).some((own) => own.startsWith(name)),
   );
-  return begun.length === 1 ? begun[0] : undefined;
+  return prefix.length === 1 ? prefix[0] : undefined;
 }
 
-/** A flag whose value is the next argument, as far as the flags known here tell. */
+/** Whether the flag's value is the next argument. That is assumed for an unknown flag. */
 function takesNext(flags: FlagSet, argument: string): boolean {
   if (argument.includes("=")) return false;
-  if (argument.startsWith("--")) return flags.get(argument.slice(2))?.aloneValue === undefined;
+  if (argument.startsWith("--")) return flags.get(argument.slice(2))?.impliedValue === undefined;
   if (argument.length !== 2 || !argument.startsWith("-")) return false;
-  return flags.byShorthand(argument[1]!)?.aloneValue === undefined;
+  return flags.byShorthand(argument[1]!)?.impliedValue === undefined;
 }
 
 function positionalOf(flags: FlagSet, given: readonly string[]): string[] {

@@ -1,4 +1,4 @@
-// The flags one command knows, and the reading of arguments against them, as pflag reads them.
+// A command's flags, and the parser of its arguments. Both behave like Go's pflag.
 import { encodeUtf8, quoteCharacter, quoteText } from "../../base/index.ts";
 import { Flag, type FlagSpec } from "./flag.ts";
 import type { FlagKind, FlagValue } from "./flag-value.ts";
@@ -8,7 +8,7 @@ export class FlagSet {
   readonly #byName = new Map<string, Flag>();
   readonly #byShorthand = new Map<string, Flag>();
 
-  /** A name that is there already stays as it is: a command's own flag hides its parents'. */
+  /** Skips names that are already in the set, so a command's own flag hides its parents'. */
   add(flags: Iterable<Flag>): this {
     for (const flag of flags) {
       if (this.#byName.has(flag.name)) continue;
@@ -26,7 +26,7 @@ export class FlagSet {
     return this.#byShorthand.get(letter);
   }
 
-  /** By name, as help texts list them. */
+  /** Iterates in the order of names, as help lists them. */
   *[Symbol.iterator](): Generator<Flag> {
     for (const name of [...this.#byName.keys()].toSorted()) yield this.#byName.get(name)!;
   }
@@ -44,11 +44,11 @@ export class FlagSet {
   string(name: string): string {
     return this.#value(name, "string") as string;
   }
-  /** All 64 bits. */
+  /** Returns an integer flag with all its 64 bits. */
   bigint(name: string): bigint {
     return this.#value(name, "int", "int64", "uint64") as bigint;
   }
-  /** For counters: no revision or limit comes near the largest exact number, which stands for more. */
+  /** Returns an integer flag, clamped to the safe range of a number. */
   integer(name: string): number {
     const value = Number(this.bigint(name));
     const most = Number.MAX_SAFE_INTEGER;
@@ -112,12 +112,12 @@ function parseLong(flags: FlagSet, argument: string, queue: string[], set: SetFl
   if (name === "" || name.startsWith("-")) throw new UsageError(`bad flag syntax: ${argument}`);
   const flag = flags.get(name);
   if (flag === undefined) throw new UsageError(`unknown flag: --${name}`);
-  const text = value ?? flag.aloneValue ?? queue.shift();
+  const text = value ?? flag.impliedValue ?? queue.shift();
   if (text === undefined) throw new UsageError(`flag needs an argument: --${name}`);
   set(flag, text);
 }
 
-/** `-iw json`, `-wjson` and `-w=json`: letters that stand alone, then one that takes the rest. */
+/** `-iw json`, `-wjson` and `-w=json`: boolean letters, then one whose value is the rest. */
 function parseShort(flags: FlagSet, letters: string, queue: string[], set: SetFlag): void {
   for (let rest = letters; rest !== "";) {
     const letter = String.fromCharCode(encodeUtf8(rest)[0]!);
@@ -125,8 +125,8 @@ function parseShort(flags: FlagSet, letters: string, queue: string[], set: SetFl
     const quoted = quoteCharacter(letter);
     if (flag === undefined) throw new UsageError(`unknown shorthand flag: ${quoted} in -${rest}`);
     if (rest.length > 2 && rest[1] === "=") return set(flag, rest.slice(2));
-    if (flag.aloneValue !== undefined) {
-      set(flag, flag.aloneValue);
+    if (flag.impliedValue !== undefined) {
+      set(flag, flag.impliedValue);
       rest = rest.slice(1);
       continue;
     }
@@ -136,6 +136,6 @@ function parseShort(flags: FlagSet, letters: string, queue: string[], set: SetFl
   }
 }
 
-/** Flags that belong to no command: those of a line within a program. */
+/** Makes a set without a command, such as for a line of interactive input. */
 export const flagSetOf = (specs: readonly FlagSpec[]): FlagSet =>
   new FlagSet().add(specs.map((spec) => new Flag(spec)));

@@ -1,4 +1,4 @@
-// Short ways to write down flags.
+// Builders for flag declarations.
 import type { FlagSpec } from "./flag.ts";
 
 type Rest = Partial<FlagSpec>;

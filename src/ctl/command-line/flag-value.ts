@@ -1,5 +1,4 @@
-// The kinds of values flags have: how each reads its text, with the texts of Go's strconv and time, and
-// how it prints a value.
+// Parses and prints each kind of flag value. The errors are those of Go's strconv and time.
 import { formatDuration, parseDuration, quoteText } from "../../base/index.ts";
 import { readCsvRecord, writeCsvRecord } from "./csv-record.ts";
 
@@ -50,7 +49,7 @@ function readDuration(text: string): Reading {
   return value === undefined ? { value: 0, error: durationError(text) } : { value };
 }
 
-/** What time.ParseDuration says about a text it does not read. */
+/** The error of Go's time.ParseDuration for this text. */
 function durationError(text: string): string {
   const quoted = quoteText(text);
   let rest = text.replace(/^[-+]/, "");
@@ -90,8 +89,8 @@ export function printValue(value: FlagValue): string {
   return String(value);
 }
 
-/** Help texts do not mention a default that says nothing. */
-export const saysNothing = (value: FlagValue): boolean =>
+/** Help leaves out a default that is the zero value of its kind. */
+export const isZeroValue = (value: FlagValue): boolean =>
   value === false || value === "" || value === 0 || value === 0n || printValue(value) === "[]";
 
 /** The word help texts print for a value of this kind. */

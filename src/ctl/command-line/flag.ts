@@ -1,11 +1,11 @@
-// A flag as a command declares it, and as one run of the program holds it.
+// `FlagSpec` declares a flag. `Flag` holds its value during one run.
 import { type FlagKind, type FlagValue, printValue, readValue } from "./flag-value.ts";
 
 export interface FlagSpec {
   readonly name: string;
   readonly kind: FlagKind;
   readonly usage: string;
-  /** What the kind has for nothing where it is absent. */
+  /** Default: the zero value of the kind. */
   readonly default?: FlagValue;
   readonly shorthand?: string;
   readonly hidden?: boolean;
@@ -16,7 +16,7 @@ export interface FlagSpec {
   readonly completions?: readonly string[] | "directories" | "files";
 }
 
-const nothing: Readonly<Record<FlagKind, FlagValue>> = {
+const zeroValues: Readonly<Record<FlagKind, FlagValue>> = {
   bool: false,
   string: "",
   int: 0n,
@@ -30,12 +30,12 @@ export class Flag {
   readonly spec: FlagSpec;
   readonly default: FlagValue;
   value: FlagValue;
-  /** The user has said something, on the command line or in the environment. */
+  /** True once the flag is set on the command line or in the environment. */
   isChanged = false;
 
   constructor(spec: FlagSpec) {
     this.spec = spec;
-    this.default = spec.default ?? nothing[spec.kind];
+    this.default = spec.default ?? zeroValues[spec.kind];
     this.value = this.default;
   }
 
@@ -47,12 +47,12 @@ export class Flag {
     return this.spec.hidden === true || this.spec.deprecated !== undefined;
   }
 
-  /** A value to take when the flag stands alone. */
-  get aloneValue(): string | undefined {
+  /** The value of the flag when it is given without one. */
+  get impliedValue(): string | undefined {
     return this.spec.kind === "bool" ? "true" : undefined;
   }
 
-  /** The reason why the text is no value of this flag. The value changes even then, as Go's does. */
+  /** Returns an error text if the value is invalid. The flag changes even then, as in Go. */
   set(text: string): string | undefined {
     const { value, error } = readValue(this.spec.kind, text);
     if (error !== undefined && this.spec.kind === "stringSlice") return error;

@@ -1,12 +1,12 @@
-// The texts `--help` and a wrong command line print, to the letter as Go's cobra and pflag lay them out.
+// Help and usage texts, laid out exactly as by Go's cobra and pflag.
 import { quoteText } from "../../base/index.ts";
 import type { Command } from "./command.ts";
 import type { Flag } from "./flag.ts";
-import { kindNames, printValue, saysNothing } from "./flag-value.ts";
+import { kindNames, printValue, isZeroValue } from "./flag-value.ts";
 
 const visible = (flags: Iterable<Flag>): Flag[] => [...flags].filter((flag) => !flag.isHidden);
 
-/** One line a flag; the explanations stand in one column. */
+/** Returns one line for each flag, with the descriptions aligned. */
 export function flagUsages(flags: Iterable<Flag>): string {
   const rows = [...flags].map((flag) => [flagHead(flag), flagTail(flag)] as const);
   const width = Math.max(...rows.map(([head]) => head.length)) + 3;
@@ -22,7 +22,7 @@ function flagHead({ spec }: Flag): string {
 
 function flagTail(flag: Flag): string {
   const usage = flag.spec.usage.replace(/`([^`]*)`/, "$1");
-  if (saysNothing(flag.default)) return usage;
+  if (isZeroValue(flag.default)) return usage;
   const text = printValue(flag.default);
   return `${usage} (default ${flag.spec.kind === "string" ? quoteText(text) : text})`;
 }
@@ -62,7 +62,7 @@ function useLine(command: Command): string {
 }
 
 function commandLists(command: Command): string {
-  const shown = command.sortedCommands.filter(
+  const listed = command.sortedCommands.filter(
     (child) => child.isAvailable || child === command.helpCommand,
   );
   const list = (title: string, children: readonly Command[]): string => {
@@ -72,9 +72,9 @@ function commandLists(command: Command): string {
     return `\n\n${title}${lines.join("")}`;
   };
   const { groups } = command.spec;
-  if (groups === undefined) return list("Available Commands:", shown);
+  if (groups === undefined) return list("Available Commands:", listed);
   const inGroup = (id: string | undefined): Command[] =>
-    shown.filter((child) => child.spec.group === id);
+    listed.filter((child) => child.spec.group === id);
   const others = inGroup(undefined);
   return (
     groups.map((group) => list(group.title, inGroup(group.id))).join("") +

@@ -2,7 +2,7 @@
 import type { Call, CommandSpec, Surroundings } from "./command.ts";
 import { Command } from "./command.ts";
 import { ExitError, UsageError } from "./exit-error.ts";
-import { findCommand, restBehind } from "./find-command.ts";
+import { findCommand, argumentsAfter } from "./find-command.ts";
 import { parseArguments } from "./flag-set.ts";
 import { addHelpCommand } from "./help-command.ts";
 import { helpText, usageText } from "./help-text.ts";
@@ -20,7 +20,7 @@ export interface Program extends CommandSpec {
 
 const completionRequests: readonly string[] = ["__complete", "__completeNoDesc"];
 
-/** The status to end with: 0, 1 for a wrong command line, or what an ExitError or the command says. */
+/** Returns the exit code: the command's own, that of an ExitError, or the one for a wrong command line. */
 export async function runProgram(
   program: Program,
   given: readonly string[],
@@ -33,7 +33,7 @@ export async function runProgram(
     surroundings.out(text + (program.helpFooter === undefined ? "" : `${program.helpFooter}\n`));
   };
   addHelpCommand(root, { group: program.helpGroup, explain });
-  const asked = restBehind(root, given, completionRequests);
+  const asked = argumentsAfter(root, given, completionRequests);
   if (asked !== undefined) {
     const isPlain = asked.name === "__completeNoDesc";
     const found = findCommand(root, asked.rest.slice(0, -1));

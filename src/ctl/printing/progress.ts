@@ -1,4 +1,4 @@
-// How far a long command has come: one line on standard error that is written over, for people only.
+// A progress line on standard error, rewritten in place. It appears only on a terminal.
 
 const leastBetweenMs = 100;
 
@@ -16,7 +16,7 @@ export class Progress {
     this.#width = text.length;
   }
 
-  /** Takes the line away. */
+  /** Erases the line. */
   [Symbol.dispose](): void {
     if (this.#width > 0) process.stderr.write(`\r${" ".repeat(this.#width)}\r`);
     this.#width = 0;

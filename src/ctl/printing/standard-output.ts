@@ -12,8 +12,8 @@ function onWriteError(stream: NodeJS.WriteStream, error: NodeJS.ErrnoException):
   if (!isClosedPipe) write("stderr", `Error: cannot write the output: ${error.message}\n`);
   if (isShielded) return;
   if (!isClosedPipe) process.exit(1);
-  // As is usual in Unix, the shell sees SIGPIPE and no message.
-  // Node ignores SIGPIPE. Adding and removing a listener restores its default action.
+  // A closed pipe ends the process by SIGPIPE, as is usual in Unix. Node ignores that signal, and
+  // adding and removing a listener restores its default action.
   const nothing = (): void => {};
   process.on("SIGPIPE", nothing);
   process.off("SIGPIPE", nothing);

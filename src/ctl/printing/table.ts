@@ -32,7 +32,7 @@ function padBoth(text: string, width: number): string {
   return " ".repeat(left) + text + " ".repeat(free - left);
 }
 
-/** Terminals give the characters of East Asia and pictures two columns. */
+/** East Asian characters and emoji are two columns wide on a terminal. */
 const wide = new RegExp(
   "[\\u1100-\\u115f\\u2e80-\\u303e\\u3041-\\ua4cf\\uac00-\\ud7a3\\uf900-\\ufaff\\ufe30-\\ufe6f" +
     "\\uff00-\\uff60\\uffe0-\\uffe6\\u{1f300}-\\u{1faff}\\u{20000}-\\u{3fffd}]",

@@ -8,7 +8,7 @@ export const targetOf = ({ arguments: [key = ""], flags }: Call): Target =>
   flags.bool("prefix") ? { prefix: key } : key;
 
 /** How a command shows values: whole with `--full`. */
-export const valueShower = ({ flags }: Call): typeof shownValue =>
+export const valueFormatter = ({ flags }: Call): typeof shownValue =>
   flags.bool("full") ? shownWholeValue : shownValue;
 
 /** For a command that found nothing for a key: says so if the key looks like a prefix. */

@@ -1,4 +1,4 @@
-// The cluster a command is about.
+// Connects a command to the cluster that its flags name.
 import { type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
 import { readSettings, type Settings } from "../etcdctl/cluster/index.ts";

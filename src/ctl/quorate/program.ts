@@ -1,4 +1,4 @@
-// The commands as data.
+// The arguments and flags of the commands.
 import { atLeast, between, type CommandSpec, exactly, flags } from "../command-line/index.ts";
 
 const { bool, int64, string } = flags;

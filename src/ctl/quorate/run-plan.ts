@@ -16,7 +16,7 @@ import {
 } from "../../operations/history/index.ts";
 import { shown, unescaped } from "../../operations/values/index.ts";
 import type { Call } from "../command-line/index.ts";
-import { valueShower } from "./arguments.ts";
+import { valueFormatter } from "./arguments.ts";
 import { isJson, jsonLine, planJson } from "./json.ts";
 
 /** What the flags that all writing commands share ask for. */
@@ -96,7 +96,7 @@ function linesOf(
   changes: readonly Change[],
   { hasValues } = { hasValues: true },
 ): string {
-  const show = valueShower(call);
+  const show = valueFormatter(call);
   const lineOf = (change: Change): string => {
     const { key, current, wanted } = change;
     const lease = leaseNote(change);

@@ -1,4 +1,4 @@
-// A moment of the store as people write it: a revision, a date and time, or so long ago.
+// Parses and prints points in history: a revision, a date and time, or a duration ago.
 import { escapeForTerminal, parseDuration } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 

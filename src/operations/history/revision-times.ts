@@ -51,7 +51,7 @@ function spanOf(spans: readonly RevisionSpan[], revision: number): RevisionSpan 
   return spans[low];
 }
 
-/** Members know different times, and Go's know none. Fails only if no endpoint can be asked. */
+/** Asks every endpoint, because each records its own times and Go's etcd none. Throws if all fail. */
 async function askEach<Answer>(
   { endpoints }: Etcd,
   ask: (at: { endpoint: string; timeoutMs: number | undefined }) => Promise<Answer>,

@@ -2,7 +2,7 @@ import type { Pair } from "../../../client/index.ts";
 import { changesBetween, leaseText } from "../../../operations/history/index.ts";
 import { shown } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { valueShower } from "../arguments.ts";
+import { valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, isJson, jsonLine, versionJson } from "../json.ts";
 import { neededRevisionOf, revisionOf } from "../moments.ts";
@@ -13,7 +13,7 @@ export const diff = (call: Call): Promise<number | void> =>
     const [prefix = ""] = call.arguments;
     const from = await neededRevisionOf(call, etcd, "from");
     const to = await revisionOf(call, etcd, "to");
-    const show = valueShower(call);
+    const show = valueFormatter(call);
     const lineOf = (sign: string, pair: Pair | undefined, other: Pair | undefined): string => {
       if (pair === undefined) return "";
       const lease = pair.lease === 0n ? "no lease" : `lease ${leaseText(pair.lease)}`;

@@ -9,7 +9,7 @@ import {
 } from "../../../operations/history/index.ts";
 import { shown } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { suggestPrefix, targetOf, valueShower } from "../arguments.ts";
+import { suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, isJson, jsonLine, versionJson } from "../json.ts";
 import { sinceOf } from "../moments.ts";
@@ -65,7 +65,7 @@ function typeOf(version: Version): string {
 }
 
 function wordsFor(call: Call): (version: Version) => string[] {
-  const [show, hasKeys] = [valueShower(call), call.flags.bool("prefix")];
+  const [show, hasKeys] = [valueFormatter(call), call.flags.bool("prefix")];
   return (version) => {
     const words = [typeOf(version).padEnd(6), ...(hasKeys ? [shown(version.keyBytes)] : [])];
     const [pair, before] = [pairOf(version), previousOf(version)];

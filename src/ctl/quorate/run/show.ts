@@ -1,14 +1,14 @@
 import type { Pair } from "../../../client/index.ts";
 import { shown } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { valueShower } from "../arguments.ts";
+import { valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, isJson, jsonLine, versionJson } from "../json.ts";
 import { pagesAt } from "../moments.ts";
 
 export const show = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const showValue = valueShower(call);
+    const showValue = valueFormatter(call);
     const lineOf = isJson(call)
       ? (pair: Pair) => jsonLine({ ...bytesJson("key", pair.keyBytes), ...versionJson(pair) })
       : (pair: Pair) => `${shown(pair.keyBytes)}  ${showValue(pair.bytes)}\n`;
