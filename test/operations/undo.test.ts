@@ -183,6 +183,35 @@ test("the version that outlived a compaction can be restored, and a listing goes
   assert.deepEqual([count, compactions], [600, 1]);
 });
 
+test("a Kubernetes object comes back without its mark of deletion, or with a warning", async (etcd) => {
+  const key = "/registry/example.com/carts/shop/first";
+  const cart = (more: object): string =>
+    JSON.stringify({
+      apiVersion: "example.com/v1",
+      kind: "Cart",
+      metadata: { name: "first", uid: "1", ...more },
+    });
+  const deletionTimestamp = "2026-03-01T14:30:00Z";
+  await etcd.put(key, cart({}));
+  await etcd.put(key, cart({ deletionTimestamp, finalizers: ["a"] }));
+  const { revision } = await etcd.put(key, cart({ deletionTimestamp }));
+  await etcd.delete(key);
+  for (const argv of [
+    ["undelete", key],
+    ["undo", revision + 1],
+  ])
+    assert.equal(await outputOf(etcd, ...argv, "--dry-run"), `put    ${key}  Cart first\n`);
+  assert.match(
+    (await quorate(etcd, "revert", key, "--to", revision, "--dry-run")).err,
+    /will delete again/,
+  );
+  await etcd.compact(revision);
+  assert.match(
+    await refusalOf(etcd, "undelete", key),
+    /every version that is left has a deletionTimestamp/,
+  );
+});
+
 test("top counts every key once while compactions go on", async (etcd) => {
   const keys = numbered("top/a/", 2000);
   await putAll(etcd, keys, "x".repeat(1000));

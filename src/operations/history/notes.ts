@@ -1,7 +1,7 @@
 // The sentences about plans and reports that the commands and the console both show.
 import { errorText } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
-import { shown, shownText } from "../values/index.ts";
+import { kubernetesMetadata, shown, shownText } from "../values/index.ts";
 import type { Report } from "./apply-plan.ts";
 import { batchesOf } from "./batches.ts";
 import type { Change, LeftOutReason, Plan } from "./plan.ts";
@@ -60,6 +60,14 @@ export function planNotes(plan: Plan): PlanNote[] {
       "changedSince",
       `${keyList(later)} ${later.length === 1 ? "was" : "were"} changed again later. Undo ` +
         `also discards those later changes`,
+    );
+  const terminating = changes.filter(
+    ({ wanted }) => wanted && kubernetesMetadata(wanted.value)?.isTerminating,
+  );
+  if (terminating.length > 0)
+    add(
+      "warning",
+      `Kubernetes will delete again what has a deletionTimestamp: ${keyList(terminating)}`,
     );
   if (otherKeys.count > 0) {
     const revisions = [...new Set(otherKeys.keys.map(({ revision }) => revision))];

@@ -1,17 +1,11 @@
 import { latin1FromBytes } from "../../base/index.ts";
-import {
-  type DeleteEvent,
-  type Etcd,
-  isCompacted,
-  type Pair,
-  type Target,
-} from "../../client/index.ts";
-import { isEncryptedByKubernetes, kubernetesMetadata } from "../values/index.ts";
+import { type DeleteEvent, type Etcd, type Target } from "../../client/index.ts";
+import { isEncryptedByKubernetes } from "../values/index.ts";
 import { otherKeysOf } from "./other-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
-import { storedEvents } from "./versions.ts";
+import { beforeTermination, storedEvents } from "./versions.ts";
 
 export interface UndeleteOptions extends PlanOptions {
   /** The first and the last revision whose deletions count. Default: all that history still has. */
@@ -60,21 +54,4 @@ export async function planUndelete(
   const search = { range: rangeOf(target), changes, only: revisions, signal };
   const [first = at, last = at] = [sorted[0], sorted.at(-1)];
   return builder.finish(at, await otherKeysOf(etcd, { ...search, first, last }));
-}
-
-/** Steps back to the last version that is not marked for deletion. Undefined if none is left. */
-async function beforeTermination(
-  etcd: Etcd,
-  last: Pair,
-  signal: AbortSignal | undefined,
-): Promise<Pair | undefined> {
-  let version: Pair | undefined = last;
-  try {
-    while (version !== undefined && kubernetesMetadata(version.bytes)?.isTerminating === true)
-      version = await etcd.get(last.keyBytes, { revision: version.modRevision - 1, signal });
-  } catch (error) {
-    if (!isCompacted(error)) throw error;
-    return undefined;
-  }
-  return version;
 }

@@ -5,6 +5,7 @@ import { otherKeysOf } from "./other-keys.ts";
 import { isSameState, PlanBuilder, stateOf, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
+import { beforeTermination } from "./versions.ts";
 
 export interface UndoOptions extends PlanOptions {
   /** Undo only these keys of the revision. The plan names the others. Default: all keys. */
@@ -12,7 +13,8 @@ export interface UndoOptions extends PlanOptions {
 }
 
 /**
- * Plans to make the keys that one revision changed what they were just before it.
+ * Plans to make the keys that one revision changed what they were just before it. A deleted
+ * Kubernetes object comes back as with `planUndelete`.
  *
  * @throws OperationError if the revision does not exist yet, or the state before it is compacted.
  * @throws EtcdError if the revision itself is compacted.
@@ -40,7 +42,12 @@ export async function planUndo(
     if (event.previous === undefined && written?.version !== 1)
       throw new OperationError(`what ${shown(key)} held before revision ${revision} is compacted`);
     const isChangedSince = !isSameState(stateOf(written), stateOf(current));
-    await builder.add(wantedAs(key, event.previous), current, isChangedSince);
+    const isDeletion = written === undefined;
+    const before = isDeletion
+      ? await beforeTermination(etcd, event.previous!, signal)
+      : event.previous;
+    if (isDeletion && before === undefined) builder.leaveOut(key, "terminating");
+    else await builder.add(wantedAs(key, before), current, isChangedSince);
   }
   if (options.target === undefined) return builder.finish(at);
   const search = { range: rangeOf(target), changes: builder.changes, signal };

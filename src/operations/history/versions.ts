@@ -9,6 +9,7 @@ import {
   type WatchEvent,
 } from "../../client/index.ts";
 import { rangeOf, scan } from "./ranges.ts";
+import { kubernetesMetadata } from "../values/index.ts";
 
 /**
  * The oldest revision that can be read. Only a watch reports it, so `key` must be one that the
@@ -78,4 +79,21 @@ export async function* storedVersions(
       yield* pairs.filter(({ modRevision }) => since <= modRevision && modRevision < oldest);
   }
   yield* storedEvents(etcd, target, { ...options, since: Math.max(since, oldest) });
+}
+
+/** Steps back to the last version that Kubernetes has not marked for deletion. Undefined if none is left. */
+export async function beforeTermination(
+  etcd: Etcd,
+  last: Pair,
+  signal: AbortSignal | undefined,
+): Promise<Pair | undefined> {
+  let version: Pair | undefined = last;
+  try {
+    while (version !== undefined && kubernetesMetadata(version.bytes)?.isTerminating === true)
+      version = await etcd.get(last.keyBytes, { revision: version.modRevision - 1, signal });
+  } catch (error) {
+    if (!isCompacted(error)) throw error;
+    return undefined;
+  }
+  return version;
 }
