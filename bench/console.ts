@@ -6,7 +6,7 @@ import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
 import { connect } from "../src/client/index.ts";
 import { launchBrowser, openPage } from "../test/browser.ts";
-import { ask, runQuorate } from "../test/console/stage.ts";
+import { ask, runQuorate } from "../test/console/test-console.ts";
 import { run } from "../test/e2e/command.ts";
 import { type Kind, ServerProcess } from "../test/e2e/server-process.ts";
 import { peer, projectRoot } from "../test/peers/peers.ts";

@@ -8,11 +8,20 @@ import type { Page } from "playwright-core";
 import { assertAccessible, launchBrowser, screenshot } from "../browser.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
-import { editorScenes } from "./editor.scenes.ts";
-import { keyScenes } from "./keys.scenes.ts";
-import { operatorScenes } from "./operator.scenes.ts";
-import { planScenes } from "./plans.scenes.ts";
-import { button, card, confirm, inTab, link, press, sees, stageFor } from "./stage.ts";
+import { editorSteps } from "./editor.steps.ts";
+import { keySteps } from "./keys.steps.ts";
+import { operatorSteps } from "./operator.steps.ts";
+import { planSteps } from "./plans.steps.ts";
+import {
+  button,
+  card,
+  confirm,
+  inTab,
+  link,
+  press,
+  sees,
+  startTestConsole,
+} from "./test-console.ts";
 
 const browser = await launchBrowser();
 after(() => browser.close());
@@ -45,29 +54,31 @@ for (const { kind, colorScheme, width } of runs) {
         ...auditLogs.map((path) => `--quorate-audit-log=${path}`),
       ],
     });
-    using stage = await stageFor([server.endpoint], { auditLogs });
-    await inTab(browser, stage.url, async (page) => {
+    using testConsole = await startTestConsole([server.endpoint], { auditLogs });
+    await inTab(browser, testConsole.url, async (page) => {
       await page.emulateMedia({ colorScheme });
       await page.setViewportSize({ width, height: 760 });
       let visits = 0;
-      const scene = {
+      const context = {
         page,
-        etcd: stage.etcd,
+        etcd: testConsole.etcd,
         hasTimes: kind === "quorate",
         go: (view: string, settings = {}) =>
-          page.goto(`${stage.url}?${visits++}#${view}?${String(new URLSearchParams(settings))}`),
+          page.goto(
+            `${testConsole.url}?${visits++}#${view}?${String(new URLSearchParams(settings))}`,
+          ),
         inspect: (picture?: string) => inspect(page, kind === "quorate" ? picture : undefined),
       };
-      for (const [name, play] of Object.entries({
-        ...keyScenes,
-        ...editorScenes,
-        ...planScenes,
-        ...operatorScenes,
+      for (const [name, step] of Object.entries({
+        ...keySteps,
+        ...editorSteps,
+        ...planSteps,
+        ...operatorSteps,
       })) {
-        // Later scenes build on this one, so a failure ends the run.
-        const played = play(scene);
-        await t.test(name, () => played);
-        await played;
+        // Later steps build on this one, so a failure ends the run.
+        const finished = step(context);
+        await t.test(name, () => finished);
+        await finished;
       }
     });
   });
@@ -79,8 +90,8 @@ test("the leadership is handed over, and the console outlives the member that it
   });
   const leader = await cluster.leader();
   const heir = cluster.members.find((member) => member !== leader)!;
-  using stage = await stageFor([leader.endpoint, heir.endpoint]);
-  await inTab(browser, `${stage.url}#cluster`, async (page) => {
+  using testConsole = await startTestConsole([leader.endpoint, heir.endpoint]);
+  await inTab(browser, `${testConsole.url}#cluster`, async (page) => {
     await page.emulateMedia({ colorScheme: "dark" });
     await button(page, "Make leader").nth(1).waitFor();
     assert.deepEqual(
@@ -96,14 +107,14 @@ test("the leadership is handed over, and the console outlives the member that it
     await confirm(page, "Hand over");
     await sees(card(page, `Member ${heir.name}`), /^leader$/);
     await press(link(page, "Changes"));
-    await stage.etcd.put("before-the-loss", "1", { idempotent: true });
+    await testConsole.etcd.put("before-the-loss", "1", { idempotent: true });
     await link(page, "before-the-loss").first().waitFor();
     await leader.kill();
-    await stage.etcd.put("after-the-loss", "1", { idempotent: true });
+    await testConsole.etcd.put("after-the-loss", "1", { idempotent: true });
     await link(page, "after-the-loss").first().waitFor();
     await page.getByText("1 member down").click();
     await sees(card(page, `Member ${leader.name}`), "no answer");
-    await page.goto(stage.url + (await link(page, "Playground").getAttribute("href"))!);
+    await page.goto(testConsole.url + (await link(page, "Playground").getAttribute("href"))!);
     await page.getByRole("button").first().waitFor();
     assert.match(await page.title(), /playground/i);
   });
@@ -111,9 +122,9 @@ test("the leadership is handed over, and the console outlives the member that it
 
 test("a read-only console shows keys and their history, and no button that changes them", async () => {
   await using server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
-  using stage = await stageFor([server.endpoint], { isReadOnly: true });
-  await stage.etcd.put("a", "1");
-  await inTab(browser, `${stage.url}#keys?key=a`, async (page) => {
+  using testConsole = await startTestConsole([server.endpoint], { isReadOnly: true });
+  await testConsole.etcd.put("a", "1");
+  await inTab(browser, `${testConsole.url}#keys?key=a`, async (page) => {
     await card(page, "Revision 2").waitFor();
     await button(page, "Download").waitFor();
     await sees(page, "Read-only");

@@ -4,13 +4,13 @@ import { after, test } from "node:test";
 import { op } from "../../src/client/index.ts";
 import type { Edit } from "../../src/console/server/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { ask, stageFor } from "./stage.ts";
+import { ask, startTestConsole } from "./test-console.ts";
 
 const server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
-const stage = await stageFor([server.endpoint]);
-const { url, etcd } = stage;
+const testConsole = await startTestConsole([server.endpoint]);
+const { url, etcd } = testConsole;
 after(async () => {
-  stage[Symbol.dispose]();
+  testConsole[Symbol.dispose]();
   await server.dispose();
 });
 

@@ -8,7 +8,7 @@ import { op } from "../../src/client/index.ts";
 import type { Author, ChangeSet, TreeEntry } from "../../src/console/server/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { until } from "../until.ts";
-import { ask, runQuorate, stageFor } from "./stage.ts";
+import { ask, runQuorate, startTestConsole } from "./test-console.ts";
 
 const folder = mkdtempDisposableSync(join(tmpdir(), "quorate-console-"));
 const auditLog = join(folder.path, "audit.log");
@@ -21,10 +21,10 @@ const server = await ServerProcess.start({
     "--quorate-console=0",
   ],
 });
-const stage = await stageFor([server.endpoint]);
-const { url, etcd } = stage;
+const testConsole = await startTestConsole([server.endpoint]);
+const { url, etcd } = testConsole;
 after(async () => {
-  stage[Symbol.dispose]();
+  testConsole[Symbol.dispose]();
   await server.dispose();
   folder.remove();
 });

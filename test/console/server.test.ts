@@ -16,16 +16,16 @@ import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { patienceMs } from "../patience.ts";
 import { peer, projectRoot } from "../peers/peers.ts";
 import { until } from "../until.ts";
-import { ask, runQuorate, stageFor } from "./stage.ts";
+import { ask, runQuorate, startTestConsole } from "./test-console.ts";
 
 const server = await ServerProcess.start({
   kind: "quorate",
   flags: ["--unsafe-no-fsync", "--bcrypt-cost=4"],
 });
-const stage = await stageFor([server.endpoint]);
-const { url, etcd } = stage;
+const testConsole = await startTestConsole([server.endpoint]);
+const { url, etcd } = testConsole;
 after(async () => {
-  stage[Symbol.dispose]();
+  testConsole[Symbol.dispose]();
   await server.dispose();
 });
 

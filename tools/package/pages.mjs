@@ -17,7 +17,7 @@ const pages = [
     styles: [
       theme,
       "node_modules/uplot/dist/uPlot.min.css",
-      ...["frame", "parts", "keys"].map((name) => `src/console/page/styles/${name}.css`),
+      ...["frame", "components", "keys"].map((name) => `src/console/page/styles/${name}.css`),
     ],
     files: ["src/console/page/index.html", "src/console/page/icon.svg"],
   },

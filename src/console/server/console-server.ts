@@ -23,7 +23,7 @@ export interface RunningConsole {
   close(): void;
 }
 
-interface Site extends ConsoleOptions, Pick<Context, "access" | "clock" | "downloads"> {
+interface ServerState extends ConsoleOptions, Pick<Context, "access" | "clock" | "downloads"> {
   readonly basePath: string;
   readonly clients: Clients;
 }
@@ -40,7 +40,7 @@ export async function startConsole(
     .filter(Boolean)
     .map((url) => (/^(https?|unixs?):/.test(url) ? url : `${scheme}://${url}`));
   const access = { ...given, endpoints };
-  const site = {
+  const state = {
     ...options,
     access,
     clock,
@@ -50,7 +50,7 @@ export async function startConsole(
   };
   const server = createServer((request, response) => {
     // An answer that broke off must not look complete: it may be a snapshot.
-    respond(site, request, response).catch(() => response.destroy());
+    respond(state, request, response).catch(() => response.destroy());
   });
   server.maxConnections = connectionsMax;
   const { host = "127.0.0.1", port = usualPort } = address ?? {};
@@ -59,10 +59,10 @@ export async function startConsole(
     return listen(server, { host, port: 0 });
   });
   return {
-    url: `http://${host}:${(server.address() as AddressInfo).port}${site.basePath}`,
+    url: `http://${host}:${(server.address() as AddressInfo).port}${state.basePath}`,
     close() {
       server.close().closeAllConnections();
-      site.clients.close();
+      state.clients.close();
     },
   };
 }
@@ -75,18 +75,18 @@ function refuse(response: ServerResponse, status: number, reason: string): void 
 }
 
 async function respond(
-  site: Site,
+  state: ServerState,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   response.setHeaders(securityHeaders);
-  const refusal = refusalOf(request, site.basePath);
+  const refusal = refusalOf(request, state.basePath);
   if (refusal !== undefined) return refuse(response, 403, refusal);
-  const [path = ""] = request.url!.slice(site.basePath.length).split("?");
+  const [path = ""] = request.url!.slice(state.basePath.length).split("?");
   if (request.method === "POST" && path.startsWith("api/"))
-    return respondToCall(site, path.slice("api/".length), request, response);
+    return respondToCall(state, path.slice("api/".length), request, response);
   if (path === "playground") return void response.writeHead(308, { location: "playground/" }).end();
-  const download = site.downloads.take(path);
+  const download = state.downloads.take(path);
   if (download !== undefined) {
     response.setHeader("content-type", "application/octet-stream");
     response.setHeader("content-disposition", `attachment; filename="${download.fileName}"`);
@@ -99,7 +99,7 @@ async function respond(
 type CallBody = Partial<Pick<Context, "user" | "scope" | "timeZone">> & { readonly args?: object };
 
 async function respondToCall(
-  site: Site,
+  state: ServerState,
   name: string,
   request: IncomingMessage,
   response: ServerResponse,
@@ -116,10 +116,10 @@ async function respondToCall(
   const body = (await json(request).catch(() => null)) as CallBody | null;
   if (body === null) return refuse(response, 400, "The call is not JSON.");
   const { user = "", scope, timeZone = "UTC", args = {} } = body;
-  const etcd = site.clients.of(request.headers.authorization ?? "");
+  const etcd = state.clients.of(request.headers.authorization ?? "");
   response.setHeader("content-type", "application/x-ndjson");
   await pipeline(
-    answerLines({ ...site, etcd, user, scope, timeZone, signal: left.signal }, name, args),
+    answerLines({ ...state, etcd, user, scope, timeZone, signal: left.signal }, name, args),
     response,
   );
 }

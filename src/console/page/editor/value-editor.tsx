@@ -6,7 +6,7 @@ import type { Layout, Syntax } from "../../server/index.ts";
 import { call } from "../api.ts";
 import { encodedFile } from "../files.ts";
 import { sleep, useTask } from "../loading.ts";
-import { Choice } from "../parts/basics.tsx";
+import { Choice } from "../components/basics.tsx";
 import type { CodeEditor } from "./code-editor.ts";
 import { fromEditor, lineEndingsOf, toEditor } from "./line-endings.ts";
 

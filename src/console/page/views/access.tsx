@@ -1,9 +1,9 @@
 // Users, roles, and who may read or write a key.
 import type { Answer } from "../api.ts";
 import { useCall, useSettled } from "../loading.ts";
-import { Action } from "../parts/action-dialog.tsx";
-import { Heading, Pending } from "../parts/basics.tsx";
-import type { Field } from "../parts/fields.tsx";
+import { Action } from "../components/action-dialog.tsx";
+import { Heading, Pending } from "../components/basics.tsx";
+import type { Field } from "../components/fields.tsx";
 import { bound, setting } from "../route.ts";
 
 type Accounts = Answer<"accounts">;

@@ -1,11 +1,11 @@
 // Recent changes with undo, and deleted keys.
 import type { ComponentChildren } from "preact";
 import { useCall, useSettled } from "../loading.ts";
-import { Action } from "../parts/action-dialog.tsx";
-import { Heading, Icon } from "../parts/basics.tsx";
-import { CopyCommand } from "../parts/commands.tsx";
-import { Feed, PauseButton, useFeed } from "../parts/feed.tsx";
-import { DateAndTime } from "../parts/time.tsx";
+import { Action } from "../components/action-dialog.tsx";
+import { Heading, Icon } from "../components/basics.tsx";
+import { CopyCommand } from "../components/commands.tsx";
+import { Feed, PauseButton, useFeed } from "../components/feed.tsx";
+import { DateAndTime } from "../components/time.tsx";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
 import { timeZone } from "../session.ts";
 import { BusyKeys, hiddenKeys } from "./busy-keys.tsx";

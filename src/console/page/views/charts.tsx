@@ -5,8 +5,8 @@ import { humanSize } from "../../../base/index.ts";
 import type { Sample } from "../../server/index.ts";
 import type { Answer } from "../api.ts";
 import { useCall } from "../loading.ts";
-import { Heading, Pending } from "../parts/basics.tsx";
-import { Chart } from "../parts/chart.tsx";
+import { Heading, Pending } from "../components/basics.tsx";
+import { Chart } from "../components/chart.tsx";
 
 const readingsMax = 900;
 const readings = signal<readonly Answer<"metrics">[]>([]);

@@ -2,8 +2,8 @@
 import { humanSize } from "../../../base/index.ts";
 import type { Answer } from "../api.ts";
 import { type Loaded, useCall } from "../loading.ts";
-import { Action } from "../parts/action-dialog.tsx";
-import { Heading, More, Pending } from "../parts/basics.tsx";
+import { Action } from "../components/action-dialog.tsx";
+import { Heading, More, Pending } from "../components/basics.tsx";
 import { linkTo } from "../route.ts";
 
 type Member = Answer<"cluster">["members"][number];

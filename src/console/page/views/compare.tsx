@@ -2,11 +2,11 @@
 import type { Selection } from "../../server/index.ts";
 import type { Answer } from "../api.ts";
 import { useCall, useSettled } from "../loading.ts";
-import { Action } from "../parts/action-dialog.tsx";
-import { Heading, More, Pending } from "../parts/basics.tsx";
-import { CopyCommand } from "../parts/commands.tsx";
-import { EditTitle, SideBySide } from "../parts/edits.tsx";
-import { DateAndTime } from "../parts/time.tsx";
+import { Action } from "../components/action-dialog.tsx";
+import { Heading, More, Pending } from "../components/basics.tsx";
+import { CopyCommand } from "../components/commands.tsx";
+import { EditTitle, SideBySide } from "../components/edits.tsx";
+import { DateAndTime } from "../components/time.tsx";
 import { bound, setting } from "../route.ts";
 import { timeZone } from "../session.ts";
 

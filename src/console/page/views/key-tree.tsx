@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { TreeEntry } from "../../server/index.ts";
 import type { Answer, Arguments } from "../api.ts";
 import { useCall } from "../loading.ts";
-import { Icon, More, Pending } from "../parts/basics.tsx";
+import { Icon, More, Pending } from "../components/basics.tsx";
 import { changeSettings, linkWith, setting } from "../route.ts";
 
 type Source = "tree" | "search";

@@ -1,7 +1,7 @@
 // The key tree beside the selected key or folder.
 import { refresh, useSettled } from "../loading.ts";
-import { Action } from "../parts/action-dialog.tsx";
-import { Heading } from "../parts/basics.tsx";
+import { Action } from "../components/action-dialog.tsx";
+import { Heading } from "../components/basics.tsx";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
 import { KeyPanel, leaseField, valueField } from "./key-panel.tsx";
 import { KeyList } from "./key-tree.tsx";

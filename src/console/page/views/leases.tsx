@@ -2,8 +2,8 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Answer } from "../api.ts";
 import { useCall, useSettled } from "../loading.ts";
-import { Action } from "../parts/action-dialog.tsx";
-import { counted, Heading, KeyLink, Pending } from "../parts/basics.tsx";
+import { Action } from "../components/action-dialog.tsx";
+import { counted, Heading, KeyLink, Pending } from "../components/basics.tsx";
 import { bound, setting } from "../route.ts";
 
 export function Leases() {

@@ -1,8 +1,8 @@
 // The buttons that copy, rename, import and export a key or a prefix.
 import type { Selection } from "../../server/index.ts";
 import { call, download } from "../api.ts";
-import { Action } from "../parts/action-dialog.tsx";
-import { announceError } from "../parts/toast.tsx";
+import { Action } from "../components/action-dialog.tsx";
+import { announceError } from "../components/toast.tsx";
 import { changeSettings } from "../route.ts";
 
 export function MoveButtons({ selection }: { selection: Selection }) {

@@ -6,7 +6,7 @@ import { type SeenMember, seenMembers } from "../../../operations/members/index.
 import type { Context } from "../context.ts";
 import type { Plan } from "./plan.ts";
 
-export interface OfMember {
+export interface MemberArguments {
   readonly id: string;
 }
 
@@ -23,7 +23,7 @@ async function endpointOf(
   return endpoint;
 }
 
-async function moveLeader(context: Context, { id }: OfMember): Promise<Plan> {
+async function moveLeader(context: Context, { id }: MemberArguments): Promise<Plan> {
   const endpoint = await endpointOf(context, "leader", ({ isLeader }) => isLeader);
   return {
     recipe: {
@@ -36,7 +36,7 @@ async function moveLeader(context: Context, { id }: OfMember): Promise<Plan> {
   };
 }
 
-async function defragment(context: Context, { id }: OfMember): Promise<Plan> {
+async function defragment(context: Context, { id }: MemberArguments): Promise<Plan> {
   const endpoint = await endpointOf(
     context,
     "member",
@@ -70,7 +70,7 @@ const addLearner = ({ etcd }: Context, { peerUrl }: { peerUrl: string }): Plan =
 
 const memberChange =
   (verb: "promote" | "remove", ...warnings: string[]) =>
-  ({ etcd }: Context, { id }: OfMember): Plan => ({
+  ({ etcd }: Context, { id }: MemberArguments): Plan => ({
     warnings,
     recipe: {
       etcdctl: ["member", verb, id],
@@ -80,7 +80,7 @@ const memberChange =
     run: () => etcd.cluster[verb](id64FromHex(id)),
   });
 
-const disarm = ({ etcd }: Context, { id, alarm }: OfMember & { alarm: Alarm }): Plan => ({
+const disarm = ({ etcd }: Context, { id, alarm }: MemberArguments & { alarm: Alarm }): Plan => ({
   warnings: ["The alarm comes back unless its cause is gone."],
   recipe: {
     etcdctl: ["alarm", "disarm"],

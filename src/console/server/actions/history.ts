@@ -12,20 +12,24 @@ import { type ChangeFilter, passes } from "../change-filter.ts";
 import { type Context, rangeOf, type Selection } from "../context.ts";
 import { eventsBetween } from "../events.ts";
 import { withTimes } from "../reads/times.ts";
-import { type PlanArguments, planOptions, presented } from "./key-plan.ts";
+import { type PlanArguments, planOptions, actionPlanOf } from "./key-changes.ts";
 import type { Plan } from "./plan.ts";
 
 /** The keys of a revision that a list shows, or with `isWhole` all of its keys. */
-export interface OfRevision extends PlanArguments, ChangeFilter {
+export interface RevisionArguments extends PlanArguments, ChangeFilter {
   readonly revision: number;
   readonly isWhole?: boolean;
 }
 
-const targetOf = (context: Context, { selection, isWhole }: OfRevision): KeyRange =>
+const targetOf = (context: Context, { selection, isWhole }: RevisionArguments): KeyRange =>
   rangeOf(context, isWhole === true ? { prefix: "" } : selection);
 
 /** Moves the keys that the list's search hides from the plan's changes to its other keys. */
-async function narrowed(context: Context, plan: KeyPlan, args: OfRevision): Promise<KeyPlan> {
+async function onlyListedKeys(
+  context: Context,
+  plan: KeyPlan,
+  args: RevisionArguments,
+): Promise<KeyPlan> {
   const { revision, isWhole, text, hidesLeased, hidden = [] } = args;
   if (isWhole === true || (!text && hidesLeased !== true && hidden.length === 0)) return plan;
   const listed = new Set<string>();
@@ -46,16 +50,20 @@ async function narrowed(context: Context, plan: KeyPlan, args: OfRevision): Prom
   };
 }
 
-async function undo(context: Context, args: OfRevision): Promise<Plan> {
+async function undo(context: Context, args: RevisionArguments): Promise<Plan> {
   const options = { ...planOptions(context, args), target: targetOf(context, args) };
-  const plan = await narrowed(context, await planUndo(context.etcd, args.revision, options), args);
-  return presented(context, plan, args, { wholeLabel: "Undo the whole revision" });
+  const plan = await onlyListedKeys(
+    context,
+    await planUndo(context.etcd, args.revision, options),
+    args,
+  );
+  return actionPlanOf(context, plan, args, { wholeLabel: "Undo the whole revision" });
 }
 
-async function undelete(context: Context, args: OfRevision): Promise<Plan> {
+async function undelete(context: Context, args: RevisionArguments): Promise<Plan> {
   const options = { ...planOptions(context, args), since: args.revision, until: args.revision };
   const plan = await planUndelete(context.etcd, targetOf(context, args), options);
-  return presented(context, await narrowed(context, plan, args), args, {
+  return actionPlanOf(context, await onlyListedKeys(context, plan, args), args, {
     wholeLabel: "Restore every key that the revision deleted",
   });
 }
@@ -69,11 +77,11 @@ async function revert(
     ...planOptions(context, args),
     to,
   });
-  if ("key" in selection) return presented(context, plan, args);
+  if ("key" in selection) return actionPlanOf(context, plan, args);
   const time = (await withTimes(context, [{ revision: to }]))[0]!.time;
   const made =
     time?.isExact === true ? `, which was made at ${timeText(time.ms, context.timeZone)}` : "";
-  return presented(context, plan, args, {
+  return actionPlanOf(context, plan, args, {
     warnings: [`This takes back every change here since revision ${to}${made}.`],
   });
 }

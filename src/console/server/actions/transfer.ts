@@ -15,8 +15,8 @@ import {
   plannedBytesMax,
   plannedKeysMax,
   planOptions,
-  presented,
-} from "./key-plan.ts";
+  actionPlanOf,
+} from "./key-changes.ts";
 import type { Plan } from "./plan.ts";
 
 export interface Move extends PlanArguments {
@@ -101,7 +101,10 @@ const moveAction =
     if ("prefix" in selection && source.endsWith("/") && !target.endsWith("/"))
       warnings.push("The old prefix ends with a slash, and the new one does not.");
     // Skipping a copy that met a conflict would delete its original.
-    return presented(context, plan, args, { warnings, onConflict: isRename ? "stop" : undefined });
+    return actionPlanOf(context, plan, args, {
+      warnings,
+      onConflict: isRename ? "stop" : undefined,
+    });
   };
 
 async function importFile(context: Context, args: Import): Promise<Plan> {
@@ -116,7 +119,7 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     prefix: unescaped(args.prefix),
   });
   const plan = await planState(context.etcd, keys, { ...planOptions(context, args), ifAbsent });
-  const { options = [], ...rest } = await presented(context, plan, args, { warnings: notes });
+  const { options = [], ...rest } = await actionPlanOf(context, plan, args, { warnings: notes });
   const [warning] = overwriteWarnings(plan);
   const keep = { name: "ifAbsent", label: "Keep the keys that exist", warning };
   return {

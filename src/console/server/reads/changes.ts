@@ -19,7 +19,7 @@ export interface ChangeSet {
   readonly time?: RevisionTime | undefined;
 }
 
-interface Found {
+interface RevisionEvents {
   readonly revision: number;
   count: number;
   readonly kinds: Record<Edit["kind"], number>;
@@ -40,7 +40,7 @@ const kindOf = (event: WatchEvent): Edit["kind"] =>
   event.type === "delete" ? "deleted" : event.isNew ? "created" : "changed";
 
 /** Keeps only the newest revisions, newest first. */
-function keep(found: Found[], event: WatchEvent): void {
+function keep(found: RevisionEvents[], event: WatchEvent): void {
   const { modRevision: revision, keyBytes: key } = event;
   if (found[0]?.revision !== revision) {
     const kinds = { deleted: 0, changed: 0, created: 0 };
@@ -54,7 +54,7 @@ function keep(found: Found[], event: WatchEvent): void {
   if (++newest.count <= editsMax) newest.events.push(event);
 }
 
-function summaryOf({ kinds, prefix }: Found): ChangeSet["summary"] {
+function summaryOf({ kinds, prefix }: RevisionEvents): ChangeSet["summary"] {
   const text = Object.entries(kinds)
     .filter(([, count]) => count > 0)
     .map(([kind, count]) => `${count.toLocaleString("en")} ${count === 1 ? "key" : "keys"} ${kind}`)
@@ -70,7 +70,7 @@ function editOfEvent(event: WatchEvent): Edit {
   return { ...edit, kind: kindOf(event), lines: [lost, ...edit.lines] };
 }
 
-const changeSets = (context: Context, found: readonly Found[]): Promise<ChangeSet[]> =>
+const changeSets = (context: Context, found: readonly RevisionEvents[]): Promise<ChangeSet[]> =>
   withTimes(
     context,
     found.map((each) => {
@@ -87,8 +87,8 @@ async function readWindow(
   filter: ChangeFilter,
   first: number,
   last: number,
-): Promise<{ found: Found[]; compactedAt?: number }> {
-  const found: Found[] = [];
+): Promise<{ found: RevisionEvents[]; compactedAt?: number }> {
+  const found: RevisionEvents[] = [];
   try {
     for await (const event of eventsBetween(
       context,
@@ -112,7 +112,7 @@ async function readWindow(
 async function isStillDeleted(
   context: Context,
   filter: ChangeFilter,
-  found: Found,
+  found: RevisionEvents,
 ): Promise<boolean> {
   const { etcd, signal } = context;
   const lacksOne = async (events: readonly WatchEvent[]): Promise<boolean> =>
@@ -136,7 +136,7 @@ export async function changes(
   const range = rangeOf(context, filter.selection);
   const revision = Math.min(cursor ?? Infinity, await currentRevision(context, range));
   const untilMs = context.clock.nowMs() + lookBackMs;
-  let found: Found[] = [];
+  let found: RevisionEvents[] = [];
   let compactedAt: number | undefined;
   let last = revision;
   for (let span = 2 * revisionsMax; last > 1; span *= windowGrowth) {
@@ -195,7 +195,7 @@ export async function* watch(
     previous: true,
     signal,
   });
-  const found: Found[] = [];
+  const found: RevisionEvents[] = [];
   let failure: unknown;
   const collect = async (): Promise<void> => {
     for await (const event of events) if (passes(event, filter)) keep(found, event);

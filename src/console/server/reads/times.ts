@@ -56,7 +56,7 @@ export interface TypedMoment {
 const futureMsMax = 60_000;
 
 /** The page lists clock times with offsets such as UTC-8. These become the forms that `parseMoment` reads. */
-function completed(text: string, today: string): string {
+function normalizeTime(text: string, today: string): string {
   return text
     .trim()
     .replace(/^(?=\d\d?:\d\d)/, `${today} `)
@@ -78,7 +78,7 @@ export async function moment(
   if (/^\s*(now)?\s*$/i.test(text)) return undefined;
   const nowMs = clock.wallMs();
   const parsed = parseMoment(
-    completed(text, timeText(nowMs, timeZone).slice(0, 10)),
+    normalizeTime(text, timeText(nowMs, timeZone).slice(0, 10)),
     nowMs,
     timeZone,
   );

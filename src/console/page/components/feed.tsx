@@ -15,15 +15,15 @@ type Page = Answer<"changes">;
 const liveRevisionsMax = 50;
 const retryMs = 3000;
 
-/** The list stands still while the pointer moves over it, so that a click hits the intended change. */
+/** The list is not redrawn while the pointer moves over it, so that a click hits the intended change. */
 let pointerMovedMs = -Infinity;
-const isAiming = (): boolean => performance.now() - pointerMovedMs < 1500;
+const isPointerMoving = (): boolean => performance.now() - pointerMovedMs < 1500;
 
 /** Changes that arrive meanwhile share one redraw, so a slow tab never falls behind. */
 async function nextRedraw(): Promise<void> {
   await new Promise((resolve) => requestAnimationFrame(resolve));
   do await sleep(300);
-  while (isAiming());
+  while (isPointerMoving());
 }
 
 function withNewer(page: Page, { items, isFull }: Answer<"watch">): Page {
@@ -74,7 +74,7 @@ interface FeedProps {
   readonly feed: ReturnType<typeof useFeed>;
   readonly empty: ComponentChildren;
   readonly buttons: (change: ChangeSet) => ComponentChildren;
-  /** Stands at the end of a history that was compacted at this revision. */
+  /** Rendered at the end of a history that was compacted at this revision. */
   readonly oldest?: (compactedAt: number) => ComponentChildren;
 }
 

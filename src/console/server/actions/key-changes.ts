@@ -48,7 +48,7 @@ interface Extras extends Pick<ApplyOptions, "onConflict"> {
   readonly wholeLabel?: string;
 }
 
-export async function presented(
+export async function actionPlanOf(
   context: Context,
   plan: KeyPlan,
   args: PlanArguments & { readonly isWhole?: boolean },
@@ -89,12 +89,12 @@ export async function presented(
       note: leaseNote(change),
     })),
     recipe: [...batchesOf(changes)].length === 1 ? writesRecipe(writes) : undefined,
-    run: () => applied(context, plan, onConflict),
+    run: () => applyWithProgress(context, plan, onConflict),
   };
 }
 
 /** The work goes on to its end if the tab is closed. */
-async function* applied(
+async function* applyWithProgress(
   { etcd, clock }: Context,
   plan: KeyPlan,
   onConflict: ApplyOptions["onConflict"],

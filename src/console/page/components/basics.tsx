@@ -1,4 +1,4 @@
-// Small parts that every view uses.
+// Small components that every view uses.
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type Loaded, refresh } from "../loading.ts";
@@ -48,7 +48,7 @@ export const KeyLink = ({ name }: { name: string }) => (
   </a>
 );
 
-/** Stands in for an answer that is not there. */
+/** Shows "Loading" or the error while a call has no answer. */
 export function Pending({ data, error }: Omit<Loaded<unknown>, "isLoading">) {
   if (error === undefined) return data === undefined ? <p class="empty">Loading…</p> : null;
   return (
@@ -61,7 +61,7 @@ export function Pending({ data, error }: Omit<Loaded<unknown>, "isLoading">) {
   );
 }
 
-/** A button that gives way to the next page of a list. */
+/** A button that is replaced by the next page of a list when it is pressed. */
 export function More({ label, children }: Parent & { label: string }) {
   const [isOpen, setOpen] = useState(false);
   return isOpen ? (

@@ -1,9 +1,9 @@
-// What operators do. The scenes run in order on one server, and the last one turns authentication on.
+// What operators do. The steps run in order on one server, and the last one turns authentication on.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { connect, op } from "../../src/client/index.ts";
 import { patienceMs } from "../patience.ts";
-import type { Scene } from "./keys.scenes.ts";
+import type { StepContext } from "./keys.steps.ts";
 import {
   button,
   card,
@@ -15,9 +15,9 @@ import {
   press,
   retype,
   sees,
-} from "./stage.ts";
+} from "./test-console.ts";
 
-async function space({ page, etcd, go, inspect }: Scene): Promise<void> {
+async function space({ page, etcd, go, inspect }: StepContext): Promise<void> {
   const { memberId } = await etcd.maintenance.status();
   const body = JSON.stringify({ action: "ACTIVATE", alarm: "NOSPACE", memberID: String(memberId) });
   await fetch(`http://${etcd.endpoints[0]}/v3/maintenance/alarm`, { method: "POST", body });
@@ -39,7 +39,7 @@ async function space({ page, etcd, go, inspect }: Scene): Promise<void> {
   );
 }
 
-async function manyKeys({ page, etcd, go }: Scene): Promise<void> {
+async function manyKeys({ page, etcd, go }: StepContext): Promise<void> {
   const count = Number(process.env["QUORATE_CONSOLE_KEYS"] ?? 2000);
   const name = (number: number): string => String(number).padStart(7, "0");
   for (let at = 0; at < count; at += 100) {
@@ -58,7 +58,7 @@ async function manyKeys({ page, etcd, go }: Scene): Promise<void> {
   await link(page, `/many/${name(count - 1)}`).waitFor();
 }
 
-async function charts({ page, go, inspect }: Scene): Promise<void> {
+async function charts({ page, go, inspect }: StepContext): Promise<void> {
   await go("charts");
   const legend = (name: string) => page.getByRole("region", { name }).locator(".u-value").last();
   await sees(legend("Database size"), /\d [kM]B/);
@@ -66,7 +66,7 @@ async function charts({ page, go, inspect }: Scene): Promise<void> {
   await inspect();
 }
 
-async function access({ page, etcd, go, inspect }: Scene): Promise<void> {
+async function access({ page, etcd, go, inspect }: StepContext): Promise<void> {
   await etcd.auth.addUser("root", "secret");
   await etcd.auth.grantRole("root", "root");
   await go("access", { key: "/mail/sender" });
@@ -83,7 +83,7 @@ async function access({ page, etcd, go, inspect }: Scene): Promise<void> {
   await inspect();
 }
 
-async function signIn({ page, etcd, go }: Scene): Promise<void> {
+async function signIn({ page, etcd, go }: StepContext): Promise<void> {
   await etcd.auth.enable();
   await using root = connect({
     endpoints: etcd.endpoints,
@@ -117,7 +117,7 @@ async function signIn({ page, etcd, go }: Scene): Promise<void> {
   );
 }
 
-export const operatorScenes = {
+export const operatorSteps = {
   "space is recovered, and a snapshot arrives with its checksum": space,
   "a large folder opens a page at a time": manyKeys,
   "charts show the member's metrics": charts,

@@ -12,7 +12,7 @@ import { type Field, Fields, type Values } from "./fields.tsx";
 import { PlanView } from "./plan-view.tsx";
 import { announce } from "./toast.tsx";
 
-interface Proposal {
+interface ActionRequest {
   readonly action: ActionName;
   readonly args: object;
   /** Its first word is the verb on the confirming button, unless `verb` is given. */
@@ -25,12 +25,12 @@ interface Proposal {
   readonly onDone?: (values: Values) => void;
 }
 
-const proposal = signal<Proposal | undefined>();
-const close = (): void => void (proposal.value = undefined);
+const openAction = signal<ActionRequest | undefined>();
+const close = (): void => void (openAction.value = undefined);
 
 /** A button that opens the dialog. A read-only console has none. */
 export function Action<Name extends ActionName>(
-  props: Proposal & { action: Name; args: ActionArguments<Name> } & Pick<
+  props: ActionRequest & { action: Name; args: ActionArguments<Name> } & Pick<
       ButtonHTMLAttributes,
       "children" | "class" | "aria-label" | "aria-keyshortcuts"
     > & { isStop?: boolean },
@@ -42,7 +42,7 @@ export function Action<Name extends ActionName>(
       aria-label={props["aria-label"]}
       aria-keyshortcuts={props["aria-keyshortcuts"]}
       data-stop={props.isStop}
-      onClick={() => (proposal.value = props)}
+      onClick={() => (openAction.value = props)}
     >
       {props.children ?? props.title}
     </button>
@@ -50,11 +50,11 @@ export function Action<Name extends ActionName>(
 }
 
 export const ActionDialog = () =>
-  proposal.value === undefined ? null : <OpenDialog {...proposal.value} />;
+  openAction.value === undefined ? null : <OpenDialog {...openAction.value} />;
 
 type Report = NonNullable<Answer<"run">["report"]>;
 
-function useRun({ action, title, onDone }: Proposal) {
+function useRun({ action, title, onDone }: ActionRequest) {
   const [stage, setStage] = useState<"ready" | "running" | "done">("ready");
   const [results, setResults] = useState<readonly string[]>([]);
   const [failure, setFailure] = useState<string>();
@@ -106,7 +106,7 @@ const ReportView = ({ summary, notes }: Report) => (
   </div>
 );
 
-function OpenDialog(props: Proposal) {
+function OpenDialog(props: ActionRequest) {
   const { action, title, verb = title.split(" ")[0], fields = [], isDangerous = false } = props;
   const [values, setValues] = useState(props.args as Values);
   const change = (changed: object): void => setValues((before) => ({ ...before, ...changed }));

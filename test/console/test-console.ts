@@ -12,13 +12,16 @@ import { openPage } from "../browser.ts";
 import { patienceMs } from "../patience.ts";
 import { projectRoot } from "../peers/peers.ts";
 
-export interface Stage extends Disposable {
+export interface TestConsole extends Disposable {
   readonly url: string;
   readonly etcd: Etcd;
 }
 
 /** A console in this process, and a client that checks what it did. */
-export async function stageFor(endpoints: string[], options?: ConsoleOptions): Promise<Stage> {
+export async function startTestConsole(
+  endpoints: string[],
+  options?: ConsoleOptions,
+): Promise<TestConsole> {
   const access = {
     endpoints,
     tls: undefined,

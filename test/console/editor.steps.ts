@@ -1,10 +1,10 @@
-// What people do in the editor and with times. The scenes run in order on one server.
+// What people do in the editor and with times. The steps run in order on one server.
 import assert from "node:assert/strict";
-import type { Scene } from "./keys.scenes.ts";
-import { button, card, confirm, dialog, field, press, sees } from "./stage.ts";
+import type { StepContext } from "./keys.steps.ts";
+import { button, card, confirm, dialog, field, press, sees } from "./test-console.ts";
 
 async function openEditor(
-  { page, etcd, go }: Scene,
+  { page, etcd, go }: StepContext,
   key: string,
   value: string | Uint8Array,
 ): Promise<void> {
@@ -14,11 +14,11 @@ async function openEditor(
   await field(page, "Value").waitFor();
 }
 
-async function json(scene: Scene): Promise<void> {
-  const { page, etcd, inspect } = scene;
+async function json(context: StepContext): Promise<void> {
+  const { page, etcd, inspect } = context;
   const value = (pool: number): string =>
     `{"host":"db.prod.internal","id":12345678901234567890,"tls":true,"replicas":["a","b"],"pool":${pool}}`;
-  await openEditor(scene, "/billing/database", value(20));
+  await openEditor(context, "/billing/database", value(20));
   await sees(dialog(page), "Valid JSON");
   await press(button(dialog(page), "Format"));
   await sees(field(page, "Value"), '"pool": 20');
@@ -36,15 +36,15 @@ async function json(scene: Scene): Promise<void> {
   assert.equal((await etcd.get("/billing/database"))!.text, value(200));
 }
 
-async function untouchedBytes(scene: Scene): Promise<void> {
-  const { page, etcd } = scene;
+async function untouchedBytes(context: StepContext): Promise<void> {
+  const { page, etcd } = context;
   const typed = String.raw`dir=C:\temp\new`;
   const cases = [
     ["\ufeff[a]\r\nb=1  ", "\r\n"],
     ["a\r\nb\rc\0\u00a0\u2028\nd\t ", "\n"],
   ] as const;
   for (const [stored, lineEnd] of cases) {
-    await openEditor(scene, "/billing/settings", stored);
+    await openEditor(context, "/billing/settings", stored);
     for (const key of ["Control+End", "Enter"]) await field(page, "Value").press(key);
     await page.keyboard.type(typed);
     await confirm(page, "Save");
@@ -53,7 +53,7 @@ async function untouchedBytes(scene: Scene): Promise<void> {
       Buffer.from(stored + lineEnd + typed),
     );
   }
-  await openEditor(scene, "/billing/bytes", Uint8Array.of(255, 0, 1));
+  await openEditor(context, "/billing/bytes", Uint8Array.of(255, 0, 1));
   await press(button(dialog(page), "text"));
   await sees(dialog(page), "These bytes are not UTF-8");
   await press(button(dialog(page), "escaped"));
@@ -63,7 +63,7 @@ async function untouchedBytes(scene: Scene): Promise<void> {
   assert.deepEqual([[...bytes], version], [[255, 0, 1], 2]);
 }
 
-async function timeToLive({ page, etcd, go }: Scene): Promise<void> {
+async function timeToLive({ page, etcd, go }: StepContext): Promise<void> {
   await go("keys");
   await press(button(page, "New key"));
   await confirm(page, "Create", { Key: "/billing/pause", Value: "a: 1", "Time to live": "1h" });
@@ -75,7 +75,7 @@ async function timeToLive({ page, etcd, go }: Scene): Promise<void> {
   await confirm(page, "Revoke");
 }
 
-async function times({ page, etcd, go, hasTimes, inspect }: Scene): Promise<void> {
+async function times({ page, etcd, go, hasTimes, inspect }: StepContext): Promise<void> {
   if (!hasTimes) {
     await go("changes", { until: "1m ago" });
     return sees(page, "does not record when");
@@ -95,7 +95,7 @@ async function times({ page, etcd, go, hasTimes, inspect }: Scene): Promise<void
   await inspect();
 }
 
-export const editorScenes = {
+export const editorSteps = {
   "JSON is formatted, checked and made compact again, and only the edit changes": json,
   "line endings, control characters and bytes stay as they were": untouchedBytes,
   "a new key gets a time to live, and its lease is found by the key": timeToLive,

@@ -1,10 +1,10 @@
-// What people do with many keys at once. The scenes run in order on one server.
+// What people do with many keys at once. The steps run in order on one server.
 import assert from "node:assert/strict";
 import { op } from "../../src/client/index.ts";
-import type { Scene } from "./keys.scenes.ts";
-import { button, card, confirm, dialog, field, press, sees } from "./stage.ts";
+import type { StepContext } from "./keys.steps.ts";
+import { button, card, confirm, dialog, field, press, sees } from "./test-console.ts";
 
-async function transaction({ page, etcd, go, inspect }: Scene): Promise<void> {
+async function transaction({ page, etcd, go, inspect }: StepContext): Promise<void> {
   await using lease = await etcd.lease({ ttlSeconds: 600 });
   await etcd.txn().then(op.put("/accounts/ann", "100"), op.put("/ledger/bob", "0")).commit();
   const writes = [
@@ -34,7 +34,7 @@ async function transaction({ page, etcd, go, inspect }: Scene): Promise<void> {
   );
 }
 
-async function importAndRename({ page, etcd, go, inspect }: Scene): Promise<void> {
+async function importAndRename({ page, etcd, go, inspect }: StepContext): Promise<void> {
   await etcd.put("/web/PORT", "80");
   await go("keys");
   await press(button(page, "Import"));
@@ -74,7 +74,7 @@ async function importAndRename({ page, etcd, go, inspect }: Scene): Promise<void
   assert.equal(await etcd.count({ prefix: "/web/" }), 0);
 }
 
-async function beforeCompaction({ page, etcd, go, inspect }: Scene): Promise<void> {
+async function beforeCompaction({ page, etcd, go, inspect }: StepContext): Promise<void> {
   const { revision } = await etcd.put("/site/motto", "good");
   await etcd.compact((await etcd.put("/site/other", "1")).revision);
   for (const value of ["bad", "worse"]) await etcd.put("/site/motto", value);
@@ -86,7 +86,7 @@ async function beforeCompaction({ page, etcd, go, inspect }: Scene): Promise<voi
   assert.equal((await etcd.get("/site/motto"))!.text, "good");
 }
 
-export const planScenes = {
+export const planSteps = {
   "an undo names the other keys of its transaction and the lock that it leaves alone": transaction,
   "a file is imported, its folder renamed, and a key copied": importAndRename,
   "the last value before a compaction is listed and restored": beforeCompaction,

@@ -1,4 +1,4 @@
-// What people do with keys and their history. The scenes run in order on one server.
+// What people do with keys and their history. The steps run in order on one server.
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
 import { type Etcd, op } from "../../src/client/index.ts";
@@ -13,9 +13,9 @@ import {
   press,
   retype,
   sees,
-} from "./stage.ts";
+} from "./test-console.ts";
 
-export interface Scene {
+export interface StepContext {
   readonly page: Page;
   readonly etcd: Etcd;
   readonly hasTimes: boolean;
@@ -29,7 +29,7 @@ const database = (host: string, pool: number): string =>
 const databaseKey = "/shop/config/database";
 const tree = (page: Page) => page.getByRole("navigation", { name: "Keys" });
 
-async function undo({ page, etcd, hasTimes, inspect }: Scene): Promise<void> {
+async function undo({ page, etcd, hasTimes, inspect }: StepContext): Promise<void> {
   await sees(page, "No changes yet");
   await etcd.put(databaseKey, database("db.prod.internal", 20));
   await etcd.put("/shop/flags/gift-cards", "on");
@@ -65,7 +65,7 @@ async function undo({ page, etcd, hasTimes, inspect }: Scene): Promise<void> {
   assert.equal(await etcd.get("/shop/flags/debug"), undefined);
 }
 
-async function keyboard({ page, etcd, go }: Scene): Promise<void> {
+async function keyboard({ page, etcd, go }: StepContext): Promise<void> {
   await go("changes", { prefix: "/mail/" });
   await card(page, "Revision 5").waitFor();
   await page.keyboard.press("p");
@@ -83,7 +83,7 @@ async function keyboard({ page, etcd, go }: Scene): Promise<void> {
   assert.equal((await etcd.get("/mail/sender"))!.text, "shop@example.com");
 }
 
-async function edit({ page, etcd, go, inspect }: Scene): Promise<void> {
+async function edit({ page, etcd, go, inspect }: StepContext): Promise<void> {
   await go("keys");
   await press(button(page, "/shop/ 2"));
   await press(button(page, "config/ 2"));
@@ -110,7 +110,7 @@ async function edit({ page, etcd, go, inspect }: Scene): Promise<void> {
   assert.equal((await etcd.get(databaseKey))!.text, database("db.prod.internal", 20));
 }
 
-async function deleteAndRestore({ page, etcd, go }: Scene): Promise<void> {
+async function deleteAndRestore({ page, etcd, go }: StepContext): Promise<void> {
   await go("keys", { prefix: "/shop/" });
   await press(button(page, "Delete all"));
   await sees(dialog(page), "This will change 2 keys");
@@ -127,7 +127,7 @@ async function deleteAndRestore({ page, etcd, go }: Scene): Promise<void> {
   assert.equal((await etcd.get("/shop/unseen"))!.text, "2");
 }
 
-async function compare({ page, etcd, go, inspect, hasTimes }: Scene): Promise<void> {
+async function compare({ page, etcd, go, inspect, hasTimes }: StepContext): Promise<void> {
   await go("compare", { prefix: "/shop/", from: "5", to: "9" });
   await sees(card(page, databaseKey).locator(".added"), "staging");
   assert.deepEqual(await page.locator(".badge").allTextContents(), [
@@ -149,7 +149,7 @@ async function compare({ page, etcd, go, inspect, hasTimes }: Scene): Promise<vo
   await sees(page, "The oldest revision left is 6");
 }
 
-async function busyKeys({ page, etcd, go }: Scene): Promise<void> {
+async function busyKeys({ page, etcd, go }: StepContext): Promise<void> {
   const { revision } = await etcd.put("/shop/flags/gift-cards", "off");
   await Promise.all(Array.from({ length: 100 }, (_, at) => etcd.put(`/beats/${at}`, "")));
   await go("changes");
@@ -161,7 +161,7 @@ async function busyKeys({ page, etcd, go }: Scene): Promise<void> {
   assert.equal(await etcd.count({ prefix: "/beats/" }), 100);
 }
 
-async function alphabets({ page, etcd, go }: Scene): Promise<void> {
+async function alphabets({ page, etcd, go }: StepContext): Promise<void> {
   const markup = "<img src=x onerror=alert(1)>";
   const names = [markup, "a b&c=#%", "ключ", "مفتاح", "कुंजी", "鍵", "🔑"];
   for (const name of [...names, "🔑\n\u202e"]) await etcd.put(`/odd/${name}`, `=${name}`);
@@ -184,7 +184,7 @@ async function alphabets({ page, etcd, go }: Scene): Promise<void> {
   assert.equal(await tree(page).getByRole("link").count(), 1);
 }
 
-async function largeValue({ page, etcd, go }: Scene): Promise<void> {
+async function largeValue({ page, etcd, go }: StepContext): Promise<void> {
   const value = (middle: string): string =>
     `${"x ".repeat(375_000)}${middle}${" y".repeat(375_000)}`;
   await etcd.put("large", value("old"));
@@ -199,7 +199,7 @@ async function largeValue({ page, etcd, go }: Scene): Promise<void> {
   assert.ok(String(bytes) === value("old"));
 }
 
-async function leases({ page, etcd, go, inspect }: Scene): Promise<void> {
+async function leases({ page, etcd, go, inspect }: StepContext): Promise<void> {
   await go("leases");
   await press(button(page, "Grant a lease"));
   await confirm(page, "Grant", { "Seconds to live": "3000" });
@@ -215,7 +215,7 @@ async function leases({ page, etcd, go, inspect }: Scene): Promise<void> {
   assert.equal(await etcd.get("/workers/1"), undefined);
 }
 
-export const keyScenes = {
+export const keySteps = {
   "a change appears live and is undone, but never over a write that the user has not seen": undo,
   "the keyboard pauses, resumes and undoes": keyboard,
   "an edit does not overwrite somebody else's, and an old version comes back": edit,
