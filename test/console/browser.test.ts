@@ -71,7 +71,8 @@ for (const { kind, colorScheme, width } of runs) {
       };
       for (const [name, step] of Object.entries({
         ...keySteps,
-        ...editorSteps,
+        // The editor does not depend on the server.
+        ...(kind === "quorate" && editorSteps),
         ...planSteps,
         ...operatorSteps,
       })) {

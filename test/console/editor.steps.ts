@@ -1,7 +1,7 @@
-// What people do in the editor and with times. The steps run in order on one server.
+// What people do in the editor. The steps run in order on one server.
 import assert from "node:assert/strict";
 import type { StepContext } from "./keys.steps.ts";
-import { button, card, confirm, dialog, field, press, sees } from "./test-console.ts";
+import { button, confirm, dialog, field, press, sees } from "./test-console.ts";
 
 async function openEditor(
   { page, etcd, go }: StepContext,
@@ -75,29 +75,8 @@ async function timeToLive({ page, etcd, go }: StepContext): Promise<void> {
   await confirm(page, "Revoke");
 }
 
-async function times({ page, etcd, go, hasTimes, inspect }: StepContext): Promise<void> {
-  if (!hasTimes) {
-    await go("changes", { until: "1m ago" });
-    return sees(page, "does not record when");
-  }
-  const { revision } = await etcd.put("/billing/currency", "USD");
-  await go("changes", { prefix: "/billing/currency" });
-  const time = card(page, `Revision ${revision}`).locator("time");
-  const [, day, clock, zone] = /^(\S+) (\S+) (UTC-[78]) /.exec(
-    (await time.getAttribute("title"))!,
-  )!;
-  await field(page, "Jump to").fill(`${day} ${clock}`);
-  await sees(page, `Changes up to revision ${revision}, the store at ${day} ${clock} ${zone}`);
-  await go("compare", { prefix: "/billing/", from: `${day} ${clock}` });
-  await sees(page, `the store at ${day} ${clock} ${zone}`);
-  const expected = await etcd.times.revisionAt(Date.parse(`${day}T${clock}-0${zone!.at(-1)}:00`));
-  await button(page, `Revert to revision ${expected.revision}`).waitFor();
-  await inspect();
-}
-
 export const editorSteps = {
   "JSON is formatted, checked and made compact again, and only the edit changes": json,
   "line endings, control characters and bytes stay as they were": untouchedBytes,
   "a new key gets a time to live, and its lease is found by the key": timeToLive,
-  "a time that the page shows can be typed back, from another time zone": times,
 };

@@ -1,4 +1,4 @@
-// What people do with many keys at once. The steps run in order on one server.
+// What people do with times, and with many keys at once. The steps run in order on one server.
 import assert from "node:assert/strict";
 import { op } from "../../src/client/index.ts";
 import type { StepContext } from "./keys.steps.ts";
@@ -86,7 +86,28 @@ async function beforeCompaction({ page, etcd, go, inspect }: StepContext): Promi
   assert.equal((await etcd.get("/site/motto"))!.text, "good");
 }
 
+async function times({ page, etcd, go, hasTimes, inspect }: StepContext): Promise<void> {
+  if (!hasTimes) {
+    await go("changes", { until: "1m ago" });
+    return sees(page, "does not record when");
+  }
+  const { revision } = await etcd.put("/billing/currency", "USD");
+  await go("changes", { prefix: "/billing/currency" });
+  const time = card(page, `Revision ${revision}`).locator("time");
+  const [, day, clock, zone] = /^(\S+) (\S+) (UTC-[78]) /.exec(
+    (await time.getAttribute("title"))!,
+  )!;
+  await field(page, "Jump to").fill(`${day} ${clock}`);
+  await sees(page, `Changes up to revision ${revision}, the store at ${day} ${clock} ${zone}`);
+  await go("compare", { prefix: "/billing/", from: `${day} ${clock}` });
+  await sees(page, `the store at ${day} ${clock} ${zone}`);
+  const expected = await etcd.times.revisionAt(Date.parse(`${day}T${clock}-0${zone!.at(-1)}:00`));
+  await button(page, `Revert to revision ${expected.revision}`).waitFor();
+  await inspect();
+}
+
 export const planSteps = {
+  "a time that the page shows can be typed back, from another time zone": times,
   "an undo names the other keys of its transaction and the lock that it leaves alone": transaction,
   "a file is imported, its folder renamed, and a key copied": importAndRename,
   "the last value before a compaction is listed and restored": beforeCompaction,

@@ -7,6 +7,7 @@ import { after, test } from "node:test";
 import { op } from "../../src/client/index.ts";
 import type { Author, ChangeSet, TreeEntry } from "../../src/console/server/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
+import { TestCluster } from "../e2e/test-cluster.ts";
 import { until } from "../until.ts";
 import { ask, runQuorate, startTestConsole } from "./test-console.ts";
 
@@ -50,6 +51,19 @@ test("a typed time is read in the browser's zone, unless it names its own", asyn
   assert.match(await typed("0:00", "Asia/Tokyo"), /T15:00:00/);
   await assert.rejects(typed("2999-01-01 10:00", "Asia/Tokyo"), /\+09:00 is in the future/);
   await assert.rejects(typed("2025-11-02 01:30", "America/Los_Angeles"), /came twice/);
+});
+
+test("changes have times when only one of the endpoints records them", async () => {
+  await using cluster = await TestCluster.start(["etcd", "quorate"], {
+    flags: ["--unsafe-no-fsync"],
+  });
+  using mixed = await startTestConsole(cluster.members.map(({ endpoint }) => endpoint));
+  await mixed.etcd.put("a", "1");
+  const timeOf = async () =>
+    (await ask<{ items: ChangeSet[] }>(mixed.url, "changes", { selection: { key: "a" } })).items[0]
+      ?.time;
+  await until("the time of the change", timeOf);
+  for (let again = 0; again < 4; again++) assert.ok(await timeOf());
 });
 
 test("a search finds a value and a key as they are shown", async () => {

@@ -38,7 +38,7 @@ export const Heading = ({ title, hint, children }: Parent & { title: string; hin
       <h1>{title}</h1>
       <p class="muted">{hint}</p>
     </div>
-    {children}
+    <div class="row">{children}</div>
   </div>
 );
 

@@ -40,7 +40,17 @@ const theme = EditorView.theme({
   ".cm-lintRange-error": { backgroundImage: "none", textDecoration: "underline wavy var(--bad)" },
   ".cm-foldPlaceholder": { border: "none", background: "var(--sunken)", color: "var(--text)" },
   ".cm-panels, .cm-tooltip": { background: "var(--sunken)", color: "var(--text)" },
-  ".cm-button, .cm-textfield": { background: "var(--surface)", color: "var(--text)" },
+  ".cm-panels-bottom": { borderTop: "1px solid var(--line)" },
+  ".cm-button, .cm-textfield": {
+    border: "1px solid var(--line-strong)",
+    borderRadius: "4px",
+    background: "var(--surface)",
+    color: "var(--text)",
+    fontSize: "12px",
+  },
+  ".cm-textfield::placeholder": { color: "var(--muted)" },
+  ".cm-searchMatch": { backgroundColor: "var(--warn-soft)" },
+  ".cm-searchMatch-selected": { outline: "1px solid var(--warn)" },
 });
 
 // CodeMirror's own Enter removes white space around the cursor. Ctrl-Enter confirms the dialog.

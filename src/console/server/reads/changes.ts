@@ -30,7 +30,6 @@ interface RevisionEvents {
 
 const revisionsMax = 30;
 const editsMax = 5;
-const summarizedEditsMax = 2;
 const readsAtOnce = 64;
 const lookBackMs = 3000;
 const windowGrowth = 16;
@@ -76,8 +75,7 @@ const changeSets = (context: Context, found: readonly RevisionEvents[]): Promise
     found.map((each) => {
       const { revision, count, events } = each;
       if (count <= editsMax) return { revision, count, edits: events.map(editOfEvent) };
-      const edits = events.slice(0, summarizedEditsMax).map(editOfEvent);
-      return { revision, count, summary: summaryOf(each), edits };
+      return { revision, count, summary: summaryOf(each), edits: [editOfEvent(events[0]!)] };
     }),
   );
 

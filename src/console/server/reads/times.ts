@@ -14,14 +14,25 @@ export interface RevisionTime {
   readonly isExact: boolean;
 }
 
-/** Empty for a server that records no times, such as Go's etcd. */
+const memberTimeoutMs = 1000;
+
+/** Go's etcd records no times, so the other endpoints are asked then. Empty if none knows. */
 export async function spansOf(
   { etcd, signal }: Context,
   revisions: readonly number[],
 ): Promise<Map<number, RevisionSpan>> {
   if (revisions.length === 0) return new Map();
   const asked = { first: Math.min(...revisions), last: Math.max(...revisions) };
-  const spans = await etcd.times.spans(asked, { signal }).catch(() => []);
+  const askOthers = () =>
+    Promise.any(
+      etcd.endpoints.map((endpoint) =>
+        etcd.times.spans(asked, { endpoint, signal, timeoutMs: memberTimeoutMs }),
+      ),
+    );
+  const spans = await etcd.times
+    .spans(asked, { signal })
+    .catch(() => (etcd.endpoints.length > 1 ? askOthers() : []))
+    .catch(() => []);
   return new Map(
     revisions.flatMap((revision) => {
       const span = spans.find(
