@@ -9,14 +9,14 @@ import { projectRoot } from "./peers/peers.ts";
 const releasedBefore = "2026-12-20";
 
 /** Installs one version of a package unless it is there, and returns the package's folder. */
-export function npmTool(name: string, version: string): string {
+export function npmTool(name: string, version: string, moreFlags: readonly string[] = []): string {
   const cwd = join(projectRoot, ".cache/tools", `${name.replace("/", "-")}-${version}`);
   const stamp = join(cwd, "installed");
   if (!existsSync(stamp)) {
     mkdirSync(cwd, { recursive: true });
     writeFileSync(join(cwd, "package.json"), '{"private":true}');
     const flags = ["--ignore-scripts", "--no-audit", "--no-fund", `--before=${releasedBefore}`];
-    execFileSync("npm", ["install", ...flags, `${name}@${version}`], { cwd, stdio: "pipe" });
+    execFileSync("npm", ["install", ...flags, ...moreFlags, `${name}@${version}`], { cwd, stdio: "pipe" });
     writeFileSync(stamp, "");
   }
   return join(cwd, "node_modules", name);

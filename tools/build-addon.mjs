@@ -1,6 +1,6 @@
 // node tools/build-addon.mjs [FOLDER]: compiles src/io/host/node/addon/addon.c for every system, with clang
 // and lld. The results are committed, so that an install needs no compiler. Debian 12's clang 14 reproduces
-// them byte for byte (test/long/addon.test.ts).
+// them byte for byte (test/long/systems/addon.test.ts).
 import { execFileSync } from "node:child_process";
 import { copyFileSync, chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
