@@ -63,6 +63,8 @@ export function createDatabaseFile(
   } finally {
     file.close();
   }
+  // Go's etcd may have created the file during the sync. Replacing it would take its lock away.
+  if ((disk.stat(path)?.size ?? 0) > 0) return disk.unlink(temporary);
   disk.rename(temporary, path);
   disk.syncDirectoryNow(parentDirectory(path));
 }
