@@ -47,7 +47,7 @@ function run(command, args, cwd) {
   });
 }
 
-/** Whether dist/ is up to date. bin/launch.sh makes the same check. */
+/** Whether dist/ is up to date. bin/launch.sh makes a similar check. */
 function isBuilt() {
   const made = statSync(join(root, "dist/package.json"), { throwIfNoEntry: false });
   if (made === undefined) return false;

@@ -1,5 +1,5 @@
 import { realpathSync } from "node:fs";
-import { type Front, runServer } from "../../server/embed/index.ts";
+import { type TerminalOutput, runServer } from "../../server/embed/index.ts";
 import { ignoreSignals, tuneV8 } from "../etcd/index.ts";
 import { clientCommand, greeting } from "./greeting.ts";
 import { TerminalLog } from "./terminal-log.ts";
@@ -9,12 +9,12 @@ export async function serve(argv: readonly string[]): Promise<void> {
   tuneV8();
   ignoreSignals();
   await runServer(argv, {
-    front: process.stderr.isTTY ? terminalFront() : undefined,
+    terminal: process.stderr.isTTY ? terminalOutput() : undefined,
     offersConsole: true,
   });
 }
 
-function terminalFront(): Front {
+function terminalOutput(): TerminalOutput {
   const write = (text: string): void => void process.stderr.write(text);
   const log = new TerminalLog(write);
   return {

@@ -1,6 +1,6 @@
-// The Clock port: the only time a machine knows.
+// The Clock port: the only source of time for the code that is given one.
 
-/** Ends a wait; harmless when it already ended. */
+/** Cancels a timer. It does nothing if the timer has fired. */
 export type Cancel = () => void;
 
 export interface Clock {
@@ -12,11 +12,11 @@ export interface Clock {
   after(ms: number, fn: () => void): Cancel;
   /** Calls `fn` after the running callback has returned, before any timer or input. */
   soon(fn: () => void): void;
-  /** Calls `fn` after input that waits has been handled. */
+  /** Calls `fn` after pending input has been handled. */
   later(fn: () => void): void;
 }
 
-/** Calls `fn` each time that `ms` have passed, until it is ended. */
+/** Calls `fn` every `ms` milliseconds, until it is cancelled. */
 export function every(clock: Clock, ms: number, fn: () => void): Cancel {
   let cancel: Cancel;
   const wait = (): void => {

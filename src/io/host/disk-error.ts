@@ -1,7 +1,7 @@
 // Errors of the Disk port.
 
 /** Go's text for each errno. etcd's messages end with it. */
-const wordsOf: Readonly<Record<string, string>> = {
+const errnoTexts: Readonly<Record<string, string>> = {
   EACCES: "permission denied",
   EBUSY: "device or resource busy",
   EDQUOT: "disk quota exceeded",
@@ -34,7 +34,7 @@ export class DiskError extends Error {
   readonly path: string;
 
   constructor(operation: string, path: string, code: string, cause?: unknown) {
-    super(`${operation} ${path}: ${wordsOf[code] ?? code}`, { cause });
+    super(`${operation} ${path}: ${errnoTexts[code] ?? code}`, { cause });
     this.code = code;
     this.operation = operation;
     this.path = path;
@@ -45,6 +45,6 @@ export class DiskError extends Error {
 export const isDiskError = (error: unknown, code: string): boolean =>
   error instanceof DiskError && error.code === code;
 
-/** Whether the disk is full, or this user's part of it. */
+/** Whether the disk is full or this user's quota is used up. */
 export const hasNoRoom = (error: unknown): boolean =>
   isDiskError(error, "ENOSPC") || isDiskError(error, "EDQUOT");

@@ -11,7 +11,7 @@ export interface OpenOptions {
   readonly create?: boolean;
   /** With `create`: fails with EEXIST when it is there. */
   readonly exclusive?: boolean;
-  /** Cuts it to nothing. */
+  /** Truncates the file to zero bytes. */
   readonly truncate?: boolean;
   /** Permission bits of a new file, before the umask. Default: 0o600. */
   readonly mode?: number;
@@ -47,7 +47,7 @@ export interface Disk {
   unlink(path: string): void;
   /** Creates the directory and its parents, unless they exist. Default mode: 0o700. */
   mkdir(path: string, mode?: number): void;
-  /** Removes the file or the whole tree; content when it is not there. */
+  /** Removes the file or the whole tree. A missing path is no error. */
   rmtree(path: string): void;
   /** Names in byte order. */
   readdir(path: string): string[];
@@ -88,13 +88,13 @@ export interface DiskFile {
   /** Like `truncate`, off the calling thread. */
   truncateInBackground(size: number, done: Synced): void;
   size(): number;
-  /** At least `size` bytes long, by zeros at the end that take no room before they are written. */
+  /** Extends the file to at least `size` bytes. The new part is sparse and reads as zeros. */
   allocate(size: number): void;
-  /** Gives the descriptor back; further calls fail. Closing twice is harmless. */
+  /** Closes the descriptor; further calls fail. Closing twice is harmless. */
   close(): void;
 }
 
-/** Reads the whole file into bytes of its own. */
+/** Reads the whole file into a new array. */
 export function readWholeFile(disk: Disk, path: string): Uint8Array {
   const file = disk.open(path, { readOnly: true });
   try {
@@ -106,7 +106,7 @@ export function readWholeFile(disk: Disk, path: string): Uint8Array {
   }
 }
 
-/** Creates or replaces the file in place and syncs it; its directory is the caller's business. */
+/** Creates or replaces the file in place and syncs it. The caller syncs the directory. */
 export function writeWholeFile(disk: Disk, path: string, bytes: Uint8Array, mode = 0o600): void {
   const file = disk.open(path, { create: true, truncate: true, mode });
   try {

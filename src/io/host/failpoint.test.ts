@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { behind, type Clock } from "./index.ts";
 
-test("a sleep behind a request's place holds up that request, and none without one", () => {
+test("a request is delayed only by a failpoint that sleeps", () => {
   const waits: number[] = [];
   const clock = { after: (ms: number) => void waits.push(ms) } as unknown as Clock;
   let served = 0;

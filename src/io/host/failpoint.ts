@@ -1,10 +1,10 @@
 import type { Clock } from "./clock.ts";
 
 /**
- * A named place where a test may stop, delay or break the program, with gofail's names
+ * A named point where a test may stop, delay or break the program, with gofail's names
  * (`walBeforeSync`). Without a failpoint function it costs nothing.
  *
- * A returned text is the error of a `string` failpoint; a `panic` one throws. A place passes `sleep` if
+ * A returned text is the error of a `string` failpoint; a `panic` one throws. A caller passes `sleep` if
  * a delay should block less than the whole process.
  */
 export type Failpoint = (name: string, sleep?: (ms: number) => void) => string | undefined | void;

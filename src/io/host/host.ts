@@ -2,7 +2,7 @@ import type { Clock } from "./clock.ts";
 import type { Disk } from "./disk.ts";
 import type { Random } from "./random.ts";
 
-/** The outside world that a member keeps its state in and its time by. */
+/** The disk, clock and randomness that a member uses. */
 export interface Host {
   readonly clock: Clock;
   readonly disk: Disk;

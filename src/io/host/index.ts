@@ -1,4 +1,4 @@
-// io/host: interfaces for disk, clock, randomness and log. Rooms are given these ports, so the
+// io/host: interfaces for disk, clock, randomness and log. Modules are given these ports, so the
 // simulator can supply its own. Every disk failure is a DiskError with Go's text. The implementations
 // for Node are in node/index.ts.
 export { type Cancel, type Clock, every } from "./clock.ts";
@@ -23,5 +23,5 @@ export type { Host } from "./host.ts";
 export { type Log, type LogFields, type LogLevel, silentLog } from "./log.ts";
 export { gcBoundsSeconds, type ProcessStats, type Quantiles } from "./process-stats.ts";
 export { type Random, repeatableRandom } from "./random.ts";
-export { shownArguments, shownValue } from "./shown-arguments.ts";
+export { redactArguments, redactValue } from "./redact.ts";
 export { stallBoundsSeconds, StallMonitor } from "./stall-monitor.ts";

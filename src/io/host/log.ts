@@ -1,4 +1,4 @@
-// The Log port: what a machine may say to its operator. Lines have the shape of etcd's zap logger.
+// The Log port: messages for the operator. Lines have the shape of etcd's zap logger.
 
 export type LogLevel = "debug" | "info" | "warn" | "error" | "dpanic" | "panic" | "fatal";
 /** Field values; a bigint prints as a bare number, an Error as its message. */
@@ -17,7 +17,7 @@ export interface Log {
 }
 
 const nothing = (): void => {};
-/** Says nothing: for tests. */
+/** Discards every line. It is for tests. */
 export const silentLog: Log = {
   debug: nothing,
   info: nothing,

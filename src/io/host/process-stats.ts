@@ -1,4 +1,4 @@
-// The ProcessStats port: what a process can say of itself and its machine.
+// The ProcessStats port: figures about the process and its machine, for metrics.
 
 import type { Histogram } from "../../base/index.ts";
 

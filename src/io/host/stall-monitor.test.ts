@@ -4,7 +4,7 @@ import type { Clock } from "./clock.ts";
 import { silentLog } from "./log.ts";
 import { StallMonitor } from "./stall-monitor.ts";
 
-test("a monitor notes how late it is called, and says so once in a while", () => {
+test("a monitor records how late its timer fires, and limits its warnings", () => {
   let now = 0;
   let wake: (() => void) | undefined;
   const clock = {
@@ -41,7 +41,7 @@ test("a monitor notes how late it is called, and says so once in a while", () =>
   assert.equal(wake, undefined);
 });
 
-test("a thread at rest for a second is asked less, until it has work again", () => {
+test("a thread that is idle for a second is sampled less often, until it has work again", () => {
   let now = 0;
   let spent = 0;
   let wake = (): void => {};
@@ -56,15 +56,15 @@ test("a thread at rest for a second is asked less, until it has work again", () 
   } as unknown as Clock;
   const monitor = new StallMonitor(clock, silentLog, () => spent);
   monitor.start();
-  const look = (spentMs: number): number => {
+  const sample = (spentMs: number): number => {
     now += waits.at(-1)!;
     spent += spentMs;
     wake();
     return waits.at(-1)!;
   };
-  for (let quiet = 1; quiet < 50; quiet++) assert.equal(look(0.1), 20);
-  assert.equal(look(0.1), 100);
-  assert.equal(look(4), 100);
-  assert.equal(look(6), 20, "six of a hundred milliseconds are work");
-  assert.equal(look(0.1), 20, "and rest is counted anew");
+  for (let quiet = 1; quiet < 50; quiet++) assert.equal(sample(0.1), 20);
+  assert.equal(sample(0.1), 100);
+  assert.equal(sample(4), 100);
+  assert.equal(sample(6), 20, "six of a hundred milliseconds are work");
+  assert.equal(sample(0.1), 20, "and rest is counted anew");
 });

@@ -1,14 +1,14 @@
-// How late the event loop is: a timer asks to be called every few milliseconds and notes how much later
-// it was. What runs too long in one piece shows here, and so does a machine that has no time for us.
+// Measures the event loop's delay with a timer that fires every few milliseconds. The delay shows long
+// synchronous work, and an overloaded machine too.
 import { Histogram } from "../../base/index.ts";
 import type { Cancel, Clock } from "./clock.ts";
 import type { Log } from "./log.ts";
 
 const everyMs = 20;
-/** A thread that did next to nothing for a second is asked less: the asking was most of what it did. */
-const atRestEveryMs = 100;
-const atRestShare = 0.05;
-const looksToRest = 50;
+/** A thread that was idle for a second is sampled less often, because sampling was most of its work. */
+const idleEveryMs = 100;
+const idleShare = 0.05;
+const idleSamplesMax = 50;
 /** A heartbeat is due every 100 ms by default: a stall of this length is worth a line. */
 const warnFromMs = 150;
 /** Shortest interval between two warnings. */
@@ -19,9 +19,9 @@ export const stallBoundsSeconds: readonly number[] = [
 ];
 
 export class StallMonitor {
-  /** Seconds the loop was late, each time it was asked. */
+  /** The loop's delay at each sample, in seconds. */
   readonly delays = new Histogram(stallBoundsSeconds);
-  /** Seconds of processor time the thread had between two looks: a piece of work is no longer than that. */
+  /** The thread's CPU seconds between two samples. No synchronous task took longer. */
   readonly busy = new Histogram(stallBoundsSeconds);
   /** The longest stall since the start, in milliseconds. */
   longestMs = 0;
@@ -29,13 +29,13 @@ export class StallMonitor {
   readonly #log: Log;
   readonly #threadCpuMs: () => number;
   #spentMs = 0;
-  /** Looks in a row that found the thread at rest. */
-  #restLooks = 0;
+  /** Consecutive samples that found the thread idle. */
+  #idleSamples = 0;
   #cancel: Cancel = () => {};
   #dueMs = 0;
   #warnedMs = -Infinity;
 
-  /** `threadCpuMs` is what the thread has used of a processor so far. */
+  /** `threadCpuMs` returns the thread's CPU time so far. */
   constructor(clock: Clock, log: Log, threadCpuMs: () => number = () => 0) {
     this.#clock = clock;
     this.#log = log;
@@ -44,17 +44,17 @@ export class StallMonitor {
 
   start(): void {
     this.#spentMs = this.#threadCpuMs();
-    this.#look();
+    this.#schedule();
   }
 
-  #look(): void {
-    const waitMs = this.#restLooks < looksToRest ? everyMs : atRestEveryMs;
+  #schedule(): void {
+    const waitMs = this.#idleSamples < idleSamplesMax ? everyMs : idleEveryMs;
     this.#dueMs = this.#clock.nowMs() + waitMs;
     this.#cancel = this.#clock.after(waitMs, () => {
       const nowMs = this.#clock.nowMs();
-      const spentMs = this.#note(Math.max(0, nowMs - this.#dueMs), nowMs);
-      this.#restLooks = spentMs < waitMs * atRestShare ? this.#restLooks + 1 : 0;
-      this.#look();
+      const spentMs = this.#record(Math.max(0, nowMs - this.#dueMs), nowMs);
+      this.#idleSamples = spentMs < waitMs * idleShare ? this.#idleSamples + 1 : 0;
+      this.#schedule();
     });
   }
 
@@ -62,8 +62,8 @@ export class StallMonitor {
     this.#cancel();
   }
 
-  /** Returns what the thread has spent since the last look. */
-  #note(lateMs: number, nowMs: number): number {
+  /** Returns the thread's CPU time since the last sample. */
+  #record(lateMs: number, nowMs: number): number {
     this.delays.observe(lateMs / 1000);
     const allMs = this.#threadCpuMs();
     const spentMs = Math.max(0, allMs - this.#spentMs);

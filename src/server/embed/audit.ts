@@ -6,7 +6,7 @@ import { counter } from "../metrics/index.ts";
 import type { ServiceOptions } from "../rpc/index.ts";
 import type { ServerMetrics } from "./metrics.ts";
 
-interface Place {
+interface AuditDeps {
   readonly config: Config;
   readonly host: Host;
   readonly log: Log;
@@ -19,7 +19,7 @@ interface Audit extends Pick<ServiceOptions, "wrap"> {
 
 /** Without --quorate-audit-log nothing is loaded and no method is wrapped. */
 export async function openAudit(
-  { config, host, log, metrics }: Place,
+  { config, host, log, metrics }: AuditDeps,
   server: EtcdMember,
 ): Promise<Audit> {
   if (config.audit === undefined) return { close: () => Promise.resolve() };

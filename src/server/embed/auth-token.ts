@@ -25,7 +25,7 @@ export interface OpenedCredentials {
   close(): Promise<void>;
 }
 
-/** @throws invalidAuthOptions, missingAuthKey, authKeyMismatch, and what a bad key is refused with */
+/** @throws invalidAuthOptions, missingAuthKey, authKeyMismatch, or the parser's error for a bad key */
 export function openCredentials(config: Config, clock: Clock, log: Log): OpenedCredentials {
   const tokens = tokensOf(config, clock, log);
   const passwords = new BcryptPasswords({ cost: costOf(config.bcryptCost, log) });

@@ -7,7 +7,7 @@ import { defragmentAtStart } from "./bootstrap-defrag.ts";
 
 const megabyte = 1024 * 1024;
 
-/** What is said and done at start with so many megabytes free of 20. */
+/** The log lines and actions of a start, when this many of 20 megabytes are free. */
 function started(freeMegabytes: number, threshold: number): string[] {
   const done: string[] = [];
   const host = {
@@ -20,7 +20,7 @@ function started(freeMegabytes: number, threshold: number): string[] {
   return done;
 }
 
-test("a database is defragmented at start when it has as much to give back as the flag says", () => {
+test("a database is defragmented at start when its free space reaches the flag's threshold", () => {
   assert.deepEqual(started(5, 0), []);
   assert.deepEqual(started(4, 5), ["Skipping defragmentation"]);
   assert.deepEqual(started(5, 5), ["defragmenting", "defragment"]);

@@ -1,4 +1,4 @@
-// --bootstrap-defrag-threshold-megabytes: a database with much to give back is defragmented at start.
+// --bootstrap-defrag-threshold-megabytes: a database with much free space is defragmented at start.
 import { humanSize } from "../../base/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import {

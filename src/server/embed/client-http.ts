@@ -24,7 +24,7 @@ export interface ClientHttp {
   readonly upgrade: (request: IncomingMessage, stream: UpgradeStream, first: Uint8Array) => void;
 }
 
-export interface ClientHttpParts {
+export interface ClientHttpDeps {
   readonly access: AccessController;
   /** Undefined with --enable-grpc-gateway=false. */
   readonly gateway: Gateway | undefined;
@@ -38,14 +38,14 @@ export function asksForWebSocket(request: IncomingMessage): boolean {
   return headers.upgrade?.toLowerCase() === "websocket" && url?.startsWith("/v3/") === true;
 }
 
-export function clientHttpOf({ access, gateway, others }: ClientHttpParts): ClientHttp {
+export function clientHttpOf({ access, gateway, others }: ClientHttpDeps): ClientHttp {
   return {
     request: (request, response) => {
       renewPath(request);
       const fields = access.admit(request, response);
       if (fields === undefined) return;
       const { method = "", url = "" } = request;
-      // A path that is written as it should be: nearly every request for the gateway.
+      // Nearly every request for the gateway has a path that needs no normalizing.
       if (gateway?.hasPath(url) === true) {
         return gateway.serve(method, url, new HttpExchange(request, response, fields));
       }

@@ -1,4 +1,4 @@
-// What ties a member to the others: how it begins in its cluster, and its transport.
+// Bootstraps a member into its cluster, and creates its peer transport.
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { ClusterRecords } from "../../core/apply/index.ts";
@@ -45,7 +45,7 @@ export interface PeerLink {
   readonly ask: AskPeer;
 }
 
-export interface LinkPlace {
+export interface LinkDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly dialer?: ((dialer: PeerDialer) => PeerDialer) | undefined;
@@ -54,10 +54,10 @@ export interface LinkPlace {
 export function peerLink(
   config: Config,
   tls: ClientTls,
-  { clock, log, dialer: between }: LinkPlace,
+  { clock, log, dialer: between }: LinkDeps,
 ): PeerLink {
   const localAddress = localAddressOf(config, log);
-  // etcd: a second and the election timeout.
+  // etcd waits one second plus the election timeout.
   const dialTimeoutMs = 1000 + config.electionMs;
   const options = { dialTimeoutMs, tls, ...(localAddress && { localAddress }) };
   // Separate connection pools keep raft's messages from waiting behind lease renewals.
@@ -77,11 +77,11 @@ export function peerLink(
 export const walDirectoryOf = (config: Config): string =>
   config.walDirectory || join(config.dataDirectory, "member", "wal");
 
-/** Whether the member has begun before: then its cluster is known. */
+/** Whether the member has a log from an earlier start, and so knows its cluster. */
 export const isInitialized = (config: Config, disk: Disk): boolean =>
   walExists(disk, walDirectoryOf(config));
 
-export interface BootPlace {
+export interface BootDeps {
   readonly config: Config;
   readonly host: Host;
   readonly log: Log;
@@ -93,20 +93,20 @@ export interface BootPlace {
 }
 
 /** Founds a cluster, joins one, or restarts from the data directory. */
-export async function bootMember(place: BootPlace, ask: AskPeer): Promise<Booted> {
+export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> {
   try {
-    const { healer, backend } = place;
+    const { healer, backend } = deps;
     healer.checkLogExists();
-    const booted = await begin(place, ask);
+    const booted = await begin(deps, ask);
     return healer.checkBooted(booted, new ClusterRecords(backend.host.backend).consistentIndex());
   } catch (error) {
-    place.log.error("bootstrap failed", { error });
+    deps.log.error("bootstrap failed", { error });
     throw error;
   }
 }
 
 async function begin(
-  { config, host, log, backend, snapshotter, failpoint, walMeter, healer }: BootPlace,
+  { config, host, log, backend, snapshotter, failpoint, walMeter, healer }: BootDeps,
   ask: AskPeer,
 ): Promise<Booted> {
   requireKnownStorage(backend, log);
@@ -163,7 +163,7 @@ async function foundersOf(config: Config, log: Log): Promise<Config> {
   const urls = config.advertisePeerUrls.map(({ text }) => text).toSorted();
   const id = memberIdOf(urls, config.initialClusterToken, sha1);
   const own = urls.map((url) => `${config.name}=${url}`).join(",");
-  // Loaded now: few members need it, once.
+  // Loaded lazily, because few members need it.
   const { discover } = await import("./discovery/index.ts");
   return { ...config, initialCluster: await discover(config.discovery, id, own, log) };
 }
@@ -196,7 +196,7 @@ async function joinIfExisting(
   throw new Error(`member ${id64Hex(known)} has already been bootstrapped`);
 }
 
-/** A crash came between a snapshot's record in the log and its database: it is put in place now. */
+/** Installs a received database if a crash came after the snapshot's record in the log. */
 function recoverDatabase(
   log: Log,
   backend: OpenedBackend,
@@ -225,7 +225,7 @@ function recoverDatabase(
   return standsAt();
 }
 
-/** A newer etcd may have kept there what this one would lose (storage/schema, Validate). */
+/** Refuses data of a newer etcd, which this version would lose (storage/schema, Validate). */
 function requireKnownStorage(backend: OpenedBackend, log: Log): void {
   const version = new ClusterRecords(backend.host.backend).storageVersion();
   if (version === undefined || !isLessMinor(etcdVersion, version)) return;
@@ -237,20 +237,20 @@ function requireKnownStorage(backend: OpenedBackend, log: Log): void {
   throw new Error(error);
 }
 
-export interface TransportPlace {
+export interface TransportDeps {
   readonly config: Config;
   readonly host: Host;
   readonly log: Log;
   readonly booted: Booted;
-  /** Takes in databases of others. */
+  /** Receives database snapshots from peers. */
   readonly snapshotter: Snapshotter;
   readonly link: PeerLink;
   readonly metrics: { readonly network: NetworkMeters };
 }
 
-/** What every transport of this member is made with. */
+/** The options that all transports of this member share. */
 export const transportOptions = (
-  { config, host, log, link }: Pick<TransportPlace, "config" | "host" | "log" | "link">,
+  { config, host, log, link }: Pick<TransportDeps, "config" | "host" | "log" | "link">,
   { id, clusterId }: Pick<Booted, "id" | "clusterId">,
 ): Omit<TransportOptions, "raft" | "snapshots"> => ({
   id,
@@ -265,10 +265,10 @@ export const transportOptions = (
 
 /** The transport of this member. */
 export const transportOf =
-  (place: TransportPlace) =>
+  (deps: TransportDeps) =>
   (raft: RaftPort): Transport => {
-    const { booted, snapshotter: snapshots, metrics } = place;
-    const options = transportOptions(place, booted);
+    const { booted, snapshotter: snapshots, metrics } = deps;
+    const options = transportOptions(deps, booted);
     const transport = new Transport({ ...options, raft, snapshots, observer: metrics.network });
     metrics.network.attach(transport.counters);
     return transport;

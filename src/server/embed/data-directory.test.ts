@@ -44,7 +44,7 @@ test("a directory that cannot be listed is not taken for an empty one", (t) => {
   );
 });
 
-test("what is above the data directory need not be read nor synced", (t) => {
+test("the data directory's parents need not be readable or syncable", (t) => {
   const above = join(folderOf(t), "above");
   mkdirSync(above);
   const nobody = 65534;

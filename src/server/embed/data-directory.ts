@@ -1,4 +1,4 @@
-// The data directory as a start finds it and leaves it: etcd's warnings about what is odd there, and the
+// Checks the data directory at a start, with etcd's warnings, and creates the
 // folders that a member needs (etcdmain.identifyDataDirOrDie, fileutil.TouchDirAll).
 import { errorText } from "../../base/index.ts";
 import { dirname, join, resolve } from "node:path";
@@ -53,7 +53,7 @@ function namesIn(directory: string, disk: Disk, log: Log): readonly string[] {
   }
 }
 
-/** Makes member/snap and what is above it; the names are durable before anything is kept there. */
+/** Creates member/snap and its parents, and syncs them before any file is stored there. */
 export function makeDirectories(dataDirectory: string, disk: Disk, log: Log): void {
   const member = join(dataDirectory, "member");
   const snap = join(member, "snap");
@@ -85,7 +85,7 @@ function syncIfPossible(directory: string, disk: Disk): void {
 
 const privateMode = 0o700;
 
-/** Whether it is there; throws when nothing can be written into it. */
+/** Returns whether the directory exists. Throws if it is not writable. */
 function checkDirectory(directory: string, disk: Disk, log: Log): boolean {
   const found = disk.stat(directory);
   if (found === undefined) return false;

@@ -20,7 +20,7 @@ test("this machine's address is that of the interface by which the default route
   assert.equal(defaultHost(routes.replace(/^eth0.*$/m, ""), interfaces), undefined);
 });
 
-test("who listens everywhere and says nothing is known by that address, and else as it says", () => {
+test("a member on 0.0.0.0 advertises that address, unless flags name another", () => {
   const of = (...argv: string[]): Config =>
     withDefaultHost(configFrom(parseFlags(argv, {})), silentLog, () => "198.51.100.7");
   const open = of("--name=a", "--listen-peer-urls=http://0.0.0.0:23");

@@ -28,7 +28,7 @@ export class Http2Requests {
     this.#listener = withNormalizedRequests(listener);
   }
 
-  /** Serves a connection that brings nothing but such requests. */
+  /** Serves a connection that carries only plain HTTP requests. */
   readonly accept: NonNullable<MuxOptions["onHttp2"]> = (stream, _peer, first) => {
     const listener = this.beside(stream);
     if (listener === undefined) return void stream.destroy();

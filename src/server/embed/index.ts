@@ -12,10 +12,10 @@ export {
   UsageError,
   flagsText,
 } from "../config/index.ts";
-export { type Front, runServer } from "./run.ts";
+export { type TerminalOutput, runServer } from "./run.ts";
 export type { StartOptions } from "./start.ts";
 export type { RunningServer as RunningMember } from "./supervisor.ts";
 export { etcdVersion, quorateVersion, versionText } from "./version.ts";
 
-/** What makes a member; loaded when asked for, since a version or a refused flag needs none of it. */
+/** Loads the member's code lazily, because --version and a refused flag need none of it. */
 export const loadStart = (): Promise<typeof start> => import("./start.ts");

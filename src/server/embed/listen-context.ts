@@ -4,7 +4,7 @@ import type { HandshakeCounts } from "../../io/http/index.ts";
 import type { Config } from "../config/index.ts";
 import type { Security } from "./security.ts";
 
-/** What every listener is made with. */
+/** The settings that all listeners share. */
 export interface ListenContext {
   readonly config: Config;
   readonly security: Security;

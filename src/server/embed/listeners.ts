@@ -88,9 +88,9 @@ export async function listenForPeers(
   };
 }
 
-/** The client addresses, and what to say once they are served. */
+/** The open client listeners. */
 export interface ClientListeners extends Listeners {
-  /** The lines a start ends with; suites wait for them. */
+  /** Logs the last lines of a start. Test suites wait for them. */
   logReady(): void;
 }
 

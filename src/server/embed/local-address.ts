@@ -18,7 +18,7 @@ export function inferredAddress(config: AddressConfig): string | undefined {
     .find((each) => isIP(each) !== 0 && !isLoopback(each) && !isUnspecified(each));
 }
 
-/** The same, and etcd's lines about it. */
+/** Chooses the local address, and logs it as etcd does. */
 export function localAddressOf(config: AddressConfig, log: Log): string | undefined {
   if (!config.setsLocalAddress) return undefined;
   const urls = { "advertise-peer-urls": config.advertisePeerUrls.map(({ text }) => text) };

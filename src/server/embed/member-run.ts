@@ -5,7 +5,7 @@ import type { Config } from "../config/index.ts";
 import { Healer, type Repair } from "../healing/index.ts";
 import { walDirectoryOf } from "./cluster.ts";
 
-export interface RunParts {
+export interface RunDeps {
   readonly config: Config;
   readonly log: Log;
   readonly host: Host;
@@ -20,13 +20,13 @@ export class MemberRun {
   readonly healer: Healer;
   readonly #closers: (() => unknown)[] = [];
   readonly #damage = Promise.withResolvers<Repair>();
-  readonly #fail: RunParts["fail"];
+  readonly #fail: RunDeps["fail"];
   #isAborted = false;
 
-  constructor({ config, log, host, fail }: RunParts, mayRepair: () => boolean, found?: Repair) {
+  constructor({ config, log, host, fail }: RunDeps, mayRepair: () => boolean, found?: Repair) {
     this.host = { ...host, clock: this.fence.clock(host.clock), disk: this.fence.disk(host.disk) };
     this.#fail = fail;
-    const place = {
+    const deps = {
       ...config,
       ...this.host,
       log,
@@ -37,7 +37,7 @@ export class MemberRun {
         return config.heals && mayRepair();
       },
     };
-    this.healer = new Healer(place, found);
+    this.healer = new Healer(deps, found);
   }
 
   /** Resolves when damage has ended this run. */
@@ -45,7 +45,7 @@ export class MemberRun {
     return this.#damage.promise;
   }
 
-  /** Has these called if the run is aborted. For what does not come from `host`: sockets, threads. */
+  /** Registers functions for an abort to call. Sockets and threads need this; `host` covers the rest. */
   own(...closers: (() => unknown)[]): void {
     this.#closers.push(...closers);
     if (this.#isAborted) this.abort();
@@ -57,12 +57,12 @@ export class MemberRun {
     return part;
   }
 
-  /** What the parts of the member call when it cannot go on. */
+  /** Reports a fatal error of the member. */
   readonly fail = (error: Error): void => {
     if (!this.endsForRepair(error)) this.#fail(error);
   };
 
-  /** Aborts the run if a repair can mend what `error` tells of. Errors of an aborted run mean nothing. */
+  /** Aborts the run if `error` is damage that a repair can fix. Errors of an aborted run are ignored. */
   endsForRepair(error: unknown): boolean {
     if (this.#isAborted) return true;
     const repair = this.healer.diagnose(error);

@@ -1,7 +1,7 @@
-// The metrics of a running server, put together: registry, meters and who reads them.
+// Assembles a running server's metrics: the registry and its meters.
 import { bytesFromLatin1, decodeUtf8, id64Hex } from "../../base/index.ts";
 import type { GrpcStats, MethodCounts, ServerCall } from "../../io/grpc/index.ts";
-import { type Log, shownArguments, type StallMonitor } from "../../io/host/index.ts";
+import { type Log, redactArguments, type StallMonitor } from "../../io/host/index.ts";
 import { nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
 import type { RequestListener } from "../../io/http/index.ts";
 import type { Healer } from "../healing/index.ts";
@@ -55,7 +55,7 @@ export class ServerMetrics {
     this.disk.feed(registry);
     this.listener = metricsListener(registry, scrapes, log);
     this.variables = {
-      commandLine: shownArguments(process.argv.slice(1)),
+      commandLine: redactArguments(process.argv.slice(1)),
       fileLimit: () => stats().fileLimit,
       memory: () => {
         const { heapUsedBytes, heapBytes, residentBytes, allocatedBytes, externalBytes } = stats();
@@ -78,11 +78,11 @@ export class ServerMetrics {
    * (newUnaryInterceptor).
    */
   count(call: ServerCall, kind: "unary" | "stream"): boolean {
-    const said = call.metadata.get("client-api-version") ?? "unknown";
-    let counts = this.#clients.get(said);
+    const claimed = call.metadata.get("client-api-version") ?? "unknown";
+    let counts = this.#clients.get(claimed);
     if (counts === undefined) {
-      if (decodeUtf8(bytesFromLatin1(said)) === undefined) return false;
-      const version = this.#clients.size < clientVersionsMax ? said : "unknown";
+      if (decodeUtf8(bytesFromLatin1(claimed)) === undefined) return false;
+      const version = this.#clients.size < clientVersionsMax ? claimed : "unknown";
       counts = this.#clients.get(version) ?? { unary: 0, stream: 0 };
       this.#clients.set(version, counts);
     }

@@ -45,7 +45,7 @@ export class OpenedBackend {
     this.#log = log;
     this.#open = open;
     this.#file = file;
-    // Another program has written to the database, or made it: the index may be of another.
+    // Another program has written to the database, or made it: the stored index may not match it.
     if (!file.isKnown) this.#indexFile.remove();
     this.#host = { ...this.#hostOf(file), checkpoints: this.#indexFile };
   }
@@ -65,7 +65,7 @@ export class OpenedBackend {
     return { backend, prefetcher: backend.prefetcher(), close: () => backend.close() };
   }
 
-  /** Puts the file `received` in its place and opens it. The one before closes by and by. */
+  /** Replaces the database with the file `received`. The old one closes when its readers are done. */
   replace(received: string): BackendHost {
     const old = this.#file;
     this.#indexFile.remove();
@@ -153,7 +153,7 @@ async function commitBuckets(file: FileBackend, clock: Clock): Promise<void> {
 const reservedBytes = 16 * 1024 * 1024;
 const fullnessAgeMsMax = 200;
 
-/** Asks the file system at most every so often. */
+/** Returns a check for a full disk, which caches the file system's answer briefly. */
 function fullnessOf(
   file: FileBackend,
   path: string,

@@ -7,7 +7,7 @@ import { askMembersByHttp, type Healer, type RepairLink, type Roster } from "../
 import { isProbeUrl, repairingHttp } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { addRepairMetrics, metricsListener, MetricsRegistry } from "../metrics/index.ts";
-import { type LinkPlace, type PeerLink, peerLink, transportOptions } from "./cluster.ts";
+import { type LinkDeps, type PeerLink, peerLink, transportOptions } from "./cluster.ts";
 import type { ListenContext } from "./listen-context.ts";
 import { listenForMetrics, listenForProbes } from "./listeners.ts";
 import type { MemberRun } from "./member-run.ts";
@@ -24,7 +24,7 @@ const noSnapshots = {
 export function linkOfRun(
   run: MemberRun,
   { config, security, log }: ListenContext,
-  dialer: LinkPlace["dialer"],
+  dialer: LinkDeps["dialer"],
 ): PeerLink {
   const link = peerLink(config, peerClientTls(security, log), { ...run.host, log, dialer });
   run.owned(link.dialer);
@@ -58,7 +58,7 @@ export const checkFounding = (healer: Healer, server: EtcdMember, link: PeerLink
 export async function prepareRepair(
   run: MemberRun,
   listening: ListenContext,
-  dialer: LinkPlace["dialer"],
+  dialer: LinkDeps["dialer"],
 ): Promise<void> {
   if (!run.healer.isRepairing) return;
   const { config, log } = listening;

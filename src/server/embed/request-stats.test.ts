@@ -41,7 +41,7 @@ test("a call that took longer than the flag says is warned of with etcd's fields
   });
 });
 
-test("nothing is known of other methods, and little of a call that failed", () => {
+test("other methods have no counts, and a failed call has only its request's", () => {
   const other = lineOf("/etcdserverpb.Lease/LeaseGrant", {});
   const counted = ["request count", "request size", "response count", "response size"];
   assert.deepEqual(
@@ -55,7 +55,7 @@ test("nothing is known of other methods, and little of a call that failed", () =
   );
 });
 
-test("what a range counted is read at the end of its answer, what was deleted after the header", () => {
+test("the counts of a range and of a deletion are read from their responses", () => {
   const range = "/etcdserverpb.KV/Range";
   const count = (response: CallStats["response"], responseBytes: number): unknown =>
     lineOf(range, { response, responseBytes })["response count"];
@@ -65,7 +65,7 @@ test("what a range counted is read at the end of its answer, what was deleted af
   assert.equal(deleted["response count"], 5);
 });
 
-test("of a transaction the operations of the branch that was taken are counted", () => {
+test("a transaction counts the operations of the branch that it took", () => {
   const put = { case: "requestPut" as const, value: makePutRequest({ key: Uint8Array.of(0x61) }) };
   const txn = makeTxnRequest({ success: [{ request: put }, { request: put }], failure: [] });
   const request = encodeTxnRequest(txn);
@@ -80,7 +80,7 @@ test("of a transaction the operations of the branch that was taken are counted",
   assert.deepEqual([other["request count"], other["request size"]], [0, 0]);
 });
 
-test("at debug level every call is told of, and a slow one no otherwise", () => {
+test("at debug level every call is logged, and a slow one gets no extra warning", () => {
   const lines: string[] = [];
   const debug = (message: string): void => void lines.push(message);
   const stats = requestStats(300, { ...silentLog, debugging: true, debug }, clock);

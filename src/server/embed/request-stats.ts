@@ -4,7 +4,7 @@ import type { CallStats, SlowCalls } from "../../io/grpc/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import { messageText } from "../member/index.ts";
 
-/** etcd's word for a number it does not know. */
+/** etcd logs this for an unknown number. */
 const unknown = -1;
 const continued = 0x80;
 
@@ -38,7 +38,7 @@ const methods: Readonly<Record<string, Counted>> = {
 
 /**
  * `request stats` of unary calls: a warning above --warning-unary-request-duration; at debug level
- * every call, and slow ones no otherwise (v3rpc/interceptor.go logUnaryRequestStats). Values are
+ * every call, without the warning (v3rpc/interceptor.go logUnaryRequestStats). Values are
  * shown by their size.
  */
 export function requestStats(warningMs: number, log: Log, clock: Clock): SlowCalls {
@@ -75,7 +75,7 @@ const counts = ({ requestBytes }: CallStats, requests: number, responses: number
 /** Counts the branch that a transaction took. A failed transaction counts nothing. */
 function txnCounts(stats: CallStats): Counts {
   const { request, response } = stats;
-  // One that could not be read has no answer either.
+  // A request that cannot be decoded has no response either.
   if (request === undefined || response === undefined) return counts(stats, 0, 0);
   const { success, failure } = decodeTxnRequest(request);
   const taken = secondField(stats) === 1 ? success : failure;

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { RevisionTimes } from "../revision-times/index.ts";
-import type { TransportPlace } from "./cluster.ts";
+import type { TransportDeps } from "./cluster.ts";
 
 /** Opens the member's record of when its revisions were made. */
-export const openRevisionTimes = ({ config, host, log, booted }: TransportPlace): RevisionTimes =>
+export const openRevisionTimes = ({ config, host, log, booted }: TransportDeps): RevisionTimes =>
   new RevisionTimes({
     path: join(config.dataDirectory, "member", "db.times"),
     clusterId: booted.clusterId,

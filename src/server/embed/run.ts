@@ -6,7 +6,7 @@ import {
   nodeLog,
   setProcessTitle,
 } from "../../io/host/node/index.ts";
-import { type Log, type LogLevel, shownArguments, shownValue } from "../../io/host/index.ts";
+import { type Log, type LogLevel, redactArguments, redactValue } from "../../io/host/index.ts";
 import {
   type Config,
   configFrom,
@@ -27,16 +27,16 @@ import { versionText } from "./version.ts";
 
 const logFlags = ["log-level", "log-format", "log-outputs", "config-file"] as const;
 
-/** Meets a person at a terminal, where `etcd` writes its log alone. */
-export interface Front {
+/** Output for a person at a terminal, in place of etcd's JSON log. */
+export interface TerminalOutput {
   /** Takes the log, unless flags say where and how that is written. */
   readonly log: Log;
-  /** Clients are served. */
+  /** Called once clients are served. */
   ready(config: Config, consoleUrl: string | undefined): void;
 }
 
 interface RunOptions {
-  readonly front?: Front | undefined;
+  readonly terminal?: TerminalOutput | undefined;
   /** Serves the console even where no flag asks for it. */
   readonly offersConsole?: boolean;
 }
@@ -44,17 +44,17 @@ interface RunOptions {
 /** Runs `etcd` with these arguments until a signal ends it. */
 export async function runServer(
   argv: readonly string[],
-  { front, offersConsole = false }: RunOptions = {},
+  { terminal, offersConsole = false }: RunOptions = {},
 ): Promise<void> {
   setProcessTitle(argv);
-  const early = front?.log ?? nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
+  const early = terminal?.log ?? nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
   const values = readFlags(argv, early);
   if (values === undefined) return;
   logVariables(values, early);
   const given = await readConfig(values, early);
   if (given === undefined) return;
-  const saysHow = logFlags.some((name) => given.given.has(name));
-  const log = front === undefined || saysHow ? openLog(given, early) : front.log;
+  const hasLogFlags = logFlags.some((name) => given.given.has(name));
+  const log = terminal === undefined || hasLogFlags ? openLog(given, early) : terminal.log;
   if (log === undefined) return;
   const path = values.text.get("config-file");
   if (path !== "") {
@@ -64,22 +64,22 @@ export async function runServer(
       { path },
     );
   }
-  log.info("Running: ", { args: [process.argv[1] ?? "etcd", ...shownArguments(argv)] });
+  log.info("Running: ", { args: [process.argv[1] ?? "etcd", ...redactArguments(argv)] });
   // A configuration file overrides all variables.
   const variables = path === "" ? process.env : {};
   const config = withDefaultHost(withFallbackDirectory(given, variables, nodeDisk), log);
   warn(config, log);
   try {
     logDirectory(config.dataDirectory, nodeDisk, log);
-    const ending = endOnSignal(log);
-    // Loaded now: --version and a refused flag need none of it.
+    const shutdown = endOnSignal(log);
+    // Loaded lazily, because --version and a refused flag need none of it.
     const { startServer } = await import("./start.ts");
     let end = (): void => process.exit(0);
     const running = await startServer(await withMembersByDns(config, log), log, {
       fail: (error) => die(log, "the member stopped", error),
       removed: () => end(),
     });
-    ending.running = running;
+    shutdown.running = running;
     // Removed from its cluster: nothing is wrong with the process.
     end = (): void => void running.stop().then(() => process.exit(0));
     notifyReady(log);
@@ -87,7 +87,7 @@ export async function runServer(
     const consoleUrl = hasConsole
       ? await (await import("./console.ts")).serveConsole(config, log)
       : undefined;
-    front?.ready(config, consoleUrl);
+    terminal?.ready(config, consoleUrl);
   } catch (error) {
     if (error instanceof DiscoveryError) return refuseToken(log, config.discovery, error);
     die(log, "discovery failed", error);
@@ -102,13 +102,13 @@ async function withMembersByDns(config: Config, log: Log): Promise<Config> {
   const { membersByDns } = await import("./discovery/index.ts");
   const initialCluster = await membersByDns(config, log);
   const { peerTls } = config;
-  // The certificates are then the domain's (Config.PeerURLsMapAndToken).
+  // Peer certificates must then name the domain (Config.PeerURLsMapAndToken).
   const isDomains = initialCluster.includes("https://") && peerTls.trustedCaFile === "";
   const serverName = isDomains ? config.dns.domain : peerTls.serverName;
   return { ...config, initialCluster, peerTls: { ...peerTls, serverName } };
 }
 
-/** The discovery service has no place for this member. */
+/** Exits because the discovery token's cluster is already full. */
 function refuseToken(log: Log, { token, endpoints }: DiscoveryConfig, error: Error): never {
   const fields = { "discovery-token": token, "discovery-endpoints": endpoints, error };
   log.warn("failed to bootstrap; discovery token was already used", fields);
@@ -175,13 +175,13 @@ function refuse(error: unknown, log: Log): undefined {
 
 function logVariables(values: FlagValues, log: Log): void {
   for (const [name, value] of values.usedVariables) {
-    const fields = { "variable-name": name, "variable-value": shownValue(name, value) };
+    const fields = { "variable-name": name, "variable-value": redactValue(name, value) };
     log.info("recognized and used environment variable", fields);
   }
   for (const variable of values.unknownVariables) {
     const [name = ""] = variable.split("=", 1);
-    const shown = `${name}=${shownValue(name, variable.slice(name.length + 1))}`;
-    log.warn("unrecognized environment variable", { "environment-variable": shown });
+    const redacted = `${name}=${redactValue(name, variable.slice(name.length + 1))}`;
+    log.warn("unrecognized environment variable", { "environment-variable": redacted });
   }
 }
 
@@ -219,7 +219,7 @@ function warn(config: Config, log: Log): void {
   }
 }
 
-interface Ending {
+interface Shutdown {
   running: RunningServer | undefined;
 }
 
@@ -227,20 +227,20 @@ interface Ending {
  * On a signal, stops cleanly and then dies of that signal, so the parent sees the cause (osutil). Call
  * this before logging readiness, because a signal may follow at once.
  */
-function endOnSignal(log: Log): Ending {
-  const ending: Ending = { running: undefined };
+function endOnSignal(log: Log): Shutdown {
+  const shutdown: Shutdown = { running: undefined };
   let stopping = false;
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {
       if (stopping) return;
       stopping = true;
-      if (ending.running === undefined) return endBy(signal);
+      if (shutdown.running === undefined) return endBy(signal);
       const name = signal === "SIGTERM" ? "terminated" : "interrupt";
       log.info("received signal; shutting down", { signal: name });
-      void ending.running.stop().then(() => endBy(signal));
+      void shutdown.running.stop().then(() => endBy(signal));
     });
   }
-  return ending;
+  return shutdown;
 }
 
 function endBy(signal: NodeJS.Signals): void {
@@ -251,7 +251,7 @@ function endBy(signal: NodeJS.Signals): void {
   process.kill(process.pid, signal);
 }
 
-/** The state may be wrong or the disk broken: nothing more is said to anyone. */
+/** Exits without a clean stop, because the state may be wrong or the disk broken. */
 function die(log: Log, message: string, error: unknown): void {
   log.fatal(message, { error, stack: error instanceof Error ? error.stack : undefined });
   process.exit(1);

@@ -1,4 +1,4 @@
-// Makes TLS real: certificates of our own making, files read and checked, and etcd's lines about it.
+// Sets TLS up: makes self-signed certificates, reads and checks the files, and logs as etcd does.
 import { join } from "node:path";
 import type { Log } from "../../io/host/index.ts";
 import {
@@ -14,7 +14,7 @@ import {
 } from "../../io/http/index.ts";
 import type { Config, ListenUrl } from "../config/index.ts";
 
-/** TLS as it will be spoken: after --auto-tls. */
+/** The TLS settings, with --auto-tls applied. */
 export interface Security {
   readonly client: TlsInfo;
   readonly peer: TlsInfo;
@@ -22,18 +22,27 @@ export interface Security {
 
 export async function prepareSecurity(config: Config, log: Log): Promise<Security> {
   checkCipherSuites(config.peerTls.cipherSuites);
-  const peer = await ownOrGiven("peer", config.peerTls, config.peerAutoTls, config, log, [
-    ...config.listenPeerUrls,
-  ]);
+  const peer = await selfSignedOrConfigured(
+    "peer",
+    config.peerTls,
+    config.peerAutoTls,
+    config,
+    log,
+    [...config.listenPeerUrls],
+  );
   if (!isEmptyTls(peer)) log.info("starting with peer TLS", tlsFields(peer));
   for (const { scheme, text } of config.listenPeerUrls) {
     if (scheme !== "http") continue;
     warnIgnored(log, peer, "HTTP", { "peer-url": text }, "--peer-client-cert-auth");
   }
-  const client = await ownOrGiven("client", config.clientTls, config.clientAutoTls, config, log, [
-    ...config.listenClientUrls,
-    ...config.listenClientHttpUrls,
-  ]);
+  const client = await selfSignedOrConfigured(
+    "client",
+    config.clientTls,
+    config.clientAutoTls,
+    config,
+    log,
+    [...config.listenClientUrls, ...config.listenClientHttpUrls],
+  );
   for (const { scheme, text } of [...config.listenClientUrls, ...config.listenClientHttpUrls]) {
     if (scheme === "http" || scheme === "unix") {
       warnIgnored(log, client, "http or unix", { "client-url": text }, "--client-cert-auth");
@@ -65,7 +74,7 @@ export async function tlsOf(
 export const peerClientTls = (security: Security, log: Log): ClientTls =>
   clientTls(security.peer, log);
 
-/** etcd's line about a connection that came to nothing (embed/config_logging.go). */
+/** Logs a failed handshake as etcd does (embed/config_logging.go). */
 export function logRejected(log: Log, endpoint: "client" | "peer", rejection: Rejection): void {
   const { names, error } = rejection;
   const level = rejection.isEof ? "debug" : "warn";
@@ -77,7 +86,7 @@ export function logRejected(log: Log, endpoint: "client" | "peer", rejection: Re
   });
 }
 
-async function ownOrGiven(
+async function selfSignedOrConfigured(
   side: "client" | "peer",
   given: TlsInfo,
   isAuto: boolean,
@@ -106,7 +115,7 @@ const tlsFields = (info: TlsInfo): Record<string, unknown> => ({
   "cipher-suites": info.cipherSuites,
 });
 
-/** Said once the clients are served. */
+/** Logs the client TLS settings, once clients are served. */
 export function logClientTls(log: Log, security: Security): void {
   if (!isEmptyTls(security.client))
     log.info("starting with client TLS", tlsFields(security.client));

@@ -33,7 +33,7 @@ export interface Serving {
   readonly metricsHttp: RequestListener;
 }
 
-interface Parts {
+interface ServingDeps {
   readonly config: Config;
   readonly log: Log;
   readonly server: EtcdMember;
@@ -43,26 +43,26 @@ interface Parts {
   readonly intercept?: Intercept | undefined;
 }
 
-export function servingOf(parts: Parts): Serving {
-  const { server, methods, metrics } = parts;
+export function servingOf(deps: ServingDeps): Serving {
+  const { server, methods, metrics } = deps;
   const intercept = (call: ServerCall): Status | undefined => {
     const kind = methods.get(call.path)?.kind ?? "unary";
     return metrics.count(call, kind)
-      ? (refusal(call, server) ?? parts.intercept?.(call))
+      ? (refusal(call, server) ?? deps.intercept?.(call))
       : errors.invalidClientAPIVersion();
   };
   const health = new HealthCounts();
   const httpOptions = { health, metrics: metrics.listener, variables: metrics.variables };
-  const grpc = makeGrpc(parts, intercept);
+  const grpc = makeGrpc(deps, intercept);
   metrics.feed(server, () => grpc.stats, health);
   return {
     grpc,
-    http: makeHttp(parts, intercept, httpOptions),
+    http: makeHttp(deps, intercept, httpOptions),
     metricsHttp: metricsHttp(server, httpOptions),
   };
 }
 
-/** What every call is asked first (api/v3rpc/interceptor.go). */
+/** The checks that every call passes first (api/v3rpc/interceptor.go). */
 function refusal(call: ServerCall, server: EtcdMember): Status | undefined {
   const needsLeader = requiresLeader(call);
   return needsLeader && server.member.lead === 0n ? errors.noLeader() : undefined;
@@ -76,7 +76,7 @@ const faultLogger =
     log.error("a request failed unexpectedly", { path: call.path, error });
 
 function makeGrpc(
-  { config, log, methods, metrics, memory }: Parts,
+  { config, log, methods, metrics, memory }: ServingDeps,
   intercept: Intercept,
 ): GrpcServer {
   return new GrpcServer({
@@ -107,7 +107,7 @@ function makeGrpc(
 }
 
 function makeHttp(
-  { config, log, server, methods, metrics }: Parts,
+  { config, log, server, methods, metrics }: ServingDeps,
   intercept: Intercept,
   options: HttpOptions,
 ): ClientHttp {

@@ -1,7 +1,7 @@
 // The lines of a start that operators and suites read; fields and order are etcd's.
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { type Disk, type Log, type LogFields, shownValue } from "../../io/host/index.ts";
+import { type Disk, type Log, type LogFields, redactValue } from "../../io/host/index.ts";
 import { formatDuration, humanSize, id64Hex } from "../../base/index.ts";
 import { parseInitialCluster, type EtcdMember } from "../member/index.ts";
 import { isInitialized } from "./cluster.ts";
@@ -32,15 +32,15 @@ export function logStarting(config: Config, log: Log, disk: Disk): void {
   log.info("configuring client listeners", {
     "listen-client-urls": texts(config.listenClientUrls),
   });
-  log.info("starting an etcd server", shownFields(startFields(config, disk)));
+  log.info("starting an etcd server", redactedFields(startFields(config, disk)));
 }
 
 /** Redacts secret flag values. */
-const shownFields = (fields: Record<string, unknown>): Record<string, unknown> =>
+const redactedFields = (fields: Record<string, unknown>): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(fields).map(([name, value]) => [
       name,
-      typeof value === "string" ? shownValue(name, value) : value,
+      typeof value === "string" ? redactValue(name, value) : value,
     ]),
   );
 
@@ -135,7 +135,7 @@ const discoveryFields = (discovery: DiscoveryConfig): Record<string, unknown> =>
   "discovery-user": discovery.user,
 });
 
-/** What was found in the data directory. */
+/** Logs what the data directory held. */
 function logRestored(log: Log, server: EtcdMember): void {
   const ids = {
     "cluster-id": id64Hex(server.clusterId),
@@ -164,7 +164,7 @@ function logRestored(log: Log, server: EtcdMember): void {
   }
 }
 
-/** The limit of what may come (storage.NewBackendQuota). */
+/** Logs the backend's quota (storage.NewBackendQuota). */
 function logQuota({ quotaBackendBytes: bytes, given }: Config, log: Log): void {
   const name = { "quota-name": "v3-applier" };
   if (bytes < 0) {

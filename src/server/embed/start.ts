@@ -1,4 +1,4 @@
-// Makes the real things and puts them together: disk, clock, server, listeners.
+// Starts a member: opens its files and listeners, and connects them.
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import type { ServerCall, Status } from "../../io/grpc/index.ts";
@@ -20,7 +20,7 @@ import { openCredentials } from "./auth-token.ts";
 import { loadBackup } from "./backup.ts";
 import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
-import { bootMember, sha1, type TransportPlace, transportOf } from "./cluster.ts";
+import { bootMember, sha1, type TransportDeps, transportOf } from "./cluster.ts";
 import type { Config } from "../config/index.ts";
 import { type Failpoints, loadFailpoints, type MemberHold } from "../debugging/index.ts";
 import { checkInitially } from "./initial-check.ts";
@@ -55,11 +55,11 @@ export interface StartOptions {
   readonly fail: (error: Error) => void;
   /** The member is no longer in its cluster. */
   readonly removed: () => void;
-  /** What it keeps its state and its time with; Node's by default. */
+  /** The disk, clock and randomness. Default: Node's. */
   readonly host?: Host;
-  /** Stands between this member and those it calls. */
+  /** Wraps the dialer for calls to peers. */
   readonly dialer?: ((dialer: PeerDialer) => PeerDialer) | undefined;
-  /** Asked before each call of a client; what it answers is the call's end. */
+  /** Runs before each client call. A returned status ends the call. */
   readonly intercept?: ((call: ServerCall) => Status | undefined) | undefined;
 }
 
@@ -109,14 +109,14 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const link = linkOfRun(run, listening, dialer);
   const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
   const booted = await bootMember(boot, link.ask);
-  const place = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
+  const deps = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
-  const times = openRevisionTimes(place);
-  server = makeServer({ ...place, times }, hooks);
+  const times = openRevisionTimes(deps);
+  server = makeServer({ ...deps, times }, hooks);
   backend.setBeforeCommit(() => server!.beforeCommit());
   await checkFounding(healer, server, link);
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
-  const audit = run.owned(await openAudit(place, server));
+  const audit = run.owned(await openAudit(deps, server));
   const [{ timeline }, memory] = [times, requestMemory(config)];
   const served = services(server, { ...config, ...audit, sha256, watchPlace, timeline, memory });
   const { methods, endTraces } = await traced(served.methods, config.tracing, { host, log });
@@ -156,17 +156,17 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   }
 }
 
-interface FilePlace
-  extends Pick<Place, "config" | "host" | "log">, Pick<Hooks, "fail" | "failpoint"> {
+interface FileDeps
+  extends Pick<ServerDeps, "config" | "host" | "log">, Pick<Hooks, "fail" | "failpoint"> {
   readonly meter: ServerMetrics["disk"];
   readonly wake: () => void;
 }
 
-async function openFiles(place: FilePlace): Promise<Pick<Place, "backend" | "snapshotter">> {
-  const { config, host, log, meter, wake, fail, failpoint } = place;
+async function openFiles(deps: FileDeps): Promise<Pick<ServerDeps, "backend" | "snapshotter">> {
+  const { config, host, log, meter, wake, fail, failpoint } = deps;
   const directory = join(config.dataDirectory, "member", "snap");
   const hooks = { meter, wake, onFailure: fail, failpoint };
-  const backend = await openBackend(join(directory, "db"), place, hooks);
+  const backend = await openBackend(join(directory, "db"), deps, hooks);
   const snapshotter = new Snapshotter({ ...host, log, directory, failpoint, meter });
   snapshotter.removeTemporary();
   return { backend, snapshotter };
@@ -180,7 +180,7 @@ interface Background {
   readonly stop: () => void;
 }
 
-/** What runs beside the member as long as it serves. */
+/** Starts the tasks that run as long as the member serves. */
 function startBackground(
   config: Config,
   log: Log,
@@ -207,7 +207,7 @@ function startBackground(
   };
 }
 
-interface Place extends TransportPlace {
+interface ServerDeps extends TransportDeps {
   readonly backend: OpenedBackend;
   readonly peers: PeerListeners;
   readonly times: RevisionTimes;
@@ -218,9 +218,9 @@ type Hooks = Pick<MemberDeps, "credentials" | "endTurn" | "fail" | "failpoint" |
   readonly hold: MemberHold | undefined;
 };
 
-function makeServer(place: Place, hooks: Hooks): EtcdMember {
-  const { config, host, log, booted, backend, snapshotter, link, peers, times, run } = place;
-  const connect = transportOf(place);
+function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
+  const { config, host, log, booted, backend, snapshotter, link, peers, times, run } = deps;
+  const connect = transportOf(deps);
   const server: EtcdMember = new EtcdMember({
     options: {
       ...config,

@@ -2,7 +2,7 @@
 import type { StallMonitor } from "../../io/host/index.ts";
 import type { Repair } from "../healing/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { MemberRun, type RunParts } from "./member-run.ts";
+import { MemberRun, type RunDeps } from "./member-run.ts";
 
 export interface RunningServer {
   readonly server: EtcdMember;
@@ -22,7 +22,7 @@ const repairsMax = 5;
 const repairsWindowMs = 3_600_000;
 
 export class Supervisor implements RunningServer {
-  readonly #parts: RunParts;
+  readonly #deps: RunDeps;
   readonly #start: Start;
   #repairsMs: number[] = [];
   #run: MemberRun | undefined;
@@ -30,8 +30,8 @@ export class Supervisor implements RunningServer {
   #ready: { readonly run: MemberRun; readonly running: RunningServer } | undefined;
   #isStopped = false;
 
-  constructor(parts: RunParts, start: Start) {
-    this.#parts = parts;
+  constructor(deps: RunDeps, start: Start) {
+    this.#deps = deps;
     this.#start = start;
   }
 
@@ -46,8 +46,8 @@ export class Supervisor implements RunningServer {
   /** Resolves when the member serves clients, after a repair if it needs one. */
   async start(found?: Repair): Promise<void> {
     if (this.#isStopped) return;
-    if (found !== undefined) this.#repairsMs.push(this.#parts.host.clock.nowMs());
-    const run = new MemberRun(this.#parts, () => this.#mayRepair(), found);
+    if (found !== undefined) this.#repairsMs.push(this.#deps.host.clock.nowMs());
+    const run = new MemberRun(this.#deps, () => this.#mayRepair(), found);
     this.#run = run;
     const started = this.#start(run).catch((error: unknown) => {
       if (run.endsForRepair(error)) return run.damaged;
@@ -58,7 +58,7 @@ export class Supervisor implements RunningServer {
     const outcome = await Promise.race([started, run.damaged]);
     if ("damage" in outcome) return this.start(outcome);
     this.#ready = { run, running: outcome };
-    run.damaged.then((repair) => this.start(repair)).catch(this.#parts.fail);
+    run.damaged.then((repair) => this.start(repair)).catch(this.#deps.fail);
   }
 
   /** A repair that is under way goes on at the next start. */
@@ -70,7 +70,7 @@ export class Supervisor implements RunningServer {
   }
 
   #mayRepair(): boolean {
-    const sinceMs = this.#parts.host.clock.nowMs() - repairsWindowMs;
+    const sinceMs = this.#deps.host.clock.nowMs() - repairsWindowMs;
     this.#repairsMs = this.#repairsMs.filter((atMs) => atMs > sinceMs);
     return this.#repairsMs.length < repairsMax;
   }

@@ -9,7 +9,7 @@ export interface TracedMethods {
   readonly endTraces: () => Promise<void>;
 }
 
-/** The methods as they are; with tracing asked for, as spans. What that needs is loaded only then. */
+/** Wraps the methods in spans if tracing is enabled. Its code is loaded only then. */
 export async function traced(
   methods: Methods,
   options: TracingOptions | undefined,

@@ -1,7 +1,7 @@
 // `etcd grpc-proxy start`: makes the real things and says when it serves.
 import { errorText } from "../../base/index.ts";
 import { join } from "node:path";
-import { every, type Log, shownArguments } from "../../io/host/index.ts";
+import { every, type Log, redactArguments } from "../../io/host/index.ts";
 import { nodeClock, notifyReady, nodeLog } from "../../io/host/node/index.ts";
 import {
   clientTls,
@@ -32,7 +32,7 @@ export async function runGrpcProxy(argv: readonly string[]): Promise<void> {
     const level = flags.isDebug ? "debug" : "info";
     const log = nodeLog({ level, format: "json", outputs: ["stderr"] });
     log.info("Running: ", {
-      args: [process.argv[1] ?? "etcd", "grpc-proxy", ...shownArguments(argv)],
+      args: [process.argv[1] ?? "etcd", "grpc-proxy", ...redactArguments(argv)],
     });
     await start(flags, log);
     notifyReady(log);

@@ -2,7 +2,7 @@
 import { lookup } from "node:dns/promises";
 import { parseArgs } from "node:util";
 import { parseDuration, errorText } from "../../base/index.ts";
-import { shownArguments } from "../../io/host/index.ts";
+import { redactArguments } from "../../io/host/index.ts";
 import { nodeClock, nodeLog } from "../../io/host/node/index.ts";
 import { type Endpoint, TcpProxy } from "./tcp-proxy.ts";
 
@@ -29,7 +29,7 @@ export async function runGateway(argv: readonly string[]): Promise<void> {
     await refuseLoop(command);
     const log = nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
     log.info("Running: ", {
-      args: [process.argv[1] ?? "etcd", "gateway", ...shownArguments(argv)],
+      args: [process.argv[1] ?? "etcd", "gateway", ...redactArguments(argv)],
     });
     const { endpoints, retryMs, listen } = command;
     const proxy = new TcpProxy({ endpoints, retryMs, clock: nodeClock, log });

@@ -5,8 +5,8 @@ import { fileURLToPath } from "node:url";
 
 type Callers = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-const sourcePlace = /([^/]+\/[^/]+\.ts):(\d+)/;
-const scriptPlace = /([^/]+\.js):(\d+)/;
+const sourceFrame = /([^/]+\/[^/]+\.ts):(\d+)/;
+const scriptFrame = /([^/]+\.js):(\d+)/;
 /** The modules that log for others. */
 const loggers = /\/(?:node-log|console-log|log-caller)\.ts:/;
 
@@ -14,23 +14,23 @@ const loggers = /\/(?:node-log|console-log|log-caller)\.ts:/;
 export function logCaller(): string {
   const [, ...frames] = new Error("caller").stack?.replaceAll("\\", "/").split("\n") ?? [];
   for (const frame of frames) {
-    const [, file, line] = sourcePlace.exec(frame) ?? [];
+    const [, file, line] = sourceFrame.exec(frame) ?? [];
     if (file !== undefined && !loggers.test(frame)) return `${file}:${line}`;
-    const place = callerAt(frame);
-    if (place !== undefined) return place;
+    const caller = callerAt(frame);
+    if (caller !== undefined) return caller;
   }
   return "unknown:0";
 }
 
 function callerAt(frame: string): string | undefined {
-  const [, script = "", line = ""] = scriptPlace.exec(frame) ?? [];
+  const [, script = "", line = ""] = scriptFrame.exec(frame) ?? [];
   return script === "" ? undefined : packed()[script]?.[line];
 }
 
 let table: Callers | undefined;
 const packed = (): Callers => (table ??= readCallers());
 
-/** Below dist/; sources have no such table. */
+/** Reads the table in dist/. It is empty when the sources run. */
 function readCallers(): Callers {
   try {
     const url = new URL("log-callers.json", import.meta.url);

@@ -1,4 +1,4 @@
-// Standard output and standard error as places for log lines. A reader that pauses neither stops the
+// Standard output and standard error as destinations of log lines. A reader that pauses neither stops the
 // process nor misses a line: what its pipe does not take waits here.
 import { writeSync } from "node:fs";
 import { nodeClock } from "./node-clock.ts";
@@ -14,17 +14,17 @@ class LogPipe {
   #backlogBytes = 0;
   #isRetryDue = false;
   #dropped = 0;
-  #tellDropped: (lines: number) => void = () => {};
+  #onDropped: (lines: number) => void = () => {};
 
   constructor(file: number) {
     this.#file = file;
   }
 
-  /** If the line is dropped, `tellDropped` is called once the reader has caught up. */
-  write(line: string, tellDropped: (lines: number) => void): void {
+  /** If the line is dropped, `onDropped` is called once the reader has caught up. */
+  write(line: string, onDropped: (lines: number) => void): void {
     if (this.#backlogBytes >= backlogBytesMax || this.#dropped > 0) {
       this.#dropped++;
-      this.#tellDropped = tellDropped;
+      this.#onDropped = onDropped;
     } else {
       const bytes = Buffer.from(line);
       this.#backlog.push(bytes);
@@ -48,7 +48,7 @@ class LogPipe {
     }
     const dropped = this.#dropped;
     this.#dropped = 0;
-    if (dropped > 0) this.#tellDropped(dropped);
+    if (dropped > 0) this.#onDropped(dropped);
     return this.#backlog.length === 0;
   }
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { nodeDisk } from "./index.ts";
 
-test("a folder is made with those above it, and a refusal ends the attempt", () => {
+test("mkdir creates parents, and gives up where a folder accepts no entries", () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-folders-"));
   try {
     nodeDisk.mkdir(join(directory, "a/b/c"));
@@ -14,7 +14,7 @@ test("a folder is made with those above it, and a refusal ends the attempt", () 
     writeFileSync(join(directory, "file"), "");
     assert.throws(() => nodeDisk.mkdir(join(directory, "file")), /mkdir .*file: file exists/);
     assert.throws(() => nodeDisk.mkdir(join(directory, "file/below")), /not a directory/);
-    // There, and takes no folders: Linux says that it does not exist.
+    // This folder exists but accepts no entries, and Linux answers ENOENT.
     assert.throws(() => nodeDisk.mkdir("/proc/quorate"), /no such file or directory/);
   } finally {
     rmSync(directory, { recursive: true });

@@ -6,7 +6,7 @@ import { nodeClock } from "./index.ts";
 const dayMs = 86_400_000;
 const timerMsMax = 2 ** 31 - 1;
 
-test("a wait of a month is waited in steps that Node's timers take, and then ends once", (t) => {
+test("a timer of a month runs in steps that Node accepts, and fires once", (t) => {
   const steps: { readonly ms: number; readonly fire: () => void }[] = [];
   t.mock.method(globalThis, "setTimeout", (fire: () => void, ms: number) => {
     steps.push({ ms, fire });
@@ -37,7 +37,7 @@ test("a wait that is cancelled in a later step does not end", (t) => {
   assert.equal(ended.mock.callCount(), 0);
 });
 
-test("what is done every so often is done until it is ended", (t) => {
+test("a repeating timer fires until it is cancelled", (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
   const done = mock.fn();
   const end = every(nodeClock, 10, done);

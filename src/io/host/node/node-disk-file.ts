@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { assert } from "../../../base/index.ts";
 import type { DiskFile, Extent, Synced } from "../disk.ts";
-import { giveBack } from "./give-back.ts";
+import { closeFile } from "./background-close.ts";
 import { asDiskError } from "./node-error.ts";
 import { prefetch } from "./prefetch.ts";
 
@@ -130,7 +130,7 @@ export class NodeDiskFile implements DiskFile {
 
   // The number may be given to another file at once, so it must not be used again by mistake.
   #release(): void {
-    giveBack(this.#descriptor);
+    closeFile(this.#descriptor);
     this.#descriptor = -1;
   }
 }

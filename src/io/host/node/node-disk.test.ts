@@ -69,7 +69,7 @@ test("a prefetch answers once, also beyond the file's end and after a close", as
   }
 });
 
-test("large files lose their names at once and their descriptors by and by", async () => {
+test("large files are unlinked at once and closed in the background", async () => {
   const root = temporary();
   const path = (name: string): string => join(root, name);
   try {
@@ -98,16 +98,16 @@ test("large files lose their names at once and their descriptors by and by", asy
 
 test("a lock of another process is seen, and goes with that process", async () => {
   const root = temporary();
-  const door = new URL("./index.ts", import.meta.url).href;
-  const program = `import { nodeDisk } from ${JSON.stringify(door)};
+  const entry = new URL("./index.ts", import.meta.url).href;
+  const program = `import { nodeDisk } from ${JSON.stringify(entry)};
     console.log(nodeDisk.tryLock(${JSON.stringify(root)}) ? "locked" : "refused");
     setInterval(() => {}, 1000);`;
   const child = spawn(process.execPath, ["--input-type=module-typescript", "-e", program]);
   try {
-    const said = await new Promise<string>((resolve) => {
+    const output = await new Promise<string>((resolve) => {
       child.stdout.once("data", (data: Buffer) => resolve(data.toString().trim()));
     });
-    assert.equal(said, "locked");
+    assert.equal(output, "locked");
     assert.equal(nodeDisk.tryLock(root), undefined);
     const gone = new Promise((resolve) => child.once("exit", resolve));
     child.kill("SIGKILL");
@@ -138,7 +138,7 @@ test("the clock calls back in order: soon, then later, then after", async () => 
   assert.ok(nodeClock.nowMs() >= before);
 });
 
-test("chance from the machine stays in its range and fills bytes", () => {
+test("the system's randomness stays in its range and fills bytes", () => {
   for (let round = 0; round < 1000; round++) {
     const number = nodeRandom.below(7);
     assert.ok(Number.isInteger(number) && number >= 0 && number < 7);

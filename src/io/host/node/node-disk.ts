@@ -1,4 +1,4 @@
-// The Disk port on node:fs. What blocks for long (sync) runs on libuv's pool.
+// The Disk port on node:fs. Slow calls, such as sync, run on libuv's pool.
 import {
   close,
   closeSync,
@@ -16,9 +16,9 @@ import {
 } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Disk, DiskFile, DiskLock, FileStat, OpenOptions, Synced } from "../disk.ts";
-import { freeing } from "./give-back.ts";
+import { freeingInBackground } from "./background-close.ts";
 import { NodeDiskFile } from "./node-disk-file.ts";
-import { asDiskError, refusing } from "./node-error.ts";
+import { asDiskError, withDiskError } from "./node-error.ts";
 import { openWithRecordLock, tryLockPath } from "./node-lock.ts";
 import { windowsDisk } from "./windows-disk.ts";
 
@@ -31,7 +31,7 @@ function flagsOf(options: OpenOptions): number {
 }
 
 function statOf(path: string): FileStat | undefined {
-  const found = refusing("stat", path, () => statSync(path, { throwIfNoEntry: false }));
+  const found = withDiskError("stat", path, () => statSync(path, { throwIfNoEntry: false }));
   if (found === undefined) return undefined;
   return {
     size: found.size,
@@ -61,9 +61,9 @@ function syncDirectory(path: string, done: Synced): void {
 }
 
 function syncDirectoryNow(path: string): void {
-  const descriptor = refusing("open", path, () => openSync(path, directoryAccess));
+  const descriptor = withDiskError("open", path, () => openSync(path, directoryAccess));
   try {
-    refusing("sync", path, () => fsyncSync(descriptor));
+    withDiskError("sync", path, () => fsyncSync(descriptor));
   } finally {
     closeSync(descriptor);
   }
@@ -89,7 +89,7 @@ function makeFolders(path: string, mode: number, hasMadeParent = false): void {
 
 function openFile(path: string, options: OpenOptions = {}): DiskFile {
   const open = options.recordLock ? openWithRecordLock : openSync;
-  const descriptor = refusing("open", path, () =>
+  const descriptor = withDiskError("open", path, () =>
     open(path, flagsOf(options), options.mode ?? 0o600),
   );
   return new NodeDiskFile(path, descriptor);
@@ -97,18 +97,21 @@ function openFile(path: string, options: OpenOptions = {}): DiskFile {
 
 const posixDisk: Disk = {
   open: openFile,
-  rename: (from, to) => refusing("rename", from, () => freeing(to, () => renameSync(from, to))),
-  unlink: (path) => refusing("remove", path, () => freeing(path, () => unlinkSync(path))),
+  rename: (from, to) =>
+    withDiskError("rename", from, () => freeingInBackground(to, () => renameSync(from, to))),
+  unlink: (path) =>
+    withDiskError("remove", path, () => freeingInBackground(path, () => unlinkSync(path))),
   mkdir: (path, mode = 0o700) => {
-    refusing("mkdir", path, () => makeFolders(resolve(path), mode));
+    withDiskError("mkdir", path, () => makeFolders(resolve(path), mode));
   },
-  rmtree: (path) => refusing("remove", path, () => rmSync(path, { recursive: true, force: true })),
-  readdir: (path) => refusing("open", path, () => readdirSync(path)).toSorted(byteOrder),
+  rmtree: (path) =>
+    withDiskError("remove", path, () => rmSync(path, { recursive: true, force: true })),
+  readdir: (path) => withDiskError("open", path, () => readdirSync(path)).toSorted(byteOrder),
   stat: statOf,
   syncDirectory,
   syncDirectoryNow,
   freeBytes: (path) => {
-    const system = refusing("statfs", path, () => statfsSync(path));
+    const system = withDiskError("statfs", path, () => statfsSync(path));
     return system.bavail * system.bsize;
   },
   tryLock: (path, mode = "exclusive"): DiskLock | undefined => tryLockPath(path, mode),

@@ -5,8 +5,8 @@ import { errorText } from "../../../base/index.ts";
 import { DiskError } from "../disk-error.ts";
 import type { DiskLock } from "../disk.ts";
 import { errorCodeOf, loadAddon } from "./addon.ts";
-import { giveBack } from "./give-back.ts";
-import { asDiskError, refusing } from "./node-error.ts";
+import { closeFile } from "./background-close.ts";
+import { asDiskError, withDiskError } from "./node-error.ts";
 
 type LockMode = "exclusive" | "shared";
 
@@ -26,7 +26,7 @@ export function tryLockPath(path: string, mode: LockMode): DiskLock | undefined 
   if (descriptor === undefined) return undefined;
   return {
     release: () => {
-      if (descriptor !== undefined) giveBack(descriptor);
+      if (descriptor !== undefined) closeFile(descriptor);
       descriptor = undefined;
     },
   };
@@ -55,12 +55,12 @@ export function openWithRecordLock(path: string, flags: number, mode: number): n
 
 /** NFS grants an exclusive lock only on a file that is open for writing. */
 function accessFor(path: string, mode: LockMode): number {
-  const isFile = refusing("open", path, () => statSync(path)).isFile();
+  const isFile = withDiskError("open", path, () => statSync(path)).isFile();
   return isFile && mode === "exclusive" ? constants.O_RDWR : constants.O_RDONLY;
 }
 
 function openThenLock(path: string, mode: LockMode): number | undefined {
-  const descriptor = refusing("open", path, () => openSync(path, accessFor(path, mode)));
+  const descriptor = withDiskError("open", path, () => openSync(path, accessFor(path, mode)));
   let isLocked = false;
   try {
     isLocked = lockDescriptor(descriptor, mode);

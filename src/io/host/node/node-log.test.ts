@@ -42,7 +42,7 @@ const staying = "process.stdin.resume();";
 const numbered = (count: number): string[] =>
   Array.from({ length: count }, (_, at) => `line ${at}`);
 
-test("a reader of the log that stands still holds nobody up", async () => {
+test("a stalled reader of the log does not block the process", async () => {
   const child = logging(90);
   const [code] = (await once(child, "exit")) as [number];
   assert.equal(code, 0);
@@ -69,12 +69,12 @@ test("a reader that falls too far behind is told how many lines it missed", asyn
 });
 
 test("a process that exits first hands over the lines that wait", async () => {
-  // The clock stands, so that a busy machine cannot use up the time for that.
+  // The clock is frozen, so that a busy machine cannot run into the time limit.
   const ending = "performance.now = () => 0; process.exit(0);";
   assert.equal((await readLate(logging(9, ending), () => false)).length, 9);
 });
 
-test("a reader that has left costs the lines and nothing else", async () => {
+test("the process goes on when the log's reader has closed the pipe", async () => {
   const child = logging(9);
   child.stderr.destroy();
   const [code] = (await once(child, "exit")) as [number];

@@ -10,7 +10,7 @@ export interface LogOptions {
   readonly format: "json" | "console";
   /** default, stderr, stdout, systemd/journal, or file paths. */
   readonly outputs: readonly string[];
-  /** Files are turned over by these rules. */
+  /** How log files are rotated. */
   readonly rotation?: RotationOptions | undefined;
 }
 
@@ -61,7 +61,7 @@ function named(name: string, write: Write, debugging: boolean): Log {
   };
 }
 
-/** How often each message was seen in the current second, and whose it was. */
+/** Counts each message in the current second, and caches its caller. */
 class Sampler {
   #second = 0;
   readonly #seen = new Map<string, number>();
@@ -80,7 +80,7 @@ class Sampler {
     return count <= sampleFirst || (count - sampleFirst) % sampleEvery === 0;
   }
 
-  /** A look at the stack costs more than the rest of a line: in a second each message is worth one. */
+  /** A stack trace costs more than the rest of a line, so each message takes one a second. */
   callerOf(level: LogLevel, message: string): string {
     const key = level + message;
     let caller = this.#callers.get(key);
@@ -105,24 +105,24 @@ function printable(_key: string, value: unknown): unknown {
 /** Writes one line; may throw. */
 type Sink = (line: string, json: string) => void;
 
-type TellDropped = (lines: number) => void;
+type OnDropped = (lines: number) => void;
 
 /** Synchronous writes: a line that was logged is not lost by the exit that follows it. */
-function destination(options: LogOptions, tellDropped: TellDropped): (text: string) => void {
+function destination(options: LogOptions, onDropped: OnDropped): (text: string) => void {
   const outputs = new Set(options.outputs.map((name) => (name === "default" ? "stderr" : name)));
-  const sinks = [...outputs].map((output) => sinkOf(output, options, tellDropped));
+  const sinks = [...outputs].map((output) => sinkOf(output, options, onDropped));
   return (text) => {
     const line = options.format === "console" ? consoleLine(text) : text;
     for (const sink of sinks) writeOrSkip(sink, line, text);
   };
 }
 
-function sinkOf(output: string, { rotation }: LogOptions, tellDropped: TellDropped): Sink {
+function sinkOf(output: string, { rotation }: LogOptions, onDropped: OnDropped): Sink {
   if (output === "stdout" || output === "stderr") {
     const pipe = logPipe(output);
-    return (line) => pipe.write(line, tellDropped);
+    return (line) => pipe.write(line, onDropped);
   }
-  if (output === "systemd/journal") return journalSink(tellDropped);
+  if (output === "systemd/journal") return journalSink(onDropped);
   if (rotation === undefined) {
     const file = openSync(output, "a", 0o600);
     process.on("exit", () => closeSync(file));
@@ -139,9 +139,9 @@ const criticalPriority = 2;
 
 /**
  * The journal reads what its services write to stderr, with the priority in front (sd-daemon(3)):
- * Node has no sockets of datagrams for its own.
+ * Node has no Unix datagram sockets for the journal's native protocol.
  */
-function journalSink(tellDropped: TellDropped): Sink {
+function journalSink(onDropped: OnDropped): Sink {
   if (statSync(journalSocket, { throwIfNoEntry: false }) === undefined) {
     throw new Error(
       `can't find journal (dial unixgram ${journalSocket}: connect: no such file or directory)`,
@@ -150,7 +150,7 @@ function journalSink(tellDropped: TellDropped): Sink {
   const pipe = logPipe("stderr");
   return (line, json) => {
     const level = /^\{"level":"(\w+)"/.exec(json)?.[1] ?? "";
-    pipe.write(`<${priorities[level] ?? criticalPriority}>${line}`, tellDropped);
+    pipe.write(`<${priorities[level] ?? criticalPriority}>${line}`, onDropped);
   };
 }
 

@@ -10,7 +10,7 @@ const quantiles = [0, 0.25, 0.5, 0.75, 1];
 const pausesMax = 256;
 const noLimit = 2 ** 64;
 
-/** Names of the collections by their number in the engine's notices. */
+/** Names of garbage collections, by the `kind` of Node's performance entries. */
 const gcKinds: Readonly<Record<number, string>> = {
   [constants.NODE_PERFORMANCE_GC_MINOR]: "minor",
   [constants.NODE_PERFORMANCE_GC_MAJOR]: "major",
@@ -163,7 +163,7 @@ function readdirOf(path: string): number {
 /** Node has this from 22.19 on. */
 const { threadCpuUsage } = process as { threadCpuUsage?: typeof process.cpuUsage };
 
-/** What the calling thread has used of a processor, in milliseconds. */
+/** The calling thread's CPU time, in milliseconds. */
 export function threadCpuMs(): number {
   if (threadCpuUsage === undefined) return scheduledMs();
   const { user, system } = threadCpuUsage();

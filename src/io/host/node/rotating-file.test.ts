@@ -32,7 +32,7 @@ async function write(
   return join(folder, "logs");
 }
 
-test("a file that would grow too large is turned over, whole lines in each", async (context) => {
+test("a file that would grow too large is rotated between two lines", async (context) => {
   const folder = await write(context, keepAll, 0);
   const files = readdirSync(folder).toSorted();
   assert.deepEqual(files.slice(0, 2), [
@@ -43,13 +43,13 @@ test("a file that would grow too large is turned over, whole lines in each", asy
   assert.equal(readFileSync(join(folder, "etcd.log"), "utf8"), "line 6 is here\nx\n");
 });
 
-test("what is too many or too old is removed", async (context) => {
+test("rotated files are removed when they are too many or too old", async (context) => {
   assert.equal(readdirSync(await write(context, { ...keepAll, backupsMax: 2 }, 1000)).length, 3);
   const day = 86_400_000;
   assert.equal(readdirSync(await write(context, { ...keepAll, ageDaysMax: 3 }, day / 2)).length, 4);
 });
 
-test("what was turned over is compressed", async (context) => {
+test("rotated files are compressed", async (context) => {
   const folder = await write(context, { ...keepAll, compress: true }, 1000);
   const [first = "", ...others] = readdirSync(folder).toSorted();
   assert.ok([first, ...others].filter((file) => file.endsWith(".log.gz")).length === 6);

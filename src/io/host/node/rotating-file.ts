@@ -1,4 +1,4 @@
-// A log file that is turned over before it grows too large, as lumberjack does it for etcd: the old one
+// A log file that is rotated before it grows too large, as lumberjack does it for etcd: the old one
 // is named by the time, compressed if asked to, and removed when too old or too many.
 import {
   closeSync,
@@ -47,7 +47,7 @@ export class RotatingFile {
     this.#bytes = fstatSync(this.#file).size;
   }
 
-  /** Throws what writing throws; a line is never cut in two. */
+  /** Throws if the write fails. A line is never split between files. */
   write(text: string): void {
     const length = Buffer.byteLength(text);
     if (this.#bytes > 0 && this.#bytes + length > this.#options.fileBytesMax) this.#turnOver();
@@ -104,7 +104,7 @@ function partsOf(path: string): { folder: string; stem: string; extension: strin
   return { folder: dirname(path), stem: basename(path, extension), extension };
 }
 
-/** The time in a backup's name; undefined of other files. */
+/** Parses the time in a rotated file's name. Other files give undefined. */
 function backupTime(file: string, stem: string, extension: string): string | undefined {
   const name = file.replace(/\.gz$/, "");
   if (!name.startsWith(`${stem}-`) || !name.endsWith(extension)) return undefined;
@@ -117,7 +117,7 @@ function timeText(ms: number, isLocal: boolean): string {
   return new Date(ms - offsetMs).toISOString().slice(0, -1).replaceAll(":", "-");
 }
 
-/** Off the main thread; what goes wrong leaves the file as it is. */
+/** Compresses off the main thread. A failure leaves the file as it is. */
 async function compress(path: string): Promise<void> {
   try {
     const target = createWriteStream(`${path}.gz`, { mode: 0o600 });

@@ -5,7 +5,7 @@ import { resolve, sep } from "node:path";
 import { DiskError, isDiskError } from "../disk-error.ts";
 import type { Disk, DiskLock } from "../disk.ts";
 import { errorCodeOf, loadAddon } from "./addon.ts";
-import { refusing } from "./node-error.ts";
+import { withDiskError } from "./node-error.ts";
 import { cannotLock } from "./node-lock.ts";
 
 interface FileLock {
@@ -61,7 +61,7 @@ export function windowsDisk(disk: Disk): Disk {
 function lockDirectory(path: string): DiskLock | undefined {
   const addon = loadAddon();
   if (addon instanceof Error) throw cannotLock(path, addon.message);
-  const { dev, ino } = refusing("stat", path, () => statSync(path, { bigint: true }));
+  const { dev, ino } = withDiskError("stat", path, () => statSync(path, { bigint: true }));
   const handle = addon.createMutex(Buffer.from(`Global\\quorate-lock-${dev}-${ino}\0`));
   const code = errorCodeOf(handle);
   // Another user's mutex answers "access denied".
@@ -99,7 +99,7 @@ let discardedCount = 0;
 function recovered(path: string): string {
   const aside = asideOf(path);
   if (!existsSync(aside)) return path;
-  refusing("rename", aside, () => {
+  withDiskError("rename", aside, () => {
     if (!existsSync(path)) return renameSync(aside, path);
     // A deleted file may keep its name until it is closed, and the next `replace` needs that name.
     const discarded = `${path}.tmp.${process.pid}-${discardedCount++}`;

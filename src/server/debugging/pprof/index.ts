@@ -1,7 +1,7 @@
 // server/debugging/pprof: serves profiles in Go's format below /debug/pprof/ (--enable-pprof). Profiles
 // that only Go has, such as goroutines, are reported as unknown.
 import { errorText } from "../../../base/index.ts";
-import { type Log, shownArguments } from "../../../io/host/index.ts";
+import { type Log, redactArguments } from "../../../io/host/index.ts";
 import type { RequestListener, ServerResponse } from "../../../io/http/index.ts";
 import { redirect } from "../../http/index.ts";
 import type { ProcessProfiler } from "./profiler.ts";
@@ -57,7 +57,7 @@ export async function serveProfiles(): Promise<RequestListener> {
       case "cmdline":
         response.setHeader("Content-Type", "text/plain; charset=utf-8");
         return void response.end(
-          [process.title.split(" ")[0], ...shownArguments(process.argv.slice(2))].join("\0"),
+          [process.title.split(" ")[0], ...redactArguments(process.argv.slice(2))].join("\0"),
         );
       case "profile":
         return void answer(response, "cpu", profiler.processor(secondsOf(searchParams)));

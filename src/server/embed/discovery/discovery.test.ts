@@ -21,20 +21,20 @@ class MemoryRegistry implements RegistryClient {
   }
 
   async get(key: string): Promise<string | undefined> {
-    this.#failIfToldTo();
+    this.#throwNextFailure();
     return this.values.get(key)?.urls;
   }
 
   async list(prefix: string): Promise<{ found: Registration[]; revision: number }> {
-    this.#failIfToldTo();
+    this.#throwNextFailure();
     const found = [...this.values.values()].filter(({ key }) => key.startsWith(prefix));
     return { found, revision: this.#revision };
   }
 
   async put(key: string, value: string): Promise<void> {
-    this.#failIfToldTo();
+    this.#throwNextFailure();
     const peer = this.#set(key, value);
-    for (const tell of this.#watchers) tell(peer);
+    for (const notify of this.#watchers) notify(peer);
   }
 
   async watch(
@@ -42,7 +42,7 @@ class MemoryRegistry implements RegistryClient {
     revision: number,
     onPut: (peer: Registration) => boolean,
   ): Promise<void> {
-    this.#failIfToldTo();
+    this.#throwNextFailure();
     const past = [...this.values.values()].filter((peer) => peer.createRevision >= revision);
     if (past.some((peer) => peer.key.startsWith(prefix) && onPut(peer))) return;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -61,7 +61,7 @@ class MemoryRegistry implements RegistryClient {
     return peer;
   }
 
-  #failIfToldTo(): void {
+  #throwNextFailure(): void {
     const failure = this.failures.shift();
     if (failure !== undefined) throw failure;
   }
@@ -88,14 +88,14 @@ test("members wait for each other and agree on who they are", async () => {
   assert.equal(expected.split(",").length, 3);
 });
 
-test("a member that had registered before finds its place again; another finds none", async () => {
+test("a member that had registered before is accepted again, and a surplus one is refused", async () => {
   const registry = new MemoryRegistry("1");
   assert.equal(await join(registry, 1), "m1=http://h:1");
   assert.equal(await join(registry, 1), "m1=http://h:1");
   await assert.rejects(join(registry, 2), new DiscoveryError("cluster is full"));
 });
 
-test("a token without a size, or with a bad one, will not do", async () => {
+test("a token without a size, or with a bad one, is refused", async () => {
   await assert.rejects(join(new MemoryRegistry(), 1), new DiscoveryError("size key not found"));
   for (const size of ["", "0", "-1", "three", "1.5"]) {
     await assert.rejects(join(new MemoryRegistry(size), 1), /size key is bad/, size);
@@ -110,7 +110,7 @@ test("a service that cannot be reached is asked again, at every step", async () 
   }
 });
 
-test("of those that register at once the first ones count", () => {
+test("when too many register at once, the first ones form the cluster", () => {
   const found = new FoundPeers(token);
   const peer = (id: number, createRevision: number): Registration => ({
     key: `${membersPrefix(token)}/${id}`,

@@ -6,7 +6,7 @@ import type { Log } from "../../../io/host/index.ts";
 import { FoundPeers, memberKey, membersPrefix, type Registration, sizeKey } from "./found-peers.ts";
 import type { RegistryClient } from "./registry-client.ts";
 
-/** The start ends with this: the token will not do. */
+/** The discovery token cannot be used. This error ends the start. */
 export class DiscoveryError extends Error {
   constructor(message: string) {
     super(`discovery: ${message}`);
@@ -20,7 +20,7 @@ export interface JoinOptions {
   readonly memberId: Id64;
   /** `name=url`, comma separated. */
   readonly ownUrls: string;
-  /** Before the given retry, counted from 1; etcd's doubles from two seconds to 256. */
+  /** The pause before a retry, counted from 1. etcd's doubles from 2 to 256 seconds. */
   readonly pauseMs?: (retry: number) => number;
 }
 
@@ -84,7 +84,7 @@ class Discovery {
     });
   }
 
-  /** False when the watch broke before all were there: look again. */
+  /** Returns false if the watch broke before all members had registered. */
   async #waitForPeers({ size, found, revision }: Standing): Promise<boolean> {
     if (found.count >= size) return true;
     const { registry, token, log } = this.#options;
@@ -111,7 +111,7 @@ class Discovery {
     else this.#options.log.warn(why, fields);
   }
 
-  /** Again and again while the service cannot be reached; its word about the token is final. */
+  /** Retries while the service cannot be reached. A DiscoveryError is not retried. */
   async #insistently<T>(step: string, attempt: () => Promise<T>): Promise<T> {
     for (;;) {
       try {

@@ -25,7 +25,7 @@ const found = (services: Parameters<typeof resolver>[0], serviceName = ""): Prom
     silentLog,
   );
 
-test("DNS names the members: whoever is at our address is we, others are numbered", async () => {
+test("DNS names the members: the one at our address gets our name, and others are numbered", async () => {
   const records: [string, number][] = [
     ["m1.x.io.", 2380],
     ["m2.x.io.", 2380],

@@ -9,7 +9,7 @@ export interface DnsCluster {
   readonly domain: string;
   /** Suffix of the service's name, or nothing. */
   readonly serviceName: string;
-  /** This member's name, and where it says that it is. */
+  /** This member's name, and its advertised peer URLs. */
   readonly name: string;
   readonly advertisePeerUrls: readonly string[];
 }
@@ -74,7 +74,7 @@ async function nodesOf(
     const own = await ownAddresses(options.advertisePeerUrls, resolver);
     for (const record of await resolver.services(`_${service}._tcp.${options.domain}`)) {
       const { port } = record;
-      // A record names whole hosts: the last dot keeps others from being searched for.
+      // A record holds a fully qualified name. The final dot turns the search domains off.
       const name = record.name.replace(/\.?$/, ".");
       let at: string;
       try {

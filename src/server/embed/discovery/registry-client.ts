@@ -1,4 +1,4 @@
-// The discovery service as a discovering member needs it: a few keys of another etcd.
+// A small client for the discovery service, which is a few keys in another etcd.
 import { decodeUtf8, encodeUtf8 } from "../../../base/index.ts";
 import { type Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import {
@@ -23,7 +23,7 @@ import type { Registration } from "./found-peers.ts";
 export interface RegistryClient {
   /** The key's value; undefined when it does not exist. */
   get(key: string): Promise<string | undefined>;
-  /** Everything below the prefix, and the revision at which that is so. */
+  /** Returns all keys below the prefix, and the revision of the read. */
   list(prefix: string): Promise<{ readonly found: Registration[]; readonly revision: number }>;
   put(key: string, value: string): Promise<void>;
   /** Reports puts below the prefix from a revision on, until `onPut` has enough. */
@@ -128,7 +128,7 @@ function registrationOf(bytes: Uint8Array): Registration {
   return { key: textOf(key), urls: textOf(value), createRevision };
 }
 
-/** Bytes that are no text are no registration of ours. */
+/** Bytes that are not UTF-8 give an empty text, which is no valid registration. */
 const textOf = (bytes: Uint8Array): string => decodeUtf8(bytes)?.trim() ?? "";
 
 /** All keys that begin with `prefix`, which ends in no 0xff. */

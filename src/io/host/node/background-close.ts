@@ -2,13 +2,13 @@
 // for a gigabyte. A small file may wait as long, behind a large one or for the file system's journal.
 import { close, closeSync, constants, fstatSync, openSync, statSync } from "node:fs";
 
-/** Each takes a descriptor. Further files are closed at once. */
+/** Each waiting file holds a descriptor. Further files are closed at once. */
 const waitingFilesMax = 128;
-/** One after the other: the pool's other threads are for syncs. */
+/** Files close one at a time, to leave the pool's other threads for syncs. */
 const waiting: number[] = [];
 
-/** Closes a descriptor that is no longer used. */
-export function giveBack(descriptor: number): void {
+/** Closes a descriptor, in the background if its file was deleted. */
+export function closeFile(descriptor: number): void {
   const { nlink, blocks } = fstatSync(descriptor);
   if (nlink > 0 || blocks === 0 || waiting.length === waitingFilesMax) return closeSync(descriptor);
   waiting.push(descriptor);
@@ -16,7 +16,7 @@ export function giveBack(descriptor: number): void {
 }
 
 function closeNext(descriptor: number): void {
-  // Nothing of the file is wanted any more, so that no error matters.
+  // The file is deleted, so errors do not matter.
   close(descriptor, () => {
     waiting.shift();
     const next = waiting[0];
@@ -24,14 +24,14 @@ function closeNext(descriptor: number): void {
   });
 }
 
-/** What `run` takes the name `path` away from goes at once, and its room by and by. */
-export function freeing(path: string, run: () => void): void {
+/** Keeps `path` open while `run` removes or replaces it, so its space is freed in the background. */
+export function freeingInBackground(path: string, run: () => void): void {
   // Windows refuses to replace an open file.
   const held = process.platform === "win32" ? undefined : hold(path);
   try {
     run();
   } finally {
-    if (held !== undefined) giveBack(held);
+    if (held !== undefined) closeFile(held);
   }
 }
 

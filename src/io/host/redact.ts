@@ -6,8 +6,8 @@ const secret = /pass|pwd|secret|credential|(discovery|session)[-_]token|access[-
 /** `name:password`. */
 const userAndPassword = /[-_]user$/i;
 
-/** The value of the flag or variable of this name. */
-export function shownValue(name: string, value: string): string {
+/** Returns the value of a flag or variable, without its secrets. */
+export function redactValue(name: string, value: string): string {
   if (value === "") return value;
   if (secret.test(name)) return blank;
   if (userAndPassword.test(name)) return value.replace(/:[\s\S]*$/, `:${blank}`);
@@ -15,14 +15,14 @@ export function shownValue(name: string, value: string): string {
   return value.replaceAll(/(:\/\/)[^/?#,]*@/g, `$1${blank}@`);
 }
 
-/** A command line: `--flag=value`, or the value behind its flag. */
-export function shownArguments(argv: readonly string[]): string[] {
+/** Redacts a command line, in both forms: `--flag=value` and `--flag value`. */
+export function redactArguments(argv: readonly string[]): string[] {
   let before = "";
   return argv.map((argument) => {
     const [, flag, name = "", value = ""] = /^(--?([^=]+)=)([\s\S]*)$/.exec(argument) ?? [];
-    const shown =
-      flag === undefined ? shownValue(before, argument) : `${flag}${shownValue(name, value)}`;
+    const redacted =
+      flag === undefined ? redactValue(before, argument) : `${flag}${redactValue(name, value)}`;
     before = flag === undefined && argument.startsWith("-") ? argument : "";
-    return shown;
+    return redacted;
   });
 }
