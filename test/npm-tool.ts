@@ -16,7 +16,10 @@ export function npmTool(name: string, version: string, moreFlags: readonly strin
     mkdirSync(cwd, { recursive: true });
     writeFileSync(join(cwd, "package.json"), '{"private":true}');
     const flags = ["--ignore-scripts", "--no-audit", "--no-fund", `--before=${releasedBefore}`];
-    execFileSync("npm", ["install", ...flags, ...moreFlags, `${name}@${version}`], { cwd, stdio: "pipe" });
+    execFileSync("npm", ["install", ...flags, ...moreFlags, `${name}@${version}`], {
+      cwd,
+      stdio: "pipe",
+    });
     writeFileSync(stamp, "");
   }
   return join(cwd, "node_modules", name);

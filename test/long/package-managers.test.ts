@@ -41,7 +41,10 @@ function bun(): string[] {
 }
 
 function pnpm(): string[] {
-  const settings = [`pnpm_config_store_dir=${join(folder, "store")}`, "pnpm_config_update_notifier=false"];
+  const settings = [
+    `pnpm_config_store_dir=${join(folder, "store")}`,
+    "pnpm_config_update_notifier=false",
+  ];
   return ["env", ...settings, ...script("pnpm", "11.29.0", "bin/pnpm.mjs")];
 }
 

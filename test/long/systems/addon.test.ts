@@ -11,7 +11,8 @@ const committed = join(projectRoot, "src/io/host/node/addon");
 
 test("the binaries are what their source compiles to", (t) => {
   const { stdout } = spawnSync("clang", ["--version"], { encoding: "utf8" });
-  if (!/Debian clang version 14\./.test(stdout)) return t.skip("Debian's clang 14 is not installed");
+  if (!/Debian clang version 14\./.test(stdout))
+    return t.skip("Debian's clang 14 is not installed");
   const folder = newFolder();
   t.after(() => rmSync(folder, { recursive: true }));
   run(process.execPath, ["tools/build-addon.mjs", folder], { cwd: projectRoot });
