@@ -1,24 +1,19 @@
 // Splits changes into transactions that a server accepts.
 import { EtcdError } from "../../client/index.ts";
 import { errors } from "../../core/errors/index.ts";
+import type { Change } from "./plan.ts";
 
 /** The default of --max-txn-ops. */
 export const changesMax = 128;
 /** Well below the default of --max-request-bytes. A larger change goes alone. */
 const bytesMax = 1024 * 1024;
 
-interface Sized {
-  readonly key: Uint8Array;
-  readonly value?: Uint8Array | undefined;
-  readonly wanted?: { readonly value: Uint8Array } | undefined;
-}
-
 /** The key is in the condition and in both branches. */
-export const requestBytesOf = ({ key, value, wanted }: Sized): number =>
-  3 * key.length + ((wanted?.value ?? value)?.length ?? 0);
+export const requestBytesOf = ({ key, wanted }: Change): number =>
+  3 * key.length + (wanted?.value.length ?? 0);
 
 /** The transactions for a server with default limits. */
-export function* batchesOf<Change extends Sized>(changes: readonly Change[]): Generator<Change[]> {
+export function* batchesOf(changes: readonly Change[]): Generator<Change[]> {
   let batch: Change[] = [];
   let bytes = 0;
   for (const change of changes) {

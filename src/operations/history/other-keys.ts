@@ -1,6 +1,12 @@
 // Finds the transactions that a plan takes back only in part.
-import { latin1FromBytes } from "../../base/index.ts";
-import { type Etcd, isCompacted, isPermissionDenied, type WatchEvent } from "../../client/index.ts";
+import { isOpenEnd, latin1FromBytes } from "../../base/index.ts";
+import {
+  type Etcd,
+  isCompacted,
+  isPermissionDenied,
+  type Target,
+  type WatchEvent,
+} from "../../client/index.ts";
 import { noOtherKeys } from "./plan-builder.ts";
 import type { Change, OtherKeys } from "./plan.ts";
 import { contains, type KeyRange } from "./ranges.ts";
@@ -13,41 +19,61 @@ const bytesMax = 64 * 1024 * 1024;
 interface Search {
   readonly range: KeyRange;
   readonly changes: readonly Change[];
+  /** The plan takes back what happened to its keys from revision `first` to `last`. */
   readonly first: number;
   readonly last: number;
-  /** The revisions from `first` to `last` that the plan takes back. Default: all of them. */
-  readonly only?: ReadonlySet<number>;
+  /** The revision for each key, by its Latin-1 text, if the plan takes back no other. */
+  readonly revisionOf?: ReadonlyMap<string, number>;
   readonly signal: AbortSignal | undefined;
 }
 
 export async function otherKeysOf(etcd: Etcd, search: Search): Promise<OtherKeys> {
-  const { range, changes, first, last, only, signal } = search;
-  if (changes.length === 0) return noOtherKeys;
+  const { range, changes, revisionOf } = search;
+  if (changes.length === 0 || (isOpenEnd(range.from) && isOpenEnd(range.to))) return noOtherKeys;
   const planned = new Set(changes.map(({ key }) => latin1FromBytes(key)));
+  // The target's own history names the transactions. Only the time between them is read for all keys.
+  const revisions = new Set(revisionOf && [...planned].map((key) => revisionOf.get(key)!));
+  const knowsAllRevisions =
+    revisionOf !== undefined ||
+    (await forEachEvent(etcd, range, search, ({ keyBytes, modRevision }) => {
+      if (planned.has(latin1FromBytes(keyBytes))) revisions.add(modRevision);
+    }));
+  const sorted = [...revisions].toSorted((a, b) => a - b);
+  const [first, last] = [sorted[0], sorted.at(-1)];
+  if (first === undefined || last === undefined)
+    return { ...noOtherKeys, isComplete: knowsAllRevisions };
   const found = new Map<string, OtherKeys["keys"][number]>();
-  let transaction: WatchEvent[] = [];
-  const endTransaction = (): void => {
-    if (transaction.some(({ keyBytes }) => planned.has(latin1FromBytes(keyBytes)))) {
-      for (const { keyBytes: key, modRevision: revision } of transaction)
-        if (!contains(range, key)) found.set(latin1FromBytes(key), { key, revision });
-    }
-    transaction = [];
-  };
-  let [isComplete, events, bytes] = [true, 0, 0];
+  const sawAllEvents = await forEachEvent(
+    etcd,
+    { prefix: "" },
+    { ...search, first, last },
+    ({ keyBytes: key, modRevision: revision }) => {
+      if (revisions.has(revision) && !contains(range, key))
+        found.set(latin1FromBytes(key), { key, revision });
+    },
+  );
+  const keys = [...found.values()].slice(0, listedKeysMax);
+  return { keys, count: found.size, isComplete: knowsAllRevisions && sawAllEvents };
+}
+
+/** Returns false if it could not read all events. */
+async function forEachEvent(
+  etcd: Etcd,
+  target: Target,
+  { first, last, signal }: Search,
+  visit: (event: WatchEvent) => void,
+): Promise<boolean> {
+  let [events, bytes] = [0, 0];
   try {
-    const history = etcd.history({ prefix: "" }, { revision: first, previous: false, signal });
-    for await (const event of history) {
+    for await (const event of etcd.history(target, { revision: first, previous: false, signal })) {
       if (event.modRevision > last) break;
-      if (event.modRevision !== transaction[0]?.modRevision) endTransaction();
-      if (only?.has(event.modRevision) !== false) transaction.push(event);
+      visit(event);
       bytes += event.type === "put" ? event.bytes.length : 0;
-      isComplete = ++events <= eventsMax && bytes <= bytesMax;
-      if (!isComplete) break;
+      if (++events > eventsMax || bytes > bytesMax) return false;
     }
+    return true;
   } catch (error) {
     if (!isPermissionDenied(error) && !isCompacted(error)) throw error;
-    isComplete = false;
+    return false;
   }
-  endTransaction();
-  return { keys: [...found.values()].slice(0, listedKeysMax), count: found.size, isComplete };
 }

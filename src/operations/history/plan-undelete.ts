@@ -35,14 +35,14 @@ export async function planUndelete(
     if (event.type === "put") deletions.delete(name);
     else deletions.set(name, { key: event.keyBytes, event });
   }
-  const revisions = new Set<number>();
+  const revisionOf = new Map<string, number>();
   const found = withPairs(etcd, [...deletions.values()], { revision: options.at, signal });
   for await (const [{ key, event }, current] of found) {
     if (current !== undefined) continue;
     const last = event.previous && (await beforeTermination(etcd, event.previous, signal));
     if (last !== undefined) await builder.add(wantedAs(key, last), undefined);
     else builder.leaveOut(key, event.previous === undefined ? "compacted" : "terminating");
-    revisions.add(event.modRevision);
+    revisionOf.set(latin1FromBytes(key), event.modRevision);
   }
   const { changes } = builder;
   if (changes.some(({ wanted }) => isEncryptedByKubernetes(wanted!.value)))
@@ -50,8 +50,6 @@ export async function planUndelete(
       "encrypted Kubernetes objects cannot be checked for a deletionTimestamp. If one is " +
         "deleted again, revert it to an earlier revision",
     );
-  const sorted = [...revisions].toSorted((a, b) => a - b);
-  const search = { range: rangeOf(target), changes, only: revisions, signal };
-  const [first = at, last = at] = [sorted[0], sorted.at(-1)];
-  return builder.finish(at, await otherKeysOf(etcd, { ...search, first, last }));
+  const search = { range: rangeOf(target), changes, first: since, last: until, revisionOf, signal };
+  return builder.finish(at, await otherKeysOf(etcd, search));
 }
