@@ -7,6 +7,7 @@ const found: string[] = [];
 const timerFiles: Readonly<Record<string, string>> = {
   "src/console/page/loading.ts": "constants, in a browser",
   "src/ctl/etcdctl/cluster/pause.ts": "splits long delays",
+  "src/operations/members/poll.ts": "a constant",
   "src/io/host/node/node-clock.ts": "splits long delays",
   "src/io/grpc-client/": "splits long delays",
   "src/io/http/peer-agents.ts": "the dial timeout, which follows the election timeout",

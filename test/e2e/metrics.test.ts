@@ -92,6 +92,7 @@ test("every metric of etcd is there, of the same kind, with the same labels and 
   }
   const more = [...ours.keys()].filter((name) => !theirs.has(name));
   assert.deepEqual(more, [
+    "quorate_alarms",
     "quorate_event_loop_active_seconds_total",
     "quorate_event_loop_busy_seconds",
     "quorate_event_loop_delay_seconds",
@@ -210,6 +211,8 @@ test("our own dashboard reads what there is", async () => {
   assert.ok(expressions.length > 40);
   for (const expression of expressions) {
     for (const [name] of expression.matchAll(/\b(etcd|grpc|go|process|quorate)_\w+\b(?=[{[])/g)) {
+      // They need backup flags. test/operations/alerts.test.ts checks them.
+      if (name.startsWith("quorate_backup_")) continue;
       const family = name.replace(/_(bucket|sum|count)$/, "");
       assert.ok(known.has(name) || known.has(family), `${name} in ${expression}`);
     }

@@ -11,6 +11,7 @@ import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { until } from "../until.ts";
 import { quorate } from "./quorate.ts";
+import { testTroubles } from "./troubles.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-doctor-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -26,6 +27,8 @@ const certificate = (days: number): Promise<TlsInfo> =>
 const [ending, expired] = [await certificate(10), await certificate(-3)];
 
 void suite("doctor", { concurrency: 3 }, () => {
+  testTroubles("quick");
+
   for (const kind of kinds) {
     test(`it finds certificates that end and flags that bite, worst first (${kind})`, async () => {
       const peerUrl = `https://127.0.0.1:${(await freePorts(1))[0]}`;

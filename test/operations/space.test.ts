@@ -40,7 +40,7 @@ async function strikeDuring(
 ): Promise<ServerProcess> {
   await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
   const step = await until("the earlier steps", async () => {
-    const steps = await planRecovery(etcd, { keep: 0, patienceMs });
+    const steps = await planRecovery(etcd, { keep: 0, timeoutMs: patienceMs });
     assert.equal(steps.length, allSteps.length);
     try {
       for (const earlier of steps.slice(0, at)) await earlier.run();
@@ -54,7 +54,7 @@ async function strikeDuring(
     cluster.members.find(({ name }) => step.what.includes(name)) ?? (await cluster.leader());
   const running = step.run().catch(() => {});
   // About as long as the step's health gate takes.
-  await planRecovery(etcd, { keep: 0, patienceMs }).catch(() => {});
+  await planRecovery(etcd, { keep: 0, timeoutMs: patienceMs }).catch(() => {});
   await strike(victim);
   etcd.close();
   await running;
@@ -102,7 +102,10 @@ void suite("space recover", { concurrency: 2 }, () => {
       assert.match(await outputOf(etcd, "space"), /live\/keys\/ │ +6 │[^]*6 keys take 6.0 MB/);
       assert.match(await refusalOf(etcd, "space", "recover"), /still full: default/);
       await etcd.delete({ prefix: "live/" });
-      await outputOf(etcd, "space", "recover");
+      const { steps } = JSON.parse(await outputOf(etcd, "space", "recover", "-w", "json")) as {
+        steps: { what: string; status: string }[];
+      };
+      assert.deepEqual(steps.at(-1), { what: "disarm NOSPACE of default", status: "done" });
       await etcd.put("a", "1");
     });
   }

@@ -14,7 +14,14 @@ import { dirname, join } from "node:path";
 import { nodeFile, nodePackages, npmCommand, root } from "../runtime.mjs";
 import { debianArchitectures, run, unpackDebianPackages } from "./commands.mjs";
 
-const commonPaths = ["dist", "LICENSE", "NOTICE", "CHANGELOG.md", "deploy/backup-alerts.yml"];
+const commonPaths = [
+  "dist",
+  "LICENSE",
+  "NOTICE",
+  "CHANGELOG.md",
+  "deploy/backup-alerts.yml",
+  "deploy/cluster-alerts.yml",
+];
 const ownSystem = `${process.platform}-${process.arch}`;
 const nodeFolderOf = (system) => `runtime/node_modules/${nodePackages[system]}`;
 

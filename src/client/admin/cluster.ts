@@ -38,6 +38,16 @@ export class Cluster {
     return members.map(memberOf);
   }
 
+  /** The cluster's id. It needs no quorum. */
+  async id(options?: AtMember): Promise<bigint> {
+    const { header } = await this.#session.call(
+      methods.memberList,
+      { linearizable: false },
+      options,
+    );
+    return header?.clusterId ?? 0n;
+  }
+
   /** Talks to the members that the cluster names from now on, instead of the given endpoints. */
   async sync(limits?: Limits): Promise<readonly string[]> {
     const voters = (await this.members(limits)).filter((one) => one.name !== "" && !one.isLearner);

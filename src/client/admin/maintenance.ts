@@ -97,6 +97,19 @@ export class Maintenance {
     return { hash: answer.hash, revision: answer.hashRevision };
   }
 
+  /** Like `hash`, with the compacted revision. Hashes are comparable only where that is equal too. */
+  async hashKv(
+    revision = 0,
+    options?: AtMember,
+  ): Promise<{ hash: number; revision: number; compactRevision: number }> {
+    const answer = await this.#session.call(methods.hashKV, { revision }, options);
+    return {
+      hash: answer.hash,
+      revision: answer.hashRevision,
+      compactRevision: answer.compactRevision,
+    };
+  }
+
   /**
    * The database as `etcdctl snapshot save` writes it to a file, piece by piece:
    * `pipeline(etcd.maintenance.snapshot(), createWriteStream("backup.db"))`.

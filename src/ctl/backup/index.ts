@@ -1,3 +1,10 @@
 // ctl/backup: `quorate backup` and `quorate restore`, for any etcd. They write nothing to a running cluster,
 // and never replace a data directory.
-export { commands } from "./program.ts";
+import type { TimelineReport } from "../../backup/index.ts";
+import type { Call } from "../command-line/index.ts";
+
+export { commands, store as storeFlagSpecs } from "./program.ts";
+
+/** Reports on the store that `storeFlagSpecs` and their variables name. */
+export const inspectNamedStore = async (call: Call): Promise<TimelineReport[]> =>
+  (await import("./named-store.ts")).inspectNamedStore(call);

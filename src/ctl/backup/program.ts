@@ -12,7 +12,7 @@ const { bool, int64, string } = flags;
 const specOf = ({ name, kind, usage, initial }: BackupFlag): FlagSpec =>
   kind === "bool" ? bool(name, usage) : string(name, usage, { default: initial });
 
-const store = storeFlags.map(specOf);
+export const store = storeFlags.map(specOf);
 const json = bool("json", "Print the result as JSON.");
 const moment = [
   string("at", 'A revision, or a time such as "10m ago"; the newest moment by default.'),

@@ -1,4 +1,5 @@
 // The arguments and flags of the commands.
+import { storeFlagSpecs } from "../backup/index.ts";
 import { atLeast, between, type CommandSpec, exactly, flags } from "../command-line/index.ts";
 
 const { bool, int64, string } = flags;
@@ -168,6 +169,7 @@ const space: CommandSpec = {
         int64("keep", "how many revisions of history to keep"),
         string("keep-since", "keep history from this revision or time on"),
         dryRun,
+        json,
       ],
       run: async (call) => (await import("./run/space-recover.ts")).recover(call),
     },
@@ -177,7 +179,11 @@ const space: CommandSpec = {
 const doctor: CommandSpec = {
   use: "doctor [options]",
   short: "Look at the whole cluster and say what to do, worst first; changes nothing",
-  flags: [bool("json", "print findings as JSON")],
+  flags: [
+    bool("json", "print the findings as JSON; -w json adds the list of checks"),
+    { name: "skip", kind: "stringSlice", usage: "checks to leave out, such as data" },
+    ...storeFlagSpecs,
+  ],
   run: async (call) => (await import("./run/doctor.ts")).doctor(call),
 };
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { addBackupMetrics, BackupStatus } from "../../backup/index.ts";
 import { MetricsRegistry } from "../../server/metrics/index.ts";
+import { Metrics } from "../metrics/index.ts";
 import { backupFindings } from "./backup-findings.ts";
 
 const nowMs = Date.UTC(2026, 0, 1);
@@ -18,7 +18,16 @@ function metricsOf(status: Partial<BackupStatus> = {}): string {
 
 /** The first member leads. */
 const found = (...texts: string[]): string =>
-  backupFindings(texts.map((text, at) => ({ member: `m${at}`, isLeader: at === 0, text, nowMs })))
+  backupFindings(
+    texts.map((text, at) => ({
+      name: `m${at}`,
+      isLeader: at === 0,
+      metrics: new Metrics(text),
+      clockMs: nowMs,
+      askedMs: 0,
+      answeredMs: 0,
+    })),
+  )
     .map(({ severity, member, what }) => `${severity} ${member} ${what}`)
     .join("\n");
 
@@ -37,8 +46,8 @@ test("the doctor judges the leader's backup, and names members without the flags
   assert.match(found("", metricsOf(), ""), /^critical m0 has no backup flags.*\nwarning m2/);
 });
 
-test("the alerts name metrics that exist", () => {
-  const rules = readFileSync(new URL("../../../deploy/backup-alerts.yml", import.meta.url), "utf8");
-  for (const name of rules.match(/quorate_backup_\w+/g)!)
-    assert.ok(metricsOf().includes(`\n${name} `), name);
+test("a backup with a long interval is late only after that interval", () => {
+  const intervalMs = 120_000;
+  assert.equal(found(metricsOf({ intervalMs, safeUntilMs: nowMs - 150_000 })), "");
+  assert.match(found(metricsOf({ intervalMs, safeUntilMs: nowMs - 200_000 })), /^warning/);
 });

@@ -1,30 +1,55 @@
-// When certificates end: those that members show, and those that the command was given.
+// Checks the expiry of the certificates that members serve, and of the command's own.
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
-import type { Finding } from "./finding.ts";
+import type { ClusterAccess } from "../connection/index.ts";
+import type { SeenMember } from "../members/index.ts";
+import { urlOf } from "../metrics/index.ts";
+import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
 
 const dayMs = 86_400_000;
 
-/** Findings for the certificate that an https URL shows. */
-export async function servedCertificateFindings(
-  url: string,
-  patienceMs: number,
-): Promise<Finding[]> {
-  if (!url.startsWith("https://") || !URL.canParse(url)) return [];
-  const end = await servedEnd(new URL(url), patienceMs);
+export async function checkCertificates(
+  members: readonly SeenMember[],
+  access: ClusterAccess,
+): Promise<Outcome> {
+  const { endpoints, tls, commandTimeoutMs } = access;
+  const advertised = members.flatMap(({ member, endpoint }) =>
+    member.peerUrls.concat(endpoint ?? []),
+  );
+  const urls = [
+    ...new Set([...endpoints, ...advertised].map((endpoint) => urlOf(endpoint, access))),
+  ].filter((url) => /^(?:https|unixs):/.test(url));
+  const files = [tls?.cert, tls?.cacert].filter(Boolean);
+  if (urls.length + files.length === 0) return notApplicable("no URL uses TLS");
+  const served = await Promise.all(
+    urls.map((url) => servedCertificateFindings(url, commandTimeoutMs)),
+  );
+  return {
+    detail: [...urls, ...files].join(", "),
+    findings: [
+      ...served.flat(),
+      ...fileCertificateFindings(tls?.cert ?? "", "chain"),
+      ...fileCertificateFindings(tls?.cacert ?? "", "authorities"),
+    ],
+  };
+}
+
+async function servedCertificateFindings(url: string, timeoutMs: number): Promise<Finding[]> {
+  const isTcp = url.startsWith("https://") && URL.canParse(url);
+  const end = isTcp ? await servedEnd(new URL(url), timeoutMs) : undefined;
   if (end !== undefined) return endFindings(`the certificate of ${url}`, end);
   const what = `the certificate of ${url} cannot be read from here`;
-  return [{ severity: "note", what, advice: "run the doctor on a member's machine" }];
+  return [unchecked(what, "run the doctor on a member's machine", "note")];
 }
 
 /** Findings for a file of --cert or --cacert. A bundle of authorities is good until its last one ends. */
-export function fileCertificateFindings(path: string, kind: "chain" | "authorities"): Finding[] {
+function fileCertificateFindings(path: string, kind: "chain" | "authorities"): Finding[] {
   if (path === "") return [];
   const blocks = readFileSync(path, "utf8").match(
     /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
   );
-  if (blocks === null) return [];
+  if (blocks === null) return [unchecked(`${path} holds no PEM certificate`, "check the file")];
   const ends = blocks.map((block) => Date.parse(new X509Certificate(block).validTo));
   return endFindings(
     `the certificate in ${path}`,

@@ -1,7 +1,8 @@
-// What members say of themselves and of each other, held against what a healthy cluster is like.
+// Judges one sample of the members' statuses.
 import type { MemberStatus, RaisedAlarm } from "../../client/index.ts";
-import { nameOf, type SeenMember } from "../members/index.ts";
-import type { Finding } from "./finding.ts";
+import { type EndpointAnswer, nameOf, type SeenMember } from "../members/index.ts";
+import { type Finding, splitAdvice } from "./finding.ts";
+import { answering, followsLeader } from "./observation.ts";
 
 const applyGapMax = 5000;
 const fullShare = 0.95;
@@ -9,40 +10,105 @@ const nearlyFullShare = 0.8;
 const freeShare = 0.5;
 const freeBytesMin = 64 * 1024 * 1024;
 
-export function clusterFindings(members: readonly SeenMember[]): Finding[] {
-  return [
-    ...quorumFindings(members),
-    ...alarmFindings(members, alarmsOf(members)),
-    ...quotaFindings(members),
-    ...versionFindings(members),
-    ...members.flatMap(({ member, status }) =>
-      status === undefined ? [] : statusFindings(nameOf(member), status),
-    ),
-  ];
-}
+/** The findings that need no further request. They do not compare the members' data. */
+export const clusterFindings = (members: readonly SeenMember[]): Finding[] => [
+  ...memberFindings(members),
+  ...leaderFindings(members),
+  ...spaceFindings(members),
+  ...versionFindings(members),
+];
 
-function quorumFindings(members: readonly SeenMember[]): Finding[] {
-  const found: Finding[] = [];
-  const voters = members.filter(({ member }) => !member.isLearner);
-  const alive = voters.filter(({ status }) => status !== undefined).length;
-  const quorum = Math.floor(voters.length / 2) + 1;
-  for (const { member, status } of members) {
-    if (status !== undefined) continue;
-    const isNew = member.name === "";
+/** `causes` has the finding for each silent member whose cause is known. */
+export function memberFindings(
+  members: readonly SeenMember[],
+  causes: ReadonlyMap<bigint, Finding> = new Map(),
+): Finding[] {
+  const found = members.flatMap((seen) =>
+    seen.status === undefined
+      ? (causes.get(seen.member.id) ?? silenceFinding(seen))
+      : roleFindings(nameOf(seen.member), seen.status),
+  );
+  const voters = members.filter(({ member }) => !member.isLearner).length;
+  if (voters === 1) {
     found.push({
-      severity: isNew ? "warning" : "critical",
-      member: nameOf(member),
-      what: isNew ? "was added and has never started" : "does not answer",
-      advice: isNew ? "start it, or remove it" : "start it, or replace it: it may not come back",
+      severity: "note",
+      what: "a single member: its loss is the loss of the cluster",
+      advice: "add two members, or keep backups",
+    });
+  } else if (voters % 2 === 0) {
+    found.push({
+      severity: "note",
+      what: `${voters} voters survive no more failures than ${voters - 1}`,
+      advice: "an odd number is enough",
     });
   }
-  if (!members.some(({ isLeader }) => isLeader)) {
-    found.push({
-      severity: "critical",
-      what: "there is no leader: nothing can be written",
-      advice: "start members until more than half run, and check that they reach each other",
+  return found;
+}
+
+function silenceFinding({ member }: SeenMember): Finding {
+  const name = nameOf(member);
+  if (member.name === "") {
+    const what = "was added and has never started";
+    return { severity: "warning", member: name, what, advice: "start it, or remove it" };
+  }
+  if (member.clientUrls.length > 0) {
+    const advice = "start it, or replace it: it may not come back";
+    return { severity: "critical", member: name, what: "does not answer", advice };
+  }
+  return {
+    severity: "critical",
+    member: name,
+    what: "has never started in this cluster",
+    advice:
+      "start it. If it has run before, the others were founded anew and it may hold the only copy " +
+      "of the earlier data: do not empty it (docs/recovery.md)",
+  };
+}
+
+export const endpointFindings = (others: readonly EndpointAnswer[]): Finding[] =>
+  others.map((answer) =>
+    answer.status === undefined
+      ? {
+          severity: "warning",
+          what: `the endpoint ${answer.endpoint} does not answer: ${answer.problem}`,
+          advice: "correct --endpoints, or start what should listen there",
+        }
+      : {
+          severity: "critical",
+          what:
+            `the endpoint ${answer.endpoint} leads to member ` +
+            `${answer.status.memberId.toString(16)}, which is not in this cluster`,
+          advice:
+            "clients with these endpoints write to two clusters; stop the wrong one, or correct the list",
+        },
+  );
+
+export function leaderFindings(members: readonly SeenMember[]): Finding[] {
+  const leader = members.find(({ isLeader }) => isLeader);
+  if (leader === undefined) {
+    const advice = "start members until more than half run, and check that they reach each other";
+    return [{ severity: "critical", what: "there is no leader: nothing can be written", advice }];
+  }
+  const found = answering(members)
+    .filter((seen) => !followsLeader(seen, members))
+    .map(({ member, status }): Finding => {
+      const other = members.find((seen) => seen.member.id === status.leaderId)?.member;
+      const its = other === undefined ? status.leaderId.toString(16) : nameOf(other);
+      const isCutOff = status.leaderId === 0n;
+      return {
+        severity: member.isLearner && isCutOff ? "warning" : "critical",
+        member: nameOf(member),
+        what: isCutOff
+          ? `has no leader, although ${nameOf(leader.member)} leads: it is cut off`
+          : `follows ${its}, but others follow ${nameOf(leader.member)}: the cluster has split`,
+        advice: isCutOff
+          ? "check the network, the firewall and the certificates between the peer URLs"
+          : splitAdvice,
+      };
     });
-  } else if (alive === quorum && voters.length > 1) {
+  const voters = members.filter(({ member }) => !member.isLearner);
+  const alive = voters.filter((seen) => followsLeader(seen, members)).length;
+  if (alive === Math.floor(voters.length / 2) + 1 && voters.length > 1) {
     found.push({
       severity: "critical",
       what: `${alive} of ${voters.length} voters run: one more loss stops all writes`,
@@ -52,23 +118,16 @@ function quorumFindings(members: readonly SeenMember[]): Finding[] {
           : "bring the missing members back before anything else",
     });
   }
-  if (voters.length === 1) {
-    found.push({
-      severity: "note",
-      what: "a single member: its loss is the loss of the cluster",
-      advice: "add two members, or keep backups",
-    });
-  } else if (voters.length % 2 === 0) {
-    found.push({
-      severity: "note",
-      what: `${voters.length} voters survive no more failures than ${voters.length - 1}`,
-      advice: "an odd number is enough",
-    });
-  }
   return found;
 }
 
-/** From the statuses: the call that lists alarms needs a quorum and writes to the log. */
+export const spaceFindings = (members: readonly SeenMember[]): Finding[] => [
+  ...alarmFindings(members, alarmsOf(members)),
+  ...quotaFindings(members),
+  ...answering(members).flatMap(({ member, status }) => sizeFindings(nameOf(member), status)),
+];
+
+/** Reads the alarms from the statuses. The call that lists them needs a quorum and writes to the log. */
 export function alarmsOf(members: readonly SeenMember[]): RaisedAlarm[] {
   const alarms = new Map<string, RaisedAlarm>();
   for (const text of members.flatMap(({ status }) => status?.errors ?? [])) {
@@ -100,19 +159,19 @@ const alarmFindings = (members: readonly SeenMember[], alarms: readonly RaisedAl
       : {
           severity: "critical",
           member,
-          what: "holds other data than the others",
-          advice: "compare `etcdctl endpoint hashkv --cluster` and replace the one that differs",
+          what: "is named by the alarm CORRUPT: members hold different data, and writes are refused",
+          advice: splitAdvice,
         };
   });
 
-function versionFindings(members: readonly SeenMember[]): Finding[] {
+export function versionFindings(members: readonly SeenMember[]): Finding[] {
   const versions = new Set(members.flatMap(({ status }) => status?.version ?? []));
   if (versions.size <= 1) return [];
   const what = `members run different versions: ${[...versions].toSorted().join(", ")}`;
   return [{ severity: "warning", what, advice: "finish the upgrade" }];
 }
 
-function statusFindings(member: string, status: MemberStatus): Finding[] {
+function sizeFindings(member: string, status: MemberStatus): Finding[] {
   const found: Finding[] = [];
   const { databaseBytes, databaseBytesInUse, databaseBytesMax } = status;
   const used = databaseBytesMax > 0 ? databaseBytes / databaseBytesMax : 0;
@@ -121,7 +180,7 @@ function statusFindings(member: string, status: MemberStatus): Finding[] {
       severity: used >= fullShare ? "critical" : "warning",
       member,
       what: `has reached ${Math.round(used * 100)} % of its quota`,
-      advice: "quorate space shows what fills it; quorate space recover makes room",
+      advice: "quorate space shows what fills it; quorate space recover frees space",
     });
   }
   const free = databaseBytes - databaseBytesInUse;
@@ -133,6 +192,11 @@ function statusFindings(member: string, status: MemberStatus): Finding[] {
       advice: "a defragmentation gives them back to the disk",
     });
   }
+  return found;
+}
+
+function roleFindings(member: string, status: MemberStatus): Finding[] {
+  const found: Finding[] = [];
   const gap = status.raftIndex - status.raftAppliedIndex;
   if (gap > applyGapMax) {
     found.push({

@@ -8,4 +8,37 @@ export interface Finding {
   readonly member?: string;
   readonly what: string;
   readonly advice: string;
+  /** The finding says that something could not be checked. */
+  readonly isUnchecked?: true;
 }
+
+/** The result of one check. */
+export interface Outcome {
+  /** What was examined. */
+  readonly detail: string;
+  readonly findings: readonly Finding[];
+  /** The cluster has nothing that this check is about. */
+  readonly isNotApplicable?: true;
+}
+
+export const unchecked = (
+  what: string,
+  advice: string,
+  severity: Severity = "warning",
+): Finding => ({
+  severity,
+  what,
+  advice,
+  isUnchecked: true,
+});
+
+export const notApplicable = (detail: string): Outcome => ({
+  detail,
+  findings: [],
+  isNotApplicable: true,
+});
+
+/** For members whose data differs. */
+export const splitAdvice =
+  "stop the writers and copy every data directory before you replace a member: the majority may " +
+  "be the wrong side (docs/recovery.md)";

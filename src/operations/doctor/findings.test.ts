@@ -1,35 +1,49 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Metrics } from "../metrics/index.ts";
 import { flagFindings } from "./flag-findings.ts";
-import { memberFindings } from "./member-findings.ts";
+import { clockFindings, diskFindings } from "./member-findings.ts";
 
 const histogram = (name: string, seconds: number, count = 1000): string =>
   `${name}_bucket{le="0.001"} 0\n${name}_bucket{le="${seconds}"} ${count}\n` +
   `${name}_bucket{le="+Inf"} ${count}\n`;
 
-const ofAnswer = (text: string, clockMs?: number): string[] =>
-  memberFindings("m", { text, clockMs }, { askedMs: 100_500, answeredMs: 110_000 }).map(
+const ofAnswer = (text: string, clockMs?: number): string[] => {
+  const times = { clockMs, askedMs: 100_500, answeredMs: 110_000 };
+  const page = { name: "m", isLeader: true, metrics: new Metrics(text), ...times };
+  return (text === "" ? clockFindings(page) : diskFindings(page)).map(({ what }) => what);
+};
+
+const ofFlags = (line: string, metrics = ""): string[] =>
+  flagFindings([{ name: "m", commandLine: line.split(" "), metrics: new Metrics(metrics) }]).map(
     ({ what }) => what,
   );
 
-const ofFlags = (line: string, metrics = ""): string[] =>
-  flagFindings([{ name: "m", commandLine: line.split(" "), metrics }]).map(({ what }) => what);
-
 test("a wrong clock is found, and a slow answer is not taken for one", () => {
   assert.deepEqual(ofAnswer("", 100_000), []);
+  assert.match(ofAnswer("").join(), /clock of m is unknown/);
   assert.deepEqual(ofAnswer("", 115_000), ["has a clock 5 s ahead of this machine's"]);
   assert.deepEqual(ofAnswer("", 90_000), ["has a clock 10 s behind this machine's"]);
 });
 
-test("slow syncs are found once there are enough to judge", () => {
-  const name = "etcd_disk_wal_fsync_duration_seconds";
-  assert.deepEqual(ofAnswer(histogram(name, 0.008)), []);
-  assert.deepEqual(ofAnswer(histogram(name, 0.256, 5)), []);
-  assert.match(ofAnswer(histogram(name, 0.256)).join(), /256 ms .* syncs of its log/);
+test("slow syncs are found, by the median while there are few, and a missing metric is named", () => {
+  const [log, database] = [
+    "etcd_disk_wal_fsync_duration_seconds",
+    "etcd_disk_backend_commit_duration_seconds",
+  ];
+  const fast = histogram(database, 0.008);
+  const oneSlow = (count: number): string =>
+    `${log}_bucket{le="0.001"} ${count - 2}\n${log}_bucket{le="0.256"} ${count}\n` +
+    `${log}_bucket{le="+Inf"} ${count}\n`;
+  assert.deepEqual(ofAnswer(histogram(log, 0.008) + fast), []);
+  assert.deepEqual(ofAnswer(oneSlow(5) + fast), []);
   assert.match(
-    ofAnswer(histogram("etcd_disk_backend_commit_duration_seconds", 1)).join(),
-    /commits/,
+    ofAnswer(oneSlow(100) + fast).join(),
+    /256 ms for one in a hundred syncs of its log/,
   );
+  assert.match(ofAnswer(histogram(log, 0.256, 5) + fast).join(), /half of the syncs/);
+  assert.match(ofAnswer(histogram(log, 0.008) + histogram(database, 1)).join(), /commits/);
+  assert.deepEqual(ofAnswer(fast), [`m has no metric ${log}`]);
 });
 
 test("round trips are held against the member's own election timeout", () => {

@@ -1,12 +1,16 @@
 // Flags that cause trouble. /debug/vars shows a member's command line, but not its environment or its
 // configuration file, so a flag that is absent is never taken as proof.
-import type { Finding } from "./finding.ts";
-import { quantile } from "./quantile.ts";
+import type { ClusterAccess } from "../connection/index.ts";
+import { nameOf } from "../members/index.ts";
+import { Metrics } from "../metrics/index.ts";
+import { type Finding, type Outcome, unchecked } from "./finding.ts";
+import type { AnsweringMember } from "./observation.ts";
+import { type MemberMetrics, readCommandLine } from "./pages.ts";
 
-export interface ConfiguredMember {
+interface ConfiguredMember {
   readonly name: string;
   readonly commandLine: readonly string[];
-  readonly metrics: string;
+  readonly metrics: Metrics;
 }
 
 type Flags = ReadonlyMap<string, string>;
@@ -28,6 +32,36 @@ const risks: readonly Risk[] = [
 const sharedFlags = ["heartbeat-interval", "election-timeout", "max-request-bytes", "max-txn-ops"];
 const longHistory = 1_000_000;
 
+export async function checkFlags(
+  members: readonly AnsweringMember[],
+  pages: readonly MemberMetrics[],
+  access: ClusterAccess,
+): Promise<Outcome> {
+  const configured: ConfiguredMember[] = [];
+  const unknown: Finding[] = [];
+  const lines = await Promise.all(members.map(({ endpoint }) => readCommandLine(endpoint, access)));
+  for (const [at, commandLine] of lines.entries()) {
+    const name = nameOf(members[at]!.member);
+    if (typeof commandLine === "string") {
+      unknown.push(
+        unchecked(`the flags of ${name} are unknown: ${commandLine}`, "check them yourself"),
+      );
+      continue;
+    }
+    if (flagsOf(commandLine).size === 0) {
+      const what = `the flags of ${name} are unknown: it is set up by a file or by variables`;
+      unknown.push(unchecked(what, "check them yourself", "note"));
+    }
+    const metrics = pages.find((page) => page.name === name)?.metrics ?? new Metrics("");
+    configured.push({ name, commandLine, metrics });
+  }
+  const names = configured.map(({ name }) => name).toSorted();
+  return {
+    detail: `command lines of ${names.join(", ") || "no member"}; not their variables`,
+    findings: [...flagFindings(configured), ...unknown],
+  };
+}
+
 export function flagFindings(members: readonly ConfiguredMember[]): Finding[] {
   const all = members.map((member) => ({ ...member, flags: flagsOf(member.commandLine) }));
   return [
@@ -40,7 +74,7 @@ export function flagFindings(members: readonly ConfiguredMember[]): Finding[] {
         ? [{ severity: "warning", what, advice: "give all the same value" }]
         : [];
     }),
-    ...historyFindings(members[0]?.metrics ?? ""),
+    ...historyFindings(members[0]?.metrics),
   ];
 }
 
@@ -64,8 +98,11 @@ const riskFindings = (member: string, flags: Flags): Finding[] =>
   });
 
 /** etcd's tuning guide asks for an election timeout of ten round trips. */
-function timeoutFindings(member: string, flags: Flags, metrics: string): Finding[] {
-  const seconds = quantile(metrics, "etcd_network_peer_round_trip_time_seconds", 0.99) ?? 0;
+function timeoutFindings(member: string, flags: Flags, metrics: Metrics): Finding[] {
+  const histogram = "etcd_network_peer_round_trip_time_seconds";
+  // Among few probes, one slow connect would decide the 99th percentile.
+  const isFew = (metrics.value(`${histogram}_bucket`, 'le="+Inf"') ?? 0) < 100;
+  const seconds = metrics.quantile(histogram, isFew ? 0.5 : 0.99) ?? 0;
   const tripMs = Math.ceil(seconds * 1000);
   const given = flags.get("election-timeout");
   if (10 * tripMs <= Number(given ?? 1000)) return [];
@@ -76,9 +113,9 @@ function timeoutFindings(member: string, flags: Flags, metrics: string): Finding
   return [{ severity: "warning", member, what, advice }];
 }
 
-function historyFindings(metrics: string): Finding[] {
+function historyFindings(metrics: Metrics | undefined): Finding[] {
   const revision = (name: string): number =>
-    Number(new RegExp(`^etcd_debugging_mvcc_${name}_revision (\\S+)`, "m").exec(metrics)?.[1] ?? 0);
+    metrics?.value(`etcd_debugging_mvcc_${name}_revision`) ?? 0;
   const kept = revision("current") - Math.max(0, revision("compact"));
   if (kept < longHistory) return [];
   const what = `${kept} revisions of history are kept`;

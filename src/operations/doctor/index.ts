@@ -1,7 +1,6 @@
-// operations/doctor: examines a cluster, ours or Go's, and says what to do. It changes nothing.
-export { backupFindings, type MemberMetrics } from "./backup-findings.ts";
-export { fileCertificateFindings, servedCertificateFindings } from "./certificate-findings.ts";
+// operations/doctor: examines a cluster, ours or Go's, and says what to do. It changes nothing and needs
+// no quorum. Its report lists every check, and a check that could not run is a finding.
 export { alarmsOf, clusterFindings } from "./cluster-findings.ts";
-export { type Finding, severities } from "./finding.ts";
-export { type ConfiguredMember, flagFindings } from "./flag-findings.ts";
-export { memberFindings } from "./member-findings.ts";
+export { examine } from "./examine.ts";
+export type { Finding } from "./finding.ts";
+export { type Check, checkNames, type CheckName, type Report } from "./report.ts";

@@ -1,2 +1,11 @@
 // operations/members: lists the members of a cluster with the status of each. It needs no quorum.
-export { memberPatienceMs, nameOf, type SeenMember, seenMembers } from "./members.ts";
+export {
+  type EndpointAnswer,
+  nameOf,
+  namesOf,
+  refreshMembers,
+  type SeenMember,
+  seenMembers,
+  surveyMembers,
+} from "./members.ts";
+export { nextPoll, pollMs } from "./poll.ts";

@@ -1,5 +1,5 @@
-// Each member of a cluster, where it answers and what it says of itself.
-import { escapeForTerminal } from "../../base/index.ts";
+// Lists the members of a cluster, each with its endpoint and status.
+import { errorText, escapeForTerminal } from "../../base/index.ts";
 import {
   type ClusterMember,
   type Etcd,
@@ -16,53 +16,96 @@ export interface SeenMember {
   readonly isLeader: boolean;
 }
 
-export const memberPatienceMs = 3000;
+/** The status at an endpoint, or the reason why there is none. */
+export type EndpointAnswer =
+  | { readonly endpoint: string; readonly status: MemberStatus }
+  | { readonly endpoint: string; readonly status?: undefined; readonly problem: string };
+
+export interface Survey {
+  readonly members: SeenMember[];
+  /** The client's endpoints that lead to none of the members. */
+  readonly otherEndpoints: EndpointAnswer[];
+}
+
+const defaultTimeoutMs = 3000;
 
 export const nameOf = ({ name, id }: ClusterMember): string =>
   escapeForTerminal(name) || id.toString(16);
 
+export const namesOf = (members: readonly SeenMember[]): string =>
+  members
+    .map(({ member }) => nameOf(member))
+    .toSorted()
+    .join(", ");
+
+/** The members of `surveyMembers`. */
+export const seenMembers = async (etcd: Etcd, timeoutMs?: number): Promise<SeenMember[]> =>
+  (await surveyMembers(etcd, timeoutMs)).members;
+
 /**
- * Asks the endpoints that the command was given, and for members that are not among them the URLs that they
- * told the cluster. Needs no quorum.
+ * Asks the client's endpoints, and then the advertised URLs of the members that were not among them.
+ * Needs no quorum.
+ * @throws EtcdError when no endpoint lists the members, or the user may not ask for a status.
  */
-export async function seenMembers(
-  etcd: Etcd,
-  patienceMs = memberPatienceMs,
-): Promise<SeenMember[]> {
-  const ask = async (endpoint: string): Promise<[string, MemberStatus] | undefined> => {
-    try {
-      return [endpoint, await etcd.maintenance.status({ endpoint, timeoutMs: patienceMs })];
-    } catch (error) {
-      if (isPermissionDenied(error)) throw error;
-      return undefined;
-    }
-  };
+export async function surveyMembers(etcd: Etcd, timeoutMs = defaultTimeoutMs): Promise<Survey> {
+  const ask = (endpoint: string): Promise<EndpointAnswer> => askStatus(etcd, endpoint, timeoutMs);
   const answers = await Promise.all(etcd.endpoints.map(ask));
   const [newest] = answers
-    .filter((answer) => answer?.[1].isLearner === false)
-    .toSorted((a, b) => b![1].raftAppliedIndex - a![1].raftAppliedIndex);
-  const members = await etcd.cluster.members({ serializable: true, endpoint: newest?.[0] });
+    .filter(({ status }) => status?.isLearner === false)
+    .toSorted((a, b) => b.status!.raftAppliedIndex - a.status!.raftAppliedIndex);
+  const members = await etcd.cluster.members({ serializable: true, endpoint: newest?.endpoint });
   const asked = new Set(etcd.endpoints.map(withoutScheme));
   const seen = await Promise.all(
     members.map(async (member) => {
-      let found = answers.find((answer) => answer?.[1].memberId === member.id);
+      let found = answers.find(({ status }) => status?.memberId === member.id);
       for (const url of member.clientUrls) {
         if (found !== undefined || asked.has(withoutScheme(url))) continue;
         // A URL such as localhost may lead to another member from here.
         const answer = await ask(url);
-        if (answer?.[1].memberId === member.id) found = answer;
+        if (answer.status?.memberId === member.id) found = answer;
       }
-      return { member, endpoint: found?.[0] ?? member.clientUrls[0], status: found?.[1] };
+      return { member, endpoint: found?.endpoint ?? member.clientUrls[0], status: found?.status };
     }),
   );
-  const leader = leaderOf(seen.flatMap(({ status }) => status ?? []));
-  return seen.map((one) => ({ ...one, isLeader: one.member.id === leader }));
+  const isMember = ({ endpoint, status }: EndpointAnswer): boolean =>
+    seen.some((one) =>
+      status === undefined
+        ? one.status === undefined &&
+          one.member.clientUrls.some((url) => withoutScheme(url) === withoutScheme(endpoint))
+        : one.member.id === status.memberId,
+    );
+  return { members: withLeader(seen), otherEndpoints: answers.filter((one) => !isMember(one)) };
+}
+
+/** Asks the members that have answered for a newer status. */
+export async function refreshMembers(
+  etcd: Etcd,
+  members: readonly SeenMember[],
+  timeoutMs: number,
+): Promise<SeenMember[]> {
+  const refreshed = members.map(async (seen) => {
+    if (seen.status === undefined) return seen;
+    const { status } = await askStatus(etcd, seen.endpoint!, timeoutMs);
+    return { ...seen, status: status?.memberId === seen.member.id ? status : undefined };
+  });
+  return withLeader(await Promise.all(refreshed));
+}
+
+async function askStatus(etcd: Etcd, endpoint: string, timeoutMs: number): Promise<EndpointAnswer> {
+  try {
+    return { endpoint, status: await etcd.maintenance.status({ endpoint, timeoutMs }) };
+  } catch (error) {
+    if (isPermissionDenied(error)) throw error;
+    return { endpoint, problem: errorText(error) };
+  }
 }
 
 const withoutScheme = (url: string): string => url.replace(/^https?:\/\//, "");
 
-/** The leader according to the member with the newest term. */
-function leaderOf(statuses: readonly MemberStatus[]): bigint | undefined {
-  const newest = statuses.toSorted((a, b) => b.raftTerm - a.raftTerm)[0];
-  return newest === undefined || newest.leaderId === 0n ? undefined : newest.leaderId;
+/** Marks the leader of the newest term that has one. A member that is cut off may be in a later term. */
+function withLeader(members: readonly Omit<SeenMember, "isLeader">[]): SeenMember[] {
+  const [newest] = members
+    .flatMap(({ status }) => (status === undefined || status.leaderId === 0n ? [] : status))
+    .toSorted((a, b) => b.raftTerm - a.raftTerm);
+  return members.map((seen) => ({ ...seen, isLeader: seen.member.id === newest?.leaderId }));
 }

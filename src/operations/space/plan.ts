@@ -1,8 +1,8 @@
 // The order of the steps: compaction, the followers, the leader after a hand-over, the alarms.
 import type { Etcd } from "../../client/index.ts";
-import { ExitError } from "../../ctl/command-line/index.ts";
-import { memberPatienceMs, nameOf } from "../members/index.ts";
-import { heirOf, Recovery } from "./recovery.ts";
+import { OperationError } from "../connection/index.ts";
+import { nameOf } from "../members/index.ts";
+import { successorOf, Recovery } from "./recovery.ts";
 
 interface RecoveryOptions {
   /** How many revisions of history to keep. */
@@ -10,25 +10,28 @@ interface RecoveryOptions {
   /** A revision to keep, with all later ones. */
   readonly keepSince?: number | undefined;
   /** How long a member may take to answer. */
-  readonly patienceMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
 }
 
 interface RecoveryStep {
   readonly what: string;
-  /** May answer with a line about its effect. */
+  /** Resolves with a line about its effect, if it has one. */
   run(): Promise<string | void>;
 }
 
-/** Changes nothing. Throws if the cluster is not healthy enough to begin. */
+/**
+ * Changes nothing.
+ * @throws OperationError when the cluster is not healthy enough to begin. So does each step.
+ */
 export async function planRecovery(
   etcd: Etcd,
-  { keep, keepSince = Infinity, patienceMs = memberPatienceMs }: RecoveryOptions,
+  { keep, keepSince = Infinity, timeoutMs = 3000 }: RecoveryOptions,
 ): Promise<RecoveryStep[]> {
-  const recovery = new Recovery(etcd, patienceMs);
+  const recovery = new Recovery(etcd, timeoutMs);
   const members = await recovery.healthyMembers();
   const alarms = await etcd.maintenance.alarms();
   if (alarms.some(({ alarm }) => alarm === "CORRUPT")) {
-    throw new ExitError(1, "members hold different data (alarm CORRUPT): replace the wrong one");
+    throw new OperationError("members hold different data (alarm CORRUPT): run quorate doctor");
   }
   const steps: RecoveryStep[] = [];
   const add = (what: string, run: RecoveryStep["run"]): void => void steps.push({ what, run });
@@ -36,10 +39,10 @@ export async function planRecovery(
   const revision = Math.min(newest - keep, keepSince);
   if (revision > 1)
     add(`forget history before revision ${revision}`, () => recovery.compact(revision));
-  const heir = heirOf(members);
+  const successor = successorOf(members);
   for (const { member, isLeader } of members.toSorted((a, b) => +a.isLeader - +b.isLeader)) {
-    if (isLeader && heir !== undefined) {
-      const what = `hand the leadership from ${nameOf(member)} to ${nameOf(heir.member)}`;
+    if (isLeader && successor !== undefined) {
+      const what = `hand the leadership from ${nameOf(member)} to ${nameOf(successor.member)}`;
       add(what, async () => void (await recovery.asFollower(member.id)));
     }
     add(`defragment ${nameOf(member)}`, () => recovery.defragment(member.id));

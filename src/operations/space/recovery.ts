@@ -1,33 +1,28 @@
 // What each step of a recovery does.
 import { humanSize } from "../../base/index.ts";
 import { type Etcd, isCompacted, type MemberStatus } from "../../client/index.ts";
-import { ExitError } from "../../ctl/command-line/index.ts";
-import { pause } from "../../ctl/etcdctl/cluster/index.ts";
-import { nameOf, type SeenMember, seenMembers } from "../members/index.ts";
+import { OperationError } from "../connection/index.ts";
+import { nextPoll, pollMs, namesOf, type SeenMember, seenMembers } from "../members/index.ts";
 
 type HealthyMember = SeenMember & { readonly status: MemberStatus };
 
-const lookAgainMs = 100;
-/** A compaction counts as finished when no member's data has shrunk for so many looks. */
-const quietLooks = 5;
+/** A compaction counts as finished when no member's data has shrunk for so many polls. */
+const quietPolls = 5;
 /** The limit of one compaction or defragmentation. */
 const workMs = 30 * 60_000;
 /** A member that is fuller would raise its alarm again at once. */
 const fullShare = 0.95;
 
-export const heirOf = (members: readonly SeenMember[]): SeenMember | undefined =>
+export const successorOf = (members: readonly SeenMember[]): SeenMember | undefined =>
   members.find(({ member, isLeader }) => !isLeader && !member.isLearner);
-
-const namesOf = (members: readonly SeenMember[]): string =>
-  members.map(({ member }) => nameOf(member)).join(", ");
 
 export class Recovery {
   readonly #etcd: Etcd;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
 
-  constructor(etcd: Etcd, patienceMs: number) {
+  constructor(etcd: Etcd, timeoutMs: number) {
     this.#etcd = etcd;
-    this.#patienceMs = patienceMs;
+    this.#timeoutMs = timeoutMs;
   }
 
   /**
@@ -36,12 +31,12 @@ export class Recovery {
    */
   async healthyMembers(): Promise<HealthyMember[]> {
     let committed: number | undefined;
-    for (let waitedMs = 0; ; waitedMs += lookAgainMs) {
-      const seen = await seenMembers(this.#etcd, this.#patienceMs);
+    for (let waitedMs = 0; ; waitedMs += pollMs) {
+      const seen = await seenMembers(this.#etcd, this.#timeoutMs);
       const voters = seen.filter(({ member }) => !member.isLearner);
       const silent = voters.filter(({ status }) => status === undefined);
       if (silent.length > 0)
-        throw new ExitError(1, `these members do not answer: ${namesOf(silent)}`);
+        throw new OperationError(`these members do not answer: ${namesOf(silent)}`);
       const members = voters as HealthyMember[];
       const leader = members.find(({ isLeader }) => isLeader);
       const goal = (committed ??= Math.max(...members.map(({ status }) => status.raftIndex)));
@@ -49,11 +44,11 @@ export class Recovery {
         ({ status }) => status.leaderId !== leader?.member.id || status.raftAppliedIndex < goal,
       );
       if (behind.length === 0) return members;
-      if (waitedMs >= this.#patienceMs) {
+      if (waitedMs >= this.#timeoutMs) {
         const why = `these members are behind: ${namesOf(behind)}`;
-        throw new ExitError(1, leader === undefined ? "the cluster has no leader" : why);
+        throw new OperationError(leader === undefined ? "the cluster has no leader" : why);
       }
-      await pause(lookAgainMs);
+      await nextPoll();
     }
   }
 
@@ -71,13 +66,13 @@ export class Recovery {
   /** A physical compaction waits for one member only, and no call asks the others how far they are. */
   async #awaitCompactions(): Promise<void> {
     const least = new Map<bigint, number>();
-    for (let quiet = 0; quiet < quietLooks; quiet++) {
+    for (let quiet = 0; quiet < quietPolls; quiet++) {
       for (const { member, status } of await this.healthyMembers()) {
         if (status.databaseBytesInUse >= (least.get(member.id) ?? Infinity)) continue;
         least.set(member.id, status.databaseBytesInUse);
         quiet = 0;
       }
-      await pause(lookAgainMs);
+      await nextPoll();
     }
   }
 
@@ -86,10 +81,10 @@ export class Recovery {
     const members = await this.healthyMembers();
     const seen = members.find(({ member }) => member.id === id);
     if (seen === undefined)
-      throw new ExitError(1, `member ${id.toString(16)} has left the cluster`);
-    const heir = heirOf(members);
-    if (seen.isLeader && heir !== undefined) {
-      await this.#etcd.maintenance.moveLeader(heir.member.id, { endpoint: seen.endpoint });
+      throw new OperationError(`member ${id.toString(16)} has left the cluster`);
+    const successor = successorOf(members);
+    if (seen.isLeader && successor !== undefined) {
+      await this.#etcd.maintenance.moveLeader(successor.member.id, { endpoint: seen.endpoint });
     }
     return seen;
   }
@@ -110,8 +105,7 @@ export class Recovery {
         databaseBytesMax > 0 && databaseBytes >= databaseBytesMax * fullShare,
     );
     if (full.length > 0) {
-      throw new ExitError(
-        1,
+      throw new OperationError(
         `still full: ${namesOf(full)}. Delete keys (see quorate top), keep less history, ` +
           "or raise --quota-backend-bytes",
       );

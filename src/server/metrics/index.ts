@@ -1,6 +1,7 @@
 // server/metrics: the content of /metrics. Rooms count in plain fields, which are read at each scrape,
 // so requests allocate nothing. All of etcd's names, kinds, labels and buckets exist from the start. A
 // family is zero until `MetricsRegistry.feed` gives it a source.
+export { addAlarmMetrics } from "./alarm-metrics.ts";
 export { etcdFamilies } from "./etcd-families.ts";
 export { counter, type Family, type Reader, type Sample } from "./family.ts";
 export { addGrpcMetrics, methodCounts } from "./grpc-metrics.ts";

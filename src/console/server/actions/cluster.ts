@@ -94,7 +94,7 @@ async function recover(context: Context, { keep }: { keep: string }): Promise<Pl
   if (!/^\d+$/.test(keep)) throw new Error("Enter how many revisions to keep: 0 or more.");
   const steps = await planRecovery(context.etcd, {
     keep: Number(keep),
-    patienceMs: context.access.commandTimeoutMs,
+    timeoutMs: context.access.commandTimeoutMs,
   });
   return {
     warnings: ["Changes in the forgotten history can no longer be seen or undone."],

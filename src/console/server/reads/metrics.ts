@@ -1,6 +1,6 @@
 // The few metrics that the charts need, from every member.
 import { errorText } from "../../../base/index.ts";
-import { fetchMetrics } from "../../../ctl/etcdctl/cluster/index.ts";
+import { fetchMetrics, type Metrics } from "../../../operations/metrics/index.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";
 import type { Context } from "../context.ts";
 
@@ -18,15 +18,12 @@ const families = {
 
 export type Sample = Readonly<Record<keyof typeof families | "timeMs", number>>;
 
-function sampleOf(text: string, timeMs: number): Sample {
-  const sum = (family: string): number =>
-    [...text.matchAll(new RegExp(String.raw`^${family}(?:\{.*\})? (\S+)`, "gm"))].reduce(
-      (total, [, value]) => total + Number(value),
-      0,
-    );
+function sampleOf(page: Metrics, timeMs: number): Sample {
   return {
     timeMs,
-    ...Object.fromEntries(Object.entries(families).map(([name, family]) => [name, sum(family)])),
+    ...Object.fromEntries(
+      Object.entries(families).map(([name, family]) => [name, page.value(family) ?? 0]),
+    ),
   } as Sample;
 }
 
@@ -41,9 +38,9 @@ export async function metrics({ etcd, access, clock }: Context) {
       if (status === undefined || endpoint === undefined)
         return { name, problem: "it does not answer" };
       try {
-        const { text } = await fetchMetrics(endpoint, access.tls);
-        return text.includes(families.puts)
-          ? { name, sample: sampleOf(text, clock.wallMs()) }
+        const { metrics: page } = await fetchMetrics(endpoint, access);
+        return page.value(families.puts) !== undefined
+          ? { name, sample: sampleOf(page, clock.wallMs()) }
           : { name, problem: `${endpoint} serves no metrics` };
       } catch (error) {
         return { name, problem: errorText(error) };

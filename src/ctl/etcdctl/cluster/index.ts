@@ -1,7 +1,6 @@
 // ctl/etcdctl/cluster: etcdctl's connection flags and ETCDCTL_* variables, for use by other tools. They
 // get the same parsing, errors and precedence.
 export { connectionFlags } from "./connection-flags.ts";
-export { fetchMetrics, type MetricsAnswer } from "./metrics.ts";
 export { pause } from "./pause.ts";
 export { interruption } from "../run/interrupt.ts";
 export { loadTls, readSettings, type Settings } from "./settings.ts";

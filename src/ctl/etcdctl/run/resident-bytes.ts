@@ -1,7 +1,8 @@
 // How much memory a server has, from its metrics.
 import { errorText } from "../../../base/index.ts";
+import { fetchPage, Metrics, pageOptions, urlOf } from "../../../operations/metrics/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { fetchMetrics } from "../cluster/metrics.ts";
+import { defaultTls } from "../cluster/default-tls.ts";
 import type { Settings } from "../cluster/settings.ts";
 
 const metric = "process_resident_memory_bytes";
@@ -10,13 +11,17 @@ const metric = "process_resident_memory_bytes";
 export async function residentBytes(call: Call, { endpoints, tls }: Settings): Promise<number> {
   const [endpoint = ""] = endpoints;
   try {
-    const { text } = await fetchMetrics(endpoint, tls);
-    const value = text
-      .split("\n")
-      .find((line) => line.startsWith(metric))
-      ?.slice(metric.length)
-      .trim();
-    if (value !== undefined) return Number(value);
+    // As in etcdctl, an endpoint without a scheme is asked by plain HTTP.
+    const url = urlOf(endpoint, { tls: undefined });
+    const options = pageOptions({ tls, commandTimeoutMs: 30_000 });
+    const needsRoots = tls === undefined && url.startsWith("https:");
+    const { text } = await fetchPage(
+      url,
+      "/metrics",
+      needsRoots ? { ...options, tls: defaultTls() } : options,
+    );
+    const value = new Metrics(text).value(metric);
+    if (value !== undefined) return value;
     call.out(`could not find: ${metric}\n`);
   } catch (error) {
     call.out(`fetch error: ${errorText(error)}\n`);

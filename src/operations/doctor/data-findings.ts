@@ -1,0 +1,116 @@
+// Whether the members hold the same data: equal revisions at an equal index, and equal HashKV.
+import { errorText } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import { nameOf, namesOf, refreshMembers } from "../members/index.ts";
+import { type Finding, notApplicable, type Outcome, splitAdvice, unchecked } from "./finding.ts";
+import { answering, type AnsweringMember, type Observation } from "./observation.ts";
+
+/** A hash reads the whole database. It may take the command's timeout, plus its size at this speed. */
+const hashBytesPerMsMin = 10_000;
+
+export async function checkData(
+  etcd: Etcd,
+  observation: Observation,
+  timeoutMs: number,
+): Promise<Outcome> {
+  const { members, caughtUp } = observation;
+  if (members.length === 1) return notApplicable("a single member");
+  const revisions = revisionFinding(observation);
+  if (revisions !== undefined)
+    return { detail: `revisions of ${namesOf(caughtUp)}`, findings: [revisions] };
+  // A learner refuses HashKV.
+  const voters = members.filter(({ member }) => !member.isLearner);
+  const comparable = caughtUp.filter(({ member }) => !member.isLearner);
+  const absent = voters.filter(({ member }) => !comparable.some((one) => one.member === member));
+  const findings: Finding[] = [];
+  if (absent.length > 0) {
+    const what = `the data of ${namesOf(absent)} was not compared with the others'`;
+    findings.push(
+      unchecked(what, "run the doctor again when all members answer and have caught up"),
+    );
+  }
+  if (comparable.length < 2) return { detail: `revisions of ${namesOf(caughtUp)}`, findings };
+  const hashes = await compareHashes(etcd, comparable, timeoutMs);
+  return { detail: hashes.detail, findings: [...hashes.findings, ...findings] };
+}
+
+/** A member that has applied an index must have every revision that another had at or before it. */
+function revisionFinding({ caughtUp, first }: Observation): Finding | undefined {
+  const reached = Math.max(...caughtUp.map(({ member }) => first.get(member.id)!.revision));
+  if (caughtUp.every(({ status }) => status.revision >= reached)) return undefined;
+  const sides = sidesOf(caughtUp, ({ status }) => `revision ${status.revision}`);
+  const what = `members hold different data after the same log entries: ${sides.join("; ")}`;
+  return { severity: "critical", what, advice: splitAdvice };
+}
+
+/** One text for each group of members with the same description. */
+function sidesOf<Member extends AnsweringMember>(
+  members: readonly Member[],
+  describe: (member: Member) => string,
+): string[] {
+  const texts = [...new Set(members.map(describe))];
+  return texts
+    .map((text) => `${namesOf(members.filter((one) => describe(one) === text))} with ${text}`)
+    .toSorted();
+}
+
+/**
+ * Hashes are comparable only at the same revision and the same compaction. A compaction under way
+ * spoils an attempt. A revision that was just compacted has a stored hash on some members, which asking
+ * for the newest revision (0) avoids.
+ */
+async function compareHashes(
+  etcd: Etcd,
+  members: readonly AnsweringMember[],
+  timeoutMs: number,
+): Promise<Outcome> {
+  let problem = "";
+  for (const attempt of ["common", "newest", "common"] as const) {
+    try {
+      const current = answering(await refreshMembers(etcd, members, timeoutMs));
+      const common = Math.min(...current.map(({ status }) => status.revision));
+      const hashed = await hashAll(etcd, members, attempt === "common" ? common : 0, timeoutMs);
+      const points = sidesOf(
+        hashed,
+        ({ revision, compactRevision }) => `revision ${revision}, compacted at ${compactRevision}`,
+      );
+      problem = points.join("; ");
+      if (points.length > 1) continue;
+      const { revision } = hashed[0]!;
+      const sides = sidesOf(hashed, ({ hash }) => `hash ${hash}`);
+      const what = `members hold different data at revision ${revision}: ${sides.join("; ")}`;
+      return {
+        detail: `revisions, and HashKV of ${namesOf(members)} at revision ${revision}`,
+        findings: sides.length > 1 ? [{ severity: "critical", what, advice: splitAdvice }] : [],
+      };
+    } catch (error) {
+      problem = errorText(error);
+    }
+  }
+  const advice = "run the doctor again, or compare `etcdctl endpoint hashkv --cluster --rev N`";
+  return {
+    detail: `revisions of ${namesOf(members)}`,
+    findings: [unchecked(`the members' hashes could not be compared: ${problem}`, advice)],
+  };
+}
+
+const hashAll = (
+  etcd: Etcd,
+  members: readonly AnsweringMember[],
+  revision: number,
+  timeoutMs: number,
+) =>
+  Promise.all(
+    members.map(async (seen) => {
+      const { endpoint, status, member } = seen;
+      const options = {
+        endpoint,
+        timeoutMs: timeoutMs + Math.ceil(status.databaseBytes / hashBytesPerMsMin),
+      };
+      try {
+        return { ...seen, ...(await etcd.maintenance.hashKv(revision, options)) };
+      } catch (error) {
+        throw new Error(`${nameOf(member)}: ${errorText(error)}`, { cause: error });
+      }
+    }),
+  );

@@ -1,0 +1,195 @@
+// Runs the doctor's checks.
+import { errorText, escapeForTerminal } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import type { ClusterAccess } from "../connection/index.ts";
+import {
+  type EndpointAnswer,
+  nameOf,
+  namesOf,
+  type SeenMember,
+  surveyMembers,
+} from "../members/index.ts";
+import { backupFindings, writesBackup } from "./backup-findings.ts";
+import { checkCertificates } from "./certificate-findings.ts";
+import {
+  endpointFindings,
+  leaderFindings,
+  memberFindings,
+  spaceFindings,
+  versionFindings,
+} from "./cluster-findings.ts";
+import { checkData } from "./data-findings.ts";
+import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
+import { checkFlags } from "./flag-findings.ts";
+import { clockFindings, diskFindings } from "./member-findings.ts";
+import { answering, type Observation, observe } from "./observation.ts";
+import { type MemberMetrics, readMetrics } from "./pages.ts";
+import { checkProgress } from "./progress-findings.ts";
+import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
+import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
+import { checkStore, type ReadStore } from "./store-findings.ts";
+
+export interface ExamineOptions {
+  readonly access: ClusterAccess;
+  /** Without it the backup store is not examined. */
+  readonly readStore?: ReadStore | undefined;
+  readonly skip?: readonly CheckName[];
+}
+
+type Checks = Record<CheckName, () => Outcome | Promise<Outcome>>;
+
+/** Examines the cluster of `etcd`. It does not throw: each failure becomes a finding. */
+export async function examine(etcd: Etcd, options: ExamineOptions): Promise<Report> {
+  const checks = await checksOf(etcd, options);
+  const chosen = checkNames.filter((name) => options.skip?.includes(name) !== true);
+  const outcomes = chosen.map(async (name): Promise<[CheckName, Outcome]> => {
+    try {
+      return [name, await checks[name]()];
+    } catch (error) {
+      const what = `the check "${name}" could not run: ${errorText(error)}`;
+      return [
+        name,
+        { detail: "", findings: [unchecked(what, "remove the cause, and run the doctor again")] },
+      ];
+    }
+  });
+  return reportOf(new Map(await Promise.all(outcomes)));
+}
+
+async function checksOf(etcd: Etcd, options: ExamineOptions): Promise<Checks> {
+  const timeoutMs = options.access.commandTimeoutMs;
+  try {
+    const { members, otherEndpoints } = await surveyMembers(etcd, timeoutMs);
+    const observation = await observe(etcd, members, timeoutMs);
+    if (answering(observation.members).length === 0)
+      throw new Error("none of them gives its status");
+    return await clusterChecks(etcd, options, observation, otherEndpoints);
+  } catch (error) {
+    return checksWithoutCluster(options, errorText(error));
+  }
+}
+
+async function checksWithoutCluster({ access }: ExamineOptions, problem: string): Promise<Checks> {
+  const advice = "check that members run, and check --endpoints, --user and the TLS flags";
+  const finding = unchecked(`no member can be asked: ${problem}`, advice, "critical");
+  const outcome = (): Outcome => ({ detail: "", findings: [finding] });
+  const repairs = await Promise.all(access.endpoints.map((url) => repairAt(url, url, access)));
+  return {
+    ...(Object.fromEntries(checkNames.map((name) => [name, outcome])) as Checks),
+    certificates: () => checkCertificates([], access),
+    repairs: () => ({ detail: "", findings: [finding, ...repairs.flatMap((one) => one ?? [])] }),
+  };
+}
+
+/** The repair that keeps the member at `endpoint` from answering, if there is one. */
+async function repairAt(
+  name: string,
+  endpoint: string,
+  access: ClusterAccess,
+): Promise<Finding | undefined> {
+  const page = await readMetrics(
+    { name: escapeForTerminal(name), isLeader: false },
+    endpoint,
+    access,
+  );
+  return typeof page === "string" ? undefined : repairUnderWay(page);
+}
+
+async function clusterChecks(
+  etcd: Etcd,
+  { access, readStore }: ExamineOptions,
+  observation: Observation,
+  otherEndpoints: readonly EndpointAnswer[],
+): Promise<Checks> {
+  const { members } = observation;
+  const [{ pages, missing }, repairs] = await Promise.all([
+    readAllMetrics(members, access),
+    repairsUnderWay(members, access),
+  ]);
+  const present = namesOf(answering(members));
+  const pageNames = pages
+    .map(({ name }) => name)
+    .toSorted()
+    .join(", ");
+  const byMetrics = (findings: readonly Finding[]): Outcome => ({
+    detail: pageNames,
+    findings: [...findings, ...missing],
+  });
+  const unless = (isAbsent: boolean, reason: string, outcome: Outcome): Outcome =>
+    isAbsent && outcome.findings.length === 0 ? notApplicable(reason) : outcome;
+  return {
+    members: () => ({
+      detail: `${answering(members).length} of ${members.length} answer`,
+      findings: [...memberFindings(members, repairs), ...endpointFindings(otherEndpoints)],
+    }),
+    leader: () => ({ detail: `as seen by ${present}`, findings: leaderFindings(members) }),
+    progress: () => checkProgress(etcd, observation, access.commandTimeoutMs),
+    data: () => checkData(etcd, observation, access.commandTimeoutMs),
+    space: () => ({ detail: `alarms and quotas of ${present}`, findings: spaceFindings(members) }),
+    versions: () => ({ detail: present, findings: versionFindings(members) }),
+    certificates: () => checkCertificates(members, access),
+    clocks: () => byMetrics(pages.flatMap(clockFindings)),
+    disks: () => byMetrics(pages.flatMap(diskFindings)),
+    flags: () => checkFlags(answering(members), pages, access),
+    repairs: () =>
+      unless(
+        !pages.some(canHeal),
+        "no member reports repairs",
+        byMetrics([...repairs.values(), ...pages.flatMap(repairFindings)]),
+      ),
+    backup: () =>
+      unless(
+        !pages.some(writesBackup),
+        "no member has backup flags",
+        byMetrics(backupFindings(pages)),
+      ),
+    "backup-store": () =>
+      readStore === undefined
+        ? withoutStore(pages)
+        : checkStore(etcd, members, { readStore, timeoutMs: access.commandTimeoutMs }),
+  };
+}
+
+function withoutStore(pages: readonly MemberMetrics[]): Outcome {
+  const detail = "no store was named";
+  if (!pages.some(writesBackup)) return notApplicable(detail);
+  const advice = "name it with --dir or --s3-bucket, as for `quorate backup list`";
+  return { detail, findings: [unchecked("the backup store was not examined", advice, "note")] };
+}
+
+async function readAllMetrics(
+  members: readonly SeenMember[],
+  access: ClusterAccess,
+): Promise<{ pages: MemberMetrics[]; missing: Finding[] }> {
+  const pages: MemberMetrics[] = [];
+  const missing: Finding[] = [];
+  const answers = answering(members).map(async ({ member, endpoint, isLeader }) => {
+    const name = nameOf(member);
+    return { name, page: await readMetrics({ name, isLeader }, endpoint, access) };
+  });
+  for (const { name, page } of await Promise.all(answers)) {
+    if (typeof page !== "string") pages.push(page);
+    else {
+      const what = `does not show /metrics, so its clock, disk, repairs and backup are unknown: ${page}`;
+      const advice =
+        "check them yourself; --skip clocks,disks,flags,repairs,backup leaves them out";
+      missing.push({ ...unchecked(what, advice), member: name });
+    }
+  }
+  return { pages, missing };
+}
+
+async function repairsUnderWay(
+  members: readonly SeenMember[],
+  access: ClusterAccess,
+): Promise<Map<bigint, Finding>> {
+  const repairs = new Map<bigint, Finding>();
+  await Promise.all(
+    members.map(async ({ member, endpoint, status }) => {
+      if (status !== undefined || endpoint === undefined) return;
+      const repair = await repairAt(member.name, endpoint, access);
+      if (repair !== undefined) repairs.set(member.id, repair);
+    }),
+  );
+  return repairs;
+}

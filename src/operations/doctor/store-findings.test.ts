@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { TimelineReport } from "../../backup/index.ts";
+import { judgeStore } from "./store-findings.ts";
+
+const nowMs = Date.UTC(2026, 0, 1);
+const minutesAgo = (minutes: number): number => nowMs - minutes * 60_000;
+
+const timeline = (
+  revision: number,
+  timeMs: number,
+  more: Partial<TimelineReport> = {},
+): TimelineReport => ({
+  id: "t1",
+  clusterId: "c1",
+  members: ["m"],
+  lastWriter: "m",
+  lastWriteMs: timeMs,
+  intervalMs: 120_000,
+  newestRestorable: { revision, timeMs },
+  holes: [],
+  lastGapMs: 0,
+  bytes: 1,
+  unreadable: undefined,
+  ...more,
+});
+
+/** The cluster is at revision 10. */
+const found = (...timelines: TimelineReport[]): string =>
+  judgeStore({
+    timelines,
+    clusterId: "c1",
+    revisionBefore: 10,
+    revisionAfter: 10,
+    hasWaited: false,
+    nowMs,
+  })
+    .findings.map(({ severity, what }) => `${severity}: ${what}`)
+    .join("\n");
+
+test("a backup is late only beyond its own interval", () => {
+  assert.equal(found(timeline(7, minutesAgo(3))), "");
+  assert.match(found(timeline(7, minutesAgo(5))), /^warning: .* ends at revision 7, 5m0s ago/);
+  assert.match(found(timeline(7, minutesAgo(30))), /^critical/);
+  assert.match(found(timeline(10, minutesAgo(30))), /^warning: nothing was written .* 30m0s/);
+  assert.match(found(timeline(7, minutesAgo(30), { intervalMs: undefined })), /^note/);
+});
+
+test("only a timeline of this cluster and its history counts", () => {
+  assert.match(found(), /^critical: the store holds nothing/);
+  assert.match(found(timeline(10, nowMs, { clusterId: "c2" })), /^critical: .*1 other timelines/);
+  assert.match(found(timeline(10, nowMs, { newestRestorable: undefined })), /^critical/);
+  assert.match(found(timeline(99, nowMs)), /^critical: .*another history/);
+  assert.match(found(timeline(5, nowMs), timeline(10, nowMs)), /^warning: 2 timelines/);
+  assert.equal(found(timeline(99, minutesAgo(60)), timeline(10, nowMs)), "");
+});
+
+test("holes and timelines that cannot be read are named", () => {
+  const holes = [{ firstRevision: 3, lastRevision: 6 }];
+  assert.match(found(timeline(10, nowMs, { holes })), /revisions 3 to 6 cannot be restored/);
+  const locked = timeline(10, nowMs, { clusterId: undefined, unreadable: "no key" });
+  assert.match(found(locked), /cannot be read: no key/);
+});

@@ -1,0 +1,154 @@
+// Compares the backup store with the cluster. It reads listings and manifests, and no data.
+import type { TimelineReport } from "../../backup/index.ts";
+import { formatDuration, id64Hex } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import { nextPoll, refreshMembers, type SeenMember } from "../members/index.ts";
+import { lateness } from "./backup-findings.ts";
+import { type Finding, type Outcome, unchecked } from "./finding.ts";
+import { answering } from "./observation.ts";
+
+/** Reports on every timeline of the store; the one written last comes last. */
+export type ReadStore = () => Promise<readonly TimelineReport[]>;
+
+/** An idle writer stores an empty batch this often. */
+const heartbeatSeconds = 60;
+/** The doctor waits for the next upload if the writer's interval is at most this long. */
+const awaitedIntervalMsMax = 5000;
+const uploadMs = 5000;
+const rereadMs = 1000;
+const snapshotAgeSecondsMax = 86_400;
+const checkWriter = "check that the writer runs and uses this store; its log names any failure";
+
+export interface StoreFacts {
+  readonly timelines: readonly TimelineReport[];
+  readonly clusterId: string;
+  /** The cluster's revision before the store was read, and after. */
+  readonly revisionBefore: number;
+  readonly revisionAfter: number;
+  /** The doctor has waited longer than an upload should take. */
+  readonly hasWaited: boolean;
+  readonly nowMs: number;
+}
+
+const newestRevision = (members: readonly SeenMember[]): number =>
+  Math.max(...answering(members).map(({ status }) => status.revision));
+
+export async function checkStore(
+  etcd: Etcd,
+  members: readonly SeenMember[],
+  { readStore, timeoutMs }: { readStore: ReadStore; timeoutMs: number },
+): Promise<Outcome> {
+  const voter = answering(members).find(({ member }) => !member.isLearner);
+  const clusterId = id64Hex(await etcd.cluster.id({ endpoint: voter?.endpoint }));
+  const revisionBefore = newestRevision(members);
+  let timelines = await readStore();
+  const own = (): TimelineReport | undefined =>
+    timelines.findLast((one) => one.clusterId === clusterId);
+  const intervalMs = own()?.intervalMs ?? Infinity;
+  const hasWaited = intervalMs <= awaitedIntervalMsMax;
+  const endMs = hasWaited ? performance.now() + intervalMs + uploadMs : 0;
+  while ((own()?.newestRestorable?.revision ?? 0) < revisionBefore && performance.now() < endMs) {
+    const rereadAtMs = performance.now() + rereadMs;
+    while (performance.now() < rereadAtMs) await nextPoll();
+    timelines = await readStore();
+  }
+  const revisionAfter = Math.max(
+    revisionBefore,
+    newestRevision(await refreshMembers(etcd, members, timeoutMs)),
+  );
+  return judgeStore({
+    timelines,
+    clusterId,
+    revisionBefore,
+    revisionAfter,
+    hasWaited,
+    nowMs: Date.now(),
+  });
+}
+
+export function judgeStore(facts: StoreFacts): Outcome {
+  const { timelines, clusterId, nowMs } = facts;
+  const own = timelines.filter((one) => one.clusterId === clusterId);
+  const timeline = own.at(-1);
+  const findings = timelines
+    .filter(
+      ({ unreadable, lastWriteMs }) =>
+        unreadable !== undefined && lastWriteMs >= (timeline?.lastWriteMs ?? 0),
+    )
+    .map(({ id, unreadable }) =>
+      unchecked(
+        `timeline ${id} cannot be read: ${unreadable}`,
+        "pass --encryption-key-file, or run `quorate backup verify`",
+      ),
+    );
+  const restorable = timeline?.newestRestorable;
+  if (timeline === undefined || restorable === undefined) {
+    const others =
+      timelines.length === own.length
+        ? ""
+        : `; it has ${timelines.length - own.length} other timelines`;
+    const what = `the store holds nothing that restores cluster ${clusterId}${others}`;
+    const advice = "run `quorate backup save` now; `quorate backup list` shows what is there";
+    return {
+      detail: `${timelines.length} timelines`,
+      findings: [{ severity: "critical", what, advice }, ...findings],
+    };
+  }
+  const written = own.filter(
+    (one) => one.intervalMs !== undefined && latenessOf(one, one.lastWriteMs, nowMs) === undefined,
+  );
+  if (written.length > 1) {
+    const what =
+      `${written.length} timelines of this cluster id are in use; ` +
+      `only ${timeline.id} was checked`;
+    findings.push(unchecked(what, "give clusters with equal founding flags a store each"));
+  }
+  for (const { firstRevision, lastRevision } of timeline.holes.slice(-3)) {
+    const what = `revisions ${firstRevision} to ${lastRevision} cannot be restored from the store`;
+    findings.push({
+      severity: "warning",
+      what,
+      advice: "`quorate backup verify --all` checks the rest",
+    });
+  }
+  return {
+    detail: `timeline ${timeline.id} restores revision ${restorable.revision}; its data was not read`,
+    findings: [...freshnessFindings(timeline, facts), ...findings],
+  };
+}
+
+const latenessOf = ({ intervalMs = 0 }: TimelineReport, timeMs: number, nowMs: number) =>
+  lateness((nowMs - timeMs) / 1000, intervalMs / 1000 + heartbeatSeconds);
+
+function freshnessFindings(timeline: TimelineReport, facts: StoreFacts): Finding[] {
+  const { revisionBefore, revisionAfter, hasWaited, nowMs } = facts;
+  const { revision, timeMs } = timeline.newestRestorable!;
+  const ago = (atMs: number): string =>
+    formatDuration(Math.max(0, Math.round((nowMs - atMs) / 1000)) * 1000);
+  if (revision > revisionAfter) {
+    const what =
+      `the backup has revision ${revision}, but the cluster only ${revisionAfter}: ` +
+      `it holds another history`;
+    const advice =
+      "the cluster was founded anew or restored, or a twin shares the store; keep that timeline";
+    return [{ severity: "critical", what, advice }];
+  }
+  const isSnapshotsOnly = timeline.intervalMs === undefined;
+  if (revision >= revisionBefore) {
+    if (isSnapshotsOnly || latenessOf(timeline, timeline.lastWriteMs, nowMs) === undefined)
+      return [];
+    const what =
+      `nothing was written to the store for ${ago(timeline.lastWriteMs)}, ` +
+      `so the next write is in no backup`;
+    return [{ severity: "warning", what, advice: checkWriter }];
+  }
+  const what =
+    `the backup ends at revision ${revision}, ${ago(timeMs)} ago; ` +
+    `the cluster is at ${revisionBefore}`;
+  if (isSnapshotsOnly) {
+    const severity = nowMs - timeMs > snapshotAgeSecondsMax * 1000 ? "warning" : "note";
+    return [{ severity, what, advice: "`quorate backup` stores every change" }];
+  }
+  const severity = latenessOf(timeline, timeMs, nowMs) ?? (hasWaited ? "warning" : undefined);
+  return severity === undefined ? [] : [{ severity, what, advice: checkWriter }];
+}

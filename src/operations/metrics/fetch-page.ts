@@ -1,0 +1,97 @@
+// Fetches /metrics or another plain page of a member.
+import { get as getPlain, type IncomingMessage } from "node:http";
+import { get as getSecure } from "node:https";
+import type { ConnectionOptions } from "node:tls";
+import { silentLog } from "../../io/host/index.ts";
+import { nodeClock } from "../../io/host/node/index.ts";
+import { clientTls, noTls } from "../../io/http/index.ts";
+import type { ClusterAccess } from "../connection/index.ts";
+import { Metrics } from "./metrics.ts";
+
+const answerBytesMax = 64 * 1024 * 1024;
+
+export interface Page {
+  readonly status: number;
+  readonly text: string;
+  /** The member's time from the Date header, in whole seconds. */
+  readonly clockMs: number | undefined;
+}
+
+export interface MetricsPage extends Pick<Page, "clockMs"> {
+  readonly metrics: Metrics;
+}
+
+interface PageOptions {
+  readonly tls: ConnectionOptions;
+  /** For the whole exchange. */
+  readonly timeoutMs: number;
+}
+
+type Access = Pick<ClusterAccess, "tls" | "commandTimeoutMs">;
+
+/** Gives an endpoint without a scheme the one that the TLS settings imply. */
+export const urlOf = (endpoint: string, { tls }: Pick<Access, "tls">): string =>
+  /^(?:https?|unixs?):/.test(endpoint)
+    ? endpoint
+    : `${tls === undefined ? "http" : "https"}://${endpoint}`;
+
+/** @throws when a TLS file cannot be used. */
+export function pageOptions({ tls, commandTimeoutMs: timeoutMs }: Access): PageOptions {
+  if (tls === undefined) return { tls: {}, timeoutMs };
+  const info = {
+    ...noTls,
+    certFile: tls.cert,
+    keyFile: tls.key,
+    trustedCaFile: tls.cacert,
+    serverName: tls.serverName,
+    insecureSkipVerify: tls.skipsVerification,
+  };
+  return { tls: clientTls(info, silentLog)(), timeoutMs };
+}
+
+/** @throws when the endpoint does not answer in time, or serves no metrics. */
+export async function fetchMetrics(endpoint: string, access: Access): Promise<MetricsPage> {
+  const page = await fetchPage(urlOf(endpoint, access), "/metrics", pageOptions(access));
+  if (page.status !== 200) throw new Error(`/metrics answers with status ${page.status}`);
+  return { metrics: new Metrics(page.text), clockMs: page.clockMs };
+}
+
+/** `url` has the scheme http, https, unix or unixs. Any HTTP status counts as an answer. */
+export function fetchPage(
+  url: string,
+  path: string,
+  { tls, timeoutMs }: PageOptions,
+): Promise<Page> {
+  return new Promise((resolve, reject) => {
+    const read = (response: IncomingMessage): void => {
+      const clockMs = Date.parse(response.headers.date ?? "");
+      const chunks: Buffer[] = [];
+      let length = 0;
+      response.on("data", (chunk: Buffer) => {
+        chunks.push(chunk);
+        length += chunk.length;
+        if (length > answerBytesMax) response.destroy(new Error("the answer is too long"));
+      });
+      response.on("error", reject);
+      response.on("end", () => {
+        resolve({
+          status: response.statusCode ?? 0,
+          text: Buffer.concat(chunks).toString(),
+          clockMs: Number.isNaN(clockMs) ? undefined : clockMs,
+        });
+      });
+    };
+    const isSecure = /^(?:https|unixs):/.test(url);
+    const socketPath = /^unixs?:(?:\/\/)?(.*)/.exec(url)?.[1];
+    const base = socketPath === undefined ? url : `${isSecure ? "https" : "http"}://localhost`;
+    const options = { ...tls, socketPath, agent: false };
+    const request = (isSecure ? getSecure : getPlain)(
+      base.replace(/\/$/, "") + path,
+      options,
+      read,
+    );
+    const cancel = nodeClock.after(timeoutMs, () => request.destroy(new Error("i/o timeout")));
+    request.on("close", cancel);
+    request.on("error", reject);
+  });
+}
