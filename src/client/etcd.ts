@@ -6,7 +6,7 @@ import { Maintenance } from "./admin/maintenance.ts";
 import { Times } from "./admin/times.ts";
 import { Scope } from "./keys.ts";
 import { Namespace } from "./namespace.ts";
-import { type Limits, Session } from "./session.ts";
+import { type CallOptions, Session } from "./session.ts";
 import { connectionTls, type TlsOptions } from "./tls.ts";
 import { type AttemptFailure, type ClientHost, methods, Wire } from "./wire/index.ts";
 
@@ -61,7 +61,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
   /** Forgets history before this revision: reads and watches cannot go back behind it any more. */
   async compact(
     revision: number,
-    { physical = false, ...limits }: { readonly physical?: boolean } & Limits = {},
+    { physical = false, ...limits }: { readonly physical?: boolean } & CallOptions = {},
   ): Promise<void> {
     await this.session.call(methods.compact, { revision, physical }, limits);
   }

@@ -2,11 +2,11 @@
 import { errors } from "../core/errors/index.ts";
 import { makeWatchCreateRequest, type WatchResponse } from "../core/proto/codecs/index.ts";
 import type { KeyRange, Scope, Target } from "./keys.ts";
-import { type Limits, patiently, type Session } from "./session.ts";
+import { type CallOptions, retryUntilAborted, type Session } from "./session.ts";
 import { eventOf, revisionOf, type WatchEvent } from "./watch/event.ts";
 import { CallError, methods } from "./wire/index.ts";
 
-export interface HistoryOptions extends Limits {
+export interface HistoryOptions extends CallOptions {
   /** Where to begin; fails where that is compacted. The oldest revision there is by default. */
   readonly revision?: number | undefined;
   /** Whether events carry the version before them; they do by default. */
@@ -48,7 +48,7 @@ async function* read(
   { start, end, ...range }: Asked,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<WatchEvent, number | undefined, undefined> {
-  await using stream = session.wire.stream(methods.watch, patiently(signal));
+  await using stream = session.wire.stream(methods.watch, retryUntilAborted(signal));
   const value = makeWatchCreateRequest({ ...range, startRevision: start });
   stream.send({ requestUnion: { case: "createRequest", value } });
   let cancel = (): void => {};

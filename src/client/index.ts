@@ -9,7 +9,7 @@
 // - An abort ends any call and releases what the call held.
 // Time, randomness and connections come from the client's host.
 export { Code } from "../core/errors/index.ts";
-export type { Access, Auth, Granted } from "./admin/auth.ts";
+export type { Access, Auth, Permission } from "./admin/auth.ts";
 export type { Cluster, ClusterMember } from "./admin/cluster.ts";
 export type { LeaseInfo, Leases } from "./admin/leases.ts";
 export type {
@@ -50,11 +50,11 @@ export {
 export type { Pair } from "./pair.ts";
 export type { Claim } from "./recipes/claim.ts";
 export type { Election, Leadership } from "./recipes/election.ts";
-export type { LineOptions } from "./recipes/line.ts";
+export type { LockOptions } from "./recipes/wait-queue.ts";
 export type { Lock } from "./recipes/lock.ts";
 export type { RegisterOptions, Registration, Registry } from "./recipes/registry.ts";
 export type { Permit, Semaphore } from "./recipes/semaphore.ts";
-export type { Limits } from "./session.ts";
+export type { CallOptions } from "./session.ts";
 export type { TlsOptions } from "./tls.ts";
 export type { Draft } from "./transact.ts";
 export type { Txn, TxnResult } from "./txn.ts";
@@ -62,3 +62,4 @@ export type { Change, View, ViewOptions } from "./view.ts";
 export type { DeleteEvent, PutEvent, WatchEvent } from "./watch/event.ts";
 export type { Batch, Watch, WatchOptions } from "./watch/watch.ts";
 export { type AttemptFailure, CallError as EtcdError, type ClientHost } from "./wire/index.ts";
+export type { Granted, Limits, LineOptions } from "./deprecated.ts";

@@ -4,7 +4,7 @@ import type { RangeRequest } from "../core/proto/codecs/index.ts";
 import type { Scope, Target } from "./keys.ts";
 import { type RangeOptions, rangeRequest } from "./operations.ts";
 import { Pair } from "./pair.ts";
-import type { Limits, Session } from "./session.ts";
+import type { CallOptions, Session } from "./session.ts";
 import { methods } from "./wire/index.ts";
 
 /** The first page; later ones follow the size of what came. */
@@ -24,9 +24,9 @@ export class Listing implements AsyncIterable<Pair> {
   readonly #session: Session;
   readonly #scope: Scope;
   readonly #request: RangeRequest;
-  readonly #limits: Limits;
+  readonly #limits: CallOptions;
 
-  constructor(session: Session, scope: Scope, target: Target, options: RangeOptions & Limits) {
+  constructor(session: Session, scope: Scope, target: Target, options: RangeOptions & CallOptions) {
     this.#session = session;
     this.#scope = scope;
     this.#request = rangeRequest(scope, target, options);

@@ -17,11 +17,11 @@ import {
 } from "./operations.ts";
 import { Pair, pairOf } from "./pair.ts";
 import { Election } from "./recipes/election.ts";
-import { Line, type LineOptions } from "./recipes/line.ts";
+import { WaitQueue, type LockOptions } from "./recipes/wait-queue.ts";
 import { Lock } from "./recipes/lock.ts";
 import { Registry } from "./recipes/registry.ts";
 import { Semaphore } from "./recipes/semaphore.ts";
-import type { Limits, Session } from "./session.ts";
+import type { CallOptions, Session } from "./session.ts";
 import { type Draft, transact } from "./transact.ts";
 import { Txn } from "./txn.ts";
 import { View, type ViewOptions } from "./view.ts";
@@ -51,7 +51,7 @@ export interface NotWritten {
   readonly current: Pair | undefined;
 }
 
-export interface GetOptions extends Limits {
+export interface GetOptions extends CallOptions {
   /** Read at this revision. */
   readonly revision?: number | undefined;
   /** Any member may answer from what it has: faster, and maybe a little old. */
@@ -66,7 +66,7 @@ export interface Deleted {
   readonly previous: readonly Pair[];
 }
 
-export interface DeleteOptions extends Limits {
+export interface DeleteOptions extends CallOptions {
   readonly previous?: boolean | undefined;
 }
 
@@ -88,13 +88,13 @@ export class Namespace {
   put(
     key: Bytes,
     value: Bytes,
-    options: WriteOptions & Limits & Guard,
+    options: WriteOptions & CallOptions & Guard,
   ): Promise<Written | NotWritten>;
-  put(key: Bytes, value: Bytes, options?: WriteOptions & Limits): Promise<Written>;
+  put(key: Bytes, value: Bytes, options?: WriteOptions & CallOptions): Promise<Written>;
   async put(
     key: Bytes,
     value: Bytes,
-    options: WriteOptions & Limits & Partial<Guard> = {},
+    options: WriteOptions & CallOptions & Partial<Guard> = {},
   ): Promise<Written | NotWritten> {
     const condition = conditionOf(key, options);
     if (condition !== undefined) return this.#putIf(condition, key, value, options);
@@ -112,7 +112,7 @@ export class Namespace {
   }
 
   /** Lists pairs in key order, page by page at one revision; `all()` gives an array. */
-  list(target: Target, options: RangeOptions & Limits = {}): Listing {
+  list(target: Target, options: RangeOptions & CallOptions = {}): Listing {
     return new Listing(this.session, this.scope, target, options);
   }
 
@@ -135,7 +135,7 @@ export class Namespace {
   async update(
     key: Bytes,
     change: (before: Pair | undefined) => Bytes | Promise<Bytes>,
-    options: WriteOptions & Limits = {},
+    options: WriteOptions & CallOptions = {},
   ): Promise<Written> {
     let before = await this.get(key, options);
     for (;;) {
@@ -175,14 +175,14 @@ export class Namespace {
   }
 
   /** Acquires the named lock, waiting as long as another client holds it. */
-  async lock(name: string, options: LineOptions = {}): Promise<Lock> {
-    return new Lock(this, await this.#line(name).join("", options));
+  async lock(name: string, options: LockOptions = {}): Promise<Lock> {
+    return new Lock(this, await this.#queue(name).join("", options));
   }
 
   /** Acquires the lock, or returns undefined if another client holds it. */
-  async tryLock(name: string, options: LineOptions = {}): Promise<Lock | undefined> {
-    const place = await this.#line(name).joinIfFree("", options);
-    return place === undefined ? undefined : new Lock(this, place);
+  async tryLock(name: string, options: LockOptions = {}): Promise<Lock | undefined> {
+    const entry = await this.#queue(name).joinIfFree("", options);
+    return entry === undefined ? undefined : new Lock(this, entry);
   }
 
   /** A semaphore with this many permits. All its users must pass the same number. */
@@ -190,11 +190,11 @@ export class Namespace {
     if (!Number.isSafeInteger(permits) || permits < 1) {
       throw new RangeError(`a semaphore has at least one permit, not ${permits}`);
     }
-    return new Semaphore(this.#line(name, permits));
+    return new Semaphore(this.#queue(name, permits));
   }
 
   election(name: string): Election {
-    return new Election(this.#line(name), name);
+    return new Election(this.#queue(name), name);
   }
 
   /** Instances of a service, listed as long as their processes live. */
@@ -213,20 +213,20 @@ export class Namespace {
    */
   transact<Result>(
     work: (draft: Draft) => Promise<Result> | Result,
-    limits: Limits = {},
+    limits: CallOptions = {},
   ): Promise<Result> {
     return transact(this, work, limits);
   }
 
-  #line(name: string, turns = 1): Line {
-    return new Line(this.session, this, name, turns);
+  #queue(name: string, turns = 1): WaitQueue {
+    return new WaitQueue(this.session, this, name, turns);
   }
 
   async #putIf(
     condition: Condition,
     key: Bytes,
     value: Bytes,
-    options: WriteOptions & Limits,
+    options: WriteOptions & CallOptions,
   ): Promise<Written | NotWritten> {
     const txn = this.txn()
       .if(condition)

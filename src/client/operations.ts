@@ -21,7 +21,7 @@ export interface Operation<Result> {
 }
 
 export type OperationResults<Operations extends readonly Operation<unknown>[]> = {
-  -readonly [Place in keyof Operations]: Operations[Place] extends Operation<infer Result>
+  -readonly [Index in keyof Operations]: Operations[Index] extends Operation<infer Result>
     ? Result
     : never;
 };

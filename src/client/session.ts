@@ -1,10 +1,10 @@
 // What all parts of a client share: the wire, its time, and the limits that calls have by themselves.
 import { LeaseKeeper } from "./lease/keeper.ts";
 import { WatchHub } from "./watch/hub.ts";
-import type { CallOptions, ClientHost, UnaryMethod, Wire } from "./wire/index.ts";
+import type { WireCallOptions, ClientHost, UnaryMethod, Wire } from "./wire/index.ts";
 
 /** How long a call may take, and what ends it before. */
-export interface Limits {
+export interface CallOptions {
   /** An abort ends the call with `Canceled`; its reason is the error's cause. */
   readonly signal?: AbortSignal | undefined;
   /** Default: the client's timeout. Infinity disables it. */
@@ -16,8 +16,8 @@ export interface Limits {
   readonly idempotent?: boolean | undefined;
 }
 
-/** Limits for a call that runs until it succeeds or is aborted. */
-export const patiently = (signal: AbortSignal | undefined): Limits => ({
+/** CallOptions for a call that runs until it succeeds or is aborted. */
+export const retryUntilAborted = (signal: AbortSignal | undefined): CallOptions => ({
   signal,
   timeoutMs: Infinity,
   idempotent: true,
@@ -42,7 +42,7 @@ export class Session {
   call<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
-    limits: Limits & CallOptions = {},
+    limits: CallOptions & WireCallOptions = {},
   ): Promise<Response> {
     const { signal, endpoint, metadata, timeoutMs = this.timeoutMs } = limits;
     const wanted = limits.idempotent === true ? { ...method, isRepeatable: true } : method;

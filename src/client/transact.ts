@@ -6,17 +6,17 @@ import type { Bytes, Target } from "./keys.ts";
 import type { Namespace } from "./namespace.ts";
 import { op, type Operation, type WriteOptions } from "./operations.ts";
 import type { Pair } from "./pair.ts";
-import type { Limits } from "./session.ts";
+import type { CallOptions } from "./session.ts";
 
 export class Draft {
   readonly #space: Namespace;
-  readonly #limits: Limits;
+  readonly #limits: CallOptions;
   /** Revision of the first read. Later reads use it too. */
   #revision: number | undefined;
   readonly #conditions: Condition[] = [];
   readonly #writes: Operation<unknown>[] = [];
 
-  constructor(space: Namespace, limits: Limits) {
+  constructor(space: Namespace, limits: CallOptions) {
     this.#space = space;
     this.#limits = limits;
   }
@@ -53,7 +53,7 @@ export class Draft {
 export async function transact<Result>(
   space: Namespace,
   work: (draft: Draft) => Promise<Result> | Result,
-  limits: Limits,
+  limits: CallOptions,
 ): Promise<Result> {
   for (;;) {
     const draft = new Draft(space, limits);

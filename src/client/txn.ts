@@ -3,7 +3,7 @@ import type { TxnRequest, TxnResponse } from "../core/proto/codecs/index.ts";
 import { type Condition, encodeCondition } from "./conditions.ts";
 import type { Scope } from "./keys.ts";
 import type { Operation, OperationResults } from "./operations.ts";
-import type { Limits, Session } from "./session.ts";
+import type { CallOptions, Session } from "./session.ts";
 import { methods } from "./wire/index.ts";
 
 type Operations = readonly Operation<unknown>[];
@@ -62,8 +62,8 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     return new Txn(this.#session, this.#scope, this.#conditions, [this.#then, operations]);
   }
 
-  async commit(limits: Limits = {}): Promise<TxnResult<Then, Else>> {
-    const response = await this.#session.call(methods.txn, this.#request(), limits);
+  async commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
+    const response = await this.#session.call(methods.txn, this.#request(), options);
     return this.#result(response);
   }
 

@@ -5,7 +5,7 @@ import { isCompacted } from "./error.ts";
 import { type Bytes, type Target, toBytes } from "./keys.ts";
 import type { Namespace } from "./namespace.ts";
 import { type Pair, textOf } from "./pair.ts";
-import { patiently, type Session } from "./session.ts";
+import { retryUntilAborted, type Session } from "./session.ts";
 import { abortedError, closedError, isClosed } from "./wire/index.ts";
 
 export class Change {
@@ -27,7 +27,7 @@ export class Change {
 export interface ViewOptions {
   /** Ends the view. */
   readonly signal?: AbortSignal | undefined;
-  /** Limits the wait for the first contents, or for the condition of `until`. No limit by default. */
+  /** CallOptions the wait for the first contents, or for the condition of `until`. No limit by default. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -207,7 +207,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
       try {
         const found = new Map<string, Pair>();
         let at = 0;
-        const listing = this.#space.list(this.#target, patiently(signal));
+        const listing = this.#space.list(this.#target, retryUntilAborted(signal));
         for await (const { pairs, revision } of listing.pages()) {
           for (const pair of pairs) found.set(idOf(pair.keyBytes), pair);
           at = revision;

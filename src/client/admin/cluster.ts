@@ -1,6 +1,6 @@
 // The members of the cluster.
 import type { Member } from "../../core/proto/codecs/index.ts";
-import type { Limits, Session } from "../session.ts";
+import type { CallOptions, Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
 import type { AtMember } from "./maintenance.ts";
 
@@ -49,7 +49,7 @@ export class Cluster {
   }
 
   /** Talks to the members that the cluster names from now on, instead of the given endpoints. */
-  async sync(limits?: Limits): Promise<readonly string[]> {
+  async sync(limits?: CallOptions): Promise<readonly string[]> {
     const voters = (await this.members(limits)).filter((one) => one.name !== "" && !one.isLearner);
     const endpoints = voters.flatMap(({ clientUrls }) => clientUrls);
     if (endpoints.length > 0) this.#session.wire.setEndpoints(endpoints);
@@ -59,22 +59,22 @@ export class Cluster {
   /** A learner gets everything and has no vote until it is promoted. */
   async add(
     peerUrls: readonly string[],
-    { isLearner = false, ...limits }: { readonly isLearner?: boolean } & Limits = {},
+    { isLearner = false, ...limits }: { readonly isLearner?: boolean } & CallOptions = {},
   ): Promise<ClusterMember> {
     const request = { peerURLs: [...peerUrls], isLearner };
     const { member } = await this.#session.call(methods.memberAdd, request, limits);
     return memberOf(member!);
   }
 
-  async remove(id: bigint, limits?: Limits): Promise<void> {
+  async remove(id: bigint, limits?: CallOptions): Promise<void> {
     await this.#session.call(methods.memberRemove, { ID: id }, limits);
   }
 
-  async update(id: bigint, peerUrls: readonly string[], limits?: Limits): Promise<void> {
+  async update(id: bigint, peerUrls: readonly string[], limits?: CallOptions): Promise<void> {
     await this.#session.call(methods.memberUpdate, { ID: id, peerURLs: [...peerUrls] }, limits);
   }
 
-  async promote(id: bigint, limits?: Limits): Promise<void> {
+  async promote(id: bigint, limits?: CallOptions): Promise<void> {
     await this.#session.call(methods.memberPromote, { ID: id }, limits);
   }
 }

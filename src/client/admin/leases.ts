@@ -1,6 +1,6 @@
 // Leases of others, by their ids.
 import type { Scope } from "../keys.ts";
-import type { Limits, Session } from "../session.ts";
+import type { CallOptions, Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
 
 export interface LeaseInfo {
@@ -20,27 +20,27 @@ export class Leases {
     this.#scope = scope;
   }
 
-  async ids(limits?: Limits): Promise<bigint[]> {
-    const { leases } = await this.#session.call(methods.leaseLeases, {}, limits);
+  async ids(options?: CallOptions): Promise<bigint[]> {
+    const { leases } = await this.#session.call(methods.leaseLeases, {}, options);
     return leases.map(({ ID }) => ID);
   }
 
   /** Undefined when there is no such lease. */
-  async get(id: bigint, limits?: Limits): Promise<LeaseInfo | undefined> {
+  async get(id: bigint, options?: CallOptions): Promise<LeaseInfo | undefined> {
     const request = { ID: id, keys: true };
-    const answer = await this.#session.call(methods.leaseTimeToLive, request, limits);
+    const answer = await this.#session.call(methods.leaseTimeToLive, request, options);
     if (answer.TTL < 0) return undefined;
     const keys = answer.keys.map((key) => this.#scope.strip(key));
     return { id, grantedSeconds: answer.grantedTTL, leftSeconds: answer.TTL, keys };
   }
 
   /** Ends it, and deletes its keys. */
-  async revoke(id: bigint, limits?: Limits): Promise<void> {
-    await this.#session.call(methods.leaseRevoke, { ID: id }, limits);
+  async revoke(id: bigint, options?: CallOptions): Promise<void> {
+    await this.#session.call(methods.leaseRevoke, { ID: id }, options);
   }
 
   /** Renews it once, and gives the seconds it has now. */
-  renew(id: bigint, limits: Limits = {}): Promise<number> {
-    return this.#session.leases.renewOnce(id, limits);
+  renew(id: bigint, options: CallOptions = {}): Promise<number> {
+    return this.#session.leases.renewOnce(id, options);
   }
 }

@@ -1,6 +1,6 @@
 // What operators do with members. Calls with an `endpoint` ask that member, the others any.
 import { AlarmAction, AlarmType, DowngradeAction } from "../../core/proto/codecs/index.ts";
-import type { Limits, Session } from "../session.ts";
+import type { CallOptions, Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
 
 export type Alarm = "NOSPACE" | "CORRUPT";
@@ -27,7 +27,7 @@ export interface MemberStatus {
   readonly errors: readonly string[];
 }
 
-export interface AtMember extends Limits {
+export interface AtMember extends CallOptions {
   readonly endpoint?: string | undefined;
 }
 
@@ -68,22 +68,22 @@ export class Maintenance {
     };
   }
 
-  async alarms(limits?: Limits): Promise<RaisedAlarm[]> {
+  async alarms(options?: CallOptions): Promise<RaisedAlarm[]> {
     const request = { action: AlarmAction.GET, alarm: AlarmType.NONE };
-    const { alarms } = await this.#session.call(methods.alarm, request, limits);
+    const { alarms } = await this.#session.call(methods.alarm, request, options);
     return alarms.map(({ memberID, alarm }) => ({
       memberId: memberID,
       alarm: alarm === AlarmType.NOSPACE ? "NOSPACE" : "CORRUPT",
     }));
   }
 
-  async disarm({ memberId, alarm }: RaisedAlarm, limits?: Limits): Promise<void> {
+  async disarm({ memberId, alarm }: RaisedAlarm, options?: CallOptions): Promise<void> {
     const request = {
       action: AlarmAction.DEACTIVATE,
       memberID: memberId,
       alarm: alarmTypes[alarm],
     };
-    await this.#session.call(methods.alarm, request, limits);
+    await this.#session.call(methods.alarm, request, options);
   }
 
   /** Returns the space of deleted keys to the disk. The member may block meanwhile. */
@@ -129,9 +129,9 @@ export class Maintenance {
   async downgrade(
     action: keyof typeof downgradeActions,
     version: string,
-    limits?: Limits,
+    options?: CallOptions,
   ): Promise<string> {
     const request = { action: downgradeActions[action], version };
-    return (await this.#session.call(methods.downgrade, request, limits)).version;
+    return (await this.#session.call(methods.downgrade, request, options)).version;
   }
 }

@@ -2,7 +2,7 @@
 import type { Namespace, Guard, NotWritten, Written } from "../namespace.ts";
 import type { WriteOptions } from "../operations.ts";
 import type { Pair } from "../pair.ts";
-import type { Limits } from "../session.ts";
+import type { CallOptions } from "../session.ts";
 import type { WatchOptions } from "../watch/watch.ts";
 import { type Codec, encodeWith } from "./codec.ts";
 import { type Parameters, Template } from "./template.ts";
@@ -36,17 +36,17 @@ export class Keyspace<Text extends string, Value, Input> {
   put(
     parameters: Parameters<Text>,
     value: Input,
-    options: WriteOptions & Limits & Guard,
+    options: WriteOptions & CallOptions & Guard,
   ): Promise<Written | NotWritten>;
   put(
     parameters: Parameters<Text>,
     value: Input,
-    options?: WriteOptions & Limits,
+    options?: WriteOptions & CallOptions,
   ): Promise<Written>;
   async put(
     parameters: Parameters<Text>,
     value: Input,
-    options: WriteOptions & Limits = {},
+    options: WriteOptions & CallOptions = {},
   ): Promise<Written | NotWritten> {
     const encoded = await encodeWith(this.#codec, value);
     return this.#space.put(this.key(parameters), encoded, options);
@@ -55,23 +55,23 @@ export class Keyspace<Text extends string, Value, Input> {
   /** Undefined when there is no such entry. */
   async get(
     parameters: Parameters<Text>,
-    limits: Limits = {},
+    options: CallOptions = {},
   ): Promise<Entry<Text, Value> | undefined> {
-    const pair = await this.#space.get(this.key(parameters), limits);
+    const pair = await this.#space.get(this.key(parameters), options);
     return pair === undefined ? undefined : this.#entry(pair, parameters);
   }
 
   /** True when there was such an entry. */
-  async delete(parameters: Parameters<Text>, limits: Limits = {}): Promise<boolean> {
-    return (await this.#space.delete(this.key(parameters), limits)).deleted > 0;
+  async delete(parameters: Parameters<Text>, options: CallOptions = {}): Promise<boolean> {
+    return (await this.#space.delete(this.key(parameters), options)).deleted > 0;
   }
 
   /** All entries with these parameters; those that stand first in the key narrow what is read. */
   async *list(
     parameters: Partial<Parameters<Text>> = {},
-    limits: Limits = {},
+    options: CallOptions = {},
   ): AsyncGenerator<Entry<Text, Value>, void, undefined> {
-    for await (const pair of this.#space.list({ prefix: this.#prefix(parameters) }, limits)) {
+    for await (const pair of this.#space.list({ prefix: this.#prefix(parameters) }, options)) {
       const found = this.#match(pair.key, parameters);
       if (found !== undefined) yield this.#entry(pair, found);
     }

@@ -4,7 +4,7 @@ import type {
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
 } from "../../core/proto/codecs/index.ts";
-import type { Limits, Session } from "../session.ts";
+import type { CallOptions, Session } from "../session.ts";
 import { type Cancel, CallError, closedError, methods, type WireStream } from "../wire/index.ts";
 
 export interface KeptLease {
@@ -18,7 +18,7 @@ export interface KeptLease {
   onLost(error: CallError): void;
 }
 
-interface Care {
+interface LeaseRenewal {
   readonly lease: KeptLease;
   /** When the renewal was asked for that has no answer yet. */
   askedMs: number | undefined;
@@ -28,14 +28,14 @@ interface Care {
 type Stream = WireStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>;
 
 /** A lease is renewed when a third of its time is over, and has that long for an answer. */
-const renewals = 3;
+const renewalsPerTtl = 3;
 const retryMs = 100;
 /** A member that loses its leader ends the stream instead of falling silent. */
 const metadata = { hasleader: "true" };
 
 export class LeaseKeeper {
   readonly #session: Session;
-  readonly #cares = new Map<bigint, Care>();
+  readonly #renewals = new Map<bigint, LeaseRenewal>();
   #stream: Stream | undefined;
   #cancelTimer: Cancel | undefined;
   /** No new stream before this. */
@@ -47,15 +47,15 @@ export class LeaseKeeper {
 
   keep(lease: KeptLease): void {
     const { endsMs, ttlMs, keepAlive } = lease;
-    const nextMs = keepAlive ? endsMs - ttlMs + ttlMs / renewals : Infinity;
-    this.#cares.set(lease.id, { lease, askedMs: undefined, nextMs });
+    const nextMs = keepAlive ? endsMs - ttlMs + ttlMs / renewalsPerTtl : Infinity;
+    this.#renewals.set(lease.id, { lease, askedMs: undefined, nextMs });
     this.#schedule();
   }
 
   /** Renews any lease once, and answers with the seconds that it has now. */
   async renewOnce(
     id: bigint,
-    { signal, timeoutMs = this.#session.timeoutMs }: Limits,
+    { signal, timeoutMs = this.#session.timeoutMs }: CallOptions,
   ): Promise<number> {
     const askedMs = this.#nowMs;
     const limits = { signal, timeoutMs: timeoutMs === Infinity ? undefined : timeoutMs };
@@ -63,7 +63,7 @@ export class LeaseKeeper {
     stream.send({ ID: id });
     for await (const { TTL } of stream) {
       if (TTL <= 0) break;
-      const lease = this.#cares.get(id)?.lease;
+      const lease = this.#renewals.get(id)?.lease;
       if (lease !== undefined) lease.endsMs = Math.max(lease.endsMs, askedMs + TTL * 1000);
       return TTL;
     }
@@ -72,18 +72,18 @@ export class LeaseKeeper {
   }
 
   forget(id: bigint): void {
-    if (!this.#cares.delete(id)) return;
-    if (this.#cares.size === 0) this.#drop();
+    if (!this.#renewals.delete(id)) return;
+    if (this.#renewals.size === 0) this.#drop();
     this.#schedule();
   }
 
   /** Stops renewing. Holders can no longer know how long their leases live. */
   close(): void {
-    const cares = [...this.#cares.values()];
-    this.#cares.clear();
+    const renewals = [...this.#renewals.values()];
+    this.#renewals.clear();
     this.#drop();
     this.#schedule();
-    for (const { lease } of cares) lease.onLost(closedError());
+    for (const { lease } of renewals) lease.onLost(closedError());
   }
 
   get #nowMs(): number {
@@ -95,7 +95,7 @@ export class LeaseKeeper {
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
     let dueMs = Infinity;
-    for (const { lease, nextMs } of this.#cares.values()) {
+    for (const { lease, nextMs } of this.#renewals.values()) {
       dueMs = Math.min(dueMs, lease.endsMs, nextMs);
     }
     if (dueMs === Infinity) return;
@@ -105,27 +105,27 @@ export class LeaseKeeper {
 
   #tick(): void {
     const nowMs = this.#nowMs;
-    for (const care of this.#cares.values()) {
-      const { lease } = care;
+    for (const renewal of this.#renewals.values()) {
+      const { lease } = renewal;
       if (lease.endsMs <= nowMs) {
-        this.#cares.delete(lease.id);
+        this.#renewals.delete(lease.id);
         lease.onLost(new CallError(Code.DeadlineExceeded, "the lease was not renewed in its time"));
-      } else if (care.nextMs <= nowMs) this.#renew(care, nowMs);
+      } else if (renewal.nextMs <= nowMs) this.#renew(renewal, nowMs);
     }
-    if (this.#cares.size === 0) this.#drop();
+    if (this.#renewals.size === 0) this.#drop();
     this.#schedule();
   }
 
-  #renew(care: Care, nowMs: number): void {
-    const { id, ttlMs } = care.lease;
+  #renew(renewal: LeaseRenewal, nowMs: number): void {
+    const { id, ttlMs } = renewal.lease;
     // A member that does not answer may never do so: another one is asked.
-    if (care.askedMs !== undefined) this.#drop();
+    if (renewal.askedMs !== undefined) this.#drop();
     if (this.#stream === undefined && nowMs < this.#notBeforeMs) {
-      care.nextMs = this.#notBeforeMs;
+      renewal.nextMs = this.#notBeforeMs;
       return;
     }
-    care.askedMs = nowMs;
-    care.nextMs = nowMs + ttlMs / renewals;
+    renewal.askedMs = nowMs;
+    renewal.nextMs = nowMs + ttlMs / renewalsPerTtl;
     this.#stream ??= this.#open();
     this.#stream.send({ ID: id });
   }
@@ -150,27 +150,27 @@ export class LeaseKeeper {
   }
 
   #answered({ ID, TTL }: LeaseKeepAliveResponse): void {
-    const care = this.#cares.get(ID);
-    if (care === undefined) return;
+    const renewal = this.#renewals.get(ID);
+    if (renewal === undefined) return;
     if (TTL <= 0) {
-      this.#cares.delete(ID);
+      this.#renewals.delete(ID);
       const { code, message } = errors.leaseNotFound();
-      if (this.#cares.size === 0) this.#drop();
-      care.lease.onLost(new CallError(code, message));
+      if (this.#renewals.size === 0) this.#drop();
+      renewal.lease.onLost(new CallError(code, message));
       return this.#schedule();
     }
     // Count the TTL from the request, because the cluster cannot have started it earlier.
-    if (care.askedMs !== undefined) care.lease.endsMs = care.askedMs + TTL * 1000;
-    care.askedMs = undefined;
+    if (renewal.askedMs !== undefined) renewal.lease.endsMs = renewal.askedMs + TTL * 1000;
+    renewal.askedMs = undefined;
     this.#schedule();
   }
 
   /** Renewals that were lost with their stream. */
   #askAgain(): void {
-    for (const care of this.#cares.values()) {
-      if (care.askedMs === undefined) continue;
-      care.askedMs = undefined;
-      care.nextMs = this.#notBeforeMs;
+    for (const renewal of this.#renewals.values()) {
+      if (renewal.askedMs === undefined) continue;
+      renewal.askedMs = undefined;
+      renewal.nextMs = this.#notBeforeMs;
     }
     this.#schedule();
   }
@@ -179,9 +179,9 @@ export class LeaseKeeper {
     const stream = this.#stream;
     this.#stream = undefined;
     stream?.cancel();
-    for (const care of this.#cares.values()) {
-      if (care.askedMs !== undefined) care.nextMs = Math.min(care.nextMs, this.#nowMs);
-      care.askedMs = undefined;
+    for (const renewal of this.#renewals.values()) {
+      if (renewal.askedMs !== undefined) renewal.nextMs = Math.min(renewal.nextMs, this.#nowMs);
+      renewal.askedMs = undefined;
     }
   }
 }

@@ -1,10 +1,10 @@
 // A lease is kept alive until it is revoked or released. Its keys are deleted when it ends.
 import { errors } from "../../core/errors/index.ts";
-import type { Limits, Session } from "../session.ts";
+import type { CallOptions, Session } from "../session.ts";
 import { CallError, methods } from "../wire/index.ts";
 import type { KeptLease } from "./keeper.ts";
 
-export interface LeaseOptions extends Limits {
+export interface LeaseOptions extends CallOptions {
   /** How long the keys stay after this process has fallen silent. */
   readonly ttlSeconds: number;
   /** With false the client does not renew the lease, so it ends after `ttlSeconds`. */
@@ -14,7 +14,7 @@ export interface LeaseOptions extends Limits {
 }
 
 /** The longest wait for the revocation when the lease is disposed of. */
-const goodbyeMsMax = 5000;
+const revokeTimeoutMsMax = 5000;
 
 export class Lease implements AsyncDisposable {
   readonly id: bigint;
@@ -63,7 +63,7 @@ export class Lease implements AsyncDisposable {
   }
 
   /** Ends the lease now, and deletes its keys. */
-  async revoke(limits: Limits = {}): Promise<void> {
+  async revoke(limits: CallOptions = {}): Promise<void> {
     this.release();
     try {
       await this.#session.call(methods.leaseRevoke, { ID: this.id }, limits);
@@ -81,7 +81,7 @@ export class Lease implements AsyncDisposable {
 
   /** Gives the lease back. A cluster that cannot be reached ends it by itself, so this does not fail. */
   async [Symbol.asyncDispose](): Promise<void> {
-    const timeoutMs = Math.min(this.ttlSeconds * 1000, goodbyeMsMax);
+    const timeoutMs = Math.min(this.ttlSeconds * 1000, revokeTimeoutMsMax);
     await this.revoke({ timeoutMs }).catch(() => {});
   }
 }

@@ -4,9 +4,9 @@ import { type Condition, when } from "../conditions.ts";
 import type { Lease } from "../lease/lease.ts";
 import type { Namespace } from "../namespace.ts";
 import { op } from "../operations.ts";
-import type { Limits } from "../session.ts";
+import type { CallOptions } from "../session.ts";
 import { CallError } from "../wire/index.ts";
-import type { Place } from "./line.ts";
+import type { QueueEntry } from "./wait-queue.ts";
 
 export class Claim implements AsyncDisposable {
   readonly key: string;
@@ -19,15 +19,15 @@ export class Claim implements AsyncDisposable {
   readonly #ownsLease: boolean;
   readonly #released = new AbortController();
 
-  constructor(space: Namespace, place: Place) {
+  constructor(space: Namespace, entry: QueueEntry) {
     this.space = space;
-    this.key = place.key;
-    this.fencingToken = place.createRevision;
-    this.lease = place.lease;
-    this.lost = place.ownsLease
-      ? place.lease.lost
-      : AbortSignal.any([place.lease.lost, this.#released.signal]);
-    this.#ownsLease = place.ownsLease;
+    this.key = entry.key;
+    this.fencingToken = entry.createRevision;
+    this.lease = entry.lease;
+    this.lost = entry.ownsLease
+      ? entry.lease.lost
+      : AbortSignal.any([entry.lease.lost, this.#released.signal]);
+    this.#ownsLease = entry.ownsLease;
   }
 
   /** For `txn().if(…)`: what is written so is written by the owner, or not at all. */
@@ -36,11 +36,11 @@ export class Claim implements AsyncDisposable {
   }
 
   /** Lets the next one have its turn. */
-  async release(limits: Limits = {}): Promise<void> {
-    if (this.#ownsLease) return this.lease.revoke(limits);
+  async release(options: CallOptions = {}): Promise<void> {
+    if (this.#ownsLease) return this.lease.revoke(options);
     this.#released.abort(new CallError(Code.Canceled, "the claim was released"));
     const txn = this.space.txn().if(this.held).then(op.delete(this.key));
-    await txn.commit({ idempotent: true, ...limits });
+    await txn.commit({ idempotent: true, ...options });
   }
 
   /** Like `release`. If the cluster is unreachable, the claim ends when its lease expires. */

@@ -2,11 +2,11 @@
 import type { Lease } from "../lease/lease.ts";
 import type { Bytes } from "../keys.ts";
 import type { Namespace } from "../namespace.ts";
-import { type Limits, patiently, type Session } from "../session.ts";
+import { type CallOptions, retryUntilAborted, type Session } from "../session.ts";
 import type { View, ViewOptions } from "../view.ts";
 import { isClosed } from "../wire/index.ts";
 
-export interface RegisterOptions extends Limits {
+export interface RegisterOptions extends CallOptions {
   /** How long the instance stays listed when its process falls silent: 10 s by default. */
   readonly ttlSeconds?: number | undefined;
 }
@@ -26,7 +26,7 @@ export class Registration implements AsyncDisposable {
   #lease: Lease | undefined;
 
   private constructor(
-    { session, space }: Ground,
+    { session, space }: RegistryDeps,
     [key, value]: readonly [string, Bytes],
     ttlSeconds: number,
   ) {
@@ -38,16 +38,16 @@ export class Registration implements AsyncDisposable {
   }
 
   static async open(
-    ground: Ground,
+    deps: RegistryDeps,
     pair: readonly [string, Bytes],
     { ttlSeconds = ttlSecondsDefault, ...limits }: RegisterOptions,
   ): Promise<Registration> {
-    const registration = new Registration(ground, pair, ttlSeconds);
+    const registration = new Registration(deps, pair, ttlSeconds);
     await registration.#list(limits);
     return registration;
   }
 
-  async update(value: Bytes, limits: Limits = {}): Promise<void> {
+  async update(value: Bytes, limits: CallOptions = {}): Promise<void> {
     this.#value = value;
     await this.#space.put(this.key, value, { lease: this.#lease, idempotent: true, ...limits });
   }
@@ -62,7 +62,7 @@ export class Registration implements AsyncDisposable {
     return this.close();
   }
 
-  async #list(limits: Limits): Promise<void> {
+  async #list(limits: CallOptions): Promise<void> {
     const lease = await this.#space.lease({ ttlSeconds: this.#ttlSeconds, ...limits });
     try {
       await this.#space.put(this.key, this.#value, { ...limits, lease, idempotent: true });
@@ -81,7 +81,7 @@ export class Registration implements AsyncDisposable {
     const { signal } = this.#closed;
     while (!signal.aborted) {
       try {
-        return await this.#list(patiently(signal));
+        return await this.#list(retryUntilAborted(signal));
       } catch (error) {
         if (isClosed(error)) return;
         await this.#session.pause(retryMs, signal);
@@ -90,27 +90,27 @@ export class Registration implements AsyncDisposable {
   }
 }
 
-interface Ground {
+interface RegistryDeps {
   readonly session: Session;
   readonly space: Namespace;
 }
 
 export class Registry {
   readonly name: string;
-  readonly #ground: Ground;
+  readonly #deps: RegistryDeps;
 
   constructor(session: Session, space: Namespace, name: string) {
-    this.#ground = { session, space };
+    this.#deps = { session, space };
     this.name = name;
   }
 
   /** Lists an instance until it is disposed of. `value` says how to reach it. */
   register(id: string, value: Bytes, options: RegisterOptions = {}): Promise<Registration> {
-    return Registration.open(this.#ground, [`${this.name}/${id}`, value], options);
+    return Registration.open(this.#deps, [`${this.name}/${id}`, value], options);
   }
 
   /** A live view of the registered instances, by id. */
   instances(options: ViewOptions = {}): Promise<View> {
-    return this.#ground.space.namespace(`${this.name}/`).view("", options);
+    return this.#deps.space.namespace(`${this.name}/`).view("", options);
   }
 }

@@ -1,24 +1,24 @@
 import { Claim } from "./claim.ts";
-import type { Line, LineOptions } from "./line.ts";
+import type { WaitQueue, LockOptions } from "./wait-queue.ts";
 
 /** One of the permits of a semaphore. */
 export class Permit extends Claim {}
 
 /** Lets some have a permit at a time, and the others wait. */
 export class Semaphore {
-  readonly #line: Line;
+  readonly #queue: WaitQueue;
 
-  constructor(line: Line) {
-    this.#line = line;
+  constructor(queue: WaitQueue) {
+    this.#queue = queue;
   }
 
-  async acquire(options: LineOptions = {}): Promise<Permit> {
-    return new Permit(this.#line.space, await this.#line.join("", options));
+  async acquire(options: LockOptions = {}): Promise<Permit> {
+    return new Permit(this.#queue.space, await this.#queue.join("", options));
   }
 
   /** Undefined when all are taken. */
-  async tryAcquire(options: LineOptions = {}): Promise<Permit | undefined> {
-    const place = await this.#line.joinIfFree("", options);
-    return place === undefined ? undefined : new Permit(this.#line.space, place);
+  async tryAcquire(options: LockOptions = {}): Promise<Permit | undefined> {
+    const entry = await this.#queue.joinIfFree("", options);
+    return entry === undefined ? undefined : new Permit(this.#queue.space, entry);
   }
 }

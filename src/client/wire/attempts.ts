@@ -13,7 +13,7 @@ import type { Credentials } from "./credentials.ts";
 import type { Cancel, ClientHost, Connection } from "./host.ts";
 import { attemptsMax, backoffMs, isUnserved, mayRepeat, wantsNewToken } from "./retry.ts";
 
-export interface CallOptions {
+export interface WireCallOptions {
   /** The call ends by itself with DeadlineExceeded. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -34,7 +34,7 @@ export interface AttemptFailure {
   readonly message: string;
 }
 
-export interface Line {
+export interface CallDeps {
   readonly host: ClientHost;
   readonly balancer: Balancer;
   readonly credentials: Credentials;
@@ -50,9 +50,9 @@ export interface Attempted {
 }
 
 export abstract class Attempts {
-  readonly #line: Line;
+  readonly #deps: CallDeps;
   readonly #method: Attempted;
-  readonly #options: CallOptions;
+  readonly #options: WireCallOptions;
   readonly #endsMs: number | undefined;
   #cancelDeadline: Cancel | undefined;
   #onAbort: (() => void) | undefined;
@@ -63,17 +63,17 @@ export abstract class Attempts {
   #connection: Connection | undefined;
   #isOver = false;
 
-  constructor(line: Line, method: Attempted, options: CallOptions) {
-    this.#line = line;
+  constructor(deps: CallDeps, method: Attempted, options: WireCallOptions) {
+    this.#deps = deps;
     this.#method = method;
     this.#options = options;
     const { timeoutMs, signal } = options;
     if (timeoutMs !== undefined) {
-      this.#endsMs = line.host.nowMs() + timeoutMs;
-      this.#cancelDeadline = line.host.after(timeoutMs, () => this.#expired());
+      this.#endsMs = deps.host.nowMs() + timeoutMs;
+      this.#cancelDeadline = deps.host.after(timeoutMs, () => this.#expired());
     }
     if (signal === undefined) return;
-    this.#onAbort = () => this.#give(abortedError(signal, method.path));
+    this.#onAbort = () => this.#finish(abortedError(signal, method.path));
     signal.addEventListener("abort", this.#onAbort);
   }
 
@@ -93,20 +93,20 @@ export abstract class Attempts {
 
   /** Call this once. */
   start(): void {
-    this.#line.open.add(this);
+    this.#deps.open.add(this);
     const { signal } = this.#options;
-    if (signal?.aborted === true) return this.#give(abortedError(signal, this.#method.path));
+    if (signal?.aborted === true) return this.#finish(abortedError(signal, this.#method.path));
     this.#next();
   }
 
   /** Ends the call, and tells `ended`. */
   abandon(error: CallError | undefined): void {
-    this.#give(error);
+    this.#finish(error);
   }
 
   #next(): void {
     if (this.#isOver) return;
-    const { credentials, balancer } = this.#line;
+    const { credentials, balancer } = this.#deps;
     if (credentials.token === undefined) return this.#renewToken();
     const connection = balancer.pick();
     if (connection === undefined) {
@@ -125,7 +125,7 @@ export abstract class Attempts {
   }
 
   #request(): CallRequest {
-    const { host, credentials } = this.#line;
+    const { host, credentials } = this.#deps;
     this.#usedToken = credentials.token;
     const more = this.#options.metadata;
     const metadata =
@@ -138,52 +138,52 @@ export abstract class Attempts {
   #attempted(status: CallStatus): void {
     this.call = undefined;
     if (this.#isOver) return;
-    if (status.code === Code.OK) return this.#give(undefined);
+    if (status.code === Code.OK) return this.#finish(undefined);
     this.#report(status);
     if (this.#connection !== undefined && isUnserved(status)) {
-      this.#line.balancer.rest(this.#connection);
+      this.#deps.balancer.rest(this.#connection);
     }
     const isLast = this.isCommitted || ++this.#attempt >= attemptsMax;
     if (!isLast && wantsNewToken(status)) {
-      if (this.#line.credentials.canRenew) return this.#renewToken();
+      if (this.#deps.credentials.canRenew) return this.#renewToken();
       // A user identified by certificate has no token. A retry picks up the new auth revision.
       if (status.message.endsWith("is old")) return this.#again();
     }
     if (!isLast && this.#mayRepeat(status)) return this.#again();
-    this.#give(this.#errorOf(status));
+    this.#finish(this.#errorOf(status));
   }
 
   #mayRepeat(status: CallStatus): boolean {
-    const endpoints = this.#line.balancer.endpoints.length;
+    const endpoints = this.#deps.balancer.endpoints.length;
     return mayRepeat(status, { isRepeatable: this.#method.isRepeatable, endpoints });
   }
 
   #again(): void {
-    const { host, balancer } = this.#line;
+    const { host, balancer } = this.#deps;
     const waitMs = backoffMs(this.#attempt, balancer.endpoints.length, () => host.chance());
     if (waitMs === 0) return this.#next();
     this.#cancelWait = host.after(waitMs, () => this.#next());
   }
 
   #renewToken(): void {
-    this.#line.credentials.renew(this.#usedToken).then(
+    this.#deps.credentials.renew(this.#usedToken).then(
       () => this.#next(),
       // The call that asked first may have had a shorter deadline than this one.
-      (error: CallError) => (error.isRetryable ? this.#next() : this.#give(error)),
+      (error: CallError) => (error.isRetryable ? this.#next() : this.#finish(error)),
     );
   }
 
   #expired(): void {
     const message = "context deadline exceeded";
-    const { lastError } = this.#line.balancer;
+    const { lastError } = this.#deps.balancer;
     const code = Code.DeadlineExceeded;
     if (this.call !== undefined) {
       // A member that hangs answers nothing; a lock or an election may well take longer than this.
       if (this.#connection !== undefined && this.#method.path.startsWith("/etcdserverpb.")) {
-        this.#line.balancer.rest(this.#connection);
+        this.#deps.balancer.rest(this.#connection);
       }
       this.#report({ code, message });
-      return this.#give(this.#errorOf({ code, message }));
+      return this.#finish(this.#errorOf({ code, message }));
     }
     const why =
       lastError === undefined
@@ -192,7 +192,7 @@ export abstract class Attempts {
     this.#connection = undefined;
     this.#report({ code, message: why });
     const { path } = this.#method;
-    this.#give(new CallError(code, message, { path, isRetryable: true, cause: new Error(why) }));
+    this.#finish(new CallError(code, message, { path, isRetryable: true, cause: new Error(why) }));
   }
 
   #errorOf(status: CallStatus): CallError {
@@ -206,13 +206,13 @@ export abstract class Attempts {
   #report({ code, message }: CallStatus): void {
     const endpoint = this.#connection?.endpoint.text;
     const { path } = this.#method;
-    this.#line.onAttemptFailed?.({ path, attempt: this.#attempt, endpoint, code, message });
+    this.#deps.onAttemptFailed?.({ path, attempt: this.#attempt, endpoint, code, message });
   }
 
-  #give(error: CallError | undefined): void {
+  #finish(error: CallError | undefined): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#line.open.delete(this);
+    this.#deps.open.delete(this);
     this.#cancelDeadline?.();
     this.#cancelWait?.();
     if (this.#onAbort !== undefined) {

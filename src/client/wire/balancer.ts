@@ -13,7 +13,7 @@ const youngMs = 1000;
 /** How long an endpoint stays the last choice after its member failed to serve. */
 const restMs = 5000;
 
-interface Place {
+interface Subchannel {
   readonly endpoint: Endpoint;
   connection: Connection | undefined;
   isDialling: boolean;
@@ -23,7 +23,7 @@ interface Place {
   restsUntilMs: number;
 }
 
-const placeOf = (endpoint: Endpoint): Place => ({
+const subchannelOf = (endpoint: Endpoint): Subchannel => ({
   endpoint,
   connection: undefined,
   isDialling: false,
@@ -36,7 +36,7 @@ const placeOf = (endpoint: Endpoint): Place => ({
 export class Balancer {
   readonly #host: ClientHost;
   readonly #waiting = new Set<() => void>();
-  #places: Place[];
+  #subchannels: Subchannel[];
   #next = 0;
   #isClosed = false;
   /** Why the last attempt to reach an endpoint failed; undefined while one can be reached. */
@@ -44,41 +44,43 @@ export class Balancer {
 
   constructor(host: ClientHost, endpoints: readonly Endpoint[]) {
     this.#host = host;
-    this.#places = endpoints.map(placeOf);
+    this.#subchannels = endpoints.map(subchannelOf);
     // Clients that begin together shall not all begin with the same member.
     this.#next = Math.floor(host.chance() * endpoints.length);
   }
 
   get endpoints(): Endpoint[] {
-    return this.#places.map(({ endpoint }) => endpoint);
+    return this.#subchannels.map(({ endpoint }) => endpoint);
   }
 
   /** True if no call is running or waiting. */
   get isIdle(): boolean {
-    const isBusy = this.#places.some(({ connection }) => (connection?.openCalls ?? 0) > 0);
+    const isBusy = this.#subchannels.some(({ connection }) => (connection?.openCalls ?? 0) > 0);
     return !isBusy && this.#waiting.size === 0;
   }
 
   /** Connections to endpoints that are named again stay. */
   setEndpoints(endpoints: readonly Endpoint[]): void {
-    const before = new Map(this.#places.map((place) => [place.endpoint.text, place]));
-    this.#places = endpoints.map((endpoint) => {
-      const place = before.get(endpoint.text);
+    const before = new Map(
+      this.#subchannels.map((subchannel) => [subchannel.endpoint.text, subchannel]),
+    );
+    this.#subchannels = endpoints.map((endpoint) => {
+      const subchannel = before.get(endpoint.text);
       before.delete(endpoint.text);
-      return place ?? placeOf(endpoint);
+      return subchannel ?? subchannelOf(endpoint);
     });
-    for (const place of before.values()) drop(place, "retire");
-    if (this.#waiting.size > 0) for (const place of this.#places) this.#reach(place);
+    for (const subchannel of before.values()) drop(subchannel, "retire");
+    if (this.#waiting.size > 0) for (const subchannel of this.#subchannels) this.#reach(subchannel);
   }
 
   /** The connection for the next call, or undefined while there is none. */
   pick(): Connection | undefined {
     let resting: Connection | undefined;
-    for (let tries = this.#places.length; tries > 0; tries--) {
-      const place = this.#places[this.#next++ % this.#places.length]!;
-      const { connection } = place;
-      if (connection === undefined) this.#reach(place);
-      else if (place.restsUntilMs === 0 || place.restsUntilMs <= this.#host.nowMs()) {
+    for (let tries = this.#subchannels.length; tries > 0; tries--) {
+      const subchannel = this.#subchannels[this.#next++ % this.#subchannels.length]!;
+      const { connection } = subchannel;
+      if (connection === undefined) this.#reach(subchannel);
+      else if (subchannel.restsUntilMs === 0 || subchannel.restsUntilMs <= this.#host.nowMs()) {
         return connection;
       } else resting ??= connection;
     }
@@ -88,79 +90,83 @@ export class Balancer {
   /** Calls `ready` once, when `pick` may find something again. */
   wait(ready: () => void): Cancel {
     this.#waiting.add(ready);
-    for (const place of this.#places) this.#reach(place);
+    for (const subchannel of this.#subchannels) this.#reach(subchannel);
     return () => this.#waiting.delete(ready);
   }
 
   /** Marks an endpoint whose member answers but cannot serve at the moment. */
   rest({ endpoint }: Connection): void {
-    const place = this.#places.find((one) => one.endpoint.text === endpoint.text);
-    if (place !== undefined) place.restsUntilMs = this.#host.nowMs() + restMs;
+    const subchannel = this.#subchannels.find((one) => one.endpoint.text === endpoint.text);
+    if (subchannel !== undefined) subchannel.restsUntilMs = this.#host.nowMs() + restMs;
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const place of this.#places) drop(place, "close");
+    for (const subchannel of this.#subchannels) drop(subchannel, "close");
     this.#waiting.clear();
   }
 
-  #reach(place: Place): void {
-    if (place.connection !== undefined || place.isDialling || place.cancelRedial !== undefined) {
+  #reach(subchannel: Subchannel): void {
+    if (
+      subchannel.connection !== undefined ||
+      subchannel.isDialling ||
+      subchannel.cancelRedial !== undefined
+    ) {
       return;
     }
-    const waitMs = place.notBeforeMs - this.#host.nowMs();
-    if (waitMs <= 0) return this.#dial(place);
+    const waitMs = subchannel.notBeforeMs - this.#host.nowMs();
+    if (waitMs <= 0) return this.#dial(subchannel);
     if (this.#waiting.size === 0) return;
-    place.cancelRedial = this.#host.after(waitMs, () => {
-      place.cancelRedial = undefined;
-      if (this.#waiting.size > 0) this.#dial(place);
+    subchannel.cancelRedial = this.#host.after(waitMs, () => {
+      subchannel.cancelRedial = undefined;
+      if (this.#waiting.size > 0) this.#dial(subchannel);
     });
   }
 
-  #dial(place: Place): void {
-    place.isDialling = true;
-    this.#host.dial(place.endpoint).then(
-      (connection) => this.#connected(place, connection),
+  #dial(subchannel: Subchannel): void {
+    subchannel.isDialling = true;
+    this.#host.dial(subchannel.endpoint).then(
+      (connection) => this.#connected(subchannel, connection),
       (error: unknown) => {
-        place.isDialling = false;
+        subchannel.isDialling = false;
         this.lastError = dialErrorText(error);
-        this.#failed(place);
+        this.#failed(subchannel);
       },
     );
   }
 
-  #connected(place: Place, connection: Connection): void {
-    place.isDialling = false;
-    if (this.#isClosed || !this.#places.includes(place)) return connection.close();
+  #connected(subchannel: Subchannel, connection: Connection): void {
+    subchannel.isDialling = false;
+    if (this.#isClosed || !this.#subchannels.includes(subchannel)) return connection.close();
     const sinceMs = this.#host.nowMs();
     // A server may greet and say goodbye in one breath.
-    if (!connection.isUsable) return this.#failed(place);
-    place.connection = connection;
+    if (!connection.isUsable) return this.#failed(subchannel);
+    subchannel.connection = connection;
     this.lastError = undefined;
     connection.onLeave = () => {
-      if (place.connection !== connection) return;
-      place.connection = undefined;
-      if (this.#host.nowMs() - sinceMs < youngMs) return this.#failed(place);
-      place.failures = 0;
-      place.notBeforeMs = 0;
+      if (subchannel.connection !== connection) return;
+      subchannel.connection = undefined;
+      if (this.#host.nowMs() - sinceMs < youngMs) return this.#failed(subchannel);
+      subchannel.failures = 0;
+      subchannel.notBeforeMs = 0;
     };
     const ready = [...this.#waiting];
     this.#waiting.clear();
     for (const one of ready) one();
   }
 
-  #failed(place: Place): void {
-    const longest = Math.min(redialMsMin * redialGrowth ** place.failures++, redialMsMax);
+  #failed(subchannel: Subchannel): void {
+    const longest = Math.min(redialMsMin * redialGrowth ** subchannel.failures++, redialMsMax);
     const jitter = 1 + redialJitter * (2 * this.#host.chance() - 1);
-    place.notBeforeMs = this.#host.nowMs() + longest * jitter;
-    if (this.#waiting.size > 0 && this.#places.includes(place)) this.#reach(place);
+    subchannel.notBeforeMs = this.#host.nowMs() + longest * jitter;
+    if (this.#waiting.size > 0 && this.#subchannels.includes(subchannel)) this.#reach(subchannel);
   }
 }
 
-function drop(place: Place, how: "retire" | "close"): void {
-  const { connection } = place;
-  place.connection = undefined;
-  place.cancelRedial?.();
-  place.cancelRedial = undefined;
+function drop(subchannel: Subchannel, how: "retire" | "close"): void {
+  const { connection } = subchannel;
+  subchannel.connection = undefined;
+  subchannel.cancelRedial?.();
+  subchannel.cancelRedial = undefined;
   connection?.[how]();
 }

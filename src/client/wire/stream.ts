@@ -1,7 +1,7 @@
 // A call with many answers, or many requests, or both, read with `for await`.
 import { ownBytes } from "../../base/index.ts";
 import type { CallEvents, ClientCall } from "../../io/grpc-client/index.ts";
-import { Attempts, type CallOptions, type Line } from "./attempts.ts";
+import { Attempts, type WireCallOptions, type CallDeps } from "./attempts.ts";
 import type { CallError } from "./call-error.ts";
 import type { StreamMethod } from "./methods.ts";
 
@@ -43,8 +43,8 @@ export class StreamAttempts<Request, Response>
   #reader: Reader | undefined;
   #error: CallError | undefined;
 
-  constructor(line: Line, method: StreamMethod<Request, Response>, options: CallOptions) {
-    super(line, method, options);
+  constructor(deps: CallDeps, method: StreamMethod<Request, Response>, options: WireCallOptions) {
+    super(deps, method, options);
     this.#method = method;
     this.events = { onMessage: (bytes) => this.#received(ownBytes(bytes)) };
   }

@@ -1,7 +1,7 @@
 // One request, one answer.
 import { Code } from "../../core/errors/index.ts";
 import type { CallEvents, ClientCall } from "../../io/grpc-client/index.ts";
-import { type Attempted, Attempts, type CallOptions, type Line } from "./attempts.ts";
+import { type Attempted, Attempts, type WireCallOptions, type CallDeps } from "./attempts.ts";
 import { CallError } from "./call-error.ts";
 
 export class UnaryCall extends Attempts {
@@ -11,13 +11,13 @@ export class UnaryCall extends Attempts {
   #answer: Uint8Array | undefined;
 
   constructor(
-    line: Line,
+    deps: CallDeps,
     method: Attempted,
-    options: CallOptions,
+    options: WireCallOptions,
     request: Uint8Array,
     done: (outcome: Uint8Array | CallError) => void,
   ) {
-    super(line, method, options);
+    super(deps, method, options);
     this.#request = request;
     this.#done = done;
     this.events = { onMessage: (bytes) => (this.#answer = Buffer.from(bytes)) };

@@ -2,7 +2,7 @@
 import { Code } from "../../core/errors/index.ts";
 import { type Endpoint, parseEndpoint } from "../../io/grpc-client/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
-import type { AttemptFailure, CallOptions, Line } from "./attempts.ts";
+import type { AttemptFailure, WireCallOptions, CallDeps } from "./attempts.ts";
 import { Balancer } from "./balancer.ts";
 import { CallError, closedError, located } from "./call-error.ts";
 import { type CredentialOptions, Credentials, noCredentials } from "./credentials.ts";
@@ -41,7 +41,7 @@ const sendBytesMaxDefault = 2 << 20;
 export class Wire implements AsyncDisposable {
   readonly host: ClientHost;
   readonly #balancer: Balancer;
-  readonly #line: Line;
+  readonly #deps: CallDeps;
   /** Balancers for individually addressed endpoints outside the configured list. */
   readonly #others = new Map<string, Balancer>();
 
@@ -60,11 +60,11 @@ export class Wire implements AsyncDisposable {
     this.host = options.host ?? nodeHost(connection);
     this.#balancer = new Balancer(this.host, parseAll(options.endpoints));
     const credentials = new Credentials(options, async (name, password) => {
-      const line = { ...this.#line, credentials: noCredentials() };
+      const deps = { ...this.#deps, credentials: noCredentials() };
       const { dialTimeoutMs: timeoutMs } = connection;
-      return (await unary(line, methods.authenticate, { name, password }, { timeoutMs })).token;
+      return (await unary(deps, methods.authenticate, { name, password }, { timeoutMs })).token;
     });
-    this.#line = {
+    this.#deps = {
       host: this.host,
       balancer: this.#balancer,
       credentials,
@@ -87,24 +87,24 @@ export class Wire implements AsyncDisposable {
   async call<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
-    options: CallOptions = {},
+    options: WireCallOptions = {},
   ): Promise<Response> {
-    return await unary(this.#lineTo(options.endpoint), method, request, options);
+    return await unary(this.#depsFor(options.endpoint), method, request, options);
   }
 
   /** Begins at once; `oneToMany` methods want one `send`. */
   stream<Request, Response>(
     method: StreamMethod<Request, Response>,
-    options: CallOptions = {},
+    options: WireCallOptions = {},
   ): WireStream<Request, Response> {
-    const stream = new StreamAttempts(this.#lineTo(options.endpoint), method, options);
+    const stream = new StreamAttempts(this.#depsFor(options.endpoint), method, options);
     stream.start();
     return stream;
   }
 
   /** Logs in again after a stream's message reported a bad token. Returns false without a login. */
   async renewToken(): Promise<boolean> {
-    const { credentials } = this.#line;
+    const { credentials } = this.#deps;
     await credentials.renew(credentials.token);
     return credentials.canRenew;
   }
@@ -112,7 +112,7 @@ export class Wire implements AsyncDisposable {
   /** Ends every call and connection; later calls fail at once. */
   close(): void {
     this.#isClosed = true;
-    for (const call of this.#line.open) call.abandon(closedError());
+    for (const call of this.#deps.open) call.abandon(closedError());
     this.#balancer.close();
     for (const balancer of this.#others.values()) balancer.close();
     this.#others.clear();
@@ -123,15 +123,15 @@ export class Wire implements AsyncDisposable {
     return Promise.resolve();
   }
 
-  #lineTo(endpoint: string | undefined): Line {
+  #depsFor(endpoint: string | undefined): CallDeps {
     if (this.#isClosed) throw closedError();
-    if (endpoint === undefined) return this.#line;
+    if (endpoint === undefined) return this.#deps;
     let balancer = this.#others.get(endpoint);
     this.#others.delete(endpoint);
     balancer ??= new Balancer(this.host, parseAll([endpoint]));
     this.#others.set(endpoint, balancer);
     if (this.#others.size > othersMax) this.#dropIdle();
-    return { ...this.#line, balancer };
+    return { ...this.#deps, balancer };
   }
 
   #dropIdle(): void {
@@ -145,16 +145,16 @@ export class Wire implements AsyncDisposable {
 }
 
 async function unary<Request, Response>(
-  line: Line,
+  deps: CallDeps,
   method: UnaryMethod<Request, Response>,
   request: Partial<Request>,
-  options: CallOptions,
+  options: WireCallOptions,
 ): Promise<Response> {
   const bytes = method.encode(method.make(request));
-  if (bytes.length > line.sendBytesMax)
-    throw tooLarge(method.path, bytes.length, line.sendBytesMax);
+  if (bytes.length > deps.sendBytesMax)
+    throw tooLarge(method.path, bytes.length, deps.sendBytesMax);
   const outcome = await new Promise<Uint8Array | CallError>((done) => {
-    new UnaryCall(line, method, options, bytes, done).start();
+    new UnaryCall(deps, method, options, bytes, done).start();
   });
   // The stack is taken here, so that it names who called.
   if (outcome instanceof CallError) throw located(outcome);

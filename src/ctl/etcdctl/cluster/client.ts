@@ -50,7 +50,7 @@ export class Client implements Disposable {
       dialTimeoutMs: settings.dialTimeoutMs || undefined,
       keepalive: settings.keepalive,
       receiveBytesMax: settings.receiveBytesMax || undefined,
-      onAttemptFailed: (failure) => this.#tell(failure),
+      onAttemptFailed: (failure) => this.#logFailure(failure),
     });
   }
 
@@ -96,11 +96,11 @@ export class Client implements Disposable {
     if (length <= requestBytesMax) return;
     const message = `trying to send message larger than max (${length} vs. ${requestBytesMax})`;
     const code = Code.ResourceExhausted;
-    this.#tell({ path: method.path, attempt: 0, endpoint: undefined, code, message });
+    this.#logFailure({ path: method.path, attempt: 0, endpoint: undefined, code, message });
     throw new ExitError(1, `rpc error: code = ${codeName(code)} desc = ${message}`);
   }
 
-  #tell({ path, attempt, endpoint, code, message }: AttemptFailure): void {
+  #logFailure({ path, attempt, endpoint, code, message }: AttemptFailure): void {
     if (path === methods.authenticate.path && code === Code.DeadlineExceeded) {
       this.#loginFailed.abort();
     }

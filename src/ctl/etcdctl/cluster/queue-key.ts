@@ -30,7 +30,7 @@ export interface QueueKey {
   readonly ownedSince: number;
 }
 
-export interface Wish {
+export interface LockRequest {
   /** A lock's or an election's name; keys are put below `NAME/`. */
   readonly name: string;
   readonly lease: bigint;
@@ -38,10 +38,14 @@ export interface Wish {
 }
 
 /** Waits for its turn. When the signal is given before that, the key is taken back. */
-export async function queueUp(client: Client, wish: Wish, signal: AbortSignal): Promise<QueueKey> {
-  const prefix = bytesOf(`${wish.name}/`);
-  const key = Buffer.concat([prefix, bytesOf(id64Hex(wish.lease))]);
-  const answer = await client.ask(methods.txn, claimOf(key, wish), { signal });
+export async function queueUp(
+  client: Client,
+  contender: LockRequest,
+  signal: AbortSignal,
+): Promise<QueueKey> {
+  const prefix = bytesOf(`${contender.name}/`);
+  const key = Buffer.concat([prefix, bytesOf(id64Hex(contender.lease))]);
+  const answer = await client.ask(methods.txn, claimOf(key, contender), { signal });
   const createRevision = revisionOf(answer);
   let ownedSince = answer.header?.revision ?? 0;
   try {
@@ -82,7 +86,7 @@ const createdAt = (key: Uint8Array, revision: number): ReturnType<typeof makeCom
 type Claim = Partial<Parameters<(typeof methods.txn)["encode"]>[0]>;
 
 /** A session that holds its key already continues with it. */
-const claimOf = (key: Uint8Array, { value, lease }: Wish): Claim => ({
+const claimOf = (key: Uint8Array, { value, lease }: LockRequest): Claim => ({
   compare: [createdAt(key, 0)],
   success: [{ request: { case: "requestPut", value: makePutRequest({ key, value, lease }) } }],
   failure: [{ request: { case: "requestRange", value: makeRangeRequest({ key }) } }],

@@ -59,7 +59,7 @@ export class Watch {
         }
       } catch (error) {
         if (isOver()) return;
-        if (!isPassing(error as CallError)) return yield lastNews(failureText(error));
+        if (!isTransient(error as CallError)) return yield lastNews(failureText(error));
       }
       await pause(againMs, this.#signal);
     }
@@ -86,7 +86,7 @@ export class Watch {
   }
 }
 
-const isPassing = ({ code }: CallError): boolean =>
+const isTransient = ({ code }: CallError): boolean =>
   code === Code.Unavailable || code === Code.Internal;
 
 const lastNews = (cancelReason: string): WatchNews => ({

@@ -9,7 +9,7 @@ import {
 } from "../../../core/proto/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
-import { given } from "../cluster/pause.ts";
+import { untilAborted } from "../cluster/pause.ts";
 import { leaveQueue, queueUp } from "../cluster/queue-key.ts";
 import { keepAlive } from "../cluster/renewals.ts";
 import { Watch, type WatchNews } from "../cluster/watch.ts";
@@ -47,7 +47,7 @@ async function campaign(client: Client, name: string, proposal: string): Promise
   try {
     const own = await queueUp(client, { name, lease, value: bytesOf(proposal) }, interrupted);
     client.show(rangeView, await client.ask(methods.range, { key: own.key }));
-    await given(interrupted, lost);
+    await untilAborted(interrupted, lost);
     if (!interrupted.aborted) throw new ExitError(1, "elect: session expired");
     await leaveQueue(client, own);
   } finally {

@@ -1,7 +1,7 @@
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
-import { given } from "../cluster/pause.ts";
+import { untilAborted } from "../cluster/pause.ts";
 import { leaveQueue, type QueueKey, queueUp } from "../cluster/queue-key.ts";
 import { keepAlive } from "../cluster/renewals.ts";
 import { logText } from "../client-log.ts";
@@ -31,7 +31,7 @@ export async function lock(call: Call): Promise<number | void> {
     const answer = await client.ask(methods.range, { key: own.key });
     if (answer.kvs.length === 0) throw new ExitError(1, "lock lost on init");
     client.show(rangeView, answer);
-    await given(interrupted, lost);
+    await untilAborted(interrupted, lost);
     if (!interrupted.aborted) throw new ExitError(1, "session expired");
     await leaveQueue(client, own);
   } finally {

@@ -10,10 +10,10 @@ import type { Lease } from "../lease/lease.ts";
 import type { Namespace } from "../namespace.ts";
 import { op } from "../operations.ts";
 import type { Pair } from "../pair.ts";
-import { patiently, type Session } from "../session.ts";
+import { retryUntilAborted, type Session } from "../session.ts";
 import { abortedError, CallError } from "../wire/index.ts";
 
-export interface LineOptions {
+export interface LockOptions {
   /** Ends the waiting; what is held already stays. */
   readonly signal?: AbortSignal | undefined;
   /** Ends the waiting with DeadlineExceeded. Without it the line is as long as it is. */
@@ -24,7 +24,7 @@ export interface LineOptions {
   readonly lease?: Lease | undefined;
 }
 
-export interface Place {
+export interface QueueEntry {
   readonly key: string;
   readonly createRevision: number;
   readonly lease: Lease;
@@ -37,7 +37,7 @@ const isOutage = (error: unknown): boolean =>
   error instanceof CallError &&
   (error.code === Code.DeadlineExceeded || error.code === Code.Unavailable);
 
-export class Line {
+export class WaitQueue {
   readonly space: Namespace;
   readonly #session: Session;
   readonly #name: string;
@@ -55,7 +55,7 @@ export class Line {
    * Resolves when it is this one's turn, and leaves nothing behind when it fails. If an outage ends the
    * waiter's own lease, it lines up again with a new one.
    */
-  async join(value: Bytes, options: LineOptions): Promise<Place> {
+  async join(value: Bytes, options: LockOptions): Promise<QueueEntry> {
     const { signal, end } = this.#session.limit([options.signal], options.timeoutMs);
     try {
       // The first grant has a call's time limit, so a wrong endpoint does not look like a long line.
@@ -66,7 +66,7 @@ export class Line {
         } catch (error) {
           if (options.lease !== undefined || signal.aborted || !isOutage(error)) throw error;
         }
-        lease = await this.#leaseFor({ ...options, ...patiently(signal) });
+        lease = await this.#leaseFor({ ...options, ...retryUntilAborted(signal) });
       }
     } finally {
       end();
@@ -74,11 +74,11 @@ export class Line {
   }
 
   /** Undefined when others are first. */
-  async joinIfFree(value: Bytes, options: LineOptions): Promise<Place | undefined> {
+  async joinIfFree(value: Bytes, options: LockOptions): Promise<QueueEntry | undefined> {
     return this.#lineUp(value, await this.#leaseFor(options), options, false);
   }
 
-  async #leaseFor(options: LineOptions): Promise<Lease> {
+  async #leaseFor(options: LockOptions): Promise<Lease> {
     const { lease, ttlSeconds = ttlSecondsDefault, signal, timeoutMs } = options;
     return lease ?? (await this.space.lease({ ttlSeconds, signal, timeoutMs }));
   }
@@ -86,18 +86,18 @@ export class Line {
   async #lineUp(
     value: Bytes,
     lease: Lease,
-    options: LineOptions,
+    options: LockOptions,
     waits: boolean,
-  ): Promise<Place | undefined> {
+  ): Promise<QueueEntry | undefined> {
     const ownsLease = options.lease === undefined;
     const key = `${this.#name}/${id64Hex(lease.id)}`;
     const limit = this.#session.limit([lease.lost, options.signal], options.timeoutMs);
     let hasTurn = false;
     try {
       const createRevision = await this.#enter(key, value, lease, limit.signal);
-      const place = { key, createRevision, lease, ownsLease };
-      hasTurn = await this.#turn(place, limit.signal, waits);
-      return hasTurn ? place : undefined;
+      const entry = { key, createRevision, lease, ownsLease };
+      hasTurn = await this.#turn(entry, limit.signal, waits);
+      return hasTurn ? entry : undefined;
     } catch (error) {
       throw lease.lost.aborted ? lease.lost.reason : error;
     } finally {
@@ -111,7 +111,9 @@ export class Line {
       .txn()
       .if(when.absent(key))
       .then(op.put(key, value, { lease }));
-    const { succeeded, revision, results } = await txn.else(op.get(key)).commit(patiently(signal));
+    const { succeeded, revision, results } = await txn
+      .else(op.get(key))
+      .commit(retryUntilAborted(signal));
     // It was there: this lease lined up before, or the answer to the first attempt was lost.
     return succeeded ? revision : (results[0]?.createRevision ?? revision);
   }
@@ -121,9 +123,9 @@ export class Line {
     else await this.space.delete(key, { idempotent: true }).catch(() => {});
   }
 
-  async #turn(place: Place, signal: AbortSignal, waits: boolean): Promise<boolean> {
+  async #turn(entry: QueueEntry, signal: AbortSignal, waits: boolean): Promise<boolean> {
     for (;;) {
-      const { older, revision } = await this.#olderThan(place, signal);
+      const { older, revision } = await this.#olderThan(entry, signal);
       if (older.length < this.#turns) break;
       if (!waits) return false;
       // With one turn, watch only the predecessor, so that a release wakes only one waiter.
@@ -131,9 +133,9 @@ export class Line {
       await this.#deletion(target, revision, signal);
     }
     // Somebody may have deleted the key while it waited.
-    const pair = await this.space.get(place.key, patiently(signal));
-    if (pair?.createRevision === place.createRevision) return true;
-    throw new CallError(Code.Aborted, `the key ${place.key} was deleted while it waited`);
+    const pair = await this.space.get(entry.key, retryUntilAborted(signal));
+    if (pair?.createRevision === entry.createRevision) return true;
+    throw new CallError(Code.Aborted, `the key ${entry.key} was deleted while it waited`);
   }
 
   async #deletion(target: Target, revision: number, signal: AbortSignal): Promise<void> {
@@ -150,7 +152,7 @@ export class Line {
 
   /** The older keys that matter, newest first. */
   async #olderThan(
-    { createRevision }: Place,
+    { createRevision }: QueueEntry,
     signal: AbortSignal,
   ): Promise<{ older: readonly Pair[]; revision: number }> {
     const listing = this.space.list(
@@ -159,7 +161,7 @@ export class Line {
         limit: this.#turns,
         createdTo: createRevision - 1,
         sort: { by: "createRevision", order: "descending" },
-        ...patiently(signal),
+        ...retryUntilAborted(signal),
       },
     );
     const { pairs, revision } = await listing.first();
