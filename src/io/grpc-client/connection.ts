@@ -3,13 +3,13 @@ import type { Socket } from "node:net";
 import { Code } from "../../core/errors/index.ts";
 import type { ClientTls } from "../http/index.ts";
 import { ClientConnection, recycleChunks, RequestFields } from "../http2/client/index.ts";
-import { dial } from "./dial.ts";
+import { dial, type DialOptions } from "./dial.ts";
 import type { Endpoint } from "./endpoint.ts";
-import { keepAlive, type KeepaliveTimes } from "./keepalive.ts";
+import { keepAlive, type Keepalive, type KeepaliveTimes } from "./keepalive.ts";
 import { type CallEvents, type CallRequest, type ClientCall, StreamCall } from "./stream-call.ts";
-import { after, afterUnowned, nowMs, timeoutText } from "./timers.ts";
+import { after, nowMs, timeoutText } from "./timers.ts";
 
-export interface ConnectionOptions {
+export interface ConnectionOptions extends Pick<DialOptions, "signal" | "firstAddress"> {
   /** Used where an endpoint demands TLS, or leaves it open. */
   readonly tls?: ClientTls | undefined;
   /** Used without `tls` where an endpoint demands TLS. Without both, Node's own roots are trusted. */
@@ -25,6 +25,7 @@ export interface ConnectionOptions {
 
 /** The GOAWAY text of a server that gets too many pings. */
 const tooManyPings = "too_many_pings";
+const noMetadata = {};
 
 export class GrpcConnection {
   readonly endpoint: Endpoint;
@@ -33,6 +34,7 @@ export class GrpcConnection {
   readonly #http2: ClientConnection;
   readonly #receiveBytesMax: number;
   #socket: Socket | undefined;
+  #keepalive: Keepalive | undefined;
   #isTls = false;
   #received = 0;
   #isQueued = false;
@@ -43,8 +45,8 @@ export class GrpcConnection {
   #blocked: readonly Buffer[] | undefined;
   #isHeld = true;
   #opened: (() => void) | undefined;
-  #fields = new Map<string, RequestFields>();
-  #fieldsFor: CallRequest["metadata"];
+  /** Encoded request headers, by metadata object and path. */
+  readonly #fields = new WeakMap<object, Map<string, RequestFields>>();
 
   private constructor(endpoint: Endpoint, options: ConnectionOptions) {
     this.endpoint = endpoint;
@@ -62,7 +64,7 @@ export class GrpcConnection {
 
   /** Rejects with the socket's own error. */
   static async open(endpoint: Endpoint, options: ConnectionOptions): Promise<GrpcConnection> {
-    const { loadDefaultTls, dialTimeoutMs: timeoutMs, keepalive } = options;
+    const { loadDefaultTls, dialTimeoutMs: timeoutMs, keepalive, signal, firstAddress } = options;
     const tls =
       options.tls ?? (endpoint.security === "required" ? await loadDefaultTls?.() : undefined);
     const connection = new GrpcConnection(endpoint, options);
@@ -71,7 +73,7 @@ export class GrpcConnection {
       connection.#received++;
       if (!connection.#http2.receive(bytes, length)) connection.#socket?.destroy();
     };
-    const socket = await dial(endpoint, { tls, timeoutMs }, onBytes);
+    const socket = await dial(endpoint, { tls, timeoutMs, signal, firstAddress }, onBytes);
     await connection.#greet(socket, untilMs - nowMs());
     if (keepalive !== undefined) connection.#keepAlive(socket, keepalive);
     connection.#hold();
@@ -102,6 +104,7 @@ export class GrpcConnection {
       call.deadlineMs = nowMs() + timeoutMs;
       this.#http2.open(call, fields, ["grpc-timeout", timeoutText(timeoutMs)]);
     }
+    this.#keepalive?.callBegan();
     return call;
   }
 
@@ -116,7 +119,7 @@ export class GrpcConnection {
     this.#socket?.destroy();
   }
 
-  /** Resolves with the server's first frame: before it an open port may be anybody's. */
+  /** Resolves with the server's first frame. Until then an open port may belong to any program. */
   #greet(socket: Socket, timeoutMs: number): Promise<void> {
     this.#socket = socket;
     this.#isTls = "encrypted" in socket;
@@ -124,11 +127,12 @@ export class GrpcConnection {
       const late = new Error("timed out waiting for server handshake");
       const cancelTimer = after(timeoutMs, () => socket.destroy(late));
       let lost = "EOF";
-      socket.on("error", (error) => (lost = readErrorText(error)));
+      let cause: Error | undefined;
+      socket.on("error", (error) => ([lost, cause] = [readErrorText(error), error]));
       socket.on("close", () => {
         cancelTimer();
         this.#http2.close(lost);
-        reject(new Error(`error reading server preface: ${lost}`));
+        reject(new Error(`error reading server preface: ${lost}`, { cause }));
       });
       this.#opened = () => {
         cancelTimer();
@@ -139,8 +143,8 @@ export class GrpcConnection {
   }
 
   #keepAlive(socket: Socket, times: KeepaliveTimes): void {
-    const cancel = keepAlive(times, {
-      after: afterUnowned,
+    this.#keepalive = keepAlive(times, {
+      after: (ms, fn) => after(ms, fn, { ref: false }),
       received: () => this.#received,
       hasCalls: () => this.openCalls > 0,
       ping: () => this.#http2.ping(),
@@ -149,10 +153,10 @@ export class GrpcConnection {
         socket.destroy();
       },
     });
-    socket.once("close", cancel);
+    socket.once("close", this.#keepalive.cancel);
   }
 
-  /** Everything that one round of the event loop brings leaves in one write. */
+  /** Batches the frames of one turn of the event loop into one write. */
   #wake(): void {
     if (this.#isQueued) return;
     this.#isQueued = true;
@@ -167,7 +171,8 @@ export class GrpcConnection {
     if (this.#blocked !== undefined) return;
     const outgoing = this.#http2.take();
     if (outgoing === undefined) {
-      if (!this.isUsable && this.openCalls === 0) socket.end();
+      // A silent peer would never close its side.
+      if (!this.isUsable && this.openCalls === 0) socket.destroySoon();
       return;
     }
     const { segments, chunks } = outgoing;
@@ -196,15 +201,13 @@ export class GrpcConnection {
     else this.#socket?.unref();
   }
 
-  #fieldsOf({ path, metadata }: CallRequest): RequestFields {
-    if (metadata !== this.#fieldsFor) {
-      this.#fieldsFor = metadata;
-      this.#fields = new Map();
-    }
-    let fields = this.#fields.get(path);
+  #fieldsOf({ path, metadata = noMetadata }: CallRequest): RequestFields {
+    let byPath = this.#fields.get(metadata);
+    if (byPath === undefined) this.#fields.set(metadata, (byPath = new Map()));
+    let fields = byPath.get(path);
     if (fields === undefined) {
       fields = requestFields(this.#isTls, this.endpoint.authority, path, metadata);
-      this.#fields.set(path, fields);
+      byPath.set(path, fields);
     }
     return fields;
   }

@@ -34,3 +34,10 @@ function reasonOf(error: unknown): string {
   const where = port === undefined ? `unix ${address}` : `tcp ${host}:${port}`;
   return `dial ${where}: connect: ${reason}`;
 }
+
+/** True if a certificate was refused, by us or by the server, or the two share no TLS. */
+export function isTlsError(error: unknown): boolean {
+  const { code = "", message = "", cause } = (error ?? {}) as Partial<SystemError>;
+  if (/CERT|^ERR_SSL_|^UNABLE_TO_|^INVALID_(CA|PURPOSE)$/.test(code)) return true;
+  return message.startsWith("tls: ") || (cause !== undefined && isTlsError(cause));
+}

@@ -1,5 +1,5 @@
 // Sockets to endpoints.
-import { connect, isIP, type Socket } from "node:net";
+import { connect, isIP, type LookupFunction, type Socket } from "node:net";
 import type { ClientTls } from "../http/index.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { after } from "./timers.ts";
@@ -11,16 +11,30 @@ export type OnBytes = (bytes: Uint8Array, length: number) => void;
 const sharedBytes = 64 * 1024;
 let shared: Buffer | undefined;
 
+export interface DialOptions {
+  readonly tls: ClientTls | undefined;
+  readonly timeoutMs: number;
+  /** An abort destroys the socket. */
+  readonly signal?: AbortSignal | undefined;
+  /** Begins with this one of a name's addresses, counted in a circle. Default: 0. */
+  readonly firstAddress?: number | undefined;
+}
+
+type Target = Endpoint["address"] & { readonly lookup?: LookupFunction };
+
 /** Opens a connection that is ready for HTTP/2; `timeoutMs` includes the TLS handshake. */
 export function dial(
   endpoint: Endpoint,
-  { tls, timeoutMs }: { readonly tls: ClientTls | undefined; readonly timeoutMs: number },
+  { tls, timeoutMs, signal, firstAddress = 0 }: DialOptions,
   onBytes: OnBytes,
 ): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const isTls =
       endpoint.security === "required" || (endpoint.security === "optional" && tls !== undefined);
-    const socket = isTls ? dialTls(endpoint, tls, onBytes) : dialPlain(endpoint, onBytes);
+    signal?.throwIfAborted();
+    const target = { ...endpoint.address, ...(firstAddress > 0 && rotatedLookup(firstAddress)) };
+    const socket = isTls ? dialTls(target, tls, onBytes) : dialPlain(target, onBytes);
+    signal?.addEventListener("abort", () => socket.destroy(new Error("the dial was canceled")));
     socket.setNoDelay(true);
     const cancelTimer = after(timeoutMs, () => socket.destroy(new Error("i/o timeout")));
     const failed = (error: Error): void => {
@@ -36,7 +50,19 @@ export function dial(
   });
 }
 
-function dialPlain({ address }: Endpoint, onBytes: OnBytes): Socket {
+function rotatedLookup(first: number): { lookup: LookupFunction } {
+  const dns = process.getBuiltinModule("node:dns");
+  const lookup: LookupFunction = (host, options, done) =>
+    dns.lookup(host, { ...options, all: true }, (error, found) => {
+      if (error !== null) return done(error, []);
+      const rotated = found.map((_, at) => found[(first + at) % found.length]!);
+      if (options.all === true) done(null, rotated);
+      else done(null, rotated[0]!.address, rotated[0]!.family);
+    });
+  return { lookup };
+}
+
+function dialPlain(address: Target, onBytes: OnBytes): Socket {
   const buffer = (shared ??= Buffer.allocUnsafeSlow(sharedBytes));
   const callback = (length: number): boolean => {
     onBytes(buffer, length);
@@ -45,9 +71,9 @@ function dialPlain({ address }: Endpoint, onBytes: OnBytes): Socket {
   return connect({ ...address, onread: { buffer, callback } });
 }
 
-function dialTls({ address }: Endpoint, tls: ClientTls | undefined, onBytes: OnBytes): Socket {
+function dialTls(address: Target, tls: ClientTls | undefined, onBytes: OnBytes): Socket {
   const { connect: connectTls } = process.getBuiltinModule("node:tls");
-  // A file has no name that a certificate could be held against.
+  // A unix socket has no host name to check the certificate against.
   const name = "path" in address ? { host: "localhost" } : serverNameOf(address.host);
   const socket = connectTls({ ...name, ...tls?.(), ...address, ALPNProtocols: ["h2"] });
   socket.on("data", (bytes: Buffer) => onBytes(bytes, bytes.length));

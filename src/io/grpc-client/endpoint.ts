@@ -17,17 +17,20 @@ export function parseEndpoint(text: string): Endpoint {
     const security = scheme?.toLowerCase() === "unixs" ? "required" : "optional";
     return { text, address: { path }, security, authority: path.slice(path.lastIndexOf("/") + 1) };
   }
-  const [, prefix, bracketed, plain, port] =
-    /^(https?:\/\/)?(?:\[([^\]]+)\]|([^:/[\]]+)):(\d+)\/?$/i.exec(text) ?? [];
+  const [, prefix, bracketed, plain, portText] =
+    /^(https?:\/\/)?(?:\[([^\]]+)\]|([^:/[\]]+))(?::(\d+))?\/?$/i.exec(text) ?? [];
   const host = bracketed ?? plain;
-  if (host === undefined || Number(port) > 65_535) {
-    throw new Error(`invalid endpoint ${JSON.stringify(text)}`);
+  const isHttps = prefix?.toLowerCase() === "https://";
+  const defaultPort = isHttps ? 443 : 80;
+  const port = Number(portText ?? (prefix === undefined ? NaN : defaultPort));
+  if (host === undefined || !(port <= 65_535)) {
+    throw new TypeError(`invalid endpoint ${JSON.stringify(text)}`);
   }
+  const name = bracketed === undefined ? host : `[${host}]`;
   return {
     text,
-    address: { host, port: Number(port) },
-    security:
-      prefix === undefined ? "optional" : prefix.toLowerCase() === "https://" ? "required" : "none",
-    authority: bracketed === undefined ? `${host}:${port}` : `[${host}]:${port}`,
+    address: { host, port },
+    security: prefix === undefined ? "optional" : isHttps ? "required" : "none",
+    authority: portText === undefined ? name : `${name}:${portText}`,
   };
 }

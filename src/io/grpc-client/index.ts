@@ -9,7 +9,7 @@ export {
   type GrpcChannelOptions,
 } from "./channel.ts";
 export { type ConnectionOptions, GrpcConnection } from "./connection.ts";
-export { dialErrorText } from "./dial-error.ts";
+export { dialErrorText, isTlsError } from "./dial-error.ts";
 export { type Endpoint, parseEndpoint } from "./endpoint.ts";
 export type { CallStatus } from "./status.ts";
 export { after, nowMs } from "./timers.ts";

@@ -21,8 +21,14 @@ export interface KeepaliveHost {
   readonly lost: () => void;
 }
 
+export interface Keepalive {
+  /** Pings at once if the connection has been silent without calls. */
+  readonly callBegan: () => void;
+  readonly cancel: Cancel;
+}
+
 /** Runs until it is cancelled. */
-export function keepAlive(times: KeepaliveTimes, host: KeepaliveHost): Cancel {
+export function keepAlive(times: KeepaliveTimes, host: KeepaliveHost): Keepalive {
   const intervalMs = Math.max(times.timeMs, pingIntervalMsMin);
   let seen = host.received();
   let cancel: Cancel;
@@ -32,13 +38,23 @@ export function keepAlive(times: KeepaliveTimes, host: KeepaliveHost): Cancel {
     seen = now;
     return isNew;
   };
+  let isDormant = false;
+  const check = (): void => {
+    if (isAlive()) return watch();
+    isDormant = !host.hasCalls();
+    if (isDormant) return;
+    host.ping();
+    cancel = host.after(times.timeoutMs, () => (isAlive() ? watch() : host.lost()));
+  };
   const watch = (): void => {
-    cancel = host.after(intervalMs, () => {
-      if (isAlive() || !host.hasCalls()) return watch();
-      host.ping();
-      cancel = host.after(times.timeoutMs, () => (isAlive() ? watch() : host.lost()));
-    });
+    isDormant = false;
+    cancel = host.after(intervalMs, check);
   };
   watch();
-  return () => cancel();
+  return {
+    callBegan: () => {
+      if (isDormant) check();
+    },
+    cancel: () => cancel(),
+  };
 }

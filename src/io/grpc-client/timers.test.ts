@@ -32,7 +32,7 @@ test("a wait of months does not end at once", (t) => {
 function quietConnection(times: KeepaliveTimes) {
   const state = { nowMs: 0, received: 0, calls: 1, pings: [] as number[], isLost: false };
   let timer: { atMs: number; fn: () => void } | undefined;
-  keepAlive(times, {
+  const { callBegan } = keepAlive(times, {
     after: (ms, fn) => {
       timer = { atMs: state.nowMs + ms, fn };
       return () => (timer = undefined);
@@ -51,7 +51,7 @@ function quietConnection(times: KeepaliveTimes) {
     }
     state.nowMs = ms;
   };
-  return { state, until };
+  return { state, until, callBegan };
 }
 
 test("a silent connection is pinged, never more often than every ten seconds", () => {
@@ -74,4 +74,15 @@ test("nothing is pinged while bytes come in, nor while there is no call", () => 
   state.calls = 0;
   until(600_000);
   assert.deepEqual([state.pings, state.isLost], [[], false]);
+});
+
+test("a call that begins after a silence is followed by a ping at once", () => {
+  const { state, until, callBegan } = quietConnection({ timeMs: 10_000, timeoutMs: 1000 });
+  state.calls = 0;
+  until(15_000);
+  state.calls = 1;
+  callBegan();
+  callBegan();
+  until(16_000);
+  assert.deepEqual([state.pings, state.isLost], [[15_000], true]);
 });

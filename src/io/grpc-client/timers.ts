@@ -3,8 +3,8 @@
 /** Ends a wait; harmless when it already ended. */
 export type Cancel = () => void;
 
-/** Calls `fn` once, not before `ms` have passed. */
-export type After = (ms: number, fn: () => void) => Cancel;
+/** Calls `fn` once, after at least `ms`. The timer keeps the process alive unless `ref` is false. */
+export type After = (ms: number, fn: () => void, options?: { readonly ref: boolean }) => Cancel;
 
 /** A monotonic clock. The first `performance.now()` of a process loads ten modules of Node. */
 export const nowMs = (): number => process.uptime() * 1000;
@@ -12,21 +12,14 @@ export const nowMs = (): number => process.uptime() * 1000;
 /** Node fires a longer one at once. */
 const timerMsMax = 2 ** 31 - 1;
 
-/** Keeps the process alive while it waits. */
-export const after: After = (ms, fn) => {
+export const after: After = (ms, fn, options) => {
   let timer: NodeJS.Timeout;
   const wait = (left: number): void => {
     const part = Math.min(left, timerMsMax);
     timer = setTimeout(() => (left > part ? wait(left - part) : fn()), part);
+    if (options?.ref === false) timer.unref();
   };
   wait(Math.max(0, ms));
-  return () => clearTimeout(timer);
-};
-
-/** Like `after`, but does not keep the process alive. */
-export const afterUnowned: After = (ms, fn) => {
-  const timer = setTimeout(fn, Math.min(Math.max(0, ms), timerMsMax));
-  timer.unref();
   return () => clearTimeout(timer);
 };
 
