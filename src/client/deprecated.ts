@@ -1,7 +1,7 @@
 // Earlier names of exported types.
 import type { Permission } from "./admin/auth.ts";
-import type { LockOptions } from "./recipes/wait-queue.ts";
-import type { CallOptions } from "./session.ts";
+import type { LockOptions } from "./recipes/claim-queue.ts";
+import type { CallOptions } from "./options.ts";
 
 /** @deprecated Use {@link Permission}. */
 export type Granted = Permission;

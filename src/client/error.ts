@@ -1,13 +1,39 @@
 // Guards that distinguish errors. All errors have the same class.
-import { errors } from "../core/errors/index.ts";
+import { Code, errors } from "../core/errors/index.ts";
 import { CallError } from "./wire/index.ts";
 
-const says =
-  (...messages: readonly string[]) =>
-  (error: unknown): error is CallError =>
-    error instanceof CallError && messages.includes(error.message);
+const hasMessage = (error: unknown, message: string): error is CallError =>
+  error instanceof CallError && error.message === message;
 
-/** The requested revision was compacted. For a watch, `compactRevision` is the oldest one left. */
-export const isCompacted = says(errors.compacted().message);
-export const isLeaseNotFound = says(errors.leaseNotFound().message);
-export const isPermissionDenied = says(errors.permissionDenied().message);
+/** True if the requested revision was compacted. For a watch, `compactRevision` is the oldest one left. */
+export const isCompacted = (error: unknown): error is CallError =>
+  hasMessage(error, errors.compacted().message);
+
+/** True if the lease has expired, was revoked, or never existed. */
+export const isLeaseNotFound = (error: unknown): error is CallError =>
+  hasMessage(error, errors.leaseNotFound().message);
+
+/** True if the user's roles do not allow the call. */
+export const isPermissionDenied = (error: unknown): error is CallError =>
+  hasMessage(error, errors.permissionDenied().message);
+
+/** True if a write failed, but may have been applied. Read the key to find out. */
+export const isOutcomeUnknown = (error: unknown): error is CallError =>
+  error instanceof CallError && error.isOutcomeUnknown;
+
+const rolledBackText = "the cluster no longer has the history that was seen, as after a restore";
+
+/**
+ * True if a watch has ended because the cluster went back to an earlier state, or is another cluster.
+ * What the watch has reported may be undone: read the keys again.
+ */
+export const isRolledBack = (error: unknown): error is CallError =>
+  hasMessage(error, rolledBackText);
+
+export const rolledBackError = (evidence: string): CallError =>
+  new CallError(Code.DataLoss, rolledBackText, { cause: new Error(evidence) });
+
+export function leaseNotFoundError(): CallError {
+  const { code, message } = errors.leaseNotFound();
+  return new CallError(code, message);
+}

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { getEventListeners } from "node:events";
 import { test } from "node:test";
-import { connect } from "./index.ts";
+import { Code, connect, op, when } from "./index.ts";
 
 test("mistakes in plain JavaScript are named before anything is sent", async () => {
   assert.throws(() => connect(undefined as never), /needs endpoints/);
@@ -11,4 +12,50 @@ test("mistakes in plain JavaScript are named before anything is sent", async () 
   await assert.rejects(etcd.delete({ prefix: undefined } as never), /not undefined/);
   await assert.rejects(etcd.delete({ prefx: "a" } as never), /a range is/);
   await assert.rejects(etcd.lease(10 as never), /ttlSeconds: 10/);
+});
+
+test("an option that is wrong or unknown is a TypeError that names it", async () => {
+  await using etcd = connect(`unix://${import.meta.dirname}/no-server`);
+  const any = (value: unknown): never => value as never;
+  const mistakes: [() => unknown, RegExp][] = [
+    [() => etcd.put("k", "v", { lease: any(Promise.resolve()) }), /lease .* is an await missing/],
+    [() => etcd.put("k", "v", { lease: any("123") }), /lease of put must be a Lease/],
+    [() => etcd.put("k", "v", any({ ttl: 1 })), /put has no option ttl;/],
+    [() => etcd.put("k", "v", { ttlSeconds: 1, lease: 1n }), /cannot be combined/],
+    [() => etcd.put("k", "v", any({ ifAbsent: true, ifPresent: true })), /give one of/],
+    [() => etcd.get("k", { revision: NaN }), /revision of get must be a whole number, not NaN/],
+    [() => etcd.delete(any({ prefix: "a" }), { ifUnchanged: 1 }), /one key/],
+    [() => etcd.delete(any({ from: "a", until: "b" })), /a range is/],
+    [() => etcd.update("k", () => "", any({ ifAbsent: true })), /update has no option ifAbsent/],
+    [() => etcd.list("k", { sort: any({ by: "name" }) }), /by of sort must be "key"/],
+    [() => etcd.watch("k", any({ only: "puts" })), /only of watch/],
+    [() => etcd.history("k", any({ since: 1 })), /history has no option since/],
+    [() => etcd.view("k", any({ timeout: 1 })), /view has no option timeout/],
+    [() => etcd.lock("k", any({ ttl: 1 })), /lock has no option ttl/],
+    [() => etcd.lock("k", { lease: any(1n) }), /must be a Lease/],
+    [() => etcd.lease({ ttlSeconds: any("10") }), /ttlSeconds of lease/],
+    [() => etcd.txn().then(any([op.get("k")])), /made by `op`/],
+    [() => op.put("k", "v", any({ ttlSeconds: 1 })), /op.put has no option ttlSeconds/],
+    [() => when.version("k", "=", any("1")), /must be a whole number/],
+    [() => etcd.auth.allow("role", any("Read"), "k"), /"read" or "write"/],
+    [() => etcd.auth.users(any({ timeout: 1 })), /has no option timeout/],
+    [() => connect(any({ endpoints: "a:1", user: "root" })), /connect has no option user/],
+    [() => connect({ endpoints: "a:1", tls: any({ cacert: "f" }) }), /tls has no option cacert/],
+  ];
+  for (const [mistake, message] of mistakes) {
+    await assert.rejects(async () => void (await mistake()), { name: "TypeError", message });
+  }
+});
+
+test("many calls on one signal add one listener", async () => {
+  await using etcd = connect(`unix://${import.meta.dirname}/no-server`);
+  const abort = new AbortController();
+  const { signal } = abort;
+  const calls = Array.from({ length: 12 }, () => [
+    etcd.get("k", { signal }),
+    etcd.lock("k", { signal }),
+  ]);
+  assert.equal(getEventListeners(signal, "abort").length, 1);
+  abort.abort();
+  await Promise.all(calls.flat().map((call) => assert.rejects(call, { code: Code.Canceled })));
 });

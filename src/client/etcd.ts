@@ -4,20 +4,40 @@ import { Cluster } from "./admin/cluster.ts";
 import { Leases } from "./admin/leases.ts";
 import { Maintenance } from "./admin/maintenance.ts";
 import { Times } from "./admin/times.ts";
+import { channels } from "./diagnostics.ts";
 import { Scope } from "./keys.ts";
 import { Namespace } from "./namespace.ts";
-import { type CallOptions, Session } from "./session.ts";
+import { type CallOptions, callRules, checkArgument, checkOptions, is, rule } from "./options.ts";
+import { Session } from "./session.ts";
+import { type ClientStatus, StatusMonitor } from "./state.ts";
 import { connectionTls, type TlsOptions } from "./tls.ts";
-import { type AttemptFailure, type ClientHost, methods, Wire } from "./wire/index.ts";
+import {
+  type AttemptFailure,
+  type ClientHost,
+  type ConnectionState,
+  type Login,
+  methods,
+  onAbort,
+  unref,
+  Wire,
+} from "./wire/index.ts";
 
+/** The options of `connect`. */
 export interface ConnectOptions {
   /** `http://host:2379`, `https://…`, `unix:///file` or `host:2379`: one, or several of one cluster. */
   readonly endpoints: string | readonly string[];
+  /** The client logs in as this user, and again when its token expires. */
   readonly username?: string | undefined;
+  /** The password of `username`. */
   readonly password?: string | undefined;
-  /** A token that was got elsewhere, instead of a name and password. */
+  /** A token from elsewhere, instead of a name and password. */
   readonly token?: string | undefined;
-  /** For `https://` endpoints, and for those without a scheme. */
+  /**
+   * Called before the first call, and whenever the cluster refuses the token, so that secrets can rotate.
+   * @example credentials: async () => ({ username: "app", password: await readFile(path, "utf8") })
+   */
+  readonly credentials?: (() => Login | Promise<Login>) | undefined;
+  /** Applies to `https://` endpoints, and to those without a scheme. */
   readonly tls?: TlsOptions | undefined;
   /** Timeout of calls that set none. Default: 10 s. Infinity disables it. */
   readonly timeoutMs?: number | undefined;
@@ -27,22 +47,49 @@ export interface ConnectOptions {
   readonly sendBytesMax?: number | undefined;
   /** Silence before the client pings a member, and the wait for its answer. Default: 10 s each. */
   readonly keepalive?: { readonly timeMs: number; readonly timeoutMs: number } | undefined;
+  /** Calls `cluster.sync()` at this interval, to follow added and removed members. Default: never. */
+  readonly autoSyncIntervalMs?: number | undefined;
   /** Called for every failed attempt, including those that are retried. */
   readonly onAttemptFailed?: ((failure: AttemptFailure) => void) | undefined;
   /** Time, randomness and connections, for simulations. */
   readonly host?: ClientHost | undefined;
 }
 
+const connectRules = {
+  endpoints: rule("a string or an array of strings", (value) =>
+    [value].flat().every(is.string.accepts),
+  ),
+  username: is.string,
+  password: is.string,
+  token: is.string,
+  credentials: is.function,
+  tls: is.object,
+  timeoutMs: is.number,
+  dialTimeoutMs: is.positive,
+  sendBytesMax: is.positive,
+  keepalive: is.object,
+  autoSyncIntervalMs: is.positive,
+  onAttemptFailed: is.function,
+  host: is.object,
+};
+
 const timeoutMsDefault = 10_000;
 const dialTimeoutMsDefault = 5000;
 const keepaliveDefault = { timeMs: 10_000, timeoutMs: 10_000 };
 
+/** The client of one cluster. `connect` returns it. */
 export class Etcd extends Namespace implements AsyncDisposable {
+  /** Users, roles and permissions. */
   readonly auth: Auth;
+  /** The members of the cluster. */
   readonly cluster: Cluster;
+  /** Status, alarms, snapshots and defragmentation. */
   readonly maintenance: Maintenance;
+  /** Any lease, by its id. */
   readonly leases: Leases;
+  /** When revisions were made. */
   readonly times: Times;
+  readonly #monitor: StatusMonitor;
 
   constructor(session: Session) {
     const scope = new Scope(new Uint8Array(0));
@@ -52,23 +99,50 @@ export class Etcd extends Namespace implements AsyncDisposable {
     this.maintenance = new Maintenance(session);
     this.leases = new Leases(session, scope);
     this.times = new Times(session);
+    this.#monitor = new StatusMonitor(session.wire);
   }
 
+  /** The endpoints in use. `cluster.sync()` replaces them. */
   get endpoints(): readonly string[] {
     return this.session.wire.endpoints;
   }
 
-  /** Forgets history before this revision: reads and watches cannot go back behind it any more. */
-  async compact(
-    revision: number,
-    { physical = false, ...limits }: { readonly physical?: boolean } & CallOptions = {},
-  ): Promise<void> {
-    await this.session.call(methods.compact, { revision, physical }, limits);
+  /** The state of the client. It is `ready` while any endpoint is. Calls, watches and leases update it. */
+  get state(): ConnectionState {
+    return this.status.state;
   }
 
-  /** Ends every call, watch and connection. Leases that were not revoked expire by their TTL. */
+  /** The state of the client and of each endpoint, with the reason why one is unavailable. */
+  get status(): ClientStatus {
+    return this.#monitor.status;
+  }
+
+  /**
+   * Calls `listener` whenever the state of an endpoint changes. Returns a function that unsubscribes.
+   * @example etcd.onStateChange(({ state }) => console.log(`etcd is ${state}`));
+   */
+  onStateChange(listener: (status: ClientStatus) => void): () => void {
+    checkArgument("the listener", listener, is.function);
+    return this.#monitor.subscribe(listener);
+  }
+
+  /**
+   * Discards the history before a revision. With `physical` it resolves when the old versions are removed.
+   * @throws {EtcdError} If the revision is compacted already, or does not exist yet.
+   */
+  async compact(
+    revision: number,
+    options: { readonly physical?: boolean } & CallOptions = {},
+  ): Promise<void> {
+    checkArgument("the revision", revision, is.integer);
+    checkOptions("compact", options, { physical: is.boolean, ...callRules });
+    const request = { revision, physical: options.physical ?? false };
+    await this.session.send(methods.compact, request, options);
+  }
+
+  /** Ends every call, watch and connection, so that the process can exit. Leases expire by their TTL. */
   close(): void {
-    this.session.close();
+    this.session.wire.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -77,23 +151,51 @@ export class Etcd extends Namespace implements AsyncDisposable {
   }
 }
 
-/** Returns at once; the first call makes the first connection. */
+/**
+ * Returns a client at once. Its first call opens the first connection.
+ * @throws {TypeError} If an endpoint or an option is wrong or unknown.
+ * @throws {Error} If there is no endpoint, or a TLS file cannot be read.
+ * @example
+ * const etcd = connect({ endpoints: ["10.0.0.1:2379", "10.0.0.2:2379", "10.0.0.3:2379"] });
+ * await etcd.put("config/a", "1");
+ * etcd.close();
+ */
 export function connect(options: ConnectOptions | string | readonly string[]): Etcd {
   const isPlain = typeof options === "string" || Array.isArray(options);
   const given = (isPlain ? { endpoints: options } : options) as Partial<ConnectOptions> | undefined;
   if (given?.endpoints === undefined) {
     throw new TypeError('connect needs endpoints, as in connect({ endpoints: "127.0.0.1:2379" })');
   }
-  const { endpoints, tls, timeoutMs = timeoutMsDefault, ...rest } = given;
+  checkOptions("connect", given, connectRules);
+  checkOptions("keepalive", given.keepalive ?? {}, { timeMs: is.number, timeoutMs: is.number });
+  const { endpoints, tls, timeoutMs = timeoutMsDefault, autoSyncIntervalMs, ...rest } = given;
   const wire = new Wire({
     ...rest,
+    failover: true,
     dialTimeoutMs: rest.dialTimeoutMs ?? dialTimeoutMsDefault,
-    keepalive: rest.keepalive ?? keepaliveDefault,
+    keepalive: { ...keepaliveDefault, ...rest.keepalive },
     endpoints: listOf(endpoints),
-    // https without more is checked against Node's own roots.
+    // Without this option, https trusts Node's own roots.
     tls: tls === undefined ? undefined : connectionTls(tls),
+    onAttemptFailed: (failure) => {
+      channels.attemptFailed.publish(failure);
+      rest.onAttemptFailed?.(failure);
+    },
   });
-  return new Etcd(new Session(wire, timeoutMs));
+  const etcd = new Etcd(new Session(wire, timeoutMs));
+  if (autoSyncIntervalMs !== undefined) syncLater(etcd.cluster, wire, autoSyncIntervalMs);
+  return etcd;
+}
+
+function syncLater(cluster: Cluster, wire: Wire, intervalMs: number): void {
+  if (wire.closed.aborted) return;
+  const again = (): void => syncLater(cluster, wire, intervalMs);
+  const sync = (): void => {
+    unsubscribe();
+    // After a failure the endpoints stay as they are. `onAttemptFailed` has heard of it.
+    cluster.sync().then(again, again);
+  };
+  const unsubscribe = onAbort(wire.closed, wire.host.after(intervalMs, sync, unref));
 }
 
 /** Tolerates blanks and extra commas. */

@@ -2,18 +2,22 @@
 import { errors } from "../core/errors/index.ts";
 import { makeWatchCreateRequest, type WatchResponse } from "../core/proto/codecs/index.ts";
 import type { KeyRange, Scope, Target } from "./keys.ts";
-import { type CallOptions, retryUntilAborted, type Session } from "./session.ts";
+import { type CallOptions, callRules, checkOptions, is } from "./options.ts";
+import { isTransient, type Session } from "./session.ts";
 import { eventOf, revisionOf, type WatchEvent } from "./watch/event.ts";
-import { CallError, methods } from "./wire/index.ts";
+import { CallError, methods, timeoutError } from "./wire/index.ts";
 
+/** The options of `history`. The timeout applies to each wait for the server. */
 export interface HistoryOptions extends CallOptions {
-  /** Where to begin; fails where that is compacted. The oldest revision there is by default. */
+  /** The first revision to report. It must not be compacted. Default: the oldest one left. */
   readonly revision?: number | undefined;
-  /** Whether events carry the version before them; they do by default. */
+  /** Includes the previous pair in each event. Default: true. */
   readonly previous?: boolean | undefined;
 }
 
-interface Asked extends KeyRange {
+const historyRules = { revision: is.integer, previous: is.boolean, ...callRules };
+
+interface HistoryRange extends KeyRange {
   readonly start: number;
   readonly end: number;
   readonly prevKv: boolean;
@@ -22,55 +26,83 @@ interface Asked extends KeyRange {
 /** A member ignores progress requests until the watch has caught up, so they are repeated. */
 const askAgainMs = 50;
 
-export async function* history(
+export function history(
   session: Session,
   scope: Scope,
   target: Target,
-  { revision, previous: prevKv = true, signal }: HistoryOptions,
+  options: HistoryOptions,
 ): AsyncGenerator<WatchEvent, void, undefined> {
+  checkOptions("history", options, historyRules);
+  return readAll(session, scope, target, options);
+}
+
+async function* readAll(
+  session: Session,
+  scope: Scope,
+  target: Target,
+  options: HistoryOptions,
+): AsyncGenerator<WatchEvent, void, undefined> {
+  const { revision, previous: prevKv = true } = options;
   const range = scope.range(target);
-  const { header } = await session.call(methods.range, { ...range, countOnly: true }, { signal });
+  const { header } = await session.send(methods.range, { ...range, countOnly: true }, options);
   const asked = { ...range, prevKv, start: revision ?? 1, end: header?.revision ?? 0 };
-  // A watch that begins in the future is told of no progress.
+  // A watch that begins in the future gets no progress notification.
   if (asked.start > asked.end) return;
-  const oldest = yield* read(session, scope, asked, signal);
+  const oldest = yield* read(session, scope, asked, options);
   if (oldest === undefined) return;
   if (revision !== undefined) throw compacted(oldest);
-  const again = yield* read(session, scope, { ...asked, start: oldest }, signal);
+  const again = yield* read(session, scope, { ...asked, start: oldest }, options);
   // More was compacted just now.
   if (again !== undefined) throw compacted(again);
 }
 
-/** Answers with the oldest revision there is, where the one to begin with is compacted. */
+/** Returns the oldest revision left if `start` is compacted. */
 async function* read(
   session: Session,
   scope: Scope,
-  { start, end, ...range }: Asked,
-  signal: AbortSignal | undefined,
+  { start, end, ...range }: HistoryRange,
+  { signal, timeoutMs = Infinity, endpoint }: CallOptions & { endpoint?: string | undefined },
 ): AsyncGenerator<WatchEvent, number | undefined, undefined> {
-  await using stream = session.wire.stream(methods.watch, retryUntilAborted(signal));
+  const { host, wire } = session;
+  using limit = session.abortScope([signal]);
+  const failover = endpoint === undefined;
+  const stream = wire.stream(methods.watch, { signal: limit.signal, endpoint, failover });
   const value = makeWatchCreateRequest({ ...range, startRevision: start });
   stream.send({ requestUnion: { case: "createRequest", value } });
+  let waitingSinceMs = host.nowMs();
   let cancel = (): void => {};
-  const askHowFar = (): void => {
-    cancel = session.host.after(askAgainMs, () => {
-      stream.send({ requestUnion: { case: "progressRequest", value: {} } });
-      askHowFar();
+  const requestProgress = (): void => {
+    cancel = host.after(askAgainMs, () => {
+      if (host.nowMs() - waitingSinceMs > timeoutMs) return limit.abort(timeoutError());
+      if (stream.isHealthy) stream.send({ requestUnion: { case: "progressRequest", value: {} } });
+      if (!limit.signal.aborted) requestProgress();
     });
   };
-  askHowFar();
+  requestProgress();
+  let next = start;
   try {
     for await (const response of stream) {
       if (response.canceled) return refused(response);
+      waitingSinceMs = Infinity;
       for (const encoded of response.events) {
         if (revisionOf(encoded) <= end) yield eventOf(encoded, scope);
       }
-      if (reached(response) >= end) break;
+      waitingSinceMs = host.nowMs();
+      if (reached(response) >= end) return undefined;
+      next = Math.max(next, reached(response) + 1);
     }
+  } catch (error) {
+    if (limit.signal.aborted || !failover || !isTransient(error)) throw error;
   } finally {
     cancel();
   }
-  return undefined;
+  // The member has failed. Another one has the same history.
+  await session.sleep(askAgainMs, signal);
+  const rest = { signal, timeoutMs, endpoint };
+  await session.send(methods.range, { key: range.key, revision: end, countOnly: true }, { signal });
+  const oldest = yield* read(session, scope, { ...range, start: next, end }, rest);
+  if (oldest !== undefined && next > start) throw compacted(oldest);
+  return oldest;
 }
 
 function reached({ created, events, header }: WatchResponse): number {

@@ -3,9 +3,10 @@
 //   await using etcd = connect({ endpoints: ["http://127.0.0.1:2379"] });
 //   await etcd.put("config/a", "1");
 //
-// - A write happens at most once, unless its caller allows retries.
-// - A watch misses and repeats nothing, or reports that its history was compacted.
+// - A write happens at most once, unless its caller allows retries. An unknown outcome is reported as such.
+// - A watch misses and repeats nothing, or reports that its history was compacted or rolled back.
 // - The holder of a lease, lock or leadership is told when it may be lost.
+// - A member that is dead, frozen or cut off fails only the writes that were on their way to it.
 // - An abort ends any call and releases what the call held.
 // Time, randomness and connections come from the client's host.
 export { Code } from "../core/errors/index.ts";
@@ -21,12 +22,22 @@ export type {
 } from "./admin/maintenance.ts";
 export type { RevisionSpan, Times } from "./admin/times.ts";
 export { type Condition, type Operator, when } from "./conditions.ts";
-export { isCompacted, isLeaseNotFound, isPermissionDenied } from "./error.ts";
+export type { Granted, Limits, LineOptions } from "./deprecated.ts";
+export type { CallTrace } from "./diagnostics.ts";
+export {
+  isCompacted,
+  isLeaseNotFound,
+  isOutcomeUnknown,
+  isPermissionDenied,
+  isRolledBack,
+} from "./error.ts";
 export { connect, type ConnectOptions, type Etcd } from "./etcd.ts";
 export type { HistoryOptions } from "./history.ts";
 export type { Bytes, Range, Target } from "./keys.ts";
 export { bytes, type Codec, json, text, validated } from "./keyspace/codec.ts";
-export type { Entry, EntryEvent, Keyspace } from "./keyspace/keyspace.ts";
+export type { Entry, EntryEvent } from "./keyspace/entries.ts";
+export type { Keyspace, KeyspaceWatch } from "./keyspace/keyspace.ts";
+export type { KeyspaceView } from "./keyspace/keyspace-view.ts";
 export type { StandardSchema } from "./keyspace/standard-schema.ts";
 export type { Lease, LeaseOptions } from "./lease/lease.ts";
 export type { Listing, Page } from "./listing.ts";
@@ -34,11 +45,14 @@ export type {
   Deleted,
   DeleteOptions,
   GetOptions,
+  DeleteGuard,
   Guard,
-  Namespace,
+  GuardedDelete,
   NotWritten,
+  PutOptions,
   Written,
-} from "./namespace.ts";
+} from "./kv.ts";
+export type { Namespace } from "./namespace.ts";
 export {
   type LeaseLike,
   op,
@@ -49,17 +63,24 @@ export {
 } from "./operations.ts";
 export type { Pair } from "./pair.ts";
 export type { Claim } from "./recipes/claim.ts";
-export type { Election, Leadership } from "./recipes/election.ts";
-export type { LockOptions } from "./recipes/wait-queue.ts";
+export type { Election, Leadership, ObserveOptions } from "./recipes/election.ts";
+export type { LockOptions } from "./recipes/claim-queue.ts";
 export type { Lock } from "./recipes/lock.ts";
 export type { RegisterOptions, Registration, Registry } from "./recipes/registry.ts";
 export type { Permit, Semaphore } from "./recipes/semaphore.ts";
-export type { CallOptions } from "./session.ts";
+export type { CallOptions } from "./options.ts";
+export type { ClientStatus } from "./state.ts";
 export type { TlsOptions } from "./tls.ts";
 export type { Draft } from "./transact.ts";
 export type { Txn, TxnResult } from "./txn.ts";
 export type { Change, View, ViewOptions } from "./view.ts";
 export type { DeleteEvent, PutEvent, WatchEvent } from "./watch/event.ts";
 export type { Batch, Watch, WatchOptions } from "./watch/watch.ts";
-export { type AttemptFailure, CallError as EtcdError, type ClientHost } from "./wire/index.ts";
-export type { Granted, Limits, LineOptions } from "./deprecated.ts";
+export {
+  type AttemptFailure,
+  CallError as EtcdError,
+  type ClientHost,
+  type ConnectionState,
+  type EndpointStatus,
+  type Login,
+} from "./wire/index.ts";

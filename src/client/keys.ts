@@ -2,7 +2,7 @@
 import { errors } from "../core/errors/index.ts";
 import { CallError, openEnd, prefixEnd } from "./wire/index.ts";
 
-/** Text is UTF-8. */
+/** A key or a value. Text is stored as UTF-8. */
 export type Bytes = string | Uint8Array;
 
 /** Keys that begin with `prefix`, or those from `from` up to, not including, `to`. Empty: all keys. */
@@ -20,12 +20,20 @@ export interface KeyRange {
 export function toBytes(bytes: Bytes): Uint8Array {
   if (typeof bytes === "string") return Buffer.from(bytes);
   // Not instanceof: a test runner's sandbox may have a Uint8Array of its own.
-  if (ArrayBuffer.isView(bytes)) return bytes;
+  if (ArrayBuffer.isView(bytes) && bytes.BYTES_PER_ELEMENT === 1) return bytes;
   throw new TypeError(`keys and values are strings or Uint8Arrays, not ${typeof bytes}`);
 }
 
 export const isOneKey = (target: Target): target is Bytes =>
   typeof target !== "object" || ArrayBuffer.isView(target);
+
+/** A misspelt `to` would leave the range open, and a delete would take every key behind `from`. */
+function checkRange(range: Range): void {
+  const given = Object.entries(range ?? {}).filter(([, value]) => value !== undefined);
+  const known = range !== null && "prefix" in range ? ["prefix"] : ["from", "to"];
+  if (range !== null && known[0]! in range && given.every(([name]) => known.includes(name))) return;
+  throw new TypeError("a range is { prefix } or { from, to }");
+}
 
 const noBytes = new Uint8Array(0);
 
@@ -52,11 +60,11 @@ export class Scope {
 
   range(target: Target): KeyRange {
     if (isOneKey(target)) return { key: this.key(target), rangeEnd: noBytes };
+    checkRange(target);
     if ("prefix" in target) {
       const prefix = Buffer.concat([this.prefix, toBytes(target.prefix)]);
       return { key: prefix.length === 0 ? openEnd : prefix, rangeEnd: prefixEnd(prefix) };
     }
-    if (!("from" in target)) throw new TypeError("a range is { prefix } or { from, to }");
     const from = Buffer.concat([this.prefix, toBytes(target.from)]);
     const to = toBytes(target.to ?? noBytes);
     const rangeEnd = to.length === 0 ? prefixEnd(this.prefix) : Buffer.concat([this.prefix, to]);

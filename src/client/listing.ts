@@ -2,58 +2,64 @@
 import { equalBytes } from "../base/index.ts";
 import type { RangeRequest } from "../core/proto/codecs/index.ts";
 import type { Scope, Target } from "./keys.ts";
-import { type RangeOptions, rangeRequest } from "./operations.ts";
+import { type RangeOptions, rangeRequest, rangeRules } from "./operations.ts";
+import { type CallOptions, callOptionsOf, callRules, checkOptions } from "./options.ts";
 import { Pair } from "./pair.ts";
-import type { CallOptions, Session } from "./session.ts";
+import type { Session } from "./session.ts";
 import { methods } from "./wire/index.ts";
 
-/** The first page; later ones follow the size of what came. */
+/** The size of the first page. Later pages are sized by the pairs that came. */
 const pageKeysFirst = 500;
 const pageKeysMax = 10_000;
 const pageBytesGoal = 1 << 20;
 
+const listRules = { ...rangeRules, ...callRules };
+
+/** One page of a listing. */
 export interface Page {
   readonly pairs: readonly Pair[];
-  /** What the whole listing is true of. */
+  /** The revision at which all pages are read. */
   readonly revision: number;
-  /** Keys in the whole range. */
+  /** The number of keys in the whole range. */
   readonly count: number;
 }
 
+/** The pairs of a range, for `for await`. Reading them throws an `EtcdError` if a page cannot be read. */
 export class Listing implements AsyncIterable<Pair> {
   readonly #session: Session;
   readonly #scope: Scope;
   readonly #request: RangeRequest;
-  readonly #limits: CallOptions;
+  readonly #options: CallOptions;
 
   constructor(session: Session, scope: Scope, target: Target, options: RangeOptions & CallOptions) {
+    checkOptions("list", options, listRules);
     this.#session = session;
     this.#scope = scope;
     this.#request = rangeRequest(scope, target, options);
-    this.#limits = { signal: options.signal, timeoutMs: options.timeoutMs };
+    this.#options = callOptionsOf(options);
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Pair, void, undefined> {
     for await (const { pairs } of this.pages()) yield* pairs;
   }
 
-  /** Everything at once. */
+  /** Reads all pairs into an array. */
   async all(): Promise<Pair[]> {
     const all: Pair[] = [];
     for await (const { pairs } of this.pages()) for (const pair of pairs) all.push(pair);
     return all;
   }
 
-  /** The first page, which may be all there is. */
+  /** Reads only the first page. */
   async first(): Promise<Page> {
     for await (const page of this.pages()) return page;
     return { pairs: [], revision: 0, count: 0 };
   }
 
-  /** At least one, though it may be empty. Each has the time limit of one call. */
+  /** Yields at least one page, which may be empty. The timeout applies to each page. */
   async *pages(): AsyncGenerator<Page, void, undefined> {
     const asked = this.#request;
-    // Sorted by anything but the key a page says nothing of where the next one begins.
+    // In a sorted listing, a page does not say where the next one begins.
     const isPaged = asked.sortOrder === 0 && asked.rangeEnd.length > 0;
     let { key, revision } = asked;
     let left = asked.limit === 0 ? Infinity : asked.limit;
@@ -62,7 +68,7 @@ export class Listing implements AsyncIterable<Pair> {
     for (;;) {
       const limit = isPaged ? Math.min(size, left) : asked.limit;
       const request = { ...asked, key, revision, limit };
-      const response = await this.#session.call(methods.range, request, this.#limits);
+      const response = await this.#session.send(methods.range, request, this.#options);
       revision = revision === 0 ? (response.header?.revision ?? 0) : revision;
       total ??= response.count;
       const pairs = response.kvs.map((encoded) => new Pair(encoded, this.#scope));
@@ -75,7 +81,7 @@ export class Listing implements AsyncIterable<Pair> {
   }
 }
 
-/** The least key behind the last one that came. */
+/** Returns the key at which the next page begins. */
 function after(kvs: readonly Uint8Array[], asked: Uint8Array, scope: Scope): Uint8Array {
   const last = kvs.at(-1);
   if (last === undefined) return asked;

@@ -1,191 +1,77 @@
-// Keys and values below one prefix: what programs do most of the time.
-import { makeDeleteRangeRequest } from "../core/proto/codecs/index.ts";
-import { type Condition, when } from "./conditions.ts";
-import { history, type HistoryOptions } from "./history.ts";
-import { isOneKey, type Bytes, type Range, type Scope, type Target } from "./keys.ts";
+// Everything that a client does below one prefix: keys and values, and the recipes on top of them.
+import type { Bytes } from "./keys.ts";
 import { type Codec, codecOf } from "./keyspace/codec.ts";
 import { Keyspace } from "./keyspace/keyspace.ts";
 import type { StandardSchema } from "./keyspace/standard-schema.ts";
-import { Lease, type LeaseOptions } from "./lease/lease.ts";
-import { Listing } from "./listing.ts";
-import {
-  op,
-  putRequest,
-  type RangeOptions,
-  rangeRequest,
-  type WriteOptions,
-} from "./operations.ts";
-import { Pair, pairOf } from "./pair.ts";
+import { Kv } from "./kv.ts";
+import { ClaimQueue, type LockOptions } from "./recipes/claim-queue.ts";
+import { runWhileHeld } from "./recipes/claim.ts";
 import { Election } from "./recipes/election.ts";
-import { WaitQueue, type LockOptions } from "./recipes/wait-queue.ts";
 import { Lock } from "./recipes/lock.ts";
 import { Registry } from "./recipes/registry.ts";
 import { Semaphore } from "./recipes/semaphore.ts";
-import type { CallOptions, Session } from "./session.ts";
-import { type Draft, transact } from "./transact.ts";
-import { Txn } from "./txn.ts";
-import { View, type ViewOptions } from "./view.ts";
-import type { WatchEvent } from "./watch/event.ts";
-import { Watch, type WatchOptions } from "./watch/watch.ts";
-import { methods } from "./wire/index.ts";
 
-/** When a write shall happen at all. */
-export type Guard =
-  | { readonly ifAbsent: true }
-  | { readonly ifPresent: true }
-  /** Write only if the key still matches this pair or modRevision, or is still absent. */
-  | { readonly ifUnchanged: Pair | number | undefined };
-
-export interface Written {
-  readonly written: true;
-  readonly revision: number;
-  /** The replaced pair, if the option `previous` was set. */
-  readonly previous: Pair | undefined;
-}
-
-/** The guard did not hold, and nothing was written. */
-export interface NotWritten {
-  readonly written: false;
-  readonly revision: number;
-  /** The key's actual pair, which failed the guard. */
-  readonly current: Pair | undefined;
-}
-
-export interface GetOptions extends CallOptions {
-  /** Read at this revision. */
-  readonly revision?: number | undefined;
-  /** Any member may answer from what it has: faster, and maybe a little old. */
-  readonly serializable?: boolean | undefined;
-}
-
-export interface Deleted {
-  /** How many keys there were. */
-  readonly deleted: number;
-  readonly revision: number;
-  /** The deleted pairs, if the option `previous` was set. */
-  readonly previous: readonly Pair[];
-}
-
-export interface DeleteOptions extends CallOptions {
-  readonly previous?: boolean | undefined;
-}
-
-export class Namespace {
-  protected readonly session: Session;
-  protected readonly scope: Scope;
-
-  constructor(session: Session, scope: Scope) {
-    this.session = session;
-    this.scope = scope;
-  }
-
-  /** The keys below `prefix`, named without it. Locks, leases' keys and watches are below it, too. */
+/** The keys below one prefix. A client is the namespace of all keys. */
+export class Namespace extends Kv {
+  /**
+   * Returns the keys below `prefix`, named without it. Its locks and watches are below the prefix, too.
+   * @example await etcd.namespace("app/").put("a", "1"); // writes app/a
+   */
   namespace(prefix: Bytes): Namespace {
     return new Namespace(this.session, this.scope.within(prefix));
   }
 
-  /** Writes a key. With a guard, `written` says whether the write happened. */
-  put(
-    key: Bytes,
-    value: Bytes,
-    options: WriteOptions & CallOptions & Guard,
-  ): Promise<Written | NotWritten>;
-  put(key: Bytes, value: Bytes, options?: WriteOptions & CallOptions): Promise<Written>;
-  async put(
-    key: Bytes,
-    value: Bytes,
-    options: WriteOptions & CallOptions & Partial<Guard> = {},
-  ): Promise<Written | NotWritten> {
-    const condition = conditionOf(key, options);
-    if (condition !== undefined) return this.#putIf(condition, key, value, options);
-    const request = putRequest(this.scope, key, value, options);
-    const { header, prevKv } = await this.session.call(methods.put, request, options);
-    const previous = pairOf(prevKv, this.scope);
-    return { written: true, revision: header?.revision ?? 0, previous };
-  }
-
-  /** Undefined when there is no such key. */
-  async get(key: Bytes, options: GetOptions = {}): Promise<Pair | undefined> {
-    const request = rangeRequest(this.scope, key, options);
-    const { kvs } = await this.session.call(methods.range, request, options);
-    return pairOf(kvs[0], this.scope);
-  }
-
-  /** Lists pairs in key order, page by page at one revision; `all()` gives an array. */
-  list(target: Target, options: RangeOptions & CallOptions = {}): Listing {
-    return new Listing(this.session, this.scope, target, options);
-  }
-
-  async count(target: Target, options: GetOptions = {}): Promise<number> {
-    const request = { ...rangeRequest(this.scope, target, options), countOnly: true };
-    return (await this.session.call(methods.range, request, options)).count;
-  }
-
-  /** One key, or all of a range. */
-  async delete(target: Target, options: DeleteOptions = {}): Promise<Deleted> {
-    const { previous: prevKv = false } = options;
-    const request = makeDeleteRangeRequest({ ...this.scope.range(target), prevKv });
-    const response = await this.session.call(methods.deleteRange, request, options);
-    const { header, deleted, prevKvs } = response;
-    const previous = prevKvs.map((encoded) => new Pair(encoded, this.scope));
-    return { deleted, revision: header?.revision ?? 0, previous };
-  }
-
-  /** Reads a key and writes the result of `change`. Retries after a concurrent write. */
-  async update(
-    key: Bytes,
-    change: (before: Pair | undefined) => Bytes | Promise<Bytes>,
-    options: WriteOptions & CallOptions = {},
-  ): Promise<Written> {
-    let before = await this.get(key, options);
-    for (;;) {
-      const value = await change(before);
-      const outcome = await this.put(key, value, { ...options, ifUnchanged: before });
-      if (outcome.written) return outcome;
-      before = outcome.current;
-    }
-  }
-
-  /** Events in order, each once, whatever happens to members and connections. Leaving the loop ends it. */
-  watch(target: Target, options: WatchOptions = {}): Watch {
-    return new Watch(this.session.watches, this.scope, target, options);
-  }
-
-  /** Every change there was, oldest first, as far as history goes back; ends with the present. */
-  history(target: Target, options: HistoryOptions = {}): AsyncIterable<WatchEvent> {
-    return history(this.session, this.scope, target, options);
-  }
-
-  /** A map of all keys with this prefix, or of a range, that follows the cluster. */
-  view(target: Bytes | Range, options: ViewOptions = {}): Promise<View> {
-    return View.open(this.session, this, isOneKey(target) ? { prefix: target } : target, options);
-  }
-
-  /** Entries with typed keys and values: `keyspace("/svc/{env}/{name}", json<Service>())`. */
+  /**
+   * Returns entries with typed keys and values.
+   * @throws {EtcdError} With `Code.InvalidArgument` if the template is malformed.
+   * @example const services = etcd.keyspace("/svc/{env}/{name}", json<{ port: number }>());
+   */
   keyspace<const Text extends string, Value, Input = Value>(
     template: Text,
     codec: Codec<Value, Input> | StandardSchema<Input, Value>,
   ): Keyspace<Text, Value, Input> {
-    return new Keyspace(this, template, codecOf(codec));
+    const { session, scope } = this;
+    return new Keyspace({ kv: this, session, scope }, template, codecOf(codec));
   }
 
-  /** Grants a lease and keeps it alive until it is revoked or released. */
-  lease(options: LeaseOptions): Promise<Lease> {
-    return Lease.grant(this.session, options);
-  }
-
-  /** Acquires the named lock, waiting as long as another client holds it. */
+  /**
+   * Acquires a lock, and waits as long as somebody else holds it. The keys below `name/` are its queue,
+   * so store nothing else there.
+   * @throws {EtcdError} At the timeout, on an abort, if the given lease is lost, or with
+   * `Code.FailedPrecondition` if a key without a lease blocks the queue.
+   * @example await using lock = await etcd.lock("locks/job", { timeoutMs: 5000 });
+   */
   async lock(name: string, options: LockOptions = {}): Promise<Lock> {
-    return new Lock(this, await this.#queue(name).join("", options));
+    return new Lock(await this.#queue(name).acquire("", options));
   }
 
-  /** Acquires the lock, or returns undefined if another client holds it. */
+  /**
+   * Acquires a lock, or returns undefined if somebody else holds it.
+   * @throws {EtcdError} Like `lock`. The client's timeout applies.
+   */
   async tryLock(name: string, options: LockOptions = {}): Promise<Lock | undefined> {
-    const entry = await this.#queue(name).joinIfFree("", options);
-    return entry === undefined ? undefined : new Lock(this, entry);
+    const holding = await this.#queue(name).tryAcquire("", options);
+    return holding && new Lock(holding);
   }
 
-  /** A semaphore with this many permits. All its users must pass the same number. */
+  /**
+   * Acquires a lock, runs `work`, and releases the lock however `work` ends. Returns the result of `work`.
+   * @throws {EtcdError} Like `lock`, and the reason of `lock.lost` if the lock was lost before `work` ended.
+   * @example await etcd.withLock("locks/job", (lock) => runJob({ signal: lock.lost }));
+   */
+  withLock<Result>(
+    name: string,
+    work: (lock: Lock) => Promise<Result> | Result,
+    options: LockOptions = {},
+  ): Promise<Result> {
+    return runWhileHeld(() => this.lock(name, options), work);
+  }
+
+  /**
+   * Returns a semaphore. All its users must pass the same number of permits.
+   * @throws {RangeError} If `permits` is not a whole number above 0.
+   * @example await using permit = await etcd.semaphore("locks/uploads", 3).acquire();
+   */
   semaphore(name: string, permits: number): Semaphore {
     if (!Number.isSafeInteger(permits) || permits < 1) {
       throw new RangeError(`a semaphore has at least one permit, not ${permits}`);
@@ -193,59 +79,23 @@ export class Namespace {
     return new Semaphore(this.#queue(name, permits));
   }
 
+  /**
+   * Returns an election. The keys below `name/` are its candidates.
+   * @example await using leadership = await etcd.election("scheduler").campaign("10.0.0.1:80");
+   */
   election(name: string): Election {
-    return new Election(this.#queue(name), name);
-  }
-
-  /** Instances of a service, listed as long as their processes live. */
-  registry(name: string): Registry {
-    return new Registry(this.session, this, name);
-  }
-
-  /** `txn().if(when.absent("a")).then(op.put("a", "1")).else(op.get("a")).commit()`. */
-  txn(): Txn {
-    return new Txn(this.session, this.scope, [], [[], []]);
+    return new Election(this.#queue(name));
   }
 
   /**
-   * Runs reads and writes as one serializable transaction. `work` runs again after a conflict, so it
-   * must have no other side effects.
+   * Returns the instances of a service, each listed as long as its process lives.
+   * @example await using registration = await etcd.registry("api").register("one", "10.0.0.1:80");
    */
-  transact<Result>(
-    work: (draft: Draft) => Promise<Result> | Result,
-    limits: CallOptions = {},
-  ): Promise<Result> {
-    return transact(this, work, limits);
+  registry(name: string): Registry {
+    return new Registry({ kv: this, session: this.session, scope: this.scope }, name);
   }
 
-  #queue(name: string, turns = 1): WaitQueue {
-    return new WaitQueue(this.session, this, name, turns);
+  #queue(name: string, permits = 1): ClaimQueue {
+    return new ClaimQueue(this.session, this.scope, name, permits);
   }
-
-  async #putIf(
-    condition: Condition,
-    key: Bytes,
-    value: Bytes,
-    options: WriteOptions & CallOptions,
-  ): Promise<Written | NotWritten> {
-    const txn = this.txn()
-      .if(condition)
-      .then(op.put(key, value, options))
-      .else(op.get(key));
-    const { succeeded, revision, results } = await txn.commit(options);
-    const [pair] = results;
-    return succeeded
-      ? { written: true, revision, previous: pair }
-      : { written: false, revision, current: pair };
-  }
-}
-
-function conditionOf(key: Bytes, guard: Partial<Guard>): Condition | undefined {
-  if ("ifAbsent" in guard && guard.ifAbsent === true) return when.absent(key);
-  if ("ifPresent" in guard && guard.ifPresent === true) return when.present(key);
-  if (!("ifUnchanged" in guard)) return undefined;
-  const { ifUnchanged = 0 } = guard;
-  // A key that is not there has the revision 0.
-  const read = typeof ifUnchanged === "number" ? ifUnchanged : ifUnchanged.modRevision;
-  return when.modRevision(key, "=", read);
 }

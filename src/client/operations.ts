@@ -4,17 +4,19 @@ import {
   makeDeleteRangeRequest,
   makePutRequest,
   makeRangeRequest,
+  type PutRequest,
   type RequestOp,
   type ResponseOp,
   type ResponseOpResponse,
   SortOrder,
   SortTarget,
 } from "../core/proto/codecs/index.ts";
-import { type Bytes, type Scope, type Target, toBytes } from "./keys.ts";
+import { type Bytes, type KeyRange, type Scope, type Target, toBytes } from "./keys.ts";
+import { checkOptions, is, isObject, oneOf, rule } from "./options.ts";
 import { Pair, pairOf } from "./pair.ts";
 import { CallError } from "./wire/index.ts";
 
-/** Made by `op`; `Result` is what the transaction gives for it. */
+/** An operation of a transaction, made by `op`. `Result` is its entry in `results`. */
 export interface Operation<Result> {
   readonly request: (scope: Scope) => RequestOp;
   readonly result: (response: ResponseOp, scope: Scope) => Result;
@@ -26,35 +28,45 @@ export type OperationResults<Operations extends readonly Operation<unknown>[]> =
     : never;
 };
 
-/** Anything that has a lease's id: a Lease, or the id itself. */
+/** A Lease, or the id of a lease. */
 export type LeaseLike = bigint | { readonly id: bigint };
 
+/** The options of a put, also inside a transaction. */
 export interface WriteOptions {
   /** The key is deleted when this lease ends. */
   readonly lease?: LeaseLike | undefined;
-  /** The lease that the key has stays; it must exist. */
+  /** The key keeps the lease that it has. The key must exist. */
   readonly keepLease?: boolean | undefined;
-  /** Also return the previous value. */
+  /** Also returns the previous pair. */
   readonly previous?: boolean | undefined;
 }
 
+/** The options of `list`. */
 export interface RangeOptions {
+  /** Returns at most this many pairs. */
   readonly limit?: number | undefined;
   /** The revision to read at. Default: the current one. */
   readonly revision?: number | undefined;
+  /** Leaves the values out. */
   readonly keysOnly?: boolean | undefined;
-  /** Any member may answer from what it has: faster, and maybe a little old. */
+  /** Lets any member answer from its own state, which is faster and may be a little old. */
   readonly serializable?: boolean | undefined;
+  /** The order. Default: by key, ascending. A sorted listing is read in one piece. */
   readonly sort?: Sort | undefined;
-  /** Only keys last written, or made, within these revisions. */
+  /** Only keys last written at this revision or later. */
   readonly modifiedFrom?: number | undefined;
+  /** Only keys last written at this revision or earlier. */
   readonly modifiedTo?: number | undefined;
+  /** Only keys created at this revision or later. */
   readonly createdFrom?: number | undefined;
+  /** Only keys created at this revision or earlier. */
   readonly createdTo?: number | undefined;
 }
 
+/** The order of a listing. */
 export interface Sort {
   readonly by: "key" | "value" | "version" | "createRevision" | "modRevision";
+  /** Default: ascending. */
   readonly order?: "ascending" | "descending" | undefined;
 }
 
@@ -64,6 +76,31 @@ const sortTargets: Readonly<Record<Sort["by"], number>> = {
   version: SortTarget.VERSION,
   createRevision: SortTarget.CREATE,
   modRevision: SortTarget.MOD,
+};
+
+export const writeRules = {
+  lease: rule("a Lease or its id as a bigint", (value) =>
+    is.bigint.accepts(isObject(value) ? value["id"] : value),
+  ),
+  keepLease: is.boolean,
+  previous: is.boolean,
+};
+
+const sortRules = {
+  by: oneOf(...Object.keys(sortTargets)),
+  order: oneOf("ascending", "descending"),
+};
+
+export const rangeRules = {
+  limit: is.count,
+  revision: is.integer,
+  keysOnly: is.boolean,
+  serializable: is.boolean,
+  sort: rule("{ by, order }", (value) => isObject(value) && value["by"] !== undefined),
+  modifiedFrom: is.integer,
+  modifiedTo: is.integer,
+  createdFrom: is.integer,
+  createdTo: is.integer,
 };
 
 const leaseIdOf = (lease: LeaseLike | undefined): bigint =>
@@ -81,6 +118,7 @@ export const putRequest = (scope: Scope, key: Bytes, value: Bytes, options: Writ
 export function rangeRequest(scope: Scope, target: Target, options: RangeOptions = {}) {
   const { key, rangeEnd } = scope.range(target);
   const { sort } = options;
+  if (sort !== undefined) checkOptions("sort", sort, sortRules);
   const order = sort?.order === "descending" ? SortOrder.DESCEND : SortOrder.ASCEND;
   return makeRangeRequest({
     key,
@@ -102,7 +140,7 @@ type Answers = {
   readonly [One in ResponseOpResponse as One["case"]]: One["value"];
 };
 
-/** The answer that belongs to this kind of request; anything else is a server gone wrong. */
+/** Returns the answer to this kind of request. Any other answer is a fault of the server. */
 function answered<Case extends keyof Answers>(
   { response }: ResponseOp,
   expected: Case,
@@ -113,43 +151,72 @@ function answered<Case extends keyof Answers>(
   return response.value as Answers[Case];
 }
 
-/** Builders for a transaction's operations. */
+export const putOperation = (request: PutRequest): Operation<Pair | undefined> => ({
+  request: () => ({ request: { case: "requestPut", value: request } }),
+  result: (response, scope) => pairOf(answered(response, "responsePut").prevKv, scope),
+});
+
+export const deleteOperation = (range: KeyRange): Operation<number> => ({
+  request: () => ({
+    request: { case: "requestDeleteRange", value: makeDeleteRangeRequest(range) },
+  }),
+  result: (response) => answered(response, "responseDeleteRange").deleted,
+});
+
+const read = (request: ReturnType<typeof rangeRequest>): RequestOp => ({
+  request: { case: "requestRange", value: request },
+});
+
+/** A guard or a revision that is passed here would otherwise be dropped. */
+function checkNoOptions(call: string, extra: unknown): void {
+  // Array.prototype.map passes an index, so only an object counts.
+  if (isObject(extra)) throw new TypeError(`${call} takes no options`);
+}
+
+/**
+ * Builders for the operations of a transaction. They throw a `TypeError` for a wrong or unknown option.
+ * @example await etcd.txn().then(op.put("a", "1"), op.delete({ prefix: "old/" })).commit();
+ */
 export const op = {
-  /** Gives what was there before, where `previous` asks for it. */
-  put: (key: Bytes, value: Bytes, options?: WriteOptions): Operation<Pair | undefined> => ({
-    request: (scope) => ({
-      request: { case: "requestPut", value: putRequest(scope, key, value, options) },
-    }),
-    result: (response, scope) => pairOf(answered(response, "responsePut").prevKv, scope),
-  }),
-  get: (key: Bytes): Operation<Pair | undefined> => ({
-    request: (scope) => ({ request: { case: "requestRange", value: rangeRequest(scope, key) } }),
-    result: (response, scope) => pairOf(answered(response, "responseRange").kvs[0], scope),
-  }),
-  list: (target: Target, options?: RangeOptions): Operation<Pair[]> => ({
-    request: (scope) => ({
-      request: { case: "requestRange", value: rangeRequest(scope, target, options) },
-    }),
-    result: (response, scope) =>
-      answered(response, "responseRange").kvs.map((encoded) => new Pair(encoded, scope)),
-  }),
-  count: (target: Target): Operation<number> => ({
-    request: (scope) => ({
-      request: {
-        case: "requestRange",
-        value: { ...rangeRequest(scope, target), countOnly: true },
-      },
-    }),
-    result: (response) => answered(response, "responseRange").count,
-  }),
-  /** Gives how many keys there were. */
-  delete: (target: Target): Operation<number> => ({
-    request: (scope) => ({
-      request: {
-        case: "requestDeleteRange",
-        value: makeDeleteRangeRequest(scope.range(target)),
-      },
-    }),
-    result: (response) => answered(response, "responseDeleteRange").deleted,
-  }),
+  /** Writes a key. The result is the previous pair, if the option `previous` asks for it. */
+  put: (key: Bytes, value: Bytes, options: WriteOptions = {}): Operation<Pair | undefined> => {
+    checkOptions("op.put", options, writeRules);
+    return {
+      request: (scope) => putOperation(putRequest(scope, key, value, options)).request(scope),
+      result: (response, scope) => pairOf(answered(response, "responsePut").prevKv, scope),
+    };
+  },
+  /** Reads a key. The result is its pair, or undefined. */
+  get(this: void, key: Bytes): Operation<Pair | undefined> {
+    checkNoOptions("op.get", arguments[1]);
+    return {
+      request: (scope) => read(rangeRequest(scope, key)),
+      result: (response, scope) => pairOf(answered(response, "responseRange").kvs[0], scope),
+    };
+  },
+  /** Reads a range. The result is its pairs. */
+  list: (target: Target, options: RangeOptions = {}): Operation<Pair[]> => {
+    checkOptions("op.list", options, rangeRules);
+    return {
+      request: (scope) => read(rangeRequest(scope, target, options)),
+      result: (response, scope) =>
+        answered(response, "responseRange").kvs.map((encoded) => new Pair(encoded, scope)),
+    };
+  },
+  /** Counts the keys of a range. */
+  count(this: void, target: Target): Operation<number> {
+    checkNoOptions("op.count", arguments[1]);
+    return {
+      request: (scope) => read({ ...rangeRequest(scope, target), countOnly: true }),
+      result: (response) => answered(response, "responseRange").count,
+    };
+  },
+  /** Deletes a key or a range. The result is the number of deleted keys. */
+  delete(this: void, target: Target): Operation<number> {
+    checkNoOptions("op.delete", arguments[1]);
+    return {
+      request: (scope) => deleteOperation(scope.range(target)).request(scope),
+      result: (response) => answered(response, "responseDeleteRange").deleted,
+    };
+  },
 } as const;

@@ -1,73 +1,100 @@
 // A key with its value and revisions.
+import { isUtf8 } from "node:buffer";
 import { decodeKeyValue, type KeyValue } from "../core/proto/codecs/index.ts";
 import type { Scope } from "./keys.ts";
 
-/** Invalid UTF-8 throws. A byte order mark is kept. */
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+/** A longer value is decoded only when its text is read, so that it does not take twice its size. */
+const eagerTextBytesMax = 4096;
 
-export function textOf(bytes: Uint8Array, what: string): string {
-  try {
-    return decoder.decode(bytes);
-  } catch (cause) {
-    throw new TypeError(`${what} is not UTF-8 text: ask for its bytes`, { cause });
+const asBuffer = (bytes: Uint8Array): Buffer =>
+  Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+
+/** Returns undefined for bytes that are not UTF-8. A byte order mark is kept. */
+function decodeText(bytes: Uint8Array): string | undefined {
+  const text = asBuffer(bytes).toString();
+  return text.includes("\uFFFD") && !isUtf8(bytes) ? undefined : text;
+}
+
+function throwNotText(what: string): never {
+  throw new TypeError(`${what} is not UTF-8 text: ask for its bytes`);
+}
+
+export const textOf = (bytes: Uint8Array, what: string): string =>
+  decodeText(bytes) ?? throwNotText(what);
+
+// These are not enumerable, so that binary pairs can be compared, spread and cloned, too.
+const binaryKey: PropertyDescriptor = { get: () => throwNotText("the key") };
+const binaryText: PropertyDescriptor = { get: () => throwNotText("the value") };
+const lazyText: PropertyDescriptor = {
+  enumerable: true,
+  get(this: Pair) {
+    return asBuffer(this.bytes).toString();
+  },
+};
+
+/** Something that has a key: a pair, an event, or a change of a view. */
+export class Keyed {
+  /** The key as text. Reading it throws a TypeError if the key is not UTF-8. */
+  declare readonly key: string;
+  /** The key's bytes, without the prefix of the namespace. */
+  declare readonly keyBytes: Uint8Array;
+
+  constructor(keyBytes: Uint8Array) {
+    const key = decodeText(keyBytes);
+    if (key === undefined) Object.defineProperty(this, "key", binaryKey);
+    else this.key = key;
+    this.keyBytes = asBuffer(keyBytes);
   }
 }
 
-/** Values are bytes; `text` decodes them when it is asked for, and throws where they are no text. */
-export class Pair {
-  readonly #stored: KeyValue;
+/** A key and its value. The fields are plain data: they compare, spread and clone. */
+export class Pair extends Keyed {
+  /** The value as text. Reading it throws a TypeError if the value is not UTF-8. */
+  declare readonly text: string;
+  /** The value's bytes. */
+  readonly bytes: Uint8Array;
+  /** The revision that wrote this value. */
+  readonly modRevision: number;
+  /** The revision that created the key. */
+  readonly createRevision: number;
+  /** How often the key was written since it was created. */
+  readonly version: number;
+  /** The lease whose end deletes the key, or 0n. */
+  readonly lease: bigint;
   readonly #scope: Scope;
 
-  constructor(encoded: Uint8Array, scope: Scope) {
-    this.#stored = decodeKeyValue(encoded);
+  constructor(source: Uint8Array | KeyValue, scope: Scope) {
+    const stored = "modRevision" in source ? source : decodeKeyValue(source);
+    super(scope.strip(stored.key));
+    const { value } = stored;
+    const text = value.length > eagerTextBytesMax ? undefined : decodeText(value);
+    if (text !== undefined) this.text = text;
+    else Object.defineProperty(this, "text", isUtf8(value) ? lazyText : binaryText);
+    this.bytes = asBuffer(value);
+    this.modRevision = stored.modRevision;
+    this.createRevision = stored.createRevision;
+    this.version = stored.version;
+    this.lease = stored.lease;
     this.#scope = scope;
   }
 
-  /** The key as text. Throws if it is not UTF-8. */
-  get key(): string {
-    return textOf(this.keyBytes, "the key");
+  /** Returns the prefix of the namespace that a pair was read from. A copy of a pair has none. */
+  static prefixOf(pair: object): Uint8Array | undefined {
+    return #scope in pair ? pair.#scope.prefix : undefined;
   }
 
-  get keyBytes(): Uint8Array {
-    return this.#scope.strip(this.#stored.key);
-  }
-
-  get text(): string {
-    return textOf(this.#stored.value, "the value");
-  }
-
-  get bytes(): Uint8Array {
-    return this.#stored.value;
-  }
-
-  /** Parses the value as JSON, without validating its shape. */
+  /**
+   * Parses the value as JSON, without validating its shape.
+   * @throws {SyntaxError} If the value is not JSON.
+   */
   json(): unknown {
     return JSON.parse(this.text);
   }
 
-  /** The revision that wrote this value. */
-  get modRevision(): number {
-    return this.#stored.modRevision;
-  }
-
-  /** The revision that made the key. */
-  get createRevision(): number {
-    return this.#stored.createRevision;
-  }
-
-  /** How often the key was written since it was made. */
-  get version(): number {
-    return this.#stored.version;
-  }
-
-  /** The lease whose end deletes the key; 0n for none. */
-  get lease(): bigint {
-    return this.#stored.lease;
-  }
-
+  /** Returns a form for logs. Bytes that are not UTF-8 are replaced, and the lease is hexadecimal. */
   toJSON(): object {
     const { modRevision, createRevision, version } = this;
-    const [key, value] = [lossyText(this.keyBytes), lossyText(this.bytes)];
+    const [key, value] = [asBuffer(this.keyBytes).toString(), asBuffer(this.bytes).toString()];
     return { key, value, modRevision, createRevision, version, lease: this.lease.toString(16) };
   }
 
@@ -75,9 +102,6 @@ export class Pair {
     return this.toJSON();
   }
 }
-
-/** For people's eyes only. */
-const lossyText = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
 export const pairOf = (encoded: Uint8Array | undefined, scope: Scope): Pair | undefined =>
   encoded === undefined ? undefined : new Pair(encoded, scope);

@@ -1,90 +1,100 @@
-// What all parts of a client share: the wire, its time, and the limits that calls have by themselves.
+// What all parts of a client share: the wire, the watch and lease streams, and the default timeout.
+import { traceCall } from "./diagnostics.ts";
 import { LeaseKeeper } from "./lease/keeper.ts";
+import { type CallOptions, callRules, checkOptions } from "./options.ts";
 import { WatchHub } from "./watch/hub.ts";
-import type { WireCallOptions, ClientHost, UnaryMethod, Wire } from "./wire/index.ts";
+import {
+  abortScope,
+  type CallError,
+  type Host,
+  isClosed,
+  isInterrupted,
+  sleep,
+  type UnaryMethod,
+  type Wire,
+  type WireCallOptions,
+} from "./wire/index.ts";
 
-/** How long a call may take, and what ends it before. */
-export interface CallOptions {
-  /** An abort ends the call with `Canceled`; its reason is the error's cause. */
-  readonly signal?: AbortSignal | undefined;
-  /** Default: the client's timeout. Infinity disables it. */
-  readonly timeoutMs?: number | undefined;
-  /**
-   * Marks a write as safe to repeat, so it is retried when its outcome is unknown. Reads are always
-   * retried.
-   */
-  readonly idempotent?: boolean | undefined;
-}
-
-/** CallOptions for a call that runs until it succeeds or is aborted. */
-export const retryUntilAborted = (signal: AbortSignal | undefined): CallOptions => ({
-  signal,
-  timeoutMs: Infinity,
-  idempotent: true,
-});
+const retryMs = 250;
 
 export class Session {
   readonly wire: Wire;
-  readonly host: ClientHost;
+  readonly host: Host;
   readonly watches: WatchHub;
   readonly leases: LeaseKeeper;
-  /** For calls that name no limit. */
+  /** The timeout of calls that set none. */
   readonly timeoutMs: number;
 
   constructor(wire: Wire, timeoutMs: number) {
     this.wire = wire;
     this.host = wire.host;
-    this.watches = new WatchHub(this);
-    this.leases = new LeaseKeeper(this);
+    this.watches = new WatchHub(wire);
+    this.leases = new LeaseKeeper(wire);
     this.timeoutMs = timeoutMs;
   }
 
-  call<Request, Response>(
+  /** Checks a user's options, and makes the call. */
+  async call<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
-    limits: CallOptions & WireCallOptions = {},
+    options: CallOptions = {},
   ): Promise<Response> {
-    const { signal, endpoint, metadata, timeoutMs = this.timeoutMs } = limits;
-    const wanted = limits.idempotent === true ? { ...method, isRepeatable: true } : method;
-    return this.wire.call(wanted, request, {
+    checkOptions(method.path.slice(method.path.lastIndexOf("/") + 1), options, callRules);
+    return await this.send(method, request, options);
+  }
+
+  /** Makes a call whose options were checked. */
+  send<Request, Response>(
+    method: UnaryMethod<Request, Response>,
+    request: Partial<Request>,
+    { signal, endpoint, idempotent, onUnknownOutcome, timeoutMs }: WireCallOptions,
+  ): Promise<Response> {
+    const options = {
       signal,
       endpoint,
-      metadata,
-      timeoutMs: timeoutMs === Infinity ? undefined : timeoutMs,
-    });
+      idempotent,
+      onUnknownOutcome,
+      timeoutMs: this.limitOf(timeoutMs),
+    };
+    return traceCall(method.path, () => this.wire.call(method, request, options));
   }
 
-  close(): void {
-    this.leases.close();
-    this.wire.close();
+  /** Makes a call that is safe to repeat, through any outage, until it is answered or aborted. */
+  async retryUntilAborted<Request, Response>(
+    method: UnaryMethod<Request, Response>,
+    request: Partial<Request>,
+    options: Pick<WireCallOptions, "signal" | "onUnknownOutcome">,
+  ): Promise<Response> {
+    for (;;) {
+      try {
+        return await this.send(method, request, { ...options, ...unlimited });
+      } catch (error) {
+        if (options.signal?.aborted === true || !isTransient(error)) throw error;
+      }
+      await this.sleep(retryMs, options.signal);
+    }
   }
 
-  /** Combines signals and a timeout into one signal. `end` clears the timer. */
-  limit(
-    signals: readonly (AbortSignal | undefined)[],
-    timeoutMs: number | undefined,
-  ): { readonly signal: AbortSignal; readonly end: () => void } {
-    const own = new AbortController();
-    const given = signals.filter((signal) => signal !== undefined);
-    const late = new DOMException("The operation was aborted due to timeout", "TimeoutError");
-    const end =
-      timeoutMs === undefined || timeoutMs === Infinity
-        ? () => {}
-        : this.host.after(timeoutMs, () => own.abort(late));
-    return { signal: AbortSignal.any([own.signal, ...given]), end };
+  /** Returns a call's timeout as the wire takes it. */
+  limitOf(timeoutMs = this.timeoutMs): number | undefined {
+    return timeoutMs === Infinity ? undefined : timeoutMs;
   }
 
-  /** Resolves after `ms`, or at once when the signal aborts. */
-  pause(ms: number, signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      const done = (): void => {
-        cancel();
-        signal.removeEventListener("abort", done);
-        resolve();
-      };
-      const cancel = this.host.after(ms, done);
-      signal.addEventListener("abort", done);
-      if (signal.aborted) done();
-    });
+  /** Returns a signal that aborts with one of these, at the timeout, or when the client is closed. */
+  abortScope(signals: readonly (AbortSignal | undefined)[], timeoutMs?: number) {
+    return abortScope(this.host, [...signals, this.wire.closed], timeoutMs);
+  }
+
+  /** Resolves after `ms`, or at once when the signal aborts or the client is closed. */
+  async sleep(ms: number, signal: AbortSignal | undefined): Promise<void> {
+    using scope = this.abortScope([signal]);
+    await sleep(this.host, ms, scope.signal);
   }
 }
+
+/** The options of a call that is safe to repeat and has no timeout. */
+export const unlimited = { timeoutMs: Infinity, idempotent: true } as const;
+
+/** True if a call failed because of an outage, so that a later one may succeed. */
+export const isTransient = (error: unknown): boolean =>
+  isInterrupted(error as CallError) && !isClosed(error);

@@ -1,68 +1,131 @@
 // Optimistic transactions. All reads see one revision, and the writes happen only if nothing that was
 // read has changed.
+import { compareBytes, isOpenEnd, latin1FromBytes } from "../base/index.ts";
+import { makeKeyValue, type PutRequest } from "../core/proto/codecs/index.ts";
 import { type Condition, when } from "./conditions.ts";
+import { conflict, retryOnConflict } from "./conflicts.ts";
 import { isCompacted } from "./error.ts";
-import type { Bytes, Target } from "./keys.ts";
-import type { Namespace } from "./namespace.ts";
-import { op, type Operation, type WriteOptions } from "./operations.ts";
-import type { Pair } from "./pair.ts";
-import type { CallOptions } from "./session.ts";
+import type { Bytes, KeyRange, Scope, Target } from "./keys.ts";
+import {
+  deleteOperation,
+  putOperation,
+  putRequest,
+  rangeRequest,
+  type WriteOptions,
+  writeRules,
+} from "./operations.ts";
+import { type CallOptions, callRules, checkOptions } from "./options.ts";
+import { Pair, pairOf } from "./pair.ts";
+import type { Session } from "./session.ts";
+import { Txn } from "./txn.ts";
+import { abortable, methods } from "./wire/index.ts";
 
+/** The reads and writes of one run of `transact`. The writes are sent together at the end. */
 export class Draft {
-  readonly #space: Namespace;
-  readonly #limits: CallOptions;
-  /** Revision of the first read. Later reads use it too. */
-  #revision: number | undefined;
-  readonly #conditions: Condition[] = [];
-  readonly #writes: Operation<unknown>[] = [];
+  readonly #session: Session;
+  readonly #scope: Scope;
+  readonly #options: CallOptions;
+  /** The revision of the first read. Later reads use it too. */
+  #revision: Promise<number> | undefined;
+  readonly #conditions = new Map<string, Condition>();
+  /** The last put of each key that was not deleted afterwards. */
+  readonly #puts = new Map<string, PutRequest>();
+  readonly #deletes: KeyRange[] = [];
 
-  constructor(space: Namespace, limits: CallOptions) {
-    this.#space = space;
-    this.#limits = limits;
+  constructor(session: Session, scope: Scope, options: CallOptions) {
+    this.#session = session;
+    this.#scope = scope;
+    this.#options = options;
   }
 
-  /** Reads the state before this transaction, without its own writes. */
+  /**
+   * Reads a key, and sees this draft's own writes. A pair that the draft has put has the revisions 0.
+   * @throws {EtcdError} If the read fails.
+   */
   async get(key: Bytes): Promise<Pair | undefined> {
-    const options = { revision: this.#revision, ...this.#limits };
-    const { pairs, revision } = await this.#space.list(key, options).first();
-    this.#revision ??= revision;
-    const [pair] = pairs;
-    this.#conditions.push(when.modRevision(key, "=", pair?.modRevision ?? 0));
+    const stored = this.#scope.key(key);
+    const id = latin1FromBytes(stored);
+    const put = this.#puts.get(id);
+    if (put !== undefined) {
+      const { value, lease } = put;
+      return new Pair(makeKeyValue({ key: stored, value, lease }), this.#scope);
+    }
+    if (this.#deletes.some((range) => contains(range, stored))) return undefined;
+    const revision = this.#revision === undefined ? 0 : await this.#revision;
+    const request = rangeRequest(this.#scope, key, { revision });
+    const reading = this.#session.send(methods.range, request, this.#options);
+    this.#revision ??= reading.then(({ header }) => header?.revision ?? 0).catch(() => 0);
+    const pair = pairOf((await reading).kvs[0], this.#scope);
+    this.#conditions.set(id, when.modRevision(key, "=", pair?.modRevision ?? 0));
     return pair;
   }
 
-  put(key: Bytes, value: Bytes, options?: WriteOptions): void {
-    this.#writes.push(op.put(key, value, options));
+  /**
+   * Writes a key at the commit. A later put or delete of the key replaces this one.
+   * @throws {TypeError} If an option is wrong or unknown.
+   */
+  put(key: Bytes, value: Bytes, options: WriteOptions = {}): void {
+    checkOptions("draft.put", options, writeRules);
+    const request = putRequest(this.#scope, key, value, options);
+    const id = latin1FromBytes(request.key);
+    const earlier = this.#puts.get(id);
+    const keepsEarlier = request.ignoreLease && earlier !== undefined;
+    this.#puts.set(id, keepsEarlier ? { ...earlier, value: request.value } : request);
   }
 
+  /** Deletes a key or a range at the commit. */
   delete(target: Target): void {
-    this.#writes.push(op.delete(target));
+    const range = this.#scope.range(target);
+    for (const [id, { key }] of this.#puts) if (contains(range, key)) this.#puts.delete(id);
+    this.#deletes.push(range);
   }
 
-  /** False when something that was read has changed, and nothing was written. */
+  /** Sends the writes. Returns false if a key that was read has changed. `transact` calls this itself. */
   async commit(): Promise<boolean> {
-    const txn = this.#space
-      .txn()
-      .if(...this.#conditions)
-      .then(...this.#writes);
-    return (await txn.commit(this.#limits)).succeeded;
+    const puts = [...this.#puts.values()];
+    // The reads saw one revision, so without writes there is nothing to check.
+    if (puts.length === 0 && this.#deletes.length === 0) return true;
+    const keys = puts.map(({ key }) => key).sort(compareBytes);
+    const deletes = this.#deletes.flatMap((range) => without(range, keys));
+    const writes = [...deletes.map(deleteOperation), ...puts.map(putOperation)];
+    const txn = new Txn(this.#session, this.#scope, [...this.#conditions.values()], [writes, []]);
+    return (await txn.commit(this.#options)).succeeded;
   }
 }
 
-/** Does `work` again until it went through undisturbed. */
+function contains({ key: from, rangeEnd }: KeyRange, key: Uint8Array): boolean {
+  if (rangeEnd.length === 0) return compareBytes(key, from) === 0;
+  return compareBytes(key, from) >= 0 && (isOpenEnd(rangeEnd) || compareBytes(key, rangeEnd) < 0);
+}
+
+/** Cuts sorted keys out of a range, because etcd refuses a transaction that deletes and puts one key. */
+function without(range: KeyRange, keys: readonly Uint8Array[]): KeyRange[] {
+  const inside = keys.filter((key) => contains(range, key));
+  if (inside.length === 0) return [range];
+  if (range.rangeEnd.length === 0) return [];
+  const starts = [range.key, ...inside.map((key) => Buffer.concat([key, Uint8Array.of(0)]))];
+  return starts
+    .map((key, at) => ({ key, rangeEnd: inside[at] ?? range.rangeEnd }))
+    .filter((part, at) => at === inside.length || compareBytes(part.key, part.rangeEnd) < 0);
+}
+
+/** Runs `work` until it commits without a conflict. */
 export async function transact<Result>(
-  space: Namespace,
+  session: Session,
+  scope: Scope,
   work: (draft: Draft) => Promise<Result> | Result,
-  limits: CallOptions,
+  options: CallOptions,
 ): Promise<Result> {
-  for (;;) {
-    const draft = new Draft(space, limits);
+  checkOptions("transact", options, callRules);
+  return await retryOnConflict<Result>(session, options, async (signal) => {
+    const draft = new Draft(session, scope, { ...options, signal });
     try {
-      const result = await work(draft);
-      if (await draft.commit()) return result;
+      const result = await abortable(work(draft), signal);
+      return (await draft.commit()) ? result : conflict;
     } catch (error) {
-      // The revision that was read from is gone: the next one is as good.
-      if (!isCompacted(error)) throw error;
+      // The revision of the first read was compacted. A new run reads at a newer one.
+      if (isCompacted(error)) return conflict;
+      throw error;
     }
-  }
+  });
 }

@@ -1,10 +1,34 @@
-// Transactions: if all conditions hold, do this, or else that, in one step for everybody.
-import type { TxnRequest, TxnResponse } from "../core/proto/codecs/index.ts";
+// Transactions in etcd's own form: if all conditions hold, do this, or else that, atomically.
+import { Code } from "../core/errors/index.ts";
+import {
+  makeRangeRequest,
+  type RequestOp,
+  type TxnRequest,
+  type TxnResponse,
+} from "../core/proto/codecs/index.ts";
 import { type Condition, encodeCondition } from "./conditions.ts";
+import { isOutcomeUnknown } from "./error.ts";
 import type { Scope } from "./keys.ts";
 import type { Operation, OperationResults } from "./operations.ts";
-import type { CallOptions, Session } from "./session.ts";
-import { methods } from "./wire/index.ts";
+import {
+  type CallOptions,
+  callRules,
+  checkArgument,
+  checkOptions,
+  isObject,
+  rule,
+} from "./options.ts";
+import type { Session } from "./session.ts";
+import { CallError, methods } from "./wire/index.ts";
+
+const aCondition = rule("made by `when`", (value) => isObject(value) && "compares" in value);
+const anOperation = rule("made by `op`", (value) => isObject(value) && "request" in value);
+
+/** A transaction without writes is retried like any read. */
+const readOnlyTxn = { ...methods.txn, isRepeatable: true };
+
+const hasWrite = (branch: readonly RequestOp[]): boolean =>
+  branch.some(({ request }) => request?.case !== "requestRange");
 
 type Operations = readonly Operation<unknown>[];
 
@@ -21,6 +45,7 @@ export type TxnResult<Then extends Operations, Else extends Operations> =
       readonly results: OperationResults<Else>;
     };
 
+/** A transaction that is being built. Each method returns a new one, and `commit` sends it. */
 export class Txn<Then extends Operations = [], Else extends Operations = []> {
   readonly #session: Session;
   readonly #scope: Scope;
@@ -41,39 +66,78 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     this.#else = otherwise;
   }
 
-  /** More conditions: all must hold. */
+  /**
+   * Adds conditions. All must hold.
+   * @throws {TypeError} If one is not a condition.
+   */
   if(...conditions: readonly Condition[]): Txn<Then, Else> {
+    for (const condition of conditions) checkArgument("a condition", condition, aCondition);
     const all = [...this.#conditions, ...conditions];
     return new Txn(this.#session, this.#scope, all, [this.#then, this.#else]);
   }
 
-  /** Done when all conditions hold, in this order. */
-  // A promise is asked with functions, this with operations; the compiler refuses to await it.
+  /**
+   * Adds operations that run, in order, if all conditions hold.
+   * @throws {TypeError} If one is not an operation, or the transaction is awaited without `commit()`.
+   */
+  // `await` would pass functions here, and the compiler refuses those.
   // oxlint-disable-next-line unicorn/no-thenable
-  then<const More extends Operations>(...operations: More): Txn<More, Else> {
+  then<const More extends Operations>(...operations: More): Txn<[...Then, ...More], Else> {
     if (typeof operations[0] === "function") {
       throw new TypeError("a transaction is not a promise: await its commit()");
     }
-    return new Txn(this.#session, this.#scope, this.#conditions, [operations, this.#else]);
+    const branches = [joined(this.#then, operations), this.#else] as const;
+    return new Txn(this.#session, this.#scope, this.#conditions, branches);
   }
 
-  /** Done when one condition does not hold. */
-  else<const More extends Operations>(...operations: More): Txn<Then, More> {
-    return new Txn(this.#session, this.#scope, this.#conditions, [this.#then, operations]);
+  /**
+   * Adds operations that run if a condition does not hold.
+   * @throws {TypeError} If one is not an operation.
+   */
+  else<const More extends Operations>(...operations: More): Txn<Then, [...Else, ...More]> {
+    const branches = [this.#then, joined(this.#else, operations)] as const;
+    return new Txn(this.#session, this.#scope, this.#conditions, branches);
   }
 
+  /**
+   * Sends the transaction.
+   * @throws {EtcdError} If the cluster refuses it, or with `isOutcomeUnknown` if it may have been applied.
+   */
   async commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
-    const response = await this.#session.call(methods.txn, this.#request(), options);
+    checkOptions("commit", options, callRules);
+    const request = this.#request();
+    const { compare, success, failure } = request;
+    const method = hasWrite(success) || hasWrite(failure) ? methods.txn : readOnlyTxn;
+    let mayHaveRun = false;
+    const onUnknownOutcome = (): void => void (mayHaveRun = true);
+    const response = await this.#session
+      .send(method, request, { ...options, onUnknownOutcome })
+      .catch((error: unknown) => {
+        // A caller that starts again would read the result of its own write, and build on it.
+        throw isOutcomeUnknown(error) && compare.length > 0
+          ? error.with({ isRetryable: false })
+          : error;
+      });
+    // The earlier attempt may have taken the other branch, and so changed what this one found.
+    if (mayHaveRun && compare.length > 0 && hasWrite(response.succeeded ? failure : success)) {
+      const message =
+        "the outcome is unknown: an earlier attempt of this write may have been applied";
+      throw new CallError(Code.Unknown, message, { path: method.path, isOutcomeUnknown: true });
+    }
     return this.#result(response);
   }
 
   #request(): TxnRequest {
     const scope = this.#scope;
-    return {
-      compare: this.#conditions.map((condition) => encodeCondition(condition, scope)),
-      success: this.#then.map((operation) => operation.request(scope)),
-      failure: this.#else.map((operation) => operation.request(scope)),
-    };
+    const compare = this.#conditions.map((condition) => encodeCondition(condition, scope));
+    const success = this.#then.map((operation) => operation.request(scope));
+    const failure = this.#else.map((operation) => operation.request(scope));
+    if (compare[0] !== undefined && success.length + failure.length === 0) {
+      // Without a linearizable read, a member would judge the conditions by its own, maybe old, state.
+      const value = makeRangeRequest({ key: compare[0].key, countOnly: true });
+      failure.push({ request: { case: "requestRange", value } });
+    }
+    return { compare, success, failure };
   }
 
   #result({ header, succeeded, responses }: TxnResponse): TxnResult<Then, Else> {
@@ -85,4 +149,12 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     // Each operation has read its own answer; the compiler cannot follow it through the array.
     return { succeeded, revision, results } as unknown as TxnResult<Then, Else>;
   }
+}
+
+function joined<First extends Operations, More extends Operations>(
+  first: First,
+  more: More,
+): [...First, ...More] {
+  for (const operation of more) checkArgument("an operation", operation, anOperation);
+  return [...first, ...more];
 }

@@ -1,100 +1,153 @@
-// A part of the key space as a map in memory that follows the cluster: read once, then watched from the
-// next revision on, and read again when history was compacted meanwhile.
-import { latin1FromBytes } from "../base/index.ts";
-import { isCompacted } from "./error.ts";
-import { type Bytes, type Target, toBytes } from "./keys.ts";
-import type { Namespace } from "./namespace.ts";
-import { type Pair, textOf } from "./pair.ts";
-import { retryUntilAborted, type Session } from "./session.ts";
-import { abortedError, closedError, isClosed } from "./wire/index.ts";
+// A range of keys as a map in memory that follows the cluster. It starts a watch, reads the keys, and
+// applies the later events. After a broken stream it reads them again, which is right after a restore, too.
+import { equalBytes, latin1FromBytes } from "../base/index.ts";
+import { Code } from "../core/errors/index.ts";
+import { decodeEvent, EventType } from "../core/proto/codecs/index.ts";
+import { closing } from "./generators.ts";
+import { type Bytes, type Scope, type Target, toBytes } from "./keys.ts";
+import { Listing } from "./listing.ts";
+import { checkOptions, waitRules } from "./options.ts";
+import { Keyed, Pair } from "./pair.ts";
+import { isTransient, type Session, unlimited } from "./session.ts";
+import { Feed, needsReload } from "./watch/feed.ts";
+import {
+  abortable,
+  abortedError,
+  CallError,
+  type Cancel,
+  closedError,
+  isClosed,
+  onAbort,
+} from "./wire/index.ts";
 
-export class Change {
-  readonly keyBytes: Uint8Array;
-  /** Undefined: the key is gone. */
+/** A key of a view that was written or deleted. */
+export class Change extends Keyed {
+  /** The new pair, or undefined if the key was deleted. */
   readonly pair: Pair | undefined;
 
   constructor(keyBytes: Uint8Array, pair: Pair | undefined) {
-    this.keyBytes = keyBytes;
+    super(keyBytes);
     this.pair = pair;
-  }
-
-  /** The key as text. Throws if it is not UTF-8. */
-  get key(): string {
-    return textOf(this.keyBytes, "the key");
   }
 }
 
+/** The options of `view` and of `until`. */
 export interface ViewOptions {
-  /** Ends the view. */
+  /** An abort closes the view, or ends the wait of `until`. */
   readonly signal?: AbortSignal | undefined;
-  /** CallOptions the wait for the first contents, or for the condition of `until`. No limit by default. */
+  /** Limits the wait for the first contents, or for the condition of `until`. Default: no timeout. */
   readonly timeoutMs?: number | undefined;
+}
+
+export interface ViewSource {
+  readonly session: Session;
+  readonly scope: Scope;
+  readonly target: Target;
+  /** Runs for each pair before the view shows it. It must not throw. */
+  readonly prepare?: (pair: Pair) => Promise<void>;
 }
 
 interface Listener {
   onChange(id: string, change: Change): void;
-  /** After the changes of one revision, and at the end. */
-  onRevision(): void;
+  /** Called after a batch of changes, and when `isCurrent` changes or the view ends. */
+  onUpdate(): void;
 }
 
-/** One character a byte, so that any key will do. */
+/** Clients that lose the same member do not all read again at once. */
+const reloadMsMax = 100;
+
+/** Has one character for each byte, so that any key can be a key of a Map. */
 const idOf = (key: Bytes): string => latin1FromBytes(toBytes(key));
 
+/**
+ * A map in memory that follows the cluster. It keeps its contents during an outage. Its reads throw an
+ * `EtcdError` once it can never follow again, as after the client was closed or a permission was revoked.
+ */
 export class View implements Iterable<[string, Pair]>, AsyncDisposable {
-  readonly #session: Session;
-  readonly #space: Namespace;
-  readonly #target: Target;
-  readonly #abort = new AbortController();
-  readonly #signal: AbortSignal;
+  readonly #source: ViewSource;
+  readonly #lifetime: ReturnType<Session["abortScope"]>;
   readonly #listeners = new Set<Listener>();
   readonly #pairs = new Map<string, Pair>();
+  /** The watch that brings the changes after `#revision`. Undefined while the keys are being read. */
+  #feed: Feed | undefined;
+  #wasCurrent = false;
   #revision = 0;
   #failure: unknown;
 
-  private constructor(session: Session, space: Namespace, target: Target, { signal }: ViewOptions) {
-    this.#session = session;
-    this.#space = space;
-    this.#target = target;
-    const own = this.#abort.signal;
-    this.#signal = signal === undefined ? own : AbortSignal.any([own, signal]);
+  private constructor(source: ViewSource, signal: AbortSignal | undefined) {
+    const { wire } = source.session;
+    this.#source = source;
+    this.#lifetime = source.session.abortScope([signal]);
+    if (this.#lifetime.signal.aborted) return;
+    const unsubscribe = wire.onChange(() => {
+      if (this.isCurrent !== this.#wasCurrent) this.#notify();
+    });
+    onAbort(this.#lifetime.signal, () => {
+      unsubscribe();
+      if (wire.closed.aborted) this.#failure ??= closedError();
+      this.#notify();
+    });
   }
 
-  /** Resolves when everything is there. */
-  static async open(
-    session: Session,
-    space: Namespace,
-    target: Target,
-    options: ViewOptions,
-  ): Promise<View> {
-    const view = new View(session, space, target, options);
-    const { signal, end } = session.limit([view.#signal], options.timeoutMs);
-    await view.#load(signal).finally(end);
+  /** Resolves when the view has its first contents. */
+  static async open(source: ViewSource, options: ViewOptions): Promise<View> {
+    checkOptions("view", options, waitRules);
+    const { session } = source;
+    const view = new View(source, options.signal);
+    using opening = session.abortScope([options.signal], options.timeoutMs);
+    // No outage explains a refused certificate, so waiting would only hide it.
+    let tlsError: string | undefined;
+    const unsubscribe = session.wire.onChange(() => {
+      tlsError ??= session.wire.tlsError;
+      if (tlsError !== undefined) opening.abort();
+    });
+    try {
+      await abortable(view.#reload(), opening.signal);
+    } catch (error) {
+      view.close();
+      throw tlsError === undefined ? error : new CallError(Code.Unavailable, tlsError);
+    } finally {
+      unsubscribe();
+    }
     // This never rejects. A failure is thrown at the next read.
     void view.#follow();
     return view;
   }
 
-  /** The map shows the cluster as it was at this revision, or later. */
+  /** The view shows the cluster as it was at this revision. After a restore it can be lower than before. */
   get revision(): number {
     return this.#revision;
   }
 
+  /**
+   * True while the view follows a member that serves. False during an outage, until the keys were read
+   * again. A frozen member or a silent connection is noticed within six seconds.
+   */
+  get isCurrent(): boolean {
+    return this.#feed?.isHealthy === true;
+  }
+
+  /** The number of keys. */
   get size(): number {
-    return this.#current.size;
+    return this.#contents.size;
   }
 
+  /** Returns the pair of a key, or undefined. */
   get(key: Bytes): Pair | undefined {
-    return this.#current.get(idOf(key));
+    return this.#contents.get(idOf(key));
   }
 
+  /** Returns true if the key exists. */
   has(key: Bytes): boolean {
-    return this.#current.has(idOf(key));
+    return this.#contents.has(idOf(key));
   }
 
+  /** Iterates over the pairs, in no particular order. */
   values(): IterableIterator<Pair> {
-    return this.#current.values();
+    return this.#contents.values();
   }
 
+  /** Iterates over the keys as text. */
   *keys(): Generator<string, void, undefined> {
     for (const pair of this.values()) yield pair.key;
   }
@@ -103,57 +156,67 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     for (const pair of this.values()) yield [pair.key, pair];
   }
 
-  /** What changes from now on; a loop that takes its time gets the last state of each key only. */
-  async *changes({ signal }: Pick<ViewOptions, "signal"> = {}): AsyncGenerator<
-    Change,
-    void,
-    undefined
-  > {
+  /**
+   * Yields what changes after this call. A slow loop gets only the last state of each key. The loop ends
+   * when the signal aborts, or when the view or the client is closed.
+   */
+  changes(options: Pick<ViewOptions, "signal"> = {}): AsyncGenerator<Change, void, undefined> {
+    checkOptions("changes", options, { signal: waitRules["signal"]! });
+    const scope = this.#source.session.abortScope([options.signal, this.#lifetime.signal]);
     const waiting = new Map<string, Change>();
     let wake = (): void => {};
     const listener: Listener = {
       onChange: (id, change) => void waiting.set(id, change),
-      onRevision: () => wake(),
+      onUpdate: () => wake(),
     };
-    const leave = this.#listen(listener, signal);
-    try {
+    if (!scope.signal.aborted) onAbort(scope.signal, this.#listen(listener));
+    onAbort(scope.signal, () => wake());
+    const failure = (): unknown => (isClosed(this.#failure) ? undefined : this.#failure);
+    async function* drain(): AsyncGenerator<Change, void, undefined> {
+      using _ = scope;
       for (;;) {
         for (const [id, change] of waiting) {
           waiting.delete(id);
           yield change;
         }
-        if (signal?.aborted === true || this.#signal.aborted || isClosed(this.#failure)) return;
-        if (this.#failure !== undefined) throw this.#failure;
+        if (failure() !== undefined) throw failure();
+        if (scope.signal.aborted) return;
         await new Promise<void>((resolve) => (wake = resolve));
       }
-    } finally {
-      leave();
     }
+    return closing(drain(), () => scope.abort());
   }
 
-  /** Resolves as soon as `holds` is true of the view. */
-  until(holds: (view: this) => boolean, options: ViewOptions = {}): Promise<void> {
-    const { signal, end } = this.#session.limit([options.signal], options.timeoutMs);
-    return new Promise<void>((resolve, reject) => {
-      const look = (): void => {
+  /**
+   * Resolves as soon as `holds` is true of the view. It is called after each change, also of `isCurrent`.
+   * @throws {EtcdError} At the timeout, on an abort, or when the view is closed.
+   * @example await view.until((now) => now.isCurrent && now.has("config/a"), { timeoutMs: 5000 });
+   */
+  async until(holds: (view: this) => boolean, options: ViewOptions = {}): Promise<void> {
+    checkOptions("until", options, waitRules);
+    using scope = this.#source.session.abortScope([options.signal], options.timeoutMs);
+    const { signal } = scope;
+    await new Promise<void>((resolve, reject) => {
+      const poll = (): void => {
         try {
           if (this.#failure !== undefined) throw this.#failure;
-          const isOver = signal.aborted || this.#signal.aborted;
           if (holds(this)) resolve();
-          else if (isOver) reject(signal.aborted ? abortedError(signal) : closedError());
+          else if (signal.aborted) reject(abortedError(signal));
+          else if (this.#lifetime.signal.aborted) reject(closedError());
           else return;
         } catch (error) {
           reject(error);
         }
-        leave();
+        for (const cancel of cancels) cancel();
       };
-      const leave = this.#listen({ onChange: () => {}, onRevision: look }, signal);
-      look();
-    }).finally(end);
+      const cancels = [this.#listen({ onChange() {}, onUpdate: poll }), onAbort(signal, poll)];
+      poll();
+    });
   }
 
+  /** Stops following the cluster. The contents stay as they are. */
   close(): void {
-    this.#abort.abort(closedError());
+    this.#lifetime.abort();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -161,89 +224,124 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     return Promise.resolve();
   }
 
-  get #current(): ReadonlyMap<string, Pair> {
-    // What cannot follow the cluster any more must not look as if it did.
+  get #contents(): ReadonlyMap<string, Pair> {
     if (this.#failure !== undefined) throw this.#failure;
     return this.#pairs;
   }
 
-  #listen(listener: Listener, signal: AbortSignal | undefined): () => void {
-    const wake = (): void => listener.onRevision();
+  #listen(listener: Listener): Cancel {
     this.#listeners.add(listener);
-    this.#signal.addEventListener("abort", wake);
-    signal?.addEventListener("abort", wake);
-    return () => {
-      this.#listeners.delete(listener);
-      this.#signal.removeEventListener("abort", wake);
-      signal?.removeEventListener("abort", wake);
-    };
+    return () => this.#listeners.delete(listener);
   }
 
   async #follow(): Promise<void> {
-    for (;;) {
-      try {
-        const from = { revision: this.#revision + 1, signal: this.#signal };
-        for await (const { revision, events } of this.#space.watch(this.#target, from).batches()) {
-          for (const event of events) {
-            this.#change(event.keyBytes, event.type === "put" ? event : undefined);
-          }
-          this.#arrivedAt(revision);
-        }
-        return this.#fail(closedError());
-      } catch (error) {
-        if (!isCompacted(error)) return this.#fail(error);
+    const { session } = this.#source;
+    const { signal } = this.#lifetime;
+    try {
+      while (!signal.aborted) {
+        await this.#applyEvents();
+        this.#feed = undefined;
+        this.#notify();
+        await session.sleep(reloadMsMax * session.host.random(), signal);
+        await this.#reload();
       }
-      try {
-        await this.#load(this.#signal);
-      } catch (error) {
-        return this.#fail(error);
+    } catch (error) {
+      if (signal.aborted) return;
+      this.#failure = error;
+      this.close();
+    }
+  }
+
+  /** Returns when the watch has ended and the keys must be read again. */
+  async #applyEvents(): Promise<void> {
+    const { scope, prepare } = this.#source;
+    for (;;) {
+      const response = await this.#feed?.take().catch((error: unknown) => {
+        if (!needsReload(error)) throw error;
+      });
+      if (response === undefined) return;
+      // The watch began before the read, so its first events may be in the contents already.
+      const events = response.events
+        .map((encoded) => decodeEvent(encoded))
+        .map(({ type, kv }) => ({ isPut: type !== EventType.DELETE, pair: new Pair(kv!, scope) }))
+        .filter(({ pair }) => pair.modRevision > this.#revision);
+      if (prepare !== undefined) for (const one of events) if (one.isPut) await prepare(one.pair);
+      for (const [at, { isPut, pair }] of events.entries()) {
+        this.#change(pair.keyBytes, isPut ? pair : undefined);
+        if (events[at + 1]?.pair.modRevision === pair.modRevision) continue;
+        this.#revision = pair.modRevision;
+        this.#notify();
       }
     }
   }
 
-  /** Reads everything, and reports what is different. */
-  async #load(signal: AbortSignal): Promise<void> {
+  /** Starts a watch, reads all keys, and reports what is different. It outlasts any outage. */
+  async #reload(): Promise<void> {
+    const { session, scope, target } = this.#source;
+    const { signal } = this.#lifetime;
     for (;;) {
+      const feed = new Feed(session.watches, scope.range(target), {
+        onInterruption: "fail",
+        signal,
+      });
       try {
-        const found = new Map<string, Pair>();
-        let at = 0;
-        const listing = this.#space.list(this.#target, retryUntilAborted(signal));
-        for await (const { pairs, revision } of listing.pages()) {
-          for (const pair of pairs) found.set(idOf(pair.keyBytes), pair);
-          at = revision;
-        }
-        return this.#replace(found, at);
+        await feed.ready;
+        const { pairs, revision } = await this.#readAll(signal);
+        // The events of a watch that has ended meanwhile may belong to another history.
+        this.#feed = feed.isOver ? undefined : feed;
+        return this.#replace(pairs, revision);
       } catch (error) {
-        // History can be compacted between two pages, too.
-        if (!isCompacted(error)) throw error;
+        feed.end(undefined);
+        if (signal.aborted || !(needsReload(error) || isTransient(error))) throw error;
       }
+      await session.sleep(reloadMsMax, signal);
     }
+  }
+
+  async #readAll(signal: AbortSignal): Promise<{ pairs: Map<string, Pair>; revision: number }> {
+    const { session, scope, target, prepare } = this.#source;
+    const found = { pairs: new Map<string, Pair>(), revision: 0 };
+    for await (const page of new Listing(session, scope, target, {
+      signal,
+      ...unlimited,
+    }).pages()) {
+      for (const pair of page.pairs) found.pairs.set(idOf(pair.keyBytes), pair);
+      if (prepare !== undefined) for (const pair of page.pairs) await prepare(pair);
+      found.revision = page.revision;
+    }
+    return found;
   }
 
   #replace(found: ReadonlyMap<string, Pair>, revision: number): void {
-    for (const [id, pair] of this.#pairs)
+    for (const [id, pair] of this.#pairs) {
       if (!found.has(id)) this.#change(pair.keyBytes, undefined);
-    for (const [id, pair] of found) {
-      if (this.#pairs.get(id)?.modRevision !== pair.modRevision) this.#change(pair.keyBytes, pair);
     }
-    this.#arrivedAt(revision);
+    for (const [id, pair] of found) {
+      if (!isSame(this.#pairs.get(id), pair)) this.#change(pair.keyBytes, pair);
+    }
+    this.#revision = revision;
+    this.#notify();
   }
 
   #change(key: Uint8Array, pair: Pair | undefined): void {
     const id = idOf(key);
     if (pair === undefined) this.#pairs.delete(id);
     else this.#pairs.set(id, pair);
+    if (this.#listeners.size === 0) return;
     const change = new Change(key, pair);
     for (const listener of this.#listeners) listener.onChange(id, change);
   }
 
-  #arrivedAt(revision: number): void {
-    this.#revision = revision;
-    for (const listener of this.#listeners) listener.onRevision();
-  }
-
-  #fail(error: unknown): void {
-    if (!this.#signal.aborted) this.#failure = error;
-    for (const listener of this.#listeners) listener.onRevision();
+  #notify(): void {
+    this.#wasCurrent = this.isCurrent;
+    for (const listener of this.#listeners) listener.onUpdate();
   }
 }
+
+/** After a restore, one revision can have written two different values. */
+const isSame = (before: Pair | undefined, now: Pair): boolean =>
+  before?.modRevision === now.modRevision &&
+  before.createRevision === now.createRevision &&
+  before.version === now.version &&
+  before.lease === now.lease &&
+  equalBytes(before.bytes, now.bytes);

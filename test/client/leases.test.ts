@@ -5,13 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Code, isLeaseNotFound, type Lock } from "../../src/client/index.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { until } from "../until.ts";
-import { Cable, testsOnEachServer } from "./servers.ts";
-
-const aborted = (signal: AbortSignal): Promise<unknown> =>
-  new Promise((resolve) => {
-    if (signal.aborted) resolve(signal.reason);
-    signal.addEventListener("abort", () => resolve(signal.reason));
-  });
+import { aborted, Cable, testsOnEachServer } from "./servers.ts";
 
 /** Short enough to wait for, and long enough to outlast a stall of a busy machine. */
 const ttlSeconds = 6;
@@ -72,7 +66,7 @@ onEach("a lock has one owner at a time, with tokens that grow", async (stage) =>
   assert.equal(await etcd.count({ prefix: "lock/one/" }), 0);
 });
 
-onEach("whoever gives up waiting leaves the line", async (stage) => {
+onEach("a waiter that gives up leaves the queue", async (stage) => {
   const etcd = stage.connect();
   await using held = await etcd.lock("lock/busy");
   assert.equal(await etcd.tryLock("lock/busy"), undefined);
@@ -86,11 +80,11 @@ onEach("whoever gives up waiting leaves the line", async (stage) => {
   assert.equal(held.lost.aborted, false);
 });
 
-onEach("cut connections cost nobody a lock, an office or a place in the line", async (stage) => {
+onEach("cut connections cost nobody a lock, a leadership or a turn in the queue", async (stage) => {
   const etcd = stage.connect();
   await using cable = await Cable.to(stage.server.endpoint);
   const far = stage.connect({ endpoints: cable.endpoint });
-  await using office = await far.election("cut").campaign("far");
+  await using leadership = await far.election("cut").campaign("far");
   const held = await etcd.lock("lock/cut");
   const waiting = far.lock("lock/cut");
   while ((await etcd.count({ prefix: "lock/cut/" })) < 2) await pause(20);
@@ -101,7 +95,7 @@ onEach("cut connections cost nobody a lock, an office or a place in the line", a
   await held.release();
   await using lock = await waiting;
   assert.ok(lock.fencingToken > held.fencingToken);
-  assert.deepEqual([lock.lost.aborted, office.lost.aborted], [false, false]);
+  assert.deepEqual([lock.lost.aborted, leadership.lost.aborted], [false, false]);
   assert.equal((await etcd.election("cut").leader())?.text, "far");
 });
 

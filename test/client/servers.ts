@@ -54,7 +54,9 @@ export class Cable implements AsyncDisposable {
   readonly endpoint: string;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
+  readonly #forgotten = new WeakSet<Socket>();
   #isSilent = false;
+  #losesAnswerTo: string | undefined;
 
   private constructor(server: Server) {
     this.#server = server;
@@ -74,7 +76,14 @@ export class Cable implements AsyncDisposable {
         [far, near],
       ] as const) {
         cable.#sockets.add(from);
-        from.on("data", (bytes) => cable.#isSilent || to.write(bytes));
+        from.on("data", (bytes: Buffer) => {
+          if (cable.#isSilent || cable.#forgotten.has(from)) return;
+          to.write(bytes);
+          if (from !== near || cable.#losesAnswerTo === undefined) return;
+          if (!bytes.includes(cable.#losesAnswerTo)) return;
+          cable.#losesAnswerTo = undefined;
+          cable.#forgotten.add(far).add(near);
+        });
         from.on("error", () => {});
         from.on("close", () => {
           cable.#sockets.delete(from);
@@ -95,6 +104,16 @@ export class Cable implements AsyncDisposable {
     this.#isSilent = true;
   }
 
+  /** The connections that stand go silent for good, as behind a NAT. New ones work. */
+  forget(): void {
+    for (const socket of this.#sockets) this.#forgotten.add(socket);
+  }
+
+  /** The next request with this text reaches the server. Its connection then goes silent. */
+  loseAnswerTo(text: string): void {
+    this.#losesAnswerTo = text;
+  }
+
   speak(): void {
     this.#isSilent = false;
   }
@@ -105,7 +124,14 @@ export class Cable implements AsyncDisposable {
   }
 }
 
-/** Takes so many, and leaves the loop. */
+/** Resolves with the signal's reason. */
+export const aborted = (signal: AbortSignal): Promise<unknown> =>
+  new Promise((resolve) => {
+    if (signal.aborted) resolve(signal.reason);
+    signal.addEventListener("abort", () => resolve(signal.reason));
+  });
+
+/** Takes this many items, and leaves the loop. */
 export async function take<Item>(from: AsyncIterable<Item>, count: number): Promise<Item[]> {
   const taken: Item[] = [];
   if (count === 0) return taken;

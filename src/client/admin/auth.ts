@@ -1,9 +1,11 @@
 // Users, roles and what they may do.
 import { makePermission, PermissionType } from "../../core/proto/codecs/index.ts";
 import type { Scope, Target } from "../keys.ts";
-import type { CallOptions, Session } from "../session.ts";
+import { type CallOptions, checkArgument, oneOf } from "../options.ts";
+import type { Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
 
+/** What a permission allows. */
 export type Access = "read" | "write" | "readwrite";
 
 const accesses: Readonly<Record<Access, number>> = {
@@ -12,13 +14,17 @@ const accesses: Readonly<Record<Access, number>> = {
   readwrite: PermissionType.READWRITE,
 };
 
-/** Keys from `key` up to, not including, `rangeEnd`; only `key` where that is empty. */
+/** Access to the keys from `key` up to `rangeEnd`, which is excluded. An empty `rangeEnd` means one key. */
 export interface Permission {
   readonly access: Access;
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
 }
 
+/**
+ * Users, roles and permissions. While authentication is on, most calls need the role `root`, and throw an
+ * `EtcdError` without it: see `isPermissionDenied`.
+ */
 export class Auth {
   readonly #session: Session;
   readonly #scope: Scope;
@@ -28,67 +34,112 @@ export class Auth {
     this.#scope = scope;
   }
 
-  /** There must be a user `root` with the role `root`. */
+  /**
+   * Turns authentication on.
+   * @throws {EtcdError} If there is no user `root` with the role `root`.
+   */
   async enable(options?: CallOptions): Promise<void> {
     await this.#session.call(methods.authEnable, {}, options);
   }
 
+  /** Turns authentication off. Users and roles stay. */
   async disable(options?: CallOptions): Promise<void> {
     await this.#session.call(methods.authDisable, {}, options);
   }
 
+  /** Returns true if authentication is on. */
   async isEnabled(options?: CallOptions): Promise<boolean> {
     return (await this.#session.call(methods.authStatus, {}, options)).enabled;
   }
 
-  /** Returns a token for `connect({ token })`. */
+  /**
+   * Returns a token for `connect({ token })`.
+   * @throws {EtcdError} If the name or password is wrong, or authentication is off.
+   */
   async authenticate(name: string, password: string, options?: CallOptions): Promise<string> {
     return (await this.#session.call(methods.authenticate, { name, password }, options)).token;
   }
 
-  /** Without a password the user can only come with a certificate of that name. */
+  /**
+   * Adds a user. Without a password, it can only log in with a certificate of that name.
+   * @throws {EtcdError} If the user exists.
+   */
   async addUser(name: string, password?: string, options?: CallOptions): Promise<void> {
     const noPassword = password === undefined;
     const request = { name, password: password ?? "", options: { noPassword } };
     await this.#session.call(methods.userAdd, request, options);
   }
 
+  /**
+   * Deletes a user.
+   * @throws {EtcdError} If the user does not exist.
+   */
   async deleteUser(name: string, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.userDelete, { name }, options);
   }
 
+  /**
+   * Sets a user's password, and ends its tokens.
+   * @throws {EtcdError} If the user does not exist.
+   */
   async changePassword(name: string, password: string, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.userChangePassword, { name, password }, options);
   }
 
+  /** Returns the names of all users. */
   async users(options?: CallOptions): Promise<string[]> {
     return (await this.#session.call(methods.userList, {}, options)).users;
   }
 
+  /**
+   * Returns the names of a user's roles.
+   * @throws {EtcdError} If the user does not exist.
+   */
   async rolesOf(user: string, options?: CallOptions): Promise<string[]> {
     return (await this.#session.call(methods.userGet, { name: user }, options)).roles;
   }
 
+  /**
+   * Gives a role to a user.
+   * @throws {EtcdError} If the user or the role does not exist.
+   */
   async grantRole(user: string, role: string, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.userGrantRole, { user, role }, options);
   }
 
+  /**
+   * Takes a role from a user.
+   * @throws {EtcdError} If the user does not have it.
+   */
   async revokeRole(user: string, role: string, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.userRevokeRole, { name: user, role }, options);
   }
 
+  /**
+   * Adds a role without permissions.
+   * @throws {EtcdError} If the role exists.
+   */
   async addRole(name: string, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.roleAdd, { name }, options);
   }
 
+  /**
+   * Deletes a role, and takes it from its users.
+   * @throws {EtcdError} If the role does not exist.
+   */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.roleDelete, { role: name }, options);
   }
 
+  /** Returns the names of all roles. */
   async roles(options?: CallOptions): Promise<string[]> {
     return (await this.#session.call(methods.roleList, {}, options)).roles;
   }
 
+  /**
+   * Returns a role's permissions.
+   * @throws {EtcdError} If the role does not exist.
+   */
   async permissionsOf(role: string, options?: CallOptions): Promise<Permission[]> {
     const { perm } = await this.#session.call(methods.roleGet, { role }, options);
     return perm.map(({ permType, key, rangeEnd }) => ({
@@ -98,13 +149,22 @@ export class Auth {
     }));
   }
 
+  /**
+   * Gives a role access to a key or a range.
+   * @throws {EtcdError} If the role does not exist.
+   * @example await etcd.auth.allow("app", "readwrite", { prefix: "app/" });
+   */
   async allow(role: string, access: Access, target: Target, options?: CallOptions): Promise<void> {
+    checkArgument("the access", access, oneOf(...Object.keys(accesses)));
     const range = this.#scope.range(target);
     const perm = makePermission({ permType: accesses[access], ...range });
     await this.#session.call(methods.roleGrantPermission, { name: role, perm }, options);
   }
 
-  /** Takes back what `allow` gave for this very target. */
+  /**
+   * Takes back what `allow` gave for exactly this target.
+   * @throws {EtcdError} If the role has no such permission.
+   */
   async disallow(role: string, target: Target, options?: CallOptions): Promise<void> {
     const range = this.#scope.range(target);
     await this.#session.call(methods.roleRevokePermission, { role, ...range }, options);

@@ -1,9 +1,11 @@
 // The members of the cluster.
 import type { Member } from "../../core/proto/codecs/index.ts";
-import type { CallOptions, Session } from "../session.ts";
+import { type CallOptions, callRules, checkOptions, is } from "../options.ts";
+import type { Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
 import type { AtMember } from "./maintenance.ts";
 
+/** A member, as the cluster lists it. */
 export interface ClusterMember {
   readonly id: bigint;
   /** Empty until the member has started for the first time. */
@@ -21,6 +23,7 @@ const memberOf = ({ ID, name, peerURLs, clientURLs, isLearner }: Member): Cluste
   isLearner,
 });
 
+/** The members of the cluster. Each call throws an `EtcdError` if it is refused or not answered. */
 export class Cluster {
   readonly #session: Session;
 
@@ -28,17 +31,17 @@ export class Cluster {
     this.#session = session;
   }
 
-  /** With `serializable` a member answers from its own state, also without a quorum. */
-  async members({
-    serializable = false,
-    ...limits
-  }: { readonly serializable?: boolean } & AtMember = {}): Promise<ClusterMember[]> {
-    const request = { linearizable: !serializable };
-    const { members } = await this.#session.call(methods.memberList, request, limits);
+  /** Lists the members. With `serializable` a member answers from its own state, also without a quorum. */
+  async members(
+    options: { readonly serializable?: boolean } & AtMember = {},
+  ): Promise<ClusterMember[]> {
+    checkOptions("members", options, { serializable: is.boolean, ...callRules });
+    const request = { linearizable: options.serializable !== true };
+    const { members } = await this.#session.send(methods.memberList, request, options);
     return members.map(memberOf);
   }
 
-  /** The cluster's id. It needs no quorum. */
+  /** Returns the cluster's id. It needs no quorum. */
   async id(options?: AtMember): Promise<bigint> {
     const { header } = await this.#session.call(
       methods.memberList,
@@ -48,33 +51,49 @@ export class Cluster {
     return header?.clusterId ?? 0n;
   }
 
-  /** Talks to the members that the cluster names from now on, instead of the given endpoints. */
-  async sync(limits?: CallOptions): Promise<readonly string[]> {
-    const voters = (await this.members(limits)).filter((one) => one.name !== "" && !one.isLearner);
+  /** Replaces the client's endpoints with the client URLs of the voting members, and returns them. */
+  async sync(options?: CallOptions): Promise<readonly string[]> {
+    const voters = (await this.members(options)).filter((one) => one.name !== "" && !one.isLearner);
     const endpoints = voters.flatMap(({ clientUrls }) => clientUrls);
     if (endpoints.length > 0) this.#session.wire.setEndpoints(endpoints);
     return this.#session.wire.endpoints;
   }
 
-  /** A learner gets everything and has no vote until it is promoted. */
+  /**
+   * Adds a member. A learner receives the log, but has no vote until it is promoted.
+   * @throws {EtcdError} If a peer URL is in use, or the cluster is not healthy enough.
+   */
   async add(
     peerUrls: readonly string[],
-    { isLearner = false, ...limits }: { readonly isLearner?: boolean } & CallOptions = {},
+    options: { readonly isLearner?: boolean } & CallOptions = {},
   ): Promise<ClusterMember> {
-    const request = { peerURLs: [...peerUrls], isLearner };
-    const { member } = await this.#session.call(methods.memberAdd, request, limits);
+    checkOptions("add", options, { isLearner: is.boolean, ...callRules });
+    const request = { peerURLs: [...peerUrls], isLearner: options.isLearner ?? false };
+    const { member } = await this.#session.send(methods.memberAdd, request, options);
     return memberOf(member!);
   }
 
-  async remove(id: bigint, limits?: CallOptions): Promise<void> {
-    await this.#session.call(methods.memberRemove, { ID: id }, limits);
+  /**
+   * Removes a member.
+   * @throws {EtcdError} If there is no such member, or the rest would have no quorum.
+   */
+  async remove(id: bigint, options?: CallOptions): Promise<void> {
+    await this.#session.call(methods.memberRemove, { ID: id }, options);
   }
 
-  async update(id: bigint, peerUrls: readonly string[], limits?: CallOptions): Promise<void> {
-    await this.#session.call(methods.memberUpdate, { ID: id, peerURLs: [...peerUrls] }, limits);
+  /**
+   * Replaces a member's peer URLs.
+   * @throws {EtcdError} If there is no such member.
+   */
+  async update(id: bigint, peerUrls: readonly string[], options?: CallOptions): Promise<void> {
+    await this.#session.call(methods.memberUpdate, { ID: id, peerURLs: [...peerUrls] }, options);
   }
 
-  async promote(id: bigint, limits?: CallOptions): Promise<void> {
-    await this.#session.call(methods.memberPromote, { ID: id }, limits);
+  /**
+   * Gives a learner a vote.
+   * @throws {EtcdError} If the member is no learner, or has not caught up.
+   */
+  async promote(id: bigint, options?: CallOptions): Promise<void> {
+    await this.#session.call(methods.memberPromote, { ID: id }, options);
   }
 }

@@ -1,16 +1,20 @@
 // Leases of others, by their ids.
+import { leaseNotFoundError } from "../error.ts";
 import type { Scope } from "../keys.ts";
-import type { CallOptions, Session } from "../session.ts";
+import { type CallOptions, checkOptions, waitRules } from "../options.ts";
+import type { Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
 
+/** A lease, as the cluster sees it. */
 export interface LeaseInfo {
   readonly id: bigint;
   readonly grantedSeconds: number;
-  /** Until it ends, unless it is renewed. */
+  /** The time until it ends, unless it is renewed. */
   readonly leftSeconds: number;
   readonly keys: readonly Uint8Array[];
 }
 
+/** Any lease, by its id. Each call throws an `EtcdError` if the cluster refuses it or does not answer. */
 export class Leases {
   readonly #session: Session;
   readonly #scope: Scope;
@@ -20,12 +24,13 @@ export class Leases {
     this.#scope = scope;
   }
 
+  /** Returns the ids of all leases. */
   async ids(options?: CallOptions): Promise<bigint[]> {
     const { leases } = await this.#session.call(methods.leaseLeases, {}, options);
     return leases.map(({ ID }) => ID);
   }
 
-  /** Undefined when there is no such lease. */
+  /** Returns a lease's times and keys, or undefined if it does not exist. */
   async get(id: bigint, options?: CallOptions): Promise<LeaseInfo | undefined> {
     const request = { ID: id, keys: true };
     const answer = await this.#session.call(methods.leaseTimeToLive, request, options);
@@ -34,13 +39,24 @@ export class Leases {
     return { id, grantedSeconds: answer.grantedTTL, leftSeconds: answer.TTL, keys };
   }
 
-  /** Ends it, and deletes its keys. */
+  /**
+   * Ends a lease, and deletes its keys.
+   * @throws {EtcdError} See `isLeaseNotFound`.
+   */
   async revoke(id: bigint, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.leaseRevoke, { ID: id }, options);
   }
 
-  /** Renews it once, and gives the seconds it has now. */
-  renew(id: bigint, options: CallOptions = {}): Promise<number> {
-    return this.#session.leases.renewOnce(id, options);
+  /**
+   * Renews a lease once, and returns the seconds that it has now.
+   * @throws {EtcdError} See `isLeaseNotFound`.
+   */
+  async renew(id: bigint, options: CallOptions = {}): Promise<number> {
+    checkOptions("renew", options, waitRules);
+    const timeoutMs = this.#session.limitOf(options.timeoutMs);
+    const limits = { signal: options.signal, timeoutMs, failover: true };
+    const { TTL } = await this.#session.leases.renewOnce(id, limits);
+    if (TTL <= 0) throw leaseNotFoundError();
+    return TTL;
   }
 }

@@ -1,15 +1,19 @@
 // What operators do with members. Calls with an `endpoint` ask that member, the others any.
 import { AlarmAction, AlarmType, DowngradeAction } from "../../core/proto/codecs/index.ts";
-import type { CallOptions, Session } from "../session.ts";
+import { type CallOptions, callRules, checkArgument, checkOptions, oneOf } from "../options.ts";
+import type { Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
 
+/** NOSPACE: the database has reached its quota. CORRUPT: members have different data. */
 export type Alarm = "NOSPACE" | "CORRUPT";
 
+/** An active alarm, and the member that it is about. */
 export interface RaisedAlarm {
   readonly memberId: bigint;
   readonly alarm: Alarm;
 }
 
+/** What a member reports about itself. */
 export interface MemberStatus {
   readonly memberId: bigint;
   readonly version: string;
@@ -18,7 +22,7 @@ export interface MemberStatus {
   readonly databaseBytes: number;
   readonly databaseBytesInUse: number;
   readonly databaseBytesMax: number;
-  /** 0n while there is none. */
+  /** The id of the leader, or 0n while there is none. */
   readonly leaderId: bigint;
   readonly isLearner: boolean;
   readonly raftTerm: number;
@@ -27,7 +31,9 @@ export interface MemberStatus {
   readonly errors: readonly string[];
 }
 
+/** The options of a call that one member answers. */
 export interface AtMember extends CallOptions {
+  /** Asks this endpoint, which need not be one of the client's. Default: any member. */
   readonly endpoint?: string | undefined;
 }
 
@@ -42,6 +48,7 @@ const downgradeActions = {
   cancel: DowngradeAction.CANCEL,
 } as const;
 
+/** What operators do. Each call throws an `EtcdError` if a member refuses it or does not answer. */
 export class Maintenance {
   readonly #session: Session;
 
@@ -49,6 +56,7 @@ export class Maintenance {
     this.#session = session;
   }
 
+  /** Returns a member's version, sizes and raft state. */
   async status(options?: AtMember): Promise<MemberStatus> {
     const status = await this.#session.call(methods.status, {}, options);
     return {
@@ -68,6 +76,7 @@ export class Maintenance {
     };
   }
 
+  /** Returns the active alarms. */
   async alarms(options?: CallOptions): Promise<RaisedAlarm[]> {
     const request = { action: AlarmAction.GET, alarm: AlarmType.NONE };
     const { alarms } = await this.#session.call(methods.alarm, request, options);
@@ -77,7 +86,9 @@ export class Maintenance {
     }));
   }
 
+  /** Ends an alarm. */
   async disarm({ memberId, alarm }: RaisedAlarm, options?: CallOptions): Promise<void> {
+    checkArgument("the alarm", alarm, oneOf(...Object.keys(alarmTypes)));
     const request = {
       action: AlarmAction.DEACTIVATE,
       memberID: memberId,
@@ -86,12 +97,15 @@ export class Maintenance {
     await this.#session.call(methods.alarm, request, options);
   }
 
-  /** Returns the space of deleted keys to the disk. The member may block meanwhile. */
+  /** Returns a member's free space to the disk. The member may block meanwhile. Default: no timeout. */
   async defragment(options: AtMember = {}): Promise<void> {
     await this.#session.call(methods.defragment, {}, { timeoutMs: Infinity, ...options });
   }
 
-  /** A hash that is equal on members with equal data at this revision. 0 means the newest. */
+  /**
+   * Returns a hash that is equal on members with equal data at this revision. 0 means the newest.
+   * @throws {EtcdError} See `isCompacted`.
+   */
   async hash(revision = 0, options?: AtMember): Promise<{ hash: number; revision: number }> {
     const answer = await this.#session.call(methods.hashKV, { revision }, options);
     return { hash: answer.hash, revision: answer.hashRevision };
@@ -111,26 +125,36 @@ export class Maintenance {
   }
 
   /**
-   * The database as `etcdctl snapshot save` writes it to a file, piece by piece:
-   * `pipeline(etcd.maintenance.snapshot(), createWriteStream("backup.db"))`.
+   * Yields the file that `etcdctl snapshot save` would write, piece by piece. Default: no timeout.
+   * @example await pipeline(etcd.maintenance.snapshot(), createWriteStream("backup.db"));
    */
   async *snapshot(options: AtMember = {}): AsyncGenerator<Uint8Array, void, undefined> {
-    const { signal, endpoint, timeoutMs } = options;
+    checkOptions("snapshot", options, callRules);
+    const { signal, endpoint } = options;
+    const timeoutMs = this.#session.limitOf(options.timeoutMs ?? Infinity);
     const stream = this.#session.wire.stream(methods.snapshot, { signal, endpoint, timeoutMs });
     stream.send({});
     for await (const { blob } of stream) yield blob;
   }
 
+  /**
+   * Makes another member the leader. Pass the leader's `endpoint`.
+   * @throws {EtcdError} If the asked member is not the leader, or the other cannot lead.
+   */
   async moveLeader(to: bigint, options?: AtMember): Promise<void> {
     await this.#session.call(methods.moveLeader, { targetID: to }, options);
   }
 
-  /** Gives the version that the cluster has, or goes to. */
+  /**
+   * Validates, enables or cancels a downgrade, and returns the version of the cluster.
+   * @throws {EtcdError} If the cluster cannot go to that version.
+   */
   async downgrade(
     action: keyof typeof downgradeActions,
     version: string,
     options?: CallOptions,
   ): Promise<string> {
+    checkArgument("the action", action, oneOf(...Object.keys(downgradeActions)));
     const request = { action: downgradeActions[action], version };
     return (await this.#session.call(methods.downgrade, request, options)).version;
   }

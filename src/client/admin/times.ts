@@ -14,6 +14,7 @@ export interface RevisionSpan {
   readonly isExact: boolean;
 }
 
+/** When revisions were made. With Go's etcd each call throws an `EtcdError` with `Code.Unimplemented`. */
 export class Times {
   readonly #session: Session;
 

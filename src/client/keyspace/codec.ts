@@ -5,25 +5,34 @@ import { textOf } from "../pair.ts";
 import { CallError } from "../wire/index.ts";
 import { issuesText, type StandardSchema } from "./standard-schema.ts";
 
+/** Converts the values of a keyspace to bytes and back. Either function may throw to refuse a value. */
 export interface Codec<Value, Input = Value> {
   readonly encode: (value: Input) => Bytes | Promise<Bytes>;
   readonly decode: (bytes: Uint8Array) => Value | Promise<Value>;
 }
 
+/** The codec for UTF-8 text. It refuses other bytes. */
 export const text: Codec<string> = {
   encode: (value) => value,
   decode: (bytes) => textOf(bytes, "the value"),
 };
 
+/** The codec that leaves bytes as they are. */
 export const bytes: Codec<Uint8Array> = { encode: (value) => value, decode: (value) => value };
 
-/** JSON without a check: `json<Config>()` trusts what is stored. */
+/**
+ * Returns a codec for JSON that does not check the shape of a value.
+ * @example etcd.keyspace("/svc/{name}", json<{ port: number }>());
+ */
 export const json = <Value>(): Codec<Value> => ({
   encode: (value) => JSON.stringify(value),
   decode: (stored) => JSON.parse(textOf(stored, "the value")) as Value,
 });
 
-/** JSON that a validator has seen, on its way in and on its way out. */
+/**
+ * Returns a codec for JSON that a validator checks, when it is written and when it is read. It refuses a
+ * value with an `EtcdError` whose `cause` has the issues.
+ */
 export const validated = <Input, Output>(
   schema: StandardSchema<Input, Output>,
 ): Codec<Output, Input> => ({

@@ -1,109 +1,132 @@
 // Entries with typed keys and values: `keyspace("/svc/{env}/{name}", codec)`.
-import type { Namespace, Guard, NotWritten, Written } from "../namespace.ts";
-import type { WriteOptions } from "../operations.ts";
-import type { Pair } from "../pair.ts";
-import type { CallOptions } from "../session.ts";
-import type { WatchOptions } from "../watch/watch.ts";
+import { closing } from "../generators.ts";
+import type { Scope } from "../keys.ts";
+import type { DeleteGuard, GetOptions, Guard, Kv, NotWritten, PutOptions, Written } from "../kv.ts";
+import type { CallOptions } from "../options.ts";
+import type { Session } from "../session.ts";
+import type { ViewOptions } from "../view.ts";
+import type { Watch, WatchOptions } from "../watch/watch.ts";
 import { type Codec, encodeWith } from "./codec.ts";
+import { decodeEntry, type Entry, type EntryEvent, match } from "./entries.ts";
+import { KeyspaceView } from "./keyspace-view.ts";
 import { type Parameters, Template } from "./template.ts";
 
-export interface Entry<Text extends string, Value> {
-  readonly parameters: Parameters<Text>;
-  readonly value: Value;
-  readonly pair: Pair;
+export interface KeyspaceDeps {
+  readonly kv: Pick<Kv, "put" | "get" | "delete" | "list" | "watch">;
+  readonly session: Session;
+  readonly scope: Scope;
 }
 
-export type EntryEvent<Text extends string, Value> =
-  | ({ readonly type: "put" } & Entry<Text, Value>)
-  | { readonly type: "delete"; readonly parameters: Parameters<Text> };
+/** The events of a keyspace, with `ready` and `close` as on a `Watch`. */
+export type KeyspaceWatch<Text extends string, Value> = Pick<Watch, "ready" | "close"> &
+  AsyncDisposable &
+  AsyncGenerator<EntryEvent<Text, Value>, void, undefined>;
 
+/**
+ * Entries with typed keys and values. Besides the errors of the plain calls, each call throws an
+ * `EtcdError` with `Code.InvalidArgument` for a wrong parameter or a malformed value. For a stored value,
+ * the error's `key` says which.
+ */
 export class Keyspace<Text extends string, Value, Input> {
-  readonly #space: Namespace;
+  readonly #deps: KeyspaceDeps;
   readonly #template: Template<Text>;
   readonly #codec: Codec<Value, Input>;
 
-  constructor(space: Namespace, text: Text, codec: Codec<Value, Input>) {
-    this.#space = space;
+  constructor(deps: KeyspaceDeps, text: Text, codec: Codec<Value, Input>) {
+    this.#deps = deps;
     this.#template = new Template(text);
     this.#codec = codec;
   }
 
+  /** Returns the key of these parameters. */
   key(parameters: Parameters<Text>): string {
     return this.#template.key(parameters);
   }
 
-  /** Writes an entry. With a guard, `written` says whether the write happened. */
+  /** Writes an entry if the guard holds. `written` says whether it did. */
   put(
     parameters: Parameters<Text>,
     value: Input,
-    options: WriteOptions & CallOptions & Guard,
+    options: PutOptions & Guard,
   ): Promise<Written | NotWritten>;
-  put(
-    parameters: Parameters<Text>,
-    value: Input,
-    options?: WriteOptions & CallOptions,
-  ): Promise<Written>;
+  /**
+   * Writes an entry.
+   * @example await services.put({ env: "prod", name: "api" }, { port: 80 });
+   */
+  put(parameters: Parameters<Text>, value: Input, options?: PutOptions): Promise<Written>;
   async put(
     parameters: Parameters<Text>,
     value: Input,
-    options: WriteOptions & CallOptions = {},
+    options: PutOptions = {},
   ): Promise<Written | NotWritten> {
     const encoded = await encodeWith(this.#codec, value);
-    return this.#space.put(this.key(parameters), encoded, options);
+    return this.#deps.kv.put(this.key(parameters), encoded, options);
   }
 
-  /** Undefined when there is no such entry. */
+  /** Reads an entry. Returns undefined if it does not exist. */
   async get(
     parameters: Parameters<Text>,
-    options: CallOptions = {},
+    options: GetOptions = {},
   ): Promise<Entry<Text, Value> | undefined> {
-    const pair = await this.#space.get(this.key(parameters), options);
-    return pair === undefined ? undefined : this.#entry(pair, parameters);
+    const pair = await this.#deps.kv.get(this.key(parameters), options);
+    return pair && decodeEntry(this.#codec, pair, parameters);
   }
 
-  /** True when there was such an entry. */
-  async delete(parameters: Parameters<Text>, options: CallOptions = {}): Promise<boolean> {
-    return (await this.#space.delete(this.key(parameters), options)).deleted > 0;
+  /** Deletes an entry. Returns false if there was none, or if it failed the guard `ifUnchanged`. */
+  async delete(
+    parameters: Parameters<Text>,
+    options: CallOptions & Partial<DeleteGuard> = {},
+  ): Promise<boolean> {
+    return (await this.#deps.kv.delete(this.key(parameters), options)).deleted > 0;
   }
 
-  /** All entries with these parameters; those that stand first in the key narrow what is read. */
+  /** Lists the entries with these parameters. Those that come first in the key narrow the read. */
   async *list(
     parameters: Partial<Parameters<Text>> = {},
-    options: CallOptions = {},
+    options: GetOptions = {},
   ): AsyncGenerator<Entry<Text, Value>, void, undefined> {
-    for await (const pair of this.#space.list({ prefix: this.#prefix(parameters) }, options)) {
-      const found = this.#match(pair.key, parameters);
-      if (found !== undefined) yield this.#entry(pair, found);
+    const prefix = this.#template.prefix(parameters);
+    for await (const pair of this.#deps.kv.list({ prefix }, options)) {
+      const found = match(this.#template, pair, parameters);
+      if (found !== undefined) yield decodeEntry(this.#codec, pair, found);
     }
   }
 
-  /** Watches the entries that `list` would return for these parameters. */
-  async *watch(
+  /** Starts a watch of the entries that `list` would return for these parameters. */
+  watch(
     parameters: Partial<Parameters<Text>> = {},
     options: WatchOptions = {},
+  ): KeyspaceWatch<Text, Value> {
+    const watch = this.#deps.kv.watch({ prefix: this.#template.prefix(parameters) }, options);
+    const close = (): void => watch.close();
+    return Object.assign(closing(this.#eventsOf(watch, parameters), close), {
+      ready: watch.ready,
+      close,
+      [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose](),
+    });
+  }
+
+  /**
+   * Returns the entries with these parameters in memory, following the cluster.
+   * @example const prod = await services.view({ env: "prod" }); prod.get({ env: "prod", name: "api" });
+   */
+  view(
+    parameters: Partial<Parameters<Text>> = {},
+    options: ViewOptions = {},
+  ): Promise<KeyspaceView<Text, Value>> {
+    const selection = { template: this.#template, codec: this.#codec, parameters };
+    return KeyspaceView.open(this.#deps, selection, options);
+  }
+
+  async *#eventsOf(
+    watch: Watch,
+    wanted: Partial<Parameters<Text>>,
   ): AsyncGenerator<EntryEvent<Text, Value>, void, undefined> {
-    for await (const event of this.#space.watch({ prefix: this.#prefix(parameters) }, options)) {
-      const found = this.#match(event.key, parameters);
-      if (found === undefined) continue;
-      if (event.type === "delete") yield { type: "delete", parameters: found };
-      else yield { type: "put", ...(await this.#entry(event, found)) };
+    for await (const event of watch) {
+      const parameters = match(this.#template, event, wanted);
+      if (parameters === undefined) continue;
+      if (event.type === "delete") yield { type: "delete", parameters };
+      else yield { type: "put", ...(await decodeEntry(this.#codec, event, parameters)) };
     }
-  }
-
-  #prefix(parameters: Partial<Parameters<Text>>): string {
-    return this.#template.prefix(parameters);
-  }
-
-  #match(key: string, wanted: Partial<Parameters<Text>>): Parameters<Text> | undefined {
-    const found = this.#template.read(key);
-    if (found === undefined) return undefined;
-    const entries = Object.entries(wanted) as [keyof Parameters<Text>, string | undefined][];
-    return entries.every(([name, value]) => value === undefined || found[name] === value)
-      ? found
-      : undefined;
-  }
-
-  async #entry(pair: Pair, parameters: Parameters<Text>): Promise<Entry<Text, Value>> {
-    return { parameters, value: await this.#codec.decode(pair.bytes), pair };
   }
 }

@@ -1,6 +1,7 @@
 // The interface that validators agree on (standardschema.dev), as far as it is used here: zod, valibot,
 // arktype and others have it, and none is needed.
 
+/** A validator with the Standard Schema interface, such as those of zod, valibot and arktype. */
 export interface StandardSchema<Input = unknown, Output = Input> {
   readonly "~standard": {
     readonly version: 1;

@@ -46,12 +46,17 @@ export class Template<Text extends string> {
     throw invalid(`the key ${this.#text} needs ${missing}`);
   }
 
-  /** What all keys with these parameters begin with: as far as no parameter is missing. */
+  /** Returns the key up to the first missing parameter. */
   prefix(parameters: Partial<Parameters<Text>>): string {
+    for (const [name, value] of Object.entries(parameters)) {
+      // A misspelt filter would match nothing, or everything.
+      if (value === undefined || this.#parts.some((part) => part.name === name)) continue;
+      throw new TypeError(`the key ${this.#text} has no parameter ${name}`);
+    }
     return this.#fill(parameters).key;
   }
 
-  /** Undefined for a key that is not made so. */
+  /** Returns a key's parameters, or undefined if it does not fit the template. */
   read(key: string): Parameters<Text> | undefined {
     if (!key.startsWith(this.#start)) return undefined;
     let at = this.#start.length;

@@ -1,187 +1,247 @@
-// Keeps leases alive, all on one stream, and knows when one may have ended without an answer.
-import { Code, errors } from "../../core/errors/index.ts";
+// Renews leases, all on one stream, and reports those that have ended or may have.
+import { MinHeap } from "../../base/index.ts";
+import { Code } from "../../core/errors/index.ts";
 import type {
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
 } from "../../core/proto/codecs/index.ts";
-import type { CallOptions, Session } from "../session.ts";
-import { type Cancel, CallError, closedError, methods, type WireStream } from "../wire/index.ts";
+import { leaseNotFoundError } from "../error.ts";
+import {
+  type Cancel,
+  CallError,
+  closedError,
+  exponentialBackoffMs,
+  isInterrupted,
+  methods,
+  onAbort,
+  type Wire,
+  type WireCallOptions,
+  type WireStream,
+} from "../wire/index.ts";
 
 export interface KeptLease {
   readonly id: bigint;
-  readonly ttlMs: number;
-  /** False: the keeper only reports the end of the lease. */
-  readonly keepAlive: boolean;
   /** The earliest time at which the cluster may expire the lease. */
-  endsMs: number;
-  /** Called once; the keeper has forgotten the lease by then. */
-  onLost(error: CallError): void;
+  readonly endsMs: number;
+  /** When to renew it first. With Infinity the keeper only reports the end. */
+  readonly renewsMs: number;
+  readonly onRenewed?: (response: LeaseKeepAliveResponse) => void;
+  /** Called once. The keeper has forgotten the lease by then. */
+  readonly onLost: (error: CallError) => void;
 }
 
 interface LeaseRenewal {
   readonly lease: KeptLease;
-  /** When the renewal was asked for that has no answer yet. */
-  askedMs: number | undefined;
-  nextMs: number;
+  endsMs: number;
+  renewsMs: number;
+  /** When the request was sent that has no answer yet. */
+  sentMs: number | undefined;
+  /** When the keeper next attends to this lease. It orders the heap, so it is fixed while in there. */
+  dueMs: number;
 }
 
 type Stream = WireStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>;
 
-/** A lease is renewed when a third of its time is over, and has that long for an answer. */
-const renewalsPerTtl = 3;
-const retryMs = 100;
-/** A member that loses its leader ends the stream instead of falling silent. */
-const metadata = { hasleader: "true" };
+/** A lease is renewed when a third of its time is over. */
+export const renewalsPerTtl = 3;
+/** Renewals that are due within one such step leave in one write. */
+const batchMs = 50;
+/** A stream is replaced after this silence, or after a quarter of the time that a lease has left. */
+const silenceMsMax = 2000;
+const silenceMsMin = 250;
+const outageBackoff = { minMs: 50, maxMs: 500 };
+/** After a refusal, as of a wrong password, a quick retry only costs the server a login. */
+const refusalBackoff = { minMs: 500, maxMs: 5000 };
 
 export class LeaseKeeper {
-  readonly #session: Session;
+  readonly #wire: Wire;
   readonly #renewals = new Map<bigint, LeaseRenewal>();
+  /** Has each lease once. Forgotten leases are skipped when they come up. */
+  readonly #heap = new MinHeap<LeaseRenewal>((a, b) => a.dueMs < b.dueMs);
+  /** The leases whose renewal is due and has no answer. A new stream begins with them. */
+  readonly #unanswered = new Set<LeaseRenewal>();
+  /** How many leases are renewed. Only these keep the process alive. */
+  #renewedCount = 0;
+  #timer: { readonly atMs: number; readonly ref: boolean; readonly cancel: Cancel } | undefined;
   #stream: Stream | undefined;
-  #cancelTimer: Cancel | undefined;
-  /** No new stream before this. */
-  #notBeforeMs = 0;
+  #cancelReopen: Cancel | undefined;
+  /** Since when the stream has owed an answer without giving any. */
+  #silentSinceMs = 0;
+  #failures = 0;
+  #lastError: unknown;
 
-  constructor(session: Session) {
-    this.#session = session;
+  constructor(wire: Wire) {
+    this.#wire = wire;
+    onAbort(wire.closed, () => {
+      for (const renewal of this.#renewals.values()) this.#lose(renewal, closedError());
+    });
   }
 
   keep(lease: KeptLease): void {
-    const { endsMs, ttlMs, keepAlive } = lease;
-    const nextMs = keepAlive ? endsMs - ttlMs + ttlMs / renewalsPerTtl : Infinity;
-    this.#renewals.set(lease.id, { lease, askedMs: undefined, nextMs });
-    this.#schedule();
+    if (this.#wire.closed.aborted) return lease.onLost(closedError());
+    // The cluster grants an id again only after its earlier lease has ended.
+    const earlier = this.#renewals.get(lease.id);
+    if (earlier !== undefined) this.#lose(earlier, leaseNotFoundError());
+    const { endsMs, renewsMs } = lease;
+    const renewal = { lease, endsMs, renewsMs, sentMs: undefined, dueMs: 0 };
+    this.#renewals.set(lease.id, renewal);
+    if (renewsMs !== Infinity) this.#renewedCount++;
+    this.#schedule(renewal, renewsMs);
+    this.#setTimer();
   }
 
-  /** Renews any lease once, and answers with the seconds that it has now. */
-  async renewOnce(
-    id: bigint,
-    { signal, timeoutMs = this.#session.timeoutMs }: CallOptions,
-  ): Promise<number> {
-    const askedMs = this.#nowMs;
-    const limits = { signal, timeoutMs: timeoutMs === Infinity ? undefined : timeoutMs };
-    await using stream = this.#session.wire.stream(methods.leaseKeepAlive, limits);
+  /** Stops renewing a lease, without calling `onLost`. */
+  forget(lease: KeptLease): void {
+    const renewal = this.#renewals.get(lease.id);
+    if (renewal?.lease !== lease) return;
+    this.#renewals.delete(lease.id);
+    this.#unanswered.delete(renewal);
+    if (lease.renewsMs !== Infinity && --this.#renewedCount === 0) this.#closeStream();
+    if (this.#heap.size > 2 * this.#renewals.size) this.#heap.keep((one) => this.#isKept(one));
+    this.#setTimer();
+  }
+
+  /** Reads the clock, and reports the lease as lost if its time is over. Timers can be late. */
+  checkExpiry(id: bigint): void {
+    const renewal = this.#renewals.get(id);
+    if (renewal === undefined || renewal.endsMs > this.#nowMs) return;
+    const message = "the lease was not renewed in its time";
+    const cause = renewal.renewsMs === Infinity ? undefined : this.#causeOfFailure();
+    this.#lose(renewal, new CallError(Code.DeadlineExceeded, message, { cause }));
+  }
+
+  /** Renews any lease once. The answer's TTL is 0 if the lease does not exist. */
+  async renewOnce(id: bigint, options: WireCallOptions): Promise<LeaseKeepAliveResponse> {
+    const sentMs = this.#nowMs;
+    const stream = this.#wire.stream(methods.leaseKeepAlive, { ...options, idempotent: true });
     stream.send({ ID: id });
-    for await (const { TTL } of stream) {
-      if (TTL <= 0) break;
-      const lease = this.#renewals.get(id)?.lease;
-      if (lease !== undefined) lease.endsMs = Math.max(lease.endsMs, askedMs + TTL * 1000);
-      return TTL;
+    for await (const response of stream) {
+      const renewal = this.#renewals.get(id);
+      if (renewal) renewal.endsMs = Math.max(renewal.endsMs, sentMs + response.TTL * 1000);
+      return response;
     }
-    const { code, message } = errors.leaseNotFound();
-    throw new CallError(code, message);
-  }
-
-  forget(id: bigint): void {
-    if (!this.#renewals.delete(id)) return;
-    if (this.#renewals.size === 0) this.#drop();
-    this.#schedule();
-  }
-
-  /** Stops renewing. Holders can no longer know how long their leases live. */
-  close(): void {
-    const renewals = [...this.#renewals.values()];
-    this.#renewals.clear();
-    this.#drop();
-    this.#schedule();
-    for (const { lease } of renewals) lease.onLost(closedError());
+    throw new CallError(Code.Internal, "the stream ended without an answer");
   }
 
   get #nowMs(): number {
-    return this.#session.host.nowMs();
+    return this.#wire.host.nowMs();
   }
 
-  /** Sleeps until something is due. */
-  #schedule(): void {
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-    let dueMs = Infinity;
-    for (const { lease, nextMs } of this.#renewals.values()) {
-      dueMs = Math.min(dueMs, lease.endsMs, nextMs);
-    }
-    if (dueMs === Infinity) return;
-    const waitMs = Math.max(1, dueMs - this.#nowMs);
-    this.#cancelTimer = this.#session.host.after(waitMs, () => this.#tick());
+  #isKept(renewal: LeaseRenewal): boolean {
+    return this.#renewals.get(renewal.lease.id) === renewal;
+  }
+
+  #lose({ lease }: LeaseRenewal, error: CallError): void {
+    this.forget(lease);
+    lease.onLost(error);
+  }
+
+  #causeOfFailure(): unknown {
+    const text = this.#wire.statuses.find(({ error }) => error !== undefined)?.error;
+    return this.#lastError ?? (text === undefined ? undefined : new Error(text));
+  }
+
+  #schedule(renewal: LeaseRenewal, atMs: number): void {
+    renewal.dueMs = Math.min(renewal.endsMs, atMs);
+    this.#heap.push(renewal);
+  }
+
+  #setTimer(): void {
+    const atMs = this.#heap.peek()?.dueMs;
+    const ref = this.#renewedCount > 0;
+    if (atMs === this.#timer?.atMs && ref === this.#timer?.ref) return;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    if (atMs === undefined) return;
+    const waitMs = Math.max(1, Math.ceil(atMs - this.#nowMs));
+    this.#timer = { atMs, ref, cancel: this.#wire.host.after(waitMs, () => this.#tick(), { ref }) };
   }
 
   #tick(): void {
+    this.#timer = undefined;
     const nowMs = this.#nowMs;
-    for (const renewal of this.#renewals.values()) {
-      const { lease } = renewal;
-      if (lease.endsMs <= nowMs) {
-        this.#renewals.delete(lease.id);
-        lease.onLost(new CallError(Code.DeadlineExceeded, "the lease was not renewed in its time"));
-      } else if (renewal.nextMs <= nowMs) this.#renew(renewal, nowMs);
+    while ((this.#heap.peek()?.dueMs ?? Infinity) <= nowMs) {
+      const renewal = this.#heap.pop()!;
+      if (renewal.endsMs <= nowMs && this.#isKept(renewal)) this.checkExpiry(renewal.lease.id);
+      if (this.#isKept(renewal)) this.#attend(renewal, nowMs);
     }
-    if (this.#renewals.size === 0) this.#drop();
-    this.#schedule();
+    this.#setTimer();
   }
 
-  #renew(renewal: LeaseRenewal, nowMs: number): void {
-    const { id, ttlMs } = renewal.lease;
-    // A member that does not answer may never do so: another one is asked.
-    if (renewal.askedMs !== undefined) this.#drop();
-    if (this.#stream === undefined && nowMs < this.#notBeforeMs) {
-      renewal.nextMs = this.#notBeforeMs;
-      return;
+  #attend(renewal: LeaseRenewal, nowMs: number): void {
+    const leftMs = renewal.endsMs - nowMs;
+    const patienceMs = Math.max(silenceMsMin, Math.min(silenceMsMax, leftMs / 4));
+    if (this.#unanswered.has(renewal)) {
+      // The wire finds a member that is down. This one may pass its probes and still not renew.
+      if (this.#stream?.isHealthy === true && nowMs - this.#silentSinceMs >= patienceMs) {
+        this.#stream.cancelAndAvoid();
+        this.#openStream();
+      }
+    } else if (renewal.renewsMs > nowMs) return this.#schedule(renewal, renewal.renewsMs);
+    else {
+      if (this.#unanswered.size === 0) this.#silentSinceMs = nowMs;
+      this.#unanswered.add(renewal);
+      if (this.#stream !== undefined) this.#send(this.#stream, renewal, nowMs);
+      else if (this.#cancelReopen === undefined) this.#openStream();
     }
-    renewal.askedMs = nowMs;
-    renewal.nextMs = nowMs + ttlMs / renewalsPerTtl;
-    this.#stream ??= this.#open();
-    this.#stream.send({ ID: id });
+    this.#schedule(renewal, toBatch(nowMs + patienceMs + batchMs));
   }
 
-  #open(): Stream {
-    const stream = this.#session.wire.stream(methods.leaseKeepAlive, { metadata });
+  #send(stream: Stream, renewal: LeaseRenewal, nowMs: number): void {
+    renewal.sentMs = nowMs;
+    stream.send({ ID: renewal.lease.id });
+  }
+
+  #openStream(): void {
+    const nowMs = this.#nowMs;
+    const stream = this.#wire.stream(methods.leaseKeepAlive, { failover: true });
+    this.#stream = stream;
+    this.#silentSinceMs = nowMs;
+    for (const renewal of this.#unanswered) this.#send(stream, renewal, nowMs);
     // This never rejects. If the stream breaks, the leases' deadlines decide what follows.
     void this.#listen(stream);
-    return stream;
+  }
+
+  #closeStream(): void {
+    this.#stream?.cancel();
+    this.#stream = undefined;
+    this.#cancelReopen?.();
+    this.#cancelReopen = undefined;
   }
 
   async #listen(stream: Stream): Promise<void> {
+    let backoff = outageBackoff;
     try {
-      for await (const answer of stream) this.#answered(answer);
-    } catch {
-      // Asked again below; a lease that gets no answer at all is lost by the clock.
+      for await (const response of stream) if (this.#stream === stream) this.#answered(response);
+    } catch (error) {
+      this.#lastError = error;
+      if (!isInterrupted(error as CallError)) backoff = refusalBackoff;
     }
     if (this.#stream !== stream) return;
     this.#stream = undefined;
-    this.#notBeforeMs = this.#nowMs + retryMs;
-    this.#askAgain();
+    const { host } = this.#wire;
+    const waitMs = exponentialBackoffMs(this.#failures++, backoff, host.random);
+    this.#cancelReopen = host.after(waitMs, () => {
+      this.#cancelReopen = undefined;
+      if (this.#unanswered.size > 0) this.#openStream();
+    });
   }
 
-  #answered({ ID, TTL }: LeaseKeepAliveResponse): void {
-    const renewal = this.#renewals.get(ID);
-    if (renewal === undefined) return;
-    if (TTL <= 0) {
-      this.#renewals.delete(ID);
-      const { code, message } = errors.leaseNotFound();
-      if (this.#renewals.size === 0) this.#drop();
-      renewal.lease.onLost(new CallError(code, message));
-      return this.#schedule();
-    }
+  #answered(response: LeaseKeepAliveResponse): void {
+    this.#silentSinceMs = this.#nowMs;
+    this.#failures = 0;
+    this.#lastError = undefined;
+    const renewal = this.#renewals.get(response.ID);
+    if (renewal?.sentMs === undefined) return;
+    if (response.TTL <= 0) return this.#lose(renewal, leaseNotFoundError());
     // Count the TTL from the request, because the cluster cannot have started it earlier.
-    if (renewal.askedMs !== undefined) renewal.lease.endsMs = renewal.askedMs + TTL * 1000;
-    renewal.askedMs = undefined;
-    this.#schedule();
-  }
-
-  /** Renewals that were lost with their stream. */
-  #askAgain(): void {
-    for (const renewal of this.#renewals.values()) {
-      if (renewal.askedMs === undefined) continue;
-      renewal.askedMs = undefined;
-      renewal.nextMs = this.#notBeforeMs;
-    }
-    this.#schedule();
-  }
-
-  #drop(): void {
-    const stream = this.#stream;
-    this.#stream = undefined;
-    stream?.cancel();
-    for (const renewal of this.#renewals.values()) {
-      if (renewal.askedMs !== undefined) renewal.nextMs = Math.min(renewal.nextMs, this.#nowMs);
-      renewal.askedMs = undefined;
-    }
+    const ttlMs = response.TTL * 1000;
+    renewal.endsMs = renewal.sentMs + ttlMs;
+    renewal.renewsMs = toBatch(renewal.sentMs + ttlMs / renewalsPerTtl);
+    renewal.sentMs = undefined;
+    this.#unanswered.delete(renewal);
+    renewal.lease.onRenewed?.(response);
   }
 }
+
+const toBatch = (atMs: number): number => Math.floor(atMs / batchMs) * batchMs;

@@ -1,11 +1,15 @@
 // A lease is kept alive until it is revoked or released. Its keys are deleted when it ends.
-import { errors } from "../../core/errors/index.ts";
-import type { CallOptions, Session } from "../session.ts";
-import { CallError, methods } from "../wire/index.ts";
-import type { KeptLease } from "./keeper.ts";
+import { Code } from "../../core/errors/index.ts";
+import { channels } from "../diagnostics.ts";
+import { isLeaseNotFound } from "../error.ts";
+import { type CallOptions, callRules, checkOptions, is } from "../options.ts";
+import type { Session } from "../session.ts";
+import { CallError, isClosed, methods } from "../wire/index.ts";
+import { type KeptLease, renewalsPerTtl } from "./keeper.ts";
 
+/** The options of `lease`. */
 export interface LeaseOptions extends CallOptions {
-  /** How long the keys stay after this process has fallen silent. */
+  /** How long the keys stay after this process has stopped renewing the lease. */
   readonly ttlSeconds: number;
   /** With false the client does not renew the lease, so it ends after `ttlSeconds`. */
   readonly keepAlive?: boolean | undefined;
@@ -13,73 +17,92 @@ export interface LeaseOptions extends CallOptions {
   readonly id?: bigint | undefined;
 }
 
+const leaseRules = { ttlSeconds: is.finite, keepAlive: is.boolean, id: is.bigint, ...callRules };
+
 /** The longest wait for the revocation when the lease is disposed of. */
 const revokeTimeoutMsMax = 5000;
 
+/** A granted lease. Keys that are put with it are deleted when it ends. */
 export class Lease implements AsyncDisposable {
   readonly id: bigint;
-  /** What the cluster granted: it may be more than was asked for. */
+  /** The granted time to live. It may be longer than the one asked for. */
   readonly ttlSeconds: number;
-  /**
-   * Aborts when the lease has ended, or may have: its keys are gone, and whatever relied on them must
-   * stop. Its reason says why. Giving the lease back aborts it, too.
-   */
-  readonly lost: AbortSignal;
   readonly #session: Session;
-  readonly #abort = new AbortController();
+  readonly #kept: KeptLease;
+  readonly #lost = new AbortController();
 
-  private constructor(session: Session, kept: Omit<KeptLease, "onLost">) {
+  private constructor(session: Session, ttlSeconds: number, kept: Omit<KeptLease, "onLost">) {
     this.id = kept.id;
-    this.ttlSeconds = kept.ttlMs / 1000;
-    this.lost = this.#abort.signal;
+    this.ttlSeconds = ttlSeconds;
     this.#session = session;
-    session.leases.keep({ ...kept, onLost: (error) => this.#abort.abort(error) });
+    const onLost = (error: CallError): void => {
+      this.#lost.abort(error);
+      if (kept.renewsMs === Infinity || isClosed(error)) return;
+      channels.leaseLost.publish({ id: this.id, error });
+    };
+    this.#kept = { ...kept, onLost };
+    session.leases.keep(this.#kept);
   }
 
-  static async grant(
-    session: Session,
-    { ttlSeconds, id = 0n, keepAlive = true, ...limits }: LeaseOptions,
-  ): Promise<Lease> {
-    if (!Number.isFinite(Math.ceil(ttlSeconds))) {
+  static async grant(session: Session, options: LeaseOptions): Promise<Lease> {
+    if (options?.ttlSeconds === undefined) {
       throw new TypeError("a lease needs a time to live, as in lease({ ttlSeconds: 10 })");
     }
-    let sinceMs = session.host.nowMs();
+    checkOptions("lease", options, leaseRules);
+    const { ttlSeconds, id = 0n, keepAlive = true, signal } = options;
+    const { host } = session;
+    let sinceMs = host.nowMs();
     const request = { TTL: Math.ceil(ttlSeconds), ID: id };
-    const granted = await session.call(methods.leaseGrant, request, limits);
-    const ttlMs = granted.TTL * 1000;
-    const nowMs = session.host.nowMs();
+    const { ID, TTL } = await session.send(methods.leaseGrant, request, options);
+    const ttlMs = TTL * 1000;
+    const nowMs = host.nowMs();
     // A grant that waited for an election would count as nearly over. A renewal starts the count again.
     if (keepAlive && nowMs - sinceMs > ttlMs / 2) {
-      const renewal = session.leases.renewOnce(granted.ID, {
-        signal: limits.signal,
-        timeoutMs: ttlMs / 3,
-      });
-      sinceMs = await renewal.then(
-        () => nowMs,
-        () => sinceMs,
-      );
+      const leftMs = sinceMs + (session.limitOf(options.timeoutMs) ?? Infinity) - nowMs;
+      const limits = { signal, timeoutMs: Math.min(leftMs, ttlMs / 3), failover: true };
+      const renewed = await session.leases.renewOnce(ID, limits).catch(() => undefined);
+      if (renewed !== undefined && renewed.TTL > 0) sinceMs = nowMs;
     }
-    return new Lease(session, { id: granted.ID, ttlMs, keepAlive, endsMs: sinceMs + ttlMs });
+    const renewsMs = keepAlive ? sinceMs + ttlMs / renewalsPerTtl : Infinity;
+    return new Lease(session, TTL, { id: ID, renewsMs, endsMs: sinceMs + ttlMs });
   }
 
-  /** Ends the lease now, and deletes its keys. */
-  async revoke(limits: CallOptions = {}): Promise<void> {
+  /**
+   * Aborts when the lease has ended, or may have. Work that relies on its keys must stop then. The
+   * reason is an `EtcdError` that says why. `revoke` and `release` abort it, too.
+   */
+  get lost(): AbortSignal {
+    if (!this.#lost.signal.aborted) this.#session.leases.checkExpiry(this.id);
+    return this.#lost.signal;
+  }
+
+  /** False once the lease is lost. It reads the clock, so it is right after a blocked event loop. */
+  get isAlive(): boolean {
+    return !this.lost.aborted;
+  }
+
+  /**
+   * Ends the lease now, and deletes its keys. A lease that has ended already is no error.
+   * @throws {EtcdError} If the cluster does not answer. The lease then ends by its TTL.
+   */
+  async revoke(options: CallOptions = {}): Promise<void> {
+    checkOptions("revoke", options, callRules);
     this.release();
     try {
-      await this.#session.call(methods.leaseRevoke, { ID: this.id }, limits);
+      await this.#session.send(methods.leaseRevoke, { ID: this.id }, options);
     } catch (error) {
-      // Gone is gone.
-      if ((error as Error).message !== errors.leaseNotFound().message) throw error;
+      if (!isLeaseNotFound(error)) throw error;
     }
   }
 
-  /** Lets the lease end by itself, in its own time: its keys stay until then. */
+  /** Stops renewing the lease. Its keys stay until its time is over. */
   release(): void {
-    this.#session.leases.forget(this.id);
-    this.#abort.abort(new CallError(errors.leaseNotFound().code, "the lease was given back"));
+    this.#session.leases.forget(this.#kept);
+    if (this.#lost.signal.aborted) return;
+    this.#lost.abort(new CallError(Code.NotFound, "the lease was given back"));
   }
 
-  /** Gives the lease back. A cluster that cannot be reached ends it by itself, so this does not fail. */
+  /** Revokes the lease, and never throws: a cluster that cannot be reached ends it by its TTL. */
   async [Symbol.asyncDispose](): Promise<void> {
     const timeoutMs = Math.min(this.ttlSeconds * 1000, revokeTimeoutMsMax);
     await this.revoke({ timeoutMs }).catch(() => {});

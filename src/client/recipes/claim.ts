@@ -1,51 +1,81 @@
 // A held lock, permit or leadership.
-import { Code } from "../../core/errors/index.ts";
 import { type Condition, when } from "../conditions.ts";
 import type { Lease } from "../lease/lease.ts";
-import type { Namespace } from "../namespace.ts";
-import { op } from "../operations.ts";
-import type { CallOptions } from "../session.ts";
-import { CallError } from "../wire/index.ts";
-import type { QueueEntry } from "./wait-queue.ts";
+import { type CallOptions, callRules, checkArgument, checkOptions, is } from "../options.ts";
+import type { Contender } from "./contender.ts";
 
+/** The longest wait for the release when a claim is disposed of. */
+const releaseTimeoutMs = 5000;
+
+const released = new WeakSet<Claim>();
+
+/** A held lock, permit or leadership. */
 export class Claim implements AsyncDisposable {
+  /** The holder's key in the queue. */
   readonly key: string;
-  /** Increases with each owner, so a protected resource can refuse earlier owners. */
+  /**
+   * Increases with each holder, so that a protected resource can refuse earlier holders. A restore
+   * without `--bump-revision` sets it back.
+   */
   readonly fencingToken: number;
-  /** Aborts when the claim has ended, or may have, and when it is released. */
-  readonly lost: AbortSignal;
+  /** The lease of the key. */
   readonly lease: Lease;
-  protected readonly space: Namespace;
-  readonly #ownsLease: boolean;
-  readonly #released = new AbortController();
+  readonly #contender: Contender;
 
-  constructor(space: Namespace, entry: QueueEntry) {
-    this.space = space;
-    this.key = entry.key;
-    this.fencingToken = entry.createRevision;
-    this.lease = entry.lease;
-    this.lost = entry.ownsLease
-      ? entry.lease.lost
-      : AbortSignal.any([entry.lease.lost, this.#released.signal]);
-    this.#ownsLease = entry.ownsLease;
+  constructor(contender: Contender) {
+    this.key = contender.key;
+    this.fencingToken = contender.createRevision;
+    this.lease = contender.lease;
+    this.#contender = contender;
   }
 
-  /** For `txn().if(…)`: what is written so is written by the owner, or not at all. */
+  /**
+   * Aborts when the claim has ended, or may have: its lease ran out or was revoked, its key was deleted,
+   * the cluster was restored, or it was released. The reason is an `EtcdError` that says why.
+   */
+  get lost(): AbortSignal {
+    return this.#contender.lost;
+  }
+
+  /** False once the claim is lost. It reads the clock, so it is right after a blocked event loop. */
+  get isHeld(): boolean {
+    return !this.lost.aborted;
+  }
+
+  /**
+   * A condition that is true only while this claim is held, in a transaction of any namespace.
+   * @example await etcd.txn().if(lock.held).then(op.put("result", "done")).commit();
+   */
   get held(): Condition {
-    return when.createRevision(this.key, "=", this.fencingToken);
+    const { prefix } = this.#contender.deps.scope;
+    return { ...when.createRevision(this.key, "=", this.fencingToken), prefix };
   }
 
-  /** Lets the next one have its turn. */
+  /**
+   * Gives the turn to the next waiter.
+   * @throws {EtcdError} If the cluster does not answer. The claim then ends with its lease at the latest.
+   */
   async release(options: CallOptions = {}): Promise<void> {
-    if (this.#ownsLease) return this.lease.revoke(options);
-    this.#released.abort(new CallError(Code.Canceled, "the claim was released"));
-    const txn = this.space.txn().if(this.held).then(op.delete(this.key));
-    await txn.commit({ idempotent: true, ...options });
+    checkOptions("release", options, callRules);
+    if (this.isHeld) released.add(this);
+    await this.#contender.leave(options);
   }
 
-  /** Like `release`. If the cluster is unreachable, the claim ends when its lease expires. */
+  /** Like `release`, but never throws. */
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#ownsLease) return this.lease[Symbol.asyncDispose]();
-    await this.release().catch(() => {});
+    const timeoutMs = Math.min(this.lease.ttlSeconds * 1000, releaseTimeoutMs);
+    await this.release({ timeoutMs }).catch(() => {});
   }
+}
+
+/** Runs `work` with a claim, and throws if the claim was lost before `work` ended. */
+export async function runWhileHeld<Held extends Claim, Result>(
+  acquire: () => Promise<Held>,
+  work: (claim: Held) => Promise<Result> | Result,
+): Promise<Result> {
+  checkArgument("the work", work, is.function);
+  await using claim = await acquire();
+  const result = await work(claim);
+  if (!released.has(claim)) claim.lost.throwIfAborted();
+  return result;
 }

@@ -1,72 +1,104 @@
+import { equalBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
-import { isCompacted } from "../error.ts";
 import type { Bytes } from "../keys.ts";
-import { op } from "../operations.ts";
-import type { Pair } from "../pair.ts";
-import type { CallOptions } from "../session.ts";
-import { CallError, isClosed } from "../wire/index.ts";
+import { op, rangeRequest } from "../operations.ts";
+import { type CallOptions, checkOptions, is } from "../options.ts";
+import { type Pair, pairOf } from "../pair.ts";
+import { Txn } from "../txn.ts";
+import { waitForChange } from "../watch/wait-for-change.ts";
+import { CallError, isClosed, methods } from "../wire/index.ts";
+import type { ClaimQueue, LockOptions } from "./claim-queue.ts";
 import { Claim } from "./claim.ts";
-import type { WaitQueue, LockOptions } from "./wait-queue.ts";
+import type { Contender, QueueDeps } from "./contender.ts";
 
 /** A won election. No other candidate leads until `lost` aborts. */
 export class Leadership extends Claim {
-  /** Publishes a new value to observers, and keeps the leadership. */
+  readonly #deps: QueueDeps;
+
+  constructor(contender: Contender) {
+    super(contender);
+    this.#deps = contender.deps;
+  }
+
+  /**
+   * Publishes a new value to observers, and keeps the leadership.
+   * @throws {EtcdError} With `Code.FailedPrecondition` if the leadership has ended.
+   */
   async proclaim(value: Bytes, options: CallOptions = {}): Promise<void> {
-    const { key, lease } = this;
-    const txn = this.space
-      .txn()
-      .if(this.held)
-      .then(op.put(key, value, { lease }));
-    const { succeeded } = await txn.commit(options);
+    const { session, scope } = this.#deps;
+    const put = op.put(this.key, value, { lease: this.lease });
+    const { succeeded } = await new Txn(session, scope, [this.held], [[put], []]).commit(options);
     if (!succeeded) throw new CallError(Code.FailedPrecondition, "election: not leader");
   }
 }
 
+/** The options of `observe`. */
+export interface ObserveOptions {
+  /** An abort ends the loop, without an error. */
+  readonly signal?: AbortSignal | undefined;
+  /** Also yields undefined whenever there is no leader. */
+  readonly vacancies?: boolean | undefined;
+}
+
+/** Chooses one leader among the candidates, in the order in which they came. */
 export class Election {
   readonly name: string;
-  readonly #queue: WaitQueue;
+  readonly #queue: ClaimQueue;
 
-  constructor(queue: WaitQueue, name: string) {
+  constructor(queue: ClaimQueue) {
     this.#queue = queue;
-    this.name = name;
+    this.name = queue.deps.name;
   }
 
-  /** Resolves when it is won. `value` is what observers see: an address, say. */
+  /**
+   * Resolves when this candidate leads. Observers see `value`, such as an address.
+   * @throws {EtcdError} Like `lock`.
+   */
   async campaign(value: Bytes, options: LockOptions = {}): Promise<Leadership> {
-    return new Leadership(this.#queue.space, await this.#queue.join(value, options));
+    return new Leadership(await this.#queue.acquire(value, options));
   }
 
-  /** Returns the current leader, or undefined if there is none. */
+  /**
+   * Returns the leader's pair, or undefined if there is no leader.
+   * @throws {EtcdError} If the cluster does not answer in time.
+   */
   async leader(options: CallOptions = {}): Promise<Pair | undefined> {
-    return (await this.#first(options)).pairs[0];
+    const { session, scope } = this.#queue.deps;
+    return pairOf((await session.call(methods.range, this.#oldest, options)).kvs[0], scope);
   }
 
-  /** Yields the leader, and again whenever it or its value changes. An abort ends the loop. */
-  async *observe({ signal }: Pick<CallOptions, "signal"> = {}): AsyncGenerator<
-    Pair,
-    void,
-    undefined
-  > {
-    const range = { prefix: `${this.name}/` };
-    let told: number | undefined;
-    const isAborted = (): boolean => signal?.aborted === true;
-    while (!isAborted()) {
-      try {
-        const { pairs, revision } = await this.#first({ signal, timeoutMs: Infinity });
-        const [leader] = pairs;
-        if (leader !== undefined && leader.modRevision !== told) yield leader;
-        told = leader?.modRevision;
-        const from = { revision: revision + 1, signal };
-        for await (const _ of this.#queue.space.watch(range, from).batches()) break;
-      } catch (error) {
-        if (isAborted() || isClosed(error)) return;
-        if (!isCompacted(error)) throw error;
+  /**
+   * Yields the leader's pair, and again whenever the leader or its value changes.
+   * @throws {EtcdError} From the loop, if the keys may not be read.
+   * @example for await (const leader of election.observe({ vacancies: true })) console.log(leader?.text);
+   */
+  observe(options?: ObserveOptions & { vacancies?: false }): AsyncGenerator<Pair, void, undefined>;
+  observe(options: ObserveOptions): AsyncGenerator<Pair | undefined, void, undefined>;
+  async *observe(options: ObserveOptions = {}): AsyncGenerator<Pair | undefined, void, undefined> {
+    checkOptions("observe", options, { signal: is.signal, vacancies: is.boolean });
+    const { session, scope } = this.#queue.deps;
+    const { signal, vacancies = false } = options;
+    const { key, rangeEnd } = this.#oldest;
+    let reported: Uint8Array | undefined;
+    try {
+      for (;;) {
+        const { kvs, header } = await session.retryUntilAborted(methods.range, this.#oldest, {
+          signal,
+        });
+        const [encoded = new Uint8Array(0)] = kvs;
+        const isNew = reported === undefined || !equalBytes(reported, encoded);
+        if (isNew && (vacancies || kvs.length > 0)) yield pairOf(kvs[0], scope);
+        reported = encoded;
+        const revision = header?.revision ?? 0;
+        await waitForChange(session.watches, { key, rangeEnd }, { revision, signal });
       }
+    } catch (error) {
+      if (signal?.aborted !== true && !isClosed(error)) throw error;
     }
   }
 
-  #first(options: CallOptions) {
-    const oldest = { limit: 1, sort: { by: "createRevision" }, ...options } as const;
-    return this.#queue.space.list({ prefix: `${this.name}/` }, oldest).first();
+  get #oldest() {
+    const options = { limit: 1, sort: { by: "createRevision" } } as const;
+    return rangeRequest(this.#queue.deps.scope, { prefix: `${this.name}/` }, options);
   }
 }

@@ -1,37 +1,45 @@
 // Services by name, each instance listed as long as its process lives.
+import type { Bytes, Scope } from "../keys.ts";
+import type { Kv } from "../kv.ts";
 import type { Lease } from "../lease/lease.ts";
-import type { Bytes } from "../keys.ts";
-import type { Namespace } from "../namespace.ts";
-import { type CallOptions, retryUntilAborted, type Session } from "../session.ts";
-import type { View, ViewOptions } from "../view.ts";
+import { type CallOptions, callRules, checkArgument, checkOptions, is } from "../options.ts";
+import { type Session, unlimited } from "../session.ts";
+import { View, type ViewOptions } from "../view.ts";
 import { isClosed } from "../wire/index.ts";
 
+export interface RegistryDeps {
+  readonly kv: Pick<Kv, "lease" | "put">;
+  readonly session: Session;
+  readonly scope: Scope;
+}
+
+/** The options of `register`. */
 export interface RegisterOptions extends CallOptions {
-  /** How long the instance stays listed when its process falls silent: 10 s by default. */
+  /** How long the instance stays listed after its process has died. Default: 10. */
   readonly ttlSeconds?: number | undefined;
 }
 
 const ttlSecondsDefault = 10;
-/** Between attempts to be listed again. */
+/** The pause between attempts to register again. */
 const retryMs = 1000;
 
 /** One instance. It is listed again by itself when a long outage has ended its lease. */
 export class Registration implements AsyncDisposable {
   readonly key: string;
   readonly #session: Session;
-  readonly #space: Namespace;
+  readonly #kv: RegistryDeps["kv"];
   readonly #ttlSeconds: number;
   readonly #closed = new AbortController();
   #value: Bytes;
   #lease: Lease | undefined;
 
   private constructor(
-    { session, space }: RegistryDeps,
+    { session, kv }: RegistryDeps,
     [key, value]: readonly [string, Bytes],
     ttlSeconds: number,
   ) {
     this.#session = session;
-    this.#space = space;
+    this.#kv = kv;
     this.key = key;
     this.#value = value;
     this.#ttlSeconds = ttlSeconds;
@@ -40,19 +48,24 @@ export class Registration implements AsyncDisposable {
   static async open(
     deps: RegistryDeps,
     pair: readonly [string, Bytes],
-    { ttlSeconds = ttlSecondsDefault, ...limits }: RegisterOptions,
+    { ttlSeconds = ttlSecondsDefault, ...options }: RegisterOptions,
   ): Promise<Registration> {
     const registration = new Registration(deps, pair, ttlSeconds);
-    await registration.#list(limits);
+    await registration.#register(options);
     return registration;
   }
 
-  async update(value: Bytes, limits: CallOptions = {}): Promise<void> {
+  /**
+   * Replaces the instance's value.
+   * @throws {EtcdError} If the put fails. The value still applies when the instance registers again.
+   */
+  async update(value: Bytes, options: CallOptions = {}): Promise<void> {
+    checkOptions("update", options, callRules);
     this.#value = value;
-    await this.#space.put(this.key, value, { lease: this.#lease, idempotent: true, ...limits });
+    await this.#kv.put(this.key, value, { lease: this.#lease, idempotent: true, ...options });
   }
 
-  /** Takes the instance off the list. */
+  /** Removes the instance. It never throws: without an answer, the instance goes with its lease. */
   async close(): Promise<void> {
     this.#closed.abort();
     await this.#lease?.[Symbol.asyncDispose]();
@@ -62,10 +75,10 @@ export class Registration implements AsyncDisposable {
     return this.close();
   }
 
-  async #list(limits: CallOptions): Promise<void> {
-    const lease = await this.#space.lease({ ttlSeconds: this.#ttlSeconds, ...limits });
+  async #register(options: CallOptions): Promise<void> {
+    const lease = await this.#kv.lease({ ttlSeconds: this.#ttlSeconds, ...options });
     try {
-      await this.#space.put(this.key, this.#value, { ...limits, lease, idempotent: true });
+      await this.#kv.put(this.key, this.#value, { ...options, lease, idempotent: true });
       // The lease may have been lost while the answer was on its way.
       lease.lost.throwIfAborted();
     } catch (error) {
@@ -73,44 +86,49 @@ export class Registration implements AsyncDisposable {
       throw error;
     }
     this.#lease = lease;
-    // It tries until it succeeds, or nobody wants it any more, and never rejects.
-    lease.lost.addEventListener("abort", () => void this.#listAgain(), { once: true });
+    // This tries until it succeeds or the registration is closed, and never rejects.
+    lease.lost.addEventListener("abort", () => void this.#registerAgain(), { once: true });
   }
 
-  async #listAgain(): Promise<void> {
+  async #registerAgain(): Promise<void> {
     const { signal } = this.#closed;
     while (!signal.aborted) {
       try {
-        return await this.#list(retryUntilAborted(signal));
+        return await this.#register({ signal, ...unlimited });
       } catch (error) {
         if (isClosed(error)) return;
-        await this.#session.pause(retryMs, signal);
+        await this.#session.sleep(retryMs, signal);
       }
     }
   }
 }
 
-interface RegistryDeps {
-  readonly session: Session;
-  readonly space: Namespace;
-}
-
+/** The instances of one service. Their keys are `NAME/ID`. */
 export class Registry {
   readonly name: string;
   readonly #deps: RegistryDeps;
 
-  constructor(session: Session, space: Namespace, name: string) {
-    this.#deps = { session, space };
+  constructor(deps: RegistryDeps, name: string) {
+    checkArgument("the name", name, is.string);
+    this.#deps = deps;
     this.name = name;
   }
 
-  /** Lists an instance until it is disposed of. `value` says how to reach it. */
-  register(id: string, value: Bytes, options: RegisterOptions = {}): Promise<Registration> {
-    return Registration.open(this.#deps, [`${this.name}/${id}`, value], options);
+  /**
+   * Lists an instance until it is closed. `value` says how to reach it.
+   * @throws {EtcdError} If the lease or the put fails.
+   */
+  async register(id: string, value: Bytes, options: RegisterOptions = {}): Promise<Registration> {
+    checkOptions("register", options, { ttlSeconds: is.finite, ...callRules });
+    return await Registration.open(this.#deps, [`${this.name}/${id}`, value], options);
   }
 
-  /** A live view of the registered instances, by id. */
+  /**
+   * Returns a view of the registered instances, by id.
+   * @throws {EtcdError} Like `view`.
+   */
   instances(options: ViewOptions = {}): Promise<View> {
-    return this.#deps.space.namespace(`${this.name}/`).view("", options);
+    const scope = this.#deps.scope.within(`${this.name}/`);
+    return View.open({ session: this.#deps.session, scope, target: { prefix: "" } }, options);
   }
 }

@@ -1,24 +1,42 @@
-import { Claim } from "./claim.ts";
-import type { WaitQueue, LockOptions } from "./wait-queue.ts";
+import type { ClaimQueue, LockOptions } from "./claim-queue.ts";
+import { Claim, runWhileHeld } from "./claim.ts";
 
 /** One of the permits of a semaphore. */
 export class Permit extends Claim {}
 
-/** Lets some have a permit at a time, and the others wait. */
+/** Gives out a limited number of permits at a time. Further callers wait in order. */
 export class Semaphore {
-  readonly #queue: WaitQueue;
+  readonly #queue: ClaimQueue;
 
-  constructor(queue: WaitQueue) {
+  constructor(queue: ClaimQueue) {
     this.#queue = queue;
   }
 
+  /**
+   * Acquires a permit, and waits as long as all are taken.
+   * @throws {EtcdError} Like `lock`.
+   */
   async acquire(options: LockOptions = {}): Promise<Permit> {
-    return new Permit(this.#queue.space, await this.#queue.join("", options));
+    return new Permit(await this.#queue.acquire("", options));
   }
 
-  /** Undefined when all are taken. */
+  /**
+   * Acquires a permit, or returns undefined if all are taken.
+   * @throws {EtcdError} Like `tryLock`.
+   */
   async tryAcquire(options: LockOptions = {}): Promise<Permit | undefined> {
-    const entry = await this.#queue.joinIfFree("", options);
-    return entry === undefined ? undefined : new Permit(this.#queue.space, entry);
+    const contender = await this.#queue.tryAcquire("", options);
+    return contender && new Permit(contender);
+  }
+
+  /**
+   * Acquires a permit, runs `work`, and releases the permit.
+   * @throws {EtcdError} Like `withLock`.
+   */
+  withPermit<Result>(
+    work: (permit: Permit) => Promise<Result> | Result,
+    options: LockOptions = {},
+  ): Promise<Result> {
+    return runWhileHeld(() => this.acquire(options), work);
   }
 }

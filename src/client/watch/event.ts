@@ -1,9 +1,9 @@
 // Watch events: a key was written or deleted.
 import { decodeEvent, decodeKeyValue, EventType } from "../../core/proto/codecs/index.ts";
 import type { Scope } from "../keys.ts";
-import { Pair, pairOf, textOf } from "../pair.ts";
+import { Keyed, Pair, pairOf } from "../pair.ts";
 
-/** The key with its new value. */
+/** A key was written. The event is its new pair. */
 export class PutEvent extends Pair {
   readonly type = "put";
   /** The replaced pair, if the option `previous` was set and it is not compacted. */
@@ -14,15 +14,15 @@ export class PutEvent extends Pair {
     this.previous = previous;
   }
 
-  /** The key was not there before. */
+  /** True if the key did not exist before. */
   get isNew(): boolean {
     return this.version === 1;
   }
 }
 
-export class DeleteEvent {
+/** A key was deleted, or its lease has ended. */
+export class DeleteEvent extends Keyed {
   readonly type = "delete";
-  readonly keyBytes: Uint8Array;
   /** The revision that deleted the key. */
   readonly modRevision: number;
   /** The deleted pair, if the option `previous` was set and it is not compacted. */
@@ -30,17 +30,13 @@ export class DeleteEvent {
 
   constructor(encoded: Uint8Array, previous: Pair | undefined, scope: Scope) {
     const { key, modRevision } = decodeKeyValue(encoded);
-    this.keyBytes = scope.strip(key);
+    super(scope.strip(key));
     this.modRevision = modRevision;
     this.previous = previous;
   }
-
-  /** The key as text. Throws if it is not UTF-8. */
-  get key(): string {
-    return textOf(this.keyBytes, "the key");
-  }
 }
 
+/** An event of a watch. `type` tells the two kinds apart. */
 export type WatchEvent = PutEvent | DeleteEvent;
 
 const nothing = new Uint8Array(0);

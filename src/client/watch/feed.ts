@@ -1,46 +1,89 @@
-// The unread events of one watch.
-import type { EtcdError } from "../../core/errors/index.ts";
-import type { WatchCreateRequest } from "../../core/proto/codecs/index.ts";
-import { isClosed } from "../wire/index.ts";
-import { revisionOf } from "./event.ts";
-import type { Watcher, WatchHub } from "./hub.ts";
+// One watch with its unread responses.
+import { Code } from "../../core/errors/index.ts";
+import type { WatchCreateRequest, WatchResponse } from "../../core/proto/codecs/index.ts";
+import { isCompacted, isRolledBack } from "../error.ts";
+import { abortedError, CallError, type Cancel, isClosed, onAbort } from "../wire/index.ts";
+import type { WatchHub } from "./hub.ts";
+import { SeenHistory } from "./rollback.ts";
+import type { Watcher } from "./watcher.ts";
 
 /** Above this the watch stops. It resumes from history once the events are read. */
 const waitingBytesMax = 4 << 20;
 
-interface Reader {
-  /** Undefined at the end. */
-  readonly resolve: (events: readonly Uint8Array[] | undefined) => void;
-  readonly reject: (error: EtcdError) => void;
+export interface FeedOptions {
+  /**
+   * What happens when the stream breaks:
+   * - `verify`: the watch resumes, or fails if the cluster's history has changed.
+   * - `resume`: it resumes without that check, as clientv3's does.
+   * - `fail`: it fails, and its owner reads the keys again.
+   */
+  readonly onInterruption: "verify" | "resume" | "fail";
+  /** An abort ends the feed without an error. */
+  readonly signal?: AbortSignal | undefined;
 }
 
-export class Feed implements Watcher {
+interface Reader {
+  readonly resolve: (response: WatchResponse | undefined) => void;
+  readonly reject: (error: CallError) => void;
+}
+
+const interruptedText = "the watch was interrupted";
+
+/** True if a feed has failed in a way that reading the keys again makes up for. */
+export const needsReload = (error: unknown): boolean =>
+  isCompacted(error) || isRolledBack(error) || (error as Error).message === interruptedText;
+
+export class Feed implements Watcher, Disposable {
   readonly request: Partial<WatchCreateRequest>;
+  readonly seen: SeenHistory | undefined;
   nextRevision: number;
+  /** Resolves with the member's revision when it has created the watch. */
   readonly ready: Promise<number>;
+  /** The server's last response, if it has canceled the watch. */
+  cancelResponse: WatchResponse | undefined;
   readonly #hub: WatchHub;
-  #onReady!: { resolve: (revision: number) => void; reject: (error: EtcdError) => void };
-  #waiting: (readonly Uint8Array[])[] = [];
+  readonly #failsOnInterruption: boolean;
+  readonly #unsubscribe: Cancel;
+  #onReady!: { resolve: (revision: number) => void; reject: (error: CallError) => void };
+  #waiting: WatchResponse[] = [];
   #waitingBytes = 0;
-  /** The hub has released it until there is room again. */
+  /** True while the watch is stopped because too much is unread. */
   #isParked = false;
+  #isProgressRequested = false;
   #reader: Reader | undefined;
-  #error: EtcdError | undefined;
+  #error: CallError | undefined;
   #isOver = false;
 
-  constructor(hub: WatchHub, request: Partial<WatchCreateRequest>, revision: number) {
+  /** Starts the watch. */
+  constructor(hub: WatchHub, request: Partial<WatchCreateRequest>, options: FeedOptions) {
+    const { onInterruption, signal } = options;
     this.#hub = hub;
     this.request = request;
-    this.nextRevision = revision;
+    this.nextRevision = request.startRevision ?? 0;
+    this.seen = onInterruption === "resume" ? undefined : new SeenHistory();
+    this.#failsOnInterruption = onInterruption === "fail";
     this.ready = new Promise((resolve, reject) => {
       this.#onReady = { resolve, reject };
     });
-    // A caller that only reads events gets the failure from the loop.
+    // A caller that only reads events gets the failure from `take`.
     this.ready.catch(() => {});
+    const abort = (): void => this.end(undefined, abortedError(signal!));
+    this.#unsubscribe = onAbort(signal, abort);
+    if (signal?.aborted === true) abort();
+    else hub.add(this);
   }
 
-  /** The events of one answer; undefined at the end. */
-  take(): Promise<readonly Uint8Array[] | undefined> {
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  /** True if the watch is open at a member that is not known to be down. */
+  get isHealthy(): boolean {
+    return this.#hub.streamOf(this)?.isHealthy(this) === true;
+  }
+
+  /** Returns the next response, or undefined at the end. */
+  take(): Promise<WatchResponse | undefined> {
     const next = this.#waiting.shift();
     if (next !== undefined) {
       this.#waitingBytes -= bytesOf(next);
@@ -57,11 +100,18 @@ export class Feed implements Watcher {
     });
   }
 
-  /** Without an error the reader's loop ends. */
-  end(error: EtcdError | undefined, whyNotReady = error): void {
+  /** Asks for a progress notification, which arrives as a response without events. */
+  requestProgress(): void {
+    this.#isProgressRequested = true;
+    this.#hub.streamOf(this)?.requestProgress();
+  }
+
+  /** With an error the reader gets what is unread, and then the error. Without one it gets nothing more. */
+  end(error: CallError | undefined, whyNotReady = error): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#error = error;
+    this.#unsubscribe();
     this.#hub.remove(this);
     if (whyNotReady !== undefined) this.#onReady.reject(whyNotReady);
     const reader = this.#reader;
@@ -72,30 +122,48 @@ export class Feed implements Watcher {
     } else reader?.reject(error);
   }
 
+  [Symbol.dispose](): void {
+    this.end(undefined);
+  }
+
   onCreated(revision: number): void {
     this.#onReady.resolve(revision);
   }
 
-  onEvents(events: readonly Uint8Array[]): boolean {
-    // A revision's events arrive together, so resume at the next revision.
-    this.nextRevision = revisionOf(events.at(-1)!) + 1;
-    const reader = this.#reader;
-    if (reader !== undefined) {
-      this.#reader = undefined;
-      reader.resolve(events);
-      return true;
-    }
-    this.#waiting.push(events);
-    this.#waitingBytes += bytesOf(events);
+  onEvents(response: WatchResponse): boolean {
+    this.#deliver(response);
     this.#isParked = this.#waitingBytes > waitingBytesMax;
     return !this.#isParked;
   }
 
+  /** The stream's own progress requests are not passed on. */
+  onProgress(response: WatchResponse): void {
+    const isBroadcast = response.watchId < 0;
+    if (isBroadcast && !this.#isProgressRequested) return;
+    if (isBroadcast) this.#isProgressRequested = false;
+    // A reader that is behind needs only the newest notification.
+    if (this.#waiting.at(-1)?.events.length === 0) this.#waiting.pop();
+    this.#deliver(response);
+  }
+
+  onInterrupted(): void {
+    if (this.#failsOnInterruption) this.end(new CallError(Code.Unavailable, interruptedText));
+  }
+
   /** After the client is closed, neither events nor errors are delivered. */
-  onFailed(error: EtcdError): void {
+  onFailed(error: CallError, response?: WatchResponse): void {
+    this.cancelResponse = response;
     this.end(isClosed(error) ? undefined : error, error);
+  }
+
+  #deliver(response: WatchResponse): void {
+    const reader = this.#reader;
+    this.#reader = undefined;
+    if (reader !== undefined) return reader.resolve(response);
+    this.#waiting.push(response);
+    this.#waitingBytes += bytesOf(response);
   }
 }
 
-const bytesOf = (events: readonly Uint8Array[]): number =>
+const bytesOf = ({ events }: WatchResponse): number =>
   events.reduce((sum, { length }) => sum + length, 0);

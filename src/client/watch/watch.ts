@@ -1,50 +1,66 @@
 // One watch as a program has it: events in order, each once, however often the stream below breaks.
+import { Code } from "../../core/errors/index.ts";
 import { FilterType } from "../../core/proto/codecs/index.ts";
 import type { Scope, Target } from "../keys.ts";
-import { abortedError, closedError } from "../wire/index.ts";
+import { checkOptions, is, oneOf, waitRules } from "../options.ts";
+import { CallError, closedError } from "../wire/index.ts";
 import { eventOf, type WatchEvent } from "./event.ts";
 import { Feed } from "./feed.ts";
 import type { WatchHub } from "./hub.ts";
 
+/** The options of `watch`. */
 export interface WatchOptions {
   /** The first revision to report. Default: the next one. */
   readonly revision?: number | undefined;
-  /** Include the previous value in each event. */
+  /** Includes the previous pair in each event. */
   readonly previous?: boolean | undefined;
-  /** Nothing else. */
+  /** Reports only events of this type. */
   readonly only?: "put" | "delete" | undefined;
   /** An abort ends the loop, without an error. */
   readonly signal?: AbortSignal | undefined;
+  /** Limits the wait until the server has created the watch. Default: no timeout. */
+  readonly timeoutMs?: number | undefined;
 }
 
-/** What one revision changed, together. */
+const watchRules = {
+  revision: is.integer,
+  previous: is.boolean,
+  only: oneOf("put", "delete"),
+  ...waitRules,
+};
+
+/** The events of one revision. */
 export interface Batch {
   readonly revision: number;
   readonly events: readonly WatchEvent[];
 }
 
+/**
+ * The events of a key or range, for one `for await` loop. The loop throws an `EtcdError` if events
+ * cannot be delivered: see `isCompacted`, `isRolledBack` and `isPermissionDenied`.
+ */
 export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   readonly #feed: Feed;
   readonly #scope: Scope;
-  readonly #signal: AbortSignal | undefined;
-  readonly #onAbort = (): void => this.#feed.end(undefined, abortedError(this.#signal!));
 
   constructor(hub: WatchHub, scope: Scope, target: Target, options: WatchOptions) {
-    const { only, signal, previous: prevKv = false, revision = 0 } = options;
+    checkOptions("watch", options, watchRules);
+    const { only, signal, previous = false, revision = 0, timeoutMs = Infinity } = options;
     const without = only === "put" ? FilterType.NODELETE : FilterType.NOPUT;
     const request = {
       ...scope.range(target),
-      prevKv,
+      startRevision: revision,
+      prevKv: previous,
       filters: only === undefined ? [] : [without],
     };
-    this.#feed = new Feed(hub, request, revision);
+    const feed = new Feed(hub, request, { onInterruption: "verify", signal });
+    this.#feed = feed;
     this.#scope = scope;
-    this.#signal = signal;
-    if (signal?.aborted === true) this.#onAbort();
-    else {
-      signal?.addEventListener("abort", this.#onAbort);
-      hub.add(this.#feed);
-    }
+    if (timeoutMs === Infinity) return;
+    const cancel = hub.host.after(timeoutMs, () => {
+      feed.end(new CallError(Code.DeadlineExceeded, "context deadline exceeded"));
+    });
+    feed.ready.then(cancel, cancel);
   }
 
   /**
@@ -56,14 +72,14 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<WatchEvent, void, undefined> {
-    for await (const events of this.#answers()) {
+    for await (const events of this.#responses()) {
       for (const encoded of events) yield eventOf(encoded, this.#scope);
     }
   }
 
   /** Yields the events grouped by revision. */
   async *batches(): AsyncGenerator<Batch, void, undefined> {
-    for await (const encoded of this.#answers()) {
+    for await (const encoded of this.#responses()) {
       let events: WatchEvent[] = [];
       for (const event of encoded.map((one) => eventOf(one, this.#scope))) {
         const revision = events[0]?.modRevision;
@@ -77,10 +93,9 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
     }
   }
 
-  /** Ends the loop that reads it. Leaving that loop does the same. */
+  /** Ends the watch and the loop that reads it. Leaving that loop does the same. */
   close(): void {
-    this.#signal?.removeEventListener("abort", this.#onAbort);
-    this.#feed.end(undefined, closedError());
+    if (!this.#feed.isOver) this.#feed.end(undefined, closedError());
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -88,12 +103,12 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
     return Promise.resolve();
   }
 
-  async *#answers(): AsyncGenerator<readonly Uint8Array[], void, undefined> {
+  async *#responses(): AsyncGenerator<readonly Uint8Array[], void, undefined> {
     try {
       for (;;) {
-        const events = await this.#feed.take();
-        if (events === undefined) return;
-        yield events;
+        const response = await this.#feed.take();
+        if (response === undefined) return;
+        yield response.events;
       }
     } finally {
       this.close();

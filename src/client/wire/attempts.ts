@@ -1,91 +1,123 @@
 // The base of all calls. It gets a connection and a token, and retries where that is safe, until the
 // deadline or an abort.
-import { Code } from "../../core/errors/index.ts";
+import { Code, errors } from "../../core/errors/index.ts";
 import type {
   CallEvents,
   CallRequest,
   CallStatus,
   ClientCall,
 } from "../../io/grpc-client/index.ts";
-import type { Balancer } from "./balancer.ts";
+import { onAbort } from "./abort.ts";
+import type { Balancer, Requirement } from "./balancer.ts";
 import { abortedError, CallError } from "./call-error.ts";
 import type { Credentials } from "./credentials.ts";
-import type { Cancel, ClientHost, Connection } from "./host.ts";
-import { attemptsMax, backoffMs, isUnserved, mayRepeat, wantsNewToken } from "./retry.ts";
+import type { Health, Movable } from "./health.ts";
+import type { Cancel, Host } from "./host.ts";
+import { notify } from "./listeners.ts";
+import {
+  attemptsMax,
+  backoffMs,
+  deadlineText,
+  isAmbiguous,
+  isRefusedWithoutLeader,
+  isStaleToken,
+  isUnserved,
+  mayRepeat,
+} from "./retry.ts";
 
 export interface WireCallOptions {
-  /** The call ends by itself with DeadlineExceeded. */
+  /** The call ends with DeadlineExceeded after this time. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Asks this one and no other. */
+  /** Asks this endpoint and no other. */
   readonly endpoint?: string | undefined;
-  /** Under lower-case names. */
+  /** More metadata, with lower-case names. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;
+  /**
+   * Avoids members that cannot serve, and leaves one that stops answering. A read then goes on at
+   * another member, and a stream ends with Unavailable. Default for unary calls: the wire's option.
+   */
+  readonly failover?: boolean | undefined;
+  /** Retries a write even if an earlier attempt may have been applied. */
+  readonly idempotent?: boolean | undefined;
+  /** Called when an attempt of a write has ended, and may have been applied. */
+  readonly onUnknownOutcome?: (() => void) | undefined;
 }
 
 /** One attempt that failed, whether or not another follows. */
 export interface AttemptFailure {
+  /** The gRPC method, such as `/etcdserverpb.KV/Put`. */
   readonly path: string;
-  /** Counted from 0. */
+  /** The attempt's number, from 0. */
   readonly attempt: number;
   /** Undefined when no endpoint could be reached. */
   readonly endpoint: string | undefined;
+  /** The gRPC status code. */
   readonly code: number;
   readonly message: string;
 }
 
 export interface CallDeps {
-  readonly host: ClientHost;
+  readonly host: Host;
   readonly balancer: Balancer;
   readonly credentials: Credentials;
   readonly sendBytesMax: number;
+  readonly failover: boolean;
   readonly onAttemptFailed: ((failure: AttemptFailure) => void) | undefined;
-  /** Calls that are not over. */
+  /** The calls that have not ended. */
   readonly open: Set<Attempts>;
 }
 
-export interface Attempted {
+export interface CallKind {
   readonly path: string;
+  /** A second attempt does no harm, whatever became of the first. */
   readonly isRepeatable: boolean;
+  readonly isWrite: boolean;
+  readonly needsQuorum: boolean;
+  readonly failover: boolean;
 }
 
-export abstract class Attempts {
-  readonly #deps: CallDeps;
-  readonly #method: Attempted;
-  readonly #options: WireCallOptions;
+export abstract class Attempts implements Movable {
+  protected readonly deps: CallDeps;
+  protected readonly kind: CallKind;
+  protected readonly options: WireCallOptions;
+  /** The attempt that is under way, and its connection. */
+  protected call: ClientCall | undefined;
+  protected health: Health | undefined;
   readonly #endsMs: number | undefined;
-  #cancelDeadline: Cancel | undefined;
-  #onAbort: (() => void) | undefined;
+  readonly #cancelDeadline: Cancel | undefined;
+  readonly #unsubscribe: Cancel | undefined;
+  #requirement: Requirement = "connected";
   #attempt = 0;
-  /** Ends whatever the call waits for between attempts. */
+  /** Ends the wait between two attempts. */
   #cancelWait: Cancel | undefined;
   #usedToken: string | undefined;
-  #connection: Connection | undefined;
+  #isOutcomeUnknown = false;
   #isOver = false;
 
-  constructor(deps: CallDeps, method: Attempted, options: WireCallOptions) {
-    this.#deps = deps;
-    this.#method = method;
-    this.#options = options;
+  constructor(deps: CallDeps, kind: CallKind, options: WireCallOptions) {
+    this.deps = deps;
+    this.kind = kind;
+    this.options = options;
+    if (kind.failover && kind.needsQuorum) this.#requirement = kind.isWrite ? "proven" : "ready";
     const { timeoutMs, signal } = options;
     if (timeoutMs !== undefined) {
       this.#endsMs = deps.host.nowMs() + timeoutMs;
       this.#cancelDeadline = deps.host.after(timeoutMs, () => this.#expired());
     }
     if (signal === undefined) return;
-    this.#onAbort = () => this.#finish(abortedError(signal, method.path));
-    signal.addEventListener("abort", this.#onAbort);
+    this.#unsubscribe = onAbort(signal, () => this.abandon(abortedError(signal, kind.path)));
   }
 
-  /** The attempt that is under way. */
-  protected call: ClientCall | undefined;
   protected abstract readonly events: Pick<CallEvents, "onMessage" | "onDrain">;
-  /** Another attempt would not give the same: something has come already. */
+  /** True once an answer has come, so that another attempt could repeat it. */
   protected abstract readonly isCommitted: boolean;
-  /** Sends what there is to send. */
-  protected abstract begun(call: ClientCall): void;
-  /** The last thing that happens; undefined after a good end. */
+  /** Sends the requests of a new attempt. */
+  protected abstract attemptBegan(call: ClientCall, health: Health): void;
+  protected abstract attemptEnded(health: Health): void;
+  /** Called last. The error is undefined after success. */
   protected abstract ended(error: CallError | undefined): void;
+  abstract move(): void;
 
   get isOver(): boolean {
     return this.#isOver;
@@ -93,134 +125,170 @@ export abstract class Attempts {
 
   /** Call this once. */
   start(): void {
-    this.#deps.open.add(this);
-    const { signal } = this.#options;
-    if (signal?.aborted === true) return this.#finish(abortedError(signal, this.#method.path));
+    this.deps.open.add(this);
+    const { signal } = this.options;
+    if (signal?.aborted === true) return this.#finish(abortedError(signal, this.kind.path));
     this.#next();
   }
 
-  /** Ends the call, and tells `ended`. */
+  /** Ends the call without waiting for the server. */
   abandon(error: CallError | undefined): void {
+    if (this.call !== undefined) this.#noteUnknownOutcome();
     this.#finish(error);
+  }
+
+  /** Gives up the attempt under way, as if its member had failed it. */
+  protected interrupt(): void {
+    const { call, health } = this;
+    if (call === undefined || health === undefined) return;
+    // Outside a quorum the next member may be stuck as well, so it has to show that it serves.
+    if (this.#requirement === "ready") this.#requirement = "proven";
+    this.#detach();
+    call.cancel();
+    this.#failed({ code: Code.Unavailable, message: "the member does not answer" });
   }
 
   #next(): void {
     if (this.#isOver) return;
-    const { credentials, balancer } = this.#deps;
+    const { credentials, balancer } = this.deps;
     if (credentials.token === undefined) return this.#renewToken();
-    const connection = balancer.pick();
-    if (connection === undefined) {
+    const health = balancer.pick(this.#requirement, this.options.timeoutMs);
+    if (health === undefined) {
       this.#cancelWait = balancer.wait(() => this.#next());
       return;
     }
-    this.#connection = connection;
     const events = this.events;
-    const call = connection.open(this.#request(), {
+    const call = health.connection.open(this.#request(), {
       onMessage: (bytes) => events.onMessage(bytes),
       onDrain: () => events.onDrain?.(),
-      onEnd: (status) => this.#attempted(status),
+      onEnd: (status) => {
+        if (this.call === call) this.#attempted(status, health);
+      },
     });
     this.call = call;
-    this.begun(call);
+    this.health = health;
+    this.attemptBegan(call, health);
   }
 
   #request(): CallRequest {
-    const { host, credentials } = this.#deps;
+    const { host, credentials } = this.deps;
+    const { path, failover, needsQuorum } = this.kind;
     this.#usedToken = credentials.token;
-    const more = this.#options.metadata;
-    const metadata =
-      more === undefined ? credentials.metadata : { ...credentials.metadata, ...more };
-    const { path } = this.#method;
+    const own = failover && needsQuorum ? credentials.leaderMetadata : credentials.metadata;
+    const more = this.options.metadata;
+    const metadata = more === undefined ? own : { ...own, ...more };
     if (this.#endsMs === undefined) return { path, metadata };
     return { path, metadata, timeoutMs: Math.max(1, this.#endsMs - host.nowMs()) };
   }
 
-  #attempted(status: CallStatus): void {
+  #detach(): void {
+    if (this.call === undefined) return;
     this.call = undefined;
-    if (this.#isOver) return;
-    if (status.code === Code.OK) return this.#finish(undefined);
+    this.attemptEnded(this.health!);
+  }
+
+  #attempted(status: CallStatus, health: Health): void {
+    this.#detach();
+    const { failover, needsQuorum } = this.kind;
+    if (status.code === Code.OK) {
+      if (needsQuorum) health.served();
+      else health.answered();
+      return this.#finish(undefined);
+    }
+    if (isUnserved(status)) health.failed(status.message);
+    else health.answered();
+    const isRefused = failover && needsQuorum && isRefusedWithoutLeader(status);
+    this.#failed(isRefused ? { ...status, isUnseen: true } : status);
+  }
+
+  #failed(status: CallStatus): void {
+    if (isAmbiguous(status)) this.#noteUnknownOutcome();
     this.#report(status);
-    if (this.#connection !== undefined && isUnserved(status)) {
-      this.#deps.balancer.rest(this.#connection);
-    }
+    if (this.#isOver) return;
     const isLast = this.isCommitted || ++this.#attempt >= attemptsMax;
-    if (!isLast && wantsNewToken(status)) {
-      if (this.#deps.credentials.canRenew) return this.#renewToken();
+    if (!isLast && isStaleToken(status.message)) {
+      if (this.deps.credentials.canRenew) return this.#renewToken(status);
       // A user identified by certificate has no token. A retry picks up the new auth revision.
-      if (status.message.endsWith("is old")) return this.#again();
+      if (status.message === errors.authOldRevision().message) return this.#retry();
     }
-    if (!isLast && this.#mayRepeat(status)) return this.#again();
+    if (!isLast && this.#mayRepeat(status)) return this.#retry();
     this.#finish(this.#errorOf(status));
   }
 
-  #mayRepeat(status: CallStatus): boolean {
-    const endpoints = this.#deps.balancer.endpoints.length;
-    return mayRepeat(status, { isRepeatable: this.#method.isRepeatable, endpoints });
+  #noteUnknownOutcome(): void {
+    if (!this.kind.isWrite) return;
+    this.#isOutcomeUnknown = true;
+    this.options.onUnknownOutcome?.();
   }
 
-  #again(): void {
-    const { host, balancer } = this.#deps;
-    const waitMs = backoffMs(this.#attempt, balancer.endpoints.length, () => host.chance());
+  #mayRepeat(status: CallStatus): boolean {
+    const endpoints = this.deps.balancer.size;
+    return mayRepeat(status, { isRepeatable: this.kind.isRepeatable, endpoints });
+  }
+
+  #retry(): void {
+    const { host, balancer } = this.deps;
+    const waitMs = backoffMs(this.#attempt, balancer.size, host.random);
     if (waitMs === 0) return this.#next();
     this.#cancelWait = host.after(waitMs, () => this.#next());
   }
 
-  #renewToken(): void {
-    this.#deps.credentials.renew(this.#usedToken).then(
-      () => this.#next(),
-      // The call that asked first may have had a shorter deadline than this one.
+  #renewToken(refusal?: CallStatus): void {
+    const { credentials } = this.deps;
+    credentials.renew(this.#usedToken).then(
+      () => {
+        if (refusal === undefined || credentials.mayBeAccepted(this.#usedToken)) this.#next();
+        else this.#finish(this.#errorOf(refusal));
+      },
+      // The login has a time limit of its own, which may be shorter than this call's.
       (error: CallError) => (error.isRetryable ? this.#next() : this.#finish(error)),
     );
   }
 
   #expired(): void {
-    const message = "context deadline exceeded";
-    const { lastError } = this.#deps.balancer;
-    const code = Code.DeadlineExceeded;
+    const status = { code: Code.DeadlineExceeded, message: deadlineText };
+    const { path, failover } = this.kind;
     if (this.call !== undefined) {
-      // A member that hangs answers nothing; a lock or an election may well take longer than this.
-      if (this.#connection !== undefined && this.#method.path.startsWith("/etcdserverpb.")) {
-        this.#deps.balancer.rest(this.#connection);
-      }
-      this.#report({ code, message });
-      return this.#finish(this.#errorOf({ code, message }));
+      // The services for locks and elections may rightly take longer than any limit.
+      if (!failover && path.startsWith("/etcdserverpb.")) this.health?.failed(deadlineText);
+      this.#report(status);
+      return this.abandon(this.#errorOf(status));
     }
+    const { lastError } = this.deps.balancer;
     const why =
       lastError === undefined
-        ? `${message} while waiting for connections to become ready`
+        ? `${deadlineText} while waiting for connections to become ready`
         : `latest balancer error: ${lastError}`;
-    this.#connection = undefined;
-    this.#report({ code, message: why });
-    const { path } = this.#method;
-    this.#finish(new CallError(code, message, { path, isRetryable: true, cause: new Error(why) }));
+    this.health = undefined;
+    this.#report({ ...status, message: why });
+    const details = { path, isRetryable: true, cause: new Error(why) };
+    this.#finish(new CallError(status.code, status.message, details));
   }
 
   #errorOf(status: CallStatus): CallError {
     return new CallError(status.code, status.message, {
-      path: this.#method.path,
-      endpoint: this.#connection?.endpoint.text,
-      isRetryable: this.#mayRepeat(status) || wantsNewToken(status),
+      path: this.kind.path,
+      endpoint: this.health?.connection.endpoint.text,
+      isRetryable: this.#mayRepeat(status) || isStaleToken(status.message),
     });
   }
 
   #report({ code, message }: CallStatus): void {
-    const endpoint = this.#connection?.endpoint.text;
-    const { path } = this.#method;
-    this.#deps.onAttemptFailed?.({ path, attempt: this.#attempt, endpoint, code, message });
+    const endpoint = this.health?.connection.endpoint.text;
+    const failure = { path: this.kind.path, attempt: this.#attempt, endpoint, code, message };
+    notify(this.deps.onAttemptFailed, failure);
   }
 
   #finish(error: CallError | undefined): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#deps.open.delete(this);
+    this.deps.open.delete(this);
     this.#cancelDeadline?.();
     this.#cancelWait?.();
-    if (this.#onAbort !== undefined) {
-      this.#options.signal?.removeEventListener("abort", this.#onAbort);
-    }
+    this.#unsubscribe?.();
     const { call } = this;
-    this.call = undefined;
+    this.#detach();
     call?.cancel();
-    this.ended(error);
+    this.ended(this.#isOutcomeUnknown ? error?.with({ isOutcomeUnknown: true }) : error);
   }
 }

@@ -1,172 +1,138 @@
-// Connections to every endpoint, and which of them the next call takes: each in turn, but those that
-// cannot be reached, or whose member could not serve lately, only when there is no other.
-import { dialErrorText, type Endpoint } from "../../io/grpc-client/index.ts";
-import type { Cancel, ClientHost, Connection } from "./host.ts";
+// Chooses the connection for each call: round-robin over the members that can serve it.
+import type { Endpoint } from "../../io/grpc-client/index.ts";
+import type { Health, HealthDeps } from "./health.ts";
+import type { Cancel } from "./host.ts";
+import { type EndpointStatus, moveCalls, Subchannel, type SubchannelDeps } from "./subchannel.ts";
 
-/** Backoff between dials of one endpoint. It grows, with 20 % jitter. */
-const redialMsMin = 100;
-const redialMsMax = 5000;
-const redialGrowth = 1.6;
-const redialJitter = 0.2;
-/** A connection lost so young counts as one that failed. */
-const youngMs = 1000;
-/** How long an endpoint stays the last choice after its member failed to serve. */
-const restMs = 5000;
+/**
+ * What a call needs of its member:
+ * - `connected`: nothing, though members that serve come first.
+ * - `ready`: it is not known to fail.
+ * - `proven`: it has served within the last second. A write cannot be taken back, so it waits for this.
+ */
+export type Requirement = "connected" | "ready" | "proven";
 
-interface Subchannel {
-  readonly endpoint: Endpoint;
-  connection: Connection | undefined;
-  isDialling: boolean;
-  failures: number;
-  notBeforeMs: number;
-  cancelRedial: Cancel | undefined;
-  restsUntilMs: number;
+export interface BalancerDeps extends Pick<HealthDeps, "host" | "metadata"> {
+  /** Called when the status of an endpoint may have changed. */
+  readonly onChange?: () => void;
 }
 
-const subchannelOf = (endpoint: Endpoint): Subchannel => ({
-  endpoint,
-  connection: undefined,
-  isDialling: false,
-  failures: 0,
-  notBeforeMs: 0,
-  cancelRedial: undefined,
-  restsUntilMs: 0,
-});
-
 export class Balancer {
-  readonly #host: ClientHost;
-  readonly #waiting = new Set<() => void>();
+  readonly #deps: SubchannelDeps;
+  readonly #onChange: (() => void) | undefined;
+  #waiting = new Set<() => void>();
   #subchannels: Subchannel[];
-  #next = 0;
+  #next: number;
+  #isChangeQueued = false;
   #isClosed = false;
-  /** Why the last attempt to reach an endpoint failed; undefined while one can be reached. */
-  lastError: string | undefined;
 
-  constructor(host: ClientHost, endpoints: readonly Endpoint[]) {
-    this.#host = host;
-    this.#subchannels = endpoints.map(subchannelOf);
-    // Clients that begin together shall not all begin with the same member.
-    this.#next = Math.floor(host.chance() * endpoints.length);
+  constructor({ host, metadata, onChange }: BalancerDeps, endpoints: readonly Endpoint[]) {
+    const isNeeded = (): boolean => this.#waiting.size > 0;
+    this.#deps = { host, metadata, isNeeded, onChange: () => this.#queueChange() };
+    this.#onChange = onChange;
+    this.#subchannels = endpoints.map((endpoint) => new Subchannel(endpoint, this.#deps));
+    // Clients that start together should not all begin with the same member.
+    this.#next = Math.floor(host.random() * endpoints.length);
   }
 
-  get endpoints(): Endpoint[] {
-    return this.#subchannels.map(({ endpoint }) => endpoint);
+  get size(): number {
+    return this.#subchannels.length;
+  }
+
+  get statuses(): EndpointStatus[] {
+    return this.#subchannels.map(({ status }) => status);
+  }
+
+  /** Why no endpoint can be used, if one has failed. */
+  get lastError(): string | undefined {
+    return this.statuses.findLast(({ error }) => error !== undefined)?.error;
+  }
+
+  /** True if the TLS handshake has failed with every endpoint. */
+  get isUntrusted(): boolean {
+    return this.#subchannels.every(({ isUntrusted }) => isUntrusted);
   }
 
   /** True if no call is running or waiting. */
   get isIdle(): boolean {
-    const isBusy = this.#subchannels.some(({ connection }) => (connection?.openCalls ?? 0) > 0);
+    const isBusy = this.#subchannels.some(({ health }) => (health?.connection.openCalls ?? 0) > 0);
     return !isBusy && this.#waiting.size === 0;
   }
 
-  /** Connections to endpoints that are named again stay. */
+  /** Keeps the connections to endpoints that are named again. */
   setEndpoints(endpoints: readonly Endpoint[]): void {
-    const before = new Map(
-      this.#subchannels.map((subchannel) => [subchannel.endpoint.text, subchannel]),
-    );
+    const before = new Map(this.#subchannels.map((one) => [one.endpoint.text, one]));
     this.#subchannels = endpoints.map((endpoint) => {
       const subchannel = before.get(endpoint.text);
       before.delete(endpoint.text);
-      return subchannel ?? subchannelOf(endpoint);
+      return subchannel ?? new Subchannel(endpoint, this.#deps);
     });
-    for (const subchannel of before.values()) drop(subchannel, "retire");
-    if (this.#waiting.size > 0) for (const subchannel of this.#subchannels) this.#reach(subchannel);
+    for (const subchannel of before.values()) subchannel.shutDown("retire");
+    this.#queueChange();
   }
 
-  /** The connection for the next call, or undefined while there is none. */
-  pick(): Connection | undefined {
-    let resting: Connection | undefined;
-    for (let tries = this.#subchannels.length; tries > 0; tries--) {
-      const subchannel = this.#subchannels[this.#next++ % this.#subchannels.length]!;
-      const { connection } = subchannel;
-      if (connection === undefined) this.#reach(subchannel);
-      else if (subchannel.restsUntilMs === 0 || subchannel.restsUntilMs <= this.#host.nowMs()) {
-        return connection;
-      } else resting ??= connection;
+  /** Returns the connection for a call, or undefined. Members that it passes are dialled or probed. */
+  pick(requirement: Requirement, timeoutMs?: number): Health | undefined {
+    let fallback: Health | undefined;
+    for (let tries = this.size; tries > 0; tries--) {
+      const subchannel = this.#subchannels[this.#next++ % this.size]!;
+      const { health } = subchannel;
+      if (health?.state === "ready") {
+        if (requirement !== "proven" || health.isProven) return health;
+        // One probe is enough unless it stalls, and then its member is not ready any more.
+        if (!this.#subchannels.some(isBeingProven)) health.probe(timeoutMs);
+        continue;
+      }
+      subchannel.connect();
+      if (requirement !== "connected" || this.size > 1) health?.probe();
+      if (fallback === undefined || fallback.isSilent) fallback = health ?? fallback;
     }
-    return resting;
+    return requirement === "connected" ? fallback : undefined;
   }
 
-  /** Calls `ready` once, when `pick` may find something again. */
-  wait(ready: () => void): Cancel {
-    this.#waiting.add(ready);
-    for (const subchannel of this.#subchannels) this.#reach(subchannel);
-    return () => this.#waiting.delete(ready);
-  }
-
-  /** Marks an endpoint whose member answers but cannot serve at the moment. */
-  rest({ endpoint }: Connection): void {
-    const subchannel = this.#subchannels.find((one) => one.endpoint.text === endpoint.text);
-    if (subchannel !== undefined) subchannel.restsUntilMs = this.#host.nowMs() + restMs;
+  /** Calls `retry` once, when `pick` may find a connection. */
+  wait(retry: () => void): Cancel {
+    this.#waiting.add(retry);
+    for (const subchannel of this.#subchannels) subchannel.connect();
+    return () => this.#waiting.delete(retry);
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const subchannel of this.#subchannels) drop(subchannel, "close");
     this.#waiting.clear();
+    for (const subchannel of this.#subchannels) subchannel.shutDown("close");
   }
 
-  #reach(subchannel: Subchannel): void {
-    if (
-      subchannel.connection !== undefined ||
-      subchannel.isDialling ||
-      subchannel.cancelRedial !== undefined
-    ) {
-      return;
-    }
-    const waitMs = subchannel.notBeforeMs - this.#host.nowMs();
-    if (waitMs <= 0) return this.#dial(subchannel);
-    if (this.#waiting.size === 0) return;
-    subchannel.cancelRedial = this.#host.after(waitMs, () => {
-      subchannel.cancelRedial = undefined;
-      if (this.#waiting.size > 0) this.#dial(subchannel);
+  /** Changes are handled after the code that caused them, so that no call is entered twice. */
+  #queueChange(): void {
+    if (this.#isChangeQueued) return;
+    this.#isChangeQueued = true;
+    void Promise.resolve().then(() => {
+      this.#isChangeQueued = false;
+      if (this.#isClosed) return;
+      this.#rescueCalls();
+      const waiting = this.#waiting;
+      this.#waiting = new Set();
+      for (const retry of waiting) retry();
+      this.#onChange?.();
     });
   }
 
-  #dial(subchannel: Subchannel): void {
-    subchannel.isDialling = true;
-    this.#host.dial(subchannel.endpoint).then(
-      (connection) => this.#connected(subchannel, connection),
-      (error: unknown) => {
-        subchannel.isDialling = false;
-        this.lastError = dialErrorText(error);
-        this.#failed(subchannel);
-      },
+  /** Moves calls away from members that are down, once another member has shown that it serves. */
+  #rescueCalls(): void {
+    const stuck = this.#subchannels.filter(
+      ({ health }) => health?.state === "down" && health.movable.size > 0,
     );
-  }
-
-  #connected(subchannel: Subchannel, connection: Connection): void {
-    subchannel.isDialling = false;
-    if (this.#isClosed || !this.#subchannels.includes(subchannel)) return connection.close();
-    const sinceMs = this.#host.nowMs();
-    // A server may greet and say goodbye in one breath.
-    if (!connection.isUsable) return this.#failed(subchannel);
-    subchannel.connection = connection;
-    this.lastError = undefined;
-    connection.onLeave = () => {
-      if (subchannel.connection !== connection) return;
-      subchannel.connection = undefined;
-      if (this.#host.nowMs() - sinceMs < youngMs) return this.#failed(subchannel);
-      subchannel.failures = 0;
-      subchannel.notBeforeMs = 0;
-    };
-    const ready = [...this.#waiting];
-    this.#waiting.clear();
-    for (const one of ready) one();
-  }
-
-  #failed(subchannel: Subchannel): void {
-    const longest = Math.min(redialMsMin * redialGrowth ** subchannel.failures++, redialMsMax);
-    const jitter = 1 + redialJitter * (2 * this.#host.chance() - 1);
-    subchannel.notBeforeMs = this.#host.nowMs() + longest * jitter;
-    if (this.#waiting.size > 0 && this.#subchannels.includes(subchannel)) this.#reach(subchannel);
+    if (stuck.length === 0) return;
+    if (this.#subchannels.some(({ health }) => health?.isProven)) {
+      for (const { health } of stuck) moveCalls(health);
+    }
+    for (const subchannel of this.#subchannels) {
+      subchannel.connect();
+      if (subchannel.health?.isProven === false) subchannel.health.probe();
+    }
   }
 }
 
-function drop(subchannel: Subchannel, how: "retire" | "close"): void {
-  const { connection } = subchannel;
-  subchannel.connection = undefined;
-  subchannel.cancelRedial?.();
-  subchannel.cancelRedial = undefined;
-  connection?.[how]();
-}
+const isBeingProven = ({ health }: Subchannel): boolean =>
+  health?.state === "ready" && health.isProbing;

@@ -1,51 +1,65 @@
 import { Code, EtcdError } from "../../core/errors/index.ts";
 
-export interface CallErrorDetails {
-  /** `/etcdserverpb.KV/Put`. */
-  readonly path?: string | undefined;
-  /** The endpoint that answered, if any. */
-  readonly endpoint?: string | undefined;
-  readonly isRetryable?: boolean;
-  readonly compactRevision?: number | undefined;
-  readonly cause?: unknown;
-}
+export type CallErrorDetails = Partial<
+  Pick<
+    CallError,
+    "path" | "endpoint" | "isRetryable" | "isOutcomeUnknown" | "compactRevision" | "key" | "cause"
+  >
+>;
 
 /**
- * How a call failed: the gRPC code, the server's exact words, and whether to try again is safe. Programs
- * know it as EtcdError.
+ * The error of a failed call, exported as `EtcdError`. `code` is the gRPC status code, and `message`
+ * the server's exact text. `cause` has the reason of an abort, or why no member could be reached.
  */
 export class CallError extends EtcdError {
   static {
     Object.defineProperty(this, "name", { value: "EtcdError" });
   }
 
-  /** The same call may be made again without being carried out twice. */
+  /** True if making the same call again is safe and may succeed. */
   readonly isRetryable: boolean;
+  /** True if the call was a write that may have been applied, or may still be. */
+  readonly isOutcomeUnknown: boolean;
+  /** The gRPC method, such as `/etcdserverpb.KV/Put`. */
   readonly path: string | undefined;
+  /** The endpoint that was asked last, if any. */
   readonly endpoint: string | undefined;
   /** The oldest remaining revision, if a watch's history was compacted. */
   readonly compactRevision: number | undefined;
+  /** The key that the error is about, if a stored value was invalid or a key blocks a lock. */
+  readonly key: string | undefined;
 
   constructor(code: number, message: string, details: CallErrorDetails = {}) {
     super(code as Code, message);
     this.isRetryable = details.isRetryable ?? false;
+    this.isOutcomeUnknown = details.isOutcomeUnknown ?? false;
     this.path = details.path;
     this.endpoint = details.endpoint;
     this.compactRevision = details.compactRevision;
+    this.key = details.key;
     if (details.cause !== undefined) this.cause = details.cause;
+  }
+
+  /** Returns a copy with other details. */
+  with(details: CallErrorDetails): CallError {
+    const { isRetryable, isOutcomeUnknown, path, endpoint, compactRevision, key, cause } = this;
+    const own = { isRetryable, isOutcomeUnknown, path, endpoint, compactRevision, key, cause };
+    return new CallError(this.code, this.message, { ...own, ...details });
   }
 }
 
-/** Copies an error with the caller's stack. */
+/** Gives an error the caller's stack. */
 export function located(error: CallError): CallError {
   Error.captureStackTrace(error, located);
   return error;
 }
 
-/** What an aborted signal means: its time limit is a deadline, everything else a cancellation. */
+/** Returns DeadlineExceeded for a signal that timed out, and Canceled for any other abort. */
 export function abortedError(signal: AbortSignal, path?: string): CallError {
   const reason: unknown = signal.reason;
-  const isTimeout = reason instanceof Error && reason.name === "TimeoutError";
+  if (isClosed(reason)) return closedError();
+  // Not instanceof: a test runner's sandbox has an Error class of its own.
+  const isTimeout = (reason as Error | undefined)?.name === "TimeoutError";
   return new CallError(
     isTimeout ? Code.DeadlineExceeded : Code.Canceled,
     isTimeout ? "context deadline exceeded" : "context canceled",
@@ -57,6 +71,6 @@ const closing = "grpc: the client connection is closing";
 
 export const closedError = (): CallError => new CallError(Code.Canceled, closing);
 
-/** The client was closed: there is nothing to try again. */
+/** True if the error says that the client was closed. */
 export const isClosed = (error: unknown): boolean =>
   error instanceof CallError && error.message === closing;

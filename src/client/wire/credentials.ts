@@ -1,74 +1,106 @@
-// The token that calls carry: given, or got for a user's name and password.
+// The token that calls carry. It is given, or obtained with a user's name and password.
+import { errorText } from "../../base/index.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import { CallError } from "./call-error.ts";
+import { requireLeader } from "./health.ts";
+
+/** A user's name and password, or a token from elsewhere. */
+export type Login =
+  | { readonly username: string; readonly password: string }
+  | { readonly token: string };
 
 export interface CredentialOptions {
   readonly username?: string | undefined;
   readonly password?: string | undefined;
   readonly token?: string | undefined;
+  readonly credentials?: (() => Login | Promise<Login>) | undefined;
 }
+
+type Metadata = Readonly<Record<string, string>>;
+type Authenticate = (name: string, password: string) => Promise<string>;
 
 /** clientv3's minor version. Servers count calls by it. */
 const apiVersion = "3.7";
 
-/** For the call that gets a token. */
+/** The credentials of the call that gets a token. */
 export const noCredentials = (): Credentials =>
   new Credentials({}, () => Promise.reject(new Error("there is no user")));
 
 export class Credentials {
-  readonly #login: (() => Promise<string>) | undefined;
-  #token: string | undefined;
-  #metadata: Readonly<Record<string, string>> | undefined;
+  /** Undefined until the first login. Empty where none is needed. */
+  token: string | undefined;
+  /** The metadata of each call. The objects stay the same while the token does, which saves encoding. */
+  metadata: Metadata = {};
+  leaderMetadata: Metadata = {};
+  readonly #source: CredentialOptions["credentials"];
+  readonly #authenticate: Authenticate;
+  #isFromLogin = false;
   #pending: Promise<void> | undefined;
 
-  constructor(
-    options: CredentialOptions,
-    login: (name: string, password: string) => Promise<string>,
-  ) {
-    const { username = "", password = "", token = "" } = options;
+  constructor(options: CredentialOptions, authenticate: Authenticate) {
+    const { username = "", password = "", token = "", credentials } = options;
     if (token !== "" && (username !== "" || password !== "")) {
       throw new CallError(
         Code.InvalidArgument,
         "Username/Password and Token configurations are mutually exclusive",
       );
     }
-    if (token !== "") this.#token = token;
-    if (username === "" || password === "") this.#token ??= "";
-    else this.#login = () => login(username, password);
-  }
-
-  /** Undefined until there was a login; empty where none is needed. */
-  get token(): string | undefined {
-    return this.#token;
-  }
-
-  /** What each call carries; the same object while the token is the same. */
-  get metadata(): Readonly<Record<string, string>> {
-    if (this.#metadata === undefined) {
-      const token = this.#token ?? "";
-      this.#metadata = { "client-api-version": apiVersion, ...(token !== "" && { token }) };
+    if (credentials !== undefined && token + username + password !== "") {
+      throw new TypeError("credentials cannot be combined with username, password or token");
     }
-    return this.#metadata;
+    const hasUser = username !== "" && password !== "";
+    this.#source = hasUser ? () => ({ username, password }) : credentials;
+    this.#authenticate = authenticate;
+    this.#setToken(this.#source === undefined ? token : undefined);
   }
 
-  /** A new token can be had. */
+  /** True if a new token can be obtained. */
   get canRenew(): boolean {
-    return this.#login !== undefined;
+    return this.#source !== undefined;
+  }
+
+  /** False if the credentials function has returned the token that the server refused. */
+  mayBeAccepted(refused: string | undefined): boolean {
+    return this.#isFromLogin || this.token !== refused;
   }
 
   /** Gets a new token, unless `used` was already replaced. Concurrent callers share one login. */
   renew(used: string | undefined): Promise<void> {
-    if (this.#login === undefined || this.#token !== used) return Promise.resolve();
-    this.#pending ??= this.#login()
-      .catch((error: unknown) => {
-        if (error instanceof Error && error.message === errors.authNotEnabled().message) return "";
-        throw error;
-      })
-      .then((token) => {
-        this.#token = token;
-        this.#metadata = undefined;
-      })
+    if (this.#source === undefined || this.token !== used) return Promise.resolve();
+    this.#pending ??= this.#newToken(this.#source)
+      .then((token) => this.#setToken(token))
       .finally(() => (this.#pending = undefined));
     return this.#pending;
+  }
+
+  async #newToken(source: () => Login | Promise<Login>): Promise<string> {
+    const login = await loginFrom(source);
+    this.#isFromLogin = !("token" in login);
+    if ("token" in login) return login.token;
+    try {
+      return await this.#authenticate(login.username, login.password);
+    } catch (error) {
+      if (errorText(error) === errors.authNotEnabled().message) return "";
+      throw error;
+    }
+  }
+
+  #setToken(token: string | undefined): void {
+    this.token = token;
+    this.metadata = { "client-api-version": apiVersion, ...(token ? { token } : {}) };
+    this.leaderMetadata = { ...this.metadata, ...requireLeader };
+  }
+}
+
+async function loginFrom(source: () => Login | Promise<Login>): Promise<Login> {
+  try {
+    const { username, password, token }: Omit<CredentialOptions, "credentials"> = await source();
+    if (typeof token === "string") return { token };
+    if (typeof username === "string" && typeof password === "string") return { username, password };
+    throw new TypeError("it must return { username, password } or { token }");
+  } catch (cause) {
+    // Unavailable, so that watches and leases outlast a secret store that is down for a while.
+    const message = `the credentials function failed: ${errorText(cause)}`;
+    throw new CallError(Code.Unavailable, message, { cause });
   }
 }

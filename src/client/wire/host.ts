@@ -1,19 +1,38 @@
-// The client's port for time, randomness and connections. A simulator supplies its own.
+// The client's interface to time, randomness and connections. A simulator supplies its own.
 import type { CallEvents, CallRequest, ClientCall, Endpoint } from "../../io/grpc-client/index.ts";
 
-/** Ends a wait; harmless when it already ended. */
+/** Ends a wait or a subscription. Calling it again does nothing. */
 export type Cancel = () => void;
 
+/** Time, randomness and connections for a client that runs in a simulation. */
 export interface ClientHost {
-  /** Milliseconds since some start; never goes back. */
+  /** Milliseconds since some start. It never goes back. */
   nowMs(): number;
-  /** Calls `fn` once, not before `ms` have passed. Keeps the process alive. */
-  after(ms: number, fn: () => void): Cancel;
-  /** A number in [0, 1). */
-  chance(): number;
-  /** Opens a connection, or rejects with why not. */
-  dial(endpoint: Endpoint): Promise<Connection>;
+  /** Calls `fn` once, after at least `ms`. The timer keeps the process alive unless `ref` is false. */
+  after(ms: number, fn: () => void, options?: { readonly ref: boolean }): Cancel;
+  /** Returns a number in [0, 1). */
+  random?(): number;
+  /** @deprecated Use `random`. */
+  chance?(): number;
+  /** Opens a connection, or rejects with the reason. The signal aborts when it is not needed. */
+  dial(endpoint: Endpoint, signal?: AbortSignal): Promise<Connection>;
 }
+
+export type Host = Required<Omit<ClientHost, "chance">>;
+
+export function hostFrom(host: ClientHost): Host {
+  const random = host.random?.bind(host) ?? host.chance?.bind(host);
+  if (random === undefined) throw new TypeError("a host needs the function random()");
+  return {
+    nowMs: () => host.nowMs(),
+    after: (ms, fn, options) => host.after(ms, fn, options),
+    random,
+    dial: (endpoint, signal) => host.dial(endpoint, signal),
+  };
+}
+
+/** The options of a timer that lets the process end. */
+export const unref = { ref: false } as const;
 
 /** One connection to one endpoint, for any number of calls at a time. */
 export interface Connection {

@@ -6,16 +6,42 @@ export const attemptsMax = 100;
 const waitMs = 25;
 const waitJitter = 0.1;
 
-/** Before attempt number `attempt`: none within a round of half the endpoints, then a little. */
-export function backoffMs(attempt: number, endpoints: number, chance: () => number): number {
+/** Returns the pause before an attempt. There is one only after a quorum of endpoints was tried. */
+export function backoffMs(attempt: number, endpoints: number, random: () => number): number {
   const quorum = Math.floor(endpoints / 2) + 1;
   if (attempt === 0 || attempt % quorum !== 0) return 0;
-  return waitMs * (1 + waitJitter * (2 * chance() - 1));
+  return waitMs * (1 + waitJitter * (2 * random() - 1));
 }
 
+/** Returns a pause that doubles with each failure up to `maxMs`, of which half is random. */
+export function exponentialBackoffMs(
+  failures: number,
+  { minMs, maxMs }: { readonly minMs: number; readonly maxMs: number },
+  random: () => number,
+): number {
+  return Math.min(minMs * 2 ** failures, maxMs) * (0.5 + random() / 2);
+}
+
+export const deadlineText = "context deadline exceeded";
+
+/** True if the call ended without the cluster's verdict: it was cut off, or ran out of time. */
+export const isInterrupted = ({ code, message }: CallStatus): boolean =>
+  code === Code.Unavailable ||
+  code === Code.Canceled ||
+  code === Code.DeadlineExceeded ||
+  message === deadlineText;
+
+/** True if a write that ended like this may have been applied. */
+export const isAmbiguous = (status: CallStatus): boolean =>
+  status.isUnseen !== true && (isInterrupted(status) || status.code === Code.Internal);
+
+/** True if the member refused the call for lack of a leader, before it proposed anything. */
+export const isRefusedWithoutLeader = ({ message }: CallStatus): boolean =>
+  message === errors.noLeader().message || message === "raft proposal dropped";
+
 /**
- * True when the call may have been carried out at most once if it is made again. clientv3 also repeats
- * writes that a server answered with Canceled; those may have been proposed, so we do not.
+ * True if another attempt is safe and may succeed. clientv3 also repeats writes that a server answered
+ * with Canceled. Those may have been proposed, so we do not.
  */
 export function mayRepeat(
   status: CallStatus,
@@ -23,21 +49,15 @@ export function mayRepeat(
 ): boolean {
   if (status.isUnseen === true) return true;
   if (status.message === errors.notSupportedForLearner().message) return endpoints > 1;
-  if (!isRepeatable) return false;
-  return [Code.Unavailable, Code.Canceled, Code.DeadlineExceeded].some(
-    (code) => code === status.code,
-  );
+  return isRepeatable && isInterrupted(status);
 }
 
-const renewing: ReadonlySet<string> = new Set([
-  errors.invalidAuthToken().message,
-  errors.authOldRevision().message,
-  // The server has forgotten whom a token belongs to.
-  errors.userEmpty().message,
-]);
+// "User name is empty" means that the server has forgotten whom a token belongs to.
+const staleTokenErrors = [errors.invalidAuthToken(), errors.authOldRevision(), errors.userEmpty()];
 
-/** The server did nothing, and will with a new token. */
-export const wantsNewToken = (status: CallStatus): boolean => renewing.has(status.message);
+/** True if this error text, or a watch's cancel reason, says that the call needs a new token. */
+export const isStaleToken = (text: string): boolean =>
+  staleTokenErrors.some(({ message }) => text.includes(message));
 
 const unserved: ReadonlySet<string> = new Set([
   errors.noLeader().message,
@@ -45,7 +65,9 @@ const unserved: ReadonlySet<string> = new Set([
   errors.timeout().message,
   errors.timeoutDueToLeaderFail().message,
   errors.timeoutDueToConnectionLost().message,
+  deadlineText,
 ]);
 
-/** The member is there, but cut off from the others, or going. */
-export const isUnserved = (status: CallStatus): boolean => unserved.has(status.message);
+/** True if the member answers, but is cut off from its peers or is stopping. */
+export const isUnserved = (status: CallStatus): boolean =>
+  unserved.has(status.message) || isRefusedWithoutLeader(status);

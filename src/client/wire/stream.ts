@@ -3,20 +3,28 @@ import { ownBytes } from "../../base/index.ts";
 import type { CallEvents, ClientCall } from "../../io/grpc-client/index.ts";
 import { Attempts, type WireCallOptions, type CallDeps } from "./attempts.ts";
 import type { CallError } from "./call-error.ts";
+import type { Health } from "./health.ts";
+import type { Cancel } from "./host.ts";
 import type { StreamMethod } from "./methods.ts";
 
 /** With this many unread bytes, the server is made to wait. */
 const waitingBytesMax = 1 << 20;
 /** Requests are kept for a retry until the first answer. Beyond this size there is no retry. */
 const keptBytesMax = 1 << 20;
+/** After an election the members recover one by one. A stream gives its own this long before it moves. */
+const moveDelayMs = 500;
 
 export interface WireStream<Request, Response> extends AsyncIterable<Response>, AsyncDisposable {
-  /** False: much waits to be sent. What is sent after the end of the call is dropped. */
+  /** True while the stream is open at a member that is not known to be down. */
+  readonly isHealthy: boolean;
+  /** Returns false if much waits to be sent. A request after the end of the call is dropped. */
   send(request: Partial<Request>): boolean;
   /** No more requests. Answers continue coming. */
   halfClose(): void;
   /** Ends the call at once; the iteration ends without an error. */
   cancel(): void;
+  /** Like `cancel`, and the next calls avoid this stream's member until it has passed a probe. */
+  cancelAndAvoid(): void;
 }
 
 interface Reader {
@@ -42,20 +50,29 @@ export class StreamAttempts<Request, Response>
   #isPaused = false;
   #reader: Reader | undefined;
   #error: CallError | undefined;
+  #cancelMove: Cancel | undefined;
 
   constructor(deps: CallDeps, method: StreamMethod<Request, Response>, options: WireCallOptions) {
-    super(deps, method, options);
+    const { path } = method;
+    const isRepeatable = method.isRepeatable || options.idempotent === true;
+    const failover = options.failover === true;
+    super(deps, { path, isRepeatable, isWrite: false, needsQuorum: failover, failover }, options);
     this.#method = method;
     this.events = { onMessage: (bytes) => this.#received(ownBytes(bytes)) };
+  }
+
+  get isHealthy(): boolean {
+    return this.call !== undefined && this.health?.state !== "down";
   }
 
   send(request: Partial<Request>): boolean {
     if (this.isOver) return true;
     const bytes = this.#method.encode(this.#method.make(request));
     this.#keep(bytes);
-    const hasRoom = this.call?.send(bytes) ?? false;
+    if (this.kind.failover && this.call !== undefined) this.health?.expectAnswer();
+    const canTakeMore = this.call?.send(bytes) ?? false;
     if (this.#method.kind === "oneToMany") this.halfClose();
-    return hasRoom;
+    return canTakeMore;
   }
 
   halfClose(): void {
@@ -65,6 +82,19 @@ export class StreamAttempts<Request, Response>
 
   cancel(): void {
     this.abandon(undefined);
+  }
+
+  cancelAndAvoid(): void {
+    if (this.call !== undefined) this.health?.failed("the member does not answer");
+    this.cancel();
+  }
+
+  override move(): void {
+    const { health } = this;
+    this.#cancelMove ??= this.deps.host.after(moveDelayMs, () => {
+      this.#cancelMove = undefined;
+      if (health?.state === "down" || health?.connection.isUsable === false) this.interrupt();
+    });
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -84,9 +114,19 @@ export class StreamAttempts<Request, Response>
     }
   }
 
-  protected override begun(call: ClientCall): void {
+  protected override attemptBegan(call: ClientCall, health: Health): void {
+    if (this.kind.failover) {
+      health.movable.add(this);
+      health.expectAnswer();
+    }
     for (const bytes of this.#requests ?? []) call.send(bytes);
     if (this.#isHalfClosed) call.halfClose();
+  }
+
+  protected override attemptEnded(health: Health): void {
+    health.movable.delete(this);
+    this.#cancelMove?.();
+    this.#cancelMove = undefined;
   }
 
   protected override ended(error: CallError | undefined): void {
@@ -121,6 +161,7 @@ export class StreamAttempts<Request, Response>
   #received(bytes: Uint8Array): void {
     this.isCommitted = true;
     this.#requests = undefined;
+    this.health?.answered();
     const reader = this.#reader;
     if (reader !== undefined) {
       this.#reader = undefined;

@@ -126,7 +126,7 @@ test("a call to members that cannot be reached ends with its time, and says why"
   });
   const host: ClientHost = {
     nowMs: () => 0,
-    chance: () => 0,
+    random: () => 0,
     after: (_ms, fn) => {
       timers.push(fn);
       return () => {};

@@ -6,10 +6,12 @@ import type { AttemptFailure, WireCallOptions, CallDeps } from "./attempts.ts";
 import { Balancer } from "./balancer.ts";
 import { CallError, closedError, located } from "./call-error.ts";
 import { type CredentialOptions, Credentials, noCredentials } from "./credentials.ts";
-import type { ClientHost } from "./host.ts";
+import { type Cancel, type ClientHost, type Host, hostFrom } from "./host.ts";
 import { methods, type StreamMethod, type UnaryMethod } from "./methods.ts";
 import { nodeHost } from "./node-host.ts";
+import { needsQuorum } from "./quorum.ts";
 import { StreamAttempts, type WireStream } from "./stream.ts";
+import type { EndpointStatus } from "./subchannel.ts";
 import { UnaryCall } from "./unary-call.ts";
 
 export interface WireOptions extends CredentialOptions {
@@ -27,6 +29,8 @@ export interface WireOptions extends CredentialOptions {
   readonly receiveBytesMax?: number | undefined;
   /** One request, at most; 2 MiB like clientv3's. */
   readonly sendBytesMax?: number | undefined;
+  /** The default of the call option `failover`, for unary calls that name no endpoint. */
+  readonly failover?: boolean | undefined;
   readonly onAttemptFailed?: ((failure: AttemptFailure) => void) | undefined;
   /** Source of time, randomness and connections. Default: the real ones. */
   readonly host?: ClientHost | undefined;
@@ -39,13 +43,13 @@ const receiveBytesMaxDefault = 2 ** 31 - 1;
 const sendBytesMaxDefault = 2 << 20;
 
 export class Wire implements AsyncDisposable {
-  readonly host: ClientHost;
+  readonly host: Host;
   readonly #balancer: Balancer;
   readonly #deps: CallDeps;
   /** Balancers for individually addressed endpoints outside the configured list. */
   readonly #others = new Map<string, Balancer>();
-
-  #isClosed = false;
+  readonly #listeners = new Set<() => void>();
+  readonly #closed = new AbortController();
 
   /** Connects with the first call. Throws on an invalid endpoint. */
   constructor(options: WireOptions) {
@@ -57,10 +61,12 @@ export class Wire implements AsyncDisposable {
       keepalive,
       receiveBytesMax: receiveBytesMax ?? receiveBytesMaxDefault,
     };
-    this.host = options.host ?? nodeHost(connection);
-    this.#balancer = new Balancer(this.host, parseAll(options.endpoints));
+    this.host = options.host === undefined ? nodeHost(connection) : hostFrom(options.host);
+    const metadata = (): Readonly<Record<string, string>> => credentials.metadata;
+    const balancerDeps = { host: this.host, metadata, onChange: () => this.#notify() };
+    this.#balancer = new Balancer(balancerDeps, parseAll(options.endpoints));
     const credentials = new Credentials(options, async (name, password) => {
-      const deps = { ...this.#deps, credentials: noCredentials() };
+      const deps = { ...this.#depsFor(undefined), credentials: noCredentials() };
       const { dialTimeoutMs: timeoutMs } = connection;
       return (await unary(deps, methods.authenticate, { name, password }, { timeoutMs })).token;
     });
@@ -69,13 +75,34 @@ export class Wire implements AsyncDisposable {
       balancer: this.#balancer,
       credentials,
       sendBytesMax: options.sendBytesMax ?? sendBytesMaxDefault,
+      failover: options.failover ?? false,
       onAttemptFailed,
       open: new Set(),
     };
   }
 
   get endpoints(): readonly string[] {
-    return this.#balancer.endpoints.map(({ text }) => text);
+    return this.statuses.map(({ endpoint }) => endpoint);
+  }
+
+  get statuses(): EndpointStatus[] {
+    return this.#balancer.statuses;
+  }
+
+  /** Says why, if the TLS handshake has failed with every endpoint. */
+  get tlsError(): string | undefined {
+    return this.#balancer.isUntrusted ? this.#balancer.lastError : undefined;
+  }
+
+  /** Aborts when the wire is closed. */
+  get closed(): AbortSignal {
+    return this.#closed.signal;
+  }
+
+  /** Calls `listener` whenever `statuses` may have changed. */
+  onChange(listener: () => void): Cancel {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   /** Replaces the endpoints. Running calls on a removed one finish. */
@@ -102,20 +129,22 @@ export class Wire implements AsyncDisposable {
     return stream;
   }
 
-  /** Logs in again after a stream's message reported a bad token. Returns false without a login. */
+  /** Logs in again after a stream's message reported a bad token. Returns false if there is no other. */
   async renewToken(): Promise<boolean> {
     const { credentials } = this.#deps;
-    await credentials.renew(credentials.token);
-    return credentials.canRenew;
+    const refused = credentials.token;
+    await credentials.renew(refused);
+    return credentials.canRenew && credentials.mayBeAccepted(refused);
   }
 
   /** Ends every call and connection; later calls fail at once. */
   close(): void {
-    this.#isClosed = true;
+    this.#closed.abort(closedError());
     for (const call of this.#deps.open) call.abandon(closedError());
     this.#balancer.close();
     for (const balancer of this.#others.values()) balancer.close();
     this.#others.clear();
+    this.#notify();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -123,15 +152,19 @@ export class Wire implements AsyncDisposable {
     return Promise.resolve();
   }
 
+  #notify(): void {
+    for (const listener of this.#listeners) listener();
+  }
+
   #depsFor(endpoint: string | undefined): CallDeps {
-    if (this.#isClosed) throw closedError();
+    if (this.#closed.signal.aborted) throw closedError();
     if (endpoint === undefined) return this.#deps;
     let balancer = this.#others.get(endpoint);
     this.#others.delete(endpoint);
-    balancer ??= new Balancer(this.host, parseAll([endpoint]));
+    balancer ??= new Balancer({ host: this.host, metadata: () => ({}) }, parseAll([endpoint]));
     this.#others.set(endpoint, balancer);
     if (this.#others.size > othersMax) this.#dropIdle();
-    return { ...this.#deps, balancer };
+    return { ...this.#deps, balancer, failover: false };
   }
 
   #dropIdle(): void {
@@ -150,11 +183,20 @@ async function unary<Request, Response>(
   request: Partial<Request>,
   options: WireCallOptions,
 ): Promise<Response> {
-  const bytes = method.encode(method.make(request));
+  const { path, isRepeatable } = method;
+  const message = method.make(request);
+  const bytes = method.encode(message);
   if (bytes.length > deps.sendBytesMax)
     throw tooLarge(method.path, bytes.length, deps.sendBytesMax);
+  const kind = {
+    path,
+    isRepeatable: isRepeatable || options.idempotent === true,
+    isWrite: !isRepeatable,
+    needsQuorum: needsQuorum(path, message),
+    failover: options.failover ?? deps.failover,
+  };
   const outcome = await new Promise<Uint8Array | CallError>((done) => {
-    new UnaryCall(deps, method, options, bytes, done).start();
+    new UnaryCall(deps, kind, options, bytes, done).start();
   });
   // The stack is taken here, so that it names who called.
   if (outcome instanceof CallError) throw located(outcome);

@@ -1,0 +1,98 @@
+// Checks the options of public calls. A misspelt guard or a forgotten `await` must not go unnoticed.
+
+export interface Rule {
+  /** Completes the sentence "the option must be …". */
+  readonly expected: string;
+  readonly accepts: (value: unknown) => boolean;
+}
+
+export type Rules = Readonly<Record<string, Rule>>;
+
+export const rule = (expected: string, accepts: Rule["accepts"]): Rule => ({ expected, accepts });
+
+export const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null;
+
+const isPromise = (value: unknown): boolean =>
+  isObject(value) && typeof value["then"] === "function";
+
+export const oneOf = (...values: readonly string[]): Rule =>
+  rule(values.map((value) => `"${value}"`).join(" or "), (value) =>
+    values.includes(value as string),
+  );
+
+export const is = {
+  boolean: rule("true or false", (value) => typeof value === "boolean"),
+  string: rule("a string", (value) => typeof value === "string"),
+  function: rule("a function", (value) => typeof value === "function"),
+  object: rule("an object", (value) => isObject(value) && !isPromise(value)),
+  bigint: rule("a bigint", (value) => typeof value === "bigint"),
+  integer: rule("a whole number", Number.isSafeInteger),
+  count: rule(
+    "a whole number, 0 or more",
+    (value) => Number.isSafeInteger(value) && Number(value) >= 0,
+  ),
+  number: rule("a number", (value) => typeof value === "number" && !Number.isNaN(value)),
+  finite: rule("a finite number", Number.isFinite),
+  positive: rule("a number above 0", (value) => typeof value === "number" && value > 0),
+  signal: rule("an AbortSignal", (value) => isObject(value) && "aborted" in value),
+} as const;
+
+/** How long a call may take, and what ends it earlier. */
+export interface CallOptions {
+  /** An abort ends the call with `Code.Canceled`. Its reason is the error's `cause`. */
+  readonly signal?: AbortSignal | undefined;
+  /** Ends the call with `Code.DeadlineExceeded`. Default: the client's timeout. Infinity disables it. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * Retries a write even if an earlier attempt may have been applied. If the retry then fails its
+   * condition, the call throws with `isOutcomeUnknown`. Reads are always retried.
+   */
+  readonly idempotent?: boolean | undefined;
+}
+
+export const waitRules: Rules = { signal: is.signal, timeoutMs: is.number, idempotent: is.boolean };
+export const callRules: Rules = { ...waitRules, endpoint: is.string };
+
+/** Returns the options that every call has. */
+export const callOptionsOf = ({
+  signal,
+  timeoutMs,
+  idempotent,
+  endpoint,
+}: CallOptions & { readonly endpoint?: string | undefined }) => ({
+  signal,
+  timeoutMs,
+  idempotent,
+  endpoint,
+});
+
+/** Throws a TypeError for an unknown option or a wrong value. An undefined value counts as absent. */
+export function checkOptions(call: string, options: unknown, rules: Rules): void {
+  if (!isObject(options) || isPromise(options) || Array.isArray(options)) {
+    throw new TypeError(`the options of ${call} must be an object, not ${describe(options)}`);
+  }
+  for (const name in options) {
+    const value = options[name];
+    if (value === undefined) continue;
+    if (!Object.hasOwn(rules, name)) {
+      throw new TypeError(`${call} has no option ${name}; it has ${Object.keys(rules).join(", ")}`);
+    }
+    if (!rules[name]!.accepts(value))
+      checkArgument(`the option ${name} of ${call}`, value, rules[name]!);
+  }
+}
+
+export function checkArgument(name: string, value: unknown, { accepts, expected }: Rule): void {
+  if (!accepts(value)) throw new TypeError(`${name} must be ${expected}, not ${describe(value)}`);
+}
+
+/** Never quotes a string, which could be a password. */
+function describe(value: unknown): string {
+  if (isPromise(value)) return "a promise: is an await missing?";
+  if (typeof value === "string") return "this string";
+  if (typeof value === "bigint") return `${value}n`;
+  if (typeof value === "function") return "a function";
+  if (Array.isArray(value)) return "an array";
+  return isObject(value) ? "this object" : String(value);
+}

@@ -1,0 +1,111 @@
+// Acquires a turn in a wait queue: gets a lease, enters the queue, and enters it again after an outage.
+import { isLeaseNotFound } from "../error.ts";
+import { type Bytes, type Scope, toBytes } from "../keys.ts";
+import { Lease } from "../lease/lease.ts";
+import { checkArgument, checkOptions, is, isObject, rule, waitRules } from "../options.ts";
+import { isTransient, type Session } from "../session.ts";
+import { abortable, abortedError } from "../wire/index.ts";
+import { Contender, type QueueDeps } from "./contender.ts";
+
+/** The options of locks, permits and campaigns. */
+export interface LockOptions {
+  /** An abort ends the wait. It does not release what was acquired. */
+  readonly signal?: AbortSignal | undefined;
+  /** Ends the wait with `Code.DeadlineExceeded`. Default: no timeout. */
+  readonly timeoutMs?: number | undefined;
+  /** How long others wait after this process has died. Default: 30. */
+  readonly ttlSeconds?: number | undefined;
+  /** Uses this lease instead of a new one. Callers that share a lease still exclude each other. */
+  readonly lease?: Lease | undefined;
+}
+
+const lockRules = {
+  ttlSeconds: is.finite,
+  lease: rule("a Lease", (value) => isObject(value) && "id" in value && "lost" in value),
+  ...waitRules,
+};
+
+const ttlSecondsDefault = 30;
+const retryMs = 250;
+/** A caller that gives up waits at most this long for its key to go. The removal then goes on alone. */
+const leaveWaitMsMax = 1000;
+
+export class ClaimQueue {
+  readonly deps: QueueDeps;
+
+  constructor(session: Session, scope: Scope, name: string, permits: number) {
+    checkArgument("the name", name, is.string);
+    this.deps = { session, scope, name, permits };
+  }
+
+  /** Resolves when it is this caller's turn. It leaves no key behind when it fails. */
+  async acquire(value: Bytes, options: LockOptions): Promise<Contender> {
+    checkOptions("lock", options, lockRules);
+    return (await this.#contend(toBytes(value), options, { waits: true }))!;
+  }
+
+  /** Returns undefined if others are first. */
+  async tryAcquire(value: Bytes, options: LockOptions): Promise<Contender | undefined> {
+    checkOptions("tryLock", options, lockRules);
+    const { timeoutMs = this.deps.session.timeoutMs } = options;
+    return await this.#contend(toBytes(value), { ...options, timeoutMs }, { waits: false });
+  }
+
+  async #contend(
+    value: Uint8Array,
+    options: LockOptions,
+    { waits }: { readonly waits: boolean },
+  ): Promise<Contender | undefined> {
+    const { session } = this.deps;
+    const { ttlSeconds = ttlSecondsDefault, timeoutMs } = options;
+    const ownsLease = options.lease === undefined;
+    using limit = session.abortScope([options.signal], timeoutMs);
+    const { signal } = limit;
+    // The first grant has a call's timeout, so that a wrong endpoint does not look like a long queue.
+    let lease = options.lease ?? (await Lease.grant(session, { ttlSeconds, signal, timeoutMs }));
+    for (;;) {
+      const contender = new Contender(this.deps, lease, { ownsLease });
+      using attempt = session.abortScope([signal, lease.lost]);
+      try {
+        const state = await contender.enter(value, { signal: attempt.signal, waits });
+        if (state === "holding") return contender;
+        await this.#leave(contender);
+        if (state === "waiting") return undefined;
+      } catch (error) {
+        const { aborted: isLost, reason } = lease.lost;
+        await this.#leave(contender);
+        if (signal.aborted) throw abortedError(signal);
+        if (!ownsLease && isLost) throw reason;
+        if (!ownsLease || !(isLost || isLeaseNotFound(error))) throw error;
+      }
+      // The waiter has lost its key or its lease, and goes to the end of the queue.
+      if (ownsLease) lease = await this.#grantAgain(ttlSeconds, signal);
+    }
+  }
+
+  async #grantAgain(ttlSeconds: number, signal: AbortSignal): Promise<Lease> {
+    const { session } = this.deps;
+    for (;;) {
+      try {
+        return await Lease.grant(session, { ttlSeconds, signal });
+      } catch (error) {
+        if (signal.aborted || !isTransient(error)) throw error;
+      }
+      await session.sleep(retryMs, signal);
+    }
+  }
+
+  /** Waits for the removal of the key only while a member serves, so that a timeout is kept. */
+  async #leave(contender: Contender): Promise<void> {
+    const { session } = this.deps;
+    using patience = session.abortScope([], leaveWaitMsMax);
+    const check = (): void => {
+      if (!session.wire.statuses.some(({ state }) => state === "ready")) patience.abort();
+    };
+    const unsubscribe = session.wire.onChange(check);
+    check();
+    const timeoutMs = contender.lease.ttlSeconds * 1000;
+    await abortable(contender.leave({ timeoutMs }), patience.signal).catch(() => {});
+    unsubscribe();
+  }
+}

@@ -1,0 +1,143 @@
+// One key in a wait queue, from its put until it is removed again.
+import { id64Hex } from "../../base/index.ts";
+import { Code } from "../../core/errors/index.ts";
+import type { TxnRequest } from "../../core/proto/codecs/index.ts";
+import type { Scope } from "../keys.ts";
+import type { Lease } from "../lease/lease.ts";
+import type { CallOptions } from "../options.ts";
+import type { Session } from "../session.ts";
+import { waitForChange } from "../watch/wait-for-change.ts";
+import { CallError, methods, onAbort } from "../wire/index.ts";
+import { type Position, type QueueEntry, WaitQueue } from "./wait-queue.ts";
+
+export interface QueueDeps {
+  readonly session: Session;
+  readonly scope: Scope;
+  readonly name: string;
+  readonly permits: number;
+}
+
+/** How many keys each lease has had. Each gets a name of its own, so no two callers share a turn. */
+const keyCounts = new WeakMap<Lease, number>();
+
+export class Contender {
+  readonly deps: QueueDeps;
+  readonly lease: Lease;
+  /** The key, without the prefix of the namespace. */
+  readonly key: string;
+  /** Set by `enter`. */
+  createRevision = 0;
+  /** True if the lease was granted for this key alone. */
+  readonly #ownsLease: boolean;
+  readonly #queue: WaitQueue;
+  readonly #lost = new AbortController();
+  /** An attempt to put the key got no answer, so it may still be applied. */
+  #mayBePutLate = false;
+  #isRemoving = false;
+
+  constructor(deps: QueueDeps, lease: Lease, { ownsLease }: { readonly ownsLease: boolean }) {
+    const { session, scope, name, permits } = deps;
+    const count = (keyCounts.get(lease) ?? 0) + 1;
+    keyCounts.set(lease, count);
+    this.deps = deps;
+    this.lease = lease;
+    this.key = `${name}/${id64Hex(lease.id)}${count === 1 ? "" : `-${count}`}`;
+    this.#ownsLease = ownsLease;
+    const txn = (request: Partial<TxnRequest>, signal?: AbortSignal) =>
+      session.retryUntilAborted(methods.txn, request, {
+        signal,
+        onUnknownOutcome: () => (this.#mayBePutLate ||= this.createRevision === 0),
+      });
+    this.#queue = new WaitQueue({ txn, watches: session.watches }, scope.key(`${name}/`), permits);
+  }
+
+  /** Aborts when the turn has ended, or may have. Reading it checks the lease against the clock. */
+  get lost(): AbortSignal {
+    if (!this.lease.isAlive) this.#lost.abort(this.lease.lost.reason);
+    return this.#lost.signal;
+  }
+
+  get #entry(): QueueEntry {
+    return { key: this.deps.scope.key(this.key), createRevision: this.createRevision };
+  }
+
+  /** Puts the key. With `waits` it resolves when the key holds or is gone, and otherwise at once. */
+  async enter(
+    value: Uint8Array,
+    { signal, waits }: { readonly signal: AbortSignal; readonly waits: boolean },
+  ): Promise<Position["state"]> {
+    const request = { key: this.#entry.key, value, lease: this.lease.id };
+    this.createRevision = (await this.#queue.enter(request, signal)).createRevision;
+    const check = (position: Position): void => this.#checkKeysAhead(position);
+    const position = waits
+      ? await this.#queue.waitForTurn(this.#entry, signal, check)
+      : await this.#queue.position(this.#entry, signal);
+    if (position.state === "waiting") check(position);
+    this.lease.lost.throwIfAborted();
+    if (position.state === "holding") this.#watchForLoss(position.revision);
+    return position.state;
+  }
+
+  /** Removes the key. If that fails, it still goes: with its own lease, or by further attempts. */
+  async leave(options: CallOptions): Promise<void> {
+    const { session } = this.deps;
+    if (this.#ownsLease) return await this.lease.revoke(options);
+    this.#lost.abort(new CallError(Code.Canceled, "the claim was released"));
+    try {
+      const request = { key: this.#entry.key };
+      await session.send(methods.deleteRange, request, { ...options, idempotent: true });
+      if (this.#mayBePutLate) this.#keepRemoving();
+    } catch (error) {
+      this.#keepRemoving();
+      throw error;
+    }
+  }
+
+  /** A key without a lease never leaves the queue, so waiting for it would never end. */
+  #checkKeysAhead({ ahead }: Position): void {
+    const foreign = ahead.find(({ lease }) => lease === 0n);
+    if (foreign === undefined) return;
+    const key = Buffer.from(this.deps.scope.strip(foreign.key)).toString();
+    const [quoted, name] = [JSON.stringify(key), JSON.stringify(this.deps.name)];
+    const message = `the key ${quoted} has no lease and blocks the queue of ${name}: store it elsewhere`;
+    throw new CallError(Code.FailedPrecondition, message, { key });
+  }
+
+  #watchForLoss(revision: number): void {
+    const { signal } = this.#lost;
+    onAbort(
+      signal,
+      onAbort(this.lease.lost, () => this.#lost.abort(this.lease.lost.reason)),
+    );
+    const message = `the key ${JSON.stringify(this.key)} was deleted, or has lost its turn`;
+    const lose = (reason: unknown): void => {
+      if (signal.aborted) return;
+      this.#lost.abort(reason);
+      if (this.#ownsLease) this.lease.release();
+      else this.#keepRemoving();
+    };
+    // If the key cannot be watched, nobody would hear of its loss. That counts as a loss, too.
+    this.#queue
+      .waitForLoss(this.#entry, revision, signal)
+      .then(() => lose(new CallError(Code.Aborted, message, { key: this.key })), lose);
+  }
+
+  /** A key that stayed behind on a lease that lives on would block the queue as long. */
+  #keepRemoving(): void {
+    if (this.#isRemoving) return;
+    this.#isRemoving = true;
+    const { session } = this.deps;
+    const [request, signal] = [{ key: this.#entry.key }, this.lease.lost];
+    const remove = async (): Promise<void> => {
+      for (;;) {
+        const { header } = await session.retryUntilAborted(methods.deleteRange, request, {
+          signal,
+        });
+        if (!this.#mayBePutLate) return;
+        await waitForChange(session.watches, request, { revision: header?.revision ?? 0, signal });
+      }
+    };
+    // It ends with an error when the lease or the client does, and the key goes with the lease.
+    remove().catch(() => {});
+  }
+}

@@ -1,0 +1,209 @@
+// Finds out whether the member behind one connection can serve. A frozen member, a member without a
+// quorum and a dead connection all look alike to a call: no answer comes.
+//
+//   ready    --a call has waited for stallMs-->  suspect  --again stallMs-->  down
+//   any      --a call or probe that needs the leader is answered-->  ready
+//
+// A probe is a linearizable MemberList, which only a member with a quorum answers. A ping is a
+// serializable one, which any running member answers, so a lost ping means a dead connection or process.
+import { Code } from "../../core/errors/index.ts";
+import type { CallStatus, ClientCall } from "../../io/grpc-client/index.ts";
+import { type Cancel, type Connection, type Host, unref } from "./host.ts";
+import { methods } from "./methods.ts";
+import { isInterrupted } from "./retry.ts";
+
+/** A member is probed when a call has had no answer for this long, or for a fifth of its timeout. */
+const stallMsDefault = 200;
+const stallMsMin = 20;
+/** A write goes only to a member that has served within this time. */
+const provenMs = 1000;
+const probeIntervalMs = 200;
+/** Longer than a member takes to give up on a read itself. */
+const probeTimeoutMs = 10_000;
+/** A longer round trip was a pause of the member, and says nothing about the network. */
+const roundTripMsMax = 2000;
+
+export interface HealthDeps {
+  readonly host: Host;
+  /** Returns the metadata of a probe, with the current token. */
+  readonly metadata: () => Readonly<Record<string, string>>;
+  /** Called when the state has changed, or when another probe may be sent. */
+  readonly onChange: () => void;
+  /** Called when not even a ping is answered. */
+  readonly onSilent: () => void;
+}
+
+/** A call that can go on at another member. */
+export interface Movable {
+  move(): void;
+}
+
+export class Health {
+  readonly connection: Connection;
+  readonly movable = new Set<Movable>();
+  state: "ready" | "suspect" | "down" = "ready";
+  /** Why the member is down. */
+  error: string | undefined;
+  readonly #deps: HealthDeps;
+  #servedMs = -Infinity;
+  /** The shortest round trip of a probe or ping. */
+  #roundTripMs: number | undefined;
+  #stallMs = stallMsDefault;
+  #openCalls = 0;
+  /** When the member must have answered. Infinity while nothing waits. */
+  #dueMs = Infinity;
+  /** One timer serves all calls. It may fire before `#dueMs`, and is then set again. */
+  #timer: { readonly atMs: number; readonly cancel: Cancel } | undefined;
+  #cancelProbe: Cancel | undefined;
+  #cancelPing: Cancel | undefined;
+  #isClosed = false;
+
+  constructor(connection: Connection, deps: HealthDeps) {
+    this.connection = connection;
+    this.#deps = deps;
+  }
+
+  get isProven(): boolean {
+    return this.state === "ready" && this.#deps.host.nowMs() - this.#servedMs < provenMs;
+  }
+
+  get isProbing(): boolean {
+    return this.#cancelProbe !== undefined;
+  }
+
+  get isSilent(): boolean {
+    return this.state === "down" && this.#cancelPing !== undefined;
+  }
+
+  /** Notes that a request was sent, and that its answer should come soon. */
+  expectAnswer(timeoutMs = Infinity): void {
+    if (this.state !== "ready") return;
+    const wantedMs = Math.max(stallMsMin, Math.min(stallMsDefault, timeoutMs / 5));
+    const stallMs = Math.max(wantedMs, 2 * (this.#roundTripMs ?? 0));
+    const dueMs = this.#deps.host.nowMs() + stallMs;
+    if (dueMs >= this.#dueMs) return;
+    this.#stallMs = stallMs;
+    this.#setDue(dueMs);
+  }
+
+  callBegan(timeoutMs: number | undefined): void {
+    this.#openCalls++;
+    this.expectAnswer(timeoutMs);
+  }
+
+  callEnded(): void {
+    this.#openCalls--;
+  }
+
+  /** Notes an answer that a member without a quorum could give, too. */
+  answered(): void {
+    if (this.state === "ready" && this.#openCalls === 0) this.#dueMs = Infinity;
+  }
+
+  /** Notes an answer that needed a quorum. Calls that are still open get `patienceMs` more. */
+  served(patienceMs = this.#stallMs): void {
+    const nowMs = this.#deps.host.nowMs();
+    const wasProven = this.state === "ready" && nowMs - this.#servedMs < provenMs;
+    this.#servedMs = nowMs;
+    this.state = "ready";
+    this.error = undefined;
+    this.#setDue(this.#openCalls > 0 ? nowMs + patienceMs : Infinity);
+    if (!wasProven) this.#deps.onChange();
+  }
+
+  /** Takes the member out of use until it serves again. */
+  failed(error: string): void {
+    this.state = "down";
+    this.error = error;
+    this.#deps.onChange();
+  }
+
+  /** Asks the member whether it can serve, unless a probe is open or has just failed. */
+  probe(timeoutMs?: number): void {
+    if (this.#cancelProbe !== undefined || this.#isClosed) return;
+    this.expectAnswer(timeoutMs);
+    this.#cancelProbe = this.#ask({ linearizable: true }, (status) => {
+      this.#cancelProbe = undefined;
+      // A refusal, as for a missing permission, also comes from a member that works.
+      if (!isInterrupted(status)) return this.served(provenMs);
+      // This timer keeps the process alive for calls that wait without a deadline.
+      this.#cancelProbe = this.#deps.host.after(probeIntervalMs, () => this.#allowProbe());
+      this.failed(status.message);
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    this.#cancelProbe?.();
+    this.#cancelPing?.();
+  }
+
+  #allowProbe(): void {
+    this.#cancelProbe = undefined;
+    this.#deps.onChange();
+  }
+
+  #setDue(dueMs: number): void {
+    this.#dueMs = dueMs;
+    if (dueMs >= (this.#timer?.atMs ?? Infinity) || this.#isClosed) return;
+    const { host } = this.#deps;
+    this.#timer?.cancel();
+    const cancel = host.after(Math.ceil(dueMs - host.nowMs()), () => this.#checkDue(), unref);
+    this.#timer = { atMs: dueMs, cancel };
+  }
+
+  #checkDue(): void {
+    this.#timer = undefined;
+    const nowMs = this.#deps.host.nowMs();
+    if (nowMs < this.#dueMs) return this.#setDue(this.#dueMs);
+    if (this.state === "ready") {
+      this.state = "suspect";
+      this.#setDue(nowMs + this.#stallMs);
+      this.probe();
+      this.#ping();
+      return this.#deps.onChange();
+    }
+    this.#dueMs = Infinity;
+    this.failed(this.error ?? "the member does not answer");
+    if (this.isSilent) this.#deps.onSilent();
+  }
+
+  #ping(): void {
+    this.#cancelPing ??= this.#ask({ linearizable: false }, () => (this.#cancelPing = undefined));
+  }
+
+  #ask(request: { linearizable: boolean }, done: (status: CallStatus) => void): Cancel {
+    const { host } = this.#deps;
+    const { path, encode, make } = methods.memberList;
+    const metadata = { ...this.#deps.metadata(), ...(request.linearizable && requireLeader) };
+    const sentMs = host.nowMs();
+    let isOver = false;
+    const cancel = (): void => {
+      isOver = true;
+      cancelTimer();
+      call.cancel();
+    };
+    const onEnd = (status: CallStatus): void => {
+      if (isOver) return;
+      isOver = true;
+      cancelTimer();
+      const tookMs = host.nowMs() - sentMs;
+      const isSample = !request.linearizable || this.#roundTripMs !== undefined;
+      if (isSample && tookMs < (this.#roundTripMs ?? roundTripMsMax)) this.#roundTripMs = tookMs;
+      done(status);
+    };
+    const expire = (): void => {
+      cancel();
+      done({ code: Code.DeadlineExceeded, message: "the member does not answer" });
+      if (request.linearizable) this.#ping();
+    };
+    const cancelTimer = host.after(probeTimeoutMs, expire, unref);
+    const call: ClientCall = this.connection.open({ path, metadata }, { onMessage() {}, onEnd });
+    call.sendLast(encode(make(request)));
+    return cancel;
+  }
+}
+
+/** With this metadata a member that has no leader refuses a call, and ends a stream. */
+export const requireLeader = { hasleader: "true" } as const;

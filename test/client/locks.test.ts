@@ -1,0 +1,122 @@
+// A lock has one holder, and the loser is told, however the lock ends.
+import assert from "node:assert/strict";
+import { Code, isLeaseNotFound, op, when } from "../../src/client/index.ts";
+import { untilTrue } from "../until.ts";
+import { aborted, Cable, testsOnEachServer } from "./servers.ts";
+
+const onEach = testsOnEachServer();
+/** So long that no renewal can be what tells the holder. */
+const ttlSeconds = 3600;
+
+onEach("two callers that share a lease exclude each other", async (stage) => {
+  const etcd = stage.connect();
+  await using lease = await etcd.lease({ ttlSeconds });
+  const first = await etcd.lock("shared", { lease });
+  assert.equal(await etcd.tryLock("shared", { lease }), undefined);
+  const waiting = etcd.lock("shared", { lease });
+  await untilTrue("it waits", async () => (await etcd.count({ prefix: "shared/" })) === 2);
+  assert.ok((await etcd.txn().if(first.held).commit()).succeeded);
+  await first.release();
+  await using second = await waiting;
+  assert.ok(second.fencingToken > first.fencingToken);
+  assert.equal(await stage.connect().tryLock("shared"), undefined);
+  const semaphore = etcd.semaphore("shared-permits", 2);
+  const permits = [1, 2, 3].map(() => semaphore.tryAcquire({ lease }));
+  assert.equal((await Promise.all(permits)).filter((permit) => permit !== undefined).length, 2);
+});
+
+onEach("a holder is told when its key is deleted or its lease revoked", async (stage) => {
+  const [etcd, operator] = [stage.connect(), stage.connect()];
+  const claims = [
+    () => etcd.lock("told/lock", { ttlSeconds }),
+    () => etcd.semaphore("told/permit", 2).acquire({ ttlSeconds }),
+    () => etcd.election("told/leader").campaign("me", { ttlSeconds }),
+  ];
+  for (const acquire of claims) {
+    await using deleted = await acquire();
+    await operator.delete(deleted.key);
+    assert.match(String(await aborted(deleted.lost)), /was deleted/);
+    await using revoked = await acquire();
+    await operator.leases.revoke(revoked.lease.id);
+    await aborted(revoked.lost);
+    assert.deepEqual([deleted.isHeld, revoked.isHeld], [false, false]);
+  }
+});
+
+onEach("a holder is told of a deletion that was compacted while it was away", async (stage) => {
+  const etcd = stage.connect();
+  await using cable = await Cable.to(stage.server.endpoint);
+  const far = stage.connect({ endpoints: cable.endpoint, dialTimeoutMs: 500 });
+  await using lock = await far.lock("away", { ttlSeconds });
+  cable.silence();
+  await etcd.delete(lock.key);
+  await etcd.compact((await etcd.put("away-later", "")).revision);
+  cable.speak();
+  cable.cut();
+  await aborted(lock.lost);
+});
+
+onEach("a waiter whose key or lease is gone enters the queue again", async (stage) => {
+  const etcd = stage.connect();
+  for (const end of ["key", "lease"]) {
+    const holder = await etcd.lock("again", { ttlSeconds });
+    const waiting = stage.connect().lock("again", { ttlSeconds });
+    const queue = etcd.list({ prefix: "again/" }, { sort: { by: "createRevision" } });
+    await untilTrue("it waits", async () => (await queue.all()).length === 2);
+    const waiter = (await queue.all())[1]!;
+    await (end === "key" ? etcd.delete(waiter.key) : etcd.leases.revoke(waiter.lease));
+    await holder.release();
+    await using lock = await waiting;
+    assert.ok(lock.isHeld && lock.fencingToken > waiter.createRevision);
+  }
+  const lease = await etcd.lease({ ttlSeconds });
+  await etcd.leases.revoke(lease.id);
+  await assert.rejects(etcd.lock("again", { lease }), isLeaseNotFound);
+});
+
+onEach("a key without a lease that blocks a lock is named", async (stage) => {
+  const etcd = stage.connect().namespace("blocked/");
+  await etcd.put("job/size", "1");
+  const refused = { code: Code.FailedPrecondition, key: "job/size", message: /"job\/size"/ };
+  await assert.rejects(etcd.lock("job"), refused);
+  await assert.rejects(etcd.tryLock("job"), refused);
+  await untilTrue("it has left", async () => (await etcd.count({ prefix: "job/" })) === 1);
+});
+
+onEach("withLock releases the lock however the work ends, and reports a loss", async (stage) => {
+  const etcd = stage.connect();
+  assert.equal(await etcd.withLock("with", (lock) => lock.isHeld && "done"), "done");
+  await assert.rejects(
+    etcd.withLock("with", () => Promise.reject(new Error("oops"))),
+    /oops/,
+  );
+  await etcd.withLock("with", (lock) => lock.release());
+  const robbed = etcd.withLock("with", async (lock) => {
+    await etcd.delete(lock.key);
+    await aborted(lock.lost);
+  });
+  await assert.rejects(robbed, { code: Code.Aborted });
+  assert.equal(await etcd.count({ prefix: "with/" }), 0);
+});
+
+onEach("the conditions of a lock and of a pair hold in any namespace", async (stage) => {
+  const etcd = stage.connect();
+  await using lock = await etcd.namespace("spaces/locks/").lock("job");
+  await etcd.put("spaces/a/key", "1");
+  const pair = (await etcd.namespace("spaces/a/").get("key"))!;
+  for (const space of [etcd, etcd.namespace("spaces/other/")]) {
+    const txn = space.txn().if(lock.held, when.unchanged(pair)).then(op.put("spaces/done", ""));
+    assert.ok((await txn.commit()).succeeded);
+  }
+});
+
+onEach("an observer can hear that there is no leader", async (stage) => {
+  const election = stage.connect().election("vacant");
+  const observer = election.observe({ vacancies: true });
+  const hear = async (): Promise<string> => (await observer.next()).value?.text ?? "nobody";
+  assert.equal(await hear(), "nobody");
+  const leadership = await election.campaign("me");
+  assert.equal(await hear(), "me");
+  await leadership.release();
+  assert.equal(await hear(), "nobody");
+});

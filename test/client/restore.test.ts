@@ -1,0 +1,57 @@
+// A real snapshot is restored below a running client. The simulator tries more sequences.
+import assert from "node:assert/strict";
+import { createWriteStream, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { test } from "node:test";
+import { connect, isRolledBack } from "../../src/client/index.ts";
+import { run } from "../e2e/command.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { patienceMs } from "../patience.ts";
+import { projectRoot } from "../peers/peers.ts";
+import { aborted, kinds, take } from "./servers.ts";
+
+for (const kind of kinds) {
+  test(`after a restore a view reloads, a watch throws and a lock is lost (${kind})`, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), "quorate-restore-"));
+    t.after(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, "snapshot.db");
+    await using server = await ServerProcess.start({ kind });
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+    await etcd.put("config/level", "info");
+    await pipeline(etcd.maintenance.snapshot(), createWriteStream(file));
+    const lock = await etcd.lock("job", { ttlSeconds: 3600 });
+    const view = await etcd.view("config/");
+    await etcd.put("config/level", "debug");
+    await etcd.put("config/new", "1");
+    await view.until((now) => now.has("config/new"));
+    const watch = etcd.watch({ prefix: "config/" });
+    await watch.ready;
+
+    await server.kill();
+    await view.until((now) => !now.isCurrent);
+    rmSync(server.dataDirectory, { recursive: true });
+    const { name, peerUrl, dataDirectory } = server;
+    const member = [`--name=${name}`, `--initial-advertise-peer-urls=${peerUrl}`];
+    const flags = [
+      `--data-dir=${dataDirectory}`,
+      `--initial-cluster=${name}=${peerUrl}`,
+      ...member,
+    ];
+    const restored = await run(join(projectRoot, "bin/etcdutl"), [
+      "snapshot",
+      "restore",
+      file,
+      ...flags,
+    ]);
+    assert.equal(restored.code, 0, restored.stderr);
+    await server.restart();
+    await etcd.put("config/level", "warn");
+
+    await view.until((now) => now.get("config/level")?.text === "warn");
+    assert.deepEqual([...view.keys()], ["config/level"]);
+    await assert.rejects(take(watch, 1), isRolledBack);
+    await aborted(lock.lost);
+  });
+}

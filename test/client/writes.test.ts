@@ -1,0 +1,120 @@
+// Writes are applied once or say that nobody knows, and their results are plain data.
+import assert from "node:assert/strict";
+import { Code, isOutcomeUnknown, op, type Pair } from "../../src/client/index.ts";
+import { untilTrue } from "../until.ts";
+import { Cable, testsOnEachServer } from "./servers.ts";
+
+const onEach = testsOnEachServer();
+const addOne = (before: Pair | undefined): string => String(Number(before?.text ?? 0) + 1);
+
+onEach(
+  "a guarded write whose answer was lost is unknown, and is not applied twice",
+  async (stage) => {
+    const etcd = stage.connect();
+    await using cable = await Cable.to(stage.server.endpoint);
+    const far = stage.connect({ endpoints: cable.endpoint });
+    const idempotent = { idempotent: true };
+    const append = (before: Pair | undefined): string => `${before?.text ?? ""}[marked]`;
+    const writes: Record<string, (key: string) => Promise<unknown>> = {
+      update: (key) => far.update(key, append, idempotent),
+      ifAbsent: (key) => far.put(key, "[marked]", { ifAbsent: true, ...idempotent }),
+      transact: (key) =>
+        far.transact(async (draft) => draft.put(key, append(await draft.get(key))), idempotent),
+      plain: (key) => far.put(key, "[marked]"),
+    };
+    for (const [name, write] of Object.entries(writes)) {
+      const key = `unknown/${name}`;
+      cable.loseAnswerTo("[marked]");
+      const refused = assert.rejects(write(key), { isOutcomeUnknown: true, isRetryable: false });
+      await untilTrue("it is applied", async () => (await etcd.get(key)) !== undefined);
+      cable.cut();
+      await refused;
+      assert.deepEqual(
+        [(await etcd.get(key))?.text, (await etcd.get(key))?.version],
+        ["[marked]", 1],
+      );
+    }
+    await assert.rejects(
+      far.put("unknown/no", "", { lease: 1n }),
+      (error) => !isOutcomeUnknown(error),
+    );
+  },
+);
+
+onEach(
+  "concurrent updates all count, and one that never wins ends at its timeout",
+  async (stage) => {
+    const etcd = stage.connect();
+    await Promise.all(Array.from({ length: 20 }, () => etcd.update("sum", addOne)));
+    assert.equal((await etcd.get("sum"))?.text, "20");
+    const disturbed = (): Promise<string> => etcd.put("sum", "0").then(() => "1");
+    const late = { code: Code.DeadlineExceeded };
+    await assert.rejects(etcd.update("sum", disturbed, { timeoutMs: 200 }), late);
+    await assert.rejects(
+      etcd.transact(() => new Promise(() => {}), { timeoutMs: 1 }),
+      late,
+    );
+  },
+);
+
+onEach("pairs and events compare, spread and clone by their contents", async (stage) => {
+  const etcd = stage.connect().namespace("plain/");
+  await using view = await etcd.view("");
+  const values = { a: "1", b: "2", long: "x".repeat(10_000), binary: Uint8Array.of(0xff) };
+  for (const [key, value] of Object.entries(values)) await etcd.put(key, value);
+  await view.until((now) => now.size === 4);
+  assert.notDeepEqual(await etcd.get("a"), await etcd.get("b"));
+  for (const [key, value] of Object.entries(values)) {
+    const pair = (await etcd.get(key))!;
+    assert.deepEqual(view.get(key), pair);
+    // oxlint-disable-next-line typescript/no-misused-spread
+    for (const copy of [{ ...pair }, structuredClone(pair)]) {
+      const text = typeof value === "string" ? value : undefined;
+      assert.deepEqual([copy.key, copy.text, copy.modRevision], [key, text, pair.modRevision]);
+    }
+  }
+});
+
+onEach("a put can have a time to live, and leaves no lease if its guard fails", async (stage) => {
+  const etcd = stage.connect();
+  await etcd.put("ttl", "1", { ttlSeconds: 600 });
+  assert.equal((await etcd.leases.get((await etcd.get("ttl"))!.lease))?.grantedSeconds, 600);
+  const before = (await etcd.leases.ids()).length;
+  assert.equal((await etcd.put("ttl", "2", { ttlSeconds: 600, ifAbsent: true })).written, false);
+  await untilTrue("it is revoked", async () => (await etcd.leases.ids()).length === before);
+});
+
+onEach("a guarded delete spares a key that has changed", async (stage) => {
+  const etcd = stage.connect();
+  await etcd.put("guarded", "1");
+  const old = await etcd.get("guarded");
+  await etcd.put("guarded", "2");
+  const spared = await etcd.delete("guarded", { ifUnchanged: old });
+  assert.deepEqual([spared.succeeded, spared.deleted, spared.current?.text], [false, 0, "2"]);
+  const gone = await etcd.delete("guarded", { ifUnchanged: spared.current, previous: true });
+  assert.deepEqual([gone.succeeded, gone.deleted, gone.previous[0]?.text], [true, 1, "2"]);
+});
+
+onEach("then and else add to a transaction", async (stage) => {
+  const etcd = stage.connect().namespace("added/");
+  const { results } = await etcd.txn().then(op.put("a", "1")).then(op.get("a")).commit();
+  assert.equal(results[1]?.text, "1");
+});
+
+onEach("transact reads its own writes, and may write a key twice", async (stage) => {
+  const etcd = stage.connect().namespace("own/");
+  for (const key of ["d/1", "d/2", "d/3", "e"]) await etcd.put(key, "old");
+  const seen = await etcd.transact(async (draft) => {
+    draft.put("n", addOne(await draft.get("n")));
+    draft.put("n", addOne(await draft.get("n")));
+    draft.put("d/0", "dropped");
+    draft.delete({ prefix: "d/" });
+    draft.put("d/2", "new");
+    draft.delete("e");
+    draft.put("e", "new");
+    return Promise.all(["n", "d/0", "d/1", "d/2"].map(async (key) => (await draft.get(key))?.text));
+  });
+  assert.deepEqual(seen, ["2", undefined, undefined, "new"]);
+  const stored = (await etcd.list({ prefix: "" }).all()).map(({ key, text }) => `${key}=${text}`);
+  assert.deepEqual(stored, ["d/2=new", "e=new", "n=2"]);
+});
