@@ -6,7 +6,6 @@ const found: string[] = [];
 /** Node fires timers over 24.9 days at once. Only these files may set timers; the others use a Clock. */
 const timerFiles: Readonly<Record<string, string>> = {
   "src/console/page/loading.ts": "constants, in a browser",
-  "src/ctl/etcdctl/cluster/pause.ts": "splits long delays",
   "src/operations/members/poll.ts": "a constant",
   "src/io/host/node/node-clock.ts": "splits long delays",
   "src/io/grpc-client/": "splits long delays",

@@ -19,7 +19,9 @@ import { loadTls, readSettings, type Settings } from "./settings.ts";
 export interface AskOptions {
   /** Default: `--command-timeout`. An explicit undefined means no limit. */
   readonly timeoutMs?: number | undefined;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
+  /** Retries a write even if an earlier attempt may have been applied. */
+  readonly idempotent?: boolean;
   /** Asks this one and no other. */
   readonly endpoint?: string;
   /** Exit code when the call fails. Default: 1. */
@@ -35,12 +37,10 @@ export class Client implements Disposable {
   style: Style;
   /** The logger's name. Go's client uses another in some commands. */
   logger = "etcd-client";
-  /** Once closed, failures of remaining calls are not reported. */
-  isClosed = false;
   /** A login that reaches nobody ends the program before any other call is made. */
   readonly #loginFailed = new AbortController();
 
-  constructor(call: Call, settings: Settings, wire: WireParts) {
+  constructor(call: Call, settings: Settings, wire: WireSettings) {
     this.call = call;
     this.settings = settings;
     this.style = settings.style;
@@ -67,7 +67,11 @@ export class Client implements Disposable {
     if (signal !== undefined) signals.push(signal);
     try {
       const ends = { timeoutMs, signal: signals[1] ? AbortSignal.any(signals) : signals[0] };
-      return await this.wire.call(method, request, { ...ends, endpoint });
+      return await this.wire.call(method, request, {
+        ...ends,
+        endpoint,
+        idempotent: options.idempotent,
+      });
     } catch (error) {
       const { path } = error as CallError;
       const text = failureText(error);
@@ -84,7 +88,6 @@ export class Client implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.isClosed = true;
     this.wire.close();
   }
 
@@ -104,7 +107,7 @@ export class Client implements Disposable {
     if (path === methods.authenticate.path && code === Code.DeadlineExceeded) {
       this.#loginFailed.abort();
     }
-    if (!unaryPaths.has(path)) return;
+    if (!unaryPaths.has(path) || this.wire.closed.aborted) return;
     const target = this.settings.endpoints[0]?.replace(/^\w+:\/\//, "") ?? "";
     const peer =
       endpoint === undefined
@@ -140,7 +143,7 @@ export function failureText(error: unknown): string {
   return `rpc error: code = ${codeName(code)} desc = ${error.message}`;
 }
 
-type WireParts = Pick<
+type WireSettings = Pick<
   ConstructorParameters<typeof Wire>[0],
   "endpoints" | "tls" | "username" | "password" | "token"
 >;

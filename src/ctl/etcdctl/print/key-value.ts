@@ -9,7 +9,7 @@ import {
   type RangeResponse,
   type TxnResponse,
 } from "../../../core/proto/index.ts";
-import type { WatchNews } from "../cluster/watch.ts";
+import type { WatchUpdate } from "../cluster/watch.ts";
 import { headerFields, headerJson } from "./header.ts";
 import { messageJson } from "./descriptions.ts";
 import type { Page } from "./page.ts";
@@ -104,7 +104,7 @@ export const txnView: View<TxnResponse> = messageView("etcdserverpb.TxnResponse"
 
 const eventName = (type: number): string => (type === EventType.DELETE ? "DELETE" : "PUT");
 
-export const watchView: View<WatchNews> = messageView("etcdserverpb.WatchResponse", {
+export const watchView: View<WatchUpdate> = messageView("etcdserverpb.WatchResponse", {
   simple: (page, { events }, style) => {
     for (const { type, prevKv, kv } of events.map((event) => decodeEvent(event))) {
       page.line(eventName(type));

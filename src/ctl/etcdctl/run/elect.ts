@@ -10,9 +10,8 @@ import {
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
 import { untilAborted } from "../cluster/pause.ts";
-import { leaveQueue, queueUp } from "../cluster/queue-key.ts";
-import { keepAlive } from "../cluster/renewals.ts";
-import { Watch, type WatchNews } from "../cluster/watch.ts";
+import { waitForTurn } from "../cluster/lock-session.ts";
+import { Watch, type WatchUpdate } from "../cluster/watch.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { rangeView } from "../print/key-value.ts";
 import { interruption } from "./interrupt.ts";
@@ -40,19 +39,12 @@ export async function elect(call: Call): Promise<void> {
 /** Stays the leader until a signal comes. */
 async function campaign(client: Client, name: string, proposal: string): Promise<void> {
   const interrupted = interruption();
-  const request = { TTL: sessionTtl };
-  const { ID: lease } = await client.ask(methods.leaseGrant, request, { signal: interrupted });
-  const ended = new AbortController();
-  const lost = keepAlive(client, lease, ended.signal);
-  try {
-    const own = await queueUp(client, { name, lease, value: bytesOf(proposal) }, interrupted);
-    client.show(rangeView, await client.ask(methods.range, { key: own.key }));
-    await untilAborted(interrupted, lost);
-    if (!interrupted.aborted) throw new ExitError(1, "elect: session expired");
-    await leaveQueue(client, own);
-  } finally {
-    ended.abort();
-  }
+  const request = { name, value: bytesOf(proposal), ttlSeconds: sessionTtl, signal: interrupted };
+  const turn = await waitForTurn(client, request);
+  client.show(rangeView, await client.ask(methods.range, { key: turn.key }));
+  await untilAborted(interrupted, turn.lost);
+  if (!interrupted.aborted) throw new ExitError(1, "elect: session expired");
+  await turn.release();
 }
 
 /** Prints each leader, and what it proclaims. */
@@ -77,12 +69,12 @@ async function observe(client: Client, name: string): Promise<void> {
     client.show(rangeView, makeRangeResponse({ header: found.header, kvs: [leader] }));
     const { key } = decodeKeyValue(leader);
     const watch = new Watch(client, { key, startRevision: revision + 1 }, interrupted);
-    for await (const news of watch.news()) if (!showLeader(client, news)) break;
+    for await (const update of watch.updates()) if (!showLeader(client, update)) break;
   }
 }
 
 /** False when its key was deleted. */
-function showLeader(client: Client, { header, events, canceled }: WatchNews): boolean {
+function showLeader(client: Client, { header, events, canceled }: WatchUpdate): boolean {
   if (canceled) throw new ExitError(1, "elect: observer lost");
   for (const { type, kv } of events.map((event) => decodeEvent(event))) {
     if (type === EventType.DELETE || kv === undefined) return false;
@@ -91,15 +83,15 @@ function showLeader(client: Client, { header, events, canceled }: WatchNews): bo
   return true;
 }
 
-interface Awaited {
+interface PutWait {
   readonly prefix: Uint8Array;
   readonly from: number;
   readonly signal: AbortSignal;
 }
 
-async function firstPut(client: Client, { prefix, from, signal }: Awaited): Promise<void> {
+async function firstPut(client: Client, { prefix, from, signal }: PutWait): Promise<void> {
   const request = { key: prefix, rangeEnd: prefixEnd(prefix), startRevision: from };
-  for await (const { events, canceled } of new Watch(client, request, signal).news()) {
+  for await (const { events, canceled } of new Watch(client, request, signal).updates()) {
     if (canceled) throw new ExitError(1, "elect: observer lost");
     if (events.some((event) => decodeEvent(event).type === EventType.PUT)) return;
   }

@@ -1,9 +1,8 @@
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
-import { type Client, connect } from "../cluster/client.ts";
+import { connect } from "../cluster/client.ts";
+import { type Turn, waitForTurn } from "../cluster/lock-session.ts";
 import { untilAborted } from "../cluster/pause.ts";
-import { leaveQueue, type QueueKey, queueUp } from "../cluster/queue-key.ts";
-import { keepAlive } from "../cluster/renewals.ts";
 import { logText } from "../client-log.ts";
 import { rangeView } from "../print/key-value.ts";
 import { runChild } from "./child.ts";
@@ -20,23 +19,15 @@ export async function lock(call: Call): Promise<number | void> {
   // From the start: a signal that comes before there is a connection ends a wait, too.
   const interrupted = interruption();
   using client = await connect(call);
-  const request = { TTL: ttlOf(call) };
-  const { ID: lease } = await client.ask(methods.leaseGrant, request, { signal: interrupted });
-  const ended = new AbortController();
-  const lost = keepAlive(client, lease, ended.signal);
-  try {
-    const value = new Uint8Array(0);
-    const own = await queueUp(client, { name, lease, value }, interrupted);
-    if (command.length > 0) return await runLocked(client, own, command);
-    const answer = await client.ask(methods.range, { key: own.key });
-    if (answer.kvs.length === 0) throw new ExitError(1, "lock lost on init");
-    client.show(rangeView, answer);
-    await untilAborted(interrupted, lost);
-    if (!interrupted.aborted) throw new ExitError(1, "session expired");
-    await leaveQueue(client, own);
-  } finally {
-    ended.abort();
-  }
+  const request = { name, value: new Uint8Array(0), ttlSeconds: ttlOf(call), signal: interrupted };
+  const turn = await waitForTurn(client, request);
+  if (command.length > 0) return await runLocked(turn, command);
+  const answer = await client.ask(methods.range, { key: turn.key });
+  if (answer.kvs.length === 0) throw new ExitError(1, "lock lost on init");
+  client.show(rangeView, answer);
+  await untilAborted(interrupted, turn.lost);
+  if (!interrupted.aborted) throw new ExitError(1, "session expired");
+  await turn.release();
 }
 
 function ttlOf({ flags, err }: Call): number {
@@ -49,17 +40,13 @@ function ttlOf({ flags, err }: Call): number {
 }
 
 /** The lock is released however the command ends; its status becomes ours. */
-async function runLocked(
-  client: Client,
-  own: QueueKey,
-  command: readonly string[],
-): Promise<number> {
+async function runLocked(turn: Turn, command: readonly string[]): Promise<number> {
   const variables = {
-    ETCD_LOCK_KEY: Buffer.from(own.key).toString(),
-    ETCD_LOCK_REV: String(own.ownedSince),
+    ETCD_LOCK_KEY: Buffer.from(turn.key).toString(),
+    ETCD_LOCK_REV: String(turn.revision),
   };
   const { status, failure } = await runChild(command, variables);
-  await leaveQueue(client, own);
+  await turn.release();
   if (failure !== undefined) throw new ExitError(status, failure);
   return status;
 }

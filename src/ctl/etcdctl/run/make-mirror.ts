@@ -95,10 +95,10 @@ class Mirror {
     const given = this.#source.call.flags.integer("rev") - 1;
     const copied = given > 0 ? given : await this.#copyAll();
     const request = { ...this.#range, startRevision: copied + 1 };
-    for await (const news of new Watch(this.#source, request).news()) {
-      if (news.compactRevision !== 0) throw new ExitError(1, errors.compacted().message);
-      if (news.canceled) throw new ExitError(1, news.cancelReason);
-      await this.#apply(news.events);
+    for await (const update of new Watch(this.#source, request).updates()) {
+      if (update.compactRevision !== 0) throw new ExitError(1, errors.compacted().message);
+      if (update.canceled) throw new ExitError(1, update.cancelReason);
+      await this.#apply(update.events);
     }
     throw new ExitError(1, "<nil>");
   }

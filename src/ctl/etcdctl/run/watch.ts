@@ -4,7 +4,7 @@ import { errorByMessage, errors } from "../../../core/errors/index.ts";
 import { decodeEvent, decodeKeyValue, EventType } from "../../../core/proto/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
-import { Watch, type WatchNews } from "../cluster/watch.ts";
+import { Watch, type WatchUpdate } from "../cluster/watch.ts";
 import { watchView } from "../print/key-value.ts";
 import { runChild } from "./child.ts";
 import { environmentRange, watchOrder, type WatchOrder } from "./watch-order.ts";
@@ -23,21 +23,21 @@ export async function watch(call: Call): Promise<void> {
 
 export async function follow(client: Client, watch: Watch, { command }: WatchOrder): Promise<void> {
   const { call } = client;
-  for await (const news of watch.news()) {
-    const { events, canceled, compactRevision, header } = news;
-    if (canceled) call.err(`watch was canceled (${cancelText(news)})\n`);
+  for await (const update of watch.updates()) {
+    const { events, canceled, compactRevision, header } = update;
+    if (canceled) call.err(`watch was canceled (${cancelText(update)})\n`);
     const revision = header?.revision ?? 0;
     if (events.length === 0 && !canceled && compactRevision === 0 && revision !== 0) {
       call.out(`progress notify: ${revision}\n`);
     }
-    client.show(watchView, news);
+    client.show(watchView, update);
     for (const event of command === undefined ? [] : events) {
       await runFor(call, command ?? [], { event, revision });
     }
   }
 }
 
-function cancelText({ header, created, compactRevision, cancelReason }: WatchNews): string {
+function cancelText({ header, created, compactRevision, cancelReason }: WatchUpdate): string {
   if (compactRevision !== 0) return errors.compacted().message;
   if (cancelReason === "") return errors.futureRev().message;
   // The reason is already complete if the watch was refused at once or ended with its stream.
@@ -46,18 +46,22 @@ function cancelText({ header, created, compactRevision, cancelReason }: WatchNew
   return `rpc error: code = FailedPrecondition desc = ${cancelReason}`;
 }
 
-interface Told {
+interface WatchedEvent {
   readonly event: Uint8Array;
   readonly revision: number;
 }
 
 /** The command reads the event from its environment. */
-async function runFor(call: Call, command: readonly string[], told: Told): Promise<void> {
-  const { type, kv } = decodeEvent(told.event);
+async function runFor(
+  call: Call,
+  command: readonly string[],
+  watched: WatchedEvent,
+): Promise<void> {
+  const { type, kv } = decodeEvent(watched.event);
   const pair = kv && decodeKeyValue(kv);
   const nothing = new Uint8Array(0);
   const { failure } = await runChild(command, {
-    ETCD_WATCH_REVISION: String(told.revision),
+    ETCD_WATCH_REVISION: String(watched.revision),
     ETCD_WATCH_EVENT_TYPE: quoteText(type === EventType.DELETE ? "DELETE" : "PUT"),
     ETCD_WATCH_KEY: quoteBytes(pair?.key ?? nothing),
     ETCD_WATCH_VALUE: quoteBytes(pair?.value ?? nothing),
