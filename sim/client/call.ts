@@ -7,10 +7,12 @@ import type {
   CallStatus,
   ClientCall,
 } from "../../src/io/grpc-client/index.ts";
-import type { MethodHandler, RequestSink, ServerCall } from "../../src/io/grpc/index.ts";
+import type { MethodHandler, RequestSink, ServerCall, Status } from "../../src/io/grpc/index.ts";
 
 export interface Route {
   readonly handler: MethodHandler;
+  /** Returns the status with which the member refuses a call before its handler sees it. */
+  readonly refusal: (call: ServerCall) => Status | undefined;
   readonly toServer: (run: () => void) => void;
   readonly toClient: (run: () => void) => void;
   readonly ended: () => void;
@@ -30,7 +32,11 @@ export class SimCall implements ClientCall {
     this.#route = route;
     this.#server = this.#serverEnd(request);
     const { handler } = route;
-    if (handler.kind === "stream") this.#atServer(() => (this.#sink = handler.open(this.#server)));
+    this.#atServer(() => {
+      const refusal = route.refusal(this.#server);
+      if (refusal !== undefined) this.#server.end(refusal);
+      else if (handler.kind === "stream") this.#sink = handler.open(this.#server);
+    });
   }
 
   send(message: Uint8Array): boolean {

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { RandomSource } from "../../src/base/index.ts";
 import type { ClientHost, Connection } from "../../src/client/wire/index.ts";
-import { Code } from "../../src/core/errors/index.ts";
+import { Code, errors } from "../../src/core/errors/index.ts";
 import type {
   CallEvents,
   CallRequest,
@@ -10,7 +10,12 @@ import type {
   Endpoint,
 } from "../../src/io/grpc-client/index.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
-import { monitorLeader, type Services, services } from "../../src/server/rpc/index.ts";
+import {
+  monitorLeader,
+  requiresLeader,
+  type Services,
+  services,
+} from "../../src/server/rpc/index.ts";
 import type { Process } from "../loop.ts";
 import type { SimMember } from "../member/member.ts";
 import type { World } from "../world.ts";
@@ -18,7 +23,7 @@ import { SimCall } from "./call.ts";
 
 interface Host extends Pick<ClientHost, "after"> {
   readonly world: World;
-  readonly random: RandomSource;
+  readonly source: RandomSource;
   readonly connections: Set<SimConnection>;
 }
 
@@ -48,20 +53,23 @@ export class SimConnection implements Connection {
   isUsable = true;
   onLeave = (): void => {};
   readonly #host: Host;
+  readonly #world: World;
   readonly #member: SimMember;
   readonly #process: Process;
   readonly #services: Services;
   readonly #delayMs: number;
   readonly #calls = new Set<SimCall>();
   #isDying = false;
+  #isSilent = false;
 
   constructor(host: Host, endpoint: Endpoint, member: SimMember) {
     this.endpoint = endpoint;
     this.#host = host;
+    this.#world = host.world;
     this.#member = member;
     this.#process = member.process!;
     this.#services = servicesOf(member.server!);
-    this.#delayMs = 1 + host.random.below(delayMsMax);
+    this.#delayMs = 1 + host.source.below(delayMsMax);
   }
 
   get openCalls(): number {
@@ -71,9 +79,13 @@ export class SimConnection implements Connection {
   open(request: CallRequest, events: CallEvents): ClientCall {
     const call: SimCall = new SimCall(request, events, {
       handler: this.#services.methods.get(request.path)!,
+      refusal: (server) =>
+        requiresLeader(server) && this.#member.server!.member.lead === 0n
+          ? errors.noLeader()
+          : undefined,
       toServer: (run) => this.#toServer(run, request.path),
       toClient: (run) => {
-        if (!this.#process.isDead) this.#host.after(this.#delayMs, run);
+        if (!this.#process.isDead && !this.#isSilent) this.#host.after(this.#delayMs, run);
       },
       ended: () => this.#calls.delete(call),
     });
@@ -94,16 +106,24 @@ export class SimConnection implements Connection {
     for (const call of this.#calls) call.fail(status);
   }
 
+  /** Drops all messages from now on, as a NAT does that has forgotten the connection. */
+  silence(): void {
+    if (this.#isSilent) return;
+    this.#isSilent = true;
+    this.#host.after(keepaliveMs, () => this.close());
+  }
+
   /** Breaks the connection when its member has died: mostly at once, sometimes after a long silence. */
   noticeDeath(): void {
     if (this.#isDying || !this.#process.isDead) return;
     this.#isDying = true;
-    const isSilent = this.#host.random.below(4) === 0;
-    this.#host.after(isSilent ? keepaliveMs : this.#delayMs, () => this.close());
+    if (this.#host.source.below(4) === 0) this.silence();
+    else this.#host.after(this.#delayMs, () => this.close());
   }
 
   #toServer(run: () => void, path: string): void {
-    const { loop, oracle } = this.#host.world;
+    if (this.#isSilent) return;
+    const { loop, oracle } = this.#world;
     loop.after(this.#delayMs * 1000, this.#process, path, () => {
       // The oracle treats every other revocation as an expiry.
       if (path.endsWith("/LeaseRevoke")) this.#member.asking = (id) => oracle.askedRevokes.add(id);

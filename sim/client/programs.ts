@@ -1,6 +1,12 @@
 // Small programs written with the TypeScript client. Each compares what it is told with the oracle's model.
 import { latin1FromBytes } from "../../src/base/index.ts";
-import { type Etcd, EtcdError, isCompacted } from "../../src/client/index.ts";
+import {
+  type Etcd,
+  EtcdError,
+  isCompacted,
+  isOutcomeUnknown,
+  type Pair,
+} from "../../src/client/index.ts";
 import type { Model } from "../judge/model.ts";
 import { hold } from "../judge/violation.ts";
 import type { SimClientHost } from "./host.ts";
@@ -34,7 +40,7 @@ async function repeat(
       if (!(error instanceof EtcdError)) throw error;
       stage.counts.failures++;
     });
-    await stage.host.sleep(stage.host.random.below(pauseMsMax));
+    await stage.host.sleep(stage.host.source.below(pauseMsMax));
   }
 }
 
@@ -53,8 +59,8 @@ function holdEqual(rule: string, found: readonly unknown[], wanted: readonly unk
 export const writer: Program = async (etcd, stage) => {
   const { host, model, counts } = stage;
   await repeat(stage, 400, async () => {
-    const key = prefix + host.random.below(keyCount);
-    if (host.random.below(5) === 0) await etcd.delete(key);
+    const key = prefix + host.source.below(keyCount);
+    if (host.source.below(5) === 0) await etcd.delete(key);
     const value = String(++counts.writes);
     const { revision } = await etcd.put(key, value);
     const change = `${revision} ${key} ${value}`;
@@ -63,6 +69,28 @@ export const writer: Program = async (etcd, stage) => {
   await aborted(stage.settled);
   const values = changesOf(model, 1, model.revision).flatMap((line) => line.split(" ")[2] || []);
   holdEqual("a put happens at most once", values, [...new Set(values)]);
+};
+
+/** Adds one at a time, with retries of unknown outcomes. No increment may be applied twice. */
+export const counter: Program = async (etcd, stage) => {
+  let [certain, possible] = [0, 0];
+  const addOne = (before: Pair | undefined): string => String(Number(before?.text ?? 0) + 1);
+  await repeat(stage, 400, async () => {
+    possible++;
+    await etcd.update("counter", addOne, { idempotent: true }).catch((error: unknown) => {
+      if (!isOutcomeUnknown(error)) possible--;
+      throw error;
+    });
+    certain++;
+  });
+  await aborted(stage.settled);
+  const { model } = stage;
+  const count = model.at("counter", model.revision)?.version ?? 0;
+  hold(
+    certain <= count && count <= possible,
+    "an update is applied once, or its outcome is reported as unknown",
+    () => `${count} is not within ${certain} to ${possible}`,
+  );
 };
 
 export const compactor: Program = (etcd, stage) =>
@@ -111,10 +139,10 @@ export const locker: Program = async (etcd, { host, model, healed, counts }) => 
   while (!healed.aborted) {
     await using lock = await etcd.lock("job", { ttlSeconds: 5, timeoutMs: Infinity });
     counts.locks++;
-    for (let steps = host.random.below(60); steps > 0 && !lock.lost.aborted; steps--) {
-      const line = [...model.leases.values()].flatMap((keys) => [...keys]);
-      const first = Math.min(...line.map((key) => model.at(key, model.revision)!.create));
-      holdEqual("a lock that is not lost is the oldest in its line", [lock.fencingToken], [first]);
+    for (let steps = host.source.below(60); steps > 0 && !lock.lost.aborted; steps--) {
+      const queued = [...model.leases.values()].flatMap((keys) => [...keys]);
+      const first = Math.min(...queued.map((key) => model.at(key, model.revision)!.create));
+      holdEqual("a lock that is not lost is the oldest in its queue", [lock.fencingToken], [first]);
       await host.sleep(50);
     }
   }

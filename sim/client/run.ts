@@ -6,10 +6,10 @@ import { type Plan, seedFor } from "../plan.ts";
 import { planFrom } from "../swarm.ts";
 import { World } from "../world.ts";
 import { SimClientHost } from "./host.ts";
-import { compactor, locker, type Stage, viewer, watcher, writer } from "./programs.ts";
+import { compactor, counter, locker, type Stage, viewer, watcher, writer } from "./programs.ts";
 
-const programs = [writer, writer, compactor, watcher, viewer, locker, locker, locker];
-/** Longer than a silent connection, a call's time limit and the line for the lock together. */
+const programs = [writer, writer, counter, compactor, watcher, viewer, locker, locker, locker];
+/** Longer than a silent connection, a call's time limit and the queue of the lock together. */
 const settleMs = 50_000;
 /** A closed client's last pause before a retry ends within this time. */
 const closeMs = 5000;
@@ -27,9 +27,11 @@ function planOf(seed: number): Plan {
 
 async function breakConnections({ host, healed }: Stage): Promise<void> {
   while (!healed.aborted) {
-    await host.sleep(host.random.below(500));
+    await host.sleep(host.source.below(500));
     const all = [...host.connections];
-    if (all.length > 0) all[host.random.below(all.length)]!.close();
+    const victim = all[host.source.below(Math.max(1, all.length))];
+    if (host.source.below(4) === 0) victim?.silence();
+    else victim?.close();
   }
 }
 

@@ -1,0 +1,19 @@
+// The client through one bad member, and through a restore. QUORATE_CLIENT_SEEDS=1-50 runs other seeds.
+import { test } from "node:test";
+import { outages, runOutage } from "../../sim/client/availability.ts";
+import { runRestore } from "../../sim/client/restore.ts";
+
+const [first = 1, last = first] = (process.env["QUORATE_CLIENT_SEEDS"] ?? "1")
+  .split("-")
+  .map(Number);
+
+for (let seed = first; seed <= last; seed++) {
+  for (const outage of outages) {
+    test(`no read, later put or lease is lost when ${outage} (seed ${seed})`, () =>
+      runOutage(outage, seed));
+  }
+  for (const restoreSeed of [2 * seed, 2 * seed + 1]) {
+    test(`after a restore views reload, watches throw and locks are lost (seed ${restoreSeed})`, () =>
+      runRestore(restoreSeed));
+  }
+}
