@@ -102,6 +102,8 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
       if (tlsError !== undefined) opening.abort();
     });
     try {
+      // A watch would try a failing login again and again.
+      await abortable(session.wire.logIn(), opening.signal);
       await abortable(view.#reload(), opening.signal);
     } catch (error) {
       view.close();

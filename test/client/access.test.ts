@@ -79,6 +79,7 @@ for (const kind of kinds) {
         assert.ok(error instanceof Error);
         return String(error.cause).includes("certificate") || undefined;
       });
+      await assert.rejects(strict.view("a"), /certificate/);
     });
   });
 }

@@ -81,3 +81,43 @@ onEach("a parameter that would be read back as another key is refused", async (s
   assert.throws(() => etcd.keyspace("/{a}{b}", text), /nothing stands between two parameters/);
   assert.throws(() => etcd.keyspace("/{a", text), /a brace without its other half/);
 });
+
+onEach("a keyspace's watch and a view's changes begin with the call", async (stage) => {
+  const etcd = stage.connect();
+  const services = etcd.keyspace("/early/{name}", json<Service>());
+  await using view = await etcd.view("/early/");
+  const [watch, changes] = [services.watch(), view.changes()];
+  await watch.ready;
+  await services.put({ name: "a" }, { port: 1 });
+  await view.until((now) => now.size === 1);
+  assert.deepEqual((await take(watch, 1))[0]?.parameters, { name: "a" });
+  assert.equal((await take(changes, 1))[0]?.key, "/early/a");
+});
+
+onEach(
+  "a keyspace's view has typed entries, and a malformed value names its key",
+  async (stage) => {
+    const etcd = stage.connect();
+    const services = etcd.keyspace("/viewed/{name}/{env}", json<Service>());
+    await services.put({ name: "a", env: "prod" }, { port: 1 });
+    await services.put({ name: "a", env: "test" }, { port: 2 });
+    await using view = await services.view({ env: "prod" });
+    const changes = view.changes();
+    await services.put({ name: "b", env: "prod" }, { port: 3 });
+    await view.until((now) => now.size === 2);
+    assert.deepEqual(
+      [...view].map(({ value }) => value.port),
+      [1, 3],
+    );
+    assert.equal((await take(changes, 1))[0]?.parameters.name, "b");
+    await etcd.put("/viewed/c/prod", "{");
+    await view.until((now) => now.has({ name: "c", env: "prod" }));
+    const malformed = {
+      key: "/viewed/c/prod",
+      message: /invalid value of the key "\/viewed\/c\/prod"/,
+    };
+    assert.throws(() => view.get({ name: "c", env: "prod" }), malformed);
+    assert.equal(view.get({ name: "a", env: "prod" })?.value.port, 1);
+    await assert.rejects(take(services.list(), 9), malformed);
+  },
+);

@@ -129,6 +129,13 @@ export class Wire implements AsyncDisposable {
     return stream;
   }
 
+  /** Makes the first login, if one is needed. An outage is no error: the next call tries again. */
+  async logIn(): Promise<void> {
+    await this.#deps.credentials.renew(undefined).catch((error: CallError) => {
+      if (!error.isRetryable) throw error;
+    });
+  }
+
   /** Logs in again after a stream's message reported a bad token. Returns false if there is no other. */
   async renewToken(): Promise<boolean> {
     const { credentials } = this.#deps;

@@ -1,0 +1,148 @@
+// What a program sees of its connections, and what happens when they go silent or its login ends.
+import assert from "node:assert/strict";
+import { subscribe, tracingChannel, unsubscribe } from "node:diagnostics_channel";
+import { once } from "node:events";
+import { join } from "node:path";
+import { test } from "node:test";
+import { type CallTrace, connect, type EtcdError } from "../../src/client/index.ts";
+import { startTestEtcd } from "../../src/testing/index.ts";
+import { run } from "../e2e/command.ts";
+import { patienceMs } from "../patience.ts";
+import { projectRoot } from "../peers/peers.ts";
+import { untilTrue } from "../until.ts";
+import { aborted, Cable, take } from "./servers.ts";
+
+const addressOf = ({ endpoint }: { endpoint: string }): string => new URL(endpoint).host;
+const timeoutMs = patienceMs;
+
+test("the state, its events and a view's isCurrent follow an outage", async () => {
+  await using server = await startTestEtcd();
+  const etcd = connect({ endpoints: server.endpoint, timeoutMs });
+  const states: string[] = [etcd.state];
+  etcd.onStateChange(({ state }) => states.push(state));
+  const view = await etcd.view("a");
+  assert.deepEqual(states.slice(0, 3), ["idle", "connecting", "ready"]);
+  await server.stop();
+  await view.until((now) => !now.isCurrent);
+  await untilTrue("a dial has failed", () => /refused/.test(etcd.status.endpoints[0]?.error ?? ""));
+  assert.equal(states.at(-1), "unavailable");
+  await server.start();
+  await view.until((now) => now.isCurrent);
+  etcd.close();
+  assert.deepEqual([...states.slice(-2), view.isCurrent], ["ready", "closed", false]);
+});
+
+test("calls and failed attempts are published, and a listener that throws breaks no call", async (t) => {
+  await using server = await startTestEtcd();
+  const onAttemptFailed = (): never => assert.fail("a faulty listener");
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs, onAttemptFailed });
+  const heard: string[] = [];
+  const onAttempt = (failure: unknown): void => void heard.push((failure as Error).message);
+  const onEnd = (trace: unknown): void => void heard.push((trace as CallTrace).path);
+  const { asyncEnd } = tracingChannel("quorate:client:call");
+  subscribe("quorate:client:attempt-failed", onAttempt);
+  asyncEnd.subscribe(onEnd);
+  t.after(() => [
+    unsubscribe("quorate:client:attempt-failed", onAttempt),
+    asyncEnd.unsubscribe(onEnd),
+  ]);
+  const warned = once(process, "warning");
+  server.fail({ nextGet: "leader changed" });
+  assert.equal(await etcd.get("a"), undefined);
+  assert.deepEqual(heard, ["etcdserver: leader changed", "/etcdserverpb.KV/Range"]);
+  assert.match(String(await warned), /a faulty listener/);
+});
+
+test("a connection that goes silent is replaced, for reads, watches and leases", async () => {
+  await using server = await startTestEtcd();
+  await using cable = await Cable.to(addressOf(server));
+  const keepalive = { timeMs: 3_600_000, timeoutMs: 3_600_000 };
+  await using etcd = connect({ endpoints: cable.endpoint, timeoutMs, keepalive });
+  const lease = await etcd.lease({ ttlSeconds: 60 });
+  const watch = etcd.watch("a");
+  await watch.ready;
+  cable.forget();
+  assert.equal(await etcd.get("a"), undefined);
+  await etcd.put("a", "1", { lease });
+  assert.equal((await take(watch, 1))[0]?.key, "a");
+});
+
+test("a process ends in spite of a dial without an answer, and of a lease that is not renewed", async () => {
+  await using server = await startTestEtcd();
+  await using cable = await Cable.to(addressOf(server));
+  cable.silence();
+  const options = {
+    endpoints: [server.endpoint, cable.endpoint],
+    timeoutMs,
+    dialTimeoutMs: 3_600_000,
+  };
+  const program = `
+    import { connect } from ${JSON.stringify(join(projectRoot, "src/client/index.ts"))};
+    const etcd = connect(${JSON.stringify(options)});
+    await etcd.lock("job");
+    etcd.close();
+    const unclosed = connect(${JSON.stringify({ ...options, endpoints: server.endpoint })});
+    await unclosed.lease({ ttlSeconds: 3600, keepAlive: false });`;
+  const done = await run(process.execPath, ["--input-type=module", "--eval", program]);
+  assert.deepEqual([done.code, done.stderr], [0, ""]);
+});
+
+test("the client learns the members periodically", async () => {
+  await using server = await startTestEtcd();
+  await using cable = await Cable.to(addressOf(server));
+  await using etcd = connect({ endpoints: cable.endpoint, autoSyncIntervalMs: 10 });
+  await untilTrue("it has synced", () => etcd.endpoints.join() === server.endpoint);
+  await etcd.put("a", "1", { timeoutMs });
+});
+
+async function startWithLogin() {
+  const server = await startTestEtcd({ flags: { "bcrypt-cost": 4 } });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs });
+  await etcd.auth.addUser("root", "first");
+  await etcd.auth.grantRole("root", "root");
+  await etcd.auth.enable();
+  return server;
+}
+
+test("a quiet watch survives a compaction when another watch needs a new token", async () => {
+  await using server = await startWithLogin();
+  let [password, logins] = ["first", 0];
+  const credentials = () => (logins++, Promise.resolve({ username: "root", password }));
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs, credentials });
+  const quiet = etcd.watch("quiet");
+  await quiet.ready;
+  for (const value of ["1", "2", "3"]) await etcd.put("other", value);
+  await server.compact();
+  await etcd.auth.changePassword("root", (password = "second"));
+  await etcd.watch("other").ready;
+  await etcd.put("quiet", "1");
+  assert.equal((await take(quiet, 1))[0]?.key, "quiet");
+  assert.equal(logins, 2);
+});
+
+test("a refused token and a failing credentials function are errors that say so", async () => {
+  await using server = await startWithLogin();
+  const endpoints = server.endpoint;
+  await using stale = connect({ endpoints, timeoutMs, credentials: () => ({ token: "old.1" }) });
+  await assert.rejects(stale.get("a"), /invalid auth token/);
+  await assert.rejects(stale.watch("a").ready, /invalid auth token/);
+  await using broken = connect({
+    endpoints,
+    credentials: () => Promise.reject(new Error("sealed")),
+  });
+  await assert.rejects(broken.get("a"), /the credentials function failed: sealed/);
+  await assert.rejects(broken.view("a"), /the credentials function failed: sealed/);
+});
+
+test("a lease that cannot be renewed is lost with the cause, and a check reads the clock", async () => {
+  await using server = await startTestEtcd();
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs });
+  const lock = await etcd.lock("job", { ttlSeconds: 2 });
+  // No timer can fire while the event loop is blocked.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2001);
+  assert.deepEqual([lock.isHeld, lock.lease.isAlive], [false, false]);
+  const lease = await etcd.lease({ ttlSeconds: 3 });
+  for (let attempt = 0; attempt < 20; attempt++)
+    server.fail({ nextLeaseKeepAlive: "permission denied" });
+  assert.match(String(((await aborted(lease.lost)) as EtcdError).cause), /permission denied/);
+});
