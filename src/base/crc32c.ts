@@ -1,5 +1,6 @@
 // CRC-32/Castagnoli in the form Go's hash/crc32 `Update` has: continued across records, so that
 // crc32c(crc32c(0, a), b) is the sum of a followed by b. WAL records and HashKV use it.
+import { fold, foldBytesMax, foldBytesMin } from "./crc32c-fold.ts";
 import { constant, op, unsigned, wasmModule, wasmPageBytes } from "./wasm-module.ts";
 
 const polynomial = 0x82f63b78;
@@ -129,10 +130,44 @@ export function crc32c(sum: number, bytes: Uint8Array, start = 0, stop = bytes.l
 
 function sumOfMany(sum: number, bytes: Uint8Array, start: number, stop: number): number {
   let state = ~sum;
-  for (let from = start; from < stop; from += held.length) {
-    const to = Math.min(stop, from + held.length);
-    held.set(bytes.subarray(from, to));
-    state = run(state, bytesAt, bytesAt + to - from, 0);
+  for (let from = start; from < stop; from += foldBytesMax) {
+    const part = bytes.subarray(from, Math.min(stop, from + foldBytesMax));
+    const folded = part.length >= foldBytesMin ? fold(state, part) : undefined;
+    const summed = folded ?? part;
+    held.set(summed);
+    state = run(folded === undefined ? state : 0, bytesAt, bytesAt + summed.length, 0);
   }
   return ~state >>> 0;
+}
+
+/** Multiplies two polynomials modulo the CRC's. As in the sums, the highest bit stands for x^0. */
+function multiply(left: number, right: number): number {
+  let product = 0;
+  for (let bits = left | 0, shifted = right | 0; bits !== 0; bits <<= 1) {
+    product ^= shifted & (bits >> 31);
+    shifted = (shifted >>> 1) ^ (polynomial & -(shifted & 1));
+  }
+  return product;
+}
+
+/** At 256 × place + digit: x to the power of the bits in digit × 256^place bytes. */
+let shifts: Int32Array | undefined;
+
+function makeShifts(): Int32Array {
+  const made = new Int32Array(4 * 256);
+  for (let at = 0, step = 1 << 23; at < made.length; at++) {
+    if (at % 256 === 0 && at > 0) step = multiply(made[at - 1]!, step);
+    made[at] = at % 256 === 0 ? 1 << 31 : multiply(made[at - 1]!, step);
+  }
+  return made;
+}
+
+/** Continues `sum` over `length` bytes (below 2^32) whose own sum, begun at 0, is `next`. */
+export function crc32cCombine(sum: number, next: number, length: number): number {
+  shifts ??= makeShifts();
+  let shifted = sum;
+  for (let rest = length, at = 0; rest !== 0; rest >>>= 8, at += 256) {
+    shifted = multiply(shifts[at + (rest & 255)]!, shifted);
+  }
+  return (shifted ^ next) >>> 0;
 }

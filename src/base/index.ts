@@ -13,7 +13,7 @@ export {
   latin1FromBytes,
   ownBytes,
 } from "./bytes.ts";
-export { crc32c } from "./crc32c.ts";
+export { crc32c, crc32cCombine } from "./crc32c.ts";
 export { durationProblem, formatDuration, parseDuration } from "./duration.ts";
 export {
   compareId64,

@@ -1,0 +1,88 @@
+// Shortens a long message to one with the same CRC-32C, by 128-bit XORs alone. WebAssembly reaches neither
+// the CRC nor the carry-less multiply instruction, but the polynomial divides
+// x^209 + x^144 + x^54 + x^39 + x^14 + 1, and so also that sum with x^32 in place of x. A word can therefore
+// be removed by XORing it into five later ones (the method of Sam Russell's "Chorba").
+import {
+  constant,
+  op,
+  unsigned,
+  wasmModule,
+  type WasmExports,
+  wasmPageBytes,
+} from "./wasm-module.ts";
+
+const wordBytes = 4;
+const vectorBytes = 16;
+/** The exponents below the highest, as byte offsets into the window of `spanBytes` before a vector. */
+const spanBytes = 209 * wordBytes;
+const offsets = [144, 54, 39, 14, 0].map((exponent) => exponent * wordBytes);
+
+// The memory holds zeros, the message and more zeros in its first page, and the result in its second.
+const messageAt = 1024;
+const resultAt = wasmPageBytes;
+export const foldBytesMax = wasmPageBytes - 2 * messageAt;
+/** A shorter message is summed faster by tables alone. */
+export const foldBytesMin = 2048;
+
+const simd = { prefix: 0xfd, load: 0x00, store: 0x0b, xor: 0x51 } as const;
+const [window, end, target] = [0, 1, 2];
+const load = (local: number, offset: number): number[] => [
+  op.localGet,
+  local,
+  simd.prefix,
+  simd.load,
+  0,
+  ...unsigned(offset),
+];
+const advance = (local: number): number[] => [
+  op.localGet,
+  local,
+  ...constant(vectorBytes),
+  op.add,
+  op.localSet,
+  local,
+];
+
+/** `do { *target ^= window[offset], for each offset; advance both } while (end > window)` */
+const code = [
+  [op.loop, op.empty, op.localGet, target],
+  load(target, 0),
+  ...offsets.map((offset) => [...load(window, offset), simd.prefix, simd.xor]),
+  [simd.prefix, simd.store, 0, 0],
+  advance(target),
+  advance(window),
+  [op.localGet, end, op.localGet, window, op.gtU, op.brIf, 0, op.end],
+].flat();
+
+function instantiate(): { run: WasmExports["run"]; memory: Uint8Array } | undefined {
+  try {
+    const { run, memory } = wasmModule({ pages: 2, parameters: 3, results: 0, code });
+    return { run, memory: new Uint8Array(memory.buffer) };
+  } catch {
+    // V8 has no vector instructions on this processor.
+    return undefined;
+  }
+}
+
+let folder: ReturnType<typeof instantiate>;
+let isInstantiated = false;
+
+/**
+ * Returns about 840 bytes whose sum from a register of 0 equals that of `message` from `register`. They are
+ * valid until the next call. Returns undefined on a processor without vector instructions.
+ */
+export function fold(register: number, message: Uint8Array): Uint8Array | undefined {
+  if (!isInstantiated) [folder, isInstantiated] = [instantiate(), true];
+  if (folder === undefined) return undefined;
+  const { run, memory } = folder;
+  const removed = (message.length - spanBytes) & -vectorBytes;
+  const [restAt, restBytes] = [messageAt + removed, message.length - removed];
+  memory.set(message, messageAt);
+  for (let at = 0; at < wordBytes; at++) memory[messageAt + at]! ^= register >>> (8 * at);
+  run(messageAt - spanBytes, restAt - spanBytes, messageAt);
+  // The rest takes the XORs of the removed words, and passes none on.
+  memory.copyWithin(resultAt, restAt, restAt + restBytes);
+  memory.fill(0, restAt, restAt + restBytes + vectorBytes);
+  run(restAt - spanBytes, restAt - spanBytes + restBytes, resultAt);
+  return memory.subarray(resultAt, resultAt + restBytes);
+}
