@@ -8,7 +8,12 @@ import {
 } from "./compact-marks.ts";
 import { leastKey } from "../key.ts";
 import { type HashStorage, RevisionHash } from "../hash/revision-hash.ts";
-import type { TreeIndex } from "../tree/index.ts";
+import { RecordSums } from "../hash/record-sums.ts";
+import { orderOf, type TreeIndex } from "../tree/index.ts";
+
+/** Superseded records that are sorted together. That takes about 2 ms. */
+const sortedRecordsMax = 32 * 1024;
+const sortedPerUnit = 16;
 
 /** One accepted compaction. `done` turns true when its records are deleted. */
 export interface Compaction {
@@ -34,6 +39,9 @@ export class Compactor {
   readonly #hashes: HashStorage;
   readonly #jobs: Job[] = [];
   #hash: RevisionHash | undefined;
+  readonly #sums = new RecordSums();
+  /** The first positions of the queue of superseded records, by revision, and how many are deleted. */
+  #sorted: { readonly order: ArrayLike<number>; deleted: number } | undefined;
   #pins = 0;
   #deleted = 0;
 
@@ -54,9 +62,7 @@ export class Compactor {
 
   /** The revision that the next step reads; undefined if it reads nothing. */
   get position(): ScanPosition | undefined {
-    return this.#jobs[0]?.hashed === true
-      ? (this.#hash?.position ?? { main: 0, sub: 0 })
-      : undefined;
+    return this.#jobs[0]?.hashed === true ? (this.#hash?.position ?? this.#sums.end) : undefined;
   }
 
   /** Notes in the backend that `revision` is compacted, and queues the deletion. */
@@ -108,11 +114,16 @@ export class Compactor {
   }
 
   #hashRecords(job: Job, budget: number): number {
-    this.#hash ??= new RevisionHash(this.#backend, this.#index, {
-      compactRevision: job.previous,
-      revision: job.revision,
-      keepsNothing: this.#keepsNothing(job.revision),
-    });
+    this.#hash ??= new RevisionHash(
+      this.#backend,
+      this.#index,
+      {
+        compactRevision: job.previous,
+        revision: job.revision,
+        keepsNothing: this.#keepsNothing(job.revision),
+      },
+      this.#sums,
+    );
     return this.#hash.step(budget);
   }
 
@@ -130,21 +141,45 @@ export class Compactor {
     return !keepsTombstone && this.#index.count(leastKey, undefined, revision, Infinity) === 0;
   }
 
+  /**
+   * Deletes in revision order, so that a commit rewrites each page once. The records stay queued until all
+   * sorted ones are deleted, because a HashKV in between must skip the others.
+   */
   #deleteSuperseded(revision: number, budget: number): number {
     const { superseded, keys } = this.#index;
     let left = budget;
     while (left > 0 && superseded.headMain() <= revision) {
-      const node = superseded.refAt(0);
-      superseded.dropHead();
-      // A tombstone's record is deleted through the queue of tombstones.
-      if (!keys.isDead(node)) {
+      if (this.#sorted === undefined) {
+        this.#sorted = { order: this.#sortSuperseded(revision), deleted: 0 };
+        left -= Math.floor(this.#sorted.order.length / sortedPerUnit);
+      }
+      const sorted = this.#sorted;
+      for (; left > 0 && sorted.deleted < sorted.order.length; left--) {
+        const node = superseded.refAt(sorted.order[sorted.deleted++]!);
+        // A tombstone's record is deleted through the queue of tombstones.
+        if (keys.isDead(node)) continue;
         this.#backend.records.remove(keys.main(node), keys.sub(node), false);
+        this.#sums.remove(keys.main(node), keys.sub(node));
         this.#deleted++;
       }
-      keys.releaseNode(node);
-      left--;
+      if (sorted.deleted < sorted.order.length) break;
+      for (let count = 0; count < sorted.deleted; count++) {
+        keys.releaseNode(superseded.refAt(0));
+        superseded.dropHead();
+      }
+      this.#sorted = undefined;
     }
     return left;
+  }
+
+  #sortSuperseded(revision: number): ArrayLike<number> {
+    const { superseded, keys } = this.#index;
+    const count = Math.min(superseded.size, sortedRecordsMax);
+    const mains: number[] = [];
+    for (let at = 0; at < count && superseded.mainAt(at) <= revision; at++) {
+      mains.push(keys.main(superseded.refAt(at)));
+    }
+    return orderOf(mains);
   }
 
   #deleteTombstones(revision: number, budget: number): number {

@@ -1,8 +1,9 @@
-import { bytesFromLatin1, crc32c } from "../../../base/index.ts";
+import { bytesFromLatin1, crc32c, crc32cCombine } from "../../../base/index.ts";
 import type { Backend, RecordCursor, ScanPosition } from "../backend.ts";
 import { neverCompacted } from "../revision.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 import type { TreeIndex } from "../tree/index.ts";
+import type { RecordSums } from "./record-sums.ts";
 
 /** A hash of the key space, and the revisions that it covers. */
 export interface KeyValueHash {
@@ -14,6 +15,7 @@ export interface KeyValueHash {
 
 const bucketName = bytesFromLatin1("key");
 const bytesPerUnit = 1024;
+const sumsPerUnit = 4;
 
 /**
  * Computes HashKV in slices: CRC-32C over all records up to a revision (storage/mvcc/hash.go).
@@ -34,12 +36,18 @@ export class RevisionHash {
   #crc = crc32c(0, bucketName);
   #main = 0;
   #sub = 0;
+  /** The known sums, until they are all combined. */
+  #unread: RecordSums | undefined;
+  /** Takes the sums of the records that are read, until it is full. */
+  #sums: RecordSums | undefined;
   readonly #key = new Uint8Array(tombstoneKeyLength);
 
+  /** Only a compaction passes `sums`. A client's HashKV reads every record. */
   constructor(
     backend: Backend,
     index: TreeIndex,
     about: { compactRevision: number; revision: number; keepsNothing: boolean },
+    sums?: RecordSums,
   ) {
     // No record is kept between steps, so the cursor need not copy.
     this.#cursor = backend.records.borrowingCursor();
@@ -47,6 +55,10 @@ export class RevisionHash {
     this.#compactRevision = about.compactRevision;
     this.#revision = about.revision;
     this.#keepsNothing = about.keepsNothing;
+    this.#unread = sums;
+    this.#sums = sums;
+    this.#main = sums?.end.main ?? 0;
+    this.#sub = sums?.end.sub ?? 0;
   }
 
   get position(): ScanPosition {
@@ -57,7 +69,11 @@ export class RevisionHash {
   step(budget: number): number {
     let left = budget;
     if (this.#collecting) left = this.#collect(left);
-    return left > 0 ? this.#hash(left) : 0;
+    if (left > 0 && this.#unread !== undefined) left = this.#combine(this.#unread, left);
+    if (left <= 0) return 0;
+    left = this.#hash(left);
+    if (this.#sums !== undefined) this.#sums.end = this.position;
+    return left;
   }
 
   result(): KeyValueHash {
@@ -86,6 +102,15 @@ export class RevisionHash {
     return left;
   }
 
+  #combine(sums: RecordSums, budget: number): number {
+    const isDone = sums.visit(Math.ceil(budget * sumsPerUnit), (main, sub, crc, length) => {
+      if (!this.#isSkipped(main, sub, false)) this.#crc = crc32cCombine(this.#crc, crc, length);
+    });
+    if (!isDone) return 0;
+    this.#unread = undefined;
+    return budget;
+  }
+
   #hash(budget: number): number {
     const cursor = this.#cursor;
     let left = budget;
@@ -93,16 +118,29 @@ export class RevisionHash {
     for (; more && left > 0; more = cursor.next()) {
       const { main, sub } = cursor;
       if (main > this.#revision) return left;
+      if (this.#sums?.isFull === true) {
+        this.#sums.end = this.position;
+        this.#sums = undefined;
+      }
       this.#main = main;
       this.#sub = sub + 1;
       left -= 1 + (cursor.end - cursor.start) / bytesPerUnit;
       if (this.#isSkipped(main, sub, cursor.tombstone)) continue;
-      const keyEnd = writeRevisionKey(main, sub, cursor.tombstone, this.#key, 0);
-      this.#crc = crc32c(this.#crc, this.#key, 0, keyEnd);
-      this.#crc = crc32c(this.#crc, cursor.buffer, cursor.start, cursor.end);
+      this.#addRecord(cursor);
     }
     // A positive result signals the end, even if the last record used up the budget.
     return more ? 0 : Math.max(left, Number.MIN_VALUE);
+  }
+
+  #addRecord({ main, sub, tombstone, buffer, start, end }: RecordCursor): void {
+    const keyEnd = writeRevisionKey(main, sub, tombstone, this.#key, 0);
+    // Later compactions skip this tombstone, so it needs no sum of its own.
+    const sums = tombstone ? undefined : this.#sums;
+    const ofKey = crc32c(sums === undefined ? this.#crc : 0, this.#key, 0, keyEnd);
+    const crc = crc32c(ofKey, buffer, start, end);
+    const length = keyEnd + end - start;
+    sums?.add(main, sub, crc, length);
+    this.#crc = sums === undefined ? crc : crc32cCombine(this.#crc, crc, length);
   }
 
   #isSkipped(main: number, sub: number, tombstone: boolean): boolean {

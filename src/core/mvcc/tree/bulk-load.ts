@@ -187,7 +187,7 @@ function queue({ mains, subs, refs }: Garbage, into: GarbageQueue): void {
  * Returns the indexes that sort `mains`. Each index is packed into its number's low bits for a native
  * sort.
  */
-function orderOf(mains: readonly number[]): Iterable<number> {
+export function orderOf(mains: readonly number[]): readonly number[] | Float64Array {
   let least = Infinity;
   let most = 0;
   for (const main of mains) {

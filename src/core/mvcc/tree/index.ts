@@ -6,3 +6,4 @@ export { imageBlockBytes, IndexImageWriter } from "./index-image.ts";
 export { KeyState } from "./key-state.ts";
 export type { TreeCursor } from "./tree-cursor.ts";
 export { type Change, TreeIndex } from "./tree-index.ts";
+export { orderOf } from "./bulk-load.ts";

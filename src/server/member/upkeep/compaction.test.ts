@@ -17,6 +17,7 @@ function sliced(slices: number): SlicedStore {
   const store = {
     left: slices,
     compactedRevision: 7,
+    counts: { puts: 0, putBytes: 0 },
     get pendingCompactions(): number {
       return store.left > 0 ? 1 : 0;
     },
@@ -43,6 +44,22 @@ test("compaction deletes slice by slice, with the pause asked for between them",
   assert.equal(store.left, 1);
   clock.advance(10);
   assert.equal(store.left, 0);
+});
+
+test("a slice grows with the writes since the last one, up to four times", (context) => {
+  const clock = new HandClock();
+  const store = sliced(9);
+  const step = context.mock.method(store, "compactStep");
+  new CompactionRunner(store, clock, silentLog, { sleepMs: 10 }).run();
+  for (const puts of [100, 0, 10_000]) {
+    store.counts.puts += puts;
+    store.counts.putBytes += puts * 9 * 1024;
+    clock.advance(10);
+  }
+  assert.deepEqual(
+    step.mock.calls.map((call) => call.arguments[0]),
+    [2000, 5000, 2000, 8000],
+  );
 });
 
 test("a compaction logs the same lines as in etcd", () => {

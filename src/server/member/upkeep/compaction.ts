@@ -9,6 +9,10 @@ import { type DatabaseSize, sizeFields } from "./database-size.ts";
 /** The time, in about µs, that one slice may spend for each record of `batchLimit`. */
 const recordBudget = 2;
 const batchLimitDefault = 1000;
+/** A slice gets this much more for each put since the last one, and for each KiB. It thus outruns writers. */
+const putBudget = 3;
+/** Writers lengthen a slice by at most this factor. */
+const sliceFactorMax = 4;
 
 export interface CompactionOptions {
   readonly sleepMs: number;
@@ -32,6 +36,8 @@ export class CompactionRunner {
   #stopped = false;
   #startedMs = 0;
   #recordsBefore = 0;
+  /** The puts and their KiB up to the last slice. */
+  #written = 0;
   /** Milliseconds of one slice, and from the start to the end of a compaction. */
   readonly pauses = new Histogram(exponentialBounds(1, 2, 13));
   readonly totals = new Histogram(exponentialBounds(100, 2, 14));
@@ -51,6 +57,7 @@ export class CompactionRunner {
     this.#running = true;
     this.#startedMs = this.#clock.nowMs();
     this.#recordsBefore = this.#store.compactedRecords;
+    this.#takeWritten();
     this.#log.info("compact tree index", { revision: this.#store.compactedRevision });
     // The applied entry has scheduled it: the mark is in the batch that the next commit writes.
     this.#options.failpoint?.("compactBeforeCommitScheduledCompact");
@@ -89,7 +96,9 @@ export class CompactionRunner {
     failpoint?.("compactBeforeCommitBatch");
     const { batchLimit = batchLimitDefault } = this.#options;
     const fromMs = this.#clock.nowMs();
-    const isDone = this.#store.compactStep(recordBudget * batchLimit);
+    const least = recordBudget * batchLimit;
+    const budget = Math.min(least + putBudget * this.#takeWritten(), sliceFactorMax * least);
+    const isDone = this.#store.compactStep(budget);
     this.pauses.observe(this.#clock.nowMs() - fromMs);
     failpoint?.("compactAfterCommitBatch");
     if (!isDone) {
@@ -104,6 +113,15 @@ export class CompactionRunner {
     this.lastSeconds = Math.trunc(this.#clock.wallMs() / 1000);
     this.#logFinished(tookMs);
     for (const done of this.#waiting.splice(0)) done();
+  }
+
+  /** Returns the number of puts since the last call, plus their KiB. */
+  #takeWritten(): number {
+    const { puts, putBytes } = this.#store.counts;
+    const before = this.#written;
+    this.#written = puts + Math.floor(putBytes / 1024);
+    // A snapshot's store counts from zero again.
+    return Math.max(0, this.#written - before);
   }
 
   #logFinished(tookMs: number): void {
