@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seedOf } from "../../../test/seed.ts";
-import { bytesFromLatin1, hexOf, latin1FromBytes } from "../../base/index.ts";
+import { bytesFromLatin1, compareBytes, hexOf, latin1FromBytes } from "../../base/index.ts";
 import { AuthStore, SimpleTokens } from "../auth/index.ts";
 import { EtcdError } from "../errors/index.ts";
 import { Lessor } from "../lease/index.ts";
@@ -43,6 +43,7 @@ import {
   type Outcome,
   readRange,
 } from "./index.ts";
+import type { KeyRange } from "./machine.ts";
 import { leases, RandomRequests } from "./random-requests.fixture.ts";
 
 const seed = seedOf();
@@ -62,6 +63,7 @@ class TestMachine {
   large = 0;
   /** Bytes of answers that were read after their entry. */
   lateBytes = 0;
+  largeRange: KeyRange | undefined;
   #index = 0;
 
   constructor(stepKeys: number) {
@@ -80,7 +82,15 @@ class TestMachine {
       nowMs: () => 0,
       effects: {
         published: (revision) => this.published.push(`${revision}`),
-        publishedLarge: (revision) => this.published.push(`${revision}`),
+        publishedLarge: (revision, range) => {
+          this.published.push(`${revision}`);
+          this.largeRange = range;
+          store.eventsBetween(revision, revision, Infinity, ({ key }) => {
+            assert.ok(compareBytes(range.key, key) <= 0, "the range contains every change");
+            assert.ok(range.end === undefined || compareBytes(key, range.end) < 0);
+            return true;
+          });
+        },
         applied: silent,
         alarmChanged: silent,
         memberChanged: silent,
@@ -252,6 +262,12 @@ test("keys of a lease are deleted in byte order, whatever steps sorted them", ()
   assert.deepEqual(deleted, ["a", "a\x00", "b", "c", "d", "e", "\xff"]);
   assert.equal(target.large, 1);
   assert.equal(target.lessor.has(lease), false);
+  const { key, end } = target.largeRange!;
+  assert.deepEqual(
+    [key, end!].map(latin1FromBytes),
+    ["a", "\xff\x00"],
+    "other watchers stay synced",
+  );
 });
 
 test("leased keys are replaced, deleted and revoked without reading their values", (context) => {

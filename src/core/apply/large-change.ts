@@ -10,7 +10,7 @@ export const stepKeysDefault = 2048;
 export const stepBytes = 1024 * 1024;
 
 export interface LargeWork {
-  /** Holds all that changes. */
+  /** Contains every changed key. It is read after the last step. */
   readonly range: KeyRange;
   /** Makes the changes, and yields after each step. It must not throw an EtcdError. */
   run(tx: WriteTx): Iterator<void, void>;

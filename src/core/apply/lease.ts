@@ -59,15 +59,28 @@ function endLease(machine: Machine, id: Id64): Answer {
 export function largeRevocation(machine: Machine, id: Id64): LargeWork | undefined {
   const { lessor, stepKeys = stepKeysDefault } = machine;
   if (lessor.keyCount(id) <= stepKeys) return undefined;
+  // The watchers of this range must read the revision from history, so it is narrowed to the lease's keys.
+  const range: { key: Uint8Array; end: Uint8Array | undefined } = {
+    key: emptyBytes,
+    end: undefined,
+  };
   return {
-    range: { key: emptyBytes, end: undefined },
-    run: (tx) => deleteKeysInSteps(lessor.keyTexts(id), tx, stepKeys),
+    range,
+    *run(tx) {
+      const [first, last] = yield* deleteKeysInSteps(lessor.keyTexts(id), tx, stepKeys);
+      range.key = bytesFromLatin1(first);
+      range.end = bytesFromLatin1(`${last}\0`);
+    },
     finish: () => endLease(machine, id),
   };
 }
 
-/** Sorts runs of keys, one in each step, then merges them as it deletes. */
-function* deleteKeysInSteps(keys: string[], tx: WriteTx, stepKeys: number): Generator<void, void> {
+/** Sorts runs of keys, one in each step, then merges them as it deletes. Returns the first and last key. */
+function* deleteKeysInSteps(
+  keys: string[],
+  tx: WriteTx,
+  stepKeys: number,
+): Generator<void, [first: string, last: string]> {
   const runs = new MinHeap<{ readonly keys: readonly string[]; at: number }>(
     (a, b) => a.keys[a.at]! < b.keys[b.at]!,
   );
@@ -75,11 +88,15 @@ function* deleteKeysInSteps(keys: string[], tx: WriteTx, stepKeys: number): Gene
     runs.push({ keys: keys.slice(at, at + stepKeys).toSorted(), at: 0 });
     yield;
   }
+  const first = runs.peek()!.keys[0]!;
+  let last = first;
   for (let run = runs.pop(); run !== undefined; run = runs.pop()) {
-    deleteKey(tx, bytesFromLatin1(run.keys[run.at++]!));
+    last = run.keys[run.at++]!;
+    deleteKey(tx, bytesFromLatin1(last));
     if (run.at < run.keys.length) runs.push(run);
     if (tx.changes % stepKeys === 0) yield;
   }
+  return [first, last];
 }
 
 function deleteKeys(machine: Machine, keys: readonly Uint8Array[]): Changes {

@@ -1,6 +1,6 @@
 // Applies a Txn. It chooses the branches and checks all their operations before the first change
 // (etcdserver/txn/txn.go).
-import { emptyBytes, sizeCount } from "../../base/index.ts";
+import { sizeCount } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import {
   ByteWriter,
@@ -28,6 +28,7 @@ import { prevKvTag, runPut } from "./put.ts";
 import { previousValues } from "./previous-values.ts";
 import { mayBeLarge, weightOf } from "./txn-weight.ts";
 import { PathReader } from "./txn-path.ts";
+import { writtenRange } from "./txn-range.ts";
 import { type KvResponse, writeInnerHeader } from "./response.ts";
 import { checkTxn } from "./txn-check.ts";
 import { isReadOnlyTxn } from "./txn-kind.ts";
@@ -99,7 +100,7 @@ export function largeTxn(
   const run = (tx: WriteTx): Generator<void, void> =>
     runInSteps({ store, tx, path, stepKeys, pauseAt: stepKeys, bytes: 0 }, request, body);
   return {
-    range: { key: emptyBytes, end: undefined },
+    range: writtenRange(request),
     run,
     finish: (revision) => (isOver ? errors.noSpace() : { revision, body }),
   };
