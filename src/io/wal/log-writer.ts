@@ -2,6 +2,7 @@
 // meanwhile share the next.
 import { assert, formatDuration, errorText } from "../../base/index.ts";
 import { type Cancel, type DiskFile, hasNoRoom, type Synced } from "../host/index.ts";
+import { GroupCommit } from "./group-commit.ts";
 import { RecordEncoder } from "./record-encoder.ts";
 import { segmentBytesDefault } from "./record.ts";
 import type { SegmentName } from "./segment-name.ts";
@@ -44,6 +45,7 @@ export class LogWriter {
   readonly #options: WalOptions;
   readonly #segmentBytes: number;
   readonly #policy: SyncPolicy;
+  readonly #group: GroupCommit;
   readonly #spare: SpareSegment;
   readonly #largeWriteBytes: number;
   #file: DiskFile;
@@ -68,6 +70,7 @@ export class LogWriter {
     this.#options = options;
     this.#segmentBytes = options.segmentBytes ?? segmentBytesDefault;
     this.#policy = new SyncPolicy(options.syncing ?? "background");
+    this.#group = new GroupCommit(options.clock, () => this.flush());
     this.#spare = new SpareSegment(options.disk, options.directory, this.#segmentBytes);
     this.#file = tail.file;
     this.#offset = tail.offset;
@@ -104,13 +107,16 @@ export class LogWriter {
    * Calls `done` when the encoder's records are durable. Without `mustSync`, they wait for the next
    * sync.
    */
-  submit(mustSync: boolean, done: Synced): void {
+  submit(mustSync: boolean, done: Synced, entries = 0): void {
     if (!mustSync && !this.#busy && this.#waiting.length === 0) {
       this.answer([done], undefined);
       return;
     }
     this.#waiting.push(done);
-    if (mustSync) this.#mustSync = true;
+    if (mustSync) {
+      this.#mustSync = true;
+      this.#group.add(entries);
+    }
     if (!this.#busy) this.flush();
   }
 
@@ -163,6 +169,9 @@ export class LogWriter {
       this.answer(waiting, undefined);
       return;
     }
+    const mayWait = sealed === undefined && this.#unnamed === undefined && !this.#closing;
+    if (mayWait && this.#group.isDelaying) return;
+    this.#group.syncStarted();
     this.#busy = true;
     if (sealed === undefined && this.encoder.length >= this.#largeWriteBytes) {
       sealed = this.#seal(undefined);
@@ -242,6 +251,7 @@ export class LogWriter {
       if (this.#failure !== undefined) return this.#fail(this.#failure, sealed.waiting);
       if (error === undefined) {
         this.#wrote(sealed.bytes, before);
+        this.encoder.recycle(sealed.pieces);
         return this.#written(sealed.waiting, sealed);
       }
       this.#offset = start;
@@ -282,6 +292,7 @@ export class LogWriter {
   #timed(before: number): void {
     const took = this.#options.clock.nowMs() - before;
     this.#policy.took(took);
+    if (this.#policy.deferred) this.#group.syncEnded(took);
     this.#options.meter?.synced(took / 1000);
     if (took > slowSyncMs) {
       this.#options.log?.warn("slow fdatasync", {
@@ -416,6 +427,7 @@ export class LogWriter {
     const done = this.#closing;
     this.#closing = undefined;
     if (done === undefined) return;
+    this.#group.endDelay();
     this.#zeroAhead?.stop();
     this.#mark?.close();
     this.#file.close();

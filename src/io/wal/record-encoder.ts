@@ -13,6 +13,7 @@ const prefixMax = frameHeaderBytes + 2 + (1 + 5) + (1 + 5);
 
 export class RecordEncoder {
   #bytes = new Uint8Array(startBytes);
+  #spare: Uint8Array<ArrayBuffer> | undefined;
   /** The used length of `#bytes`. */
   #length = 0;
   /** Waiting bytes that come before `#bytes[#start]`. */
@@ -68,8 +69,15 @@ export class RecordEncoder {
   take(): readonly Uint8Array[] {
     const taken = this.pieces();
     this.clear();
-    this.#bytes = new Uint8Array(startBytes);
+    this.#bytes = this.#spare ?? new Uint8Array(startBytes);
+    this.#spare = undefined;
     return taken;
+  }
+
+  /** Takes back the buffer of pieces that `take` returned, once they are written. */
+  recycle(pieces: readonly Uint8Array[]): void {
+    const { buffer } = pieces.at(-1)!;
+    if (buffer.byteLength <= keptBytesMax) this.#spare = new Uint8Array(buffer as ArrayBuffer);
   }
 
   /** Nothing waits, and the next record is the first of another file. */

@@ -98,7 +98,7 @@ export class Wal {
       this.#hardState = { term: state.term, vote: state.vote, commit: state.commit };
     }
     if (writer.position >= this.#segmentBytes) this.#cut(done);
-    else writer.submit(mustSync, done);
+    else writer.submit(mustSync, done, entries.length);
   }
 
   /** Appends a snapshot record; `done` comes when it is durable. Throws on an invalid one. */

@@ -1,0 +1,56 @@
+// After a slow sync, its writers come back within a moment. If the next sync began without them, each
+// would wait for the rest of that one and then for its own.
+import type { Cancel, Clock } from "../host/index.ts";
+
+/** A faster sync is followed by the next at once. */
+const slowSyncMsMin = 16;
+/** The next sync waits for at most this share of the last one's time. */
+const delayShare = 1 / 16;
+const delayMsMax = 10;
+
+/** Delays the sync after a slow one, until as many entries have come as that one acknowledged. */
+export class GroupCommit {
+  readonly #clock: Pick<Clock, "after">;
+  readonly #onDue: () => void;
+  /** Entries that are not in a sync yet, and those in the running one. */
+  #waiting = 0;
+  #syncing = 0;
+  #expected = 0;
+  #cancel: Cancel | undefined;
+
+  /** `onDue` is called when a delay runs out. */
+  constructor(clock: Pick<Clock, "after">, onDue: () => void) {
+    this.#clock = clock;
+    this.#onDue = onDue;
+  }
+
+  get isDelaying(): boolean {
+    return this.#cancel !== undefined;
+  }
+
+  /** Notes a save that needs a sync. One without entries, such as a vote, never waits. */
+  add(entries: number): void {
+    this.#waiting += entries;
+    if (entries === 0 || this.#waiting >= this.#expected) this.endDelay();
+  }
+
+  syncStarted(): void {
+    this.#syncing = this.#waiting;
+    this.#waiting = 0;
+  }
+
+  syncEnded(tookMs: number): void {
+    if (tookMs < slowSyncMsMin || this.#syncing === 0) return;
+    this.#expected = this.#waiting + this.#syncing;
+    this.endDelay();
+    this.#cancel = this.#clock.after(Math.min(tookMs * delayShare, delayMsMax), () => {
+      this.#cancel = undefined;
+      this.#onDue();
+    });
+  }
+
+  endDelay(): void {
+    this.#cancel?.();
+    this.#cancel = undefined;
+  }
+}
