@@ -13,6 +13,10 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   growth: ["growth/main.ts", "memory and start time when the data grows tenfold"],
   healing: ["healing.ts", "the repair of a damaged member"],
   history: ["history.ts", "history of many versions; NOSPACE to the first write"],
+  kubernetes: [
+    "kubernetes/main.ts",
+    "the most Kubernetes nodes held, and the cost of a pod update",
+  ],
   mvcc: ["parts/mvcc.ts", "the key-value store alone"],
   playground: ["playground.ts", "how much faster than real time five members run in Chromium"],
   proto: ["parts/proto.ts", "the protobuf codec alone"],

@@ -28,6 +28,8 @@ interface Servers {
   /** The member that takes the load, and its URL. */
   readonly loaded: ServerProcess;
   readonly url: string;
+  /** Where it serves its metrics, if not on its client port. */
+  readonly httpUrl?: string | undefined;
 }
 
 type Target = Servers & { readonly row: H2loadRow; readonly args: readonly string[] };
@@ -41,7 +43,8 @@ async function start(row: H2loadRow, kind: Kind, owner: AsyncDisposableStack): P
     const loaded = owner.use(
       await ServerProcess.start({ kind, parent, flags, flagsAt: tls?.flags }),
     );
-    return { members: [loaded], loaded, url: tls?.endpoint ?? `http://${loaded.endpoint}` };
+    const url = tls?.endpoint ?? `http://${loaded.endpoint}`;
+    return { members: [loaded], loaded, url, httpUrl: tls?.httpUrl };
   }
   const parents = [parent, parent, parent];
   const cluster = owner.use(await TestCluster.start([kind, kind, kind], { parents, flags }));
@@ -81,16 +84,16 @@ async function prepare(row: H2loadRow, servers: Servers): Promise<Target> {
   return { ...servers, row, args };
 }
 
-const callsOf = async ({ endpoint }: ServerProcess): Promise<number> =>
-  succeededCalls(await (await fetch(`http://${endpoint}/metrics`)).text());
+const callsOf = async (url: string): Promise<number> =>
+  succeededCalls(await (await fetch(`${url}/metrics`)).text());
 
 /** One run. Throws unless the server counted a success for each request and each get found its value. */
 async function measure(
-  { row, args, members, loaded }: Target,
+  { row, args, members, loaded, httpUrl = `http://${loaded.endpoint}` }: Target,
   requests: number,
   ...more: string[]
 ): Promise<Run> {
-  const earlier = await callsOf(loaded);
+  const earlier = await callsOf(httpUrl);
   const before = members.map((member) => member.usage());
   const { answers, bodyBytes, requestsPerSecond } = await h2load([
     `-n${requests}`,
@@ -100,7 +103,7 @@ async function measure(
     throw new Error(`${loaded.kind}: ${error.message}`);
   });
   const after = members.map((member) => member.usage());
-  const succeeded = (await callsOf(loaded)) - earlier;
+  const succeeded = (await callsOf(httpUrl)) - earlier;
   if (succeeded !== requests)
     throw new Error(`${loaded.kind}: ${succeeded} of ${requests} requests succeeded`);
   if (row.request !== "put" && bodyBytes < answers * usualValueBytes) {

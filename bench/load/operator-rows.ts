@@ -12,21 +12,33 @@ const requests = 100_000;
 const puts = (total: number): readonly string[] => putArgs(clients, connections, total);
 const gets = (total: number): readonly string[] => getArgs(clients, connections, total);
 
-/** A certificate for 127.0.0.1, asked of nobody but the server. */
-export async function withTls(): Promise<Setting> {
-  const [port = 0] = await freePorts(1);
+/** Gives HTTP a port of its own. Go's etcd serves gRPC over TLS much faster then, and advises it. */
+export const tlsListenFlags = (
+  urls: Record<"plainUrl" | "tlsUrl" | "httpUrls", string>,
+): string[] => [
+  `--listen-client-urls=${urls.plainUrl},${urls.tlsUrl}`,
+  `--advertise-client-urls=${urls.plainUrl},${urls.tlsUrl}`,
+  `--listen-client-http-urls=${urls.httpUrls}`,
+];
+
+/** TLS with a certificate for the server only. Metrics and JSON are then at `httpUrl` and `httpsUrl`. */
+export async function withTls(): Promise<Setting & Record<"httpUrl" | "httpsUrl", string>> {
+  const [port, httpPort, httpsPort] = await freePorts(3);
+  const httpsUrl = `https://127.0.0.1:${httpsPort}`;
+  const [tlsUrl, httpUrl] = [`https://127.0.0.1:${port}`, `http://127.0.0.1:${httpPort}`];
   const folder = new CertificateFolder();
   const ca = await folder.authority("ca");
   const request = { hosts: ["127.0.0.1"], usages: ["serverAuth"] } as const;
   const server = await folder.issue("server", request, ca);
   return {
     flags: (plainUrl) => [
-      `--listen-client-urls=${plainUrl},https://127.0.0.1:${port}`,
-      `--advertise-client-urls=${plainUrl},https://127.0.0.1:${port}`,
+      ...tlsListenFlags({ plainUrl, tlsUrl, httpUrls: `${httpUrl},${httpsUrl}` }),
       `--cert-file=${server.certFile}`,
       `--key-file=${server.keyFile}`,
     ],
-    endpoint: `https://127.0.0.1:${port}`,
+    endpoint: tlsUrl,
+    httpUrl,
+    httpsUrl,
     toolArgs: [`--cacert=${ca.certFile}`],
     end: () => folder[Symbol.dispose](),
   };

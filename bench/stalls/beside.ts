@@ -87,7 +87,8 @@ async function sample(kind: Kind, request: Request, shape: Shape): Promise<Figur
   const [path, body] = requests[request];
   const file = `${server.dataDirectory}.request`;
   writeFileSync(file, body);
-  const url = (tls?.endpoint ?? `http://${server.endpoint}`) + path;
+  const tlsUrl = request === "json" ? tls?.httpsUrl : tls?.endpoint;
+  const url = (tlsUrl ?? `http://${server.endpoint}`) + path;
   const args = [`-n${calls}`, `-m${calls}`, `--data=${file}`, url];
   if (request !== "json") args.push(...grpcArgs);
   else if (tls === undefined) args.push("--h1");

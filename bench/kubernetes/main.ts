@@ -1,0 +1,105 @@
+// The writes of a modelled Kubernetes cluster, through clientv3 over mutual TLS (docs/performance.md).
+//
+//   npm run bench -- kubernetes [--only ROW,…] [--pairs N] [--seconds N] [--pods N] [--small]
+import { parseArgs } from "node:util";
+import type { Kind } from "../../test/e2e/server-process.ts";
+import { chosen, type Figures, type Row, sideBySide } from "../side-by-side.ts";
+import { type Outcome, runLoad } from "./run.ts";
+import { mostNodes } from "./search.ts";
+
+const { values: options } = parseArgs({
+  options: {
+    only: { type: "string" },
+    pairs: { type: "string", default: "1" },
+    seconds: { type: "string", default: "20" },
+    pods: { type: "string", default: "20000" },
+    small: { type: "boolean", default: false },
+  },
+});
+
+function positive(flag: "pairs" | "seconds" | "pods"): number {
+  const value = Number(options[flag]);
+  if (Number.isInteger(value) && value > 0) return value;
+  throw new Error(`--${flag} takes a positive whole number, not "${options[flag]}"`);
+}
+
+const p99MsMax = 100;
+/** A server whose watchers are further behind at the end does not hold the load. */
+const watchLagMsMax = 1000;
+const [seconds, pods] = options.small ? [1, 200] : [positive("seconds"), positive("pods")];
+const common = [`-length=${seconds}s`, `-warm-up=${seconds / 2}s`, `-pods=${pods}`];
+const searched = options.small ? { first: 1000, most: 1000 } : { first: 10_000, most: 500_000 };
+
+const failuresOf = ({ failures }: Outcome): number =>
+  Object.values(failures).reduce((sum, count) => sum + count, 0);
+const worstP99Of = ({ p99Milliseconds }: Outcome): number =>
+  Object.keys(p99Milliseconds).length > 0 ? Math.max(...Object.values(p99Milliseconds)) : Infinity;
+
+async function nodesHeld(kind: Kind, members: number): Promise<Figures> {
+  const nodes = await mostNodes(searched, async (count) => {
+    const outcome = await runLoad(kind, members, [...common, `-nodes=${count}`]);
+    console.error(`${kind}, ${count} nodes: ${JSON.stringify(outcome)}`);
+    const isOnTime =
+      worstP99Of(outcome) <= p99MsMax && outcome.watchLagMilliseconds <= watchLagMsMax;
+    return isOnTime && failuresOf(outcome) === 0;
+  });
+  return { nodes };
+}
+
+const loadRow = (name: string, title: string, flags: readonly string[], cpuMax?: number): Row => ({
+  name,
+  title,
+  goals: {
+    "failed calls": { atMost: 0, own: true },
+    ...(cpuMax !== undefined && { "CPU µs a write": { atMost: cpuMax } }),
+  },
+  sample: async (kind) => {
+    const outcome = await runLoad(kind, 1, [...common, ...flags]);
+    if (failuresOf(outcome) > 0)
+      console.error(`${kind}, ${name}: ${JSON.stringify(outcome.failures)}`);
+    return {
+      "writes/s": outcome.writesPerSecond,
+      "p99 ms": worstP99Of(outcome),
+      "failed calls": failuresOf(outcome),
+      "CPU µs a write": outcome.cpuMicroseconds,
+      "file MB": outcome.fileBytes / 1e6,
+      "peak MiB": outcome.residentPeakBytes / 2 ** 20,
+    };
+  },
+});
+
+const rows: readonly Row[] = [
+  {
+    name: "nodes",
+    title: "most nodes, one member",
+    sample: (kind) => nodesHeld(kind, 1),
+    goals: { nodes: { atLeast: 100_000, own: true } },
+  },
+  {
+    name: "three-nodes",
+    title: "most nodes, three members",
+    sample: (kind) => nodesHeld(kind, 3),
+    goals: {},
+  },
+  loadRow("updates", "100 writers of pods", ["-compact=0", "-watchers=0"], 0.25),
+  loadRow("compacted", "… and a compaction every 3 s", ["-compact=3s", "-watchers=0"]),
+  loadRow("watched", "… and three watchers", ["-compact=3s", "-watchers=3"], 0.35),
+  loadRow(
+    "quiet",
+    "750 nodes: 100 writes a second",
+    ["-nodes=750", "-pods=2000", "-compact=5m"],
+    0.6,
+  ),
+];
+
+await sideBySide({
+  name: "kubernetes",
+  rows: chosen(rows, options.only),
+  pairs: options.small ? 1 : positive("pairs"),
+  about: [
+    `The load is modelled. It is measured for ${seconds} s after a warm-up of half that, on ${pods} pods.`,
+    `Nodes are held if no call fails and each kind of write has a p99 of at most ${p99MsMax} ms.`,
+    "Servers, load and disk share the machine.",
+  ],
+  isKept: !options.small,
+});
