@@ -30,7 +30,7 @@ export interface Changes {
   readonly leaseChanges: readonly LeaseChange[];
 }
 
-const chunkBytes = 1 << 16;
+const chunkBytes = 256 * 1024;
 /** Longer records get memory of their own, so that one kept event never pins much more than it. */
 const sharedBytesMax = chunkBytes / 4;
 

@@ -1,6 +1,13 @@
 import { type Backend, type BucketName, bucketNames } from "../../core/mvcc/index.ts";
 import { assert } from "../../base/index.ts";
-import { Batch, CorruptFileError, Database, deleted, type Prefetch } from "../bbolt/index.ts";
+import {
+  Arena,
+  Batch,
+  CorruptFileError,
+  Database,
+  deleted,
+  type Prefetch,
+} from "../bbolt/index.ts";
 import { DiskError, type Failpoint, hasNoRoom } from "../host/index.ts";
 import type { BackendOptions } from "./backend-options.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
@@ -26,6 +33,8 @@ const matchedBytesMax = 2 * 1024 * 1024;
 const backlogBytesMax = 32 * 1024 * 1024;
 /** The file grows in place of unlisted free pages only while this share of the quota is left. */
 const quotaShareKept = 1 / 8;
+/** 16 MiB, the size of a full batch. */
+const spareChunksMax = 64;
 /** The delay between attempts to commit to a full disk. */
 const retryMs = 1000;
 
@@ -65,6 +74,8 @@ export class FileBackend implements Backend {
   #matchedBytes = 0;
   readonly #commitWait: PrefetchWait;
   readonly #listingWait: PrefetchWait;
+  /** The memory of the records committed last. Reusing it avoids page faults and collections. */
+  readonly #spareChunks: Buffer[] = [];
   #commits = 0;
   /** What the walk for free pages found. Nothing is committed after it. */
   #damage: Error | undefined;
@@ -386,7 +397,9 @@ export class FileBackend implements Backend {
     }
     this.#buffer.committing = active;
     failpoint?.("beforeStartDBTxn");
-    this.#buffer.active = new Batch();
+    this.#buffer.active = new Batch((bucket) =>
+      bucket === "key" ? new Arena(this.#spareChunks) : undefined,
+    );
     this.#matchedBytes = matchedBytesMax;
     failpoint?.("afterStartDBTxn");
     this.#buffer.epoch++;
@@ -425,6 +438,8 @@ export class FileBackend implements Backend {
     const { meter } = this.#options;
     meter?.committed((meter.nowMs() - this.#commitStartedMs) / 1000);
     this.#fullError = undefined;
+    const chunks = this.#buffer.committing!.find("key")?.operations.chunks ?? [];
+    this.#spareChunks.splice(0, Infinity, ...chunks.slice(0, spareChunksMax));
     this.#buffer.committing = undefined;
     this.#buffer.view = this.#database.view;
     this.#buffer.epoch++;

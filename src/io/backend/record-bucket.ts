@@ -60,7 +60,7 @@ const noRecord = Buffer.alloc(0);
 
 /**
  * Reads records through the write buffers and the page cache. Unless the cursor borrows, it copies
- * records out of reusable cache frames. Large or read-ahead pages need no copy.
+ * records out of reusable cache frames. Very large or read-ahead pages need no copy.
  */
 class FileRecordCursor implements RecordCursor {
   readonly #cursor: BufferCursor;

@@ -1,4 +1,5 @@
 import { assert } from "../../base/index.ts";
+import type { Arena } from "./tree/arena.ts";
 import { Operations } from "./tree/operations.ts";
 
 /** A batch's changes to one top-level bucket. */
@@ -18,6 +19,12 @@ export interface BucketChanges {
 export class Batch {
   readonly #buckets = new Map<string, BucketChanges>();
   #operationCount = 0;
+  readonly #arenaOf: ((bucket: string) => Arena | undefined) | undefined;
+
+  /** `arenaOf` may supply the memory for a bucket's keys and values. */
+  constructor(arenaOf?: (bucket: string) => Arena | undefined) {
+    this.#arenaOf = arenaOf;
+  }
 
   /** Puts and deletes so far, repeated ones included. */
   get operationCount(): number {
@@ -68,7 +75,8 @@ export class Batch {
     let changes = this.#buckets.get(name);
     if (changes === undefined) {
       assert(name.length > 0, "a bucket has a name");
-      changes = { name, isCreated: false, isDropped: false, operations: new Operations() };
+      const operations = new Operations(this.#arenaOf?.(name));
+      changes = { name, isCreated: false, isDropped: false, operations };
       this.#buckets.set(name, changes);
     }
     return changes;

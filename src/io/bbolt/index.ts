@@ -21,3 +21,4 @@ export type { MoveOptions, MovePlan, MovePosition } from "./tree/move-plan.ts";
 export { deleted, Operations } from "./tree/operations.ts";
 export { type ElementVisitor, type ScanOptions, View } from "./view.ts";
 export type { Prefetch, Work } from "./tree/work.ts";
+export { Arena } from "./tree/arena.ts";

@@ -204,6 +204,7 @@ export class EtcdMember implements MemberState {
       timeoutError: (sinceMs) => this.peers?.timeoutError(sinceMs) ?? errors.timeout(),
       saveSnapshot: (snapshot, done) => this.#snapshots.receive(snapshot, done),
       installSnapshot: (snapshot) => this.#installSnapshot(snapshot),
+      canSendSnapshot: this.backend.durable !== undefined,
       logNeededAfter: () => this.#snapshots.logNeededAfter,
     });
   }

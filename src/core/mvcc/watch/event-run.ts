@@ -39,7 +39,7 @@ export interface EventRun {
 const sharedRunBytesMax = 256 * 1024;
 
 /** A longer run is sent in slices, when its delivery is over. */
-export const longRunBytes = 1024 * 1024;
+const longRunBytes = 1024 * 1024;
 
 // (field << 3) | 2, length-delimited.
 const eventsTag = 0x5a;

@@ -1,11 +1,5 @@
 import type { StoreEvent } from "../store-event.ts";
-import {
-  type EncodedEvent,
-  encodeEvent,
-  type EventRun,
-  longRunBytes,
-  runsOf,
-} from "./event-run.ts";
+import { type EncodedEvent, encodeEvent, type EventRun, runsOf } from "./event-run.ts";
 import { FrameMemory } from "./frame-memory.ts";
 import type { WatchSource } from "./source.ts";
 import type { WatchCounts } from "./counts.ts";
@@ -25,6 +19,8 @@ export class Fanout {
   readonly #runs: (EventRun[] | undefined)[] = Array.from({ length: variantCount });
   #bytes = 0;
   #count = 0;
+  /** Whether a sink got a long run in this delivery. It sends that after the delivery. */
+  #isKept = false;
 
   constructor(source: WatchSource, counts: WatchCounts) {
     this.#source = source;
@@ -99,8 +95,7 @@ export class Fanout {
   deliver(coveredRevision: number | undefined): number {
     const dirty = this.#dirty;
     if (dirty.length === 0) return 0;
-    // A long run goes to its clients after this returned.
-    const isLong = this.#bytes > longRunBytes;
+    this.#isKept = false;
     this.#dirty = [];
     this.#bytes = 0;
     this.#count = 0;
@@ -109,7 +104,7 @@ export class Fanout {
       visited += group.size;
       this.#deliverGroup(group, coveredRevision);
     }
-    if (isLong) this.#memory.leave();
+    if (this.#isKept) this.#memory.leave();
     else this.#memory.reset();
     return visited;
   }
@@ -141,6 +136,7 @@ export class Fanout {
         stream.park(watcher, run.firstRevision);
         return;
       }
+      this.#isKept ||= run.isLong;
       stream.sink.events(watcher.id, run, watcher.has(option.fragment));
       watcher.options &= ~option.progressDue;
       this.#counts.events += run.frames.length;

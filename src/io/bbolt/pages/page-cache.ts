@@ -3,6 +3,9 @@ import { Page, wordsOf } from "../format/page.ts";
 
 const framesPerSlab = 64;
 const framesMin = 64;
+/** Leaves with overflow, up to this size, reuse the memory of evicted ones. */
+const reusedBytesMax = 64 * 1024;
+const spareBytesMax = 2 * 1024 * 1024;
 
 /**
  * An off-heap page cache limited to `bytesMax`. Single pages live in frames, evicted by the clock
@@ -23,6 +26,11 @@ export class PageCache {
   readonly #large = new Map<number, Page>();
   readonly #largeBytesMax: number;
   #largeBytes = 0;
+  /** The page with overflow that was used last. */
+  #newest: Page | undefined;
+  /** Evicted pages with overflow, by their length. */
+  readonly #spares = new Map<number, Page[]>();
+  #spareBytes = 0;
 
   constructor(pageBytes: number, bytesMax: number) {
     this.#pageBytes = pageBytes;
@@ -50,8 +58,10 @@ export class PageCache {
   }
 
   #findLarge(id: number): Page | undefined {
+    if (this.#newest?.id === id) return this.#newest;
     const page = this.#large.get(id);
     if (page === undefined) return undefined;
+    this.#newest = page;
     this.#large.delete(id);
     this.#large.set(id, page);
     return page;
@@ -69,17 +79,46 @@ export class PageCache {
     return page;
   }
 
+  /** Returns uninitialized memory for a page with overflow. The caller fills it and calls `admitLarge`. */
+  allocateLarge(length: number, { isLeaf }: { readonly isLeaf: boolean }): Page {
+    // A reader may borrow a few pages at once, so these must not evict each other.
+    const isShared =
+      isLeaf && length <= reusedBytesMax && 4 * reusedBytesMax <= this.#largeBytesMax;
+    const spare = isShared ? this.#spares.get(length)?.pop() : undefined;
+    if (spare !== undefined) {
+      this.#spareBytes -= length;
+      return spare;
+    }
+    const bytes = Buffer.allocUnsafeSlow(length);
+    return new Page(bytes, wordsOf(bytes), 0, length, isShared);
+  }
+
+  #dropLarge(id: number, page: Page): void {
+    this.#large.delete(id);
+    this.#largeBytes -= page.length;
+    if (this.#newest === page) this.#newest = undefined;
+    if (!page.isShared || page.pins > 0) return;
+    if (this.#spareBytes + page.length > spareBytesMax) {
+      // The sizes in use have changed, or many pages were rewritten.
+      this.#spares.clear();
+      this.#spareBytes = 0;
+    }
+    const spares = this.#spares.get(page.length);
+    if (spares === undefined) this.#spares.set(page.length, [page]);
+    else spares.push(page);
+    this.#spareBytes += page.length;
+  }
+
   /** Caches a page with overflow, unless it exceeds the budget for such pages. */
   admitLarge(page: Page): void {
     this.forget(page.id);
     if (page.length > this.#largeBytesMax) return;
     this.#large.set(page.id, page);
+    this.#newest = page;
     this.#largeBytes += page.length;
     for (const [id, oldest] of this.#large) {
       if (this.#largeBytes <= this.#largeBytesMax) break;
-      // Only the cache drops the page. Other references keep its memory alive.
-      this.#large.delete(id);
-      this.#largeBytes -= oldest.length;
+      this.#dropLarge(id, oldest);
     }
   }
 
@@ -95,10 +134,7 @@ export class PageCache {
       this.#forgotten.push(frame - 1);
     }
     const large = this.#large.get(id);
-    if (large !== undefined) {
-      this.#large.delete(id);
-      this.#largeBytes -= large.length;
-    }
+    if (large !== undefined) this.#dropLarge(id, large);
   }
 
   /** Memory comes in slabs, so that a small database takes little. */

@@ -1,6 +1,6 @@
 import { CorruptFileError } from "../errors.ts";
 import { isLone } from "../format/lone.ts";
-import { headerBytes, Page, pageProblem, wordsOf } from "../format/page.ts";
+import { headerBytes, Page, pageProblem } from "../format/page.ts";
 import { type DiskFile, isDiskError, type Synced } from "../../host/index.ts";
 import { extentsOf } from "./extents.ts";
 import { PageCache } from "./page-cache.ts";
@@ -142,10 +142,10 @@ export class Pager {
     if ((id + overflow + 1) * this.pageBytes > this.#fileBytes) {
       throw this.corrupt(id, `page ${id}: ${overflow} overflow pages lie outside the file`);
     }
-    const bytes = Buffer.allocUnsafeSlow((overflow + 1) * this.pageBytes);
-    const large = new Page(bytes, wordsOf(bytes), 0, bytes.length);
+    const large = this.#cache.allocateLarge((overflow + 1) * this.pageBytes, first);
     large.id = id;
-    this.#readWhole(large, id, 0);
+    first.bytes.copy(large.bytes, 0, first.start, first.start + this.pageBytes);
+    this.#readWhole(large, id, this.pageBytes);
     const problem = this.problemOf(large, id);
     if (problem !== undefined) throw this.corrupt(id, problem);
     this.#cache.admitLarge(large);

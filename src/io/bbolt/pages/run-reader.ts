@@ -4,6 +4,8 @@ import type { Pager } from "./pager.ts";
 const windowPages = 64;
 /** A gap of up to this many pages is read through instead of starting a new read. */
 const gapPagesMax = 8;
+/** The overflow of a page up to this long is read into the window. */
+const completedPagesMax = 16;
 
 /**
  * Reads a list of pages, combining nearby ones into one read. It bypasses the cache, so that a full
@@ -54,8 +56,17 @@ export class RunReader {
     const page = this.#slots[id - this.#first]!;
     const pages = page.overflow + 1;
     if (pages === 1) return page;
-    if (id - this.#first + pages > this.#count) return undefined;
+    const end = id - this.#first + pages;
+    if (end > this.#count && end <= windowPages && pages <= completedPagesMax) this.#extend(end);
+    if (end > this.#count) return undefined;
     return new Page(this.#bytes, this.#words, page.start, pages * this.#pager.pageBytes);
+  }
+
+  #extend(count: number): void {
+    const { pageBytes } = this.#pager;
+    const [start, length] = [this.#count * pageBytes, (count - this.#count) * pageBytes];
+    const got = this.#pager.read(this.#bytes, start, length, this.#first * pageBytes + start);
+    this.#count += Math.floor(got / pageBytes);
   }
 
   #fill(ids: readonly number[], at: number): void {
@@ -63,7 +74,8 @@ export class RunReader {
     let last = first;
     for (let next = at + 1; next < ids.length; next++) {
       const id = ids[next]!;
-      if (id <= last || id - last > gapPagesMax || id - first >= windowPages) break;
+      if (id <= last || id - last > gapPagesMax || id - first >= windowPages - completedPagesMax)
+        break;
       last = id;
     }
     const { pageBytes } = this.#pager;

@@ -6,6 +6,14 @@ export class Arena {
   chunk: Buffer = Buffer.alloc(0);
   #used = 0;
   #bytes = 0;
+  readonly #spares: Buffer[];
+  /** The chunks of full size, which a later arena may reuse when this one is no longer read. */
+  readonly chunks: Buffer[] = [];
+
+  /** Takes chunks from `spares` before it allocates any. */
+  constructor(spares: Buffer[] = []) {
+    this.#spares = spares;
+  }
 
   get bytes(): number {
     return this.#bytes;
@@ -16,7 +24,9 @@ export class Arena {
     if (this.#used + length > this.chunk.length) {
       // Chunks double from small, so that a batch of a few keys takes little.
       const next = Math.min(chunkBytes, Math.max(1024, 2 * this.chunk.length));
-      this.chunk = Buffer.allocUnsafeSlow(Math.max(next, length));
+      const spare = length <= chunkBytes ? this.#spares.pop() : undefined;
+      this.chunk = spare ?? Buffer.allocUnsafeSlow(Math.max(next, length));
+      if (this.chunk.length === chunkBytes) this.chunks.push(this.chunk);
       this.#used = 0;
     }
     const start = this.#used;

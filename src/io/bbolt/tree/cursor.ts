@@ -171,7 +171,8 @@ export class Cursor {
     this.#reader ??= new RunReader(this.#pager);
     const leaf = this.#reader.readOrKeep(this.#siblings, child);
     if (!leaf.isLeaf) throw this.#pager.corrupt(leaf.id, `page ${leaf.id}: not a leaf`);
-    this.#ahead = leaf;
+    // A page of the cache must be looked up at each use.
+    this.#ahead = leaf.isShared ? undefined : leaf;
     this.#ids[this.#depth] = leaf.id;
     this.#at[this.#depth] = 0;
   }

@@ -20,7 +20,11 @@ export class Operations {
   #start = new Int32Array(16);
   #keyLength = new Int32Array(16);
   #valueLength = new Int32Array(16);
-  readonly #arena = new Arena();
+  readonly #arena: Arena;
+
+  constructor(arena = new Arena()) {
+    this.#arena = arena;
+  }
 
   /** The number of different keys. */
   get count(): number {
@@ -29,6 +33,11 @@ export class Operations {
   /** The bytes of all keys and values added, including replaced ones. */
   get bytes(): number {
     return this.#arena.bytes;
+  }
+
+  /** The memory that a later arena may reuse, once these operations are no longer read. */
+  get chunks(): readonly Buffer[] {
+    return this.#arena.chunks;
   }
 
   put(key: Uint8Array, value: Uint8Array): void {

@@ -73,11 +73,12 @@ export class ApplyThread {
     const { reads, memory, answerNow, answerNextTurn } = this.#deps;
     const { index, confState } = this.#deps.entries;
     reads.applied(index);
-    this.#bytes += payloadSize(entries);
+    const bytes = payloadSize(entries);
+    this.#bytes += bytes;
     if (this.#bytes < turnBytesMax) answerNow(responses);
     // Raft waits for these responses before it hands out more, so delaying them lets other work run.
     else for (const response of responses) answerNextTurn(response);
-    memory.applied(index, confState);
+    memory.applied(index, confState, bytes);
   }
 
   #runIdleTask(): void {

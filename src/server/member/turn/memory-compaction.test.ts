@@ -10,16 +10,22 @@ function firstIndexes(
   snapshotCount: number,
   snapshotCatchUpEntries: number,
   neededAt = (_index: number) => Infinity,
+  confState = makeConfState(),
 ): number[] {
   const storage = new MemoryStorage();
   const settings = { snapshotCount, snapshotCatchUpEntries } as MemberSettings;
   const logNeededAfter = (): number => neededAt(storage.lastIndex());
-  const compaction = new MemoryCompaction({ storage, settings, logNeededAfter });
+  const compaction = new MemoryCompaction({
+    storage,
+    settings,
+    logNeededAfter,
+    canSendSnapshot: true,
+  });
   const seen: number[] = [];
   for (let index = 1; index <= 300; index++) {
     const entry = { ...newEntry(EntryType.EntryNormal, new Uint8Array(0)), index, term: 1 };
     storage.append([entry]);
-    compaction.applied(index, makeConfState());
+    compaction.applied(index, confState, 64 * 1024);
     if (seen.at(-1) !== storage.firstIndex()) seen.push(storage.firstIndex());
   }
   return seen;
@@ -44,4 +50,10 @@ test("the log is kept for the receiver of a snapshot, and still cut when snapsho
     firstIndexes(10_000, 50, (index) => index - 80),
     [1, 71, 171],
   );
+});
+
+test("a member without followers keeps 4 MiB of its log, and one with a learner all that it may need", () => {
+  const alone = makeConfState({ voters: [1n] });
+  assert.deepEqual(firstIndexes(10_000, 5000, undefined, alone), [1, 65, 129, 193, 257]);
+  assert.deepEqual(firstIndexes(10_000, 5000, undefined, { ...alone, learners: [2n] }), [1]);
 });

@@ -6,12 +6,16 @@ import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 // A snapshot in memory lets the log be cut; etcd makes one every so many applied entries, and with each
 // one on disk (snapshotIfNeededAndCompactRaftLog).
 const intervalEntriesMax = 100;
+/** A member without followers drops all applied entries after this many bytes. */
+const aloneBytesMax = 4 * 1024 * 1024;
 
-type Deps = Pick<RaftLoopDeps, "storage" | "settings" | "logNeededAfter">;
+type Deps = Pick<RaftLoopDeps, "storage" | "settings" | "logNeededAfter" | "canSendSnapshot">;
 
 export class MemoryCompaction {
   readonly #deps: Deps;
   #doneAt = 0;
+  /** Bytes applied since the log was last emptied. */
+  #bytes = 0;
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -22,12 +26,19 @@ export class MemoryCompaction {
     this.#doneAt = index;
   }
 
-  applied(index: number, confState: ConfState): void {
+  /** `bytes` is the payload of the entries that were applied since the last call. */
+  applied(index: number, confState: ConfState, bytes = 0): void {
     const { storage, settings, logNeededAfter } = this.#deps;
     const interval = Math.min(intervalEntriesMax, settings.snapshotCount + 1);
-    if (index < this.#doneAt + interval) return;
+    this.#bytes += bytes;
+    const isAlone = confState.voters.length === 1 && confState.learners.length === 0;
+    // A member that joins later gets the database.
+    const keepsNone = isAlone && this.#bytes >= aloneBytesMax && this.#deps.canSendSnapshot;
+    if (keepsNone) this.#bytes = 0;
+    else if (index < this.#doneAt + interval) return;
     this.#doneAt = index;
-    const upTo = Math.min(index, logNeededAfter()) - settings.snapshotCatchUpEntries;
+    const upTo =
+      Math.min(index, logNeededAfter()) - (keepsNone ? 0 : settings.snapshotCatchUpEntries);
     if (upTo < storage.firstIndex()) return;
     // Raft sends this to followers that lag further. Its data is made at sending.
     storage.createSnapshot(index, confState, emptyBytes);
