@@ -11,6 +11,7 @@ function firstIndexes(
   snapshotCatchUpEntries: number,
   neededAt = (_index: number) => Infinity,
   confState = makeConfState(),
+  raft = { applied: Infinity },
 ): number[] {
   const storage = new MemoryStorage();
   const settings = { snapshotCount, snapshotCatchUpEntries } as MemberSettings;
@@ -19,6 +20,7 @@ function firstIndexes(
     storage,
     settings,
     logNeededAfter,
+    raft,
     canSendSnapshot: true,
   });
   const seen: number[] = [];
@@ -56,4 +58,10 @@ test("a member without followers keeps 4 MiB of its log, and one with a learner 
   const alone = makeConfState({ voters: [1n] });
   assert.deepEqual(firstIndexes(10_000, 5000, undefined, alone), [1, 65, 129, 193, 257]);
   assert.deepEqual(firstIndexes(10_000, 5000, undefined, { ...alone, learners: [2n] }), [1]);
+});
+
+test("entries stay until raft has learnt that they are applied", () => {
+  const alone = makeConfState({ voters: [1n] });
+  assert.deepEqual(firstIndexes(10_000, 5000, undefined, alone, { applied: 70 }), [1, 65, 71]);
+  assert.deepEqual(firstIndexes(10_000, 0, undefined, undefined, { applied: 70 }), [1, 71]);
 });

@@ -9,7 +9,9 @@ const intervalEntriesMax = 100;
 /** A member without followers drops all applied entries after this many bytes. */
 const aloneBytesMax = 4 * 1024 * 1024;
 
-type Deps = Pick<RaftLoopDeps, "storage" | "settings" | "logNeededAfter" | "canSendSnapshot">;
+type Deps = Pick<RaftLoopDeps, "storage" | "settings" | "logNeededAfter" | "canSendSnapshot"> & {
+  readonly raft: { readonly applied: number };
+};
 
 export class MemoryCompaction {
   readonly #deps: Deps;
@@ -37,8 +39,9 @@ export class MemoryCompaction {
     if (keepsNone) this.#bytes = 0;
     else if (index < this.#doneAt + interval) return;
     this.#doneAt = index;
-    const upTo =
-      Math.min(index, logNeededAfter()) - (keepsNone ? 0 : settings.snapshotCatchUpEntries);
+    const kept = keepsNone ? 0 : settings.snapshotCatchUpEntries;
+    // Raft may learn of applied entries a turn later, and reads them again if it campaigns before that.
+    const upTo = Math.min(Math.min(index, logNeededAfter()) - kept, this.#deps.raft.applied);
     if (upTo < storage.firstIndex()) return;
     // Raft sends this to followers that lag further. Its data is made at sending.
     storage.createSnapshot(index, confState, emptyBytes);
