@@ -98,5 +98,5 @@ export async function moment(
   const typedMs = parsed.timeMs;
   if (typedMs > nowMs + futureMsMax)
     throw new Error(`${timeText(typedMs, timeZone)} is in the future.`);
-  return { revision: await revisionAt(etcd, includesSecond ? typedMs + 999 : typedMs), typedMs };
+  return { revision: await revisionAt(etcd, includesSecond ? typedMs + 1000 : typedMs), typedMs };
 }
