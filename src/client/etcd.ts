@@ -4,6 +4,7 @@ import { Cluster } from "./admin/cluster.ts";
 import { Leases } from "./admin/leases.ts";
 import { Maintenance } from "./admin/maintenance.ts";
 import { Times } from "./admin/times.ts";
+import { Traffic } from "./admin/traffic.ts";
 import { channels } from "./diagnostics.ts";
 import { Scope } from "./keys.ts";
 import { Namespace } from "./namespace.ts";
@@ -89,6 +90,8 @@ export class Etcd extends Namespace implements AsyncDisposable {
   readonly leases: Leases;
   /** When revisions were made. */
   readonly times: Times;
+  /** Who calls a member. */
+  readonly traffic: Traffic;
   readonly #monitor: StatusMonitor;
 
   constructor(session: Session) {
@@ -99,6 +102,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
     this.maintenance = new Maintenance(session);
     this.leases = new Leases(session, scope);
     this.times = new Times(session);
+    this.traffic = new Traffic(session);
     this.#monitor = new StatusMonitor(session.wire);
   }
 

@@ -21,6 +21,14 @@ export type {
   RaisedAlarm,
 } from "./admin/maintenance.ts";
 export type { RevisionSpan, Times } from "./admin/times.ts";
+export type {
+  PrefixQuota,
+  Traffic,
+  TrafficDimension,
+  TrafficOptions,
+  TrafficReport,
+  TrafficRow,
+} from "./admin/traffic.ts";
 export { type Condition, type Operator, when } from "./conditions.ts";
 export type { Granted, Limits, LineOptions } from "./deprecated.ts";
 export type { CallTrace } from "./diagnostics.ts";

@@ -66,6 +66,17 @@ async function charts({ page, go, inspect }: StepContext): Promise<void> {
   await inspect();
 }
 
+async function traffic({ page, etcd, go, hasTimes: isQuorate, inspect }: StepContext): Promise<void> {
+  await go("traffic");
+  // A report covers only seconds, so a watcher keeps its row there.
+  const stop = new AbortController();
+  const watch = etcd.watch({ prefix: "/<b>bold/" }, { signal: stop.signal })[Symbol.asyncIterator]();
+  void watch.next().catch(() => {});
+  await sees(page.locator(".traffic"), isQuorate ? /Watch\s*\/<b>bold\// : /does not record traffic/);
+  stop.abort();
+  await inspect();
+}
+
 async function access({ page, etcd, go, inspect }: StepContext): Promise<void> {
   await etcd.auth.addUser("root", "secret");
   await etcd.auth.grantRole("root", "root");
@@ -121,6 +132,7 @@ export const operatorSteps = {
   "space is recovered, and a snapshot arrives with its checksum": space,
   "a large folder opens a page at a time": manyKeys,
   "charts show the member's metrics": charts,
+  "traffic shows who calls, with prefixes as text": traffic,
   "users and roles are made, and the page tells who may write a key": access,
   "a user sees only their keys, and an expired token loses no draft": signIn,
 };

@@ -102,6 +102,11 @@ test("every metric of etcd is there, of the same kind, with the same labels and 
     "quorate_repair_stage",
     "quorate_repairs_total",
     "quorate_tls_handshakes_total",
+    "quorate_traffic_client_bytes_per_second",
+    "quorate_traffic_client_calls_per_second",
+    "quorate_traffic_client_cpu_cores",
+    "quorate_traffic_overloaded",
+    "quorate_traffic_wait_seconds_total",
   ]);
 });
 

@@ -373,6 +373,15 @@ export const methods = {
     repeatable,
   ),
 
+  // quoratepb.Traffic
+  traffic: unary(
+    "/quoratepb.Traffic/Traffic",
+    proto.makeTrafficRequest,
+    proto.encodeTrafficRequest,
+    proto.decodeTrafficResponse,
+    repeatable,
+  ),
+
   // v3electionpb.Election
   campaign: unary(
     "/v3electionpb.Election/Campaign",

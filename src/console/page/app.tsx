@@ -17,6 +17,7 @@ import { Cluster } from "./views/cluster.tsx";
 import { Compare } from "./views/compare.tsx";
 import { Keys } from "./views/keys.tsx";
 import { Leases } from "./views/leases.tsx";
+import { Traffic } from "./views/traffic.tsx";
 
 const views = [
   { name: "changes", title: "Changes", View: Changes },
@@ -27,6 +28,7 @@ const views = [
   { name: "access", title: "Access", View: Access },
   { name: "cluster", title: "Cluster", View: Cluster },
   { name: "charts", title: "Charts", View: Charts },
+  { name: "traffic", title: "Traffic", View: Traffic },
 ] as const;
 
 export const App = () => (

@@ -12,6 +12,7 @@ import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
 import { moment } from "./reads/times.ts";
+import { traffic } from "./reads/traffic.ts";
 import { tree } from "./reads/tree.ts";
 
 const calls = {
@@ -32,6 +33,7 @@ const calls = {
   run,
   search,
   signIn,
+  traffic,
   tree,
   value,
   valueAsFile,

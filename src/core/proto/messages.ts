@@ -9760,6 +9760,564 @@ export function encodeRevisionAtResponse(m: RevisionAtResponse): Uint8Array {
   return bytes;
 }
 
+/** message quoratepb.TrafficRequest */
+export interface TrafficRequest {
+  groupBy: string[];
+  limit: number;
+}
+export function makeTrafficRequest(init: Partial<TrafficRequest> = {}): TrafficRequest {
+  return {
+    groupBy: init.groupBy ?? [],
+    limit: init.limit ?? 0,
+  };
+}
+
+export function decodeTrafficRequest(bytes: Uint8Array, start = 0, end = bytes.length): TrafficRequest {
+  let at = start;
+  const groupBy_: string[] = [];
+  let limit_: number = 0;
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = cursor;
+    }
+    switch (tag) {
+      case 10: // group_by
+        groupBy_.push(readText(bytes, at, end));
+        at = cursor;
+        break;
+      case 16: // limit
+        limit_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    groupBy: groupBy_,
+    limit: limit_,
+  };
+}
+
+export function sizeTrafficRequest(m: TrafficRequest): number {
+  let size = 0;
+  for (const value of m.groupBy) size += 1 + sizeText(value);
+  if (m.limit !== 0) size += 1 + sizeInt64(m.limit);
+  return size;
+}
+export function writeTrafficRequest(m: TrafficRequest, target: Uint8Array, start: number): number {
+  let at = start;
+  for (const value of m.groupBy) {
+    target[at++] = 10;
+    at = writeText(value, target, at);
+  }
+  if (m.limit !== 0) {
+    target[at++] = 16;
+    at = writeInt64(m.limit, target, at);
+  }
+  return at;
+}
+export function encodeTrafficRequest(m: TrafficRequest): Uint8Array {
+  const bytes = allocate(sizeTrafficRequest(m));
+  writeTrafficRequest(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.TrafficRow */
+export interface TrafficRow {
+  user: string;
+  host: string;
+  address: string;
+  connections: number;
+  method: string;
+  prefix: Uint8Array;
+  calls: number;
+  refusedCalls: number;
+  receivedBytes: number;
+  sentBytes: number;
+  cpuUs: number;
+  waitUs: number;
+  watchers: number;
+  unreadBytes: number;
+}
+export function makeTrafficRow(init: Partial<TrafficRow> = {}): TrafficRow {
+  return {
+    user: init.user ?? "",
+    host: init.host ?? "",
+    address: init.address ?? "",
+    connections: init.connections ?? 0,
+    method: init.method ?? "",
+    prefix: init.prefix ?? emptyBytes,
+    calls: init.calls ?? 0,
+    refusedCalls: init.refusedCalls ?? 0,
+    receivedBytes: init.receivedBytes ?? 0,
+    sentBytes: init.sentBytes ?? 0,
+    cpuUs: init.cpuUs ?? 0,
+    waitUs: init.waitUs ?? 0,
+    watchers: init.watchers ?? 0,
+    unreadBytes: init.unreadBytes ?? 0,
+  };
+}
+
+export function decodeTrafficRow(bytes: Uint8Array, start = 0, end = bytes.length): TrafficRow {
+  return readTrafficRow(bytes, start, end, undefined);
+}
+
+function readTrafficRow(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  first: TrafficRow | undefined,
+): TrafficRow {
+  let at = start;
+  let user_: string = "";
+  let host_: string = "";
+  let address_: string = "";
+  let connections_: number = 0;
+  let method_: string = "";
+  let prefix_ = emptyBytes;
+  let calls_: number = 0;
+  let refusedCalls_: number = 0;
+  let receivedBytes_: number = 0;
+  let sentBytes_: number = 0;
+  let cpuUs_: number = 0;
+  let waitUs_: number = 0;
+  let watchers_: number = 0;
+  let unreadBytes_: number = 0;
+  if (first !== undefined) {
+    user_ = first.user;
+    host_ = first.host;
+    address_ = first.address;
+    connections_ = first.connections;
+    method_ = first.method;
+    prefix_ = first.prefix;
+    calls_ = first.calls;
+    refusedCalls_ = first.refusedCalls;
+    receivedBytes_ = first.receivedBytes;
+    sentBytes_ = first.sentBytes;
+    cpuUs_ = first.cpuUs;
+    waitUs_ = first.waitUs;
+    watchers_ = first.watchers;
+    unreadBytes_ = first.unreadBytes;
+  }
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = cursor;
+    }
+    switch (tag) {
+      case 10: // user
+        user_ = readText(bytes, at, end);
+        at = cursor;
+        break;
+      case 18: // host
+        host_ = readText(bytes, at, end);
+        at = cursor;
+        break;
+      case 26: // address
+        address_ = readText(bytes, at, end);
+        at = cursor;
+        break;
+      case 32: // connections
+        connections_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 42: // method
+        method_ = readText(bytes, at, end);
+        at = cursor;
+        break;
+      case 50: // prefix
+        prefix_ = readBytes(bytes, at, end);
+        at = cursor;
+        break;
+      case 56: // calls
+        calls_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 64: // refused_calls
+        refusedCalls_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 72: // received_bytes
+        receivedBytes_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 80: // sent_bytes
+        sentBytes_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 88: // cpu_us
+        cpuUs_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 96: // wait_us
+        waitUs_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 104: // watchers
+        watchers_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 112: // unread_bytes
+        unreadBytes_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    user: user_,
+    host: host_,
+    address: address_,
+    connections: connections_,
+    method: method_,
+    prefix: prefix_,
+    calls: calls_,
+    refusedCalls: refusedCalls_,
+    receivedBytes: receivedBytes_,
+    sentBytes: sentBytes_,
+    cpuUs: cpuUs_,
+    waitUs: waitUs_,
+    watchers: watchers_,
+    unreadBytes: unreadBytes_,
+  };
+}
+
+export function sizeTrafficRow(m: TrafficRow): number {
+  let size = 0;
+  if (m.user !== "") size += 1 + sizeText(m.user);
+  if (m.host !== "") size += 1 + sizeText(m.host);
+  if (m.address !== "") size += 1 + sizeText(m.address);
+  if (m.connections !== 0) size += 1 + sizeInt64(m.connections);
+  if (m.method !== "") size += 1 + sizeText(m.method);
+  if (m.prefix.length !== 0) size += 1 + sizeDelimited(m.prefix.length);
+  if (m.calls !== 0) size += 1 + sizeInt64(m.calls);
+  if (m.refusedCalls !== 0) size += 1 + sizeInt64(m.refusedCalls);
+  if (m.receivedBytes !== 0) size += 1 + sizeInt64(m.receivedBytes);
+  if (m.sentBytes !== 0) size += 1 + sizeInt64(m.sentBytes);
+  if (m.cpuUs !== 0) size += 1 + sizeInt64(m.cpuUs);
+  if (m.waitUs !== 0) size += 1 + sizeInt64(m.waitUs);
+  if (m.watchers !== 0) size += 1 + sizeInt64(m.watchers);
+  if (m.unreadBytes !== 0) size += 1 + sizeInt64(m.unreadBytes);
+  return size;
+}
+export function writeTrafficRow(m: TrafficRow, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.user !== "") {
+    target[at++] = 10;
+    at = writeText(m.user, target, at);
+  }
+  if (m.host !== "") {
+    target[at++] = 18;
+    at = writeText(m.host, target, at);
+  }
+  if (m.address !== "") {
+    target[at++] = 26;
+    at = writeText(m.address, target, at);
+  }
+  if (m.connections !== 0) {
+    target[at++] = 32;
+    at = writeInt64(m.connections, target, at);
+  }
+  if (m.method !== "") {
+    target[at++] = 42;
+    at = writeText(m.method, target, at);
+  }
+  if (m.prefix.length !== 0) {
+    target[at++] = 50;
+    at = writeBytes(m.prefix, target, at);
+  }
+  if (m.calls !== 0) {
+    target[at++] = 56;
+    at = writeInt64(m.calls, target, at);
+  }
+  if (m.refusedCalls !== 0) {
+    target[at++] = 64;
+    at = writeInt64(m.refusedCalls, target, at);
+  }
+  if (m.receivedBytes !== 0) {
+    target[at++] = 72;
+    at = writeInt64(m.receivedBytes, target, at);
+  }
+  if (m.sentBytes !== 0) {
+    target[at++] = 80;
+    at = writeInt64(m.sentBytes, target, at);
+  }
+  if (m.cpuUs !== 0) {
+    target[at++] = 88;
+    at = writeInt64(m.cpuUs, target, at);
+  }
+  if (m.waitUs !== 0) {
+    target[at++] = 96;
+    at = writeInt64(m.waitUs, target, at);
+  }
+  if (m.watchers !== 0) {
+    target[at++] = 104;
+    at = writeInt64(m.watchers, target, at);
+  }
+  if (m.unreadBytes !== 0) {
+    target[at++] = 112;
+    at = writeInt64(m.unreadBytes, target, at);
+  }
+  return at;
+}
+export function encodeTrafficRow(m: TrafficRow): Uint8Array {
+  const bytes = allocate(sizeTrafficRow(m));
+  writeTrafficRow(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.PrefixQuota */
+export interface PrefixQuota {
+  prefix: Uint8Array;
+  keys: number;
+  bytes: number;
+  keysMax: number;
+  bytesMax: number;
+  counted: boolean;
+}
+export function makePrefixQuota(init: Partial<PrefixQuota> = {}): PrefixQuota {
+  return {
+    prefix: init.prefix ?? emptyBytes,
+    keys: init.keys ?? 0,
+    bytes: init.bytes ?? 0,
+    keysMax: init.keysMax ?? 0,
+    bytesMax: init.bytesMax ?? 0,
+    counted: init.counted ?? false,
+  };
+}
+
+export function decodePrefixQuota(bytes: Uint8Array, start = 0, end = bytes.length): PrefixQuota {
+  let at = start;
+  let prefix_ = emptyBytes;
+  let keys_: number = 0;
+  let bytes_: number = 0;
+  let keysMax_: number = 0;
+  let bytesMax_: number = 0;
+  let counted_: boolean = false;
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = cursor;
+    }
+    switch (tag) {
+      case 10: // prefix
+        prefix_ = readBytes(bytes, at, end);
+        at = cursor;
+        break;
+      case 16: // keys
+        keys_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 24: // bytes
+        bytes_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 32: // keys_max
+        keysMax_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 40: // bytes_max
+        bytesMax_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 48: // counted
+        counted_ = readBool(bytes, at, end);
+        at = cursor;
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    prefix: prefix_,
+    keys: keys_,
+    bytes: bytes_,
+    keysMax: keysMax_,
+    bytesMax: bytesMax_,
+    counted: counted_,
+  };
+}
+
+export function sizePrefixQuota(m: PrefixQuota): number {
+  let size = 0;
+  if (m.prefix.length !== 0) size += 1 + sizeDelimited(m.prefix.length);
+  if (m.keys !== 0) size += 1 + sizeInt64(m.keys);
+  if (m.bytes !== 0) size += 1 + sizeInt64(m.bytes);
+  if (m.keysMax !== 0) size += 1 + sizeInt64(m.keysMax);
+  if (m.bytesMax !== 0) size += 1 + sizeInt64(m.bytesMax);
+  if (m.counted) size += 2;
+  return size;
+}
+export function writePrefixQuota(m: PrefixQuota, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.prefix.length !== 0) {
+    target[at++] = 10;
+    at = writeBytes(m.prefix, target, at);
+  }
+  if (m.keys !== 0) {
+    target[at++] = 16;
+    at = writeInt64(m.keys, target, at);
+  }
+  if (m.bytes !== 0) {
+    target[at++] = 24;
+    at = writeInt64(m.bytes, target, at);
+  }
+  if (m.keysMax !== 0) {
+    target[at++] = 32;
+    at = writeInt64(m.keysMax, target, at);
+  }
+  if (m.bytesMax !== 0) {
+    target[at++] = 40;
+    at = writeInt64(m.bytesMax, target, at);
+  }
+  if (m.counted) {
+    target[at++] = 48;
+    target[at++] = m.counted ? 1 : 0;
+  }
+  return at;
+}
+export function encodePrefixQuota(m: PrefixQuota): Uint8Array {
+  const bytes = allocate(sizePrefixQuota(m));
+  writePrefixQuota(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.TrafficResponse */
+export interface TrafficResponse {
+  header: ResponseHeader | undefined;
+  windowMs: number;
+  rows: TrafficRow[];
+  more: boolean;
+  culprit: TrafficRow | undefined;
+  quotas: PrefixQuota[];
+}
+export function makeTrafficResponse(init: Partial<TrafficResponse> = {}): TrafficResponse {
+  return {
+    header: init.header,
+    windowMs: init.windowMs ?? 0,
+    rows: init.rows ?? [],
+    more: init.more ?? false,
+    culprit: init.culprit,
+    quotas: init.quotas ?? [],
+  };
+}
+
+export function decodeTrafficResponse(bytes: Uint8Array, start = 0, end = bytes.length): TrafficResponse {
+  let at = start;
+  let header_: ResponseHeader | undefined;
+  let windowMs_: number = 0;
+  const rows_: TrafficRow[] = [];
+  let more_: boolean = false;
+  let culprit_: TrafficRow | undefined;
+  const quotas_: PrefixQuota[] = [];
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = cursor;
+    }
+    switch (tag) {
+      case 10: { // header
+        const to = readLength(bytes, at, end);
+        header_ = readResponseHeader(bytes, cursor, to, header_);
+        at = to;
+        break;
+      }
+      case 16: // window_ms
+        windowMs_ = readInt64(bytes, at, end);
+        at = cursor;
+        break;
+      case 26: { // rows
+        const to = readLength(bytes, at, end);
+        rows_.push(readTrafficRow(bytes, cursor, to, undefined));
+        at = to;
+        break;
+      }
+      case 32: // more
+        more_ = readBool(bytes, at, end);
+        at = cursor;
+        break;
+      case 42: { // culprit
+        const to = readLength(bytes, at, end);
+        culprit_ = readTrafficRow(bytes, cursor, to, culprit_);
+        at = to;
+        break;
+      }
+      case 50: { // quotas
+        const to = readLength(bytes, at, end);
+        quotas_.push(decodePrefixQuota(bytes, cursor, to));
+        at = to;
+        break;
+      }
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    header: header_,
+    windowMs: windowMs_,
+    rows: rows_,
+    more: more_,
+    culprit: culprit_,
+    quotas: quotas_,
+  };
+}
+
+export function sizeTrafficResponse(m: TrafficResponse): number {
+  let size = 0;
+  if (m.header !== undefined) size += 1 + 1 + sizeResponseHeader(m.header);
+  if (m.windowMs !== 0) size += 1 + sizeInt64(m.windowMs);
+  for (const value of m.rows) size += 1 + sizeDelimited(sizeTrafficRow(value));
+  if (m.more) size += 2;
+  if (m.culprit !== undefined) size += 1 + sizeDelimited(sizeTrafficRow(m.culprit));
+  for (const value of m.quotas) size += 1 + sizeDelimited(sizePrefixQuota(value));
+  return size;
+}
+export function writeTrafficResponse(m: TrafficResponse, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.header !== undefined) {
+    target[at++] = 10;
+    const lengthAt = at++;
+    at = writeResponseHeader(m.header, target, at);
+    target[lengthAt] = at - lengthAt - 1;
+  }
+  if (m.windowMs !== 0) {
+    target[at++] = 16;
+    at = writeInt64(m.windowMs, target, at);
+  }
+  for (const value of m.rows) {
+    target[at++] = 26;
+    at = writeUint32(sizeTrafficRow(value), target, at);
+    at = writeTrafficRow(value, target, at);
+  }
+  if (m.more) {
+    target[at++] = 32;
+    target[at++] = m.more ? 1 : 0;
+  }
+  if (m.culprit !== undefined) {
+    target[at++] = 42;
+    at = writeUint32(sizeTrafficRow(m.culprit), target, at);
+    at = writeTrafficRow(m.culprit, target, at);
+  }
+  for (const value of m.quotas) {
+    target[at++] = 50;
+    at = writeUint32(sizePrefixQuota(value), target, at);
+    at = writePrefixQuota(value, target, at);
+  }
+  return at;
+}
+export function encodeTrafficResponse(m: TrafficResponse): Uint8Array {
+  const bytes = allocate(sizeTrafficResponse(m));
+  writeTrafficResponse(m, bytes, 0);
+  return bytes;
+}
+
 /** message raftpb.Entry */
 export interface Entry {
   term: number;

@@ -114,6 +114,19 @@ const top: CommandSpec = {
   run: async (call) => (await import("./run/top.ts")).top(call),
 };
 
+const traffic: CommandSpec = {
+  use: "traffic [options]",
+  short: "Show who calls each member, heaviest first",
+  flags: [
+    string("by", "what distinguishes rows", { default: "client,address,method,prefix" }),
+    int64("limit", "how many rows are shown for each member", { default: 20n }),
+    bool("watch", "print again every two seconds"),
+    json,
+  ],
+  arguments: exactly(0),
+  run: async (call) => (await import("./run/traffic.ts")).traffic(call),
+};
+
 const exportKeys: CommandSpec = {
   use: "export [options] [prefix]",
   short: "Write keys and values as lines of JSON, as YAML or as CSV",
@@ -199,4 +212,4 @@ export const keyCommands = [
   importKeys,
 ];
 
-export const clusterCommands = [top, space, doctor];
+export const clusterCommands = [top, traffic, space, doctor];

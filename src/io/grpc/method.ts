@@ -20,6 +20,9 @@ export interface CallUsage {
   readMs: number;
   /** Time spent waiting for admission. */
   waitMs: number;
+  /** Bytes that wait for the client now. */
+  unreadBytes: number;
+  watchers: number;
   /** The client has cost little lately, compared with others. */
   readonly isLight: boolean;
 }

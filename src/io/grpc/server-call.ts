@@ -18,7 +18,7 @@ import {
 } from "./call-host.ts";
 import type { Deadlined } from "./deadline-wheel.ts";
 import { quoted } from "./go-text.ts";
-import { gunzipStatus } from "./gunzip-status.ts";
+import { decompress } from "./decompress.ts";
 import type { Piece } from "./kept-requests.ts";
 import { lengthAt, MessageReader, type MessageSink, prefixBytes } from "./message-reader.ts";
 import type { Metadata } from "./metadata.ts";
@@ -253,21 +253,11 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   }
 
   onMessage(flag: number, bytes: Uint8Array, start: number, end: number): void {
-    const { encoding } = this.#call;
     const view = bytes.subarray(start, end);
     if (flag === 0) return this.#take(view);
-    if (flag !== 1) {
-      const message = `grpc: received unexpected payload format ${flag}`;
-      return this.end({ code: Code.Internal, message });
-    }
-    if (encoding === "") {
-      const message = "grpc: compressed flag set with identity or empty encoding";
-      return this.end({ code: Code.Internal, message });
-    }
-    const max = this.#host.maxReceiveBytes;
-    const plain = this.#host.gunzip!(view, max);
-    if (typeof plain !== "string") return this.#take(plain);
-    this.end(gunzipStatus(plain, max));
+    const plain = decompress(this.#host, flag, this.#call.encoding, view);
+    if ("code" in plain) this.end(plain);
+    else this.#take(plain);
   }
 
   onAborted(cause: "reset" | "connection"): void {
@@ -384,8 +374,10 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   }
 
   #countUnread(): void {
-    if (this.queuedBytes === this.#unreadBytes) return;
-    this.#backlog.add(this.queuedBytes - this.#unreadBytes);
+    const change = this.queuedBytes - this.#unreadBytes;
+    if (change === 0) return;
+    this.#backlog.add(change);
+    if (this.usage !== undefined) this.usage.unreadBytes += change;
     this.#unreadBytes = this.queuedBytes;
   }
 

@@ -80,6 +80,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly pageCacheBytes: number;
   /** What clients' calls may hold; 0 to follow the memory limit of the process. */
   readonly requestMemoryBytes: number;
+  /** Limits for prefixes and users; empty for none. */
+  readonly limitsFile: string;
   readonly heals: boolean;
   readonly clearsNoSpaceAlarm: boolean;
   readonly spaceRecovery: { readonly keepRevisions: number } | undefined;

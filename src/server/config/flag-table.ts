@@ -209,6 +209,7 @@ const otherGroups: readonly FlagGroup[] = [
         "0",
         "Memory for clients' calls; 0 is automatic.",
       ),
+      flag("quorate-limits-file", "string", "", "YAML file of limits for prefixes and users."),
       flag("quorate-heal", "bool", "true", "Repair damaged files from the other members."),
       flag("quorate-disarm-nospace", "bool", "false", "Disarm NOSPACE when there is room again."),
       flag(

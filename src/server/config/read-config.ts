@@ -170,6 +170,7 @@ function readOwn(
   | "heals"
   | "pageCacheBytes"
   | "requestMemoryBytes"
+  | "limitsFile"
   | "clearsNoSpaceAlarm"
   | "spaceRecovery"
   | "socketReusePort"
@@ -182,6 +183,7 @@ function readOwn(
     socketReuseAddress: text.get("socket-reuse-address") === "true",
     pageCacheBytes: Number(text.get("quorate-page-cache-bytes")),
     requestMemoryBytes: Number(text.get("quorate-request-memory-bytes")),
+    limitsFile: text.get("quorate-limits-file") ?? "",
     heals: text.get("quorate-heal") === "true",
     clearsNoSpaceAlarm: recoversSpace || text.get("quorate-disarm-nospace") === "true",
     spaceRecovery: recoversSpace ? { keepRevisions } : undefined,

@@ -14,8 +14,7 @@ import {
   watchSpace,
 } from "../member/index.ts";
 import type { RevisionTimes } from "../revision-times/index.ts";
-import { monitorLeader, type Services, services } from "../rpc/index.ts";
-import { openAudit } from "./audit.ts";
+import { monitorLeader, type Services } from "../rpc/index.ts";
 import { openCredentials } from "./auth-token.ts";
 import { loadBackup } from "./backup.ts";
 import { makeDirectories } from "./data-directory.ts";
@@ -43,11 +42,10 @@ import {
   refusingDoubtful,
 } from "./repair.ts";
 import { logClientTls } from "./security.ts";
-import { requestMemory } from "./request-memory.ts";
+import { openMethods } from "./methods.ts";
 import { type Serving, servingOf } from "./serving.ts";
 import { closingFields, logServing, logStarting } from "./start-log.ts";
 import { type RunningServer, Supervisor } from "./supervisor.ts";
-import { traced } from "./tracing.ts";
 import { etcdVersion } from "./version.ts";
 
 export interface StartOptions {
@@ -116,11 +114,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   backend.setBeforeCommit(() => server!.beforeCommit());
   await checkFounding(healer, server, link);
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
-  const audit = run.owned(await openAudit(deps, server));
-  const [{ timeline }, memory] = [times, requestMemory(config)];
-  const served = services(server, { ...config, ...audit, sha256, watchPlace, timeline, memory });
-  const { methods, endTraces } = await traced(served.methods, config.tracing, { host, log });
-  run.own(endTraces);
+  const extras = { sha256, watchPlace, timeline: times.timeline };
+  const { served, methods, memory, closeMethods } = await openMethods(deps, server, extras);
   const intercept = refusingDoubtful(healer, options.intercept);
   const serving = servingOf({ config, log, server, methods, metrics, intercept, memory });
   run.owned(serving.grpc);
@@ -149,7 +144,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
     }
     await new Promise<void>((done) => server!.stop(() => done()));
     await Promise.all([clients, peers, probes, login, times].map((each) => each.close()));
-    await Promise.all([endTraces(), audit.close()]);
+    await closeMethods();
     directoryLock.release();
     clearInterval(background.alive);
     log.info("closed etcd server", fields);

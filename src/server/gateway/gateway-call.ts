@@ -1,6 +1,7 @@
 // One call by JSON: what a method's handler sees is the same as of a gRPC call.
 import { Code } from "../../core/errors/index.ts";
 import {
+  type CallUsage,
   type CancelReason,
   type Metadata,
   type MethodCounts,
@@ -31,6 +32,7 @@ export class GatewayCall implements ServerCall {
   readonly deadlineMs: number | undefined;
   readonly peer: Peer;
   context: unknown = undefined;
+  usage: CallUsage | undefined = undefined;
   ended = false;
   onCancel: ((reason: CancelReason) => void) | undefined = undefined;
   onDrain: (() => void) | undefined = undefined;
@@ -77,14 +79,14 @@ export class GatewayCall implements ServerCall {
   reply(message: Uint8Array): void {
     if (this.ended) return;
     const json = toJson(this.#route.response, message);
-    if (this.#counts !== undefined) this.#counts.sent++;
+    this.#countSent(message.length);
     this.#finish(Code.OK);
     this.#exchange.answer(200, answeredFields, json);
   }
 
   send(message: Uint8Array): boolean {
     if (this.ended) return true;
-    if (this.#counts !== undefined) this.#counts.sent++;
+    this.#countSent(message.length);
     this.#begin();
     this.#exchange.line(`{"result":${toJson(this.#route.response, message, true)}}\n`);
     return this.#isBelowMark();
@@ -95,7 +97,7 @@ export class GatewayCall implements ServerCall {
     const { response, responseStream } = this.#route;
     const writer = (this.#writer ??= new JsonWriter(partBytesExpected));
     if (total !== undefined) {
-      if (this.#counts !== undefined) this.#counts.sent++;
+      this.#countSent(total);
       this.#begin();
       this.#partsLeft = total;
       if (responseStream) writer.json.text(`{"result":`);
@@ -133,6 +135,11 @@ export class GatewayCall implements ServerCall {
 
   resume(): void {
     this.onPause?.(false);
+  }
+
+  #countSent(length: number): void {
+    if (this.#counts !== undefined) this.#counts.sent++;
+    if (this.usage !== undefined) this.usage.sentBytes += length;
   }
 
   #begin(): void {

@@ -62,6 +62,7 @@ const servicePaths: Readonly<Record<string, Readonly<Record<string, readonly str
     Observe: ["election/observe"],
     Resign: ["election/resign"],
   },
+  "quoratepb.Traffic": { Traffic: ["quorate/traffic"] },
   "quoratepb.History": {
     RevisionTimes: ["quorate/revision/times"],
     RevisionAt: ["quorate/revision/at"],

@@ -3,7 +3,7 @@
 // family is zero until `MetricsRegistry.feed` gives it a source.
 export { addAlarmMetrics } from "./alarm-metrics.ts";
 export { etcdFamilies } from "./etcd-families.ts";
-export { counter, type Family, type Reader, type Sample } from "./family.ts";
+export { counter, type Family, gauge, type Reader, type Sample } from "./family.ts";
 export { addGrpcMetrics, methodCounts } from "./grpc-metrics.ts";
 export { addHandshakeMetrics } from "./handshake-metrics.ts";
 export { metricsListener, type Scrapes } from "./listener.ts";

@@ -19,9 +19,10 @@ import { LearnerGate } from "./learner-gate.ts";
 import { maintenanceMethods } from "./maintenance.ts";
 import type { MemoryBudget } from "./memory-budget.ts";
 import { WatchService } from "./watch.ts";
-import type { WatchPlace } from "./watch-options.ts";
+import type { WatchPlace, WatchServiceOptions } from "./watch-options.ts";
 
-export { ownPeer, userNameOf } from "./identity.ts";
+export { fail, headerOf } from "./context.ts";
+export { ownPeer, requireAdmin, tokenOf, userNameOf } from "./identity.ts";
 export { budgetBytesFor, type MemoryBudget, memoryBudget } from "./memory-budget.ts";
 export { monitorLeader } from "./leader-monitor.ts";
 export type { WatchPlace } from "./watch-options.ts";
@@ -44,6 +45,7 @@ export interface ServiceOptions extends KvOptions {
   readonly stopsOnDefrag?: boolean;
   readonly sha256: () => Digest;
   readonly memory?: MemoryBudget;
+  readonly watcherUsage?: WatchServiceOptions["usageOf"];
   readonly watchPlace?: WatchPlace | undefined;
   /** The times of revisions, where the member records them. */
   readonly timeline?: Timeline;
@@ -68,6 +70,7 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     fragmentBytesMax: options.maxRequestBytes + grpcOverheadBytes,
     place: options.watchPlace,
     pace: context.pace,
+    usageOf: options.watcherUsage,
     heldBytesMax: options.memory && options.memory.unreadStreams / 2,
     countRanges: (count) => (server.store.counts.ranges += count),
   });

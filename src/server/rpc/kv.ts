@@ -25,6 +25,7 @@ import {
   decodePutRequest,
   decodeRangeRequest,
   decodeTxnRequest,
+  type PutRequest,
   type RangeRequest,
   TooDeepError,
   type TxnRequest,
@@ -42,6 +43,10 @@ import { roundMs } from "./read-pace.ts";
 export interface KvOptions {
   readonly maxTxnOps: number;
   readonly maxRequestBytes: number;
+  readonly quotas?: {
+    /** Throws if a prefix is full. What it returns is to be called when the write is settled. */
+    reserve(write: PutRequest | TxnRequest): (() => void) | undefined;
+  };
 }
 
 /** The time of reading a longer value counts against its round. */
@@ -51,7 +56,7 @@ export function kvMethods(context: RpcContext, options: KvOptions): [string, Met
   return [
     ["/etcdserverpb.KV/Range", unary(context, decodeRangeRequest, range(context))],
     ["/etcdserverpb.KV/RangeStream", rangeStream(context, options)],
-    ["/etcdserverpb.KV/Put", put(context)],
+    ["/etcdserverpb.KV/Put", put(context, options)],
     ["/etcdserverpb.KV/DeleteRange", deleteRange(context)],
     ["/etcdserverpb.KV/Txn", txn(context, options)],
     ["/etcdserverpb.KV/Compact", compact(context)],
@@ -80,7 +85,7 @@ function whenReadable(
     }
   };
   const go = (): void => {
-    if (pace !== undefined) pace.run(attempt, call);
+    if (pace !== undefined) pace.run(() => measured(context, call, attempt), call);
     else if (context.keyPace.isFull) context.keyPace.later(attempt, call);
     else attempt();
   };
@@ -89,6 +94,15 @@ function whenReadable(
     if (error === undefined) go();
     else fail(context, call, error);
   });
+}
+
+/** Adds the time of a read to its client's account. */
+function measured({ server }: RpcContext, { usage }: ServerCall, read: () => void): void {
+  if (usage === undefined) return read();
+  const [beforeMs, startedMs] = [usage.readMs, server.clock.nowMs()];
+  read();
+  // This includes a first step that has added its own time.
+  usage.readMs = beforeMs + server.clock.nowMs() - startedMs;
 }
 
 const range =
@@ -257,10 +271,28 @@ function sendChunks(
   }
 }
 
-const put = (context: RpcContext): MethodHandler =>
+type Settle = (outcome: Settled) => void;
+
+/** Holds a write's growth against the limits of its prefixes until it is settled. */
+function withinQuotas(
+  { quotas }: KvOptions,
+  write: PutRequest | TxnRequest,
+  settle: Settle,
+): Settle {
+  const release = quotas?.reserve(write);
+  if (release === undefined) return settle;
+  return (outcome) => {
+    release();
+    settle(outcome);
+  };
+}
+
+const put = (context: RpcContext, options: KvOptions): MethodHandler =>
   unary(context, decodePutRequest, (call, request, bytes) => {
     checkPutRequest(request);
-    context.server.writes.put(request, bytes, replying(context, call), identify(context, call));
+    const info = identify(context, call);
+    const settle = withinQuotas(options, request, replying(context, call));
+    context.server.writes.put(request, bytes, settle, info);
   });
 
 const deleteRange = (context: RpcContext): MethodHandler =>
@@ -283,11 +315,16 @@ function writeWhenAdmitted(
   context: RpcContext,
   call: ServerCall,
   bytes: number,
-  propose: (settle: (outcome: Settled) => void) => void,
+  propose: (settle: Settle) => void,
 ): void {
-  context.admission.admit(call, { kind: "write", bytes }, (permit) =>
-    propose(replying(context, call, permit)),
-  );
+  context.admission.admit(call, { kind: "write", bytes }, (permit) => {
+    try {
+      propose(replying(context, call, permit));
+    } catch (error) {
+      permit.release();
+      fail(context, call, error);
+    }
+  });
 }
 
 /** One that nests too deep for us has, for etcd, too many operations. */
@@ -308,12 +345,14 @@ function txn(context: RpcContext, options: KvOptions): MethodHandler {
       const info = identify(context, call);
       const answerBytes = txnAnswerBytes(server, request);
       if (answerBytes <= wholeBytesMax) {
-        return server.writes.txn(request, bytes, replying(context, call), info);
+        const settle = withinQuotas(options, request, replying(context, call));
+        return server.writes.txn(request, bytes, settle, info);
       }
       const own = ownBytes(bytes);
-      return writeWhenAdmitted(context, call, answerBytes, (settle) =>
-        server.writes.txn(decodeTxnRequest(own), own, settle, info),
-      );
+      return writeWhenAdmitted(context, call, answerBytes, (settle) => {
+        const kept = decodeTxnRequest(own);
+        server.writes.txn(kept, own, withinQuotas(options, kept, settle), info);
+      });
     }
     const isSerializable = isSerializableTxn(request);
     const own = decodeTxnRequest(ownBytes(bytes));

@@ -12,6 +12,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { ServerCall, Status } from "../../io/grpc/index.ts";
 import type { WatchSink, WatchStream, EventRun } from "../../core/mvcc/watch/index.ts";
+import { WatcherAccounts } from "./watcher-accounts.ts";
 import { type ResponsePiece, RunResponses } from "./watch-response.ts";
 import type { WatchPlace, WatchServiceOptions } from "./watch-options.ts";
 
@@ -36,6 +37,7 @@ export class WatchCall implements WatchSink {
   readonly call: ServerCall;
   readonly #service: WatchOwner;
   readonly #watchers: WatchStream;
+  #accounts: WatcherAccounts | undefined;
   /** The carrier said it holds enough, and `onDrain` will follow. */
   #full = false;
   /** Requests wait, because the client does not read our answers. */
@@ -98,6 +100,7 @@ export class WatchCall implements WatchSink {
     const { place } = this.#service.options;
     place?.reach("beforeSendWatchResponse", (ms) => this.#hold(place, ms));
     if (run.previousReads > 0) this.#service.options.countRanges?.(run.previousReads);
+    this.#accounts?.countEvents(watchId, run.byteLength);
     const { carried } = run;
     let responses: RunResponses;
     if (carried instanceof RunResponses) responses = carried;
@@ -126,6 +129,7 @@ export class WatchCall implements WatchSink {
   }
 
   compacted(watchId: number, compactedRevision: number): void {
+    this.#accounts?.remove(watchId);
     // etcd leaves reason and header revision empty here (sendLoop in v3rpc/watch.go).
     this.#answer({ watchId, canceled: true, compactRevision: compactedRevision }, 0);
   }
@@ -146,6 +150,7 @@ export class WatchCall implements WatchSink {
     this.call.onCancel = undefined;
     this.#service.release(this, this.#heldBytes);
     this.#watchers.close();
+    this.#accounts?.clear();
     if (!this.call.ended) this.call.end({ code: status.code, message: status.message });
   }
 
@@ -168,6 +173,9 @@ export class WatchCall implements WatchSink {
       fragment: request.fragment,
     });
     if (refused !== undefined) return this.#refuse(refused);
+    const usage = options.usageOf?.(this.call, key);
+    if (usage !== undefined)
+      (this.#accounts ??= new WatcherAccounts(this.call)).add(watchId, usage);
     this.#answer({ watchId, created: true }, options.currentRevision());
   }
 
@@ -178,6 +186,7 @@ export class WatchCall implements WatchSink {
 
   #cancel(watchId: number): void {
     if (!this.#watchers.cancel(watchId)) return;
+    this.#accounts?.remove(watchId);
     this.#answer({ watchId, canceled: true }, this.#service.options.currentRevision());
   }
 

@@ -1,6 +1,6 @@
 // What the Watch service is given by its member.
 import type { ResponseHeader } from "../../core/proto/index.ts";
-import type { ServerCall } from "../../io/grpc/index.ts";
+import type { CallUsage, ServerCall } from "../../io/grpc/index.ts";
 import type { WatchHub } from "../../core/mvcc/watch/index.ts";
 import type { ReadPace } from "./read-pace.ts";
 import type { LeaderStreams } from "./leader-streams.ts";
@@ -37,6 +37,8 @@ export interface WatchServiceOptions {
   readonly pace: ReadPace;
   /** etcd counts each previous value of an event in etcd_mvcc_range_total. */
   readonly countRanges?: (count: number) => void;
+  /** The account under which a watcher of this key counts. */
+  readonly usageOf?: ((call: ServerCall, key: Uint8Array) => CallUsage) | undefined;
   /** A request of no kind this version knows; it is otherwise ignored. */
   readonly onUnknownRequest?: (call: ServerCall) => void;
 }

@@ -20,6 +20,7 @@ const icons = {
   access: "M10 3a3 3 0 1 0 .01 0M4 17c0-7 12-7 12 0",
   cluster: "M3 3h14v6H3zM3 11h14v6H3zM6 6h1M6 14h1",
   charts: "M3 3v14h14M6 12l3-4 3 3 4-6",
+  traffic: "M3 7h13l-3-3M17 13H4l3 3",
   play: "M6 4l10 6-10 6z",
   pause: "M7 4v12M13 4v12",
   undo: "M7 4 3 8l4 4M3 8h9a4 4 0 0 1 0 8h-2",

@@ -14,7 +14,7 @@ function switchTheme(): void {
 }
 
 const shortcuts = {
-  "1 … 8": "Go to a view",
+  "1 … 9": "Go to a view",
   "/": "Search",
   "j k ↓ ↑": "Move through a list",
   "→ ←": "Open or close a folder",

@@ -1,0 +1,156 @@
+// Finds the flow of each call. Clients choose addresses and keys, so every dimension has a limit,
+// beyond which calls are counted more coarsely.
+import { bytesFromLatin1, emptyBytes } from "../../base/index.ts";
+import type { ServerCall } from "../../io/grpc/index.ts";
+import { Client, Flow } from "./flow.ts";
+import { keySpan } from "./request-key.ts";
+
+export const connectionsMax = 4096;
+/** Hosts beyond that, each counted as one connection. */
+const hostsMax = 256;
+const flowsMax = 8192;
+/** A connection with so many flows gets prefixes of one segment, and with twice as many none. */
+export const connectionFlowsMax = 64;
+const prefixBytesMax = 64;
+const slash = 0x2f;
+/** Stands for the addresses or prefixes that are not told apart. */
+const others = "*";
+
+export interface Method {
+  readonly name: string;
+  readonly id: number;
+}
+
+interface Connection {
+  readonly address: string;
+  /** By a hash of client, method and prefix. */
+  readonly flows: Map<number, Flow>;
+  /** Who made the last call, and the credentials that showed it. */
+  client: Client | undefined;
+  token: string | undefined;
+  commonName: string | undefined;
+}
+
+export interface Identities {
+  /** The call's token, while auth is on. */
+  tokenOf(call: ServerCall): string | undefined;
+  /** The user of that token, if it is valid. */
+  userOf(call: ServerCall): string | undefined;
+}
+
+const hostOf = (address: string): string => address.replace(/:[\d*]+$/, "");
+
+export class FlowTable {
+  readonly flows = new Set<Flow>();
+  readonly #identities: Identities;
+  readonly #connections = new Map<string, Connection>();
+  readonly #clients = new Map<string, Client>();
+  #clientIds = 0;
+
+  constructor(identities: Identities) {
+    this.#identities = identities;
+  }
+
+  /** The flow of a call whose key is `keySpan` within `bytes`. */
+  flowOf(call: ServerCall, method: Method, bytes: Uint8Array): Flow {
+    const connection = this.#connections.get(call.peer.address) ?? this.#connect(call.peer.address);
+    const client = this.#clientOf(call, connection);
+    const { flows } = connection;
+    const seed = Math.imul(client.id * 256 + method.id, 0x9e3779b1);
+    const { start } = keySpan;
+    for (let segments = 2; segments > 0; segments--) {
+      const end = prefixEndIn(bytes, segments);
+      const hash = hashOf(seed, bytes, start, end);
+      const known = flows.get(hash);
+      if (known !== undefined) return known;
+      if (flows.size >= (3 - segments) * connectionFlowsMax || this.flows.size >= flowsMax)
+        continue;
+      const prefix = start === end ? emptyBytes : new Uint8Array(bytes.subarray(start, end));
+      return this.#add(connection, hash, new Flow(client, connection.address, method.name, prefix));
+    }
+    const hash = ~hashOf(seed, bytes, 0, 0);
+    const prefix = (): Uint8Array => bytesFromLatin1(others);
+    return (
+      flows.get(hash) ??
+      this.#add(connection, hash, new Flow(client, connection.address, method.name, prefix()))
+    );
+  }
+
+  /** Advances the window of each flow, and forgets idle flows, connections and clients. */
+  advanceWindow(): void {
+    const used = new Set<Client | undefined>();
+    for (const connection of this.#connections.values()) {
+      for (const [hash, flow] of connection.flows) {
+        if (flow.advanceWindow()) {
+          used.add(flow.client);
+          continue;
+        }
+        connection.flows.delete(hash);
+        this.flows.delete(flow);
+      }
+      if (connection.flows.size === 0) this.#connections.delete(connection.address);
+      else used.add(connection.client);
+    }
+    for (const [key, client] of this.#clients) if (!used.has(client)) this.#clients.delete(key);
+  }
+
+  #add(connection: Connection, hash: number, flow: Flow): Flow {
+    connection.flows.set(hash, flow);
+    this.flows.add(flow);
+    return flow;
+  }
+
+  #connect(exact: string): Connection {
+    const connections = this.#connections;
+    let address = connections.size < connectionsMax ? exact : `${hostOf(exact)}:${others}`;
+    if (!connections.has(address) && connections.size >= connectionsMax + hostsMax)
+      address = others;
+    const connection = connections.get(address) ?? {
+      address,
+      flows: new Map(),
+      client: undefined,
+      token: undefined,
+      commonName: undefined,
+    };
+    connections.set(address, connection);
+    return connection;
+  }
+
+  #clientOf(call: ServerCall, connection: Connection): Client {
+    const token = this.#identities.tokenOf(call);
+    const { commonName } = call.peer;
+    const isSame = token === connection.token && commonName === connection.commonName;
+    if (isSame && connection.client !== undefined) return connection.client;
+    const user = token === undefined ? undefined : this.#identities.userOf(call);
+    const name = user ?? commonName ?? "";
+    const host = name === "" ? hostOf(connection.address) : "";
+    const key = `${host} ${name}`;
+    const client = this.#clients.get(key) ?? new Client(name, host, this.#clientIds++ & 0x3fffff);
+    this.#clients.set(key, client);
+    // A token that is unknown now may become valid when this member has caught up.
+    connection.token = user === undefined ? undefined : token;
+    connection.commonName = commonName;
+    connection.client = client;
+    return client;
+  }
+}
+
+/** Where the key's first segments end: `/registry/pods/` for two. A key without a slash has none. */
+function prefixEndIn(bytes: Uint8Array, segments: number): number {
+  const { start } = keySpan;
+  const limit = Math.min(keySpan.end, start + prefixBytesMax);
+  let end = start;
+  for (let at = start + 1, left = segments; at < limit && left > 0; at++) {
+    if (bytes[at] !== slash) continue;
+    end = at + 1;
+    left--;
+  }
+  return end;
+}
+
+/** FNV-1a, cut to a small integer. Two flows of a connection that collide are counted as one. */
+function hashOf(seed: number, bytes: Uint8Array, start: number, end: number): number {
+  let hash = seed;
+  for (let at = start; at < end; at++) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
+  return hash >>> 2;
+}

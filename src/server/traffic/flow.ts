@@ -1,0 +1,123 @@
+import type { CallUsage } from "../../io/grpc/index.ts";
+
+export interface Counts {
+  calls: number;
+  refusedCalls: number;
+  receivedBytes: number;
+  sentBytes: number;
+  readMs: number;
+  waitMs: number;
+}
+
+const countNames = [
+  "calls",
+  "refusedCalls",
+  "receivedBytes",
+  "sentBytes",
+  "readMs",
+  "waitMs",
+] as const;
+
+const noCounts = (): Counts => ({
+  calls: 0,
+  refusedCalls: 0,
+  receivedBytes: 0,
+  sentBytes: 0,
+  readMs: 0,
+  waitMs: 0,
+});
+
+// Writes are applied in batches and answers leave in batches, so their time is estimated from sizes.
+const msPerCall = 0.01;
+const msPerReceivedByte = 4e-6;
+const msPerSentByte = 1e-6;
+
+/** The least that a request of this length costs. */
+export const requestCostMs = (bytes: number): number => msPerCall + bytes * msPerReceivedByte;
+
+/** Measured time of reads, and estimated time of the rest. */
+export const costMsOf = ({ calls, receivedBytes, sentBytes, readMs }: Counts): number =>
+  calls * msPerCall + receivedBytes * msPerReceivedByte + sentBytes * msPerSentByte + readMs;
+
+/** A user, or else a certificate, or else a host. */
+export class Client {
+  /** The user's name or the certificate's common name; empty for a client that is known by its host. */
+  readonly name: string;
+  readonly host: string;
+  /** Distinguishes the flows of several users on one connection. */
+  readonly id: number;
+  /** The sum of its flows' `recentMs`. */
+  recentMs = 0;
+  /** Its flows that have calls in the fair queue. */
+  waitingFlows = 0;
+
+  constructor(name: string, host: string, id: number) {
+    this.name = name;
+    this.host = host;
+    this.id = id;
+  }
+}
+
+/** The calls of one client on one connection, to one method and key prefix. Counts only grow. */
+export class Flow implements CallUsage, Counts {
+  readonly client: Client;
+  readonly address: string;
+  readonly method: string;
+  readonly prefix: Uint8Array;
+  calls = 0;
+  refusedCalls = 0;
+  receivedBytes = 0;
+  sentBytes = 0;
+  readMs = 0;
+  waitMs = 0;
+  watchers = 0;
+  unreadBytes = 0;
+  isLight = true;
+  /** Cost and calls of the last ticks. Each tick halves them. */
+  recentMs = 0;
+  recentCalls = 0;
+  /** The fair queue's virtual time at which its calls so far are paid for. */
+  finishTag = 0;
+  #atTick = { costMs: 0, calls: 0, waitMs: 0 };
+  /** The counts when the report's window began, and when its second half began. */
+  #atWindow = noCounts();
+  #atHalf = noCounts();
+
+  constructor(client: Client, address: string, method: string, prefix: Uint8Array) {
+    this.client = client;
+    this.address = address;
+    this.method = method;
+    this.prefix = prefix;
+  }
+
+  /** What its calls have cost lately, on average. */
+  get callMs(): number {
+    return this.recentMs / Math.max(1, this.recentCalls);
+  }
+
+  /** Updates the recent figures, and returns what was added since the last tick. */
+  tick(): { costMs: number; waitMs: number } {
+    const before = this.#atTick;
+    this.#atTick = { costMs: costMsOf(this), calls: this.calls, waitMs: this.waitMs };
+    const costMs = this.#atTick.costMs - before.costMs;
+    this.recentMs = this.recentMs / 2 + costMs;
+    this.recentCalls = this.recentCalls / 2 + this.calls - before.calls;
+    return { costMs, waitMs: this.waitMs - before.waitMs };
+  }
+
+  /** The counts within the report's window. */
+  inWindow(): Counts {
+    const counts = noCounts();
+    for (const name of countNames) counts[name] = this[name] - this.#atWindow[name];
+    return counts;
+  }
+
+  /** Drops the older half of the window. Returns false if nothing is left to report. */
+  advanceWindow(): boolean {
+    this.#atWindow = this.#atHalf;
+    this.#atHalf = noCounts();
+    for (const name of countNames) this.#atHalf[name] = this[name];
+    const isActive = countNames.some((name) => this[name] !== this.#atWindow[name]);
+    return isActive || this.watchers > 0 || this.unreadBytes > 0;
+  }
+}

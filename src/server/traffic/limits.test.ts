@@ -1,0 +1,40 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseLimits } from "./limits.ts";
+import { UserRates } from "./user-rates.ts";
+
+test("sizes take decimal and binary units, and an absent limit is none", () => {
+  const limits = parseLimits({
+    prefixes: { "/a/": { bytes: "1.5MB" }, "/b/": { bytes: "2 KiB", keys: "0" } },
+  });
+  assert.deepEqual(limits.prefixes, [
+    { prefix: "/a/", bytesMax: 1_500_000, keysMax: Infinity },
+    { prefix: "/b/", bytesMax: 2048, keysMax: 0 },
+  ]);
+});
+
+test("a mistake in the file is named", () => {
+  for (const [document, message] of [
+    [[], /the file is no mapping/],
+    [{ prefix: {} }, /has "prefix", but takes only prefixes and users/],
+    [{ prefixes: { a: { byte: "1" } } }, /prefix "a" has "byte"/],
+    [{ prefixes: { a: { bytes: "5 parsecs" } } }, /bytes of prefix "a" must be a size/],
+    [{ prefixes: { a: { keys: "-1" } } }, /keys of prefix "a" must be a number of 0 or more/],
+    [{ prefixes: { "": { keys: "1" } } }, /a prefix is empty/],
+    [{ users: { u: "5" } }, /user "u" is no mapping/],
+  ] as const) {
+    assert.throws(() => parseLimits(document), message);
+  }
+});
+
+test("a user gets a second's calls at once, then its rate, and others are not counted", () => {
+  const rates = new UserRates(new Map([["ci", 10]]), 0);
+  const taken = (name: string, nowMs: number): number =>
+    Array.from({ length: 50 }, () => rates.take(name, { nowMs: () => nowMs })).filter(
+      (refusal) => !refusal,
+    ).length;
+  assert.deepEqual(
+    [taken("ci", 0), taken("ci", 500), taken("ci", 60_000), taken("other", 0)],
+    [10, 5, 10, 50],
+  );
+});

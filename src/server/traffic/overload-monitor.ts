@@ -1,0 +1,71 @@
+// Decides whether a member is overloaded, and logs who is to blame.
+import { formatDuration, humanSize, quoteBytes } from "../../base/index.ts";
+import type { TrafficRow } from "../../core/proto/index.ts";
+import type { Log } from "../../io/host/index.ts";
+
+/** The share of time that the main thread runs when it is saturated. */
+const busyShare = 0.8;
+/** Below this share for clients' calls, a saturated thread is busy with something else. */
+const clientShareMin = 0.1;
+/** A state must last so long before it counts. */
+const steadyMs = 2000;
+const logIntervalMs = 60_000;
+
+/** What happened since the last tick. */
+export interface Load {
+  readonly elapsedMs: number;
+  readonly cpuMs: number;
+  readonly costMs: number;
+  readonly waitMs: number;
+  /** Clients leave so much unread that their calls wait. */
+  readonly isBacklogged: boolean;
+}
+
+export class OverloadMonitor {
+  isOverloaded = false;
+  readonly #log: Log;
+  /** Rises with each tick under strain and falls with each other, between 0 and `steadyMs`. */
+  #strainMs = 0;
+  #sinceLogMs = Infinity;
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  tick(load: Load, heaviest: () => { row: TrafficRow | undefined; windowMs: number }): void {
+    const { elapsedMs, cpuMs, costMs, waitMs, isBacklogged } = load;
+    const isBusy = cpuMs >= busyShare * elapsedMs && costMs >= clientShareMin * elapsedMs;
+    // More waiting than time means that, on average, more than one call waited.
+    const isStrained = isBusy || waitMs > elapsedMs || isBacklogged;
+    // One stall of the process must not count as lasting strain.
+    const stepMs = Math.min(elapsedMs, steadyMs / 2);
+    this.#strainMs = Math.max(
+      0,
+      Math.min(steadyMs, this.#strainMs + (isStrained ? 1 : -1) * stepMs),
+    );
+    if (this.#strainMs === steadyMs) this.isOverloaded = true;
+    if (this.#strainMs === 0 && this.isOverloaded) {
+      this.isOverloaded = false;
+      // The next overload may have another cause, and is logged at once.
+      this.#sinceLogMs = Infinity;
+    }
+    this.#sinceLogMs += elapsedMs;
+    if (!this.isOverloaded || !isStrained || this.#sinceLogMs < logIntervalMs) return;
+    this.#sinceLogMs = 0;
+    const { row, windowMs } = heaviest();
+    if (row === undefined) return;
+    this.#log.warn("member is overloaded; heaviest client", {
+      client: row.user || row.host,
+      remote: row.address,
+      connections: row.connections,
+      method: row.method,
+      prefix: quoteBytes(row.prefix).slice(1, -1),
+      calls: row.calls,
+      received: humanSize(row.receivedBytes),
+      sent: humanSize(row.sentBytes),
+      unread: humanSize(row.unreadBytes),
+      cpu: formatDuration(Math.round(row.cpuUs / 1000)),
+      window: formatDuration(Math.round(windowMs)),
+    });
+  }
+}

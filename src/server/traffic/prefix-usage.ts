@@ -1,0 +1,121 @@
+// The keys and bytes below one prefix: counted once in steps, then kept current by a watcher.
+import { errors } from "../../core/errors/index.ts";
+import { prefixEnd, readCount, readEnd } from "../../base/index.ts";
+import { RangeStream } from "../../core/mvcc/index.ts";
+import type { EventRun, WatchSink, WatchStream } from "../../core/mvcc/watch/index.ts";
+import {
+  decodeEvent,
+  decodeKeyValue,
+  decodeRangeResponse,
+  makeRangeRequest,
+} from "../../core/proto/index.ts";
+import type { EtcdMember } from "../member/index.ts";
+
+export type UsageDeps = Pick<EtcdMember, "store" | "hub" | "clock" | "log">;
+
+const stepBytes = 512 * 1024;
+
+/** The bytes of a stored record's key and value. */
+export function sizeOfRecord(record: Uint8Array): number {
+  const { key, value } = decodeKeyValue(record);
+  return key.length + value.length;
+}
+
+export class PrefixUsage implements WatchSink {
+  readonly prefix: Uint8Array;
+  readonly ready = true;
+  keys = 0;
+  bytes = 0;
+  /** While this is false, `keys` and `bytes` are too low. */
+  isCounted = false;
+  /** Growth that proposed writes may bring. */
+  readonly pending = { keys: 0, bytes: 0 };
+  readonly #server: UsageDeps;
+  #scan: RangeStream | undefined;
+  #watchers: WatchStream | undefined;
+  #isClosed = false;
+
+  constructor(server: UsageDeps, prefix: Uint8Array) {
+    this.#server = server;
+    this.prefix = prefix;
+    this.#count();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#scan = undefined;
+    this.#watchers?.close();
+    this.#watchers = undefined;
+  }
+
+  events(_watchId: number, run: EventRun): void {
+    for (const frame of run.frames) {
+      readCount(frame, 1);
+      const { kv, prevKv } = decodeEvent(frame.subarray(readEnd));
+      const { key, value, version } = decodeKeyValue(kv!);
+      // A tombstone has version 0, and a new key version 1.
+      if (version > 0) this.#add(1, key.length + value.length);
+      if (prevKv !== undefined) this.#add(-1, -sizeOfRecord(prevKv));
+      else if (version !== 1) return this.compacted();
+    }
+  }
+
+  progress(): void {}
+
+  /** Changes were missed, so the prefix is counted again. */
+  compacted(): void {
+    if (!this.isCounted) return;
+    this.isCounted = false;
+    this.#server.clock.later(() => this.#count());
+  }
+
+  #add(keys: number, bytes: number): void {
+    this.keys += keys;
+    this.bytes += bytes;
+  }
+
+  #count(): void {
+    if (this.#isClosed) return;
+    this.#watchers?.close();
+    this.#watchers = undefined;
+    this.keys = 0;
+    this.bytes = 0;
+    const { store } = this.#server;
+    const request = makeRangeRequest({ key: this.prefix, rangeEnd: prefixEnd(this.prefix) });
+    this.#scan = new RangeStream(store, request, stepBytes);
+    this.#step(this.#scan, store);
+  }
+
+  #step(scan: RangeStream, store: UsageDeps["store"]): void {
+    if (scan !== this.#scan) return;
+    if (store !== this.#server.store) return this.#count();
+    try {
+      const { writer, headerRevision } = scan.next()!;
+      const { kvs } = decodeRangeResponse(writer.buffer.subarray(writer.start, writer.at));
+      for (const record of kvs) this.#add(1, sizeOfRecord(record));
+      writer.release();
+      if (headerRevision !== undefined) return this.#watchFrom(headerRevision + 1);
+      this.#server.clock.later(() => this.#step(scan, store));
+    } catch (error) {
+      if (error === errors.compacted()) return this.#count();
+      this.#server.log.error("failed to count the keys of a limited prefix", { error });
+    }
+  }
+
+  #watchFrom(startRevision: number): void {
+    this.#scan = undefined;
+    this.isCounted = true;
+    this.#watchers = this.#server.hub.openStream(this);
+    this.#watchers.create({
+      key: this.prefix,
+      rangeEnd: prefixEnd(this.prefix),
+      startRevision,
+      watchId: 0,
+      noPut: false,
+      noDelete: false,
+      previousKv: true,
+      progressNotify: false,
+      fragment: false,
+    });
+  }
+}

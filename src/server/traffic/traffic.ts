@@ -1,0 +1,252 @@
+import { ownBytes } from "../../base/index.ts";
+import {
+  decodeTrafficRequest,
+  encodeTrafficResponse,
+  type TrafficRow,
+} from "../../core/proto/index.ts";
+import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
+import type { EtcdMember } from "../member/index.ts";
+import { fail, headerOf, requireAdmin, tokenOf, userNameOf } from "../rpc/index.ts";
+import { FairQueue } from "./fair-queue.ts";
+import { costMsOf, type Flow, requestCostMs } from "./flow.ts";
+import { FlowTable, type Method } from "./flow-table.ts";
+import type { Limits } from "./limits.ts";
+import { OverloadMonitor } from "./overload-monitor.ts";
+import { PrefixQuotas } from "./prefix-quotas.ts";
+import { type Dimension, dimensionsOf, heaviestOf, rowsOf } from "./report.ts";
+import { findKey, type KeyPaths, keyPathsByMethod, keySpan } from "./request-key.ts";
+import { UserRates } from "./user-rates.ts";
+
+/** `Traffic.tick` is to be called this often. */
+export const trafficTickMs = 500;
+/** A report covers between one and two of these. */
+const halfWindowMs = 5000;
+const rowsMax = 1000;
+/** A flow or client is light if the heaviest costs this many times more. */
+const lightFactor = 8;
+/** A flow whose recent cost is below this is light in any case. It is 1 % of a core. */
+const lightMs = 10;
+/** A flow counts as present until its last call has been halved this far: for two seconds. */
+const presentCallsMin = 1 / 16;
+/** Processor time beyond this multiple of the calls' cost went to other work. */
+const cpuPerCostMax = 20;
+
+/** Only these wait for their share or count against a rate. Leases, health and the rest go first. */
+const sharedMethods: ReadonlySet<string> = new Set(["Range", "Put", "DeleteRange", "Txn"]);
+
+export interface TrafficDeps {
+  readonly server: EtcdMember;
+  /** Processor time of the main thread so far. */
+  readonly cpuMs: () => number;
+  /** With this much unread by clients, their calls wait. */
+  readonly unreadBytesMax: number;
+}
+
+interface Mark {
+  readonly nowMs: number;
+  readonly cpuMs: number;
+}
+
+/** Accounts for the calls of a member's clients, and decides when each begins. */
+export class Traffic {
+  readonly quotas: PrefixQuotas;
+  /** Time that calls have waited, in all. */
+  waitMs = 0;
+  readonly #deps: TrafficDeps;
+  readonly #table: FlowTable;
+  readonly #queue: FairQueue;
+  readonly #monitor: OverloadMonitor;
+  readonly #methods = new Map<string, Method>();
+  #rates: UserRates | undefined;
+  #atTick: Mark;
+  #atHalf: Mark;
+  #atWindow: Mark;
+
+  constructor(deps: TrafficDeps) {
+    const { server } = deps;
+    this.#deps = deps;
+    this.#table = new FlowTable({
+      tokenOf: (call) => (server.auth.isEnabled ? tokenOf(call) : undefined),
+      userOf: (call) => userNameOf(deps, call),
+    });
+    this.#queue = new FairQueue(server.clock);
+    this.#monitor = new OverloadMonitor(server.log);
+    this.quotas = new PrefixQuotas(server);
+    this.#atTick = this.#mark();
+    this.#atHalf = this.#atTick;
+    this.#atWindow = this.#atTick;
+  }
+
+  get isOverloaded(): boolean {
+    return this.#monitor.isOverloaded;
+  }
+
+  /** The time that `rows` covers. */
+  get windowMs(): number {
+    return Math.max(1, this.#deps.server.clock.nowMs() - this.#atWindow.nowMs);
+  }
+
+  rows(groupBy: readonly Dimension[]): TrafficRow[] {
+    return rowsOf(this.#table.flows, groupBy, this.#cpuPerCost());
+  }
+
+  setLimits({ prefixes, callsPerSecond }: Limits): void {
+    const nowMs = this.#deps.server.clock.nowMs();
+    this.#rates = callsPerSecond.size > 0 ? new UserRates(callsPerSecond, nowMs) : undefined;
+    this.quotas.set(prefixes);
+  }
+
+  /** Puts the accounting before each method, and adds the method that reports it. */
+  wrap(methods: ReadonlyMap<string, MethodHandler>): ReadonlyMap<string, MethodHandler> {
+    const wrapped = new Map<string, MethodHandler>();
+    for (const [path, handler] of methods) {
+      const method = this.#method(path.slice(path.lastIndexOf("/") + 1));
+      const isUnary = handler.kind === "unary";
+      wrapped.set(path, isUnary ? this.#unary(method, handler) : this.#stream(method, handler));
+    }
+    return wrapped.set("/quoratepb.Traffic/Traffic", {
+      kind: "unary",
+      handle: (call, request) => this.#report(call, request),
+    });
+  }
+
+  /** The flow under which a watcher of this key counts. */
+  watcherFlow(call: ServerCall, key: Uint8Array): Flow {
+    keySpan.start = 0;
+    keySpan.end = key.length;
+    return this.#table.flowOf(call, this.#method("Watch"), key);
+  }
+
+  tick(): void {
+    const [before, now] = [this.#atTick, this.#mark()];
+    this.#atTick = now;
+    const { costMs, waitMs, unreadBytes } = this.#tickFlows();
+    this.waitMs += waitMs;
+    const elapsedMs = now.nowMs - before.nowMs;
+    const isBacklogged = unreadBytes >= this.#deps.unreadBytesMax;
+    const load = { elapsedMs, cpuMs: now.cpuMs - before.cpuMs, costMs, waitMs, isBacklogged };
+    this.#monitor.tick(load, () => ({ row: this.#heaviest(), windowMs: this.windowMs }));
+    if (now.nowMs - this.#atHalf.nowMs < halfWindowMs) return;
+    this.#atWindow = this.#atHalf;
+    this.#atHalf = now;
+    this.#table.advanceWindow();
+  }
+
+  /** Updates each flow's recent cost, and finds which are light. */
+  #tickFlows(): { costMs: number; waitMs: number; unreadBytes: number } {
+    const { flows } = this.#table;
+    const sums = { costMs: 0, waitMs: 0, unreadBytes: 0 };
+    let [flowMsMax, clientMsMax] = [0, 0];
+    for (const { client } of flows) client.recentMs = 0;
+    for (const flow of flows) {
+      const { costMs, waitMs } = flow.tick();
+      sums.costMs += costMs;
+      sums.waitMs += waitMs;
+      sums.unreadBytes += flow.unreadBytes;
+      flow.client.recentMs += flow.recentMs;
+      flowMsMax = Math.max(flowMsMax, flow.recentMs);
+      clientMsMax = Math.max(clientMsMax, flow.client.recentMs);
+    }
+    let hasLight = false;
+    for (const flow of flows) {
+      const isOutweighed =
+        flow.recentMs * lightFactor <= flowMsMax ||
+        flow.client.recentMs * lightFactor <= clientMsMax;
+      flow.isLight = isOutweighed || flow.client.recentMs < lightMs;
+      hasLight ||= isOutweighed && flow.recentCalls >= presentCallsMin;
+    }
+    this.#queue.isContended = hasLight && clientMsMax >= lightFactor * lightMs;
+    return sums;
+  }
+
+  #method(name: string): Method {
+    const method = this.#methods.get(name) ?? { name, id: this.#methods.size };
+    this.#methods.set(name, method);
+    return method;
+  }
+
+  #count(call: ServerCall, method: Method, paths: KeyPaths, request: Uint8Array): Flow {
+    findKey(request, paths);
+    const flow = this.#table.flowOf(call, method, request);
+    flow.calls++;
+    flow.receivedBytes += request.length;
+    return flow;
+  }
+
+  #unary(method: Method, handler: MethodHandler & { kind: "unary" }): MethodHandler {
+    const paths = keyPathsByMethod[method.name] ?? [];
+    const isShared = sharedMethods.has(method.name);
+    const queue = this.#queue;
+    const handle = (call: ServerCall, request: Uint8Array): void => {
+      const flow = this.#count(call, method, paths, request);
+      call.usage = flow;
+      if (isShared && this.#rates !== undefined && this.#isOverRate(call, flow)) return;
+      if (!isShared || !(queue.isContended || queue.size > 0)) return handler.handle(call, request);
+      const costMs = Math.max(flow.callMs, requestCostMs(request.length));
+      if (queue.admits(costMs)) return handler.handle(call, request);
+      const own = ownBytes(request);
+      queue.enqueue(flow, call, costMs, () => handler.handle(call, own));
+    };
+    return { kind: "unary", handle };
+  }
+
+  #stream(method: Method, handler: MethodHandler & { kind: "stream" }): MethodHandler {
+    const paths = keyPathsByMethod[method.name] ?? [];
+    const open = (call: ServerCall): RequestSink => {
+      const sink = handler.open(call);
+      const message = (request: Uint8Array): void => {
+        const flow = this.#count(call, method, paths, request);
+        // Unread bytes must be taken from the flow that they were added to. A watch picks its own.
+        if (call.bufferedBytes === 0 && method.name !== "Watch") call.usage = flow;
+        if (method.name === "RangeStream" && this.#isOverRate(call, flow)) return;
+        sink.message(request);
+      };
+      return { message, halfClose: () => sink.halfClose() };
+    };
+    return { ...handler, open };
+  }
+
+  #isOverRate(call: ServerCall, flow: Flow): boolean {
+    const refusal = this.#rates?.take(flow.client.name, this.#deps.server.clock);
+    if (refusal === undefined) return false;
+    flow.refusedCalls++;
+    call.end(refusal);
+    return true;
+  }
+
+  #report(call: ServerCall, bytes: Uint8Array): void {
+    try {
+      requireAdmin(this.#deps, call);
+      const request = decodeTrafficRequest(bytes);
+      const rows = this.rows(dimensionsOf(request.groupBy));
+      const limit = request.limit > 0 ? Math.min(request.limit, rowsMax) : rowsMax;
+      const response = encodeTrafficResponse({
+        header: headerOf(this.#deps),
+        windowMs: Math.ceil(this.windowMs),
+        rows: rows.slice(0, limit),
+        more: rows.length > limit,
+        culprit: this.isOverloaded ? this.#heaviest() : undefined,
+        quotas: this.quotas.report(),
+      });
+      call.reply(response);
+    } catch (error) {
+      fail(this.#deps, call, error);
+    }
+  }
+
+  #heaviest(): TrafficRow | undefined {
+    return heaviestOf(this.#table.flows, this.#cpuPerCost());
+  }
+
+  /** The main thread's processor time is divided among the flows in proportion to their cost. */
+  #cpuPerCost(): number {
+    let costMs = 0;
+    for (const flow of this.#table.flows) costMs += costMsOf(flow.inWindow());
+    const cpuMs = this.#deps.cpuMs() - this.#atWindow.cpuMs;
+    return costMs > 0 && cpuMs > 0 ? Math.min(cpuPerCostMax, cpuMs / costMs) : 1;
+  }
+
+  #mark(): Mark {
+    return { nowMs: this.#deps.server.clock.nowMs(), cpuMs: this.#deps.cpuMs() };
+  }
+}

@@ -1,0 +1,126 @@
+// The limits of --quorate-limits-file, on a real member.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { Code, connect, type Etcd } from "../../src/client/index.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { outputOf } from "../operations/quorate.ts";
+import { patienceMs } from "../patience.ts";
+import { untilTrue } from "../until.ts";
+import { Connection, list, times } from "./connection.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-limits-"));
+const path = join(folder, "limits.yaml");
+const flags = [`--quorate-limits-file=${path}`, "--bcrypt-cost=4"];
+let member: ServerProcess;
+let etcd: Etcd;
+
+before(async () => {
+  writeFileSync(path, "prefixes:\n  /few/: { keys: 10 }\n  /small/: { bytes: 10kB }\n");
+  member = await ServerProcess.start({ kind: "quorate", flags });
+  etcd = connect({ endpoints: [member.endpoint], timeoutMs: patienceMs });
+});
+
+after(async () => {
+  etcd.close();
+  await member.dispose();
+  rmSync(folder, { recursive: true });
+});
+
+const usage = async (): Promise<string> =>
+  (await etcd.traffic.report()).quotas
+    .map((one) => one.isCounted && `${one.keys} ${one.bytes}`)
+    .join();
+
+const post = async (method: string, request: object): Promise<string> => {
+  const init = { method: "POST", body: JSON.stringify(request) };
+  return (await fetch(`http://${member.endpoint}/v3/${method}`, init)).text();
+};
+
+async function rewrite(text: string, logged = "applied limits"): Promise<void> {
+  const count = (): number => member.log.split(logged).length;
+  const countBefore = count();
+  writeFileSync(path, text);
+  await untilTrue("the file is read again", () => count() > countBefore);
+}
+
+test("writes that arrive together fill a prefix exactly, and others are not stopped", async () => {
+  const puts = await Promise.allSettled(times(50, (at) => etcd.put(`/few/${10 + at}`, "v")));
+  assert.equal(puts.filter(({ status }) => status === "fulfilled").length, 10);
+  const refusal = {
+    code: Code.ResourceExhausted,
+    message: /prefix "\/few\/" would exceed its limit of 10 keys/,
+  };
+  await assert.rejects(etcd.put("/few/more", "v"), refusal);
+  await etcd.put("/few/10", "w");
+  await etcd.put("/fewer", "v");
+  assert.equal(await usage(), "10 80,0 0");
+});
+
+test("either branch of a transaction counts, and a deletion beside a put makes room", async () => {
+  const put = { request_put: { key: btoa("/few/99"), value: btoa("v") } };
+  const remove = { request_delete_range: { key: btoa("/few/11") } };
+  const other = { request_put: { key: btoa("/few/98") } };
+  assert.match(
+    await post("kv/txn", { failure: [{ request_txn: { success: [put] } }] }),
+    /would exceed/,
+  );
+  assert.match(await post("kv/txn", { success: [remove, remove, put, other] }), /would exceed/);
+  assert.match(await post("kv/txn", { success: [remove, put] }), /"succeeded":true/);
+});
+
+test("a full prefix may shrink, and the end of a lease makes room", async () => {
+  await post("lease/grant", { ID: 7, TTL: 600 });
+  await post("kv/put", { key: btoa("/small/a"), value: btoa("v".repeat(9000)), lease: 7 });
+  await etcd.put("/small/b", "v".repeat(900));
+  await assert.rejects(etcd.put("/small/b", "v".repeat(1000)), /limit of 10 kB/);
+  await etcd.put("/small/b", "v".repeat(92));
+  await post("lease/revoke", { ID: 7 });
+  await etcd.put("/small/c", "v".repeat(8992));
+  assert.equal(await usage(), "10 80,2 9100");
+  assert.match(await outputOf(etcd, "traffic"), /\/small\/ .* 2 .* 9\.1 kB .* 10 kB/);
+});
+
+test("usage is counted again after a restart", async () => {
+  await member.end("SIGTERM");
+  await member.restart();
+  await untilTrue("the prefixes are counted", async () => (await usage()) === "10 80,2 9100");
+});
+
+test("limits change without a restart, and a bad file changes nothing", async () => {
+  await rewrite("prefixes: { /few/: { key: 1 } }", "failed to reload limits");
+  await assert.rejects(etcd.put("/few/more", "v"), /limit of 10 keys/);
+  await rewrite("prefixes: { /small/: { bytes: 1 } }");
+  await etcd.put("/few/more", "v");
+  await etcd.put("/small/c", "shorter");
+  await etcd.delete("/small/b");
+  assert.equal(await usage(), "1 15");
+});
+
+test("a user over its rate is refused, and can still keep its leases", async () => {
+  await rewrite("users: { root: { calls-per-second: 0.001 } }");
+  await etcd.auth.addUser("root", "secret");
+  await etcd.auth.grantRole("root", "root");
+  await etcd.auth.enable();
+  const login = await post("auth/authenticate", { name: "root", password: "secret" });
+  using root = new Connection(member.endpoint, {
+    token: (JSON.parse(login) as { token: string }).token,
+  });
+  const [first, second] = [
+    await root.call("KV/Range", list("/")),
+    await root.call("KV/Range", list("/")),
+  ];
+  assert.deepEqual([first.code, second.code], [Code.OK, Code.ResourceExhausted]);
+  assert.equal(second.message, 'quorate: user "root" is over its limit of 0.001 calls a second');
+  assert.equal((await root.call("Lease/LeaseGrant", Uint8Array.of(8, 60))).code, Code.OK);
+});
+
+test("a member does not start with a file that it cannot use", async () => {
+  writeFileSync(path, "prefixes: { /a/: { bytes: lots } }");
+  await assert.rejects(
+    ServerProcess.start({ kind: "quorate", flags }),
+    /quorate-limits-file .* must be a size/,
+  );
+});

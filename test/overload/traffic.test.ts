@@ -1,0 +1,108 @@
+// Who calls a member, as the API, the command, the log and the metrics tell it.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { latin1FromBytes } from "../../src/base/index.ts";
+import { connect } from "../../src/client/index.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { outputOf, quorate, refusalOf } from "../operations/quorate.ts";
+import { patienceMs } from "../patience.ts";
+import { untilTrue } from "../until.ts";
+import { Connection, list, times } from "./connection.ts";
+
+const metricsOf = async ({ endpoint }: ServerProcess): Promise<string> =>
+  (await fetch(`http://${endpoint}/metrics`)).text();
+
+test("reads, writes and watchers are counted by prefix, over gRPC and JSON", async () => {
+  await using member = await ServerProcess.start({ kind: "quorate" });
+  await using etcd = connect({ endpoints: [member.endpoint], timeoutMs: patienceMs });
+  const stop = new AbortController();
+  for (const prefix of ["/app/quiet/", "/app/busy/"]) {
+    const watch = etcd.watch({ prefix }, { signal: stop.signal })[Symbol.asyncIterator]();
+    void watch.next().catch(() => {});
+  }
+  const rows = async () => (await etcd.traffic.report({ groupBy: ["method", "prefix"] })).rows;
+  const row = async (method: string, prefix: string) =>
+    (await rows()).find((one) => one.method === method && latin1FromBytes(one.prefix) === prefix);
+  const watchers = async (): Promise<number> =>
+    (await rows()).reduce((sum, one) => sum + one.watchers, 0);
+  await untilTrue("both watchers are counted", async () => (await watchers()) === 2);
+  await Promise.all(times(10, (at) => etcd.put(`/app/busy/${at}`, new Uint8Array(1000))));
+  const puts = (await row("Put", "/app/busy/"))!;
+  assert.deepEqual([puts.calls, Math.floor(puts.receivedBytes / 1000)], [10, 10]);
+  assert.ok((await row("Watch", "/app/busy/"))!.sentBytes > 10_000);
+  assert.ok((await row("Watch", "/app/quiet/"))!.sentBytes < 1000);
+  const body = JSON.stringify({ key: btoa("/app/busy/1") });
+  await (await fetch(`http://${member.endpoint}/v3/kv/range`, { method: "POST", body })).text();
+  assert.equal(Math.floor((await row("Range", "/app/busy/"))!.sentBytes / 1000), 1);
+  stop.abort();
+  await untilTrue("the watchers are gone", async () => (await watchers()) === 0);
+
+  await etcd.put("/\x1b[2J/k", "v");
+  assert.match(await outputOf(etcd, "traffic"), /127\.0\.0\.1 .* Put .*\\u\{1b\}\[2J\//);
+  assert.match(
+    await metricsOf(member),
+    /^quorate_traffic_client_calls_per_second{client="127.0.0.1"} /m,
+  );
+  assert.match(await refusalOf(etcd, "traffic", "--by=colour"), /--by takes client, address/);
+});
+
+test("a flood is named in the log and by the command, and with auth on only to root", async () => {
+  await using member = await ServerProcess.start({ kind: "quorate", flags: ["--bcrypt-cost=4"] });
+  const endpoints = [member.endpoint];
+  await using root = connect({
+    endpoints,
+    username: "root",
+    password: "secret",
+    timeoutMs: patienceMs,
+  });
+  {
+    await using setup = connect({ endpoints, timeoutMs: patienceMs });
+    await Promise.all(
+      times(100, (at) => setup.put(`/registry/pods/${at}`, new Uint8Array(10_000))),
+    );
+    for (const user of ["root", "crawler"]) await setup.auth.addUser(user, "secret");
+    await setup.auth.grantRole("root", "root");
+    await setup.auth.addRole("reader");
+    await setup.auth.allow("reader", "read", { prefix: "/" });
+    await setup.auth.grantRole("crawler", "reader");
+    await setup.auth.enable();
+  }
+  const body = JSON.stringify({ name: "crawler", password: "secret" });
+  const login = await fetch(`http://${member.endpoint}/v3/auth/authenticate`, {
+    method: "POST",
+    body,
+  });
+  using crawler = new Connection(member.endpoint, {
+    token: ((await login.json()) as { token: string }).token,
+  });
+  let isOver = false;
+  const flood = times(20, async () => {
+    while (!isOver) assert.equal((await crawler.call("KV/Range", list("/registry/pods/"))).code, 0);
+  });
+  try {
+    const line =
+      /overloaded; heaviest client.*"client":"crawler".*"method":"Range","prefix":"\/registry\/pods\/"/;
+    await untilTrue("the log names the client", () => line.test(member.log));
+    await root.put("/registry/leases/node", "alive");
+    const named =
+      /is overloaded; its heaviest client is crawler \(127.0.0.1:\d+\), with Range under \/registry\/pods\//;
+    assert.match(await outputOf(root, "traffic", "--user=root:secret"), named);
+    const metrics = await metricsOf(member);
+    assert.match(metrics, /^quorate_traffic_overloaded 1$/m);
+    assert.doesNotMatch(metrics, /crawler/);
+    const refused = await quorate(root, "traffic", "--user=crawler:secret");
+    assert.deepEqual([refused.status, refused.out], [1, ""]);
+    assert.match(refused.err, /permission denied/);
+  } finally {
+    isOver = true;
+    await Promise.all(flood);
+  }
+});
+
+test("a member of Go's etcd is reported as unknown, not as idle", async () => {
+  await using member = await ServerProcess.start({ kind: "etcd" });
+  assert.match(
+    await refusalOf({ endpoints: [member.endpoint] }, "traffic"),
+    /does not record traffic/,
+  );
+});
