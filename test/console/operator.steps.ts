@@ -66,13 +66,24 @@ async function charts({ page, go, inspect }: StepContext): Promise<void> {
   await inspect();
 }
 
-async function traffic({ page, etcd, go, hasTimes: isQuorate, inspect }: StepContext): Promise<void> {
+async function traffic({
+  page,
+  etcd,
+  go,
+  hasTimes: isQuorate,
+  inspect,
+}: StepContext): Promise<void> {
   await go("traffic");
   // A report covers only seconds, so a watcher keeps its row there.
   const stop = new AbortController();
-  const watch = etcd.watch({ prefix: "/<b>bold/" }, { signal: stop.signal })[Symbol.asyncIterator]();
+  const watch = etcd
+    .watch({ prefix: "/<b>bold/" }, { signal: stop.signal })
+    [Symbol.asyncIterator]();
   void watch.next().catch(() => {});
-  await sees(page.locator(".traffic"), isQuorate ? /Watch\s*\/<b>bold\// : /does not record traffic/);
+  await sees(
+    page.locator(".traffic"),
+    isQuorate ? /Watch\s*\/<b>bold\// : /does not record traffic/,
+  );
   stop.abort();
   await inspect();
 }

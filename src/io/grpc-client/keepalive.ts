@@ -7,6 +7,8 @@ export interface KeepaliveTimes {
   readonly timeMs: number;
   /** Silence after a ping before the connection is closed. */
   readonly timeoutMs: number;
+  /** Pings also while no call is open. */
+  readonly withoutCalls?: boolean;
 }
 
 /** Servers end connections that ping more often (ENHANCE_YOUR_CALM); grpc-go raises shorter times, too. */
@@ -41,7 +43,7 @@ export function keepAlive(times: KeepaliveTimes, host: KeepaliveHost): Keepalive
   let isDormant = false;
   const check = (): void => {
     if (isAlive()) return watch();
-    isDormant = !host.hasCalls();
+    isDormant = times.withoutCalls !== true && !host.hasCalls();
     if (isDormant) return;
     host.ping();
     cancel = host.after(times.timeoutMs, () => (isAlive() ? watch() : host.lost()));

@@ -5,7 +5,7 @@ import type { CallRequest, GrpcChannel } from "./channel.ts";
 
 /** The answer's bytes, the caller's own; rejects with an EtcdError that has the server's status. */
 export function callUnary(
-  channel: GrpcChannel,
+  channel: Pick<GrpcChannel, "open">,
   request: CallRequest,
   message: Uint8Array,
 ): Promise<Uint8Array> {

@@ -1,5 +1,5 @@
-// `etcd grpc-proxy start`: makes the real things and says when it serves.
-import { errorText } from "../../base/index.ts";
+// `etcd grpc-proxy start`: wires the proxy to sockets, TLS and the log.
+import { encodeUtf8, errorText } from "../../base/index.ts";
 import { join } from "node:path";
 import { every, type Log, redactArguments } from "../../io/host/index.ts";
 import { nodeClock, notifyReady, nodeLog } from "../../io/host/node/index.ts";
@@ -17,10 +17,15 @@ import {
   tlsInfoText,
 } from "../../io/http/index.ts";
 import { GrpcChannel, parseEndpoint } from "../../io/grpc-client/index.ts";
+import { withProfiles } from "../debugging/index.ts";
+import { proxyEndpoints } from "../tcpproxy/index.ts";
+import { logging } from "./call-log.ts";
 import { syncEndpoints } from "./endpoints.ts";
 import { parseProxyFlags, type ProxyFlags, proxyUsage } from "./flags.ts";
 import { GrpcProxy } from "./grpc-proxy.ts";
+import { namespaced } from "./namespace.ts";
 import { probes } from "./probes.ts";
+import { keepRegistered } from "./registry.ts";
 
 const dialTimeoutMs = 5_000;
 
@@ -46,26 +51,31 @@ async function start(flags: ProxyFlags, log: Log): Promise<void> {
   const listenInfo = await listenTlsOf(flags, log);
   const tls = listenInfo && (await ServerTls.load(listenInfo, { log, checksRemoteAddress: false }));
   const upstream = upstreamOf(flags, log);
+  const endpoints = await proxyEndpoints(flags.discovery, flags.endpoints, log);
   const channel = new GrpcChannel({
-    endpoints: flags.endpoints.map(parseEndpoint),
+    endpoints: endpoints.map(parseEndpoint),
     tls: upstream,
     dialTimeoutMs,
     receiveBytesMax: flags.receiveBytesMax,
     ...(flags.dialKeepalive && { keepalive: flags.dialKeepalive }),
   });
-  const http = probes({
+  const health = probes({
     cluster: channel,
     self: selfChannel(flags, listenInfo, log),
     dialer: new PeerClient({ dialTimeoutMs, ...(upstream && { tls: upstream }) }),
   });
-  const proxy = new GrpcProxy({ ...flags, channel, http, clock: nodeClock, tls });
+  const http = withProfiles({ enablePprof: flags.enablePprof, logLevel: "info" }, log, health);
+  const inner = flags.namespace === "" ? channel : namespaced(channel, encodeUtf8(flags.namespace));
+  const outer = flags.logsCalls ? logging(inner, nodeClock, log) : inner;
+  const proxy = new GrpcProxy({ ...flags, channel: outer, http, clock: nodeClock, tls });
   const address = flags.listenAddress;
   await proxy.listen(addressOf(address));
   log.info("listening for gRPC proxy client requests", { address });
   if (flags.autoSyncMs > 0) {
     every(nodeClock, flags.autoSyncMs, () => void syncEndpoints(channel, log));
   }
-  await listenForMetrics(flags, tls, http, log);
+  if (flags.registration) void keepRegistered(inner, flags.registration, { clock: nodeClock, log });
+  await listenForMetrics(flags, tls, health, log);
   log.info("started gRPC proxy", { address });
 }
 

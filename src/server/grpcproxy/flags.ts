@@ -2,10 +2,17 @@
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { parseDuration } from "../../base/index.ts";
 import { noTls, type TlsInfo, type TlsVersion } from "../../io/http/index.ts";
+import type { Discovery } from "../tcpproxy/index.ts";
+import type { Registration } from "./registry.ts";
 
 export interface ProxyFlags {
   readonly listenAddress: string;
   readonly endpoints: readonly string[];
+  readonly discovery: Discovery;
+  readonly namespace: string;
+  readonly registration: Registration | undefined;
+  readonly enablePprof: boolean;
+  readonly logsCalls: boolean;
   readonly autoSyncMs: number;
   readonly advertiseClientUrl: string;
   readonly metricsAddress: string;
@@ -13,7 +20,9 @@ export interface ProxyFlags {
   readonly sendBytesMax: number;
   readonly receiveBytesMax: number;
   readonly maxConcurrentStreams: number;
-  readonly dialKeepalive: { readonly timeMs: number; readonly timeoutMs: number } | undefined;
+  readonly dialKeepalive:
+    | { readonly timeMs: number; readonly timeoutMs: number; readonly withoutCalls?: true }
+    | undefined;
   readonly keepalive: {
     readonly minTimeMs: number;
     readonly timeMs: number;
@@ -53,20 +62,20 @@ const unbuilt = (name: string, kind: Kind, initial: string, usage: string): Prox
 
 const flags: readonly ProxyFlag[] = [
   flag("listen-addr", "string", "127.0.0.1:23790", "listen address"),
-  unbuilt("discovery-srv", "string", "", "domain whose SRV records name the endpoints"),
-  unbuilt("discovery-srv-name", "string", "", "suffix of the SRV service name"),
+  flag("discovery-srv", "string", "", "domain whose SRV records name the endpoints"),
+  flag("discovery-srv-name", "string", "", "suffix of the SRV service name"),
   flag("metrics-addr", "string", "", "another address for the HTTP part, as http://host:port"),
-  unbuilt("insecure-discovery", "bool", "false", "accept insecure SRV records"),
+  flag("insecure-discovery", "bool", "false", "accept insecure SRV records"),
   flag("endpoints", "strings", "127.0.0.1:2379", "members to call"),
   flag("endpoints-auto-sync-interval", "duration", "0s", "ask the cluster for them; 0 is never"),
   flag("dial-keepalive-time", "duration", "0s", "time between pings to a member; 0 is never"),
   flag("dial-keepalive-timeout", "duration", "20s", "wait for the answer to such a ping"),
-  unbuilt("permit-without-stream", "bool", "false", "ping without calls under way"),
+  flag("permit-without-stream", "bool", "false", "ping without calls under way"),
   flag("advertise-client-url", "string", "127.0.0.1:23790", "address advertised to clients"),
-  unbuilt("resolver-prefix", "string", "", "prefix to register this proxy under"),
-  unbuilt("resolver-ttl", "int", "0", "seconds such a registration lives"),
-  unbuilt("namespace", "string", "", "prefix to all keys"),
-  unbuilt("enable-pprof", "bool", "false", "serve /debug/pprof/"),
+  flag("resolver-prefix", "string", "", "prefix to register this proxy under"),
+  flag("resolver-ttl", "int", "0", "seconds such a registration lives"),
+  flag("namespace", "string", "", "prefix to all keys"),
+  flag("enable-pprof", "bool", "false", "serve /debug/pprof/"),
   flag("data-dir", "string", "default.proxy", "where certificates of --auto-tls are kept"),
   flag("max-send-bytes", "int", "1572864", "longest message handed on"),
   flag("max-recv-bytes", "int", "2147483647", "longest answer taken"),
@@ -88,7 +97,7 @@ const flags: readonly ProxyFlag[] = [
   flag("tls-max-version", "string", "", "TLS1.2, TLS1.3 or empty"),
   unbuilt("experimental-serializable-ordering", "bool", "false", "revisions never go back"),
   unbuilt("experimental-leasing-prefix", "string", "", "reads from a cache kept by leases"),
-  unbuilt("experimental-enable-grpc-logging", "bool", "false", "log every call"),
+  flag("experimental-enable-grpc-logging", "bool", "false", "log every call"),
   flag("debug", "bool", "false", "log at level debug"),
   flag("max-concurrent-streams", "int", "4294967295", "open streams of one connection"),
 ];
@@ -148,6 +157,16 @@ function read(text: (name: string) => string): ProxyFlags {
   const result: ProxyFlags = {
     listenAddress: text("listen-addr"),
     endpoints: list("endpoints"),
+    discovery: {
+      domain: text("discovery-srv"),
+      serviceName: text("discovery-srv-name"),
+      isInsecure: text("insecure-discovery") === "true",
+      caFile: text("cacert"),
+    },
+    namespace: text("namespace"),
+    registration: registrationOf(text, number("resolver-ttl")),
+    enablePprof: text("enable-pprof") === "true",
+    logsCalls: text("experimental-enable-grpc-logging") === "true",
     autoSyncMs: ms("endpoints-auto-sync-interval"),
     advertiseClientUrl: text("advertise-client-url"),
     metricsAddress: text("metrics-addr"),
@@ -156,7 +175,13 @@ function read(text: (name: string) => string): ProxyFlags {
     receiveBytesMax: number("max-recv-bytes") || Infinity,
     maxConcurrentStreams: number("max-concurrent-streams"),
     dialKeepalive:
-      dialMs > 0 ? { timeMs: dialMs, timeoutMs: ms("dial-keepalive-timeout") } : undefined,
+      dialMs > 0
+        ? {
+            timeMs: dialMs,
+            timeoutMs: ms("dial-keepalive-timeout"),
+            ...(text("permit-without-stream") === "true" && { withoutCalls: true }),
+          }
+        : undefined,
     keepalive: {
       minTimeMs: ms("grpc-keepalive-min-time"),
       timeMs: ms("grpc-keepalive-interval") || Infinity,
@@ -170,6 +195,18 @@ function read(text: (name: string) => string): ProxyFlags {
   };
   check(result, text, list("listen-cipher-suites"));
   return result;
+}
+
+function registrationOf(
+  text: (name: string) => string,
+  ttlSeconds: number,
+): Registration | undefined {
+  const [prefix, address] = [text("resolver-prefix"), text("advertise-client-url")];
+  if (prefix === "" && ttlSeconds > 0) throw new Error('invalid resolver-prefix ""');
+  if (prefix === "") return undefined;
+  if (ttlSeconds < 1) throw new Error(`invalid resolver-ttl ${ttlSeconds}`);
+  if (address === "") throw new Error('invalid advertise-client-url ""');
+  return { prefix, address, ttlSeconds };
 }
 
 function upstreamTlsOf(text: (name: string) => string): TlsInfo | undefined {

@@ -1,14 +1,15 @@
-// Calls handed on as bytes: whatever the client says goes up, whatever the member answers comes down.
+// Forwards calls as bytes, in both directions.
 import { Code } from "../../core/errors/index.ts";
 import { ownServiceDescriptors, serviceDescriptors } from "../../core/proto/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
-import type { CallRequest, ClientCall, GrpcChannel } from "../../io/grpc-client/index.ts";
+import type { CallRequest, ClientCall } from "../../io/grpc-client/index.ts";
+import type { Upstream } from "./upstream.ts";
 
 /** Request metadata that means something to etcd. */
 const metadataNames = ["token", "authorization", "hasleader", "client-api-version"];
 
 export interface ForwardingOptions {
-  readonly channel: GrpcChannel;
+  readonly channel: Upstream;
   readonly nowMs: () => number;
   /** The longest message handed on. */
   readonly sendBytesMax: number;

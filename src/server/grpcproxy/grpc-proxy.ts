@@ -6,7 +6,6 @@ import {
   makeMemberListResponse,
 } from "../../core/proto/index.ts";
 import { GrpcServer, type MethodHandler } from "../../io/grpc/index.ts";
-import type { GrpcChannel } from "../../io/grpc-client/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import {
   withNormalizedRequests,
@@ -17,9 +16,13 @@ import {
   type ServerTls,
 } from "../../io/http/index.ts";
 import { forwardingMethods } from "./forwarding.ts";
+import { registeredMembers, type Registration } from "./registry.ts";
+import type { Upstream } from "./upstream.ts";
 
 export interface GrpcProxyOptions {
-  readonly channel: GrpcChannel;
+  readonly channel: Upstream;
+  /** With it, MemberList names all registered proxies. */
+  readonly registration?: Registration | undefined;
   readonly http: RequestListener;
   readonly clock: Clock;
   readonly tls?: ServerTls | undefined;
@@ -48,6 +51,8 @@ export class GrpcProxy {
     const methods = forwardingMethods({ channel, nowMs, sendBytesMax });
     // Clients that ask who the members are must continue talking to the proxy.
     if (advertiseClientUrl !== "") methods.set(memberList, itself(advertiseClientUrl));
+    const { registration } = options;
+    if (registration) methods.set(memberList, registeredMembers(channel, registration.prefix));
     this.#grpc = new GrpcServer({
       methods,
       maxReceiveBytes: receiveBytesMax,

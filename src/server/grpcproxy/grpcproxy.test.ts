@@ -246,7 +246,12 @@ test("flags are etcd's; what is not built is refused by name", () => {
   assert.deepEqual(given?.dialKeepalive, { timeMs: 1000, timeoutMs: 20_000 });
   assert.equal(flags("--listen-cipher-suites", "")?.listenTls, undefined);
   assert.equal(flags("--auto-tls=true")?.isAutoTls, true);
-  assert.throws(() => flags("--namespace=x"), /^Error: --namespace is a flag of etcd's grpc-proxy/);
+  assert.throws(() => flags("--experimental-leasing-prefix=x"), /is a flag of etcd's grpc-proxy/);
+  assert.throws(() => flags("--resolver-prefix=x"), /invalid resolver-ttl 0/);
+  assert.equal(
+    flags("--dial-keepalive-time=1s", "--permit-without-stream")?.dialKeepalive?.withoutCalls,
+    true,
+  );
   assert.throws(() => flags("--tls-min-version=TLS1.1"), /tls-min-version is invalid/);
   assert.throws(() => flags("--tls-min-version=TLS1.3", "--tls-max-version=TLS1.2"), /is greater/);
   assert.throws(() => flags("--nonsense"), /nonsense/);

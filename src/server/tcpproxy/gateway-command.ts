@@ -4,20 +4,26 @@ import { parseArgs } from "node:util";
 import { parseDuration, errorText } from "../../base/index.ts";
 import { redactArguments } from "../../io/host/index.ts";
 import { nodeClock, nodeLog } from "../../io/host/node/index.ts";
+import { type Discovery, proxyEndpoints } from "./discovery.ts";
 import { type Endpoint, TcpProxy } from "./tcp-proxy.ts";
 
 const usage = `Usage:
   etcd gateway start [flags]
 
 Flags:
-      --endpoints strings      comma separated etcd cluster endpoints (default [127.0.0.1:2379])
-      --listen-addr string     listen address (default "127.0.0.1:23790")
-      --retry-delay duration   duration of delay before retrying failed endpoints (default 1m0s)
+      --discovery-srv string        domain whose SRV records name the endpoints
+      --discovery-srv-name string   suffix of the SRV service name
+      --insecure-discovery          accept SRV records without checking certificates
+      --trusted-ca-file string      CA of the discovered endpoints' certificates
+      --endpoints strings           comma separated etcd cluster endpoints (default [127.0.0.1:2379])
+      --listen-addr string          listen address (default "127.0.0.1:23790")
+      --retry-delay duration        duration of delay before retrying failed endpoints (default 1m0s)
 `;
 
 interface Command {
   readonly listen: Endpoint;
-  readonly endpoints: readonly Endpoint[];
+  readonly endpoints: readonly string[];
+  readonly discovery: Discovery;
   readonly retryMs: number;
 }
 
@@ -26,12 +32,15 @@ export async function runGateway(argv: readonly string[]): Promise<void> {
   try {
     const command = read(argv);
     if (command === undefined) return void process.stdout.write(usage);
-    await refuseLoop(command);
     const log = nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
     log.info("Running: ", {
       args: [process.argv[1] ?? "etcd", "gateway", ...redactArguments(argv)],
     });
-    const { endpoints, retryMs, listen } = command;
+    const { discovery, retryMs, listen } = command;
+    const endpoints = (await proxyEndpoints(discovery, command.endpoints, log)).map((text) =>
+      endpointOf(text.replace(/^[a-z]+:\/\//, ""), "error parsing endpoint"),
+    );
+    await refuseLoop(listen, endpoints);
     const proxy = new TcpProxy({ endpoints, retryMs, clock: nodeClock, log });
     await proxy.listen(listen.host, listen.port);
   } catch (error) {
@@ -43,20 +52,20 @@ export async function runGateway(argv: readonly string[]): Promise<void> {
 /** Undefined when only help is asked for. */
 function read(argv: readonly string[]): Command | undefined {
   const { values, positionals } = parseArgs({
-    args: [...argv],
+    args: argv.map((argument) => argument.replace(/^(--insecure-discovery)=true$/, "$1")),
     allowPositionals: true,
     options: {
       endpoints: { type: "string", multiple: true, default: ["127.0.0.1:2379"] },
       "listen-addr": { type: "string", default: "127.0.0.1:23790" },
       "retry-delay": { type: "string", default: "1m0s" },
       "discovery-srv": { type: "string", default: "" },
+      "discovery-srv-name": { type: "string", default: "" },
+      "insecure-discovery": { type: "boolean", default: false },
+      "trusted-ca-file": { type: "string", default: "" },
       help: { type: "boolean", short: "h", default: false },
     },
   });
   if (values.help || positionals[0] !== "start") return undefined;
-  if (values["discovery-srv"] !== "") {
-    throw new Error("--discovery-srv is a flag of etcd that Quorate does not build yet");
-  }
   const delay = values["retry-delay"];
   const retryMs = parseDuration(delay);
   if (retryMs === undefined || retryMs < 1) {
@@ -64,9 +73,13 @@ function read(argv: readonly string[]): Command | undefined {
   }
   return {
     listen: endpointOf(values["listen-addr"], "failed to validate listen address:"),
-    endpoints: values.endpoints
-      .flatMap((list) => list.split(","))
-      .map((text) => endpointOf(text.replace(/^[a-z]+:\/\//, ""), "error parsing endpoint")),
+    endpoints: values.endpoints.flatMap((list) => list.split(",")),
+    discovery: {
+      domain: values["discovery-srv"],
+      serviceName: values["discovery-srv-name"],
+      isInsecure: values["insecure-discovery"],
+      caFile: values["trusted-ca-file"],
+    },
     retryMs,
   };
 }
@@ -78,7 +91,7 @@ function endpointOf(text: string, failure: string): Endpoint {
 }
 
 /** A gateway that is its own endpoint would call itself forever. */
-async function refuseLoop({ listen, endpoints }: Command): Promise<void> {
+async function refuseLoop(listen: Endpoint, endpoints: readonly Endpoint[]): Promise<void> {
   const own = await addressesOf(listen.host, "failed to resolve listen host:");
   for (const { host, port } of endpoints) {
     const theirs = await addressesOf(host, "failed to resolve endpoint host:");

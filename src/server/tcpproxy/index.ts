@@ -3,3 +3,4 @@
 // unreachable.
 export { runGateway } from "./gateway-command.ts";
 export { type Endpoint } from "./tcp-proxy.ts";
+export { type Discovery, proxyEndpoints } from "./discovery.ts";

@@ -95,7 +95,7 @@ async function endpointsOf({ flags, err }: Call): Promise<readonly string[]> {
   const given = flags.strings("endpoints").map((endpoint) => endpoint.trim());
   const domain = flags.string("discovery-srv");
   if (domain === "") return given;
-  const { discoverEndpoints } = await import("./discovery.ts");
+  const { discoverEndpoints } = await import("../../../io/dns/index.ts");
   const serviceName = flags.string("discovery-srv-name");
   const found = await discoverEndpoints({ domain, serviceName }).catch((error: Error) => {
     throw new ExitError(1, error.message);

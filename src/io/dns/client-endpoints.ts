@@ -1,7 +1,7 @@
 // Endpoints by DNS: the SRV records of a domain (client/pkg/srv).
 import { getServers } from "node:dns";
 import { isIPv4, isIPv6 } from "node:net";
-import { nodeResolver } from "../../../io/dns/index.ts";
+import { nodeResolver, type Resolver } from "./node-resolver.ts";
 
 interface Asked {
   readonly domain: string;
@@ -10,7 +10,10 @@ interface Asked {
 }
 
 /** Returns TLS endpoints first. Throws if neither kind of SRV record can be found. */
-export async function discoverEndpoints({ domain, serviceName }: Asked): Promise<string[]> {
+export async function discoverEndpoints(
+  { domain, serviceName }: Asked,
+  resolver: Pick<Resolver, "services"> = nodeResolver,
+): Promise<string[]> {
   const suffix = serviceName === "" ? "" : `-${serviceName}`;
   const kinds = [
     { scheme: "https", service: `etcd-client-ssl${suffix}` },
@@ -18,7 +21,7 @@ export async function discoverEndpoints({ domain, serviceName }: Asked): Promise
   ];
   const found = await Promise.allSettled(
     kinds.map(async ({ scheme, service }) => {
-      const records = await nodeResolver.services(`_${service}._tcp.${domain}`);
+      const records = await resolver.services(`_${service}._tcp.${domain}`);
       return records.map(({ name, port }) => `${scheme}://${name.replace(/\.$/, "")}:${port}`);
     }),
   );

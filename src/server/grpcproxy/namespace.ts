@@ -1,0 +1,151 @@
+// --namespace: adds a prefix to the keys of requests, and takes it off those of answers
+// (client/v3/namespace). As in etcd, the lock and election services are not covered.
+import { compareBytes, concatBytes, isOpenEnd, prefixEnd } from "../../base/index.ts";
+import { errors } from "../../core/errors/index.ts";
+import * as proto from "../../core/proto/index.ts";
+import { type Rewrite, rewriting, type Upstream } from "./upstream.ts";
+
+interface KeyRange {
+  key: Uint8Array;
+  rangeEnd?: Uint8Array;
+}
+
+/** Changes decoded messages in place. */
+class Namespace {
+  readonly #prefix: Uint8Array;
+
+  constructor(prefix: Uint8Array) {
+    this.#prefix = prefix;
+  }
+
+  enter(range: KeyRange): void {
+    const prefix = this.#prefix;
+    const { key, rangeEnd } = range;
+    range.key = concatBytes([prefix, key]);
+    if (rangeEnd === undefined || rangeEnd.length === 0) return;
+    range.rangeEnd = isOpenEnd(rangeEnd) ? prefixEnd(prefix) : concatBytes([prefix, rangeEnd]);
+  }
+
+  /** With its prefix, an empty key would pass the member's check. */
+  enterChecked(range: KeyRange): void {
+    if (range.key.length === 0) throw errors.emptyKey();
+    this.enter(range);
+  }
+
+  enterTxn({ compare, success, failure }: proto.TxnRequest): void {
+    for (const one of compare) this.enter(one);
+    for (const { request } of [...success, ...failure]) {
+      if (request?.case === "requestTxn") this.enterTxn(request.value);
+      else if (request !== undefined) this.enter(request.value);
+    }
+  }
+
+  leave(response: object): void {
+    const found = response as Partial<
+      proto.RangeResponse & proto.PutResponse & proto.DeleteRangeResponse
+    >;
+    if (found.kvs !== undefined) found.kvs = found.kvs.map((record) => this.#stripped(record));
+    if (found.prevKvs !== undefined)
+      found.prevKvs = found.prevKvs.map((record) => this.#stripped(record));
+    if (found.prevKv !== undefined) found.prevKv = this.#stripped(found.prevKv);
+  }
+
+  leaveTxn({ responses }: proto.TxnResponse): void {
+    for (const { response } of responses) {
+      if (response?.case === "responseTxn") this.leaveTxn(response.value);
+      else if (response !== undefined) this.leave(response.value);
+    }
+  }
+
+  leaveWatch(response: proto.WatchResponse): void {
+    response.events = response.events.map((bytes) => {
+      const { type, kv, prevKv } = proto.decodeEvent(bytes);
+      return proto.encodeEvent({
+        type,
+        kv: kv && this.#stripped(kv),
+        prevKv: prevKv && this.#stripped(prevKv),
+      });
+    });
+  }
+
+  /** A lease may also hold keys of other namespaces, which stay hidden. */
+  leaveLease(response: proto.LeaseTimeToLiveResponse): void {
+    const prefix = this.#prefix;
+    response.keys = response.keys
+      .filter((key) => compareBytes(key.subarray(0, prefix.length), prefix) === 0)
+      .map((key) => key.subarray(prefix.length));
+  }
+
+  #stripped(record: Uint8Array): Uint8Array {
+    const decoded = proto.decodeKeyValue(record);
+    return proto.encodeKeyValue({ ...decoded, key: decoded.key.subarray(this.#prefix.length) });
+  }
+}
+
+const changing =
+  <Message>(
+    decode: (bytes: Uint8Array) => Message,
+    encode: (message: Message) => Uint8Array,
+    change: (message: Message) => void,
+  ) =>
+  (bytes: Uint8Array): Uint8Array => {
+    const message = decode(bytes);
+    change(message);
+    return encode(message);
+  };
+
+export function namespaced(upstream: Upstream, prefix: Uint8Array): Upstream {
+  const space = new Namespace(prefix);
+  const enter = (range: KeyRange): void => space.enterChecked(range);
+  const leave = (response: object): void => space.leave(response);
+  const range = changing(proto.decodeRangeRequest, proto.encodeRangeRequest, enter);
+  const rewrites: Record<string, Rewrite> = {
+    "KV/Range": {
+      request: range,
+      response: changing(proto.decodeRangeResponse, proto.encodeRangeResponse, leave),
+    },
+    "KV/RangeStream": {
+      request: range,
+      response: changing(
+        proto.decodeRangeStreamResponse,
+        proto.encodeRangeStreamResponse,
+        (chunk) => space.leave(chunk.rangeResponse ?? {}),
+      ),
+    },
+    "KV/Put": {
+      request: changing(proto.decodePutRequest, proto.encodePutRequest, enter),
+      response: changing(proto.decodePutResponse, proto.encodePutResponse, leave),
+    },
+    "KV/DeleteRange": {
+      request: changing(proto.decodeDeleteRangeRequest, proto.encodeDeleteRangeRequest, enter),
+      response: changing(proto.decodeDeleteRangeResponse, proto.encodeDeleteRangeResponse, leave),
+    },
+    "KV/Txn": {
+      request: changing(proto.decodeTxnRequest, proto.encodeTxnRequest, (txn) =>
+        space.enterTxn(txn),
+      ),
+      response: changing(proto.decodeTxnResponse, proto.encodeTxnResponse, (txn) =>
+        space.leaveTxn(txn),
+      ),
+    },
+    "Watch/Watch": {
+      request: changing(proto.decodeWatchRequest, proto.encodeWatchRequest, ({ requestUnion }) => {
+        if (requestUnion?.case === "createRequest") space.enter(requestUnion.value);
+      }),
+      response: changing(proto.decodeWatchResponse, proto.encodeWatchResponse, (one) =>
+        space.leaveWatch(one),
+      ),
+    },
+    "Lease/LeaseTimeToLive": {
+      response: changing(
+        proto.decodeLeaseTimeToLiveResponse,
+        proto.encodeLeaseTimeToLiveResponse,
+        (one) => space.leaveLease(one),
+      ),
+    },
+  };
+  const byPath = Object.entries(rewrites).map(
+    ([name, one]) => [`/etcdserverpb.${name}`, one] as const,
+  );
+  return rewriting(upstream, new Map(byPath));
+}

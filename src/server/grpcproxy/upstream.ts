@@ -1,0 +1,62 @@
+import { MalformedError } from "../../core/proto/index.ts";
+import { Code, EtcdError } from "../../core/errors/index.ts";
+import type { CallStatus, ClientCall, GrpcChannel } from "../../io/grpc-client/index.ts";
+
+/** Where the proxy's calls go: the channel to the cluster, or a layer before it. */
+export type Upstream = Pick<GrpcChannel, "open">;
+
+/** Rewrites the messages of one method. A function may throw an EtcdError to end the call. */
+export interface Rewrite {
+  request?(bytes: Uint8Array): Uint8Array;
+  response?(bytes: Uint8Array): Uint8Array;
+}
+
+/** Rewrites the calls of the methods in `rewrites`, and passes on the others unchanged. */
+export const rewriting = (
+  upstream: Upstream,
+  rewrites: ReadonlyMap<string, Rewrite>,
+): Upstream => ({
+  open: (request, events) => {
+    const rewrite = rewrites.get(request.path);
+    if (rewrite === undefined) return upstream.open(request, events);
+    let failure: CallStatus | undefined;
+    const rewritten = (direction: keyof Rewrite, bytes: Uint8Array): Uint8Array | undefined => {
+      if (failure !== undefined) return undefined;
+      try {
+        return rewrite[direction]?.(bytes) ?? bytes;
+      } catch (error) {
+        failure = statusOf(error);
+        call.cancel();
+        return undefined;
+      }
+    };
+    const call: ClientCall = upstream.open(request, {
+      onMessage: (bytes) => {
+        const message = rewritten("response", bytes);
+        if (message !== undefined) events.onMessage(message);
+      },
+      onDrain: () => events.onDrain?.(),
+      onEnd: (status) => events.onEnd(failure ?? status),
+    });
+    return {
+      send: (bytes) => {
+        const message = rewritten("request", bytes);
+        return message === undefined || call.send(message);
+      },
+      sendLast: (bytes) => {
+        const message = rewritten("request", bytes);
+        if (message !== undefined) call.sendLast(message);
+      },
+      halfClose: () => call.halfClose(),
+      cancel: () => call.cancel(),
+      pause: () => call.pause(),
+      resume: () => call.resume(),
+    };
+  },
+});
+
+function statusOf(error: unknown): CallStatus {
+  if (error instanceof EtcdError) return { code: error.code, message: error.message };
+  if (!(error instanceof MalformedError)) throw error;
+  return { code: Code.Internal, message: `grpc: error unmarshalling request: ${error.message}` };
+}

@@ -1,0 +1,38 @@
+// --discovery-srv of `etcd gateway` and `etcd grpc-proxy`.
+import { readFile } from "node:fs/promises";
+import { checkEndpoints, discoverEndpoints, type Resolver } from "../../io/dns/index.ts";
+import type { Log } from "../../io/host/index.ts";
+
+export interface Discovery {
+  /** Empty for no discovery. */
+  readonly domain: string;
+  readonly serviceName: string;
+  readonly isInsecure: boolean;
+  /** Empty for the system's authorities. */
+  readonly caFile: string;
+}
+
+/**
+ * Returns the endpoints that SRV records name and that can be trusted. If there is none, it returns
+ * `given`, as etcd does.
+ * @throws if the records cannot be looked up
+ */
+export async function proxyEndpoints(
+  { domain, serviceName, isInsecure, caFile }: Discovery,
+  given: readonly string[],
+  log: Log,
+  resolver?: Pick<Resolver, "services">,
+): Promise<readonly string[]> {
+  if (domain === "") return given;
+  let endpoints = await discoverEndpoints({ domain, serviceName }, resolver);
+  log.info("discovered cluster from SRV", { "srv-server": domain, endpoints });
+  if (!isInsecure) {
+    const ca = caFile === "" ? undefined : await readFile(caFile);
+    const { trusted, problems } = await checkEndpoints(endpoints, { domain, ca });
+    endpoints = trusted;
+    const fields = { "srv-server": domain, endpoints };
+    if (problems.length === 0) log.info("using validated discovered SRV endpoints", fields);
+    else log.warn("failed to validate discovered endpoints", { ...fields, error: problems.join() });
+  }
+  return endpoints.length > 0 ? endpoints : given;
+}

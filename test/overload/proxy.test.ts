@@ -1,0 +1,124 @@
+// `etcd grpc-proxy` beside Go's, in front of one member, and the discovery that both proxies use.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { after, before, test, type TestContext } from "node:test";
+import { createServer } from "node:tls";
+import { silentLog } from "../../src/io/host/index.ts";
+import { proxyEndpoints } from "../../src/server/tcpproxy/index.ts";
+import { etcdctl } from "../e2e/command.ts";
+import { executable, freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { makeCast } from "../integration/tls/cast.ts";
+import { CertificateFolder } from "../integration/tls/certificates.ts";
+import { peer } from "../peers/peers.ts";
+import { untilTrue } from "../until.ts";
+
+let member: ServerProcess;
+before(async () => (member = await ServerProcess.start({ kind: "etcd" })));
+after(() => member.dispose());
+
+async function startProxy(t: TestContext, kind: Kind, ...flags: string[]) {
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const addresses = [`--listen-addr=${address}`, `--advertise-client-url=${address}`];
+  const args = ["grpc-proxy", "start", `--endpoints=${member.endpoint}`, ...addresses, ...flags];
+  const child = spawn(executable(kind), args, { stdio: ["ignore", "ignore", "pipe"] });
+  t.after(() => child.kill("SIGKILL"));
+  const proxy = { address, child, log: "" };
+  child.stderr.on("data", (text) => (proxy.log += String(text)));
+  await untilTrue(`${kind}'s proxy starts`, () => proxy.log.includes("started gRPC proxy"));
+  return proxy;
+}
+
+async function output(endpoint: string, args: string[], input = ""): Promise<string> {
+  const { code, stdout, stderr } = await etcdctl(endpoint, args, { input });
+  assert.equal(code, 0, stderr);
+  return stdout;
+}
+
+/** Runs commands through a proxy, and returns what they print and what the member then holds. */
+async function session(endpoint: string, namespace: string): Promise<string[]> {
+  const lease = (await output(endpoint, ["lease", "grant", "600"])).split(" ")[1]!;
+  await output(member.endpoint, ["put", "outside", "hidden", `--lease=${lease}`]);
+  const printed = [
+    await output(endpoint, ["put", "a", "1", `--lease=${lease}`]),
+    await output(endpoint, ["put", "b", "2"]),
+    await output(endpoint, ["put", "b", "3", "--prev-kv"]),
+    await output(endpoint, ["get", "", "--from-key"]),
+    await output(endpoint, ["get", "a", "b"]),
+    await output(
+      endpoint,
+      ["txn"],
+      'value("b") = "3"\n\nput c 4\nget "" --prefix\ndel b --prev-kv\n\n\n',
+    ),
+    /keys\(.*\)/.exec(await output(endpoint, ["lease", "timetolive", lease, "--keys"]))![0],
+    await output(endpoint, ["del", "c", "--prev-kv"]),
+  ];
+  const stored = await output(member.endpoint, ["get", namespace, "--prefix"]);
+  return [...printed, stored.replaceAll(namespace, "namespace/")];
+}
+
+test("a namespace works as in Go's proxy", async (t) => {
+  const theirs = await startProxy(t, "etcd", "--namespace=go/");
+  const flags = ["--namespace=js/", "--experimental-enable-grpc-logging", "--enable-pprof"];
+  const ours = await startProxy(t, "quorate", ...flags);
+  const printed = await session(ours.address, "js/");
+  assert.deepEqual(printed, await session(theirs.address, "go/"));
+  assert.deepEqual([printed[3], printed.at(-1)], ["a\n1\nb\n3\n", "namespace/a\n1\n"]);
+
+  const watch = spawn(peer("etcdctl"), [
+    `--endpoints=${ours.address}`,
+    ..."watch b --prefix --rev=1 --prev-kv".split(" "),
+  ]);
+  t.after(() => watch.kill("SIGKILL"));
+  let events = "";
+  watch.stdout.on("data", (text) => (events += String(text)));
+  await untilTrue("the deletion is seen", () => events.endsWith("DELETE\nb\n3\nb\n\n"));
+  assert.equal(events, "PUT\nb\n2\nPUT\nb\n2\nb\n3\nDELETE\nb\n3\nb\n\n");
+
+  assert.match((await etcdctl(ours.address, ["put", "", "v"])).stderr, /key is not provided/);
+  assert.match(ours.log, /"finished call","method":"\/etcdserverpb.KV\/Txn"/);
+  assert.equal((await fetch(`http://${ours.address}/debug/pprof/`)).status, 200);
+});
+
+test("our proxy and Go's list each other under a resolver prefix, until one is gone", async (t) => {
+  const flags = ["--resolver-prefix=proxies", "--resolver-ttl=2"];
+  const [theirs, ours] = [
+    await startProxy(t, "etcd", ...flags),
+    await startProxy(t, "quorate", ...flags),
+  ];
+  const listed = async (endpoint: string): Promise<string> =>
+    String((await output(endpoint, ["member", "list"])).match(/127\.0\.0\.1:\d+/g)?.toSorted());
+  const both = String([theirs.address, ours.address].toSorted());
+  for (const { address } of [theirs, ours]) {
+    await untilTrue("both are listed", async () => (await listed(address)) === both);
+  }
+  theirs.child.kill("SIGKILL");
+  await untilTrue("only ours is left", async () => (await listed(ours.address)) === ours.address);
+});
+
+test("a discovered endpoint must show a certificate for the domain, if that is checked", async (t) => {
+  using folder = new CertificateFolder();
+  const cast = await makeCast(folder);
+  const server = createServer({ cert: cast.server.cert, key: cast.server.key }, (socket) =>
+    socket.destroy(),
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close());
+  const { port } = server.address() as AddressInfo;
+  const records = [{ name: "127.0.0.1", port, priority: 0, weight: 0 }];
+  const resolver = { services: () => Promise.resolve(records) };
+  const found = (domain: string, isInsecure = false): Promise<readonly string[]> =>
+    proxyEndpoints(
+      { domain, serviceName: "", isInsecure, caFile: cast.ca.certFile },
+      ["given"],
+      silentLog,
+      resolver,
+    );
+  assert.deepEqual(await found("localhost"), [`https://127.0.0.1:${port}`]);
+  assert.deepEqual(await found("other.example"), ["given"]);
+  assert.deepEqual(await found("other.example", true), [
+    `https://127.0.0.1:${port}`,
+    `http://127.0.0.1:${port}`,
+  ]);
+});
