@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Code, connect, type Etcd } from "../../src/client/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { outputOf } from "../operations/quorate.ts";
+import { outputOf, quorate } from "../operations/quorate.ts";
 import { patienceMs } from "../patience.ts";
 import { untilTrue } from "../until.ts";
 import { Connection, list, times } from "./connection.ts";
@@ -81,6 +81,7 @@ test("a full prefix may shrink, and the end of a lease makes room", async () => 
   await etcd.put("/small/c", "v".repeat(8992));
   assert.equal(await usage(), "10 80,2 9100");
   assert.match(await outputOf(etcd, "traffic"), /\/small\/ .* 2 .* 9\.1 kB .* 10 kB/);
+  assert.match((await quorate(etcd, "doctor")).out, /the prefix \/small\/ is at 91 % of its limit/);
 });
 
 test("usage is counted again after a restart", async () => {

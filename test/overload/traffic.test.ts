@@ -46,7 +46,7 @@ test("reads, writes and watchers are counted by prefix, over gRPC and JSON", asy
   assert.match(await refusalOf(etcd, "traffic", "--by=colour"), /--by takes client, address/);
 });
 
-test("a flood is named in the log and by the command, and with auth on only to root", async () => {
+test("a flood is named in the log and by the commands, and with auth on only to root", async () => {
   await using member = await ServerProcess.start({ kind: "quorate", flags: ["--bcrypt-cost=4"] });
   const endpoints = [member.endpoint];
   await using root = connect({
@@ -87,6 +87,7 @@ test("a flood is named in the log and by the command, and with auth on only to r
     const named =
       /is overloaded; its heaviest client is crawler \(127.0.0.1:\d+\), with Range under \/registry\/pods\//;
     assert.match(await outputOf(root, "traffic", "--user=root:secret"), named);
+    assert.match((await quorate(root, "doctor", "--user=root:secret")).out, named);
     const metrics = await metricsOf(member);
     assert.match(metrics, /^quorate_traffic_overloaded 1$/m);
     assert.doesNotMatch(metrics, /crawler/);

@@ -28,6 +28,7 @@ import { checkProgress } from "./progress-findings.ts";
 import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
 import { checkStore, type ReadStore } from "./store-findings.ts";
+import { checkTraffic } from "./traffic-findings.ts";
 
 export interface ExamineOptions {
   readonly access: ClusterAccess;
@@ -131,6 +132,7 @@ async function clusterChecks(
     clocks: () => byMetrics(pages.flatMap(clockFindings)),
     disks: () => byMetrics(pages.flatMap(diskFindings)),
     flags: () => checkFlags(answering(members), pages, access),
+    traffic: () => checkTraffic(etcd, answering(members)),
     repairs: () =>
       unless(
         !pages.some(canHeal),

@@ -12,6 +12,7 @@ export const checkNames = [
   "clocks",
   "disks",
   "flags",
+  "traffic",
   "repairs",
   "backup",
   "backup-store",

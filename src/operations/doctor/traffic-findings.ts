@@ -1,0 +1,41 @@
+// Who overloads a member, and which limited prefixes are nearly full.
+import type { Etcd, PrefixQuota } from "../../client/index.ts";
+import type { SeenMember } from "../members/index.ts";
+import { culpritText, trafficOfMembers } from "../traffic/index.ts";
+import { shown } from "../values/index.ts";
+import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
+
+const nearlyFull = 0.9;
+
+/** The share of its tighter limit that a prefix uses. A limit of 0 is meant to be reached. */
+const fillOf = ({ keys, keysMax = 0, bytes, bytesMax = 0 }: PrefixQuota): number =>
+  Math.max(keysMax > 0 ? keys / keysMax : 0, bytesMax > 0 ? bytes / bytesMax : 0);
+
+export async function checkTraffic(etcd: Etcd, members: readonly SeenMember[]): Promise<Outcome> {
+  const answers = await trafficOfMembers(etcd, members, { limit: 1 });
+  const asked = answers.filter(({ problem }) => problem !== "unsupported");
+  if (asked.length === 0) return notApplicable("no member records traffic");
+  const findings: Finding[] = [];
+  const fullPrefixes = new Map<string, Finding>();
+  for (const answer of asked) {
+    const { member } = answer;
+    if (answer.problem !== undefined) {
+      const what = `does not say who calls it: ${answer.reason}`;
+      findings.push({ ...unchecked(what, "run `quorate traffic` as root", "note"), member });
+      continue;
+    }
+    const overload = culpritText(answer.report);
+    if (overload !== undefined) {
+      const advice = "see `quorate traffic`; stop that client, or limit it (docs/overload.md)";
+      findings.push({ severity: "warning", member, what: overload, advice });
+    }
+    for (const quota of answer.report.quotas.filter((one) => fillOf(one) >= nearlyFull)) {
+      const prefix = shown(quota.prefix);
+      const what = `the prefix ${prefix} is at ${Math.floor(100 * fillOf(quota))} % of its limit`;
+      const advice = "delete keys below it, or raise its limit in the file of --quorate-limits-file";
+      fullPrefixes.set(prefix, { severity: "warning", what, advice });
+    }
+  }
+  const detail = asked.map(({ member }) => member).toSorted();
+  return { detail: detail.join(", "), findings: [...findings, ...fullPrefixes.values()] };
+}
