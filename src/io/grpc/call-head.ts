@@ -29,7 +29,7 @@ export interface CallHead {
 
 const timeoutMsMin = 0.001;
 
-interface Seen {
+interface CallFields {
   contentType: string | undefined;
   encoding: string;
   timeout: string | undefined;
@@ -42,7 +42,7 @@ export function readCallHead(
   methods: ReadonlyMap<string, MethodHandler>,
   counts?: ReadonlyMap<string, MethodCounts>,
 ): CallHead {
-  const seen = look(head);
+  const seen = readFields(head);
   const contentType = replyContentType(seen.contentType);
   const timeout = seen.timeout === undefined ? undefined : parseTimeout(seen.timeout);
   const method = methods.get(head.path);
@@ -60,8 +60,8 @@ export function readCallHead(
   };
 }
 
-function look(head: RequestHead): Seen {
-  const seen: Seen = {
+function readFields(head: RequestHead): CallFields {
+  const seen: CallFields = {
     contentType: undefined,
     encoding: "",
     timeout: undefined,
@@ -107,7 +107,7 @@ function replyContentType(contentType: string | undefined): string {
 
 function refusalOf(
   head: RequestHead,
-  { contentType, authorities, hosts }: Seen,
+  { contentType, authorities, hosts }: CallFields,
   timeout: ReturnType<typeof parseTimeout> | undefined,
 ): Refusal | undefined {
   const internal = (httpStatus: number, message: string): Refusal => ({

@@ -37,7 +37,7 @@ export interface CallStats {
   readonly responseBytes: number;
   /** Borrowed. Undefined when it is longer than KeptRequests keeps. */
   readonly request: Uint8Array | undefined;
-  /** The answer, or of one in parts its beginning and its end; undefined after an error. */
+  /** The first and last bytes of the answer. Undefined after an error. */
   readonly response: { readonly head: Uint8Array; readonly tail: Uint8Array } | undefined;
 }
 

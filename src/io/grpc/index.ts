@@ -1,6 +1,6 @@
 // io/grpc: a gRPC server on io/http2, with framing, status, metadata, deadlines and all four kinds of
 // calls. Behaviour and texts match grpc-go, which etcd's clients expect. A handler sees only whole
-// messages, and gets no callback after its call ends. Slow clients cause back-pressure. This room knows
+// messages, and gets no callback after its call ends. Slow clients cause back-pressure. This module knows
 // no service and never compresses answers.
 export type { CallCounts, CallStats, Gunzip, SlowCalls } from "./call-host.ts";
 export { unknownMethod as unknownMethodStatus } from "./call-head.ts";

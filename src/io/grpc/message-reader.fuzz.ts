@@ -8,7 +8,7 @@ import { parseTimeout } from "./timeout.ts";
 
 const messageBytesMax = 1000;
 
-class Told implements MessageSink {
+class RecordingSink implements MessageSink {
   text = "";
   wantsMessages = true;
   isDone = false;
@@ -28,8 +28,8 @@ class Told implements MessageSink {
 }
 
 /** Reads `bytes` in pieces; `pauses` lets messages be unwanted now and then. */
-function told(bytes: Uint8Array, pieceBytes: () => number, pauses: () => boolean): string {
-  const sink = new Told();
+function transcript(bytes: Uint8Array, pieceBytes: () => number, pauses: () => boolean): string {
+  const sink = new RecordingSink();
   const reader = new MessageReader(sink);
   for (let at = 0; at < bytes.length && !sink.isDone;) {
     const end = Math.min(bytes.length, at + pieceBytes());
@@ -56,12 +56,12 @@ export function fuzzMessageReader(seed: number): string {
     parts.push(prefix, Buffer.alloc(length, random.below(256)));
   }
   const bytes = mutate(random, Buffer.concat(parts));
-  const whole = told(
+  const whole = transcript(
     bytes,
     () => bytes.length,
     () => false,
   );
-  const pieces = told(
+  const pieces = transcript(
     bytes,
     () => 1 + random.below(20),
     () => random.below(3) === 0,

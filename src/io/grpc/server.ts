@@ -99,8 +99,8 @@ export class GrpcServer {
   }
 
   /**
-   * Serves a client; `first` are bytes already read from the stream. With a listener for requests that are no
-   * calls the connection is one of HTTP, on which gRPC is a guest, as over TLS in etcd: pings are then free.
+   * Serves a client; `first` are bytes already read from the stream. With `others`, the connection also
+   * serves plain HTTP, as etcd does over TLS. The keepalive policy then does not apply.
    */
   accept(duplex: DuplexStream, peer: Peer, first?: Uint8Array, others?: RequestListener): void {
     const openOther = others && requestStreams(others, duplex);

@@ -7,7 +7,7 @@ import { FrameReader } from "./frame-reader.ts";
 import { frame } from "./http2.fixture.ts";
 
 /** Frames in their order, and how reading ended; payloads by length and last byte. */
-function told(bytes: Uint8Array, pieceBytes: () => number): string {
+function transcript(bytes: Uint8Array, pieceBytes: () => number): string {
   let text = "";
   const reader = new FrameReader({
     wantsFrames: true,
@@ -44,8 +44,8 @@ export function fuzzFrameReader(seed: number): string {
   }
   const changed = mutate(random, Buffer.concat(parts));
   const bytes = Buffer.concat([clientPreface, changed]);
-  const whole = told(bytes, () => bytes.length);
-  const pieces = told(bytes, () => 1 + random.below(30));
+  const whole = transcript(bytes, () => bytes.length);
+  const pieces = transcript(bytes, () => 1 + random.below(30));
   assert(whole === pieces, `seed ${seed}: where bytes are cut changes nothing`);
   return whole.slice(whole.lastIndexOf(";") + 1);
 }

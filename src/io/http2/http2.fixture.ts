@@ -1,4 +1,4 @@
-// For tests of this room: frames by hand, a connection without a socket, and reading what it wrote.
+// For tests of this module: frames by hand, a connection without a socket, and reading what it wrote.
 import { type ConnectionHost, type ConnectionOptions } from "./connection.ts";
 import { defaultConnectionOptions, Http2Connection } from "./connection.ts";
 import { clientPreface, frameFlag, frameType, readUint31, writeFrameHeader } from "./frame.ts";

@@ -214,13 +214,13 @@ test("early resets have a limit for a peer that acknowledges no ping, and late o
   assert.equal(peer.streams.length - before, unconfirmedResetsMax + 1);
 });
 
-test("a client that makes room with each call, or gives up all of them, is no flood", () => {
+test("a client that widens its windows with each call, or cancels all its calls, is no flood", () => {
   const reset = (id: number): Buffer => frame(frameType.rstStream, 0, id, uint32(8));
   const idsOf = (count: number): number[] => Array.from({ length: count }, (_, at) => 2 * at + 1);
   const cCore = opened();
   for (const id of idsOf(3000)) {
-    const room = [frame(8, 0, id, uint32(1000)), frame(8, 0, 0, uint32(1000))];
-    cCore.peer.receive(cCore.client.headers(id, false), ...room);
+    const updates = [frame(8, 0, id, uint32(1000)), frame(8, 0, 0, uint32(1000))];
+    cCore.peer.receive(cCore.client.headers(id, false), ...updates);
   }
   assert.ok(!cCore.peer.connection.isFailed, "two updates with each call");
 

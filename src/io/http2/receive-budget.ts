@@ -45,7 +45,7 @@ export const defaultBudgetLimits: BudgetLimits = {
   longHeadBytesMax: 16 * MiB,
 };
 /** Growth before scanning all connections again, after a scan that freed nothing. */
-const lookAgainBytes = MiB;
+const rescanBytes = MiB;
 
 /** What the budget asks of the windows of a connection. */
 export interface BudgetUser {
@@ -65,7 +65,7 @@ export class ReceiveBudget {
   readonly #queue = new Set<BudgetUser>();
   #isShort = false;
   #prefersSmall = true;
-  #lookAt: number;
+  #scanAboveBytes: number;
   granted = 0;
   overdue = 0;
   loose = 0;
@@ -76,7 +76,7 @@ export class ReceiveBudget {
 
   constructor(limits: BudgetLimits = defaultBudgetLimits) {
     this.limits = limits;
-    this.#lookAt = limits.looseBytesMax;
+    this.#scanAboveBytes = limits.looseBytesMax;
   }
 
   join(user: BudgetUser): void {
@@ -143,18 +143,18 @@ export class ReceiveBudget {
   /** Ends messages of the largest holder if the total is over the limit. */
   relieve(): void {
     const { looseBytesMax, looseBytesEver, sparedBytes } = this.limits;
-    if (this.loose <= looseBytesMax) this.#lookAt = looseBytesMax;
-    while (this.loose > this.#lookAt) {
+    if (this.loose <= looseBytesMax) this.#scanAboveBytes = looseBytesMax;
+    while (this.loose > this.#scanAboveBytes) {
       const worst = this.#worst();
       const kept = this.loose > looseBytesEver ? 0 : sparedBytes;
       if (worst === undefined || worst.loose <= kept) {
-        this.#lookAt = this.loose + lookAgainBytes;
+        this.#scanAboveBytes = this.loose + rescanBytes;
         return;
       }
       const { loose } = worst;
       worst.giveUp(Math.max(kept, loose - (this.loose - looseBytesMax)));
       // Complete messages that wait for their handler cannot be dropped.
-      if (worst.loose === loose) this.#lookAt = this.loose + lookAgainBytes;
+      if (worst.loose === loose) this.#scanAboveBytes = this.loose + rescanBytes;
     }
   }
 

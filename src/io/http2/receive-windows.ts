@@ -8,7 +8,7 @@
 //   A stream without a message under way waits for that.
 // - Until the peer has acknowledged those SETTINGS, the connection's window is not refilled.
 // One connection thus holds at most heldBytesHigh + connectionWindowBytes + the larger of
-// grantBytesMax and one message. What all of them may hold together is the budget's business: while it
+// grantBytesMax and one message. ReceiveBudget limits all connections together. While it
 // is scarce, heldBytesHigh is less, and a grant waits until others have given theirs back.
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { defaultWindowBytes, setting } from "./frame.ts";
@@ -128,10 +128,10 @@ export class ReceiveWindows implements BudgetUser {
   /** Gives an open stream its window back after it was used; never while pressed. */
   refill(stream: Http2Stream): void {
     if (this.#pressure !== "none" && this.#pressure !== "lifting") return;
-    const room = defaultWindowBytes - stream.retained;
-    if (stream.remoteEnded || room <= stream.receiveWindow) return;
+    const free = defaultWindowBytes - stream.retained;
+    if (stream.remoteEnded || free <= stream.receiveWindow) return;
     if (stream.receiveWindow * 2 <= defaultWindowBytes) {
-      this.#widen(stream, room - stream.receiveWindow);
+      this.#widen(stream, free - stream.receiveWindow);
     }
   }
 
@@ -160,8 +160,8 @@ export class ReceiveWindows implements BudgetUser {
       if (stream.granted === 0 || stream.isOverdue) continue;
       // Count ticks instead of reading the clock, so that our own stall is not the client's silence.
       stream.silentTicks = stream.receivedMs > sweptMs ? 0 : stream.silentTicks + 1;
-      const patienceMs = grantTimeoutMs + stream.granted / slowestBytesPerMs;
-      const isSlow = nowMs - stream.grantedMs > patienceMs || stream.silentTicks > silentTicksMax;
+      const allowedMs = grantTimeoutMs + stream.granted / slowestBytesPerMs;
+      const isSlow = nowMs - stream.grantedMs > allowedMs || stream.silentTicks > silentTicksMax;
       if (!isSlow || !this.budget.isAwaited) continue;
       this.slowMessages++;
       stream.isOverdue = this.budget.moveToOverdue(stream.granted);

@@ -32,7 +32,8 @@ export async function checkTraffic(etcd: Etcd, members: readonly SeenMember[]): 
     for (const quota of answer.report.quotas.filter((one) => fillOf(one) >= nearlyFull)) {
       const prefix = shown(quota.prefix);
       const what = `the prefix ${prefix} is at ${Math.floor(100 * fillOf(quota))} % of its limit`;
-      const advice = "delete keys below it, or raise its limit in the file of --quorate-limits-file";
+      const advice =
+        "delete keys below it, or raise its limit in the file of --quorate-limits-file";
       fullPrefixes.set(prefix, { severity: "warning", what, advice });
     }
   }

@@ -1,5 +1,5 @@
 import type { Clock, Failpoint } from "../../io/host/index.ts";
-import type { WatchPlace } from "../rpc/index.ts";
+import type { WatchFailpoints } from "../rpc/index.ts";
 import type { MemberHold } from "./member-hold.ts";
 
 export interface Failpoints {
@@ -7,10 +7,10 @@ export interface Failpoints {
   /** The member's clock where failpoints may hold it up. */
   readonly hold: MemberHold | undefined;
   /** The failpoint for the Watch service, where a sleep delays one stream. */
-  readonly watchPlace: WatchPlace | undefined;
+  readonly watchFailpoints: WatchFailpoints | undefined;
 }
 
-const none: Failpoints = { failpoint: undefined, hold: undefined, watchPlace: undefined };
+const none: Failpoints = { failpoint: undefined, hold: undefined, watchFailpoints: undefined };
 
 /** gofail's runtime when the environment asks for it; else it is not even loaded. */
 export async function loadFailpoints(
@@ -26,5 +26,5 @@ export async function loadFailpoints(
   const hold = new MemberHold(clock);
   const failpoint = gofailFrom(environment, (ms) => hold.hold(ms));
   const after = (ms: number, fn: () => void): void => void clock.after(ms, fn);
-  return { failpoint, hold, watchPlace: failpoint && { reach: failpoint, after } };
+  return { failpoint, hold, watchFailpoints: failpoint && { reach: failpoint, after } };
 }

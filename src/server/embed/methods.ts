@@ -19,7 +19,7 @@ export interface ServedMethods {
 export async function openMethods(
   deps: TrafficHost,
   server: EtcdMember,
-  options: Pick<ServiceOptions, "sha256" | "watchPlace" | "timeline">,
+  options: Pick<ServiceOptions, "sha256" | "watchFailpoints" | "timeline">,
 ): Promise<ServedMethods> {
   const { config, run } = deps;
   const audit = run.owned(await openAudit(deps, server));

@@ -84,7 +84,7 @@ type RunOptions = StartOptions & Failpoints & { readonly config: Config; readonl
 
 /** Whatever is opened here without `host` must be given to `run`, which closes it for a repair. */
 async function startRun(run: MemberRun, options: RunOptions): Promise<RunningServer> {
-  const { config, log, removed, dialer, failpoint, hold, watchPlace } = options;
+  const { config, log, removed, dialer, failpoint, hold, watchFailpoints } = options;
   const { host, healer, fail } = run;
   const { clock } = host;
   const backup = await loadBackup(config, run, log);
@@ -114,7 +114,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   backend.setBeforeCommit(() => server!.beforeCommit());
   await checkFounding(healer, server, link);
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
-  const extras = { sha256, watchPlace, timeline: times.timeline };
+  const extras = { sha256, watchFailpoints, timeline: times.timeline };
   const { served, methods, memory, closeMethods } = await openMethods(deps, server, extras);
   const intercept = refusingDoubtful(healer, options.intercept);
   const serving = servingOf({ config, log, server, methods, metrics, intercept, memory });

@@ -1,4 +1,4 @@
-// The body of a request that is one value. A long one is looked through while it comes, not when it is
+// The body of a request that is one value. A long one is scanned as it arrives, not when it is
 // whole: 32 MiB at once would hold up everybody else.
 import { emptyBytes } from "../../base/index.ts";
 import { JsonError } from "./json-error.ts";
@@ -29,9 +29,9 @@ export class Body {
     }
     if (this.#values === undefined) {
       this.#values = new JsonValues(this.#expectedBytes);
-      this.#look(this.#values, this.#first);
+      this.#scan(this.#values, this.#first);
     }
-    this.#look(this.#values, chunk);
+    this.#scan(this.#values, chunk);
   }
 
   /**
@@ -40,13 +40,13 @@ export class Body {
    */
   firstValue(): Uint8Array {
     const values = this.#values ?? new JsonValues();
-    if (this.#values === undefined) this.#look(values, this.#first);
+    if (this.#values === undefined) this.#scan(values, this.#first);
     if (this.#error !== undefined) throw this.#error;
     return this.#value ?? values.finish() ?? noValue;
   }
 
   /** Syntax errors wait for the end of the body, because "too long" takes precedence. */
-  #look(values: JsonValues, chunk: Uint8Array): void {
+  #scan(values: JsonValues, chunk: Uint8Array): void {
     if (this.#value !== undefined || this.#error !== undefined) return;
     values.push(chunk);
     try {

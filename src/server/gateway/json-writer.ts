@@ -87,7 +87,7 @@ export class JsonWriter {
     const bytes = this.#bytes;
     const isLast = this.#before + bytes.length >= this.#total;
     const safeEnd = isLast ? bytes.length : bytes.length - headBytesMax;
-    if (this.#valueLeft > 0 && !this.#goOnWithValue()) return;
+    if (this.#valueLeft > 0 && !this.#continueValue()) return;
     while (this.#depth >= 0) {
       const level = this.#levels[this.#depth]!;
       if (this.#before + this.#at >= level.end) this.#close(level);
@@ -128,13 +128,13 @@ export class JsonWriter {
       if (field !== undefined) this.isOdd = true;
       this.#isPrinted = false;
       this.#valueLeft = length;
-      return this.#goOnWithValue();
+      return this.#continueValue();
     }
     if ((tag & 7) !== wire.varint) {
       this.isOdd = true;
       this.#valueLeft = (tag & 7) === wire.fixed64 ? 8 : 4;
       this.#isPrinted = false;
-      return this.#goOnWithValue();
+      return this.#continueValue();
     }
     const from = this.#at;
     const value = this.#number();
@@ -176,11 +176,11 @@ export class JsonWriter {
     }
     this.#valueLeft = length;
     this.#isPrinted = true;
-    return this.#goOnWithValue();
+    return this.#continueValue();
   }
 
   /** Prints or skips the received part of a value. Returns false if more must come. */
-  #goOnWithValue(): boolean {
+  #continueValue(): boolean {
     const here = this.#bytes.length - this.#at;
     const isAll = here >= this.#valueLeft;
     let length = isAll ? this.#valueLeft : here;

@@ -11,7 +11,7 @@ import { errors } from "../../core/errors/index.ts";
 import type { PeerDialer, RequestListener, ServerResponse } from "../../io/http/index.ts";
 import { callUnary, type GrpcChannel } from "../../io/grpc-client/index.ts";
 
-export interface ProbeParts {
+export interface ProbeDeps {
   readonly cluster: GrpcChannel;
   /** A channel to this proxy's own address; undefined when it has none to advertise. */
   readonly self: GrpcChannel | undefined;
@@ -25,19 +25,19 @@ const metricsBytesMax = 16 * 1024 * 1024;
 const probeKey = new TextEncoder().encode("a");
 
 /** `/health`, `/proxy/health` and `/metrics`; anything else is not found. */
-export function probes(parts: ProbeParts): RequestListener {
+export function probes(deps: ProbeDeps): RequestListener {
   return (request, response) => {
     const [path] = (request.url ?? "").split("?", 1);
     const checks: Readonly<Record<string, () => Promise<string>>> = {
-      "/health": () => readFault(parts.cluster),
-      "/proxy/health": () => selfFault(parts.self),
+      "/health": () => readFault(deps.cluster),
+      "/proxy/health": () => selfFault(deps.self),
     };
     const check = checks[path ?? ""];
     if (check !== undefined) {
       if (request.method !== "GET") return replyText(response, 405, "Method Not Allowed\n");
       return void check().then((fault) => replyHealth(response, fault));
     }
-    if (path === "/metrics") return replyMetrics(response, parts, 0);
+    if (path === "/metrics") return replyMetrics(response, deps, 0);
     replyText(response, 404, "404 page not found\n");
   };
 }
@@ -91,14 +91,14 @@ function replyText(response: ServerResponse, status: number, text: string): void
 }
 
 /** Replies with the metrics of the first endpoint that answers. */
-function replyMetrics(response: ServerResponse, parts: ProbeParts, at: number): void {
-  const endpoint = parts.cluster.endpoints[at];
+function replyMetrics(response: ServerResponse, deps: ProbeDeps, at: number): void {
+  const endpoint = deps.cluster.endpoints[at];
   if (endpoint === undefined) return replyText(response, 500, "no member answers\n");
   const base = endpoint.text.includes("://") ? endpoint.text : `http://${endpoint.text}`;
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   let status = 0;
-  const call = parts.dialer.open(
+  const call = deps.dialer.open(
     { method: "GET", url: `${base}/metrics`, headers: {}, connection: "pooled" },
     {
       onHead: (head) => (status = head.status),
@@ -115,7 +115,7 @@ function replyMetrics(response: ServerResponse, parts: ProbeParts, at: number): 
         response.setHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
         response.end(Buffer.concat(chunks));
       },
-      onError: () => replyMetrics(response, parts, at + 1),
+      onError: () => replyMetrics(response, deps, at + 1),
     },
   );
 }

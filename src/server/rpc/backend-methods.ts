@@ -154,13 +154,13 @@ class SnapshotCall {
       if (blob.length === 0) return this.#finish();
       this.#digest.update(blob);
       if (this.#send(blob)) continue;
-      this.#call.onDrain = () => this.#goOn();
+      this.#call.onDrain = () => this.#resume();
       return;
     }
-    this.#goOn();
+    this.#resume();
   }
 
-  #goOn(): void {
+  #resume(): void {
     this.#call.onDrain = undefined;
     const { clock } = this.#context.server;
     this.#pauseMs = this.#pace.pauseMs();

@@ -38,23 +38,23 @@ const messageOf = (member: Member): MemberMessage =>
   });
 
 /** What every answer of this service says; they carry no revision (etcdserver/api/v3rpc/member.go). */
-interface Told {
+interface MemberListing {
   readonly header: ResponseHeader;
   readonly members: MemberMessage[];
 }
 
-const told = (context: RpcContext, members: readonly Member[]): Told => ({
+const listingOf = (context: RpcContext, members: readonly Member[]): MemberListing => ({
   header: headerOf(context, 0),
   members: members.map(messageOf),
 });
 
 /** Answers a call with the members as they are after a change, or with why there was none. */
 const changing =
-  (context: RpcContext, call: ServerCall, encode: (answer: Told) => Uint8Array) =>
+  (context: RpcContext, call: ServerCall, encode: (answer: MemberListing) => Uint8Array) =>
   (outcome: readonly Member[] | EtcdError): void => {
     if (call.ended) return;
     if (outcome instanceof EtcdError) return call.end(outcome);
-    replyBytes(context, call, encode(told(context, outcome)));
+    replyBytes(context, call, encode(listingOf(context, outcome)));
   };
 
 export const clusterMethods = (context: RpcContext): [string, MethodHandler][] => [
@@ -96,7 +96,7 @@ const add = (context: RpcContext): MethodHandler =>
     if (urls === undefined) throw errors.memberBadURLs();
     requireAdmin(context, call);
     context.server.duties.membership.add(urls, { isLearner }, (outcome, added) => {
-      const encode = (answer: Told): Uint8Array =>
+      const encode = (answer: MemberListing): Uint8Array =>
         encodeMemberAddResponse(makeMemberAddResponse({ ...answer, member: messageOf(added) }));
       changing(context, call, encode)(outcome);
     });
@@ -105,7 +105,7 @@ const add = (context: RpcContext): MethodHandler =>
 const remove = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberRemoveRequest, (call, { ID }) => {
     requireAdmin(context, call);
-    const encode = (answer: Told): Uint8Array =>
+    const encode = (answer: MemberListing): Uint8Array =>
       encodeMemberRemoveResponse(makeMemberRemoveResponse(answer));
     context.server.duties.membership.remove(ID, changing(context, call, encode));
   });
@@ -115,7 +115,7 @@ const update = (context: RpcContext): MethodHandler =>
     requireAdmin(context, call);
     // etcd takes whatever is given, and all members panic when they apply it.
     if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
-    const encode = (answer: Told): Uint8Array =>
+    const encode = (answer: MemberListing): Uint8Array =>
       encodeMemberUpdateResponse(makeMemberUpdateResponse(answer));
     context.server.duties.membership.update(ID, peerURLs, changing(context, call, encode));
   });
@@ -123,7 +123,7 @@ const update = (context: RpcContext): MethodHandler =>
 const promote = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberPromoteRequest, (call, { ID }) => {
     requireAdmin(context, call);
-    const encode = (answer: Told): Uint8Array =>
+    const encode = (answer: MemberListing): Uint8Array =>
       encodeMemberPromoteResponse(makeMemberPromoteResponse(answer));
     const { membership } = context.server.duties;
     membership.promote(ID, { token: tokenOf(call) }, changing(context, call, encode));

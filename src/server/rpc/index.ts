@@ -19,13 +19,13 @@ import { LearnerGate } from "./learner-gate.ts";
 import { maintenanceMethods } from "./maintenance.ts";
 import type { MemoryBudget } from "./memory-budget.ts";
 import { WatchService } from "./watch.ts";
-import type { WatchPlace, WatchServiceOptions } from "./watch-options.ts";
+import type { WatchFailpoints, WatchServiceOptions } from "./watch-options.ts";
 
 export { fail, headerOf } from "./context.ts";
 export { ownPeer, requireAdmin, tokenOf, userNameOf } from "./identity.ts";
 export { budgetBytesFor, type MemoryBudget, memoryBudget } from "./memory-budget.ts";
 export { monitorLeader } from "./leader-monitor.ts";
-export type { WatchPlace } from "./watch-options.ts";
+export type { WatchFailpoints } from "./watch-options.ts";
 export { requiresLeader } from "./leader-streams.ts";
 
 export interface Services {
@@ -46,14 +46,14 @@ export interface ServiceOptions extends KvOptions {
   readonly sha256: () => Digest;
   readonly memory?: MemoryBudget;
   readonly watcherUsage?: WatchServiceOptions["usageOf"];
-  readonly watchPlace?: WatchPlace | undefined;
+  readonly watchFailpoints?: WatchFailpoints | undefined;
   /** The times of revisions, where the member records them. */
   readonly timeline?: Timeline;
-  /** Stands before each method, also where locks and elections call it. */
+  /** Wraps each method, also where locks and elections call it. */
   readonly wrap?: (path: string, handler: MethodHandler) => MethodHandler;
 }
 
-/** gRPC's own room above max-request-bytes (embed.grpcOverheadBytes). */
+/** How much longer than max-request-bytes a gRPC message may be (embed.grpcOverheadBytes). */
 export const grpcOverheadBytes = 512 * 1024;
 
 /** Every method this member answers, by its path. What is not here is Unimplemented. */
@@ -68,7 +68,7 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     checkPermission: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
     leaderStreams,
     fragmentBytesMax: options.maxRequestBytes + grpcOverheadBytes,
-    place: options.watchPlace,
+    failpoints: options.watchFailpoints,
     pace: context.pace,
     usageOf: options.watcherUsage,
     heldBytesMax: options.memory && options.memory.unreadStreams / 2,

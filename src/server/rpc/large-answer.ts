@@ -84,7 +84,7 @@ export function replyBytes(context: RpcContext, call: ServerCall, message: Uint8
   new AnswerInParts(context, call, { answer, total, pieceAt: () => message }).resume();
 }
 
-interface Parts {
+interface AnswerSource {
   readonly answer: LargeAnswer;
   readonly total: number;
   /** The bytes of one piece of the answer's body, and of what stands before the first. */
@@ -96,7 +96,7 @@ class AnswerInParts {
   readonly #call: ServerCall;
   readonly #answer: LargeAnswer;
   readonly #total: number;
-  readonly #pieceAt: Parts["pieceAt"];
+  readonly #pieceAt: AnswerSource["pieceAt"];
   #cancelCheck: (() => void) | undefined;
   /** Bytes that the client had taken at the last check. Its first window proves nothing. */
   #takenBefore = turnBytes;
@@ -109,7 +109,7 @@ class AnswerInParts {
   #piece: Uint8Array = emptyBytes;
   #isOver = false;
 
-  constructor(context: RpcContext, call: ServerCall, { answer, total, pieceAt }: Parts) {
+  constructor(context: RpcContext, call: ServerCall, { answer, total, pieceAt }: AnswerSource) {
     this.#context = context;
     this.#call = call;
     this.#answer = answer;

@@ -83,14 +83,14 @@ export class LateTokens {
     const index = tokenIndex(tokenOf(call)!)!;
     const untilMs = clock.nowMs() + waitMsMax;
     this.#waiting++;
-    const look = (): void => {
+    const poll = (): void => {
       if (!call.ended && member.appliedIndex <= index && clock.nowMs() < untilMs) {
-        clock.after(retryMs, look);
+        clock.after(retryMs, poll);
         return;
       }
       this.#waiting--;
       if (!call.ended) go();
     };
-    look();
+    poll();
   }
 }

@@ -12,13 +12,13 @@ export function monitorLeader(
   const { clock, member, options } = server;
   let looks = 0;
   let cancel = (): void => {};
-  const look = (): void => {
+  const poll = (): void => {
     looks = member.lead === 0n ? looks + 1 : 0;
     if (looks >= looksMax) services.endStreamsRequiringLeader();
     schedule();
   };
   const schedule = (): void => {
-    cancel = clock.after(options.electionMs, look);
+    cancel = clock.after(options.electionMs, poll);
   };
   schedule();
   return () => cancel();

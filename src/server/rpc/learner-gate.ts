@@ -34,7 +34,7 @@ export class LearnerGate {
     return {
       ...handler,
       open: (call) => {
-        if (!this.#looksLikeLearner()) return handler.open(call);
+        if (!this.#checkLearner()) return handler.open(call);
         call.end(errors.notSupportedForLearner());
         return { message: () => {}, halfClose: () => {} };
       },
@@ -42,7 +42,7 @@ export class LearnerGate {
   }
 
   #refuses(request: Uint8Array, isRange: boolean): boolean {
-    if (!this.#looksLikeLearner()) return false;
+    if (!this.#checkLearner()) return false;
     if (!isRange) return true;
     try {
       return !decodeRangeRequest(request).serializable;
@@ -52,7 +52,7 @@ export class LearnerGate {
     }
   }
 
-  #looksLikeLearner(): boolean {
+  #checkLearner(): boolean {
     const { member, memberId } = this.#context.server;
     const { confState } = member;
     if (confState !== this.#known) {

@@ -79,7 +79,7 @@ const timeToLive = (context: RpcContext): MethodHandler =>
     const info = requireUser(context, call);
     const { revision } = auth;
     if (wantsKeys && auth.isEnabled) checkLeaseRead(server, info, ID);
-    const told = (time: LeaseTime | undefined | EtcdError): void => {
+    const onTime = (time: LeaseTime | undefined | EtcdError): void => {
       if (time instanceof EtcdError) return fail(context, call, time);
       // The keys and the caller's permissions may have changed since the check.
       if (wantsKeys && auth.isEnabled) {
@@ -94,7 +94,7 @@ const timeToLive = (context: RpcContext): MethodHandler =>
         time === undefined ? { TTL: -1 } : { TTL: time.ttl, grantedTTL: time.grantedTtl };
       replyInSteps(context, call, timeFields({ ID, ...fields }, time?.keys ?? []));
     };
-    server.leases.timeToLive(ID, { wantsKeys }, told, () => call.ended);
+    server.leases.timeToLive(ID, { wantsKeys }, onTime, () => call.ended);
   });
 
 /** Keys written in one step. */

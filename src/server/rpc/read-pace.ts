@@ -13,10 +13,10 @@ interface Caller {
 export const roundMs = 3;
 
 /**
- * Large reads take turns. Ten of megabytes that became readable together would else be read one
- * behind the other, and everything small, a watch's notification first, would wait for them all.
+ * Large reads take turns. Otherwise ten large reads that became readable together would run one
+ * after the other, and every small answer and watch event would wait for them all.
  * The rest waits for the rounds that follow: in order within a connection, and connections take turns.
- * Each is a call under way, of which connections limit the number.
+ * The limit on concurrent streams bounds the queue.
  */
 export class ReadPace {
   readonly #clock: RoundClock;
@@ -24,7 +24,7 @@ export class ReadPace {
   #isDue = false;
   /** By the address of the connection. */
   readonly #waiting = new Map<string, (() => void)[]>();
-  readonly #round = (): void => this.#goOn();
+  readonly #round = (): void => this.#runRound();
 
   constructor(clock: RoundClock) {
     this.#clock = clock;
@@ -69,7 +69,7 @@ export class ReadPace {
     this.#clock.later(this.#round);
   }
 
-  #goOn(): void {
+  #runRound(): void {
     const waiting = this.#waiting;
     this.#isDue = false;
     this.#spentMs = 0;

@@ -14,7 +14,7 @@ import type { ServerCall, Status } from "../../io/grpc/index.ts";
 import type { WatchSink, WatchStream, EventRun } from "../../core/mvcc/watch/index.ts";
 import { WatcherAccounts } from "./watcher-accounts.ts";
 import { type ResponsePiece, RunResponses } from "./watch-response.ts";
-import type { WatchPlace, WatchServiceOptions } from "./watch-options.ts";
+import type { WatchFailpoints, WatchServiceOptions } from "./watch-options.ts";
 
 /** The service that a call belongs to. It keeps the account of unsent bytes for all calls. */
 interface WatchOwner {
@@ -38,7 +38,7 @@ export class WatchCall implements WatchSink {
   readonly #service: WatchOwner;
   readonly #watchers: WatchStream;
   #accounts: WatcherAccounts | undefined;
-  /** The carrier said it holds enough, and `onDrain` will follow. */
+  /** The transport holds enough, and will call back when it has drained. */
   #full = false;
   /** Requests wait, because the client does not read our answers. */
   #paused = false;
@@ -97,8 +97,8 @@ export class WatchCall implements WatchSink {
   halfClose(): void {}
 
   events(watchId: number, run: EventRun, fragment: boolean): void {
-    const { place } = this.#service.options;
-    place?.reach("beforeSendWatchResponse", (ms) => this.#hold(place, ms));
+    const { failpoints } = this.#service.options;
+    failpoints?.reach("beforeSendWatchResponse", (ms) => this.#hold(failpoints, ms));
     if (run.previousReads > 0) this.#service.options.countRanges?.(run.previousReads);
     this.#accounts?.countEvents(watchId, run.byteLength);
     const { carried } = run;
@@ -114,7 +114,7 @@ export class WatchCall implements WatchSink {
       this.#held = [];
       this.#full = true;
       this.#long = responses.pieces(watchId, fragment ? fragmentBytesMax : undefined);
-      this.#goOnWithLong();
+      this.#sendLongResponse();
       return;
     }
     if (!fragment) {
@@ -212,11 +212,11 @@ export class WatchCall implements WatchSink {
   }
 
   /** Sends nothing for `ms`, as if the client had stopped reading. */
-  #hold(place: WatchPlace, ms: number): void {
+  #hold(failpoints: WatchFailpoints, ms: number): void {
     if (this.#held !== undefined) return;
     this.#held = [];
     this.#full = true;
-    place.after(ms, () => this.#sendHeld(true));
+    failpoints.after(ms, () => this.#sendHeld(true));
   }
 
   #sendHeld(belowMarkBefore: boolean): void {
@@ -228,7 +228,7 @@ export class WatchCall implements WatchSink {
   }
 
   /** One turn of a long response. */
-  #goOnWithLong(): void {
+  #sendLongResponse(): void {
     const { pace } = this.#service.options;
     let belowMark = true;
     for (let left = turnBytes; left > 0 && belowMark;) {
@@ -243,12 +243,12 @@ export class WatchCall implements WatchSink {
     }
     this.recount();
     // A client that does not read says when it does.
-    if (belowMark) pace.later(() => this.#goOnWithLong());
+    if (belowMark) pace.later(() => this.#sendLongResponse());
   }
 
   #drained(): void {
     if (this.#long !== undefined) {
-      return this.#service.options.pace.later(() => this.#goOnWithLong());
+      return this.#service.options.pace.later(() => this.#sendLongResponse());
     }
     if (this.#held !== undefined) return;
     this.recount();

@@ -5,8 +5,8 @@ import type { WatchHub } from "../../core/mvcc/watch/index.ts";
 import type { ReadPace } from "./read-pace.ts";
 import type { LeaderStreams } from "./leader-streams.ts";
 
-/** Where fault suites hold streams up: reached before each response with events. */
-export interface WatchPlace {
+/** The failpoint by which fault tests delay streams. It is reached before each response with events. */
+export interface WatchFailpoints {
   /** `sleep` is called when the stream is to wait for so long. */
   reach(name: "beforeSendWatchResponse", sleep: (ms: number) => void): void;
   after(ms: number, fn: () => void): void;
@@ -30,7 +30,7 @@ export interface WatchServiceOptions {
   readonly leaderStreams: Pick<LeaderStreams, "add" | "remove">;
   /** From this size on a response to a watcher that allows it is split: the receive limit. */
   readonly fragmentBytesMax: number;
-  readonly place?: WatchPlace | undefined;
+  readonly failpoints?: WatchFailpoints | undefined;
   /** With this much unread on all streams, each stops when its transport says so. */
   readonly heldBytesMax?: number | undefined;
   /** Long responses take turns here. */

@@ -321,7 +321,7 @@ test("a stream that a failpoint holds up sends all later, in order", () => {
   };
   let armed = true;
   const { world, connect } = start({
-    place: { after, reach: (_name, sleep) => void (armed && sleep(100)) },
+    failpoints: { after, reach: (_name, sleep) => void (armed && sleep(100)) },
   });
   const [slow, closed] = [connect(), connect()];
   for (const client of [slow, closed]) {

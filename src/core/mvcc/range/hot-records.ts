@@ -82,14 +82,14 @@ export class HotRecords {
   }
 
   #keep(bytes: Uint8Array, from: number, to: number): number {
-    const room = to - from + 4;
+    const needed = to - from + 4;
     const inRing = (this.#head - 1) % this.#bytesMax;
     // A field lies in one piece: what is too short for it at the ring's end stays empty.
-    if (inRing + room > this.#bytesMax) this.#head += this.#bytesMax - inRing;
+    if (inRing + needed > this.#bytesMax) this.#head += this.#bytesMax - inRing;
     const position = this.#head;
     const start = stageBytes + ((position - 1) % this.#bytesMax);
     const { memory } = this;
-    memory.ensure(start + room);
+    memory.ensure(start + needed);
     const held = memory.bytes;
     held[start] = this.#tag;
     const body = writeCount(to - from, held, start + 1);

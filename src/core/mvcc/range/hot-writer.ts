@@ -17,9 +17,9 @@ export class HotWriter {
   #runEnd = 0;
   #staged = 0;
 
-  constructor(tag: number, placesMax: number) {
+  constructor(tag: number, slotsMax: number) {
     this.#hot = new HotRecords(tag);
-    this.#positions = new Float64Array(placesMax);
+    this.#positions = new Float64Array(slotsMax);
   }
 
   /** Looks up the records of `count` revisions, and returns how many are missing. */
@@ -33,11 +33,11 @@ export class HotWriter {
     return missing;
   }
 
-  /** Writes the field of a place; false when it is not there. What is written, `flush` ends. */
-  write(place: number, writer: ByteWriter): boolean {
+  /** Writes the field of a slot; false when it is not there. What is written, `flush` ends. */
+  write(slot: number, writer: ByteWriter): boolean {
     const hot = this.#hot;
     // One that was found may have made room for another meanwhile.
-    const start = hot.startOf(this.#positions[place]!);
+    const start = hot.startOf(this.#positions[slot]!);
     if (start === 0) return false;
     if (start !== this.#runEnd) {
       this.#endRun(writer);

@@ -38,12 +38,12 @@ export class RecordGather {
   readonly #subs = new Float64Array(gatherKeysMax);
   readonly #entries = new Float64Array(gatherKeysMax);
   /** Indexed by distance from the lowest revision: the last position added for it, plus one. */
-  #places = new Int32Array(0);
-  /** The place, plus one, that was added before with the same revision. */
+  #slots = new Int32Array(0);
+  /** The slot, plus one, that was added before with the same revision. */
   readonly #same = new Int32Array(gatherKeysMax);
   /** Sort keys within one revision: sub revision times gatherKeysMax, plus the position. */
   readonly #order = new Float64Array(gatherKeysMax);
-  /** Places in the order of their revisions. */
+  /** Slots in the order of their revisions. */
   readonly #sorted = new Int32Array(gatherKeysMax);
   readonly #run = new RecordRun();
   /** Which of the run's records are wanted. */
@@ -84,9 +84,9 @@ export class RecordGather {
     this.#subs[at] = sub;
   }
 
-  /** The key at a place, until others are added. */
-  entryOf(place: number): Ref {
-    return this.#entries[place]!;
+  /** The key at a slot, until others are added. */
+  entryOf(slot: number): Ref {
+    return this.#entries[slot]!;
   }
 
   /**
@@ -115,7 +115,7 @@ export class RecordGather {
   #writeHot(count: number, writer: ByteWriter, lengthMax: number): number {
     const cursor = this.#cursor;
     const hot = this.#hot;
-    let isPlaced = false;
+    let isPositioned = false;
     for (let at = 0; at < count; at++) {
       if (writer.length + hot.waitingBytes >= lengthMax) {
         hot.flush(writer);
@@ -123,8 +123,8 @@ export class RecordGather {
       }
       if (hot.write(at, writer)) continue;
       hot.flush(writer);
-      const isNear = this.#seek(at, isPlaced);
-      isPlaced = true;
+      const isNear = this.#seek(at, isPositioned);
+      isPositioned = true;
       const { buffer, start, end } = cursor;
       writer.bytesField(this.#tag, buffer, start, end);
       if (!isNear) hot.offer(this.#mains[at]!, this.#subs[at]!, buffer, start, end);
@@ -200,10 +200,10 @@ export class RecordGather {
     return true;
   }
 
-  /** Whether the record of a place lies shortly behind the run. */
-  #isNear(place: number): boolean {
+  /** Whether the record of a slot lies shortly behind the run. */
+  #isNear(slot: number): boolean {
     const { mains, count } = this.#run;
-    const distance = this.#mains[place]! - mains[count - 1]!;
+    const distance = this.#mains[slot]! - mains[count - 1]!;
     return distance >= 0 && distance <= nearMax;
   }
 
@@ -214,8 +214,8 @@ export class RecordGather {
     let wanted = 0;
     let bytes = 0;
     for (let index = 0; index < count && at < countSorted; index++) {
-      const place = this.#sorted[at]!;
-      if (mains[index] !== this.#mains[place] || subs[index] !== this.#subs[place]) continue;
+      const slot = this.#sorted[at]!;
+      if (mains[index] !== this.#mains[slot] || subs[index] !== this.#subs[slot]) continue;
       this.#wanted[wanted++] = index;
       bytes += ends[index]! - starts[index]!;
       at++;
@@ -224,7 +224,7 @@ export class RecordGather {
     if (bytes > wanted * fieldBytesMax) {
       // Long ones are copied once, from where they lie.
       this.#longBytes += bytes;
-      for (let place = from; place < at; place++) this.#starts[this.#sorted[place]!] = 0;
+      for (let slot = from; slot < at; slot++) this.#starts[this.#sorted[slot]!] = 0;
       return at;
     }
     const first = starts[this.#wanted[0]!]!;
@@ -240,21 +240,21 @@ export class RecordGather {
     const offset = this.#heldEnd - first;
     const fits = this.#copy(buffer, first, last);
     for (let index = 0; index < wanted; index++) {
-      const place = this.#sorted[from + index]!;
+      const slot = this.#sorted[from + index]!;
       const at = this.#wanted[index]!;
-      this.#starts[place] = fits ? starts[at]! + offset : 0;
-      this.#ends[place] = ends[at]! + offset;
+      this.#starts[slot] = fits ? starts[at]! + offset : 0;
+      this.#ends[slot] = ends[at]! + offset;
     }
   }
 
   #holdOne(from: number, index: number): void {
     const at = this.#wanted[index]!;
     const { starts, ends, buffer } = this.#run;
-    const place = this.#sorted[from]!;
+    const slot = this.#sorted[from]!;
     const start = this.#heldEnd;
     const fits = this.#copy(buffer, starts[at]!, ends[at]!);
-    this.#starts[place] = fits ? start : 0;
-    this.#ends[place] = this.#heldEnd;
+    this.#starts[slot] = fits ? start : 0;
+    this.#ends[slot] = this.#heldEnd;
   }
 
   /** Appends buffer[start, end) to what is held, unless that would be too much. */
@@ -274,28 +274,28 @@ export class RecordGather {
   /** Fills `#sorted`. */
   #sort(count: number): void {
     const span = this.#most - this.#least + 1;
-    if (this.#places.length < span) this.#places = new Int32Array(2 * span);
-    const places = this.#places;
-    places.fill(0, 0, span);
+    if (this.#slots.length < span) this.#slots = new Int32Array(2 * span);
+    const slots = this.#slots;
+    slots.fill(0, 0, span);
     for (let at = 0; at < count; at++) {
       const distance = this.#mains[at]! - this.#least;
-      this.#same[at] = places[distance]!;
-      places[distance] = at + 1;
+      this.#same[at] = slots[distance]!;
+      slots[distance] = at + 1;
     }
     let sorted = 0;
     for (let distance = 0; distance < span; distance++) {
-      const place = places[distance]!;
-      if (place === 0) continue;
-      if (this.#same[place - 1] === 0) this.#sorted[sorted++] = place - 1;
-      else sorted = this.#sortRevision(place, sorted);
+      const slot = slots[distance]!;
+      if (slot === 0) continue;
+      if (this.#same[slot - 1] === 0) this.#sorted[sorted++] = slot - 1;
+      else sorted = this.#sortRevision(slot, sorted);
     }
   }
 
   /** Several keys of one revision. A transaction's operations are too few for #order to be inexact. */
   #sortRevision(first: number, sorted: number): number {
     let count = 0;
-    for (let place = first; place !== 0; place = this.#same[place - 1]!) {
-      this.#order[count++] = this.#subs[place - 1]! * gatherKeysMax + place - 1;
+    for (let slot = first; slot !== 0; slot = this.#same[slot - 1]!) {
+      this.#order[count++] = this.#subs[slot - 1]! * gatherKeysMax + slot - 1;
     }
     const order = this.#order.subarray(0, count).sort();
     for (let turn = 0; turn < count; turn++) this.#sorted[sorted++] = order[turn]! % gatherKeysMax;
@@ -303,11 +303,11 @@ export class RecordGather {
   }
 
   /** Goes to a record, by steps where the cursor stands shortly before it: then true. */
-  #seek(at: number, isPlaced: boolean): boolean {
+  #seek(at: number, isPositioned: boolean): boolean {
     const cursor = this.#cursor;
     const main = this.#mains[at]!;
     const sub = this.#subs[at]!;
-    if (isPlaced) {
+    if (isPositioned) {
       const distance = main - cursor.main;
       if (distance >= 0 && distance <= stepsMax) {
         for (let step = 0; step < stepsMax && cursor.next(); step++) {

@@ -1,5 +1,5 @@
 // The client's side of a connection (RFC 9113): what each received frame means, and which streams are
-// open. Time and sockets are the business of others.
+// open. Its owner supplies time and the socket.
 import { ownBytes } from "../../../base/index.ts";
 import { ConnectionError, errorCode } from "../error-code.ts";
 import { FrameReader, type FrameSink } from "../frame-reader.ts";

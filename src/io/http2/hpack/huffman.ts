@@ -107,8 +107,8 @@ let scratch = Buffer.allocUnsafeSlow(1024);
 
 /** Decodes bytes[start, end) to text with one character per octet; undefined when it is malformed. */
 export function decodeHuffman(bytes: Uint8Array, start: number, end: number): string | undefined {
-  const room = ((end - start) * 8) / 5 + 1;
-  if (scratch.length < room) scratch = Buffer.allocUnsafeSlow(Math.ceil(room));
+  const lengthMax = ((end - start) * 8) / 5 + 1;
+  if (scratch.length < lengthMax) scratch = Buffer.allocUnsafeSlow(Math.ceil(lengthMax));
   let node = 0;
   let length = 0;
   for (let at = start; at < end; at++) {

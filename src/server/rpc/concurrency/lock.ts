@@ -44,8 +44,8 @@ export const lockMethods = (context: ConcurrencyContext): [string, MethodHandler
   ],
 ];
 
-/** A session's place in the queue. */
-interface Place {
+/** A session's entry in the queue of a lock. */
+interface QueueEntry {
   readonly key: Uint8Array;
   /** When its key was created. */
   readonly revision: number;
@@ -57,14 +57,14 @@ interface Place {
 
 function* lock(caller: Caller, { name, lease }: LockRequest): Script<Uint8Array> {
   const prefix = prefixOf(name);
-  const place = yield* queue(caller, prefix, yield* sessionLease(caller, lease));
-  const { key } = place;
-  const header = place.heldSince ?? (yield* waitForLock(caller, prefix, place));
-  if (place.isNew) yield* orWithdraw(caller, place, stillAsked());
+  const entry = yield* queue(caller, prefix, yield* sessionLease(caller, lease));
+  const { key } = entry;
+  const header = entry.heldSince ?? (yield* waitForLock(caller, prefix, entry));
+  if (entry.isNew) yield* orWithdraw(caller, entry, stillAsked());
   return encodeLockResponse(makeLockResponse({ header, key }));
 }
 
-function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<Place> {
+function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<QueueEntry> {
   const key = sessionKey(prefix, lease);
   const owner = getOp(oldest(prefix));
   const entered = yield* txnIfCreatedAt(caller, key, 0, {
@@ -87,15 +87,15 @@ function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<Place> 
 function* waitForLock(
   caller: Caller,
   prefix: Uint8Array,
-  place: Place,
+  entry: QueueEntry,
 ): Script<ResponseHeader | undefined> {
-  return yield* orWithdraw(caller, place, afterOlder(caller, prefix, place));
+  return yield* orWithdraw(caller, entry, afterOlder(caller, prefix, entry));
 }
 
 function* afterOlder(
   caller: Caller,
   prefix: Uint8Array,
-  { key, revision }: Place,
+  { key, revision }: QueueEntry,
 ): Script<ResponseHeader | undefined> {
   yield* waitForOlder(caller, prefix, revision);
   const { header, kv } = yield* get(caller, makeRangeRequest({ key }));

@@ -44,15 +44,18 @@ function* follow(caller: Caller, prefix: Uint8Array): Script<void> {
     if (kv === undefined || bytes === undefined) {
       seen = yield* firstLeader(caller, prefix, revision);
     } else {
-      tell(caller, header, bytes);
+      sendLeader(caller, header, bytes);
       seen = { key: kv.key, revision };
     }
     if (seen === undefined || !(yield* untilDeleted(caller, seen))) return;
   }
 }
 
-const tell = ({ call }: Caller, header: ResponseHeader | undefined, kv: Uint8Array): boolean =>
-  call.send(encodeLeaderResponse(makeLeaderResponse({ header, kv })));
+const sendLeader = (
+  { call }: Caller,
+  header: ResponseHeader | undefined,
+  kv: Uint8Array,
+): boolean => call.send(encodeLeaderResponse(makeLeaderResponse({ header, kv })));
 
 /** Waits for the first key under the prefix and reports it; undefined when the watch is lost. */
 function* firstLeader(caller: Caller, prefix: Uint8Array, from: number): Script<Seen | undefined> {
@@ -66,7 +69,7 @@ function* firstLeader(caller: Caller, prefix: Uint8Array, from: number): Script<
       seen = { key: ownBytes(key), revision };
       // The response may hold later events, but the header must name this one's revision.
       const header = response.header && { ...response.header, revision };
-      tell(caller, header, kv);
+      sendLeader(caller, header, kv);
       return "done";
     }
     return "on";
@@ -85,7 +88,7 @@ function* untilDeleted(caller: Caller, { key, revision }: Seen): Script<boolean>
         isDeleted = true;
         return "done";
       }
-      takesMore = tell(caller, response.header, kv);
+      takesMore = sendLeader(caller, response.header, kv);
     }
     return takesMore ? "on" : "full";
   });
