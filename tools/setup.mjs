@@ -72,7 +72,8 @@ await whenChanged(
 );
 
 // `npm start` uses the shell's `exec`, so that npm's signals reach the server. Windows's shell has none.
-if (process.platform === "win32") writeFileSync(join(root, "node_modules/.bin/exec.cmd"), "@%*\r\n");
+if (process.platform === "win32")
+  writeFileSync(join(root, "node_modules/.bin/exec.cmd"), "@%*\r\n");
 
 // Without dist/, the programs run from their sources and start more slowly.
 if (!isBuilt()) await run(runtime() ?? process.execPath, ["tools/package/build.mjs"], root);

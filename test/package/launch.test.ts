@@ -54,6 +54,21 @@ test("started by `node`, the server opens no debugger, survives nohup and shows 
   assert.equal((await server.end("SIGTERM")).signal, "SIGTERM");
 });
 
+test("a debugger that a signal opened while Node was starting is closed", async (t) => {
+  process.env["QUORATE_SERVER"] = join(projectRoot, "dist/etcd.js");
+  t.after(() => delete process.env["QUORATE_SERVER"]);
+  const early = join(folder, "early.cjs");
+  writeFileSync(
+    early,
+    'process.kill(process.pid, "SIGUSR1"); while (!require("inspector").url());',
+  );
+  const [port] = await freePorts(1);
+  const wrapper = [process.execPath, `--inspect-port=${port}`, "--require", early];
+  await using server = await ServerProcess.start({ kind: "quorate", wrapper });
+  assert.match(server.log, /Debugger listening/);
+  await assert.rejects(fetch(`http://127.0.0.1:${port}/json/version`), /fetch failed/);
+});
+
 test("a proxy is named etcd too, and a waiting etcdctl opens no debugger", async (t) => {
   await using server = await ServerProcess.start({ kind: "quorate" });
   const start = (program: string, ...args: string[]) => {

@@ -10,7 +10,7 @@ export function disableDebuggerSignal(): void {
 /** Closes a debugger that a signal opened while Node was starting. One that a flag asked for stays. */
 export function closeUnwantedDebugger(): void {
   const options = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].join(" ");
-  if (!process.features.inspector || /--inspect|--disable-sigusr1/.test(options)) return;
+  if (!process.features.inspector || /--inspect(?!-p)|--disable-sigusr1/.test(options)) return;
   const inspector = process.getBuiltinModule("node:inspector");
   if (inspector.url() !== undefined) inspector.close();
 }
