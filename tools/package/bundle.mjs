@@ -14,6 +14,10 @@ export async function bundle(entries, ...plugins) {
     resolve: { mainFields: ["module", "main"] },
     // Our modules have no side effects on import.
     treeshake: { moduleSideEffects: false },
+    // This hint means only that one more small file is loaded. People who install cannot act on it.
+    onLog: (level, log, print) => {
+      if (log.code !== "INEFFECTIVE_CHUNK_OPTIMIZATION") print(level, log);
+    },
     plugins: [ownUrls(root), ...plugins],
     transform: {
       target: "node20.19",
