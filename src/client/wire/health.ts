@@ -97,7 +97,7 @@ export class Health {
 
   /** Notes an answer that a member without a quorum could give, too. */
   answered(): void {
-    if (this.state === "ready" && this.#openCalls === 0) this.#dueMs = Infinity;
+    if (this.state === "ready" && this.#openCalls === 0 && !this.isProbing) this.#dueMs = Infinity;
   }
 
   /** Notes an answer that needed a quorum. Calls that are still open get `patienceMs` more. */
