@@ -150,7 +150,7 @@ export class Kv {
       return { written: true, revision: header?.revision ?? 0, previous };
     }
     const txn = this.txn().if(condition).then(putOperation(request)).else(op.get(key));
-    const { succeeded, revision, results } = await txn.commit(callOptionsOf(options));
+    const { succeeded, revision, results } = await Txn.commitGuarded(txn, "put", options);
     return succeeded
       ? { written: true, revision, previous: results[0] }
       : { written: false, revision, current: results[0] };
@@ -312,9 +312,11 @@ export class Kv {
   async #deleteIf(key: Target, options: DeleteOptions): Promise<GuardedDelete> {
     if (!isOneKey(key)) throw new TypeError("ifUnchanged guards one key, not a range");
     const txn = this.txn().if(conditionOf(key, options)!).then(op.get(key), op.delete(key));
-    const { succeeded, revision, results } = await txn
-      .else(op.get(key))
-      .commit(callOptionsOf(options));
+    const { succeeded, revision, results } = await Txn.commitGuarded(
+      txn.else(op.get(key)),
+      "delete",
+      options,
+    );
     const [pair, deleted = 0] = results;
     const previous = succeeded && options.previous === true && pair !== undefined ? [pair] : [];
     return { succeeded, deleted, revision, previous, current: succeeded ? undefined : pair };

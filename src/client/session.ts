@@ -47,13 +47,14 @@ export class Session {
   send<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
-    { signal, endpoint, idempotent, onUnknownOutcome, timeoutMs }: WireCallOptions,
+    { signal, endpoint, idempotent, onUnknownOutcome, metadata, timeoutMs }: WireCallOptions,
   ): Promise<Response> {
     const options = {
       signal,
       endpoint,
       idempotent,
       onUnknownOutcome,
+      metadata,
       timeoutMs: this.limitOf(timeoutMs),
     };
     return traceCall(method.path, () => this.wire.call(method, request, options));

@@ -19,13 +19,19 @@ import {
   rule,
 } from "./options.ts";
 import type { Session } from "./session.ts";
-import { CallError, methods } from "./wire/index.ts";
+import { CallError, methods, type WireCallOptions } from "./wire/index.ts";
 
 const aCondition = rule("made by `when`", (value) => isObject(value) && "compares" in value);
 const anOperation = rule("made by `op`", (value) => isObject(value) && "request" in value);
 
 /** A transaction without writes is retried like any read. */
 const readOnlyTxn = { ...methods.txn, isRepeatable: true };
+
+/** Names the method that a transaction stands for, so that a test server's `fail` can hit it. */
+const guardedMetadata = {
+  put: { "quorate-guarded": "Put" },
+  delete: { "quorate-guarded": "DeleteRange" },
+} as const;
 
 const hasWrite = (branch: readonly RequestOp[]): boolean =>
   branch.some(({ request }) => request?.case !== "requestRange");
@@ -105,6 +111,19 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
    */
   async commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
     checkOptions("commit", options, callRules);
+    return await this.#send(options);
+  }
+
+  /** Commits the transaction of a guarded put or delete, whose options were checked. */
+  static commitGuarded<Then extends Operations, Else extends Operations>(
+    txn: Txn<Then, Else>,
+    method: keyof typeof guardedMetadata,
+    options: CallOptions,
+  ): Promise<TxnResult<Then, Else>> {
+    return txn.#send({ ...options, metadata: guardedMetadata[method] });
+  }
+
+  async #send(options: WireCallOptions): Promise<TxnResult<Then, Else>> {
     const request = this.#request();
     const { compare, success, failure } = request;
     const method = hasWrite(success) || hasWrite(failure) ? methods.txn : readOnlyTxn;

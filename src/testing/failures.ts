@@ -39,10 +39,13 @@ export class PlannedFailures {
     this.#next.clear();
   }
 
-  /** What this call ends with, if it was planned. */
-  take({ path }: Pick<ServerCall, "path">): Status | undefined {
+  /** Returns the status that this call ends with, if a failure was planned for it. */
+  take({ path, metadata }: Pick<ServerCall, "path" | "metadata">): Status | undefined {
     if (this.#next.size === 0) return undefined;
-    const message = this.#next.get(path.slice(path.lastIndexOf("/") + 1))?.shift();
+    // The client sends a guarded put or delete as a Txn, and names the method that it stands for.
+    const message =
+      this.#next.get(metadata.get("quorate-guarded") ?? "")?.shift() ??
+      this.#next.get(path.slice(path.lastIndexOf("/") + 1))?.shift();
     if (message === undefined) return undefined;
     const known = errorByMessage(message) ?? errorByMessage(`etcdserver: ${message}`);
     return known ?? { code: Code.Unavailable, message };

@@ -1,4 +1,4 @@
-// The ways between the members of a test cluster, each of which may be cut.
+// The peer connections of a test cluster, which a partition cuts.
 import type { PeerCall, PeerDialer } from "../io/http/index.ts";
 
 interface Open {
@@ -8,7 +8,7 @@ interface Open {
 }
 
 export class Links {
-  /** The members' peer URLs, by their place. */
+  /** The members' peer URLs, by their numbers. */
   readonly #urls: readonly string[];
   readonly #open = new Set<Open>();
   #isCut: (from: number, to: number) => boolean = () => false;
@@ -28,7 +28,7 @@ export class Links {
     this.#isCut = () => false;
   }
 
-  /** What member `from` calls others by. */
+  /** Returns the dialer of member `from`. */
   between(from: number, dialer: PeerDialer): PeerDialer {
     return {
       open: (request, events) => {

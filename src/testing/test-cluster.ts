@@ -1,22 +1,25 @@
 import { nodeClock } from "../io/host/node/index.ts";
-import { type Duration, millisecondsOf } from "./duration.ts";
+import { advance } from "./advance.ts";
+import type { Duration } from "./duration.ts";
 import type { Failures } from "./failures.ts";
 import { withFreePorts } from "./free-ports.ts";
 import { Links } from "./links.ts";
+import { checkOptionNames } from "./options.ts";
 import { compactAll, removeEverything } from "./proposals.ts";
 import { TestMember } from "./test-member.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
+/** The options of `startTestCluster`. */
 export interface TestClusterOptions {
   /** etcd's flags without their dashes, for all members. */
   readonly flags?: Readonly<Record<string, string | number | boolean>>;
 }
 
 /** Time for members to hear each other over the loopback. */
-const breathMs = 2;
-const leaderPatienceMs = 30_000;
+const exchangeMs = 2;
+const electionTimeoutMs = 30_000;
 
-/** Several members in this process. They are named by their place: 0, 1, 2. */
+/** Several members in this process. They are numbered: 0, 1, 2. */
 export class TestCluster implements AsyncDisposable {
   readonly #members: readonly TestMember[];
   readonly #clock: VirtualClock;
@@ -61,11 +64,12 @@ export class TestCluster implements AsyncDisposable {
     });
   }
 
+  /** The members' client URLs, by their numbers. */
   get endpoints(): string[] {
-    return this.#members.map(({ place }) => place.clientUrl);
+    return this.#members.map(({ options }) => options.clientUrl);
   }
 
-  /** Undefined while nobody leads. A leader that was cut off may believe it leads for a while. */
+  /** The leader's number, or undefined. A leader that was cut off may believe it leads for a while. */
   get leader(): number | undefined {
     const terms = this.#members.map((member) =>
       member.isRunning && member.isLeader ? member.server.member.term : -1,
@@ -74,52 +78,74 @@ export class TestCluster implements AsyncDisposable {
     return newest < 0 ? undefined : terms.indexOf(newest);
   }
 
-  /** Waits until a member other than `except` leads, and answers which. */
+  /**
+   * Waits until a member other than `except` leads, and returns its number.
+   * @throws {Error} If none is elected within 30 s.
+   */
   async newLeader(except?: number): Promise<number> {
-    const untilMs = performance.now() + leaderPatienceMs;
+    const untilMs = nodeClock.nowMs() + electionTimeoutMs;
     for (;;) {
       const { leader } = this;
       if (leader !== undefined && leader !== except) return leader;
-      if (performance.now() > untilMs) throw new Error("no member was elected");
-      await breathe();
+      if (nodeClock.nowMs() > untilMs) throw new Error("no member was elected");
+      await exchangeMessages();
     }
   }
 
-  /** Only members of one group reach each other: `partition([0], [1, 2])`. */
+  /**
+   * Lets only the members of one group reach each other. Clients still reach all.
+   * @throws {RangeError} If there is no such member.
+   * @example cluster.partition([0], [1, 2]);
+   */
   partition(...groups: readonly (readonly number[])[]): void {
+    for (const member of groups.flat()) this.#at(member);
     this.#links.partition(groups);
   }
 
-  /** All members reach each other again. */
+  /** Ends the partition. */
   heal(): void {
     this.#links.heal();
   }
 
+  /**
+   * Stops a member. Its data and its ports stay.
+   * @throws {RangeError} If there is no such member.
+   */
   async stop(member: number): Promise<void> {
     await this.#at(member).stop();
   }
 
-  /** Resolves when the member serves clients, which takes a majority of running members. */
+  /**
+   * Starts a member, and resolves when it serves clients. That takes a majority of running members.
+   * @throws {RangeError} If there is no such member.
+   */
   async start(member: number): Promise<void> {
     await this.#at(member).start();
   }
 
+  /**
+   * Stops a member and starts it again.
+   * @throws {RangeError} If there is no such member.
+   */
   async restart(member: number): Promise<void> {
     await this.stop(member);
     await this.start(member);
   }
 
-  /** The next calls of these methods fail, at each member: `fail({ nextPut: "leader changed" })`. */
+  /**
+   * Fails the next call of each named method, at each member.
+   * @throws {RangeError} If etcd has no such method.
+   */
   fail(failures: Failures): void {
     for (const member of this.#members) member.failures.plan(failures);
   }
 
-  /** Forgets all history, so that older revisions are compacted. */
+  /** Discards all history, so that reads and watches of older revisions fail. */
   async compact(): Promise<void> {
     await compactAll(this.#at(await this.newLeader()).server);
   }
 
-  /** For the next test: all members run and reach each other, and nothing is left in the store. */
+  /** Starts and reconnects all members, and removes all keys, leases, users, alarms and planned failures. */
   async reset(): Promise<void> {
     this.heal();
     await Promise.all(this.#members.map((member) => member.start()));
@@ -127,12 +153,19 @@ export class TestCluster implements AsyncDisposable {
     await removeEverything(this.#at(await this.newLeader()).server);
   }
 
-  /** Moves the time of all members on. */
+  /**
+   * Moves the clock of all members on, and resolves when the expired leases are revoked.
+   * @throws {TypeError} If a unit is unknown.
+   * @throws {RangeError} If the duration is empty or negative.
+   */
   async advance(duration: Duration): Promise<void> {
-    await this.#clock.advance(millisecondsOf(duration), breathe);
-    while (!this.#members.every((member) => member.isIdle)) await breathe();
+    await advance({ clock: this.#clock, members: this.#members }, duration, exchangeMessages);
   }
 
+  /**
+   * Ends all members and frees their ports.
+   * @throws {Error} If a member has failed by itself.
+   */
   async close(): Promise<void> {
     const stopped = this.#members.map((member) => member.stop("at once"));
     await Promise.all(stopped).finally(this.#releasePorts);
@@ -142,20 +175,33 @@ export class TestCluster implements AsyncDisposable {
     return this.close();
   }
 
-  #at(place: number): TestMember {
-    const member = this.#members[place];
-    if (member === undefined) throw new RangeError(`there is no member ${place}`);
+  #at(index: number): TestMember {
+    const member = this.#members[index];
+    if (member === undefined) throw new RangeError(`there is no member ${index}`);
     return member;
   }
 }
 
-const breathe = (): Promise<void> => new Promise((done) => void nodeClock.after(breathMs, done));
+const exchangeMessages = (): Promise<void> =>
+  new Promise((done) => void nodeClock.after(exchangeMs, done));
 
-/** Starts a cluster that keeps everything in memory; a leader is there when this answers. */
-export const startTestCluster = (
+/**
+ * Starts a cluster that keeps everything in memory, and resolves when it has a leader.
+ * @throws {TypeError} If the number of members is wrong, or an option is unknown.
+ * @example const cluster = await startTestCluster(3); const etcd = connect(cluster.endpoints);
+ */
+export async function startTestCluster(
   members = 3,
   options: TestClusterOptions = {},
-): Promise<TestCluster> => TestCluster.open(members, options);
+): Promise<TestCluster> {
+  if (!Number.isSafeInteger(members) || members < 1) {
+    throw new TypeError(
+      "startTestCluster takes the number of members first, as in startTestCluster(3)",
+    );
+  }
+  checkOptionNames("startTestCluster", options, ["flags"]);
+  return await TestCluster.open(members, options);
+}
 
 /** Members that started are closed when one did not. */
 async function startAll(members: readonly TestMember[]): Promise<void> {

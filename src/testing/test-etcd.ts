@@ -1,10 +1,13 @@
-import { type Duration, millisecondsOf } from "./duration.ts";
+import { advance } from "./advance.ts";
+import type { Duration } from "./duration.ts";
 import type { Failures } from "./failures.ts";
 import { withFreePorts } from "./free-ports.ts";
+import { checkOptionNames } from "./options.ts";
 import { compactAll, disarmAlarms, removeEverything } from "./proposals.ts";
 import { TestMember } from "./test-member.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
+/** The options of `startTestEtcd`. */
 export interface TestEtcdOptions {
   /** etcd's flags without their dashes: `{ "max-txn-ops": 10 }`. */
   readonly flags?: Readonly<Record<string, string | number | boolean>>;
@@ -15,7 +18,7 @@ export interface TestEtcdOptions {
 }
 
 /** How long a member caches its free disk space. */
-const diskLookMs = 250;
+const freeSpaceCacheMs = 250;
 
 /** One etcd in this process. */
 export class TestEtcd implements AsyncDisposable {
@@ -38,8 +41,8 @@ export class TestEtcd implements AsyncDisposable {
       const peerUrl =
         socket === undefined ? `http://127.0.0.1:${peerPort}` : `unix://${socket}.peer`;
       const initialCluster = `default=${peerUrl}`;
-      const place = { name: "default", clientUrl, peerUrl, initialCluster, clock, flags };
-      const member = new TestMember(place);
+      const options = { name: "default", clientUrl, peerUrl, initialCluster, clock, flags };
+      const member = new TestMember(options);
       await member.start();
       return new TestEtcd(member, clock, release);
     });
@@ -47,37 +50,49 @@ export class TestEtcd implements AsyncDisposable {
 
   /** The client URL, such as `http://127.0.0.1:40123`. */
   get endpoint(): string {
-    return this.#member.place.clientUrl;
+    return this.#member.options.clientUrl;
   }
+  /** The client URL in an array, as a cluster has its own. */
   get endpoints(): string[] {
     return [this.endpoint];
   }
 
-  /** Moves the server's time on: leases end whose time is over. */
+  /**
+   * Moves the server's clock on, and resolves when the expired leases are revoked. Clients' clocks stay.
+   * @throws {TypeError} If a unit is unknown.
+   * @throws {RangeError} If the duration is empty or negative.
+   * @example await server.advance({ seconds: 61 });
+   */
   async advance(duration: Duration): Promise<void> {
-    await this.#clock.advance(millisecondsOf(duration), () => this.#settle());
+    await advance({ clock: this.#clock, members: [this.#member] }, duration, turnOfEventLoop);
   }
 
-  /** A lease that ended is revoked through the log, which takes some turns of the event loop. */
-  #settle(): Promise<void> | undefined {
-    return this.#member.isIdle ? undefined : turnOfEventLoop().then(() => this.#settle());
-  }
-
-  /** Forgets all history, so that older revisions are compacted. */
+  /**
+   * Discards all history, so that reads and watches of older revisions fail.
+   * @throws {Error} If the server is stopped.
+   */
   compact(): Promise<void> {
     return compactAll(this.#member.server);
   }
 
-  /** The next calls of these methods fail: `fail({ nextPut: "leader changed" })`. */
+  /**
+   * Fails the next call of each named method.
+   * @throws {RangeError} If etcd has no such method.
+   * @example server.fail({ nextPut: "leader changed" });
+   */
   fail(failures: Failures): void {
     this.#member.failures.plan(failures);
   }
 
-  /** The disk is full: writes are refused with NOSPACE until `makeRoom`. */
+  /** Fills the disk. Writes are refused with NOSPACE until `makeRoom`. */
   fill(): void {
     this.#setFull(true);
   }
 
+  /**
+   * Frees the disk, and ends the alarm.
+   * @throws {Error} If the server is stopped.
+   */
   async makeRoom(): Promise<void> {
     this.#setFull(false);
     await disarmAlarms(this.#member.server);
@@ -85,18 +100,20 @@ export class TestEtcd implements AsyncDisposable {
 
   #setFull(isFull: boolean): void {
     this.#member.setFull(isFull);
-    this.#clock.skip(diskLookMs);
+    this.#clock.skip(freeSpaceCacheMs);
   }
 
-  /** Closes all connections; the data stays. */
+  /** Stops the server and closes all connections. The data and the port stay. */
   stop(): Promise<void> {
     return this.#member.stop();
   }
 
+  /** Starts a stopped server, and resolves when it serves clients. */
   start(): Promise<void> {
     return this.#member.start();
   }
 
+  /** Stops the server and starts it again. */
   async restart(): Promise<void> {
     await this.stop();
     await this.start();
@@ -110,6 +127,10 @@ export class TestEtcd implements AsyncDisposable {
     await removeEverything(this.#member.server);
   }
 
+  /**
+   * Ends the server and frees its port. The process does not exit before this.
+   * @throws {Error} If the server has failed by itself.
+   */
   close(): Promise<void> {
     return this.#member.stop("at once").finally(this.#releasePorts);
   }
@@ -121,6 +142,16 @@ export class TestEtcd implements AsyncDisposable {
 
 const turnOfEventLoop = (): Promise<void> => new Promise((done) => setImmediate(done));
 
-/** Starts an etcd that keeps everything in memory and is ready when this answers. */
-export const startTestEtcd = (options: TestEtcdOptions = {}): Promise<TestEtcd> =>
-  TestEtcd.open(options);
+/**
+ * Starts an etcd that keeps everything in memory, and resolves when it serves clients.
+ * @throws {TypeError} If an option is unknown.
+ * @throws {Error} If a flag is wrong, or the port is in use.
+ * @example
+ * const server = await startTestEtcd();
+ * const etcd = connect(server.endpoint);
+ * t.after(() => Promise.all([etcd.close(), server.close()]));
+ */
+export async function startTestEtcd(options: TestEtcdOptions = {}): Promise<TestEtcd> {
+  checkOptionNames("startTestEtcd", options, ["flags", "socket", "port"]);
+  return await TestEtcd.open(options);
+}

@@ -9,7 +9,7 @@ import { MemoryDisk } from "./memory-disk.ts";
 import { withPosixPaths } from "./posix-paths.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
-export interface MemberPlace {
+export interface MemberOptions {
   readonly name: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
@@ -21,20 +21,20 @@ export interface MemberPlace {
   readonly dialer?: ((dialer: PeerDialer) => PeerDialer) | undefined;
 }
 
-/** Where everything lies; each member has a disk of its own. */
+/** All members use this path, each on a disk of its own. */
 const dataDirectory = "/etcd";
-/** Below it a member says that its disk is full. */
-const littleRoomBytes = 1024;
+/** With so little free space, a member reports a full disk. */
+const fullDiskFreeBytes = 1024;
 
 export class TestMember {
-  readonly place: MemberPlace;
+  readonly options: MemberOptions;
   readonly failures = new PlannedFailures();
   readonly #disk = new MemoryDisk();
   #running: RunningMember | undefined;
   #failure: Error | undefined;
 
-  constructor(place: MemberPlace) {
-    this.place = place;
+  constructor(options: MemberOptions) {
+    this.options = options;
   }
 
   get isRunning(): boolean {
@@ -45,10 +45,10 @@ export class TestMember {
     return this.#running?.server.member.isLeader === true;
   }
 
-  /** Ready when it answers. */
+  /** Resolves when the member serves clients. */
   async start(): Promise<void> {
     if (this.#running !== undefined) return;
-    const { name, clientUrl, peerUrl, initialCluster, clock, flags, dialer } = this.place;
+    const { name, clientUrl, peerUrl, initialCluster, clock, flags, dialer } = this.options;
     const given = {
       "data-dir": dataDirectory,
       "listen-client-urls": clientUrl,
@@ -62,10 +62,11 @@ export class TestMember {
     const words = Object.entries(given).map(([flag, value]) => `--${flag}=${value}`);
     const config = configFrom(parseFlags(words, {}));
     const { startServer } = await loadStart();
-    this.#running = await startServer(config, this.place.log ?? silentLog, {
+    this.#running = await startServer(config, this.options.log ?? silentLog, {
       fail: (error) => void (this.#failure = error),
       removed: () => void this.stop(),
       host: { clock, disk: withPosixPaths(this.#disk), random: nodeRandom },
+      tokenClock: { nowMs: () => clock.elapsedMs(), wallMs: () => clock.wallMs() },
       dialer,
       intercept: (call) => this.failures.take(call),
     });
@@ -86,17 +87,22 @@ export class TestMember {
     return this.#running.server;
   }
 
-  /** Nothing that was proposed here waits for its end. */
+  /** Takes this time off every lease, as the reverse of a stall. */
+  ageLeases(ms: number): void {
+    this.#running?.server.lessor.stoodStill(-ms);
+  }
+
+  /** True if no proposal of this member is pending. */
   get isIdle(): boolean {
     return this.#running === undefined || this.#running.server.member.pendingProposals === 0;
   }
 
   get isFull(): boolean {
-    return this.#disk.room <= littleRoomBytes;
+    return this.#disk.room <= fullDiskFreeBytes;
   }
 
-  /** The disk has no room, or has it again. */
+  /** Fills the disk, or frees it. */
   setFull(isFull: boolean): void {
-    this.#disk.room = isFull ? littleRoomBytes : 2 ** 40;
+    this.#disk.room = isFull ? fullDiskFreeBytes : 2 ** 40;
   }
 }

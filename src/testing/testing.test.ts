@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { connect } from "../client/index.ts";
 import { methods, Wire } from "../client/wire/index.ts";
 import { decodeKeyValue } from "../core/proto/index.ts";
 import { startTestCluster, startTestEtcd } from "./index.ts";
@@ -43,7 +44,7 @@ test("the next call fails as it was told to, with etcd's own status", async () =
   assert.throws(() => etcd.fail({ nextPutt: "no leader" }), /no method Putt/);
 });
 
-test("a full disk refuses writes until there is room", async () => {
+test("a full disk refuses writes until it is freed", async () => {
   await using etcd = await startTestEtcd();
   await using wire = new Wire({ endpoints: etcd.endpoints });
   await put(wire, "a", "1");
@@ -121,11 +122,65 @@ test("a server at a unix socket has no port, and a reset starts it again", async
   assert.match(String(members[0]?.peerURLs), /^unix:/);
 });
 
-test("a reset makes room on a disk that has refused a write", async () => {
+test("a reset frees a disk that has refused a write", async () => {
   await using etcd = await startTestEtcd();
   await using wire = new Wire({ endpoints: etcd.endpoints });
   etcd.fill();
   await assert.rejects(put(wire, "a"), /database space exceeded/);
   await etcd.reset();
   await put(wire, "a");
+});
+
+test("a long advance ends exactly the leases whose time is over, however many", async () => {
+  for (const start of [() => startTestEtcd(), () => startTestCluster(3)]) {
+    await using server = await start();
+    await using etcd = connect(server.endpoints);
+    const grant = (ttlSeconds: number) => etcd.lease({ ttlSeconds, keepAlive: false });
+    await Promise.all(Array.from({ length: 1200 }, () => grant(3600)));
+    const longer = await grant(86_400 + 3600);
+    await server.advance({ minutes: 58 });
+    assert.equal((await etcd.leases.ids()).length, 1201);
+    await server.advance({ minutes: 2, seconds: 1 });
+    await assert.rejects(server.advance({ weeks: 1, seconds: 1 } as never), TypeError);
+    assert.deepEqual(await etcd.leases.ids(), [longer.id]);
+    await server.advance({ days: 1, seconds: 1 });
+    assert.equal(await etcd.leases.get(longer.id), undefined);
+  }
+});
+
+test("a long advance ends a token", async () => {
+  await using server = await startTestEtcd({ flags: { "bcrypt-cost": 4 } });
+  await using open = connect(server.endpoint);
+  await open.auth.addUser("root", "secret");
+  await open.auth.grantRole("root", "root");
+  await open.auth.enable();
+  const token = await open.auth.authenticate("root", "secret");
+  await using etcd = connect({ endpoints: server.endpoint, token });
+  await server.advance({ minutes: 4 });
+  await etcd.get("a");
+  await server.advance({ minutes: 6 });
+  await assert.rejects(etcd.get("a"), /invalid auth token/);
+});
+
+test("the waiter gets the lock when an advance has ended the dead holder's lease", async () => {
+  await using server = await startTestEtcd();
+  await using etcd = connect(server.endpoint);
+  await using dead = connect(server.endpoint);
+  await dead.lock("job");
+  dead.close();
+  const waiting = etcd.lock("job");
+  while ((await etcd.count({ prefix: "job/" })) < 2);
+  await server.advance({ seconds: 31 });
+  await using lock = await waiting;
+  assert.ok((await etcd.txn().if(lock.held).commit()).succeeded);
+});
+
+test("a planned failure of Put or Delete hits a guarded one, and no other transaction", async () => {
+  await using server = await startTestEtcd();
+  await using etcd = connect(server.endpoint);
+  server.fail({ nextPut: "leader changed", nextDelete: "permission denied" });
+  await etcd.txn().commit();
+  await assert.rejects(etcd.put("a", "1", { ifAbsent: true }), /leader changed/);
+  await assert.rejects(etcd.delete("a", { ifUnchanged: 1 }), /permission denied/);
+  await etcd.put("a", "1");
 });

@@ -1,4 +1,8 @@
 // A clock that runs normally and can be advanced, so a test need not wait for a lease to expire.
+//
+// Time passes in two ways. A step moves everything, and members need real time after each to exchange
+// their heartbeats. A jump leaves the members' monotonic time and their short timers where they are, so
+// raft notices nothing, and moves only the wall clock and the long timers.
 import { MinHeap } from "../base/index.ts";
 import type { Cancel, Clock } from "../io/host/index.ts";
 import { nodeClock } from "../io/host/node/index.ts";
@@ -9,29 +13,54 @@ interface Timer {
   fn: (() => void) | undefined;
 }
 
-/** The largest single jump. A leader treats half a second as a stall and would extend its leases. */
+export interface Members {
+  /** Waits for the work that a step or a timer has begun. Returns undefined if there is none. */
+  readonly settle: () => Promise<void> | undefined;
+  /** Tells the members of a jump, which they cannot see. Without this function, all time is stepped. */
+  readonly jumped: ((ms: number) => void) | undefined;
+}
+
+/** The largest step. A leader treats half a second as a stall and would extend its leases. */
 const stepMs = 250;
+/** The steps before a jump let a pending election end. Those after it let the leader revoke leases. */
+const steppedBeforeMs = 6000;
+const steppedAfterMs = 2000;
+/** Longer than the timeouts of raft, of requests and of peer connections. */
+const longTimerMsMin = 10_000;
+
+const isEarlier = (a: Timer, b: Timer): boolean =>
+  a.dueMs < b.dueMs || (a.dueMs === b.dueMs && a.order < b.order);
 
 export class VirtualClock implements Clock {
-  #skippedMs = 0;
-  #made = 0;
-  readonly #timers = new MinHeap<Timer>(
-    (a, b) => a.dueMs < b.dueMs || (a.dueMs === b.dueMs && a.order < b.order),
-  );
+  #steppedMs = 0;
+  #jumpedMs = 0;
+  #timerCount = 0;
+  /** These are due by `nowMs`. */
+  readonly #shortTimers = new MinHeap<Timer>(isEarlier);
+  /** These are due by `elapsedMs`. */
+  readonly #longTimers = new MinHeap<Timer>(isEarlier);
   #cancelAlarm: Cancel = () => {};
 
   nowMs(): number {
-    return performance.now() + this.#skippedMs;
+    return nodeClock.nowMs() + this.#steppedMs;
+  }
+
+  /** Like `nowMs`, but with the jumps. */
+  elapsedMs(): number {
+    return this.nowMs() + this.#jumpedMs;
   }
 
   wallMs(): number {
-    return Date.now() + this.#skippedMs;
+    return nodeClock.wallMs() + this.#steppedMs + this.#jumpedMs;
   }
 
   after(ms: number, fn: () => void): Cancel {
-    const timer: Timer = { dueMs: this.nowMs() + ms, order: this.#made++, fn };
-    this.#timers.push(timer);
-    if (this.#timers.peek() === timer) this.#setAlarm();
+    const isLong = ms >= longTimerMsMin;
+    const timers = isLong ? this.#longTimers : this.#shortTimers;
+    const dueMs = (isLong ? this.elapsedMs() : this.nowMs()) + ms;
+    const timer: Timer = { dueMs, order: this.#timerCount++, fn };
+    timers.push(timer);
+    if (timers.peek() === timer) this.#setAlarm();
     return () => {
       timer.fn = undefined;
     };
@@ -45,16 +74,33 @@ export class VirtualClock implements Clock {
     setImmediate(fn);
   }
 
-  /** Moves time on without telling anybody: what became due comes with the next turn of the event loop. */
+  /** Makes one step. The timers that become due run with the next turn of the event loop. */
   skip(ms: number): void {
-    this.#skippedMs += ms;
+    this.#steppedMs += ms;
     this.#setAlarm();
   }
 
-  /** Moves time on in steps; `settle` waits for what is under way between two of them, if anything is. */
-  async advance(ms: number, settle: () => Promise<void> | undefined): Promise<void> {
+  async advance(ms: number, { settle, jumped }: Members): Promise<void> {
+    const jumpMs = ms - steppedBeforeMs - steppedAfterMs;
+    if (jumpMs <= 0 || jumped === undefined) return await this.#step(ms, settle);
+    await this.#step(steppedBeforeMs, settle);
+    for (let leftMs = jumpMs; leftMs > 0;) {
+      const partMs = Math.min(leftMs, Math.max(1, this.#untilLongTimerMs));
+      leftMs -= partMs;
+      this.#jumpedMs += partMs;
+      this.#runDue(this.#longTimers, this.elapsedMs());
+    }
+    jumped(jumpMs);
+    await this.#step(steppedAfterMs, settle);
+  }
+
+  get #untilLongTimerMs(): number {
+    return (this.#longTimers.peek()?.dueMs ?? Infinity) - this.elapsedMs();
+  }
+
+  async #step(ms: number, settle: Members["settle"]): Promise<void> {
     for (let leftMs = ms; leftMs > 0; leftMs -= stepMs) {
-      this.#skippedMs += Math.min(stepMs, leftMs);
+      this.#steppedMs += Math.min(stepMs, leftMs);
       this.#run();
       const settled = settle();
       if (settled !== undefined) await settled;
@@ -62,21 +108,25 @@ export class VirtualClock implements Clock {
   }
 
   #run(): void {
-    const nowMs = this.nowMs();
-    for (let first = this.#timers.peek(); first !== undefined; first = this.#timers.peek()) {
-      if (first.fn !== undefined && first.dueMs > nowMs) break;
-      this.#timers.pop();
-      first.fn?.();
-    }
+    this.#runDue(this.#shortTimers, this.nowMs());
+    this.#runDue(this.#longTimers, this.elapsedMs());
     this.#setAlarm();
   }
 
-  /** One timer of Node stands for all. */
+  #runDue(timers: MinHeap<Timer>, nowMs: number): void {
+    for (let first = timers.peek(); first !== undefined; first = timers.peek()) {
+      if (first.fn !== undefined && first.dueMs > nowMs) break;
+      timers.pop();
+      first.fn?.();
+    }
+  }
+
+  /** One timer of Node serves all. */
   #setAlarm(): void {
     this.#cancelAlarm();
-    const first = this.#timers.peek();
-    if (first === undefined) return;
-    const waitMs = Math.ceil(Math.max(0, first.dueMs - this.nowMs()));
-    this.#cancelAlarm = nodeClock.after(waitMs, () => this.#run());
+    const untilShortMs = (this.#shortTimers.peek()?.dueMs ?? Infinity) - this.nowMs();
+    const waitMs = Math.min(untilShortMs, this.#untilLongTimerMs);
+    if (waitMs === Infinity) return;
+    this.#cancelAlarm = nodeClock.after(Math.ceil(Math.max(0, waitMs)), () => this.#run());
   }
 }

@@ -176,7 +176,7 @@ export abstract class Attempts implements Movable {
     this.#usedToken = credentials.token;
     const own = failover && needsQuorum ? credentials.leaderMetadata : credentials.metadata;
     const more = this.options.metadata;
-    const metadata = more === undefined ? own : { ...own, ...more };
+    const metadata = more === undefined ? own : merged(own, more);
     if (this.#endsMs === undefined) return { path, metadata };
     return { path, metadata, timeoutMs: Math.max(1, this.#endsMs - host.nowMs()) };
   }
@@ -291,4 +291,16 @@ export abstract class Attempts implements Movable {
     call?.cancel();
     this.ended(this.#isOutcomeUnknown ? error?.with({ isOutcomeUnknown: true }) : error);
   }
+}
+
+type Metadata = Readonly<Record<string, string>>;
+const mergedMetadata = new WeakMap<Metadata, WeakMap<Metadata, Metadata>>();
+
+/** Returns the same object for the same two, because a connection encodes each object only once. */
+function merged(own: Metadata, more: Metadata): Metadata {
+  let byMore = mergedMetadata.get(own);
+  if (byMore === undefined) mergedMetadata.set(own, (byMore = new WeakMap()));
+  let both = byMore.get(more);
+  if (both === undefined) byMore.set(more, (both = { ...own, ...more }));
+  return both;
 }

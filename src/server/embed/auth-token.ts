@@ -20,13 +20,15 @@ const jwtTtlMs = 300_000;
 const simpleTtlMs = 300_000;
 const jwtOptions = ["sign-method", "pub-key", "priv-key", "ttl"];
 
+export type TokenClock = Pick<Clock, "nowMs" | "wallMs">;
+
 export interface OpenedCredentials {
   readonly credentials: Credentials;
   close(): Promise<void>;
 }
 
 /** @throws invalidAuthOptions, missingAuthKey, authKeyMismatch, or the parser's error for a bad key */
-export function openCredentials(config: Config, clock: Clock, log: Log): OpenedCredentials {
+export function openCredentials(config: Config, clock: TokenClock, log: Log): OpenedCredentials {
   const tokens = tokensOf(config, clock, log);
   const passwords = new BcryptPasswords({ cost: costOf(config.bcryptCost, log) });
   const fingerprint = (token: string): string =>
@@ -45,7 +47,7 @@ function costOf(given: number, log: Log): number {
   return bcryptCosts.default;
 }
 
-function tokensOf(config: Config, clock: Clock, log: Log): TokenProvider {
+function tokensOf(config: Config, clock: TokenClock, log: Log): TokenProvider {
   const [type = "", ...pairs] = config.authToken.split(",");
   const options = optionsIn(pairs, config.authToken, log);
   switch (type) {
@@ -80,7 +82,7 @@ function optionsIn(pairs: readonly string[], option: string, log: Log): Map<stri
   return options;
 }
 
-function jwtTokens(options: ReadonlyMap<string, string>, clock: Clock, log: Log): JwtTokens {
+function jwtTokens(options: ReadonlyMap<string, string>, clock: TokenClock, log: Log): JwtTokens {
   const { method, ttlMs, files } = readJwtOptions(options, log);
   const unknown = [...options.keys()].filter((key) => !jwtOptions.includes(key));
   if (unknown.length > 0) log.warn("unknown JWT options", { keys: unknown });

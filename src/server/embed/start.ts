@@ -15,7 +15,7 @@ import {
 } from "../member/index.ts";
 import type { RevisionTimes } from "../revision-times/index.ts";
 import { monitorLeader, type Services } from "../rpc/index.ts";
-import { openCredentials } from "./auth-token.ts";
+import { openCredentials, type TokenClock } from "./auth-token.ts";
 import { loadBackup } from "./backup.ts";
 import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
@@ -55,6 +55,8 @@ export interface StartOptions {
   readonly removed: () => void;
   /** The disk, clock and randomness. Default: Node's. */
   readonly host?: Host;
+  /** The clock by which tokens expire. Default: the host's. */
+  readonly tokenClock?: TokenClock;
   /** Wraps the dialer for calls to peers. */
   readonly dialer?: ((dialer: PeerDialer) => PeerDialer) | undefined;
   /** Runs before each client call. A returned status ends the call. */
@@ -103,7 +105,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const directoryLock = await lockDataDirectory(config.dataDirectory, host.disk, log);
   const files = await openFiles({ config, host, log, meter: metrics.disk, wake, fail, failpoint });
   const { backend, snapshotter } = files;
-  const login = run.owned(openCredentials(config, clock, log));
+  const login = run.owned(openCredentials(config, options.tokenClock ?? clock, log));
   const link = linkOfRun(run, listening, dialer);
   const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
   const booted = await bootMember(boot, link.ask);
