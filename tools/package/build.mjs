@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { root } from "../runtime.mjs";
 import { builtSeparately, bundle } from "./bundle.mjs";
 import { writeDeclarations } from "./declarations.mjs";
+import { embeddable } from "./embeddable.mjs";
 import { oneScript } from "./one-script.mjs";
 import { replaceFolder } from "./replace-folder.mjs";
 import { logCallers } from "./log-callers.mjs";
@@ -31,7 +32,7 @@ for (const name of programs) {
 
 // The client is bundled separately, so that its users load no server code. The other bundles import
 // it, so that all share the same error classes.
-const [client] = await bundle([["client-script", libraries.client]]);
+const [client] = await bundle([["client-script", libraries.client]], embeddable());
 const shared = await bundle(
   Object.entries({
     index: libraries.index,
@@ -41,6 +42,7 @@ const shared = await bundle(
     "run-quorate": "src/cli/quorate/main.ts",
   }),
   builtSeparately(libraries.client, "./client.js"),
+  embeddable(),
 );
 
 // Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
