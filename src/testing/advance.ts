@@ -6,6 +6,9 @@ import type { VirtualClock } from "./virtual-clock.ts";
 /** Expired leases are revoked in batches, and a member is idle for a moment between two of them. */
 const idleTurnsMin = 4;
 
+/** Steps are the more faithful way, so they are taken for as long as they are quick. */
+const steppedMsMax = { alone: 2 * 3_600_000, cluster: 40_000 };
+
 /** `turn` lets the members work and hear each other once. */
 export async function advance(
   { clock, members }: { readonly clock: VirtualClock; readonly members: readonly TestMember[] },
@@ -20,13 +23,13 @@ export async function advance(
   const jumped = (jumpMs: number): void => {
     for (const member of members) member.ageLeases(jumpMs);
   };
+  // Periodic compaction reads the monotonic time, which a jump does not move.
+  const compacts = members.some(({ options }) => "auto-compaction-retention" in options.flags);
+  const mayJump = !compacts && ms > (members.length > 1 ? steppedMsMax.cluster : steppedMsMax.alone);
   await clock.advance(ms, {
     // A member alone has no heartbeats to exchange.
     settle: members.length > 1 ? turn : () => (isIdle() ? undefined : untilIdle()),
-    // Periodic compaction reads the monotonic time, which a jump does not move.
-    jumped: members.some(({ options }) => "auto-compaction-retention" in options.flags)
-      ? undefined
-      : jumped,
+    jumped: mayJump ? jumped : undefined,
   });
   await untilIdle();
 }

@@ -158,7 +158,7 @@ test("a long advance ends a token", async () => {
   await using etcd = connect({ endpoints: server.endpoint, token });
   await server.advance({ minutes: 4 });
   await etcd.get("a");
-  await server.advance({ minutes: 6 });
+  await server.advance({ hours: 3 });
   await assert.rejects(etcd.get("a"), /invalid auth token/);
 });
 
