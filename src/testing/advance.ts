@@ -25,7 +25,8 @@ export async function advance(
   };
   // Periodic compaction reads the monotonic time, which a jump does not move.
   const compacts = members.some(({ options }) => "auto-compaction-retention" in options.flags);
-  const mayJump = !compacts && ms > (members.length > 1 ? steppedMsMax.cluster : steppedMsMax.alone);
+  const mayJump =
+    !compacts && ms > (members.length > 1 ? steppedMsMax.cluster : steppedMsMax.alone);
   await clock.advance(ms, {
     // A member alone has no heartbeats to exchange.
     settle: members.length > 1 ? turn : () => (isIdle() ? undefined : untilIdle()),

@@ -1,5 +1,5 @@
 // A disk in memory, for servers that need not outlive their process. Nothing is ever lost, every sync
-// succeeds at once, and whoever owns it says how much room is left.
+// succeeds at once, and its owner sets how much space is free.
 import { dirname } from "node:path";
 import {
   type Disk,
@@ -12,7 +12,7 @@ import {
 } from "../io/host/index.ts";
 import { MemoryFile } from "./memory-file.ts";
 
-const roomDefault = 2 ** 40;
+const freeBytesDefault = 2 ** 40;
 
 interface Node {
   readonly file: MemoryFile | undefined;
@@ -22,7 +22,7 @@ interface Node {
 
 export class MemoryDisk implements Disk {
   /** Bytes that may still be written. */
-  room = roomDefault;
+  free = freeBytesDefault;
   readonly #nodes = new Map<string, Node>();
   readonly #locks = new Map<string, { readonly shared: boolean; holders: number }>();
   #made = 0;
@@ -93,7 +93,7 @@ export class MemoryDisk implements Disk {
   syncDirectoryNow(): void {}
 
   freeBytes(): number {
-    return this.room;
+    return this.free;
   }
 
   tryLock(path: string, mode: "exclusive" | "shared" = "exclusive"): DiskLock | undefined {
@@ -153,8 +153,8 @@ class OpenFile implements DiskFile {
   write(bytes: Uint8Array, position: number): void {
     this.#check("write", true);
     const grows = Math.max(0, position + bytes.length - this.#file.size);
-    if (grows > this.#disk.room) throw new DiskError("write", this.path, "ENOSPC");
-    this.#disk.room -= grows;
+    if (grows > this.#disk.free) throw new DiskError("write", this.path, "ENOSPC");
+    this.#disk.free -= grows;
     this.#file.write(bytes, position);
   }
 

@@ -98,11 +98,11 @@ export class TestMember {
   }
 
   get isFull(): boolean {
-    return this.#disk.room <= fullDiskFreeBytes;
+    return this.#disk.free <= fullDiskFreeBytes;
   }
 
   /** Fills the disk, or frees it. */
   setFull(isFull: boolean): void {
-    this.#disk.room = isFull ? fullDiskFreeBytes : 2 ** 40;
+    this.#disk.free = isFull ? fullDiskFreeBytes : 2 ** 40;
   }
 }

@@ -101,7 +101,7 @@ onEach("a program that is done ends by itself, also when it closed nothing", asy
   assert.deepEqual([done.code, done.stdout, done.stderr], [0, "1\n", ""]);
 });
 
-onEach("members tell who they are, and give their whole database", async (stage) => {
+onEach("members report their status, and stream their whole database", async (stage) => {
   const etcd = stage.connect();
   await etcd.put("big", "x".repeat(300_000));
   const [member] = await etcd.cluster.members();

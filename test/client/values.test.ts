@@ -5,7 +5,7 @@ import { testsOnEachServer } from "./servers.ts";
 
 const onEach = testsOnEachServer();
 
-onEach("a pair comes back as text and as bytes, with its place in history", async (stage) => {
+onEach("a pair comes back as text and as bytes, with its revisions", async (stage) => {
   const etcd = stage.connect();
   const { revision } = await etcd.put("pair", "grüße");
   const pair = await etcd.get("pair");
@@ -102,7 +102,7 @@ onEach("a transaction gives the results of the branch that was taken", async (st
   assert.ok((await compared.commit()).succeeded);
 });
 
-onEach("deletions tell how many, and what was there", async (stage) => {
+onEach("a delete returns the number of keys, and their pairs", async (stage) => {
   const etcd = stage.connect().namespace("gone/");
   for (const name of ["a", "b", "c"]) await etcd.put(name, name);
   const { deleted, previous } = await etcd.delete({ prefix: "" }, { previous: true });

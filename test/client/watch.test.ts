@@ -28,26 +28,23 @@ onEach("events come in order, with what was there before", async (stage) => {
   assert.ok(second?.type === "put" && !second.isNew);
 });
 
-onEach(
-  "history is told from any revision on, what one revision changed together",
-  async (stage) => {
-    const etcd = stage.connect().namespace("history/");
-    const { revision } = await etcd.put("a", "1");
-    await etcd.delete({ prefix: "" });
-    await etcd.put("b", "2");
-    const batches = await take(etcd.watch({ prefix: "" }, { revision }).batches(), 3);
-    assert.deepEqual(
-      batches.map((batch) => [batch.revision - revision, batch.events.map(({ type }) => type)]),
-      [
-        [0, ["put"]],
-        [1, ["delete"]],
-        [2, ["put"]],
-      ],
-    );
-    const only = await take(etcd.watch({ prefix: "" }, { revision, only: "delete" }), 1);
-    assert.equal(only[0]?.type, "delete");
-  },
-);
+onEach("a watch can begin in the past, and groups events by revision", async (stage) => {
+  const etcd = stage.connect().namespace("history/");
+  const { revision } = await etcd.put("a", "1");
+  await etcd.delete({ prefix: "" });
+  await etcd.put("b", "2");
+  const batches = await take(etcd.watch({ prefix: "" }, { revision }).batches(), 3);
+  assert.deepEqual(
+    batches.map((batch) => [batch.revision - revision, batch.events.map(({ type }) => type)]),
+    [
+      [0, ["put"]],
+      [1, ["delete"]],
+      [2, ["put"]],
+    ],
+  );
+  const only = await take(etcd.watch({ prefix: "" }, { revision, only: "delete" }), 1);
+  assert.equal(only[0]?.type, "delete");
+});
 
 onEach(
   "a watch goes on where it was when its connection is cut, again and again",
@@ -96,7 +93,7 @@ onEach("many watches share a stream, and each hears its own", async (stage) => {
   );
 });
 
-onEach("history that is gone is told, with the oldest revision there is", async (stage) => {
+onEach("a compacted watch throws, with the oldest revision left", async (stage) => {
   const etcd = stage.connect();
   const { revision } = await etcd.put("compacted", "1");
   const last = (await etcd.put("compacted", "2")).revision;

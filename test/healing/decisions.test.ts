@@ -148,14 +148,14 @@ test("a roster without log and database does not make a new member look damaged"
 
 test("damaged files are kept only where the disk has room for their replacement", () => {
   const [spacious, tight] = [optionsOf(), optionsOf()];
-  tight.disk.room = 100 * 2 ** 20;
+  tight.disk.free = 100 * 2 ** 20;
   for (const options of [spacious, tight]) setAside(options, "database");
   assert.deepEqual([spacious, tight].map(keptPaths), [["/data/member/snap.damaged"], []]);
 });
 
 test("files that only differ from the peers' are kept on any disk", () => {
   const options = optionsOf();
-  options.disk.room = 100 * 2 ** 20;
+  options.disk.free = 100 * 2 ** 20;
   setAside(options, "content");
   assert.deepEqual(keptPaths(options), ["/data/member/snap.damaged"]);
 });

@@ -24,9 +24,9 @@ export interface SchemaIssue {
 export const issuesText = (issues: readonly SchemaIssue[]): string =>
   issues
     .map(({ message, path = [] }) => {
-      const place = path
+      const field = path
         .map((part) => String(typeof part === "object" ? part.key : part))
         .join(".");
-      return place === "" ? message : `${place}: ${message}`;
+      return field === "" ? message : `${field}: ${message}`;
     })
     .join("; ");

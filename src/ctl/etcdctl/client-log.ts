@@ -5,7 +5,7 @@ export interface LogLine {
   readonly level: "info" | "warn" | "fatal";
   /** `etcd-client` for the client's own; none for the program's. */
   readonly logger?: string;
-  /** Where in this program; Go has a file and a line. */
+  /** The part of this program that logs. Go prints a file and a line here. */
   readonly caller: string;
   readonly message: string;
   readonly fields: Readonly<Record<string, GoJson>>;

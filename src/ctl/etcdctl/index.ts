@@ -6,7 +6,7 @@ import { exactArguments } from "./input/argument-bytes.ts";
 import { standardOutput } from "../printing/index.ts";
 import { program } from "./program.ts";
 
-/** Runs one command line, without the program's own name; the answer is the status to end with. */
+/** Runs one command line, without the program's own name, and returns the exit status. */
 export async function runEtcdctl(
   argv: readonly string[],
   surroundings: Surroundings = standardOutput,

@@ -31,7 +31,7 @@ export const program: Program = {
     'Use "etcdctl options" for a list of global command-line options (applies to all commands).',
   flags: [bool("help", "help for etcdctl", { shorthand: "h", hidden: true })],
   sharedFlags: connectionFlags.map((flag) => ({ ...flag, hidden: true })),
-  // In this order suggestions are made.
+  // Suggestions are made in this order.
   commands: [
     get,
     put,

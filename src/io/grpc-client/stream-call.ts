@@ -23,7 +23,7 @@ export interface CallRequest {
 export interface CallEvents {
   /** Borrowed until it returns. */
   onMessage(bytes: Uint8Array): void;
-  /** After a `send` that gave false: there is room again. */
+  /** Called when more can be sent, after a `send` that returned false. */
   onDrain?(): void;
   /** The last event; comes once. */
   onEnd(status: CallStatus): void;

@@ -1,4 +1,4 @@
-// The flags that name a cluster and the way there.
+// The flags that name a cluster and say how to connect to it.
 import { type FlagSpec, flags } from "../../command-line/index.ts";
 
 const { bool, duration, string } = flags;

@@ -22,7 +22,7 @@ export interface Settings {
   readonly endpoints: readonly string[];
   readonly dialTimeoutMs: number;
   readonly keepalive: { readonly timeMs: number; readonly timeoutMs: number };
-  /** 0 for the default; so is the next. */
+  /** 0 means the default, here and in the next field. */
   readonly requestBytesMax: number;
   readonly receiveBytesMax: number;
   /** Undefined: no TLS, except where an endpoint says https. */
@@ -66,7 +66,7 @@ function readVariables({ command, environment, err, flags }: Call): void {
   const known = command.name === "watch" ? watchVariables : [];
   const inherited = [...command.inheritedFlags];
   const found = setFlagsFromEnvironment(inherited, "ETCDCTL", environment, known);
-  const tell = (level: "warn" | "fatal", message: string, variable: string): void =>
+  const log = (level: "warn" | "fatal", message: string, variable: string): void =>
     err(
       logText({
         level,
@@ -75,15 +75,15 @@ function readVariables({ command, environment, err, flags }: Call): void {
         fields: { "environment-variable": variable },
       }),
     );
-  for (const variable of found.unknown) tell("warn", "unrecognized environment variable", variable);
+  for (const variable of found.unknown) log("warn", "unrecognized environment variable", variable);
   for (const { variable, error } of found.unreadable) {
-    tell("warn", `environment variable has a value that cannot be read: ${error}`, variable);
+    log("warn", `environment variable has a value that cannot be read: ${error}`, variable);
   }
   if (found.shadowed !== undefined) {
     const message =
       "conflicting environment variable is shadowed by corresponding command-line flag " +
       "(either unset environment variable or disable flag))";
-    tell("fatal", message, found.shadowed);
+    log("fatal", message, found.shadowed);
     throw new ExitError(1, "");
   }
   if (!flags.bool("debug")) return;

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 const lost = "\ufffd";
 const carried = /[\udc80-\udcff]/u;
 
-/** The arguments as they were given, where Node's are not. */
+/** Returns the original arguments, if Node has replaced invalid UTF-8 in its own. */
 export function exactArguments(argv: readonly string[]): readonly string[] {
   if (!argv.some((argument) => argument.includes(lost))) return argv;
   try {

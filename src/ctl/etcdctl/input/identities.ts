@@ -25,7 +25,7 @@ export function readInteger(text: string, { name, base }: Kind): Reading {
   return { value: sign === "-" ? -size : size };
 }
 
-/** No revision or time to live comes near the largest exact number, which stands for all above it. */
+/** Larger values are clamped to the largest exact number. No revision or TTL comes near it. */
 export function counterOf(value: bigint): number {
   const most = BigInt(Number.MAX_SAFE_INTEGER);
   return Number(value > most ? most : value < -most ? -most : value);

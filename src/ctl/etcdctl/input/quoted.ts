@@ -22,7 +22,7 @@ const plain: Readonly<Record<string, string>> = {
 const escape =
   /\\(?:([abfnrtv\\"])|x([\da-fA-F]{2})|([0-3][0-7]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8}))|\\[^]/g;
 
-/** Undefined where no quoted string stands at the beginning. */
+/** Returns undefined if the text does not begin with a quoted string. */
 export function readQuoted(source: string): Quoted | undefined {
   const raw = /^`([^`]*)`/.exec(source);
   if (raw !== null)

@@ -26,7 +26,7 @@ class StandardInput {
     this.#source = source;
   }
 
-  /** Undefined at the end. A mark of byte order before the first line is no part of it. */
+  /** Returns the next line, or undefined at the end. A leading byte order mark is dropped. */
   async line(): Promise<InputLine | undefined> {
     let end = this.#held.indexOf(0x0a);
     while (end < 0 && !this.#isOver) {
@@ -44,7 +44,7 @@ class StandardInput {
     return { text: clean, isCut };
   }
 
-  /** All that is left, as it is. */
+  /** Returns the remaining bytes unchanged. */
   async rest(): Promise<Uint8Array> {
     const parts = [this.#held];
     let length = this.#held.length;

@@ -18,7 +18,7 @@ export function wordsOf(line: string): string[] {
 /** Quotes that word processors write; they delimit nothing. */
 const curly = /[\u201c\u201d\u201e\u2018\u2019\u00ab\u00bb]/;
 
-/** What to say of a line that could not be read for its quotes. */
+/** Returns the hint for a line whose quotes could not be parsed. */
 export function curlyQuoteHint(line: string): string | undefined {
   const found = curly.exec(line)?.[0];
   return found === undefined

@@ -14,7 +14,7 @@ import { headerFields, type Headed } from "./header.ts";
 import type { Page } from "./page.ts";
 import { messageView, type View } from "./view.ts";
 
-/** An answer that says no more than that it is done. */
+/** An answer that only confirms the request. */
 export const doneView = (fullName: string, said: string, hasFields = true): View<Headed> =>
   messageView(fullName, {
     simple: (page) => page.line(said),

@@ -80,7 +80,12 @@ export const deleteView: View<DeleteRangeResponse> = messageView(
 );
 
 /** Each request of a transaction is printed as it is alone. */
-function parts(page: Page, { responses }: TxnResponse, style: Style, isSimple: boolean): void {
+function printResponses(
+  page: Page,
+  { responses }: TxnResponse,
+  style: Style,
+  isSimple: boolean,
+): void {
   const print = isSimple ? ("simple" as const) : ("fields" as const);
   for (const { response } of responses) {
     if (isSimple) page.line();
@@ -93,12 +98,12 @@ function parts(page: Page, { responses }: TxnResponse, style: Style, isSimple: b
 export const txnView: View<TxnResponse> = messageView("etcdserverpb.TxnResponse", {
   simple: (page, answer, style) => {
     page.line(answer.succeeded ? "SUCCESS" : "FAILURE");
-    parts(page, answer, style, true);
+    printResponses(page, answer, style, true);
   },
   fields: (page, answer, style) => {
     headerFields(page, answer, style);
     page.line(`"Succeeded" : ${answer.succeeded}`);
-    parts(page, answer, style, false);
+    printResponses(page, answer, style, false);
   },
 });
 

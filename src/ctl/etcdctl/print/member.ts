@@ -13,7 +13,7 @@ import { headerFields, hexHeaderJson, identity } from "./header.ts";
 import { messageJson } from "./descriptions.ts";
 import { messageView, type Style, type Table, type View } from "./view.ts";
 
-/** An answer that may name a member whom the request was about. */
+/** An answer that may include the member that the request changed. */
 interface About<Answer> {
   readonly id: bigint;
   readonly answer: Answer;

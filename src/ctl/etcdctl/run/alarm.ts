@@ -19,7 +19,7 @@ export async function list(call: Call): Promise<void> {
   client.show(alarmView, await alarmsOf(client));
 }
 
-/** One after another, as clientv3 does for "all"; the answer has no header and names those that are gone. */
+/** Disarms the alarms one by one, as clientv3 does. The answer lists them, and has no header. */
 export async function disarm(call: Call): Promise<void> {
   noArguments(call, "disarm");
   using client = await connect(call);

@@ -10,7 +10,7 @@ function noArguments(call: Call, name: string): void {
   throw new ExitError(128, `auth ${name} command does not accept any arguments`);
 }
 
-/** A root user without its role is given it. */
+/** Grants the role `root` to the user `root` if it lacks it. */
 export async function enable(call: Call): Promise<void> {
   noArguments(call, "enable");
   using client = await connect(call);

@@ -1,4 +1,4 @@
-// What both checks have in common: their sizes, a prefix that must be empty, and putting things in order.
+// What both checks have in common: their sizes, a prefix that must be empty, and the cleanup.
 import { quoteText } from "../../../base/index.ts";
 import { methods, prefixEnd } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
@@ -17,7 +17,7 @@ const loads: Readonly<Record<string, Load>> = {
   xLarge: "xl",
 };
 
-/** Whatever it takes to delete or compact what a check has written. */
+/** The limit for deleting or compacting what a check has written. */
 const orderMs = 30_000;
 
 export function loadOf({ flags }: Call): Load {

@@ -27,7 +27,7 @@ const workloads: Readonly<Record<Load, Workload>> = {
   xl: { perSecond: 15_000, clients: 1000 },
 };
 const durationMs = 60_000;
-/** Timers are late; writes that were due meanwhile are made up for, but no more than these. */
+/** At most this many writes are caught up after a late timer. */
 const catchUpMs = 100;
 const slowestSecondsMax = 0.5;
 const deviationSecondsMax = 0.1;
@@ -55,7 +55,7 @@ export async function checkPerf(call: Call): Promise<number> {
   }
 }
 
-/** Lets one write begin after another, for a minute. */
+/** Paces the writes for a minute. */
 function steadily(perSecond: number, signal: AbortSignal): () => Promise<boolean> {
   const startMs = performance.now();
   const progress = new Progress();

@@ -13,7 +13,7 @@ interface Question<Answer> {
   readonly what: string;
 }
 
-/** The answers of those that gave one; the text of the last failure. */
+/** Returns the endpoints' answers, and the text of the last failure. */
 async function askAll<Answer>(
   call: Call,
   { ask, view, what }: Question<Answer>,

@@ -27,7 +27,7 @@ export async function get(call: Call): Promise<void> {
   client.show(rangeView, answer);
 }
 
-/** The parts of a stream, put together: what each leaves out keeps what the others said. */
+/** Merges the chunks of a stream. A field that one chunk leaves out keeps its earlier value. */
 async function streamed(
   { wire, settings }: Client,
   request: Partial<RangeRequest>,

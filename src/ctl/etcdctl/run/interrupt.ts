@@ -1,4 +1,4 @@
-/** Given at the first SIGINT or SIGTERM, which then do not end the program by themselves. */
+/** Aborts at the first SIGINT or SIGTERM, which then do not end the program by themselves. */
 export function interruption(): AbortSignal {
   const controller = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) {

@@ -69,7 +69,7 @@ function targetTls({ flags }: Call): Settings["tls"] {
 }
 
 class Mirror {
-  /** Changes carried over. */
+  /** The number of mirrored changes. */
   total = 0;
   readonly #source: Client;
   readonly #target: Client;
@@ -109,7 +109,7 @@ class Mirror {
       : { key: this.#prefix, rangeEnd: prefixEnd(this.#prefix) };
   }
 
-  /** All pages at one revision, which is the answer. */
+  /** Copies all pages at one revision, and returns that revision. */
   async #copyAll(): Promise<number> {
     let { key } = this.#range;
     let revision = 0;

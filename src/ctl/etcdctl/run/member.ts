@@ -28,7 +28,7 @@ function peerUrls({ flags }: Call): string[] {
   return urls;
 }
 
-/** Why a member cannot be reached there; Go's client asks before it sends anything. */
+/** Says why a peer URL is invalid. Go's client checks this before it sends anything. */
 function peerUrlError(url: string): string | undefined {
   const [, scheme, host = "", path] = /^([a-z]+):\/\/([^/]*)(\/.*)?$/i.exec(url) ?? [];
   const kind = scheme?.toLowerCase();

@@ -7,7 +7,7 @@ import type { Settings } from "../cluster/settings.ts";
 
 const metric = "process_resident_memory_bytes";
 
-/** 0 where it cannot be had; the reason is printed. */
+/** Returns 0 and prints the reason if the metric cannot be read. */
 export async function residentBytes(call: Call, { endpoints, tls }: Settings): Promise<number> {
   const [endpoint = ""] = endpoints;
   try {

@@ -1,4 +1,4 @@
-// snapshot save: one member's database, put in place only when it has come whole.
+// snapshot save: writes one member's database, and renames the file only when it is complete.
 import { createHash, type Hash } from "node:crypto";
 import { writeSync } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
@@ -66,7 +66,7 @@ async function saveAs(client: Client, path: string): Promise<string> {
   }
 }
 
-/** Writes what comes, and holds it against the checksum at its end. */
+/** Writes the stream to a file, and verifies the checksum at its end. */
 async function fetch(
   client: Client,
   file: FileHandle,
