@@ -18,7 +18,7 @@ const loads: Readonly<Record<string, Load>> = {
 };
 
 /** The limit for deleting or compacting what a check has written. */
-const orderMs = 30_000;
+const cleanupTimeoutMs = 30_000;
 
 export function loadOf({ flags }: Call): Load {
   const text = flags.string("load");
@@ -41,14 +41,14 @@ export async function mustBeEmpty(client: Client, prefix: string, advice: string
 export async function compactAt(client: Client, revision: number): Promise<void> {
   client.call.out(`Compacting with revision ${revision}\n`);
   const request = { revision, physical: true };
-  await client.ask(methods.compact, request, { timeoutMs: orderMs });
+  await client.ask(methods.compact, request, { timeoutMs: cleanupTimeoutMs });
   client.call.out(`Compacted with revision ${revision}\n`);
 }
 
 export async function defragmentAll(client: Client): Promise<void> {
   for (const endpoint of client.settings.endpoints) {
     client.call.out(`Defragmenting ${quoteText(endpoint)}\n`);
-    await client.ask(methods.defragment, {}, { timeoutMs: orderMs, endpoint });
+    await client.ask(methods.defragment, {}, { timeoutMs: cleanupTimeoutMs, endpoint });
     client.call.out(`Defragmented ${quoteText(endpoint)}\n`);
   }
 }
