@@ -87,7 +87,7 @@ export class TestMember {
     return this.#running.server;
   }
 
-  /** Takes this time off every lease, as the reverse of a stall. */
+  /** Takes this time off every lease. A negative time is added, as after a stall. */
   ageLeases(ms: number): void {
     this.#running?.server.lessor.stoodStill(-ms);
   }

@@ -168,6 +168,7 @@ test("the waiter gets the lock when an advance has ended the dead holder's lease
   await using dead = connect(server.endpoint);
   await dead.lock("job");
   dead.close();
+  await server.advance({ seconds: 0.6 });
   const waiting = etcd.lock("job");
   while ((await etcd.count({ prefix: "job/" })) < 2);
   await server.advance({ seconds: 31 });

@@ -13,18 +13,6 @@ interface Timer {
   fn: (() => void) | undefined;
 }
 
-export interface Members {
-  /** Waits for the work that a step or a timer has begun. Returns undefined if there is none. */
-  readonly settle: () => Promise<void> | undefined;
-  /** Tells the members of a jump, which they cannot see. Without this function, all time is stepped. */
-  readonly jumped: ((ms: number) => void) | undefined;
-}
-
-/** The largest step. A leader treats half a second as a stall and would extend its leases. */
-const stepMs = 250;
-/** The steps before a jump let a pending election end. Those after it let the leader revoke leases. */
-const steppedBeforeMs = 6000;
-const steppedAfterMs = 2000;
 /** Longer than the timeouts of raft, of requests and of peer connections. */
 const longTimerMsMin = 10_000;
 
@@ -74,37 +62,31 @@ export class VirtualClock implements Clock {
     setImmediate(fn);
   }
 
-  /** Makes one step. The timers that become due run with the next turn of the event loop. */
+  /** Like `step`, but the timers that become due run with the next turn of the event loop. */
   skip(ms: number): void {
     this.#steppedMs += ms;
     this.#setAlarm();
   }
 
-  async advance(ms: number, { settle, jumped }: Members): Promise<void> {
-    const jumpMs = ms - steppedBeforeMs - steppedAfterMs;
-    if (jumpMs <= 0 || jumped === undefined) return await this.#step(ms, settle);
-    await this.#step(steppedBeforeMs, settle);
-    for (let leftMs = jumpMs; leftMs > 0;) {
+  /** Moves only the wall clock and the long timers. */
+  jump(ms: number): void {
+    for (let leftMs = ms; leftMs > 0;) {
       const partMs = Math.min(leftMs, Math.max(1, this.#untilLongTimerMs));
       leftMs -= partMs;
       this.#jumpedMs += partMs;
       this.#runDue(this.#longTimers, this.elapsedMs());
     }
-    jumped(jumpMs);
-    await this.#step(steppedAfterMs, settle);
+    this.#setAlarm();
+  }
+
+  /** Moves all time, and runs the timers that become due. */
+  step(ms: number): void {
+    this.#steppedMs += ms;
+    this.#run();
   }
 
   get #untilLongTimerMs(): number {
     return (this.#longTimers.peek()?.dueMs ?? Infinity) - this.elapsedMs();
-  }
-
-  async #step(ms: number, settle: Members["settle"]): Promise<void> {
-    for (let leftMs = ms; leftMs > 0; leftMs -= stepMs) {
-      this.#steppedMs += Math.min(stepMs, leftMs);
-      this.#run();
-      const settled = settle();
-      if (settled !== undefined) await settled;
-    }
   }
 
   #run(): void {
