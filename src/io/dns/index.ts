@@ -1,4 +1,3 @@
 // io/dns: looks up service records and addresses as Go's resolver does, with the search list of resolv.conf.
 export { nodeResolver, type Resolver } from "./node-resolver.ts";
 export { discoverEndpoints } from "./client-endpoints.ts";
-export { checkEndpoints } from "./secure-endpoints.ts";

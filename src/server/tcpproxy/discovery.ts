@@ -1,7 +1,8 @@
 // --discovery-srv of `etcd gateway` and `etcd grpc-proxy`.
 import { readFile } from "node:fs/promises";
-import { checkEndpoints, discoverEndpoints, type Resolver } from "../../io/dns/index.ts";
+import { discoverEndpoints, type Resolver } from "../../io/dns/index.ts";
 import type { Log } from "../../io/host/index.ts";
+import { checkEndpoints } from "./secure-endpoints.ts";
 
 export interface Discovery {
   /** Empty for no discovery. */
