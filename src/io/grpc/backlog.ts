@@ -10,6 +10,8 @@ export class BacklogPool {
   bytes = 0;
   /** Connections that hold any. */
   holders = 0;
+  /** How often bytes were added above the limit. */
+  overflows = 0;
   /** Called after the sum has fallen back to the limit. */
   onRelieved: (() => void) | undefined;
   readonly #clock: Pick<Clock, "later">;
@@ -28,6 +30,7 @@ export class BacklogPool {
   add(bytes: number): void {
     const wasOver = this.isOverLimit;
     this.bytes += bytes;
+    if (bytes > 0 && this.isOverLimit) this.overflows++;
     if (bytes < 0 && (wasOver || this.#waiting.size > 0)) this.#resumeLater();
   }
 

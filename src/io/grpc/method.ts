@@ -22,6 +22,8 @@ export interface CallUsage {
   waitMs: number;
   /** Bytes that wait for the client now. */
   unreadBytes: number;
+  /** Calls that wait for admission now. */
+  waitingCalls: number;
   watchers: number;
   /** The client has cost little lately, compared with others. */
   readonly isLight: boolean;

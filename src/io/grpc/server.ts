@@ -130,6 +130,11 @@ export class GrpcServer {
     this.#http2.flush();
   }
 
+  /** Grows whenever pending requests exceed their limit, so that uploads wait. */
+  get uploadPauses(): number {
+    return this.#pools.requests.overflows;
+  }
+
   get stats(): GrpcStats {
     return { ...this.#http2.stats, ...this.#counts };
   }

@@ -2,6 +2,7 @@
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { type MemoryBudget, type ServiceOptions, type Services, services } from "../rpc/index.ts";
+import type { Traffic } from "../traffic/index.ts";
 import { openAudit } from "./audit.ts";
 import { requestMemory } from "./request-memory.ts";
 import { traced } from "./tracing.ts";
@@ -13,6 +14,7 @@ export interface ServedMethods {
   /** The same as clients call them. */
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly memory: MemoryBudget;
+  readonly traffic: Traffic;
   readonly closeMethods: () => Promise<unknown>;
 }
 
@@ -39,5 +41,5 @@ export async function openMethods(
     close();
     return Promise.all([endTraces(), audit.close()]);
   };
-  return { served, methods, memory, closeMethods };
+  return { served, methods, memory, traffic, closeMethods };
 }

@@ -20,6 +20,7 @@ import {
 } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { grpcOverheadBytes, type MemoryBudget, requiresLeader } from "../rpc/index.ts";
+import type { Traffic } from "../traffic/index.ts";
 import { type ClientHttp, clientHttpOf } from "./client-http.ts";
 import type { Config } from "../config/index.ts";
 import type { ServerMetrics } from "./metrics.ts";
@@ -40,6 +41,7 @@ interface ServingDeps {
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly metrics: ServerMetrics;
   readonly memory: MemoryBudget;
+  readonly traffic: Traffic;
   readonly intercept?: Intercept | undefined;
 }
 
@@ -54,6 +56,7 @@ export function servingOf(deps: ServingDeps): Serving {
   const health = new HealthCounts();
   const httpOptions = { health, metrics: metrics.listener, variables: metrics.variables };
   const grpc = makeGrpc(deps, intercept);
+  deps.traffic.uploadPauses = () => grpc.uploadPauses;
   metrics.feed(server, () => grpc.stats, health);
   return {
     grpc,

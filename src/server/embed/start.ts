@@ -117,9 +117,9 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   await checkFounding(healer, server, link);
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
   const extras = { sha256, watchFailpoints, timeline: times.timeline };
-  const { served, methods, memory, closeMethods } = await openMethods(deps, server, extras);
+  const { served, closeMethods, ...forClients } = await openMethods(deps, server, extras);
   const intercept = refusingDoubtful(healer, options.intercept);
-  const serving = servingOf({ config, log, server, methods, metrics, intercept, memory });
+  const serving = servingOf({ config, log, server, metrics, intercept, ...forClients });
   run.owned(serving.grpc);
   flush = () => serving.grpc.flush();
   logServing(config, log, server);

@@ -33,6 +33,7 @@ export async function openTraffic(
   const traffic = new Traffic({
     server,
     cpuMs: threadCpuMs,
+    activeMs: () => performance.eventLoopUtilization().active,
     unreadBytesMax: memory.unreadAnswers / 2,
   });
   const stopReloads = deps.config.limitsFile === "" ? undefined : await followLimits(deps, traffic);

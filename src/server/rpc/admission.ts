@@ -73,6 +73,7 @@ export class Admission {
     }
     client.waiters.add(waiter);
     this.waiting++;
+    if (call.usage !== undefined) call.usage.waitingCalls++;
     call.onCancel = () => {
       this.#dequeue(client, waiter);
       this.#forgetIfIdle(client);
@@ -131,7 +132,9 @@ export class Admission {
     this.waiting--;
     const { call } = waiter;
     call.onCancel = undefined;
-    if (call.usage !== undefined) call.usage.waitMs += this.#clock.nowMs() - waiter.sinceMs;
+    if (call.usage === undefined) return;
+    call.usage.waitingCalls--;
+    call.usage.waitMs += this.#clock.nowMs() - waiter.sinceMs;
   }
 
   #forgetIfIdle(client: Client): void {

@@ -11,6 +11,7 @@ const hostsMax = 256;
 const flowsMax = 8192;
 /** A connection with so many flows gets prefixes of one segment, and with twice as many none. */
 export const connectionFlowsMax = 64;
+const segmentsMax = 2;
 const prefixBytesMax = 64;
 const slash = 0x2f;
 /** Stands for the addresses or prefixes that are not told apart. */
@@ -25,6 +26,8 @@ interface Connection {
   readonly address: string;
   /** By a hash of client, method and prefix. */
   readonly flows: Map<number, Flow>;
+  /** The flow of the last call, which the next one most likely shares. */
+  last: Flow | undefined;
   /** Who made the last call, and the credentials that showed it. */
   client: Client | undefined;
   token: string | undefined;
@@ -46,6 +49,8 @@ export class FlowTable {
   readonly #connections = new Map<string, Connection>();
   readonly #clients = new Map<string, Client>();
   #clientIds = 0;
+  /** Calls come in runs from one connection. */
+  #last: Connection | undefined;
 
   constructor(identities: Identities) {
     this.#identities = identities;
@@ -53,17 +58,32 @@ export class FlowTable {
 
   /** The flow of a call whose key is `keySpan` within `bytes`. */
   flowOf(call: ServerCall, method: Method, bytes: Uint8Array): Flow {
-    const connection = this.#connections.get(call.peer.address) ?? this.#connect(call.peer.address);
+    const { address } = call.peer;
+    let connection = this.#last;
+    if (connection === undefined || connection.address !== address) {
+      connection = this.#connections.get(address) ?? this.#connect(address);
+      this.#last = connection;
+    }
     const client = this.#clientOf(call, connection);
+    const { last } = connection;
+    const isAlike = last !== undefined && last.client === client && last.method === method.name;
+    if (isAlike && hasPrefixOf(last, bytes)) return last;
+    return (connection.last = this.#find(connection, client, method, bytes));
+  }
+
+  #find(connection: Connection, client: Client, method: Method, bytes: Uint8Array): Flow {
     const { flows } = connection;
     const seed = Math.imul(client.id * 256 + method.id, 0x9e3779b1);
     const { start } = keySpan;
-    for (let segments = 2; segments > 0; segments--) {
+    for (let segments = segmentsMax; segments > 0; segments--) {
       const end = prefixEndIn(bytes, segments);
       const hash = hashOf(seed, bytes, start, end);
       const known = flows.get(hash);
       if (known !== undefined) return known;
-      if (flows.size >= (3 - segments) * connectionFlowsMax || this.flows.size >= flowsMax)
+      if (
+        flows.size >= (segmentsMax + 1 - segments) * connectionFlowsMax ||
+        this.flows.size >= flowsMax
+      )
         continue;
       const prefix = start === end ? emptyBytes : new Uint8Array(bytes.subarray(start, end));
       return this.#add(connection, hash, new Flow(client, connection.address, method.name, prefix));
@@ -78,8 +98,10 @@ export class FlowTable {
 
   /** Advances the window of each flow, and forgets idle flows, connections and clients. */
   advanceWindow(): void {
+    this.#last = undefined;
     const used = new Set<Client | undefined>();
     for (const connection of this.#connections.values()) {
+      connection.last = undefined;
       for (const [hash, flow] of connection.flows) {
         if (flow.advanceWindow()) {
           used.add(flow.client);
@@ -108,6 +130,7 @@ export class FlowTable {
     const connection = connections.get(address) ?? {
       address,
       flows: new Map(),
+      last: undefined,
       client: undefined,
       token: undefined,
       commonName: undefined,
@@ -133,6 +156,14 @@ export class FlowTable {
     connection.client = client;
     return client;
   }
+}
+
+function hasPrefixOf({ prefix }: Flow, bytes: Uint8Array): boolean {
+  const { start } = keySpan;
+  if (prefixEndIn(bytes, segmentsMax) - start !== prefix.length) return false;
+  for (let at = prefix.length - 1; at >= 0; at--)
+    if (bytes[start + at] !== prefix[at]) return false;
+  return true;
 }
 
 /** Where the key's first segments end: `/registry/pods/` for two. A key without a slash has none. */

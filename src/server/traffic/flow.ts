@@ -70,6 +70,7 @@ export class Flow implements CallUsage, Counts {
   sentBytes = 0;
   readMs = 0;
   waitMs = 0;
+  waitingCalls = 0;
   watchers = 0;
   unreadBytes = 0;
   isLight = true;
@@ -118,6 +119,6 @@ export class Flow implements CallUsage, Counts {
     this.#atHalf = noCounts();
     for (const name of countNames) this.#atHalf[name] = this[name];
     const isActive = countNames.some((name) => this[name] !== this.#atWindow[name]);
-    return isActive || this.watchers > 0 || this.unreadBytes > 0;
+    return isActive || this.watchers > 0 || this.unreadBytes > 0 || this.waitingCalls > 0;
   }
 }

@@ -4,7 +4,14 @@ import { makeTrafficRow } from "../../core/proto/index.ts";
 import { type LogFields, silentLog } from "../../io/host/index.ts";
 import { type Load, OverloadMonitor } from "./overload-monitor.ts";
 
-const calm: Load = { elapsedMs: 500, cpuMs: 50, costMs: 40, waitMs: 0, isBacklogged: false };
+const calm: Load = {
+  elapsedMs: 500,
+  activeMs: 60,
+  cpuMs: 50,
+  costMs: 40,
+  waitMs: 0,
+  isBacklogged: false,
+};
 const row = makeTrafficRow({ user: "ci", prefix: Uint8Array.of(0x2f, 0x1b) });
 
 function run(...phases: [ticks: number, load: Partial<Load>][]): LogFields[] {
@@ -21,7 +28,11 @@ function run(...phases: [ticks: number, load: Partial<Load>][]): LogFields[] {
 }
 
 test("two seconds of saturation, waits or unread answers name the client, once a minute", () => {
-  for (const load of [{ cpuMs: 450, costMs: 300 }, { waitMs: 900 }, { isBacklogged: true }]) {
+  for (const load of [
+    { activeMs: 450, cpuMs: 100, costMs: 60 },
+    { waitMs: 900 },
+    { isBacklogged: true },
+  ]) {
     assert.deepEqual(
       [3, 4, 123, 124].map((ticks) => run([ticks, load]).length),
       [0, 1, 1, 2],
@@ -32,7 +43,7 @@ test("two seconds of saturation, waits or unread answers name the client, once a
 });
 
 test("no client is blamed for the member's own work, or for one stall", () => {
-  assert.deepEqual(run([100, { cpuMs: 500, costMs: 5 }]), []);
+  assert.deepEqual(run([100, { activeMs: 500, cpuMs: 500, costMs: 50 }]), []);
   assert.deepEqual(run([1, { elapsedMs: 10_000, waitMs: 90_000 }], [10, {}]), []);
 });
 

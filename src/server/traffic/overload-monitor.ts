@@ -3,10 +3,11 @@ import { formatDuration, humanSize, quoteBytes } from "../../base/index.ts";
 import type { TrafficRow } from "../../core/proto/index.ts";
 import type { Log } from "../../io/host/index.ts";
 
-/** The share of time that the main thread runs when it is saturated. */
+/** The share of time that the event loop is active when it is saturated, also under a CPU limit. */
 const busyShare = 0.8;
-/** Below this share for clients' calls, a saturated thread is busy with something else. */
-const clientShareMin = 0.1;
+/** If calls cost less than these shares, a saturated loop is busy with something else. */
+const cpuShareMin = 0.2;
+const timeShareMin = 0.03;
 /** A state must last so long before it counts. */
 const steadyMs = 2000;
 const logIntervalMs = 60_000;
@@ -14,10 +15,11 @@ const logIntervalMs = 60_000;
 /** What happened since the last tick. */
 export interface Load {
   readonly elapsedMs: number;
+  readonly activeMs: number;
   readonly cpuMs: number;
   readonly costMs: number;
   readonly waitMs: number;
-  /** Clients leave so much unread that their calls wait. */
+  /** Calls wait for memory. */
   readonly isBacklogged: boolean;
 }
 
@@ -33,8 +35,9 @@ export class OverloadMonitor {
   }
 
   tick(load: Load, heaviest: () => { row: TrafficRow | undefined; windowMs: number }): void {
-    const { elapsedMs, cpuMs, costMs, waitMs, isBacklogged } = load;
-    const isBusy = cpuMs >= busyShare * elapsedMs && costMs >= clientShareMin * elapsedMs;
+    const { elapsedMs, activeMs, cpuMs, costMs, waitMs, isBacklogged } = load;
+    const isByClients = costMs >= Math.max(cpuShareMin * cpuMs, timeShareMin * elapsedMs);
+    const isBusy = activeMs >= busyShare * elapsedMs && isByClients;
     // More waiting than time means that, on average, more than one call waited.
     const isStrained = isBusy || waitMs > elapsedMs || isBacklogged;
     // One stall of the process must not count as lasting strain.

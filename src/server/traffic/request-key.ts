@@ -32,6 +32,12 @@ const wireBytes = 2;
 
 /** Sets `keySpan`, which is empty if the request has no key or is malformed. */
 export function findKey(request: Uint8Array, paths: KeyPaths): void {
+  // Nearly every put and range begins with a short key.
+  if (paths === firstField && request[0] === 0x0a && request[1]! < 0x80) {
+    keySpan.end = Math.min(2 + request[1]!, request.length);
+    keySpan.start = 2;
+    return;
+  }
   for (const path of paths) {
     keySpan.start = 0;
     keySpan.end = request.length;

@@ -38,6 +38,8 @@ export interface TrafficDeps {
   readonly server: EtcdMember;
   /** Processor time of the main thread so far. */
   readonly cpuMs: () => number;
+  /** Time that the event loop has not been idle, so far. */
+  readonly activeMs: () => number;
   /** With this much unread by clients, their calls wait. */
   readonly unreadBytesMax: number;
 }
@@ -45,6 +47,8 @@ export interface TrafficDeps {
 interface Mark {
   readonly nowMs: number;
   readonly cpuMs: number;
+  readonly activeMs: number;
+  readonly uploadPauses: number;
 }
 
 /** Accounts for the calls of a member's clients, and decides when each begins. */
@@ -52,6 +56,8 @@ export class Traffic {
   readonly quotas: PrefixQuotas;
   /** Time that calls have waited, in all. */
   waitMs = 0;
+  /** The gRPC server's count, once there is one. */
+  uploadPauses = (): number => 0;
   readonly #deps: TrafficDeps;
   readonly #table: FlowTable;
   readonly #queue: FairQueue;
@@ -120,11 +126,15 @@ export class Traffic {
   tick(): void {
     const [before, now] = [this.#atTick, this.#mark()];
     this.#atTick = now;
-    const { costMs, waitMs, unreadBytes } = this.#tickFlows();
+    const { costMs, waitMs, unreadBytes, waitingCalls } = this.#tickFlows();
     this.waitMs += waitMs;
     const elapsedMs = now.nowMs - before.nowMs;
-    const isBacklogged = unreadBytes >= this.#deps.unreadBytesMax;
-    const load = { elapsedMs, cpuMs: now.cpuMs - before.cpuMs, costMs, waitMs, isBacklogged };
+    const isBacklogged =
+      unreadBytes >= this.#deps.unreadBytesMax ||
+      waitingCalls > 1 ||
+      now.uploadPauses > before.uploadPauses;
+    const [cpuMs, activeMs] = [now.cpuMs - before.cpuMs, now.activeMs - before.activeMs];
+    const load = { elapsedMs, activeMs, cpuMs, costMs, waitMs, isBacklogged };
     this.#monitor.tick(load, () => ({ row: this.#heaviest(), windowMs: this.windowMs }));
     if (now.nowMs - this.#atHalf.nowMs < halfWindowMs) return;
     this.#atWindow = this.#atHalf;
@@ -133,9 +143,9 @@ export class Traffic {
   }
 
   /** Updates each flow's recent cost, and finds which are light. */
-  #tickFlows(): { costMs: number; waitMs: number; unreadBytes: number } {
+  #tickFlows(): Record<"costMs" | "waitMs" | "unreadBytes" | "waitingCalls", number> {
     const { flows } = this.#table;
-    const sums = { costMs: 0, waitMs: 0, unreadBytes: 0 };
+    const sums = { costMs: 0, waitMs: 0, unreadBytes: 0, waitingCalls: 0 };
     let [flowMsMax, clientMsMax] = [0, 0];
     for (const { client } of flows) client.recentMs = 0;
     for (const flow of flows) {
@@ -143,6 +153,7 @@ export class Traffic {
       sums.costMs += costMs;
       sums.waitMs += waitMs;
       sums.unreadBytes += flow.unreadBytes;
+      sums.waitingCalls += flow.waitingCalls;
       flow.client.recentMs += flow.recentMs;
       flowMsMax = Math.max(flowMsMax, flow.recentMs);
       clientMsMax = Math.max(clientMsMax, flow.client.recentMs);
@@ -247,6 +258,8 @@ export class Traffic {
   }
 
   #mark(): Mark {
-    return { nowMs: this.#deps.server.clock.nowMs(), cpuMs: this.#deps.cpuMs() };
+    const { server, cpuMs, activeMs } = this.#deps;
+    const uploadPauses = this.uploadPauses();
+    return { nowMs: server.clock.nowMs(), cpuMs: cpuMs(), activeMs: activeMs(), uploadPauses };
   }
 }
