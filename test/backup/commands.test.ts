@@ -159,7 +159,10 @@ test("a restored cluster with the old id and other writes begins a timeline of i
   );
   await site.refuses(/add --force/, "backup", "delete", current);
   await site.refuses(/may still be in use: cluster .* \(default\)/, "backup", "delete", old);
-  await site.run("backup", "delete", old, "--force");
+  assert.match(
+    await site.run("backup", "delete", old, "--force", "--json"),
+    /^\{"timeline":".*","bytes":\d+\}\n$/,
+  );
   assert.ok(!existsSync(join(site.folder, old)));
   assert.match(
     await site.run("backup", "list"),
@@ -175,7 +178,16 @@ test("damage is named, and a restore goes around it where it can", async () => {
   for (const value of ["2", "3", "4"]) await site.reaches((await etcd.put("a", value)).revision);
   await backup.end("SIGKILL");
   for (let count = 0; count < 2; count++)
-    await site.run("backup", "save", `--endpoints=${server.endpoint}`, "--snapshot-retention=1");
+    assert.match(
+      await site.run(
+        "backup",
+        "save",
+        `--endpoints=${server.endpoint}`,
+        "--snapshot-retention=1",
+        "--json",
+      ),
+      /^\{"timeline":".*","revision":\d+/m,
+    );
   assert.deepEqual(
     (await site.list())[0]!.snapshots.map(({ revision }) => revision),
     [1, 4],
@@ -192,7 +204,10 @@ test("damage is named, and a restore goes around it where it can", async () => {
   assert.match(await site.run("restore", into("around")), /restored revision 4/);
   damage("changes-*-*-3-*");
   await site.refuses(/changes-.* is damaged.* whole up to revision 2/, "restore", into("before"));
-  assert.match(await site.run("restore", "--at=2", into("before")), /restored revision 2/);
+  assert.match(
+    await site.run("restore", "--at=2", into("before"), "-wjson"),
+    /"revision":2,"time":".*"members":\[\{"name":"default"/,
+  );
   for (const path of site.objects("{snapshot-0-4-*,changes-*-*-3-*}")) rmSync(path);
   await site.refuses(
     /an object before them is missing.*\n.* to revision 2/,

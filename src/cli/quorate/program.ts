@@ -13,6 +13,7 @@ import {
 import { connectionFlags } from "../../ctl/etcdctl/cluster/index.ts";
 import { clusterCommands, keyCommands } from "../../ctl/quorate/index.ts";
 import { delegates } from "./delegates.ts";
+import { isJson } from "../../ctl/printing/index.ts";
 
 const serve: CommandSpec = {
   use: "serve [flags]",
@@ -104,10 +105,10 @@ const playground: CommandSpec = {
   run: async (call) => (await import("./playground.ts")).writePlayground(call),
 };
 
-async function printVersion({ out }: Call, isJson: boolean): Promise<void> {
+async function printVersion({ out }: Call, asJson: boolean): Promise<void> {
   const { etcdVersion, quorateVersion, versionText } = await import("../../server/embed/index.ts");
   out(
-    isJson
+    asJson
       ? `${JSON.stringify({ quorate: quorateVersion(), etcd: etcdVersion, node: process.versions.node })}\n`
       : `quorate Version: ${quorateVersion()}\n${versionText()}`,
   );
@@ -121,8 +122,7 @@ const version: CommandSpec = {
     ...connectionFlags.filter(({ name }) => name === "write-out"),
   ],
   inheritsFlags: false,
-  run: (call) =>
-    printVersion(call, call.flags.bool("json") || call.flags.string("write-out") === "json"),
+  run: (call) => printVersion(call, isJson(call)),
 };
 
 const groups = [

@@ -23,7 +23,7 @@ const moment = [
 const save: CommandSpec = {
   use: "save [options]",
   short: "Store one snapshot and exit",
-  flags: [...store, ...retentionFlags.map(specOf)],
+  flags: [...store, ...retentionFlags.map(specOf), json],
   arguments: exactly(0),
   run: async (call) => (await import("./run/record.ts")).save(call),
 };
@@ -58,6 +58,7 @@ const remove: CommandSpec = {
   flags: [
     ...store,
     bool("force", "Delete it even if it is being written, or is its cluster's newest."),
+    json,
   ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/timelines.ts")).remove(call),
@@ -103,6 +104,7 @@ const restore: CommandSpec = {
     ),
     int64("bump-revision", "Raise the revision by so much, and mark all before it as compacted."),
     bool("mark-compacted", "Accepted as by etcdutl; --bump-revision implies it."),
+    json,
   ],
   arguments: exactly(0),
   run: async (call) => (await import("./run/restore.ts")).restore(call),

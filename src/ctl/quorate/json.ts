@@ -1,5 +1,4 @@
 // The JSON that the commands print with `--json` or `-w json`.
-import { shownJson } from "../../base/index.ts";
 import type { Pair } from "../../client/index.ts";
 import {
   type Change,
@@ -10,12 +9,6 @@ import {
   type Report,
 } from "../../operations/history/index.ts";
 import { textOf } from "../../operations/values/index.ts";
-import type { Call } from "../command-line/index.ts";
-
-export const isJson = ({ flags }: Call): boolean =>
-  flags.bool("json") || flags.string("write-out") === "json";
-
-export const jsonLine = (value: unknown): string => `${shownJson(value)}\n`;
 
 /** `{ key: "text" }`, or `{ keyBase64: "…" }` for bytes that are not UTF-8. */
 export function bytesJson(name: "key" | "value", bytes: Uint8Array): object {

@@ -17,7 +17,8 @@ import {
 import { shown, unescaped } from "../../operations/values/index.ts";
 import type { Call } from "../command-line/index.ts";
 import { valueFormatter } from "./arguments.ts";
-import { isJson, jsonLine, planJson } from "./json.ts";
+import { planJson } from "./json.ts";
+import { isJson, jsonLine } from "../printing/index.ts";
 
 /** What the flags that all writing commands share ask for. */
 export const planOptionsOf = ({ flags }: Call): PlanOptions => ({

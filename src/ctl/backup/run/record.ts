@@ -9,12 +9,14 @@ import {
   readRetention,
   Recorder,
   saveSnapshot,
+  timeText,
 } from "../../../backup/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import { metricsListener, MetricsRegistry } from "../../../server/metrics/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { interruption } from "../../etcdctl/cluster/index.ts";
 import { clusterOf, withWorkspace } from "../workspace.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
 
 /** Kubernetes kills a process 30 seconds after SIGTERM. */
 const stopGraceMs = 20_000;
@@ -49,7 +51,12 @@ export const save = (call: Call): Promise<void> =>
     const options = { ...workspace, ...(await clusterOf(call)), status: new BackupStatus() };
     const retention = readRetention(workspace.settings);
     const snapshot = await saveSnapshot(options, retention);
-    call.out(`saved ${pointText(snapshot)} in timeline ${snapshot.run.timeline}\n`);
+    const [{ timeline }, { revision, timeMs }] = [snapshot.run, snapshot];
+    call.out(
+      isJson(call)
+        ? jsonLine({ timeline, revision, time: timeText(timeMs) })
+        : `saved ${pointText(snapshot)} in timeline ${timeline}\n`,
+    );
     const others = (await workspace.archive.timelines()).length - 1;
     if (others > 0 && retention.timelineAgeMs === undefined)
       call.err(

@@ -5,13 +5,14 @@ import {
   planRestore,
   pointText,
   restoreCluster,
+  timeText,
   usableTimelines,
 } from "../../../backup/index.ts";
 import { existsOn } from "../../../io/host/index.ts";
 import { nodeHost } from "../../../io/host/node/index.ts";
 import { parseInitialCluster } from "../../../server/member/start/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { Progress } from "../../printing/index.ts";
+import { isJson, jsonLine, Progress } from "../../printing/index.ts";
 import { momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 const defaultPeerUrl = "http://localhost:2380";
@@ -36,6 +37,19 @@ export const restore = (call: Call): Promise<void> =>
       progress[Symbol.dispose](),
     );
     if (restored.warning !== undefined) call.err(`warning: ${restored.warning}\n`);
+    if (isJson(call)) {
+      const { revision, timeMs, warning } = restored;
+      const { members } = cluster;
+      return call.out(
+        jsonLine({
+          timeline: plan.timeline.id,
+          revision,
+          time: timeText(timeMs),
+          members,
+          warning,
+        }),
+      );
+    }
     call.out(`restored ${pointText(restored)} of timeline ${plan.timeline.id}\n`);
     for (const { name, dataDirectory } of cluster.members)
       call.out(`member ${name}: ${dataDirectory}\n`);

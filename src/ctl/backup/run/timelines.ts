@@ -13,7 +13,7 @@ import {
 } from "../../../backup/index.ts";
 import { humanSize } from "../../../base/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { tableText } from "../../printing/index.ts";
+import { isJson, jsonLine, tableText } from "../../printing/index.ts";
 import { withWorkspace } from "../workspace.ts";
 
 const sizeOf = (objects: Timeline["objects"]): number =>
@@ -44,8 +44,7 @@ export const list = (call: Call): Promise<void> =>
       const report = await inspectTimeline(archive, timeline);
       listed.push({ timeline, report, summary: summaryOf(timeline, report) });
     }
-    if (call.flags.bool("json"))
-      return call.out(`${JSON.stringify(listed.map(({ summary }) => summary))}\n`);
+    if (isJson(call)) return call.out(`${JSON.stringify(listed.map(({ summary }) => summary))}\n`);
     if (listed.length === 0) call.err(`${archive.location} holds no backup\n`);
     for (const { timeline, report, summary } of listed) {
       const columns = ["snapshot", "revision", "size", "restorable until", "revision"];
@@ -74,6 +73,8 @@ export const remove = (call: Call): Promise<void> =>
     if (objection !== undefined)
       throw new Error(`${timeline.id} ${objection}; add --force to delete it`);
     await archive.removeAll(timeline.objects);
+    if (isJson(call))
+      return call.out(jsonLine({ timeline: timeline.id, bytes: sizeOf(timeline.objects) }));
     call.out(`deleted timeline ${timeline.id}, ${humanSize(sizeOf(timeline.objects))}\n`);
   });
 

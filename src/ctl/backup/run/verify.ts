@@ -21,7 +21,7 @@ import {
   verifyBackup,
 } from "../../../backup/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { Progress } from "../../printing/index.ts";
+import { isJson, Progress } from "../../printing/index.ts";
 import { clusterOf, momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 export const verify = (call: Call): Promise<void> =>
@@ -67,8 +67,7 @@ export const verify = (call: Call): Promise<void> =>
     );
     const behind =
       position && isNewest ? Math.max(0, position.revision - verified.revision) : undefined;
-    if (flags.bool("json"))
-      return call.out(`${JSON.stringify(jsonOf(verified, report, behind))}\n`);
+    if (isJson(call)) return call.out(`${JSON.stringify(jsonOf(verified, report, behind))}\n`);
     printResult(call, verified);
     if (behind !== undefined && behind > 0) call.out(`the cluster is ${behind} revisions ahead\n`);
     call.err(`timeline ${report.id}: ${timelineText(report)}\n`);

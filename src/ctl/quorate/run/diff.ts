@@ -4,8 +4,9 @@ import { shown } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
-import { bytesJson, isJson, jsonLine, versionJson } from "../json.ts";
+import { bytesJson, versionJson } from "../json.ts";
 import { neededRevisionOf, revisionOf } from "../moments.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
 
 /** Exits with 1 where something differs, like diff(1). */
 export const diff = (call: Call): Promise<number | void> =>

@@ -11,8 +11,9 @@ import { shown } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
-import { bytesJson, isJson, jsonLine, versionJson } from "../json.ts";
+import { bytesJson, versionJson } from "../json.ts";
 import { sinceOf } from "../moments.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
 
 /** Lines are written together: a write for each takes longer than reading the history. */
 const outputCharacters = 64 * 1024;

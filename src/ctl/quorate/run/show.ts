@@ -3,8 +3,9 @@ import { shown } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
-import { bytesJson, isJson, jsonLine, versionJson } from "../json.ts";
+import { bytesJson, versionJson } from "../json.ts";
 import { pagesAt } from "../moments.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
 
 export const show = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {

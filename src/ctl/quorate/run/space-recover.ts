@@ -2,8 +2,8 @@ import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import { planRecovery } from "../../../operations/space/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
-import { isJson, jsonLine } from "../json.ts";
 import { revisionOf } from "../moments.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
 
 interface StepReport {
   readonly what: string;

@@ -1,11 +1,10 @@
 import { humanSize } from "../../../base/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { tableText } from "../../printing/index.ts";
+import { isJson, jsonLine, tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";
 import { type StoredSize, storedSizes } from "../../../operations/sizes/index.ts";
 import { sizesTable } from "./top.ts";
-import { isJson, jsonLine } from "../json.ts";
 
 const prefixesShown = 5;
 

@@ -1,9 +1,8 @@
 import { humanSize } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
-import { tableText } from "../../printing/index.ts";
+import { isJson, jsonLine, tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { type StoredSize, storedSizes } from "../../../operations/sizes/index.ts";
-import { isJson, jsonLine } from "../json.ts";
 
 export const top = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {

@@ -12,9 +12,8 @@ import {
 import { shown, shownText } from "../../../operations/values/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { pause } from "../../etcdctl/cluster/index.ts";
-import { tableText } from "../../printing/index.ts";
+import { isJson, jsonLine, tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
-import { isJson, jsonLine } from "../json.ts";
 
 const refreshMs = 2000;
 
