@@ -10,7 +10,7 @@ import { runInNewContext } from "node:vm";
 import { gzipSync } from "node:zlib";
 import { connect, op, when } from "../../src/client/index.ts";
 import type { ChangeSet, TreeEntry } from "../../src/console/server/index.ts";
-import { shown } from "../../src/operations/values/index.ts";
+import { escapeBytes } from "../../src/operations/values/index.ts";
 import { run } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { patienceMs } from "../patience.ts";
@@ -143,7 +143,7 @@ for (const tool of ["the console", "etcdctl", "curl", "TypeScript"]) {
       Buffer.from('-it\'s "$(echo x)" `echo y` \\ !é) '),
       Buffer.from("a\n\xff", "latin1"),
     ]) {
-      const key = shown(bytes);
+      const key = escapeBytes(bytes);
       await paste(tool, "put", { key, text: key, encoding: "escaped", lease: "", modRevision: 0 });
       assert.deepEqual(Buffer.from((await etcd.get(bytes))!.bytes), bytes);
       await paste(tool, "remove", { selection: { key } });

@@ -1,6 +1,6 @@
 // Which changes a list shows.
 import type { WatchEvent } from "../../client/index.ts";
-import { render, shown } from "../../operations/values/index.ts";
+import { render, escapeBytes } from "../../operations/values/index.ts";
 import type { Selection } from "./context.ts";
 
 export interface ChangeFilter {
@@ -18,7 +18,7 @@ const includes = (whole: string | undefined, text: string): boolean =>
 
 /** Whether the key contains the text in any letter case, as it is stored or as it is shown. */
 export const keyMentions = (key: Uint8Array, text: string): boolean =>
-  includes(String(Buffer.from(key)), text) || includes(shown(key), text);
+  includes(String(Buffer.from(key)), text) || includes(escapeBytes(key), text);
 
 /** Whether the value contains the text in any letter case, as it is stored or as the page first shows it. */
 export function valueMentions(value: Uint8Array | undefined, text: string): boolean {
@@ -36,7 +36,7 @@ export function passes(
   { text = "", onlyDeletions, hidesLeased, hidden = [] }: ChangeFilter,
 ): boolean {
   const after = event.type === "put" ? event : undefined;
-  if (hidden.some((name) => covers(name, shown(event.keyBytes)))) return false;
+  if (hidden.some((name) => covers(name, escapeBytes(event.keyBytes)))) return false;
   if (onlyDeletions === true && after !== undefined) return false;
   if (hidesLeased === true && ((after ?? event.previous)?.lease ?? 0n) !== 0n) return false;
   return (

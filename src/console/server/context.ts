@@ -1,4 +1,5 @@
-// What a call of the page works with. The page names keys as `shown` writes them, and ids in hexadecimal.
+// What a call of the page works with.
+// The page names keys as `escapeBytes` writes them, and ids in hexadecimal.
 import { emptyBytes, equalBytes, isOpenEnd, openEnd, prefixEnd } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";

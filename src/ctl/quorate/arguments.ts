@@ -1,6 +1,7 @@
 // Reads the arguments and flags that several commands share.
+import { escapeForTerminal } from "../../base/index.ts";
 import type { Etcd, Target } from "../../client/index.ts";
-import { shownText, shownValue, shownWholeValue } from "../../operations/values/index.ts";
+import { summarizeValue, describeValue } from "../../operations/values/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
 
 /** The key that a command names, or its prefix with `--prefix`. */
@@ -8,8 +9,8 @@ export const targetOf = ({ arguments: [key = ""], flags }: Call): Target =>
   flags.bool("prefix") ? { prefix: key } : key;
 
 /** How a command shows values: whole with `--full`. */
-export const valueFormatter = ({ flags }: Call): typeof shownValue =>
-  flags.bool("full") ? shownWholeValue : shownValue;
+export const valueFormatter = ({ flags }: Call): typeof summarizeValue =>
+  flags.bool("full") ? describeValue : summarizeValue;
 
 /** For a command that found nothing for a key: says so if the key looks like a prefix. */
 export async function suggestPrefix(call: Call, etcd: Etcd): Promise<void> {
@@ -32,6 +33,6 @@ export function choiceOf<Choice extends string>(
   if (choice !== undefined || text === "") return choice;
   throw new ExitError(
     128,
-    `--${flag} takes ${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}, not ${shownText(text)}`,
+    `--${flag} takes ${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}, not ${escapeForTerminal(text)}`,
   );
 }

@@ -1,8 +1,8 @@
 // Connects a command to the cluster that its flags name.
+import { escapeForTerminal } from "../../base/index.ts";
 import { type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
 import { readSettings, type Settings } from "../etcdctl/cluster/index.ts";
-import { shownText } from "../../operations/values/index.ts";
 import { oldestRevision } from "../../operations/history/index.ts";
 import { connectWith, OperationError } from "../../operations/connection/index.ts";
 
@@ -24,6 +24,6 @@ export async function withEtcd(
     });
   } catch (error) {
     if (error instanceof OperationError) throw new ExitError(1, error.message);
-    throw error instanceof EtcdError ? new ExitError(1, shownText(error.message)) : error;
+    throw error instanceof EtcdError ? new ExitError(1, escapeForTerminal(error.message)) : error;
   }
 }

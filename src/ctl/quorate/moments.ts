@@ -1,4 +1,5 @@
 // Revisions and times in flags and in output.
+import { escapeForTerminal } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
 import {
   localTimeZone,
@@ -9,7 +10,6 @@ import {
   timeText,
 } from "../../operations/history/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
-import { shownText } from "../../operations/values/index.ts";
 
 /** The revision that a flag names, directly or by a time; undefined if the flag is not given. */
 export async function revisionOf(
@@ -53,7 +53,7 @@ async function resolve(
   const text = flags.string(flag);
   const moment = parseMoment(text, Date.now());
   if (moment === undefined) {
-    throw new ExitError(128, `--${flag} takes ${momentForms}; got "${shownText(text)}"`);
+    throw new ExitError(128, `--${flag} takes ${momentForms}; got "${escapeForTerminal(text)}"`);
   }
   if ("revision" in moment) return { ...moment, isTime: false };
   const [local, utc] = [timeText(moment.timeMs, localTimeZone()), timeText(moment.timeMs)];

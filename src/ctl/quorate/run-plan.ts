@@ -14,7 +14,7 @@ import {
   type Report,
   reportNotes,
 } from "../../operations/history/index.ts";
-import { shown, unescaped } from "../../operations/values/index.ts";
+import { escapeBytes, unescaped } from "../../operations/values/index.ts";
 import type { Call } from "../command-line/index.ts";
 import { valueFormatter } from "./arguments.ts";
 import { planJson } from "./json.ts";
@@ -102,10 +102,10 @@ function linesOf(
     const { key, current, wanted } = change;
     const lease = leaseNote(change);
     const end = lease === undefined ? "\n" : `  (${lease})\n`;
-    if (wanted === undefined) return `delete ${shown(key)}  ${show(current!.value)}${end}`;
-    if (!hasValues) return `put ${shown(key)}${end}`;
+    if (wanted === undefined) return `delete ${escapeBytes(key)}  ${show(current!.value)}${end}`;
+    if (!hasValues) return `put ${escapeBytes(key)}${end}`;
     const now = current === undefined ? "" : `  (now ${show(current.value, wanted.value)})`;
-    return `put    ${shown(key)}  ${show(wanted.value, current?.value)}${now}${end}`;
+    return `put    ${escapeBytes(key)}  ${show(wanted.value, current?.value)}${now}${end}`;
   };
   return changes.map(lineOf).join("");
 }

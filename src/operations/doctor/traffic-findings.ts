@@ -2,7 +2,7 @@
 import type { Etcd, PrefixQuota } from "../../client/index.ts";
 import type { SeenMember } from "../members/index.ts";
 import { culpritText, trafficOfMembers } from "../traffic/index.ts";
-import { shown } from "../values/index.ts";
+import { escapeBytes } from "../values/index.ts";
 import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
 
 const nearlyFull = 0.9;
@@ -30,7 +30,7 @@ export async function checkTraffic(etcd: Etcd, members: readonly SeenMember[]): 
       findings.push({ severity: "warning", member, what: overload, advice });
     }
     for (const quota of answer.report.quotas.filter((one) => fillOf(one) >= nearlyFull)) {
-      const prefix = shown(quota.prefix);
+      const prefix = escapeBytes(quota.prefix);
       const what = `the prefix ${prefix} is at ${Math.floor(100 * fillOf(quota))} % of its limit`;
       const advice =
         "delete keys below it, or raise its limit in the file of --quorate-limits-file";

@@ -2,7 +2,7 @@
 import { humanSize } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, op, when } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
-import { shown } from "../values/index.ts";
+import { escapeBytes } from "../values/index.ts";
 import { isTooLarge, requestBytesOf } from "./batches.ts";
 import type { Change, Plan } from "./plan.ts";
 
@@ -60,7 +60,7 @@ async function probe(etcd: Etcd, change: Change): Promise<void> {
 
 export const tooLargeError = ({ key, wanted, origin }: Change, cause: Error): OperationError =>
   new OperationError(
-    `${origin === undefined ? "" : `${origin}: `}the value of ${shown(key)} has ` +
+    `${origin === undefined ? "" : `${origin}: `}the value of ${escapeBytes(key)} has ` +
       `${humanSize(wanted?.value.length ?? 0)}, more than the server's --max-request-bytes ` +
       `(${cause.message})`,
   );

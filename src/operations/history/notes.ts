@@ -1,7 +1,7 @@
 // The sentences about plans and reports that the commands and the console both show.
-import { errorText } from "../../base/index.ts";
+import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
-import { kubernetesMetadata, shown, shownText } from "../values/index.ts";
+import { kubernetesMetadata, escapeBytes } from "../values/index.ts";
 import type { Report } from "./apply-plan.ts";
 import { batchesOf } from "./batches.ts";
 import type { Change, LeftOutReason, Plan } from "./plan.ts";
@@ -15,7 +15,7 @@ export const leaseText = (lease: bigint): string => lease.toString(16).padStart(
 
 /** The first few keys, escaped, and how many more there are. */
 function keyList(items: readonly { readonly key: Uint8Array }[], count = items.length): string {
-  const names = items.slice(0, namedKeysMax).map(({ key }) => shown(key));
+  const names = items.slice(0, namedKeysMax).map(({ key }) => escapeBytes(key));
   return names.join(", ") + (count > names.length ? ` and ${count - names.length} more` : "");
 }
 
@@ -95,7 +95,8 @@ export function planNotes(plan: Plan): PlanNote[] {
 
 /** Why a report is not complete, and which keys that concerns. Each line is safe to print. */
 export function reportNotes({ conflicts, uncertain, remaining, error }: Report): string[] {
-  const cause = error instanceof OperationError ? error.message : shownText(errorText(error));
+  const cause =
+    error instanceof OperationError ? error.message : escapeForTerminal(errorText(error));
   return [
     error !== undefined && cause,
     conflicts.length > 0 &&

@@ -1,9 +1,9 @@
 // Brings a Kubernetes namespace back. kube-apiserver stores a namespaced object at
 // ROOT/RESOURCE/NAMESPACE/NAME, where RESOURCE may have two parts, such as `services/specs`.
-import { latin1FromBytes } from "../../base/index.ts";
+import { escapeForTerminal, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
-import { kubernetesMetadata, shownText } from "../values/index.ts";
+import { kubernetesMetadata } from "../values/index.ts";
 import { type Difference, readAtBoth, sideBySide } from "./differences.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
@@ -41,8 +41,10 @@ export async function planNamespace(
   );
   if (then === undefined || isTerminating(then)) {
     const state =
-      then === undefined ? `did not exist below ${shownText(root)}` : "was being deleted";
-    throw new OperationError(`at revision ${to} the namespace ${shownText(namespace)} ${state}`);
+      then === undefined ? `did not exist below ${escapeForTerminal(root)}` : "was being deleted";
+    throw new OperationError(
+      `at revision ${to} the namespace ${escapeForTerminal(namespace)} ${state}`,
+    );
   }
   const builder = new PlanBuilder(etcd, undefined, options);
   if (now !== undefined && isTerminating(now))

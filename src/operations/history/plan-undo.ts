@@ -1,6 +1,6 @@
 import type { Etcd, Target, WatchEvent } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
-import { shown } from "../values/index.ts";
+import { escapeBytes } from "../values/index.ts";
 import { otherKeysOf } from "./other-keys.ts";
 import { isSameState, PlanBuilder, stateOf, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
@@ -40,7 +40,9 @@ export async function planUndo(
   })) {
     const written = event.type === "put" ? event : undefined;
     if (event.previous === undefined && written?.version !== 1)
-      throw new OperationError(`what ${shown(key)} held before revision ${revision} is compacted`);
+      throw new OperationError(
+        `what ${escapeBytes(key)} held before revision ${revision} is compacted`,
+      );
     const isChangedSince = !isSameState(stateOf(written), stateOf(current));
     const isDeletion = written === undefined;
     const before = isDeletion

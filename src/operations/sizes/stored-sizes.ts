@@ -2,7 +2,7 @@
 import { latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isCompacted } from "../../client/index.ts";
 import { oldestRevision, scan } from "../history/index.ts";
-import { shown } from "../values/index.ts";
+import { escapeBytes } from "../values/index.ts";
 
 export interface StoredSize {
   /** The prefix, escaped for display. */
@@ -82,8 +82,8 @@ function groupOf(key: Uint8Array, { separator, depth }: Grouping): string {
   let end = 1;
   for (let part = 0; part < depth; part++) {
     const at = bytes.indexOf(separator, end);
-    if (at < 0) return shown(key);
+    if (at < 0) return escapeBytes(key);
     end = at + Buffer.byteLength(separator);
   }
-  return shown(key.subarray(0, end));
+  return escapeBytes(key.subarray(0, end));
 }

@@ -1,4 +1,4 @@
-import { errorText } from "../../base/index.ts";
+import { errorText, escapeForTerminal } from "../../base/index.ts";
 import {
   Code,
   type Etcd,
@@ -8,7 +8,6 @@ import {
   type TrafficReport,
 } from "../../client/index.ts";
 import { nameOf, type SeenMember } from "../members/index.ts";
-import { shownText } from "../values/index.ts";
 
 export const trafficDimensions: readonly TrafficDimension[] = [
   "client",
@@ -44,7 +43,7 @@ export function trafficOfMembers(
       if (error instanceof EtcdError && error.code === Code.Unimplemented) {
         return { member, problem: "unsupported", reason: "its server does not record traffic" };
       }
-      return { member, problem: "failed", reason: shownText(errorText(error)) };
+      return { member, problem: "failed", reason: escapeForTerminal(errorText(error)) };
     }
   };
   return Promise.all(members.map(ask));

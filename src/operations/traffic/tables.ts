@@ -1,7 +1,7 @@
 // Traffic as text. Clients choose their names and keys, so both are escaped.
-import { humanSize } from "../../base/index.ts";
+import { escapeForTerminal, humanSize } from "../../base/index.ts";
 import type { TrafficDimension, TrafficReport, TrafficRow } from "../../client/index.ts";
-import { shown, shownText } from "../values/index.ts";
+import { escapeBytes } from "../values/index.ts";
 
 export interface Table {
   readonly header: readonly string[];
@@ -9,16 +9,16 @@ export interface Table {
 }
 
 const rounded = (value: number): string => String(Number(value.toFixed(value < 10 ? 1 : 0)));
-const clientOf = ({ user, host }: TrafficRow): string => shownText(user || host);
+const clientOf = ({ user, host }: TrafficRow): string => escapeForTerminal(user || host);
 
 const addressOf = ({ address, connections }: TrafficRow): string =>
   connections > 1 ? `${address} and ${connections - 1} more` : address;
 
 const labels: Readonly<Record<TrafficDimension, (row: TrafficRow) => string>> = {
   client: clientOf,
-  address: (row) => shownText(row.address),
-  method: (row) => shownText(row.method),
-  prefix: (row) => (row.prefix.length === 0 ? "" : shown(row.prefix)),
+  address: (row) => escapeForTerminal(row.address),
+  method: (row) => escapeForTerminal(row.method),
+  prefix: (row) => (row.prefix.length === 0 ? "" : escapeBytes(row.prefix)),
 };
 
 /** Rates a second. `waiting` is the number of calls that waited at a time, on average. */
@@ -44,7 +44,7 @@ export function trafficTable(report: TrafficReport, groupBy: readonly TrafficDim
 export const quotaTable = ({ quotas }: TrafficReport): Table => ({
   header: ["limited prefix", "keys", "limit", "size", "limit"],
   rows: quotas.map(({ prefix, keys, keysMax, bytes, bytesMax, isCounted }) => [
-    shown(prefix),
+    escapeBytes(prefix),
     isCounted ? String(keys) : "counting",
     keysMax === undefined ? "" : String(keysMax),
     isCounted ? humanSize(bytes) : "counting",
@@ -61,6 +61,6 @@ export function culpritText({ culprit, windowMs }: TrafficReport): string | unde
   const bytes = humanSize(Math.round((receivedBytes + sentBytes) / seconds));
   const unread = unreadBytes > 0 ? `, ${humanSize(unreadBytes)} unread` : "";
   const rates = `${rounded(calls / seconds)} calls and ${bytes} a second${unread}`;
-  const who = `${clientOf(culprit)} (${shownText(addressOf(culprit))})`;
+  const who = `${clientOf(culprit)} (${escapeForTerminal(addressOf(culprit))})`;
   return `is overloaded; its heaviest client is ${who}, with ${labels.method(culprit)}${where}: ${rates}`;
 }

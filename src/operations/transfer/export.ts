@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { shownJson } from "../../base/index.ts";
 import type { Pair } from "../../client/index.ts";
-import { csvLine, shown, textOf } from "../values/index.ts";
+import { csvLine, escapeBytes, textOf } from "../values/index.ts";
 
 export const exportFormats = ["ndjson", "yaml", "csv"] as const;
 export type ExportFormat = (typeof exportFormats)[number];
@@ -30,7 +30,7 @@ function recordOf({ keyBytes, bytes }: Exported) {
 const needsQuotes = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]|^\s| $| \n|\n\n$/u;
 
 /** A stored apostrophe must not pass for the one that `csvLine` puts before a formula. */
-const cellOf = (bytes: Uint8Array): string => shown(bytes).replace(/^'/, String.raw`\x27`);
+const cellOf = (bytes: Uint8Array): string => escapeBytes(bytes).replace(/^'/, String.raw`\x27`);
 
 const exporters: Readonly<Record<ExportFormat, Exporter>> = {
   ndjson: { header: "", textOf: (pair) => `${shownJson(recordOf(pair))}\n` },

@@ -1,6 +1,6 @@
+import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import type { WantedKey } from "../history/index.ts";
-import { shownText } from "../values/index.ts";
 
 /** One file while it is read: its text, and the keys and notes found so far. */
 export class ImportFile {
@@ -13,7 +13,7 @@ export class ImportFile {
   readonly #noted = new Set<string>();
 
   constructor(bytes: Uint8Array, name: string, prefix: Uint8Array) {
-    this.#name = shownText(name);
+    this.#name = escapeForTerminal(name);
     this.#prefix = prefix;
     // Files that were joined have a byte order mark in the middle.
     this.text = this.#decode(bytes)
@@ -70,7 +70,7 @@ export class ImportFile {
 
 /** Text from the file, for a message. */
 export const quoted = (text: string): string =>
-  `"${shownText(text.length > 60 ? `${text.slice(0, 60)}…` : text)}"`;
+  `"${escapeForTerminal(text.length > 60 ? `${text.slice(0, 60)}…` : text)}"`;
 
 export const lineFeedsIn = (text: string): number =>
   text.includes("\n") ? text.split("\n").length - 1 : 0;

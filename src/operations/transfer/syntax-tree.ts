@@ -1,7 +1,7 @@
 // JSON and YAML as one kind of tree. Unlike JSON.parse it keeps lines, repeated names, and numbers as
 // they are written: `010` and a lease id of 19 digits stay what they are.
 import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from "yaml";
-import { shownText } from "../values/index.ts";
+import { escapeForTerminal } from "../../base/index.ts";
 import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
 
 export interface Scalar {
@@ -115,7 +115,7 @@ export function yamlTrees(file: ImportFile): Tree[] {
       const why = isOdd
         ? "it has a tab or a no-break space where YAML needs a plain space"
         : mistake.message;
-      file.refuse(line, `this is not valid YAML: ${shownText(why)}`);
+      file.refuse(line, `this is not valid YAML: ${escapeForTerminal(why)}`);
     }
     const treeOf = (node: unknown, parentLine: number, depth: number, isAliased: boolean): Tree => {
       const offset = (node as { range?: number[] } | null)?.range?.[0];

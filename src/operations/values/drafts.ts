@@ -1,5 +1,6 @@
 // Bytes as text that can be edited, and back.
-import { shown, shownText, textOf } from "./escape.ts";
+import { escapeForTerminal } from "../../base/index.ts";
+import { escapeBytes, textOf } from "./escape.ts";
 
 export interface Draft {
   readonly encoding: "text" | "escaped" | "hex";
@@ -17,7 +18,10 @@ export function draftOf(bytes: Uint8Array, wanted?: Draft["encoding"]): Draft {
   if (encoding === "hex")
     return { encoding, text: Buffer.from(bytes).toString("hex").replaceAll(/.{64}/g, "$&\n") };
   if (encoding === "escaped")
-    return { encoding, text: text?.split("\n").map(shownText).join("\n") ?? shown(bytes) };
+    return {
+      encoding,
+      text: text?.split("\n").map(escapeForTerminal).join("\n") ?? escapeBytes(bytes),
+    };
   if (text === undefined)
     throw new Error("These bytes are not UTF-8, so they cannot be written as text.");
   return { encoding, text };
@@ -33,7 +37,7 @@ export function bytesOfDraft({ encoding, text }: Draft): Uint8Array {
 
 const named: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "\\": "\\" };
 
-/** The inverse of `shown`. The page names every key in that form. */
+/** The inverse of `escapeBytes`. The page names every key in that form. */
 export function unescaped(text: string): Buffer {
   const parts = text.split(/\\(x[\da-fA-F]{2}|u\{[\da-fA-F]{1,6}\}|[nrt\\])/);
   return Buffer.concat(

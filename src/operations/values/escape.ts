@@ -1,10 +1,8 @@
-// Escapes stored data as one line of text. It cannot move the cursor, hide anything or pass for our own
+// Escapes stored bytes as one line of text. It cannot move the cursor, hide anything or pass for our own
 // output.
 import { escapeForTerminal, hexOf } from "../../base/index.ts";
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
-export const shownText = escapeForTerminal;
 
 /** Undefined for bytes that are not UTF-8. */
 export function textOf(bytes: Uint8Array): string | undefined {
@@ -16,7 +14,7 @@ export function textOf(bytes: Uint8Array): string | undefined {
 }
 
 /** Bytes that are no text are shown in hexadecimal, like etcdctl's `--hex`. */
-export function shown(bytes: Uint8Array): string {
+export function escapeBytes(bytes: Uint8Array): string {
   const text = textOf(bytes);
-  return text === undefined ? hexOf(bytes).replaceAll(/../g, "\\x$&") : shownText(text);
+  return text === undefined ? hexOf(bytes).replaceAll(/../g, "\\x$&") : escapeForTerminal(text);
 }

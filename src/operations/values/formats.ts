@@ -1,6 +1,7 @@
 // The ways to look at a value.
 import { Document, isCollection, isMap, parseDocument, visit } from "yaml";
-import { shownText, textOf } from "./escape.ts";
+import { escapeForTerminal } from "../../base/index.ts";
+import { textOf } from "./escape.ts";
 import { decodeKubernetes } from "./kubernetes.ts";
 
 export type Format = "Kubernetes" | "With managedFields" | "JSON" | "Text" | "YAML" | "Hex";
@@ -60,7 +61,7 @@ export const formats = Object.keys(renderers) as Format[];
 
 /** Undefined where the format does not apply. Invisible characters are written as escapes. */
 export const render = (bytes: Uint8Array, format: Format): string | undefined =>
-  renderers[format](bytes)?.().replaceAll(/[^\n\t\\]+/g, shownText);
+  renderers[format](bytes)?.().replaceAll(/[^\n\t\\]+/g, escapeForTerminal);
 
 /** The value in the wanted format, or in its best one, and the formats that apply to it. */
 export function formatted(

@@ -3,7 +3,7 @@
 export { bytesLiteral, type Commands, commandsOf, csvLine, type Recipe } from "./commands.ts";
 export { type DiffLine, difference } from "./difference.ts";
 export { bytesOfDraft, type Draft, draftOf, unescaped } from "./drafts.ts";
-export { shown, shownText, textOf } from "./escape.ts";
+export { escapeBytes, textOf } from "./escape.ts";
 export { type Format, formatted, indentJson, isJson, render } from "./formats.ts";
 export { isEncryptedByKubernetes, kubernetesMetadata } from "./kubernetes.ts";
-export { shownValue, shownWholeValue } from "./summary.ts";
+export { summarizeValue, describeValue } from "./summary.ts";

@@ -1,6 +1,6 @@
 // A value as one short line for a terminal, chosen so that it shows how the value differs from another.
 import { escapeForTerminal, latin1FromBytes } from "../../base/index.ts";
-import { shown, textOf } from "./escape.ts";
+import { escapeBytes, textOf } from "./escape.ts";
 import { decodeKubernetes, type KubernetesObject } from "./kubernetes.ts";
 
 const valueBytesMax = 200;
@@ -14,7 +14,7 @@ const identity = /^(?:apiVersion|kind|metadata\.(?:name|namespace|uid|creationTi
  * A long value is cut to the part that holds its first difference from `other`. A Kubernetes object is
  * its kind and name, with the fields in which it differs.
  */
-export function shownValue(bytes: Uint8Array, other?: Uint8Array): string {
+export function summarizeValue(bytes: Uint8Array, other?: Uint8Array): string {
   const object = objectSummary(bytes, other, false);
   if (object !== undefined) return object;
   if (bytes.length <= valueBytesMax) return valueText(bytes);
@@ -25,13 +25,13 @@ export function shownValue(bytes: Uint8Array, other?: Uint8Array): string {
   return `${start > 0 ? "…" : ""}${part}${end < bytes.length ? "…" : ""} (${bytes.length} bytes)`;
 }
 
-/** Like `shownValue`, but nothing is cut. */
-export const shownWholeValue = (bytes: Uint8Array, other?: Uint8Array): string =>
+/** Like `summarizeValue`, but nothing is cut. */
+export const describeValue = (bytes: Uint8Array, other?: Uint8Array): string =>
   objectSummary(bytes, other, true) ?? valueText(bytes);
 
 /** In a binary value, runs of printable ASCII stay readable, as with strings(1). */
 function valueText(bytes: Uint8Array): string {
-  if (textOf(bytes) !== undefined) return shown(bytes);
+  if (textOf(bytes) !== undefined) return escapeBytes(bytes);
   return latin1FromBytes(bytes).replaceAll(
     /([ -[\]-~]{4,})|[^]/g,
     (byte, run?: string) => run ?? `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`,
@@ -55,7 +55,7 @@ function objectSummary(
   const fields = listed.map((path) => {
     const [value, otherValue] = [mine.get(path), theirs?.get(path)];
     if (value === undefined) return `no ${escapeForTerminal(path)}`;
-    const show = isWhole ? shown : shownValue;
+    const show = isWhole ? escapeBytes : summarizeValue;
     const text = show(
       Buffer.from(value),
       otherValue === undefined ? undefined : Buffer.from(otherValue),

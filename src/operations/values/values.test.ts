@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { parse } from "yaml";
-import { shown } from "./escape.ts";
+import { escapeBytes } from "./escape.ts";
 import {
   bytesOfDraft,
   csvLine,
   difference,
   draftOf,
   formatted,
-  shownValue,
+  summarizeValue,
   unescaped,
 } from "./index.ts";
 
@@ -21,7 +21,7 @@ test("any key and any value come back from the page unchanged", () => {
   });
   fc.assert(
     fc.property(fc.oneof(fc.uint8Array(), tricky.map(bytes)), (stored) => {
-      assert.deepEqual([...unescaped(shown(stored))], [...stored]);
+      assert.deepEqual([...unescaped(escapeBytes(stored))], [...stored]);
       assert.deepEqual([...bytesOfDraft(draftOf(stored))], [...stored]);
       for (const encoding of ["escaped", "hex"] as const)
         assert.deepEqual([...bytesOfDraft(draftOf(stored, encoding))], [...stored]);
@@ -77,7 +77,7 @@ test("a Kubernetes object is shown with the names of its fields", () => {
   });
   const newer = Buffer.from(stored.toString("latin1").replace("nginx", "caddy"), "latin1");
   assert.equal(
-    shownValue(newer, stored),
+    summarizeValue(newer, stored),
     "Deployment web: spec.template.spec.containers[0].image=caddy",
   );
   assert.notEqual(formatted(stored.subarray(0, -1)).format, "Kubernetes");
@@ -125,12 +125,12 @@ test("managedFields are folded, and shown where nothing else differs", () => {
 
 test("what is readable in a value stays readable", () => {
   assert.equal(
-    shownValue(Buffer.from("\xff\x01name=web\0", "latin1")),
+    summarizeValue(Buffer.from("\xff\x01name=web\0", "latin1")),
     String.raw`\xff\x01name=web\x00`,
   );
   for (const text of ["👩\u200d💻", "می\u200cخواهم"])
     assert.equal(formatted(bytes(text)).text, text);
-  assert.equal(shown(bytes("a\u200db")), String.raw`a\u{200d}b`);
+  assert.equal(escapeBytes(bytes("a\u200db")), String.raw`a\u{200d}b`);
   assert.deepEqual(difference(undefined, bytes("a\n"), "brief"), [
     { kind: "added", parts: ["a", "", ""] },
   ]);

@@ -8,7 +8,7 @@ import {
   type WantedKey,
 } from "../../../operations/history/index.ts";
 import { importFormats, parseImport } from "../../../operations/transfer/index.ts";
-import { shown, unescaped } from "../../../operations/values/index.ts";
+import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import {
   type PlanArguments,
@@ -67,7 +67,7 @@ async function wantedByMove(
     const key = concatBytes([start, keyBytes.subarray(sourceLength)]);
     if (isRename && contains(source, key))
       throw new Error(
-        `${shown(key)} would lie among the keys that are renamed. Choose a name outside them.`,
+        `${escapeBytes(key)} would lie among the keys that are renamed. Choose a name outside them.`,
       );
     wanted.push({ key, value: bytes, lease });
     if (isRename) wanted.push({ key: keyBytes, value: undefined });

@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { isOpenEnd } from "../../../base/index.ts";
 import { type Etcd, type Granted, isPermissionDenied, op } from "../../../client/index.ts";
 import { contains, isOneKey, keyAfter, type KeyRange } from "../../../operations/history/index.ts";
-import { shown, unescaped } from "../../../operations/values/index.ts";
+import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, prefixOf, rangeOf, type Scope } from "../context.ts";
 
 export const signIn = (
@@ -18,15 +18,16 @@ const rangeOfGrant = ({ key, rangeEnd }: Granted): KeyRange => ({
 });
 
 function labelOf(range: KeyRange): string {
-  if (isOneKey(range)) return `key ${shown(range.from)}`;
+  if (isOneKey(range)) return `key ${escapeBytes(range.from)}`;
   const prefix = prefixOf(range);
-  if (prefix !== undefined) return prefix.length === 0 ? "all keys" : `prefix ${shown(prefix)}`;
-  return `from ${shown(range.from)}${isOpenEnd(range.to) ? "" : ` to ${shown(range.to)}`}`;
+  if (prefix !== undefined)
+    return prefix.length === 0 ? "all keys" : `prefix ${escapeBytes(prefix)}`;
+  return `from ${escapeBytes(range.from)}${isOpenEnd(range.to) ? "" : ` to ${escapeBytes(range.to)}`}`;
 }
 
 function scopeOf(grant: Granted): Scope {
   const range = rangeOfGrant(grant);
-  return { label: labelOf(range), from: shown(range.from), to: shown(range.to) };
+  return { label: labelOf(range), from: escapeBytes(range.from), to: escapeBytes(range.to) };
 }
 
 async function userOf({ user, access: { login, tls } }: Context): Promise<string> {

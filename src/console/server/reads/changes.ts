@@ -1,6 +1,6 @@
 // Changes by revision, newest first, from history and as they happen.
 import { isCompacted, type WatchEvent } from "../../../client/index.ts";
-import { shown, unescaped } from "../../../operations/values/index.ts";
+import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
 import { type Context, currentRevision, rangeOf } from "../context.ts";
 import { eventsBetween } from "../events.ts";
@@ -58,7 +58,10 @@ function summaryOf({ kinds, prefix }: RevisionEvents): ChangeSet["summary"] {
     .filter(([, count]) => count > 0)
     .map(([kind, count]) => `${count.toLocaleString("en")} ${count === 1 ? "key" : "keys"} ${kind}`)
     .join(", ");
-  return { text, folder: shown(prefix.subarray(0, prefix.lastIndexOf("/".charCodeAt(0)) + 1)) };
+  return {
+    text,
+    folder: escapeBytes(prefix.subarray(0, prefix.lastIndexOf("/".charCodeAt(0)) + 1)),
+  };
 }
 
 function editOfEvent(event: WatchEvent): Edit {

@@ -1,6 +1,6 @@
 // What differs between two revisions.
 import { changesBetween, oldestRevision } from "../../../operations/history/index.ts";
-import { shown, unescaped } from "../../../operations/values/index.ts";
+import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
@@ -46,7 +46,7 @@ export async function compare(
     context.signal,
   )) {
     const { keyBytes } = (before ?? after)!;
-    if (page.items.length === comparedKeysMax) return { ...page, next: shown(keyBytes) };
+    if (page.items.length === comparedKeysMax) return { ...page, next: escapeBytes(keyBytes) };
     page.items.push(editOfVersions(keyBytes, [before, after], "full"));
   }
   return page;

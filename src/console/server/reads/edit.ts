@@ -1,6 +1,6 @@
 // What happened to one key, or is about to.
 import { id64Hex } from "../../../base/index.ts";
-import { difference, type DiffLine, shown } from "../../../operations/values/index.ts";
+import { difference, type DiffLine, escapeBytes } from "../../../operations/values/index.ts";
 
 export interface Edit {
   readonly key: string;
@@ -15,7 +15,7 @@ export const editOf = (
   [before, after]: readonly (Uint8Array | undefined)[],
   size: "brief" | "full" = "brief",
 ): Edit => ({
-  key: shown(key),
+  key: escapeBytes(key),
   kind: after === undefined ? "deleted" : before === undefined ? "created" : "changed",
   lines: difference(before, after, size),
 });

@@ -6,7 +6,7 @@ import {
   draftOf,
   type Format,
   formatted,
-  shown,
+  escapeBytes,
   unescaped,
 } from "../../../operations/values/index.ts";
 import { keyMentions, valueMentions } from "../change-filter.ts";
@@ -34,9 +34,9 @@ export async function search(
       mode === "prefix" ||
       (mode === "value" ? valueMentions(bytes, text) : keyMentions(keyBytes, text))
     )
-      items.push({ path: shown(keyBytes), name: shown(keyBytes) });
+      items.push({ path: escapeBytes(keyBytes), name: escapeBytes(keyBytes) });
     if (items.length === matchesMax || clock.nowMs() > untilMs)
-      return { items, next: shown(keyAfter(keyBytes)) };
+      return { items, next: escapeBytes(keyAfter(keyBytes)) };
   }
   return { items };
 }

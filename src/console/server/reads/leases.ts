@@ -1,7 +1,7 @@
 // Leases with their time left and their keys.
 import { compareBytes, id64Hex } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
-import { shown } from "../../../operations/values/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
 import { type Context, rangeOf } from "../context.ts";
 
 const leasesMax = 50;
@@ -42,7 +42,7 @@ export async function leases(context: Context, { text, page }: { text: string; p
       ...seconds,
       id: id64Hex(id),
       keyCount: keys.length,
-      keys: keys.toSorted(compareBytes).slice(0, leaseKeysMax).map(shown),
+      keys: keys.toSorted(compareBytes).slice(0, leaseKeysMax).map(escapeBytes),
     }));
   return { items, count: ids.length, pageCount: Math.ceil(ids.length / leasesMax) };
 }

@@ -2,7 +2,7 @@
 import { isOpenEnd } from "../../../base/index.ts";
 import { prefixEnd } from "../../../client/wire/index.ts";
 import { contains, keyAfter } from "../../../operations/history/index.ts";
-import { shown, unescaped } from "../../../operations/values/index.ts";
+import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, rangeOf } from "../context.ts";
 
 export interface TreeEntry {
@@ -34,9 +34,9 @@ export async function tree(
   const untilMs = clock.nowMs() + treePageMs;
   const entries = new Map<string, TreeEntry>();
   const add = (path: Uint8Array, count?: number): unknown =>
-    entries.set(shown(path), {
-      path: shown(path),
-      name: shown(path.subarray(prefix.length)),
+    entries.set(escapeBytes(path), {
+      path: escapeBytes(path),
+      name: escapeBytes(path.subarray(prefix.length)),
       count,
     });
   let from: Uint8Array = level.cursor === undefined ? range.from : unescaped(level.cursor);
@@ -48,18 +48,18 @@ export async function tree(
     let folder: Uint8Array | undefined;
     for (const { keyBytes } of pairs) {
       folder = folderOf(keyBytes, prefix, separator);
-      add(folder ?? keyBytes, folder && (entries.get(shown(folder))?.count ?? 0) + 1);
+      add(folder ?? keyBytes, folder && (entries.get(escapeBytes(folder))?.count ?? 0) + 1);
       from = folder === undefined ? keyAfter(keyBytes) : prefixEnd(folder);
     }
     if (count === pairs.length) return { items: [...entries.values()] };
     if (folder !== undefined)
-      add(folder, await etcd.count(rangeOf(context, { prefix: shown(folder) }), { signal }));
+      add(folder, await etcd.count(rangeOf(context, { prefix: escapeBytes(folder) }), { signal }));
     if (isOpenEnd(from) || !contains(range, from)) return { items: [...entries.values()] };
   } while (
     entries.size < treeEntriesMax &&
     (entries.size < treeEntriesMin || clock.nowMs() < untilMs)
   );
-  return { items: [...entries.values()], next: shown(from) };
+  return { items: [...entries.values()], next: escapeBytes(from) };
 }
 
 /** A separator at the very start of a key makes no folder of its own. */

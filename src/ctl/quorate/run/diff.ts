@@ -1,6 +1,6 @@
 import type { Pair } from "../../../client/index.ts";
 import { changesBetween, leaseText } from "../../../operations/history/index.ts";
-import { shown } from "../../../operations/values/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
@@ -19,7 +19,7 @@ export const diff = (call: Call): Promise<number | void> =>
       if (pair === undefined) return "";
       const lease = pair.lease === 0n ? "no lease" : `lease ${leaseText(pair.lease)}`;
       const note = other === undefined || other.lease === pair.lease ? "" : `  (${lease})`;
-      return `${sign} ${shown(pair.keyBytes)}  ${show(pair.bytes, other?.bytes)}${note}\n`;
+      return `${sign} ${escapeBytes(pair.keyBytes)}  ${show(pair.bytes, other?.bytes)}${note}\n`;
     };
     let status = 0;
     for await (const [before, after] of changesBetween(etcd, { prefix }, from, to)) {

@@ -7,7 +7,7 @@ import {
   timesFrom,
   timeText,
 } from "../../../operations/history/index.ts";
-import { shown } from "../../../operations/values/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
@@ -68,7 +68,7 @@ function typeOf(version: Version): string {
 function wordsFor(call: Call): (version: Version) => string[] {
   const [show, hasKeys] = [valueFormatter(call), call.flags.bool("prefix")];
   return (version) => {
-    const words = [typeOf(version).padEnd(6), ...(hasKeys ? [shown(version.keyBytes)] : [])];
+    const words = [typeOf(version).padEnd(6), ...(hasKeys ? [escapeBytes(version.keyBytes)] : [])];
     const [pair, before] = [pairOf(version), previousOf(version)];
     if (pair === undefined) return words;
     words.push(show(pair.bytes, before?.bytes));

@@ -1,9 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
-import { errorText } from "../../../base/index.ts";
+import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import { planWrites, type Report, type WantedKey } from "../../../operations/history/index.ts";
 import { importFormats, parseImport } from "../../../operations/transfer/index.ts";
-import { shownText } from "../../../operations/values/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
@@ -47,10 +46,10 @@ async function keysOf(call: Call, path: string): Promise<readonly WantedKey[]> {
   };
   const reading = path === "-" ? buffer(call.input?.() ?? process.stdin) : readFile(path);
   const bytes = await reading.catch((error: unknown) => {
-    throw new ExitError(1, shownText(`${name}: ${errorText(error)}`));
+    throw new ExitError(1, escapeForTerminal(`${name}: ${errorText(error)}`));
   });
   const { format, keys, notes } = parseImport(bytes, options);
-  if (format !== "list") call.err(`${shownText(name)} is read in the format ${format}\n`);
+  if (format !== "list") call.err(`${escapeForTerminal(name)} is read in the format ${format}\n`);
   for (const note of notes) call.err(`${note}\n`);
   return keys;
 }

@@ -1,5 +1,5 @@
 import type { Pair } from "../../../client/index.ts";
-import { shown } from "../../../operations/values/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
@@ -12,6 +12,6 @@ export const show = (call: Call): Promise<number | void> =>
     const showValue = valueFormatter(call);
     const lineOf = isJson(call)
       ? (pair: Pair) => jsonLine({ ...bytesJson("key", pair.keyBytes), ...versionJson(pair) })
-      : (pair: Pair) => `${shown(pair.keyBytes)}  ${showValue(pair.bytes)}\n`;
+      : (pair: Pair) => `${escapeBytes(pair.keyBytes)}  ${showValue(pair.bytes)}\n`;
     for await (const pairs of pagesAt(call, etcd)) call.out(pairs.map(lineOf).join(""));
   });

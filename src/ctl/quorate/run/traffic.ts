@@ -1,3 +1,4 @@
+import { escapeForTerminal } from "../../../base/index.ts";
 import type { TrafficDimension } from "../../../client/index.ts";
 import { seenMembers } from "../../../operations/members/index.ts";
 import {
@@ -9,7 +10,7 @@ import {
   trafficOfMembers,
   trafficTable,
 } from "../../../operations/traffic/index.ts";
-import { shown, shownText } from "../../../operations/values/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { pause } from "../../etcdctl/cluster/index.ts";
 import { isJson, jsonLine, tableText } from "../../printing/index.ts";
@@ -41,7 +42,7 @@ function dimensionsOf(list: string): TrafficDimension[] {
     if (dimension !== undefined) return dimension;
     throw new ExitError(
       128,
-      `--by takes ${trafficDimensions.join(", ")}, not "${shownText(name)}"`,
+      `--by takes ${trafficDimensions.join(", ")}, not "${escapeForTerminal(name)}"`,
     );
   });
 }
@@ -66,7 +67,7 @@ function jsonOf({ report, ...member }: MemberTraffic): string {
   if (report === undefined) return jsonLine(member);
   const readable = (item: { readonly prefix: Uint8Array }): object => ({
     ...item,
-    prefix: item.prefix.length === 0 ? "" : shown(item.prefix),
+    prefix: item.prefix.length === 0 ? "" : escapeBytes(item.prefix),
   });
   const { rows, culprit, quotas } = report;
   const lists = { rows: rows.map(readable), quotas: quotas.map(readable) };

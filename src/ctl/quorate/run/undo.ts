@@ -1,5 +1,5 @@
+import { escapeForTerminal } from "../../../base/index.ts";
 import { parseMoment, planUndo } from "../../../operations/history/index.ts";
-import { shownText } from "../../../operations/values/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { planOptionsOf, runPlan, showPlan } from "../run-plan.ts";
@@ -11,7 +11,7 @@ export const undo = (call: Call): Promise<number | void> =>
     if (moment === undefined || !("revision" in moment))
       throw new ExitError(
         128,
-        `undo takes a revision, not "${shownText(text)}"`,
+        `undo takes a revision, not "${escapeForTerminal(text)}"`,
         "quorate history KEY lists revisions",
       );
     const target = prefix === undefined ? undefined : { prefix };
