@@ -12,6 +12,7 @@ export {
   type TimelineReport,
   timelineText,
 } from "./inspect.ts";
+export { readAge, type Settings } from "./flag-values.ts";
 export type { BackupOptions, Policy } from "./record/context.ts";
 export { Recorder } from "./record/recorder.ts";
 export { saveSnapshot } from "./record/save.ts";
@@ -20,8 +21,9 @@ export { addBackupMetrics, BackupStatus } from "./record/status.ts";
 export type { UsersChoice } from "./restore/auth-replay.ts";
 export { awaitRevision, checkAge, holesText } from "./restore/freshness.ts";
 export { choicesText, type Moment, planRestore, usableTimelines } from "./restore/plan.ts";
+export { readKeys } from "./restore/read-keys.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";
 export { type NewMember, restoreCluster } from "./restore/restore.ts";
 export { findDamage, type Verified, verifyBackup } from "./restore/verify.ts";
-export { openStore, readAge, readPolicy, readRetention, type Settings } from "./settings.ts";
+export { openStore, readPolicy, readRetention } from "./settings.ts";
 export { TransientError } from "./store/object-store.ts";

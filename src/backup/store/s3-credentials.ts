@@ -1,4 +1,5 @@
-// The credentials for an S3 store. They come from flags, a file or variables, never from the network.
+// Chooses the credentials for an S3 store, in the order of Amazon's own tools.
+import type { Clock } from "../../io/host/index.ts";
 import type { FlagText } from "../flags/index.ts";
 
 export interface S3Credentials {
@@ -7,51 +8,82 @@ export interface S3Credentials {
   readonly sessionToken: string;
 }
 
-export type Environment = Readonly<Record<string, string | undefined>>;
-
-/** Flags come first, then the file that a flag names, then variables, then the file that a variable names. */
-export function readCredentials(
-  text: FlagText,
-  environment: Environment,
-  readLines: (path: string) => string[],
-): S3Credentials {
-  const variable = (name: string): string => environment[name]?.trim() ?? "";
-  const accessKeyId = text("s3-access-key") || variable("AWS_ACCESS_KEY_ID");
-  const file =
-    text("s3-credentials-file") || (accessKeyId ? "" : variable("AWS_SHARED_CREDENTIALS_FILE"));
-  if (file !== "" && text("s3-access-key") === "") {
-    return profileOf(readLines(file), { file, profile: variable("AWS_PROFILE") || "default" });
-  }
-  const secretAccessKey = text("s3-secret-key") || variable("AWS_SECRET_ACCESS_KEY");
-  if (accessKeyId === "" || secretAccessKey === "") {
-    throw new Error(
-      "the S3 store needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, " +
-        "or name a credentials file",
-    );
-  }
-  const sessionToken = text("s3-session-token") || variable("AWS_SESSION_TOKEN");
-  return { accessKeyId, secretAccessKey, sessionToken };
+export interface CredentialProvider {
+  get(): Promise<S3Credentials>;
+  /** Called when the store has refused them. */
+  forget?(): void;
 }
 
-function profileOf(
-  lines: readonly string[],
-  { file, profile }: { file: string; profile: string },
-): S3Credentials {
+export interface AwsEnvironment {
+  readonly clock: Clock;
+  /** The trimmed value of a variable; empty when it is not set. */
+  readonly variable: (name: string) => string;
+  /** The trimmed lines of a file, without empty ones and comments. */
+  readonly readLines: (path: string) => string[];
+  readonly exists: (path: string) => boolean;
+}
+
+/** Keys from flags, from the file that a flag names, or from variables, in this order. */
+export function givenKeys(text: FlagText, aws: AwsEnvironment): CredentialProvider | undefined {
+  if (text("s3-credentials-file") !== "" && text("s3-access-key") === "")
+    return keysInFile(aws, text("s3-credentials-file"));
+  const accessKeyId = text("s3-access-key") || aws.variable("AWS_ACCESS_KEY_ID");
+  if (accessKeyId === "") return undefined;
+  const secretAccessKey = text("s3-secret-key") || aws.variable("AWS_SECRET_ACCESS_KEY");
+  if (secretAccessKey === "")
+    throw new Error("the S3 store needs credentials: the access key has no secret key");
+  const sessionToken = text("s3-session-token") || aws.variable("AWS_SESSION_TOKEN");
+  return { get: () => Promise.resolve({ accessKeyId, secretAccessKey, sessionToken }) };
+}
+
+/** Keys from the file that a variable names, or from `~/.aws/credentials` if that has the profile. */
+export function sharedKeys(aws: AwsEnvironment): CredentialProvider | undefined {
+  const named = aws.variable("AWS_SHARED_CREDENTIALS_FILE");
+  if (named !== "") return keysInFile(aws, named);
+  const file = fileAtHome(aws, "credentials");
+  return file && profileIn(aws, file).has("aws_access_key_id") ? keysInFile(aws, file) : undefined;
+}
+
+/** The region of the profile in Amazon's configuration file; empty when there is none. */
+export function configuredRegion(aws: AwsEnvironment): string {
+  const file = aws.variable("AWS_CONFIG_FILE") || fileAtHome(aws, "config");
+  return file && aws.exists(file) ? (profileIn(aws, file).get("region") ?? "") : "";
+}
+
+function fileAtHome({ variable, exists }: AwsEnvironment, name: string): string | undefined {
+  const home = variable("HOME") || variable("USERPROFILE");
+  return home !== "" && exists(`${home}/.aws/${name}`) ? `${home}/.aws/${name}` : undefined;
+}
+
+/** The file is read at once, and again for every request, so that it can be renewed. */
+function keysInFile(aws: AwsEnvironment, file: string): CredentialProvider {
+  const read = (): S3Credentials => {
+    const values = profileIn(aws, file);
+    const needed = (name: string): string => {
+      const value = values.get(name);
+      if (!value) throw new Error(`${file} has no ${name} in the profile [${profileName(aws)}]`);
+      return value;
+    };
+    return {
+      accessKeyId: needed("aws_access_key_id"),
+      secretAccessKey: needed("aws_secret_access_key"),
+      sessionToken: values.get("aws_session_token") ?? "",
+    };
+  };
+  read();
+  return { get: () => Promise.resolve().then(read) };
+}
+
+const profileName = ({ variable }: AwsEnvironment): string => variable("AWS_PROFILE") || "default";
+
+function profileIn(aws: AwsEnvironment, file: string): Map<string, string> {
   const values = new Map<string, string>();
   let section = "default";
-  for (const line of lines) {
+  for (const line of aws.readLines(file)) {
     section = /^\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line)?.[1] ?? section;
     const [, name = "", value = ""] = /^(\w+)\s*=\s*"?([^\s"]*)/.exec(line) ?? [];
-    if (section.toLowerCase() === profile.toLowerCase()) values.set(name.toLowerCase(), value);
+    if (section.toLowerCase() === profileName(aws).toLowerCase())
+      values.set(name.toLowerCase(), value);
   }
-  const needed = (name: string): string => {
-    const value = values.get(name);
-    if (!value) throw new Error(`${file} has no ${name} in the profile [${profile}]`);
-    return value;
-  };
-  return {
-    accessKeyId: needed("aws_access_key_id"),
-    secretAccessKey: needed("aws_secret_access_key"),
-    sessionToken: values.get("aws_session_token") ?? "",
-  };
+  return values;
 }

@@ -1,52 +1,73 @@
 // Backups as objects in an S3-compatible store. It needs PutObject, GetObject, DeleteObject and
 // ListObjectsV2.
-import { parseXml, XmlElement } from "@rgrove/parse-xml";
+import type { XmlElement } from "@rgrove/parse-xml";
 import { errorText, quoteText } from "../../base/index.ts";
+import type { HttpAnswer } from "./http.ts";
 import { type Listed, type ObjectStore, TransientError } from "./object-store.ts";
-import { type S3Answer, type S3Connection, S3Requests } from "./s3-requests.ts";
+import type { CredentialProvider } from "./s3-credentials.ts";
+import { type S3Connection, S3Requests } from "./s3-requests.ts";
+import { childrenOf, textOf, xmlOf } from "./xml.ts";
 
 const listedObjectsMax = 2_000_000;
 const transientStatuses = new Set([408, 429, 500, 502, 503, 504]);
-const transientCodes = new Set(["RequestTimeout", "IncompleteBody", "XAmzContentSHA256Mismatch"]);
+const transientCodes = new Set([
+  "RequestTimeout",
+  "IncompleteBody",
+  "XAmzContentSHA256Mismatch",
+  "BadDigest",
+]);
+const staleCredentialCodes = new Set([
+  "ExpiredToken",
+  "InvalidToken",
+  "TokenRefreshRequired",
+  "InvalidAccessKeyId",
+]);
+/** The plain regional and global hosts of Amazon's, which serve only the buckets of their region. */
+const regionalHost = /^s3(?:[.-][a-z]+(?:-[a-z]+)+-\d+)?(\.amazonaws\.com(?:\.cn)?)$/;
+
+export const regionPattern = /^[\w.-]{1,64}$/;
 
 export interface S3Options extends S3Connection {
   readonly endpoint: URL;
   readonly bucket: string;
   readonly folder: string;
+  /** The store may name another one. */
+  readonly region: string;
+  readonly credentials: CredentialProvider;
   /** The bucket is part of the host name, not of the path. */
   readonly isBucketInHost: boolean;
 }
 
 export class S3Store implements ObjectStore {
   readonly location: string;
-  readonly #bucketUrl: string;
+  readonly #options: S3Options;
+  #region: string;
   readonly #prefix: string;
   readonly #requests: S3Requests;
 
   constructor(options: S3Options) {
-    const { endpoint, bucket, folder } = options;
-    this.#bucketUrl = options.isBucketInHost
-      ? `${endpoint.protocol}//${bucket}.${endpoint.host}`
-      : `${endpoint.origin}/${bucket}`;
+    const { endpoint, folder } = options;
+    this.#options = options;
+    this.#region = options.region;
     this.#prefix = folder
       .split("/")
       .map((part) => part && `${part}/`)
       .join("");
-    this.location = `${this.#bucketUrl}/${this.#prefix}`.slice(0, -1);
+    this.location = `${bucketUrlOf(options, options.region)}/${this.#prefix}`.slice(0, -1);
     this.#requests = new S3Requests(endpoint, options);
   }
 
   async put(name: string, pieces: readonly Uint8Array[]): Promise<void> {
-    this.#accept(await this.#send("PUT", this.#urlOf(name), pieces));
+    this.#accept(await this.#send("PUT", this.#pathOf(name), pieces));
   }
 
   async get(name: string): Promise<Uint8Array | undefined> {
-    const answer = await this.#send("GET", this.#urlOf(name));
+    const answer = await this.#send("GET", this.#pathOf(name));
     return isMissing(answer) ? undefined : this.#accept(answer);
   }
 
   async remove(name: string): Promise<void> {
-    const answer = await this.#send("DELETE", this.#urlOf(name));
+    const answer = await this.#send("DELETE", this.#pathOf(name));
     if (!isMissing(answer)) this.#accept(answer);
   }
 
@@ -75,18 +96,42 @@ export class S3Store implements ObjectStore {
 
   async #page(token: string): Promise<XmlElement> {
     const from = token && `&continuation-token=${escaped(token)}`;
-    const url = `${this.#bucketUrl}?list-type=2&prefix=${escaped(this.#prefix)}${from}`;
-    const page = xmlOf(this.#accept(await this.#send("GET", url)));
+    const query = `?list-type=2&prefix=${escaped(this.#prefix)}${from}`;
+    const page = xmlOf(this.#accept(await this.#send("GET", query)));
     if (page?.name === "ListBucketResult") return page;
     throw new Error(`${this.location} does not answer like an S3 store: check the endpoint`);
   }
 
-  #urlOf(name: string): string {
-    return `${this.#bucketUrl}/${(this.#prefix + name).split("/").map(escaped).join("/")}`;
+  #pathOf(name: string): string {
+    return `/${(this.#prefix + name).split("/").map(escaped).join("/")}`;
   }
 
-  #send(method: string, url: string, pieces: readonly Uint8Array[] = []): Promise<S3Answer> {
-    return this.#requests.send(method, url, pieces).catch((error: NodeJS.ErrnoException) => {
+  /** Repeats a request once if the store names another region, or finds a role's credentials stale. */
+  async #send(method: string, path: string, body: readonly Uint8Array[] = []): Promise<HttpAnswer> {
+    const { credentials } = this.#options;
+    const signedFor = this.#region;
+    const answer = await this.#sendOnce(method, path, body);
+    if (answer.status < 300) return answer;
+    const refusal = xmlOf(answer.body);
+    const region = String(answer.headers["x-amz-bucket-region"] ?? textOf(refusal, "Region"));
+    if (region !== signedFor && regionPattern.test(region)) this.#region = region;
+    else if (credentials.forget && staleCredentialCodes.has(textOf(refusal, "Code")))
+      credentials.forget();
+    else return answer;
+    return await this.#sendOnce(method, path, body);
+  }
+
+  async #sendOnce(method: string, path: string, body: readonly Uint8Array[]): Promise<HttpAnswer> {
+    const credentials = await this.#options.credentials.get();
+    const region = this.#region;
+    const request = {
+      method,
+      url: bucketUrlOf(this.#options, region) + path,
+      body,
+      region,
+      credentials,
+    };
+    return await this.#requests.send(request).catch((error: NodeJS.ErrnoException) => {
       const Failure = /CERT|UNABLE_TO_VERIFY|EPROTO/.test(error.code ?? "")
         ? Error
         : TransientError;
@@ -95,7 +140,7 @@ export class S3Store implements ObjectStore {
   }
 
   /** Returns the body of a success, and throws the store's reason otherwise. */
-  #accept({ status, body }: S3Answer): Buffer {
+  #accept({ status, body }: HttpAnswer): Buffer {
     if (status >= 200 && status < 300) return body;
     const refusal = xmlOf(body);
     const code = textOf(refusal, "Code");
@@ -106,7 +151,7 @@ export class S3Store implements ObjectStore {
   }
 }
 
-const isMissing = ({ status, body }: S3Answer): boolean =>
+const isMissing = ({ status, body }: HttpAnswer): boolean =>
   status === 404 && textOf(xmlOf(body), "Code") === "NoSuchKey";
 
 /** Percent-encodes as the signature does (RFC 3986). */
@@ -116,18 +161,12 @@ const escaped = (text: string): string =>
     (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`,
   );
 
-function xmlOf(body: Buffer): XmlElement | undefined {
-  try {
-    return parseXml(body.toString()).root ?? undefined;
-  } catch {
-    return undefined;
-  }
+/** A bucket in another region than the expected one is asked for at Amazon's host of that region. */
+export function bucketUrlOf(
+  { endpoint, bucket, isBucketInHost, region: expected }: S3Options,
+  region: string,
+): string {
+  const host =
+    region === expected ? endpoint.host : endpoint.host.replace(regionalHost, `s3.${region}$1`);
+  return `${endpoint.protocol}//${isBucketInHost ? `${bucket}.${host}` : `${host}/${bucket}`}`;
 }
-
-const childrenOf = (parent: XmlElement | undefined, name: string): XmlElement[] =>
-  (parent?.children ?? []).filter(
-    (child): child is XmlElement => child instanceof XmlElement && child.name === name,
-  );
-
-const textOf = (parent: XmlElement | undefined, name: string): string =>
-  childrenOf(parent, name)[0]?.text ?? "";

@@ -1,0 +1,138 @@
+// Reads the flags and Amazon's variables that describe an S3 store.
+import { isDiskError } from "../io/host/index.ts";
+import { readDuration, readLines, refuse, type Settings } from "./flag-values.ts";
+import {
+  amazonUrl,
+  containerRole,
+  instanceRole,
+  RoleCredentials,
+  type RoleOptions,
+  type RoleSource,
+  webIdentity,
+} from "./store/role-credentials.ts";
+import {
+  configuredRegion,
+  type CredentialProvider,
+  givenKeys,
+  sharedKeys,
+} from "./store/s3-credentials.ts";
+import { regionPattern, type S3Options } from "./store/s3-store.ts";
+
+/** Matches `s3.eu-west-1.amazonaws.com` and its older, dual-stack, FIPS and VPC forms. */
+const amazonHost =
+  /(?:^|\.)s3(?:-fips)?(?:\.dualstack)?[.-]([a-z]+(?:-[a-z]+)+-\d+)\.(?:vpce\.)?amazonaws\.com(?:\.cn)?$/;
+
+/** Checks the flags and reads the files that they name. It sends no request. */
+export function readS3Options(settings: Settings): S3Options {
+  const { text, host } = settings;
+  const [bucket, folder, caFile] = [text("s3-bucket"), text("s3-folder"), text("s3-endpoint-ca")];
+  if (!/^\w[\w.-]*$/.test(bucket)) refuse(settings, "s3-bucket", "the name of a bucket");
+  if (/(^|\/)\.\.?(\/|$)/.test(folder))
+    refuse(settings, "s3-folder", 'a path without "." and ".."');
+  const lookup = text("s3-bucket-lookup-type").toLowerCase();
+  if (!["auto", "dns", "path"].includes(lookup))
+    refuse(settings, "s3-bucket-lookup-type", "auto, dns or path");
+  const aws = awsEnvironment(settings);
+  const given = readEndpoint(settings, aws);
+  const region =
+    text("s3-region") ||
+    amazonHost.exec(given?.hostname ?? "")?.[1] ||
+    aws.variable("AWS_REGION") ||
+    aws.variable("AWS_DEFAULT_REGION") ||
+    configuredRegion(aws) ||
+    undefined;
+  if (region !== undefined && !regionPattern.test(region))
+    throw new Error(`${JSON.stringify(region)} is not the name of a region`);
+  // Without a region, nothing says that the bucket is Amazon's.
+  if (given === undefined && region === undefined) throw badEndpoint(settings);
+  const endpoint = given ?? new URL(amazonUrl("s3", region));
+  const suitsDns = /\.amazonaws\.com(\.cn)?$/.test(endpoint.hostname) && /^[a-z\d-]+$/.test(bucket);
+  return {
+    endpoint,
+    bucket,
+    folder,
+    isBucketInHost: lookup === "dns" || (lookup === "auto" && suitsDns),
+    region: region ?? "us-east-1",
+    credentials: chooseCredentials(settings, aws, region),
+    uploadHeaders: encryptionHeaders(settings),
+    clock: host.clock,
+    timeoutMs: aws.timeoutMs,
+    tls: {
+      rejectUnauthorized: text("s3-skip-ssl-verify") !== "true",
+      ...(caFile !== "" && { ca: readLines(settings, caFile).join("\n") }),
+    },
+  };
+}
+
+function awsEnvironment(settings: Settings): RoleOptions {
+  const { environment, host } = settings;
+  const exists = (path: string): boolean => {
+    try {
+      return host.disk.stat(path) !== undefined;
+    } catch (error) {
+      // A service often runs with a home that it may not enter.
+      if (isDiskError(error, "EACCES") || isDiskError(error, "ENOTDIR")) return false;
+      throw error;
+    }
+  };
+  return {
+    clock: host.clock,
+    timeoutMs: readDuration(settings, "s3-timeout"),
+    variable: (name) => environment[name]?.trim() ?? "",
+    readLines: (path) => readLines(settings, path),
+    exists,
+  };
+}
+
+function chooseCredentials(
+  { text, prefix }: Settings,
+  aws: RoleOptions,
+  region: string | undefined,
+): CredentialProvider {
+  const cached = (source: RoleSource | undefined): CredentialProvider | undefined =>
+    source && new RoleCredentials(source, aws.clock);
+  const provider =
+    givenKeys(text, aws) ??
+    cached(webIdentity(aws, region)) ??
+    sharedKeys(aws) ??
+    cached(containerRole(aws)) ??
+    cached(text("s3-instance-role") === "true" ? instanceRole(aws) : undefined);
+  if (provider !== undefined) return provider;
+  throw new Error(
+    "the S3 store needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, name a credentials " +
+      `file, give the pod or the task a role, or add --${prefix}s3-instance-role`,
+  );
+}
+
+function encryptionHeaders(settings: Settings): Record<string, string> {
+  const keyId = settings.text("s3-sse-kms-key-id");
+  const kind = settings.text("s3-sse") || (keyId && "aws:kms");
+  if (!["", "AES256", "aws:kms", "aws:kms:dsse"].includes(kind))
+    refuse(settings, "s3-sse", "AES256, aws:kms or aws:kms:dsse");
+  if (keyId !== "" && kind === "AES256")
+    refuse(settings, "s3-sse", "aws:kms or aws:kms:dsse beside a KMS key");
+  if (!/^[!-~]*$/.test(keyId))
+    refuse(settings, "s3-sse-kms-key-id", "the id, ARN or alias of a key");
+  return {
+    ...(kind !== "" && { "x-amz-server-side-encryption": kind }),
+    ...(keyId !== "" && { "x-amz-server-side-encryption-aws-kms-key-id": keyId }),
+  };
+}
+
+function readEndpoint(settings: Settings, { variable }: RoleOptions): URL | undefined {
+  const { text } = settings;
+  const given =
+    text("s3-endpoint") || variable("AWS_ENDPOINT_URL_S3") || variable("AWS_ENDPOINT_URL");
+  if (given === "") return undefined;
+  const url = given.includes("://")
+    ? given
+    : `${text("s3-insecure") === "true" ? "http" : "https"}://${given}`;
+  if (/^https?:\/\/[^/@?#]+\/?$/i.test(url) && URL.canParse(url)) return new URL(url);
+  throw badEndpoint(settings);
+}
+
+/** The value is not repeated, because it may hold a password. */
+const badEndpoint = ({ prefix }: Settings): Error =>
+  new Error(
+    `--${prefix}s3-endpoint takes HOST[:PORT] or http[s]://HOST[:PORT]; for Amazon, a region is enough`,
+  );

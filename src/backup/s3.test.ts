@@ -1,0 +1,258 @@
+// Regions, headers and credentials, against one mock on the loopback. Every address is set to that mock.
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, type IncomingHttpHeaders } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { nodeHost } from "../io/host/node/index.ts";
+import type { Settings } from "./flag-values.ts";
+import { storeFlags } from "./flags/index.ts";
+import { readS3Options } from "./s3-settings.ts";
+import { RoleCredentials } from "./store/role-credentials.ts";
+import { bucketUrlOf, S3Store } from "./store/s3-store.ts";
+
+type Values = Record<string, string>;
+type Answer = [status: number, body: string, headers?: Values];
+
+interface Seen {
+  /** The method and the path. */
+  readonly line: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
+
+const keys = { AWS_ACCESS_KEY_ID: "static", AWS_SECRET_ACCESS_KEY: "secret" };
+const inAnHour = (): string => new Date(Date.now() + 3_600_000).toISOString();
+const roleJson = (AccessKeyId: string): string =>
+  JSON.stringify({
+    AccessKeyId,
+    SecretAccessKey: "secret",
+    Token: "session",
+    Expiration: inAnHour(),
+  });
+const signerOf = ({ headers }: Seen): string =>
+  /Credential=(\w+)\/\d+\/([\w-]+)/
+    .exec(headers.authorization ?? "")!
+    .slice(1)
+    .join(" in ");
+
+const settingsOf = (flags: Values, environment: Values): Settings => ({
+  text: (name) =>
+    ({ "s3-bucket": "b", ...flags })[name] ??
+    storeFlags.find((flag) => flag.name === name)!.initial,
+  prefix: "",
+  environment,
+  host: nodeHost,
+});
+
+async function startMock(answer: (seen: Seen) => Answer | undefined = () => undefined) {
+  const home = mkdtempSync(join(tmpdir(), "quorate-aws-"));
+  const seen: Seen[] = [];
+  const server = createServer((request, response) => {
+    void request.toArray().then((chunks) => {
+      const { method, url, headers } = request;
+      seen.push({ line: `${method} ${url}`, headers, body: Buffer.concat(chunks).toString() });
+      const [status, body, extra] = answer(seen.at(-1)!) ?? [200, ""];
+      response.writeHead(status, extra).end(body);
+    });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const addresses = { AWS_ENDPOINT_URL_STS: `${url}/sts`, AWS_EC2_METADATA_SERVICE_ENDPOINT: url };
+  return {
+    url,
+    home,
+    seen,
+    file(name: string, content: string): string {
+      writeFileSync(join(home, name), content);
+      return join(home, name);
+    },
+    open: (flags: Values, environment: Values) =>
+      new S3Store(
+        readS3Options(
+          settingsOf({ "s3-endpoint": url, ...flags }, { ...addresses, ...environment }),
+        ),
+      ),
+    [Symbol.dispose](): void {
+      server.close().closeAllConnections();
+      rmSync(home, { recursive: true });
+    },
+  };
+}
+
+const put = (store: S3Store): Promise<void> =>
+  store.put("name", [Buffer.from("con"), Buffer.from("tent")]);
+
+test("an upload carries a signed checksum and the headers of server-side encryption", async () => {
+  using mock = await startMock();
+  const store = mock.open({ "s3-sse-kms-key-id": "alias/etcd" }, keys);
+  await put(store).then(() => store.get("name"));
+  const [upload, download] = mock.seen.map(({ headers }) => headers);
+  assert.equal(upload!["content-md5"], createHash("md5").update("content").digest("base64"));
+  assert.equal(upload!["x-amz-server-side-encryption"], "aws:kms");
+  assert.equal(upload!["x-amz-server-side-encryption-aws-kms-key-id"], "alias/etcd");
+  assert.match(upload!.authorization!, /SignedHeaders=content-md5;.*x-amz-server-side-encryption/);
+  assert.equal(download!["x-amz-server-side-encryption"], undefined);
+  assert.throws(() => mock.open({ "s3-sse": "rot13" }, keys), /--s3-sse takes AES256/);
+});
+
+test("the region comes from the flag, the endpoint, the variables or the profile", async () => {
+  using mock = await startMock();
+  // Options are only read here; no store is opened.
+  const read = (flags: Values, environment: Values = {}) =>
+    readS3Options(settingsOf(flags, { ...keys, ...environment }));
+  const [local, variables] = [
+    { "s3-endpoint": mock.url },
+    { AWS_REGION: "r-1", AWS_DEFAULT_REGION: "r-2" },
+  ];
+  const AWS_CONFIG_FILE = mock.file(
+    "config",
+    "[default]\nregion = r-3\n[profile other]\nregion=r-4",
+  );
+  assert.equal(read({ ...local, "s3-region": "r-0" }, variables).region, "r-0");
+  assert.equal(read(local, variables).region, "r-1");
+  assert.equal(read(local, { AWS_DEFAULT_REGION: "r-2", AWS_CONFIG_FILE }).region, "r-2");
+  assert.equal(read(local, { AWS_CONFIG_FILE, AWS_PROFILE: "other" }).region, "r-4");
+  assert.equal(read(local).region, "us-east-1");
+  for (const host of ["s3.us-gov-west-1", "s3-us-gov-west-1", "s3.dualstack.us-gov-west-1"])
+    assert.equal(
+      read({ "s3-endpoint": `${host}.amazonaws.com` }, variables).region,
+      "us-gov-west-1",
+    );
+  const amazon = read({ "s3-region": "eu-west-1" });
+  assert.equal(bucketUrlOf(amazon, "eu-west-1"), "https://b.s3.eu-west-1.amazonaws.com");
+  assert.equal(bucketUrlOf(amazon, "eu-north-1"), "https://b.s3.eu-north-1.amazonaws.com");
+  assert.throws(() => read({}), /--s3-endpoint takes HOST/);
+  assert.throws(() => read(local, { AWS_REGION: "a/b" }), /not the name of a region/);
+});
+
+test("a store that names another region is followed", async () => {
+  using mock = await startMock((seen) =>
+    signerOf(seen).endsWith("eu-west-1")
+      ? undefined
+      : [301, "", { "x-amz-bucket-region": "eu-west-1" }],
+  );
+  const store = mock.open({}, keys);
+  await put(store).then(() => put(store));
+  assert.deepEqual(mock.seen.map(signerOf), [
+    "static in us-east-1",
+    "static in eu-west-1",
+    "static in eu-west-1",
+  ]);
+});
+
+test("a web identity is exchanged once, and again with the new token when the store refuses", async () => {
+  let isExpired = false;
+  using mock = await startMock(({ line, body, headers }) => {
+    const token = new URLSearchParams(body).get("WebIdentityToken");
+    if (token === "bad")
+      return [
+        400,
+        "<ErrorResponse><Error><Code>InvalidIdentityToken</Code></Error></ErrorResponse>",
+      ];
+    if (line !== "POST /sts")
+      return isExpired && headers.authorization!.includes("one")
+        ? [400, "<Error><Code>ExpiredToken</Code></Error>"]
+        : undefined;
+    const credentials =
+      `<Credentials><AccessKeyId>${token}</AccessKeyId><SecretAccessKey>secret</SecretAccessKey>` +
+      `<SessionToken>session</SessionToken><Expiration>${inAnHour()}</Expiration></Credentials>`;
+    return [
+      200,
+      `<R><AssumeRoleWithWebIdentityResult>${credentials}</AssumeRoleWithWebIdentityResult></R>`,
+    ];
+  });
+  const environment = {
+    AWS_WEB_IDENTITY_TOKEN_FILE: mock.file("token", "one\n"),
+    AWS_ROLE_ARN: "arn:aws:iam::1:role/r",
+  };
+  const store = mock.open({}, environment);
+  await Promise.all([put(store), put(store)]);
+  assert.deepEqual(
+    mock.seen.map(({ line }) => line),
+    ["POST /sts", "PUT /b/name", "PUT /b/name"],
+  );
+  assert.match(mock.seen[0]!.body, /^Action=AssumeRoleWithWebIdentity&.*RoleArn=arn%3Aaws/);
+  assert.equal(mock.seen[1]!.headers["x-amz-security-token"], "session");
+  mock.file("token", "two");
+  isExpired = true;
+  await put(store);
+  assert.equal(signerOf(mock.seen.at(-1)!), "two in us-east-1");
+  mock.file("token", "bad");
+  await assert.rejects(
+    put(mock.open({}, environment)),
+    /cannot get credentials .* 400 "InvalidIdentityToken/,
+  );
+});
+
+test("a container's agent is asked with its token, unless keys are given", async () => {
+  let json = roleJson("task");
+  using mock = await startMock(({ line }) => (line === "GET /agent" ? [200, json] : undefined));
+  const environment = {
+    AWS_CONTAINER_CREDENTIALS_FULL_URI: `${mock.url}/agent`,
+    AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: mock.file("token", "pod token\n"),
+  };
+  await put(mock.open({}, environment));
+  assert.equal(mock.seen[0]!.headers.authorization, "pod token");
+  assert.equal(signerOf(mock.seen[1]!), "task in us-east-1");
+  await put(mock.open({}, { ...environment, ...keys }));
+  mkdirSync(`${mock.home}/.aws`);
+  mock.file(".aws/credentials", "[default]\naws_access_key_id=home\naws_secret_access_key=secret");
+  await put(mock.open({}, { ...environment, HOME: mock.home }));
+  assert.deepEqual(mock.seen.slice(2).map(signerOf), ["static in us-east-1", "home in us-east-1"]);
+  json = '{"SecretAccessKey": "hidden';
+  await assert.rejects(
+    put(mock.open({}, environment)),
+    /^Error: the answer of [^ ]+ holds no credentials$/,
+  );
+});
+
+test("the instance's role is used only when the flag asks for it", async () => {
+  const roles = "GET /latest/meta-data/iam/security-credentials/";
+  using mock = await startMock(({ line, headers }) => {
+    if (line === "PUT /latest/api/token") return [200, "imds token"];
+    if (!line.startsWith(roles)) return undefined;
+    if (headers["x-aws-ec2-metadata-token"] !== "imds token") return [401, ""];
+    return [200, line === `${roles}etcd` ? roleJson("instance") : "etcd\n"];
+  });
+  const flag = { "s3-instance-role": "true" };
+  assert.throws(() => mock.open({}, {}), /needs credentials.*--s3-instance-role/);
+  assert.throws(() => mock.open(flag, { AWS_EC2_METADATA_DISABLED: "true" }), /DISABLED is true/);
+  assert.equal(mock.seen.length, 0);
+  await put(mock.open(flag, {}));
+  assert.equal(signerOf(mock.seen.at(-1)!), "instance in us-east-1");
+});
+
+test("a role's credentials are renewed early, and outlast a failed renewal", async () => {
+  let [nowMs, fetches, isDown] = [0, 0, false];
+  const fetch = async () => {
+    if (isDown) throw new Error("down");
+    return {
+      accessKeyId: `${++fetches}`,
+      secretAccessKey: "",
+      sessionToken: "",
+      expiresMs: nowMs + 3_600_000,
+    };
+  };
+  const role = new RoleCredentials(
+    { fetch },
+    { ...nodeHost.clock, nowMs: () => nowMs, wallMs: () => nowMs },
+  );
+  const keyAt = async (minutes: number): Promise<string> => {
+    nowMs = minutes * 60_000;
+    const { accessKeyId } = await role.get();
+    await new Promise(setImmediate);
+    return accessKeyId;
+  };
+  assert.deepEqual(
+    [await keyAt(0), await keyAt(54), await keyAt(56), await keyAt(57)],
+    ["1", "1", "1", "2"],
+  );
+  isDown = true;
+  assert.equal(await keyAt(115), "2");
+  await assert.rejects(keyAt(117), /down/);
+});

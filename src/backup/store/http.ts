@@ -1,0 +1,57 @@
+// One HTTP request with a limit on its time and on its answer. Redirects are not followed.
+import * as http from "node:http";
+import * as https from "node:https";
+import { formatDuration } from "../../base/index.ts";
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly headers?: Record<string, string>;
+  readonly body?: readonly Uint8Array[];
+  /** How long the request may make no progress. */
+  readonly timeoutMs: number;
+  readonly answerBytesMax: number;
+  /** Default: a connection of its own. */
+  readonly agent?: http.Agent;
+}
+
+export interface HttpAnswer {
+  readonly status: number;
+  readonly headers: http.IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+/** Rejects when no whole answer arrives. */
+export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnswer> {
+  const { method, body = [], timeoutMs: timeout, answerBytesMax, agent = false } = options;
+  const length = body.reduce((sum, piece) => sum + piece.length, 0);
+  const headers = { ...options.headers, "content-length": String(length) };
+  return new Promise((resolve, reject) => {
+    const protocol = new URL(url).protocol === "https:" ? https : http;
+    const request = protocol.request(url, { method, headers, timeout, agent });
+    request.on("error", reject);
+    request.on("timeout", () =>
+      request.destroy(new Error(`no progress for ${formatDuration(timeout)}`)),
+    );
+    request.on(
+      "response",
+      (response) => void readAnswer(response, answerBytesMax).then(resolve, reject),
+    );
+    for (const piece of body) request.write(piece);
+    request.end();
+  });
+}
+
+async function readAnswer(response: http.IncomingMessage, bytesMax: number): Promise<HttpAnswer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > bytesMax) throw new Error(`the answer is longer than ${bytesMax} bytes`);
+    chunks.push(chunk);
+  }
+  return {
+    status: response.statusCode ?? 0,
+    headers: response.headers,
+    body: Buffer.concat(chunks),
+  };
+}
