@@ -21,7 +21,7 @@ export { addBackupMetrics, BackupStatus } from "./record/status.ts";
 export type { UsersChoice } from "./restore/auth-replay.ts";
 export { awaitRevision, checkAge, holesText } from "./restore/freshness.ts";
 export { choicesText, type Moment, planRestore, usableTimelines } from "./restore/plan.ts";
-export { readKeys } from "./restore/read-keys.ts";
+export { readKeys, type StoredKey } from "./restore/read-keys.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";
 export { type NewMember, restoreCluster } from "./restore/restore.ts";
 export { findDamage, type Verified, verifyBackup } from "./restore/verify.ts";

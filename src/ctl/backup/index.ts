@@ -1,6 +1,6 @@
 // ctl/backup: `quorate backup` and `quorate restore`, for any etcd. They write nothing to a running cluster,
 // and never replace a data directory.
-import type { TimelineReport } from "../../backup/index.ts";
+import type { StoredKey, TimelineReport } from "../../backup/index.ts";
 import type { Call } from "../command-line/index.ts";
 
 export { commands, store as storeFlagSpecs } from "./program.ts";
@@ -8,3 +8,7 @@ export { commands, store as storeFlagSpecs } from "./program.ts";
 /** Reports on the store that `storeFlagSpecs` and their variables name. */
 export const inspectNamedStore = async (call: Call): Promise<TimelineReport[]> =>
   (await import("./named-store.ts")).inspectNamedStore(call);
+
+/** The selected keys of the moment `--to`, from the same store and its `--timeline`. */
+export const readNamedStore = async (call: Call, isWanted: (key: Uint8Array) => boolean): Promise<StoredKey[]> =>
+  (await import("./named-store.ts")).readNamedStore(call, isWanted);

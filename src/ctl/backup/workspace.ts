@@ -30,11 +30,11 @@ export interface Workspace extends RestoreContext {
 }
 
 /** Runs `work`, and turns its failure into a message. `purpose` names its scratch folder. */
-export async function withWorkspace(
+export async function withWorkspace<Result>(
   call: Call,
   purpose: "backup" | "restore",
-  work: (workspace: Workspace) => Promise<void>,
-): Promise<void> {
+  work: (workspace: Workspace) => Promise<Result>,
+): Promise<Result> {
   const { environment } = call;
   const settings = {
     text: (name: string) => flagText(call, name),
@@ -57,7 +57,7 @@ export async function withWorkspace(
     const id = createHash("sha256").update(archive.location).digest("hex").slice(0, 12);
     const scratchStem = join(folder, `${purpose}-${id}`);
     const writer = `quorate backup on ${hostname()}`;
-    await work({
+    return await work({
       host: nodeHost,
       log,
       writer,
@@ -95,10 +95,10 @@ export async function clusterOf(call: Call): Promise<Pick<BackupOptions, "connec
   return { connect, timeoutMs: commandTimeoutMs };
 }
 
-export function momentOf({ flags }: Call): Moment {
-  if (!flags.isChanged("at")) return {};
-  const moment = parseMoment(flags.string("at"), nodeHost.clock.wallMs());
-  if (moment === undefined) throw new Error(`--at takes ${momentForms}`);
+export function momentOf({ flags }: Call, name = "at"): Moment {
+  if (!flags.isChanged(name)) return {};
+  const moment = parseMoment(flags.string(name), nodeHost.clock.wallMs());
+  if (moment === undefined) throw new Error(`--${name} takes ${momentForms}`);
   return moment;
 }
 

@@ -1,0 +1,39 @@
+// `quorate revert --from-backup` brings keys back from a backup into Go's running etcd.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { clientOf, quick, Site } from "./site.ts";
+
+test("a prefix comes back from a backup after its history is compacted, with a preview", async () => {
+  await using site = new Site();
+  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using etcd = clientOf(server);
+  const cluster = `--endpoints=${server.endpoint}`;
+  const state = async (): Promise<string[]> =>
+    (await etcd.list({ prefix: "" }).all()).map(({ key, text }) => `${key}=${text}`);
+  for (const key of ["app/changed", "app/deleted", "app/empty", "app/gone", "other"])
+    await etcd.put(key, key === "app/empty" ? "" : "good");
+  const { revision } = await etcd.delete("app/gone");
+  await site.run("backup", "save", cluster);
+  for (const key of ["app/changed", "app/added", "other"]) await etcd.put(key, "new");
+  await etcd.delete("app/deleted").then(() => etcd.delete("app/empty"));
+  await using lease = await etcd.lease({ ttlSeconds: 600 });
+  await etcd.compact((await etcd.put("app/lock", "held", { lease })).revision);
+  const before = await state();
+
+  const revert = ["revert", "--from-backup", "app/", "--prefix", cluster];
+  await site.refuses(/--to is needed/, ...revert);
+  await site.refuses(/no backup holds revision 2/, ...revert, "--to=2");
+  const preview = await site.run(...revert, `--to=${revision}`, "--dry-run");
+  assert.match(preview, /put +app\/changed .*good[^]*delete app\/added[^]*--leased includes them/);
+  assert.deepEqual(await state(), before);
+  assert.match(await site.run(...revert, `--to=${revision}`), /4 keys changed/);
+  assert.deepEqual(await state(), [
+    "app/changed=good",
+    "app/deleted=good",
+    "app/empty=",
+    "app/lock=held",
+    "other=new",
+  ]);
+  assert.match(await site.run(...revert, `--to=${revision}`), /nothing to do/);
+});
