@@ -14,6 +14,7 @@ const { values } = parseArgs({
     seconds: { type: "string" },
     transport: { type: "string" },
     damage: { type: "boolean" },
+    backup: { type: "boolean", default: false },
     mutant: { type: "string" },
     hunt: { type: "string" },
     "crash-suite": { type: "boolean", default: false },
@@ -54,6 +55,13 @@ async function run(): Promise<boolean> {
       print(`VIOLATION crash suite: ${String(error)}`);
       return true;
     }
+  }
+  if (values.backup) {
+    const { runSequences } = await import("./backup/sequences.ts");
+    return await runSequences(
+      { from: Number(values.from), seeds: number(values.seeds) ?? 20 },
+      print,
+    );
   }
   const { runSeeds, replay } = await import("./command.ts");
   const common = {

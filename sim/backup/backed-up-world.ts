@@ -39,7 +39,8 @@ const sizes = {
 };
 
 /** Node runs a nextTick callback only after all pending promise callbacks. */
-const promisesSettled = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
+export const promisesSettled = (): Promise<void> =>
+  new Promise((resolve) => process.nextTick(resolve));
 
 export interface Machine {
   readonly process: Process;
@@ -144,7 +145,7 @@ export class BackedUpWorld {
   }
 }
 
-const methodsOf = (server: EtcdMember): Methods =>
+export const methodsOf = (server: EtcdMember): Methods =>
   services(server, {
     maxRequestBytes: 1_572_864,
     maxTxnOps: 128,

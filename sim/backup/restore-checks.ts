@@ -38,7 +38,7 @@ const stoppedClock: Clock = {
 };
 
 export function restoreContext(
-  { keys }: BackedUpWorld,
+  { keys }: { readonly keys: readonly Uint8Array[] },
   store: ObjectStore,
   disk: Disk = new SimDisk(immediateIo),
 ): RestoreContext {

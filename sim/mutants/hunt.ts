@@ -22,6 +22,7 @@ const timeoutMs = 900_000;
 export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
   const args =
     mutant.net === "crash suite" ? ["--crash-suite"] : ["--seeds", String(seedsMax), "--brief"];
+  if (mutant.net === "backup sequences") args.push("--backup");
   const transport = mutant.net === "byte streams" ? "rafthttp" : undefined;
   if (transport !== undefined) args.push("--transport", transport);
   const damage = mutant.net === "damage";

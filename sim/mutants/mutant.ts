@@ -6,8 +6,8 @@ export interface Mutant {
   readonly file: string;
   readonly snippet: string;
   readonly instead: string;
-  /** The suite that catches it: plain seeds, seeds with byte streams or damage, or WAL power losses. */
-  readonly net: "seeds" | "byte streams" | "damage" | "crash suite";
+  /** The suite that catches it: plain seeds, seeds with byte streams or damage, WAL power losses, backups. */
+  readonly net: "seeds" | "byte streams" | "damage" | "crash suite" | "backup sequences";
   /** The cluster size needed to expose it, if the size matters. */
   readonly members?: number;
 }

@@ -2,6 +2,7 @@
 // `npm run sim -- --hunt all` reports how many seeds each survives.
 import type { Mutant } from "./mutant.ts";
 import { authMutants } from "./mutants-auth.ts";
+import { backupMutants } from "./mutants-backup.ts";
 import { healingMutants } from "./mutants-healing.ts";
 import { leaseMutants } from "./mutants-leases.ts";
 import { raftMutants } from "./mutants-raft.ts";
@@ -17,4 +18,5 @@ export const mutants: readonly Mutant[] = [
   ...rafthttpMutants,
   ...stepMutants,
   ...healingMutants,
+  ...backupMutants,
 ];

@@ -10,9 +10,10 @@ import { batchesOf, BatchWriter } from "./archive/batch.ts";
 import { nodeCodec } from "./archive/compression.ts";
 import { DamageError, KeyError, parseKeys, sealer, unseal } from "./archive/envelope.ts";
 import { changesName, partNames, type Run, snapshotName } from "./archive/names.ts";
-import { expiredOnDemand, expiredScheduled } from "./archive/retention.ts";
+import { expiredOnDemand, expiredScheduled, expiredTimelines } from "./archive/retention.ts";
 import { stepsOf, type Timeline, timelinesOf } from "./archive/timeline.ts";
 import { parseSchedule } from "./record/schedule.ts";
+import { planRestore } from "./restore/plan.ts";
 import { Replay } from "./restore/replay.ts";
 import type { ObjectStore } from "./store/object-store.ts";
 
@@ -135,6 +136,53 @@ test("retention counts periods, and keeps snapshots on demand apart", () => {
   );
 });
 
+const dayMs = 86_400_000;
+
+/** One snapshot on each of these days. That of day N holds revision N. */
+function daily(run: Run, ...days: number[]): Timeline {
+  const made = days.map((day) => ({
+    run,
+    revision: day,
+    sequence: day,
+    timeMs: day * dayMs,
+    period: (day + 1) * dayMs,
+    parts: 1,
+  }));
+  return timelineOf(...made.map((each) => [snapshotName(each), ...partNames(each)]));
+}
+
+const daysOf = (objects: Timeline["objects"]): number[] => [
+  ...new Set(objects.map(({ revision }) => revision)),
+];
+
+test("retention by age keeps the base of its oldest moment, and a wrong clock removes nothing early", () => {
+  const days = [1, 2, 3, 4, 5, 6, 7, 8];
+  const expiredAt = (
+    today: number,
+    timeline: Timeline,
+    rules: { count: number; ageMs?: number },
+  ): number[] => daysOf(expiredScheduled(timeline, { ...rules, nowMs: today * dayMs }));
+  const byAge = { count: 0, ageMs: 2.5 * dayMs };
+  assert.deepEqual(expiredAt(8, daily(a, ...days), byAge), [1, 2]);
+  assert.deepEqual(expiredAt(8, daily(a, ...days), { ...byAge, count: 7 }), [1]);
+  assert.deepEqual(expiredAt(373, daily(a, ...days, 373), byAge), [1, 2, 3]);
+  assert.deepEqual(expiredAt(8, daily(a, ...days, 373), { count: 7 }), [1]);
+  assert.deepEqual(expiredAt(1, daily(a, ...days), { count: 2 }), []);
+});
+
+test("another timeline expires only by its own rule, and only if nobody writes it", () => {
+  const current = daily(a, 10, 11, 12);
+  const old = daily({ ...a, timeline: "20250101T000000Z-000001" }, 1, 2);
+  const written = daily({ ...a, timeline: "20250101T000000Z-000002" }, 1, 12);
+  const expired = (rules: object): number[] =>
+    daysOf(
+      expiredTimelines([old, written, current], current, { count: 1, nowMs: 12 * dayMs, ...rules }),
+    );
+  assert.deepEqual(expired({ ageMs: dayMs }), []);
+  assert.deepEqual(expired({ timelineAgeMs: 20 * dayMs, nowMs: 400 * dayMs }), []);
+  assert.deepEqual(expired({ timelineAgeMs: 5 * dayMs }), [1, 2]);
+});
+
 function batch(sequence: number, lease = 0n, leases: Record<string, number> = {}): Buffer {
   const [writer, revision] = [new BatchWriter(), sequence + 1];
   const kv = encodeKeyValue(
@@ -168,7 +216,7 @@ test("a key's lease gets a TTL that was recorded after the restored moment", () 
   assert.deepEqual(leasesAt(4), ["1: 900", "3: 5"]);
 });
 
-test("a batch is found after its writer has merged it", async () => {
+function memoryArchive(keys: Uint8Array[] = []): Archive {
   const objects = new Map<string, Uint8Array>();
   const store: ObjectStore = {
     location: "memory",
@@ -177,7 +225,32 @@ test("a batch is found after its writer has merged it", async () => {
     list: async () => [...objects.keys()].map((name) => ({ name, bytes: 1 })),
     remove: async (name) => void objects.delete(name),
   };
-  const archive = new Archive(store, { keys: [], host: nodeHost, codec: nodeCodec() });
+  return new Archive(store, { keys, host: nodeHost, codec: nodeCodec() });
+}
+
+test("a value that recurs far apart is stored once, and random bytes are stored as they are", async () => {
+  const value = new Uint8Array(200_000);
+  nodeHost.random.fill(value);
+  for (const archive of [memoryArchive(), memoryArchive([oldKey])]) {
+    const versions = Array.from({ length: 10 }, (_, at) => value.with(at, 0));
+    assert.ok((await archive.write("versions", versions)).storedBytes < 2 * value.length);
+    assert.deepEqual(await archive.read("versions"), Buffer.concat(versions));
+    assert.ok((await archive.write("random", [value])).storedBytes < value.length + 100);
+    assert.deepEqual(await archive.read("random"), Buffer.from(value));
+  }
+});
+
+test("a newest state is refused when a missing batch may have changed only users", async () => {
+  const idle = (sequence: number): string =>
+    changesName({ ...changesOf(a, sequence), revision: 1 });
+  const context = { archive: memoryArchive(), host: nodeHost };
+  const cut = timelineOf(snapshot(a, 0, 1), idle(0), idle(2));
+  await assert.rejects(planRestore(context, [cut], {}), /an object before them is missing/);
+  assert.equal((await planRestore(context, [cut], { revision: 1 })).target.revision, 1);
+});
+
+test("a batch is found after its writer has merged it", async () => {
+  const archive = memoryArchive();
   await archive.write(changes(a, 0, 2), [batch(0), batch(1), batch(2)]);
   assert.deepEqual(
     (await archive.readBatches(changesOf(a, 1))).map(({ head }) => head.sequence),

@@ -18,6 +18,7 @@ export const quick = ["--heartbeat-interval=10", "--election-timeout=100", "--bc
 
 export interface ListedTimeline {
   timeline: string;
+  clusterId?: string;
   snapshots: { revision: number; untilRevision: number }[];
 }
 

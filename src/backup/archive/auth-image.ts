@@ -20,6 +20,9 @@ export interface AuthImage {
 export const authVersionOf = (auth: { revision: number; isEnabled: boolean }): number =>
   2 * auth.revision + Number(auth.isEnabled);
 
+/** The version in a cluster that has never had a user or a role. */
+export const firstAuthVersion = authVersionOf({ revision: 1, isEnabled: false });
+
 export const isEnabledIn = (version: number): boolean => version % 2 === 1;
 
 export function storedAuthVersion(backend: Backend): number {

@@ -43,7 +43,7 @@ export function nodeCodec(): Codec {
     decompress: (compressed) =>
       promisify(brotliDecompress)(compressed, {
         maxOutputLength: contentBytesMax,
-        chunkSize: 1 << 20,
+        chunkSize: Math.min(1 << 20, 16 * compressed.length + 1024),
       }),
   };
 }

@@ -48,6 +48,9 @@ export interface ManifestName extends Point {
 /** The clocks of two machines may differ by this much without anybody being wrong. */
 const clockSkewMsMax = 60_000;
 
+/** Stamps may run backwards by this much, as they do when another machine takes over. */
+export const jitterMs = 1000;
+
 export const isFromFuture = ({ timeMs }: Point, nowMs: number): boolean =>
   timeMs > nowMs + clockSkewMsMax;
 

@@ -160,21 +160,32 @@ export class Timeline {
     return holes;
   }
 
-  /** The same timeline with only one run, the batches that lead to it, and the runs that continue it. */
+  /** The same timeline with only one run, the batches that lead to it, and the runs that continue its end. */
   branch(id: string): Timeline | undefined {
     const runs = new Map(this.objects.map(({ run }) => [run.id, run]));
     if (!runs.has(id)) return undefined;
-    const ends = new Map([[id, { sequence: Infinity, revision: Infinity }]]);
+    const ends = new Map([[id, { sequence: Infinity, revision: Infinity, timeMs: Infinity }]]);
     for (const parent of ends.keys()) {
-      for (const child of this.#runsByParent.get(parent) ?? []) ends.set(child.id, ends.get(id)!);
+      const next = Math.max(...(this.#changesByRun.get(parent) ?? []).map(({ last }) => last + 1));
+      for (const child of this.#runsByParent.get(parent) ?? [])
+        if (child.sequence === next) ends.set(child.id, ends.get(id)!);
     }
-    for (let run = runs.get(id); run && !ends.has(run.parent); run = runs.get(run.parent))
-      ends.set(run.parent, run);
+    for (let run = runs.get(id); run && !ends.has(run.parent); run = runs.get(run.parent)) {
+      const start = this.manifests.find((manifest) => manifest.run.id === run!.id);
+      ends.set(run.parent, { ...run, timeMs: start?.timeMs ?? Infinity });
+    }
     const objects = this.objects.flatMap((object): Stored[] => {
       const end = ends.get(object.run.id);
       if (end === undefined) return [];
-      if (object.kind === "changes") return object.first < end.sequence ? [object] : [];
-      return object.revision <= end.revision ? [object] : [];
+      if (object.kind !== "changes") return object.revision <= end.revision ? [object] : [];
+      if (object.last < end.sequence) return [object];
+      // A merged object may reach beyond the branching. The archive finds the first batches within it.
+      const part = {
+        last: end.sequence - 1,
+        revision: end.revision,
+        timeMs: Math.min(object.timeMs, end.timeMs),
+      };
+      return object.first < end.sequence ? [{ ...object, ...part }] : [];
     });
     return new Timeline(this.id, objects);
   }

@@ -2,6 +2,7 @@
 // restored or founded again may have the id of the old one. A writer continues a timeline only when the
 // newest stored state is proved to be the cluster's own.
 import { assert, equalBytes } from "../../base/index.ts";
+import { firstAuthVersion } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import type { Change } from "../archive/change.ts";
 import { DamageError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
@@ -182,6 +183,11 @@ async function compare(context: Context, stored: Stored, live: Mark): Promise<Ve
     return { is: "different" };
   if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
   const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
+  // Every cluster begins with the same empty revision. Only the users can tell two of them apart there.
+  const authVersion = Math.max(...marks.map((mark) => mark.authVersion));
+  const hasOtherUsers = authVersion > firstAuthVersion && authVersion !== live.authVersion;
+  if (hasOtherUsers && (tip?.revision ?? 1) === 1 && (snapshot?.revision ?? 1) === 1)
+    return { is: "unknown" };
   const byChanges = tip && (await compareChanges(context, timeline, tip.revision));
   if (byChanges === "same") return { is: "same", stored, revision: tip!.revision };
   if (byChanges === "different") return { is: "different" };

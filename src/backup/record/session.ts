@@ -43,8 +43,15 @@ export class Session {
     this.#end = end;
     this.#journal = journal;
     this.#leases = new LeaseTracker(context.source, this.#journal);
-    this.#snapshots = new SnapshotKeeper(context, policy, journal, beginning);
-    this.#snapshots.onSnapshot = () => this.#leases.requestFullListing();
+    this.#snapshots = new SnapshotKeeper(
+      context,
+      policy,
+      { journal, beginning },
+      {
+        storeChanges: () => this.#catchUp().then(() => journal.flush()),
+        onSnapshot: () => this.#leases.requestFullListing(),
+      },
+    );
     this.#auth = new AuthTracker(context, journal);
     this.#hashAtMs = context.host.clock.nowMs() + hashMs;
   }

@@ -3,27 +3,42 @@
 import { DamageError } from "../archive/envelope.ts";
 import { findFork } from "../archive/forks.ts";
 import type { Manifest } from "../archive/manifest.ts";
-import { isFromFuture, type Snapshot, snapshotName } from "../archive/names.ts";
+import {
+  byPoint,
+  changesName,
+  isFromFuture,
+  type Snapshot,
+  snapshotName,
+} from "../archive/names.ts";
 import { expiredScheduled, expiredTimelines } from "../archive/retention.ts";
 import { nextSequence, type Timeline } from "../archive/timeline.ts";
 import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
 import { type Beginning, writeManifest } from "./lineage.ts";
-import { finishUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
+import { finishUpload, hasUnfinishedUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { reportGap } from "./status.ts";
 
 /** The store is listed this often. */
 const reviewMs = 60_000;
+/** After the wall clock has leapt by a minute, snapshots and removals wait this long for it to leap back. */
+const leapPauseMs = 10_000;
+const comparedRuns = 8;
 const agreedPairsMax = 10_000;
 
 /** Another cluster writes to the timeline. The session ends, and the next one begins a new timeline. */
 export class ForkError extends Error {}
 
+export interface SnapshotHooks {
+  /** Resolves when every change made so far is in the store. */
+  storeChanges(): Promise<void>;
+  /** Called when a snapshot has been copied from the cluster. */
+  onSnapshot(): void;
+}
+
 export class SnapshotKeeper {
   /** When the base was last seen in the store, on the monotonic clock. */
   baseSeenAtMs = -Infinity;
-  /** Called when a snapshot has been copied from the cluster. */
-  onSnapshot = (): void => {};
+  readonly #hooks: SnapshotHooks;
   readonly #context: Context;
   readonly #policy: Policy;
   readonly #journal: Journal;
@@ -31,12 +46,24 @@ export class SnapshotKeeper {
   /** The snapshots that lead to the journal's end; the newest comes last. */
   #bases: Snapshot[];
   readonly #damaged = new Set<string>();
+  /** What has been compared, and need not be read again. */
   readonly #agreedPairs = new Set<string>();
   #reviewAtMs = 0;
   /** The journal's stored bytes when the last snapshot was taken. */
   #baseBytes = 0;
 
-  constructor(context: Context, policy: Policy, journal: Journal, { base, manifest }: Beginning) {
+  /** The wall clock minus the monotonic one, and when that last leapt. */
+  #clockOffsetMs: number;
+  #leaptAtMs = -Infinity;
+
+  constructor(
+    context: Context,
+    policy: Policy,
+    { journal, beginning: { base, manifest } }: { journal: Journal; beginning: Beginning },
+    hooks: SnapshotHooks,
+  ) {
+    this.#hooks = hooks;
+    this.#clockOffsetMs = context.host.clock.wallMs() - context.host.clock.nowMs();
     this.#context = context;
     this.#policy = policy;
     this.#journal = journal;
@@ -52,7 +79,12 @@ export class SnapshotKeeper {
   /** Does what is due. @throws ForkError */
   async step(): Promise<void> {
     const context = this.#context;
+    if (this.#hasClockLeapt() && this.base !== undefined) return;
     if (context.host.clock.nowMs() >= this.#reviewAtMs) {
+      // A listing shows a run only by its batches.
+      const { storedSequence, run } = this.#journal;
+      if (storedSequence === run.sequence || hasUnfinishedUpload(context))
+        await this.#hooks.storeChanges();
       await resumeUpload(context);
       await this.#review();
     }
@@ -64,7 +96,9 @@ export class SnapshotKeeper {
     journal.addAuth(upload.auth, upload.snapshot);
     journal.awaitsFirstSnapshot = false;
     journal.touch();
-    this.onSnapshot();
+    this.#hooks.onSnapshot();
+    // The changes before the snapshot go first. The store would otherwise show a hole until the next upload.
+    await this.#hooks.storeChanges();
     await finishUpload(context, upload);
     this.#baseBytes = storedBytes;
     await this.#review();
@@ -85,6 +119,14 @@ export class SnapshotKeeper {
     if (mark === undefined) this.#reviewAtMs = 0;
   }
 
+  #hasClockLeapt(): boolean {
+    const { clock } = this.#context.host;
+    const offsetMs = clock.wallMs() - clock.nowMs();
+    if (Math.abs(offsetMs - this.#clockOffsetMs) > 60_000) this.#leaptAtMs = clock.nowMs();
+    this.#clockOffsetMs = offsetMs;
+    return clock.nowMs() - this.#leaptAtMs < leapPauseMs;
+  }
+
   #isDue(): boolean {
     const { host, status, sizes } = this.#context;
     const nowMs = host.clock.wallMs();
@@ -103,8 +145,6 @@ export class SnapshotKeeper {
   async #review(): Promise<void> {
     const { archive, host } = this.#context;
     const journal = this.#journal;
-    // A listing shows a run only by its batches.
-    if (journal.storedSequence === journal.run.sequence) await journal.flush();
     let found = await this.#list();
     // A listing is no snapshot of the store: it may overlap with another writer's removals.
     if (this.#lossIn(found) !== undefined) found = await this.#list();
@@ -154,9 +194,27 @@ export class SnapshotKeeper {
   async #refuseFork(timeline: Timeline): Promise<void> {
     const { archive, source } = this.#context;
     if (this.#agreedPairs.size > agreedPairsMax) this.#agreedPairs.clear();
-    const isAhead = timeline.newest.revision > (await source.position()).revision;
+    const { revision } = await source.position();
+    const isAhead = timeline.newest.revision > revision || (await this.#hasNewerUsers(timeline));
     if (isAhead || (await findFork(archive, timeline, this.#agreedPairs)) !== undefined)
       throw new ForkError(`another cluster with the same id writes to timeline ${timeline.id}`);
+  }
+
+  /** Whether one of the last runs has stored users that this cluster has not reached. */
+  async #hasNewerUsers(timeline: Timeline): Promise<boolean> {
+    const { archive, source } = this.#context;
+    const ends = timeline.changesOfRuns().map((objects) => objects.at(-1)!);
+    for (const last of ends.toSorted(byPoint).slice(-comparedRuns)) {
+      if (last.run.id === this.#journal.run.id || this.#agreedPairs.has(changesName(last)))
+        continue;
+      const batches = await archive.readBatches(last).catch((error: unknown) => {
+        if (!(error instanceof DamageError)) throw error;
+      });
+      const stored = batches?.at(-1)?.head.authVersion ?? 0;
+      if (stored > (await source.authStatus()).version) return true;
+      this.#agreedPairs.add(changesName(last));
+    }
+    return false;
   }
 
   /** Stores the manifest again if it is gone or outdated. */

@@ -87,6 +87,8 @@ export async function resumeUpload(context: Context): Promise<void> {
   await finishUpload(context, upload, new Set(timeline.objects.map(({ name }) => name)));
 }
 
+export const hasUnfinishedUpload = (context: Context): boolean => readNote(context) !== undefined;
+
 /** Undefined when there is no note, or it does not fit the copy. */
 function readNote(context: Context): Upload | undefined {
   const { disk } = context.host;

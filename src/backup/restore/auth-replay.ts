@@ -9,10 +9,13 @@ import {
 } from "../archive/auth-image.ts";
 import type { AuthChange, BatchHead } from "../archive/batch.ts";
 import { DamageError } from "../archive/envelope.ts";
-import type { Point } from "../archive/names.ts";
+import { jitterMs, type Point } from "../archive/names.ts";
 
 /** Which users to restore where they changed at about the restored moment. */
 export type UsersChoice = "before" | "after";
+
+/** So many batches after a change are searched for a sign that its time stamp is wrong. */
+const stampCheckBatches = 32;
 
 export class AuthReplay {
   readonly #backend: Backend;
@@ -28,6 +31,10 @@ export class AuthReplay {
   /** The version of a change that the writer had noticed, and not stored yet. */
   #pendingVersion = 0;
   #lastRevision: number;
+  /** The latest stamp of the batches at the target's revision, and of the one before them. */
+  #latestMs = -Infinity;
+  /** The first change that only its stamp puts after the moment. */
+  #late: { change: AuthChange; batchesLeft: number } | undefined;
 
   constructor(backend: Backend, snapshot: Point, target: Point) {
     this.#backend = backend;
@@ -37,7 +44,11 @@ export class AuthReplay {
   }
 
   /** Whether later batches can say nothing more about the moment. */
-  get isSettled(): boolean {
+  get isDone(): boolean {
+    return this.#isSettled && (this.#late?.batchesLeft ?? 0) <= 0;
+  }
+
+  get #isSettled(): boolean {
     const { revision } = this.#target;
     return this.#knownUntil > revision || (this.#knownUntil === revision && !this.#isPending);
   }
@@ -56,6 +67,11 @@ export class AuthReplay {
     }
     if (head.authVersion > this.#seenVersion)
       throw new DamageError(`the backup lacks a change of users before revision ${head.revision}`);
+    const late = this.#late;
+    if (late !== undefined && late.batchesLeft-- > 0 && head.timeMs < late.change.timeMs - jitterMs)
+      this.#doubtful ??= { ...late.change, isOldFormat: false };
+    const isBefore = head.revision < this.#target.revision;
+    this.#latestMs = isBefore ? head.timeMs : Math.max(this.#latestMs, head.timeMs);
     this.#lastRevision = head.revision;
     this.#knownUntil = Math.max(this.#knownUntil, head.authKnownUntil ?? head.revision);
     this.#pendingVersion = head.pendingAuthVersion ?? 0;
@@ -71,19 +87,24 @@ export class AuthReplay {
     const doubtful = this.#doubtful;
     if (doubtful !== undefined && doubtful.image.version > this.#version) {
       const { after, image, isOldFormat } = doubtful;
-      const doubt = `users or roles changed between revisions ${after} and ${doubtful.revision}`;
+      const isByClock = after === doubtful.revision;
+      const when = isByClock
+        ? "while a writer's clock was wrong"
+        : `between revisions ${after} and ${doubtful.revision}`;
+      const doubt = `users or roles changed ${when}`;
       const enablesAuth = isEnabledIn(image.version) && !isEnabledIn(this.#version);
       const chosen = choice ?? (isOldFormat ? (enablesAuth ? "after" : "before") : undefined);
       if (chosen === undefined) {
         throw new Error(
-          `${doubt}, so those of revision ${revision} are not known. ` +
-            `Choose --at ${after} or --at ${doubtful.revision}, or add --users before or --users after`,
+          `${doubt}, so those of that moment are not known. ` +
+            `Choose --at ${isByClock ? after : `${after} or --at ${doubtful.revision}`}, ` +
+            "or add --users before or --users after",
         );
       }
       if (chosen === "after") writeAuth(this.#backend, image);
       return `${doubt}; those from ${chosen} the change are restored`;
     }
-    if (this.isSettled) return undefined;
+    if (this.#isSettled) return undefined;
     if (!this.#isPending)
       return `users and roles were last checked at revision ${this.#knownUntil}`;
     const doubt = `users or roles changed after revision ${this.#knownUntil}, and the backup lacks that`;
@@ -96,9 +117,13 @@ export class AuthReplay {
     const target = this.#target;
     this.#seenVersion = Math.max(this.#seenVersion, image.version);
     if (image.version <= this.#version) return;
-    const mayPrecede = after < target.revision;
-    if (revision <= target.revision && (mayPrecede || timeMs <= target.timeMs))
-      [this.#version, this.#image] = [image.version, image];
-    else if (mayPrecede) this.#doubtful ??= { ...change, isOldFormat };
+    // Only the stamp can place a change within the target's revision.
+    const isByTime = after === target.revision && revision === after && target.timeMs < Infinity;
+    if (isByTime && timeMs > target.timeMs)
+      this.#late ??= { change, batchesLeft: stampCheckBatches };
+    else if (isByTime && timeMs < this.#latestMs - jitterMs)
+      this.#doubtful ??= { ...change, isOldFormat };
+    else if (revision <= target.revision) [this.#version, this.#image] = [image.version, image];
+    else if (after < target.revision) this.#doubtful ??= { ...change, isOldFormat };
   }
 }

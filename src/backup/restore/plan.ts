@@ -131,6 +131,7 @@ async function refusingFork(archive: Archive, plan: Plan): Promise<Plan> {
   let text = "";
   for (const { id } of fork.runs) {
     const branch = timeline.branch(id)!;
+    if (branch.snapshots.length === 0) continue;
     const report = await inspectTimeline(archive, branch);
     text += `\n  ${timeline.id}/${id}: up to revision ${branch.newest.revision}, ${timelineText(report)}`;
   }

@@ -52,7 +52,7 @@ export class Replay {
   /** Whether further batches would change nothing. */
   get isDone(): boolean {
     const batchesMax = this.#guessedLeases.size === 0 ? 0 : lookAheadBatches;
-    return this.#batchesPast > batchesMax && this.auth.isSettled;
+    return this.#batchesPast > batchesMax && this.auth.isDone;
   }
 
   apply(batch: Batch): void {

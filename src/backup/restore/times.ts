@@ -4,11 +4,9 @@ import type { Archive } from "../archive/archive.ts";
 import { eventsOf, heartbeatMs } from "../archive/batch.ts";
 import { changeOf } from "../archive/change.ts";
 import { DamageError } from "../archive/envelope.ts";
-import { isFromFuture, type Point, pointText, timeText } from "../archive/names.ts";
+import { isFromFuture, jitterMs, type Point, pointText, timeText } from "../archive/names.ts";
 import { type Span, type Step, stepsOf, type Timeline } from "../archive/timeline.ts";
 
-/** Stamps may run backwards by this much, as they do when another machine takes over. */
-const jitterMs = 1000;
 /** Changes that a new writer fetches within this time of the last stamp count as received in time. */
 const takeOverMs = 5000;
 
@@ -38,18 +36,37 @@ export async function revisionAt(
     const { snapshot, end } = span;
     if (reached && end.revision <= reached.revision && end.timeMs <= reached.timeMs) continue;
     reached = end;
-    const stamps = await stampsOf(archive, span, query.timeMs);
-    const last = stamps.at(-1)!;
-    const slackMs = last.revision === newest ? query.slackMs : 0;
-    const pair = crossingIn([...stamps, { ...last, timeMs: last.timeMs + slackMs + 1 }], query);
-    if (pair === undefined) continue;
-    refuseOutage(timeline, span, pair, query.timeMs);
-    const { revision } = pair[0];
+    const revision = await revisionIn(archive, timeline, span, {
+      ...query,
+      slackMs: end.revision === newest ? query.slackMs : 0,
+    });
+    if (revision === undefined) continue;
     if (found !== undefined && found < snapshot.revision)
       throw backwards(query.timeMs, [found, revision]);
     found = revision;
   }
   return found;
+}
+
+async function revisionIn(
+  archive: Archive,
+  timeline: Timeline,
+  span: Span,
+  query: TimeQuery,
+): Promise<number | undefined> {
+  const { timeMs, slackMs } = query;
+  const stamps = await stampsOf(archive, span, timeMs);
+  const last = stamps.at(-1)!;
+  const pair = crossingIn([...stamps, { ...last, timeMs: last.timeMs + slackMs + 1 }], query);
+  const outage = pair && outageAt(timeline, span, pair);
+  if (outage === undefined) return pair?.[0].revision;
+  // The earlier writer may have been running all the while.
+  if (outage.parent !== undefined && outage.parent.end.timeMs >= timeMs)
+    return await revisionIn(archive, timeline, outage.parent, { ...query, slackMs: 0 });
+  throw new Error(
+    `the backup was not running at ${timeText(timeMs)}. The cluster was then between ` +
+      `${pointText(pair![0])} and ${pointText(outage.start)}. Choose one of those revisions with --at`,
+  );
 }
 
 /** The stamps in the objects' names, and all stamps of the objects near the time or near a jump. */
@@ -108,6 +125,7 @@ function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pai
   const isLeap = ([from, to]: Pair): boolean => {
     const isLong = to.timeMs - from.timeMs > 2 * heartbeatMs;
     const undoes = ([high, low]: Pair): boolean => {
+      if (isLong && (from === low || to === high)) return true;
       const sharedMs = Math.min(to.timeMs, high.timeMs) - Math.max(from.timeMs, low.timeMs);
       return 2 * (isLong ? to.timeMs - from.timeMs : sharedMs) >= high.timeMs - low.timeMs;
     };
@@ -128,22 +146,22 @@ const backwards = (timeMs: number, revisions: readonly number[]): Error =>
       `was wrong. Choose --at with a revision near ${revisions.slice(0, 10).join(" or ")}`,
   );
 
-/** A writer that catches up stamps old changes with a late time. Their true times are unknown. */
-function refuseOutage(
+/**
+ * Finds a run that began between two stamps, and had to catch up. It stamped old changes with a late time,
+ * so their true times are unknown.
+ */
+function outageAt(
   { manifests }: Timeline,
   last: Span,
   [before, after]: Pair,
-  timeMs: number,
-): void {
-  if (after.timeMs - before.timeMs <= takeOverMs) return;
+): { start: Point; parent: Span | undefined } | undefined {
+  if (after.timeMs - before.timeMs <= takeOverMs) return undefined;
   for (let span: Span | undefined = last; span !== undefined; span = span.before) {
     const { id, revision } = span.run;
     const start = manifests.find(({ run }) => run.id === id);
     if (start === undefined || start.revision <= revision || before.revision !== revision) continue;
-    if (before.timeMs > start.timeMs || after.timeMs < start.timeMs - jitterMs) continue;
-    throw new Error(
-      `the backup was not running at ${timeText(timeMs)}. The cluster was then between ` +
-        `${pointText(before)} and ${pointText(start)}. Choose one of those revisions with --at`,
-    );
+    if (before.timeMs <= start.timeMs && start.timeMs - jitterMs <= after.timeMs)
+      return { start, parent: span.before };
   }
+  return undefined;
 }

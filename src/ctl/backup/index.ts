@@ -10,5 +10,7 @@ export const inspectNamedStore = async (call: Call): Promise<TimelineReport[]> =
   (await import("./named-store.ts")).inspectNamedStore(call);
 
 /** The selected keys of the moment `--to`, from the same store and its `--timeline`. */
-export const readNamedStore = async (call: Call, isWanted: (key: Uint8Array) => boolean): Promise<StoredKey[]> =>
-  (await import("./named-store.ts")).readNamedStore(call, isWanted);
+export const readNamedStore = async (
+  call: Call,
+  isWanted: (key: Uint8Array) => boolean,
+): Promise<StoredKey[]> => (await import("./named-store.ts")).readNamedStore(call, isWanted);

@@ -1,5 +1,12 @@
 import type { Etcd } from "../../../client/index.ts";
-import { contains, type Plan, planNamespace, planRevert, planState, rangeOf } from "../../../operations/history/index.ts";
+import {
+  contains,
+  type Plan,
+  planNamespace,
+  planRevert,
+  planState,
+  rangeOf,
+} from "../../../operations/history/index.ts";
 import { readNamedStore } from "../../backup/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { suggestPrefix, targetOf } from "../arguments.ts";
@@ -10,7 +17,9 @@ import { planOptionsOf, runPlan } from "../run-plan.ts";
 export const revert = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const { flags } = call;
-    const isFromBackup = flags.bool("from-backup") || ["dir", "s3-bucket", "timeline"].some((name) => flags.isChanged(name));
+    const isFromBackup =
+      flags.bool("from-backup") ||
+      ["dir", "s3-bucket", "timeline"].some((name) => flags.isChanged(name));
     const plan = await (isFromBackup ? planFromBackup : planFromHistory)(call, etcd);
     const status = await runPlan(call, etcd, plan);
     if (plan.changes.length === 0) await suggestPrefix(call, etcd);

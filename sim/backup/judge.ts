@@ -1,0 +1,133 @@
+// Compares what a store gives back with what the clusters acknowledged: keys, leases and users.
+import { isDeepStrictEqual } from "node:util";
+import type { Timeline } from "../../src/backup/index.ts";
+import { hold } from "../judge/violation.ts";
+import type { State } from "./ledger.ts";
+import { newCluster } from "./restore-checks.ts";
+import { historiesIn, tryRestore } from "./restored-state.ts";
+import type { Script } from "./script.ts";
+import type { Cluster } from "./site.ts";
+
+/** Longer than a writer needs to notice a loss or a fork, and to store a new snapshot. */
+const settleMs = 70_000;
+const sampledRevisions = 4;
+const sampledMoments = 4;
+
+const text = (value: unknown): string => JSON.stringify(value);
+
+/** The leases are polled, so only those of keys are certain at any revision. */
+const wasIn = ({ history }: Cluster, { leases, ...rest }: State): boolean =>
+  Object.values(rest.keys).every(([, lease]) => lease === 0 || leases.includes(lease)) &&
+  history.some((state) => isDeepStrictEqual({ ...state, leases }, { ...rest, leases }));
+
+const hasForked = ({ lines }: Script): boolean =>
+  lines.some((line) => line.includes("another cluster with the same id"));
+
+/** Lets the writers settle, and judges the store. Returns how many restores were compared. */
+export async function judge(script: Script): Promise<number> {
+  await script.run(
+    settleMs +
+      Math.max(0, ...script.clusters.flatMap(({ writers }) => writers.map((w) => w.intervalMs))),
+  );
+  const timelines = await historiesIn(script);
+  const newest: (State | string)[] = [];
+  let compared = 0;
+  for (const timeline of timelines) {
+    const restored = await tryRestore(script, [timeline], {});
+    newest.push(typeof restored === "string" ? restored : restored.state);
+    compared += await judgeTimeline(script, timeline, newest.at(-1)!);
+  }
+  for (const { history, writers } of script.clusters) {
+    const last = history.at(-1)!;
+    hold(
+      writers.length === 0 || newest.some((state) => isDeepStrictEqual(state, last)),
+      "a running backup holds the cluster's state",
+      () => `${text(last)} is not among ${text(newest)}`,
+    );
+  }
+  await judgeIdentity(script, timelines.at(-1)!);
+  return compared + (await judgeMoments(script, timelines));
+}
+
+async function judgeTimeline(
+  script: Script,
+  timeline: Timeline,
+  newest: State | string,
+): Promise<number> {
+  const states = typeof newest === "string" ? [] : [newest];
+  const held = [
+    ...new Set(script.clusters.flatMap(({ history }) => history.map(({ revision }) => revision))),
+  ].filter((revision) =>
+    timeline
+      .longestSpans()
+      .some(({ snapshot, end }) => snapshot.revision <= revision && revision <= end.revision),
+  );
+  for (const revision of sample(script, held, sampledRevisions)) {
+    const restored = await tryRestore(script, [timeline], { revision });
+    if (typeof restored === "string") {
+      const isFair =
+        script.hasLostObjects || /^users or roles changed|^two clusters wrote/.test(restored);
+      hold(isFair, "a listed revision is restored", () => `revision ${revision}: ${restored}`);
+    } else {
+      hold(restored.state.revision === revision, "a restore gives its revision", () =>
+        text(restored.state),
+      );
+      states.push(restored.state);
+    }
+  }
+  // Twins that joined while both were empty share revision 1, each with its own users.
+  const own = hasForked(script) ? states.filter(({ revision }) => revision > 1) : states;
+  hold(
+    script.clusters.some((cluster) => own.every((state) => wasIn(cluster, state))),
+    "a timeline holds states of one cluster",
+    () => `${timeline.id} gives ${text(states)}`,
+  );
+  return states.length;
+}
+
+/** Each timeline gives what some cluster held at a quiet moment, or refuses. */
+async function judgeMoments(script: Script, timelines: readonly Timeline[]): Promise<number> {
+  const moments = sample(script, script.quietMoments, sampledMoments);
+  for (const { timeMs, cluster, state } of moments) {
+    const results: (State | string)[] = [];
+    for (const timeline of timelines) {
+      const restored = await tryRestore(script, [timeline], { timeMs });
+      results.push(typeof restored === "string" ? restored : restored.state);
+    }
+    // With several timelines, a state that only this cluster had shows which result is its own.
+    const isWrong = (result: State | string): boolean =>
+      typeof result !== "string" &&
+      !isDeepStrictEqual(result, state) &&
+      script.clusters.every((other) => wasIn(other, result) === (other === cluster));
+    const isRefused = results.every((result) => typeof result === "string");
+    const mayRefuse =
+      script.hasLostObjects || hasForked(script) || script.isUncertain(cluster, timeMs);
+    hold(
+      results.some((result) => isDeepStrictEqual(result, state)) ||
+        (mayRefuse && (isRefused || (timelines.length > 1 && !results.some(isWrong)))),
+      "a time gives the state of that time",
+      () => `${text(state)} is not among ${text(results)}`,
+    );
+  }
+  return moments.length;
+}
+
+/** Members that were restored with different bumps must not form one cluster. */
+async function judgeIdentity(script: Script, timeline: Timeline): Promise<void> {
+  const at = { revision: timeline.snapshots.at(-1)!.revision };
+  const plain = await tryRestore(script, [timeline], at);
+  const bumped = await tryRestore(script, [timeline], at, { ...newCluster, revisionBump: 1000 });
+  if (typeof plain === "string" || typeof bumped === "string") return;
+  hold(
+    plain.memberId !== bumped.memberId,
+    "different restores are different clusters",
+    () => timeline.id,
+  );
+}
+
+/** The first and the last item, and some at random. */
+function sample<Item>({ random }: Script, items: readonly Item[], count: number): Item[] {
+  if (items.length <= count) return [...items];
+  const between = Array.from({ length: count - 2 }, () => items[random.below(items.length)]!);
+  return [items[0]!, ...between, items.at(-1)!];
+}

@@ -1,0 +1,78 @@
+// Restores from the store of a site, and reads the result.
+import {
+  type Moment,
+  planRestore,
+  restoreCluster,
+  type Timeline,
+  usableTimelines,
+} from "../../src/backup/index.ts";
+import type { NewCluster } from "../../src/backup/restore/restore.ts";
+import { InvariantError } from "../../src/base/index.ts";
+import { ClusterRecords } from "../../src/core/apply/index.ts";
+import { openBackend } from "../../src/offline/index.ts";
+import { SimDisk } from "../disk/disk.ts";
+import { type State, stateIn } from "./ledger.ts";
+import { immediateIo, newCluster, restoreContext } from "./restore-checks.ts";
+import type { Site } from "./site.ts";
+
+export interface Restored {
+  readonly state: State;
+  /** It derives from the cluster's token. */
+  readonly memberId: bigint;
+  readonly disk: SimDisk;
+}
+
+/** Returns the message of a refusal in place of the result. */
+export async function tryRestore(
+  site: Site,
+  timelines: readonly Timeline[],
+  at: Moment,
+  cluster: NewCluster = newCluster,
+): Promise<Restored | string> {
+  const disk = new SimDisk(immediateIo);
+  const base = restoreContext(site, site.store, disk);
+  const clock = { ...base.host.clock, wallMs: () => site.clock.wallMs() };
+  const context = { ...base, host: { ...base.host, clock } };
+  try {
+    await restoreCluster(context, await planRestore(context, timelines, at), cluster);
+  } catch (error) {
+    if (error instanceof InvariantError || error instanceof TypeError) throw error;
+    return (error as Error).message;
+  }
+  const backend = await openBackend({ disk, path: "/data/member/snap/db", readOnly: true });
+  try {
+    return {
+      state: stateIn(backend),
+      memberId: new ClusterRecords(backend).members()[0]!.id,
+      disk,
+    };
+  } finally {
+    backend.close();
+  }
+}
+
+/** The timelines of the store. One that has forked is given as its branches, as an operator would ask. */
+export async function historiesIn(site: Site): Promise<Timeline[]> {
+  const { archive } = restoreContext(site, site.store);
+  const histories: Timeline[] = [];
+  for (const timeline of await usableTimelines(archive)) {
+    const refusal = await tryRestore(site, [timeline], {});
+    const branches = typeof refusal === "string" ? [...refusal.matchAll(/^ {2}(\S+\/\w+):/gm)] : [];
+    if (branches.length === 0) histories.push(timeline);
+    for (const [, name] of branches) histories.push(...(await usableTimelines(archive, name)));
+  }
+  return histories;
+}
+
+/** Restores a moment from the first timeline that gives the wanted state. */
+export async function restoreState(
+  site: Site,
+  at: Moment,
+  { cluster, isWanted }: { cluster?: NewCluster; isWanted: (state: State) => boolean },
+): Promise<Restored | undefined> {
+  for (const timeline of await historiesIn(site)) {
+    const restored = await tryRestore(site, [timeline], at, cluster);
+    if (typeof restored !== "string" && isWanted(restored.state)) return restored;
+  }
+  return undefined;
+}

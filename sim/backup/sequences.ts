@@ -1,0 +1,232 @@
+// Sequences of mishaps around one store: written ones, and random ones of the same steps.
+import assert from "node:assert/strict";
+import { inspectStore } from "../../src/backup/index.ts";
+import { Violation } from "../judge/violation.ts";
+import { judge } from "./judge.ts";
+import { restoreContext } from "./restore-checks.ts";
+import { historiesIn, tryRestore } from "./restored-state.ts";
+import { Script } from "./script.ts";
+import type { Cluster, WriterOptions } from "./site.ts";
+
+const [hourMs, yearMs] = [3_600_000, 365 * 86_400_000];
+const randomSteps = 25;
+
+type Sequence = (script: Script) => Promise<void>;
+
+/** A new cluster whose writer has stored its first snapshot. */
+async function backedUp(script: Script, options?: WriterOptions): Promise<Cluster> {
+  const cluster = await script.found();
+  script.startWriter(cluster, options);
+  await script.rest(cluster);
+  return cluster;
+}
+
+const reportsOf = (script: Script) => inspectStore(restoreContext(script, script.store).archive);
+const timelineCount = async (script: Script): Promise<number> => (await reportsOf(script)).length;
+
+const usersBetweenUploads =
+  (isCommand: boolean): Sequence =>
+  async (script) => {
+    const cluster = await backedUp(script, { intervalMs: 20_000, isCommand });
+    await script.toggleAuth(cluster);
+    await script.rest(cluster);
+    await script.put(cluster, { lease: await script.grant(cluster) });
+    await script.rest(cluster);
+    await script.addUser(cluster);
+    await script.puts(cluster, 2, 0);
+  };
+
+export const sequences: Readonly<Record<string, Sequence>> = {
+  "a twin that has compacted starts its backup in the same store": async (script) => {
+    const [production, staging] = [await backedUp(script), await script.found()];
+    await script.puts(production, 5);
+    await script.puts(staging, 20);
+    await script.compact(staging, 15);
+    await script.rest(production);
+    script.killWriters(production);
+    script.startWriter(staging);
+    await script.rest(staging);
+  },
+  "twins are equal when the second joins, and then go different ways": async (script) => {
+    const [production, staging] = [await backedUp(script), await script.found()];
+    for (const cluster of [production, staging])
+      await script.put(cluster, { key: "a", value: "same" });
+    await script.puts(staging, 10);
+    await script.rest(production);
+    script.startWriter(staging);
+    await script.rest(staging);
+    await script.puts(production, 3, 1000);
+    const [timeline] = await historiesIn(script);
+    assert.ok((await historiesIn(script)).length === 2, `${timeline!.id} is refused as forked`);
+  },
+  "an older state is restored with the same id and a bump": async (script) => {
+    const first = await backedUp(script);
+    await script.puts(first, 3).then(() => script.rest(first));
+    const moment = script.quietMoments.at(-1)!;
+    await script.puts(first, 5).then(() => script.rest(first));
+    script.killWriters(first);
+    const second = await script.restore(moment, 1_000_000);
+    script.startWriter(second);
+    await script.rest(second).then(() => script.puts(second, 2));
+    assert.equal(await timelineCount(script), 2);
+  },
+  "two writers start together": async (script) => {
+    const cluster = await script.found();
+    for (const isCommand of [true, true, false]) script.startWriter(cluster, { isCommand });
+    await script.rest(cluster).then(() => script.puts(cluster, 10));
+    assert.equal(await timelineCount(script), 1);
+  },
+  "users and leases change between the uploads of a member": usersBetweenUploads(false),
+  "users and leases change between the uploads of a command": usersBetweenUploads(true),
+  "leases end while no writer runs": async (script) => {
+    const cluster = await backedUp(script);
+    const leases = [await script.grant(cluster), await script.grant(cluster)];
+    await script.put(cluster, { lease: leases[0]! }).then(() => script.rest(cluster));
+    script.killWriters(cluster);
+    for (const lease of leases) await script.revoke(cluster, lease);
+    script.startWriter(cluster);
+    await script.rest(cluster);
+  },
+  "the writer's clock leaps ahead and back": async (script) => {
+    const cluster = await backedUp(script);
+    for (const ms of [hourMs, -hourMs, yearMs]) {
+      await script.leap(cluster, ms);
+      await script.puts(cluster, 5).then(() => script.rest(cluster));
+    }
+    const { status } = cluster.writers[0]!;
+    await script.run(45_000);
+    assert.ok(Math.abs(script.clock.wallMs() - status.snapshotMs) < 45_000, "snapshots go on");
+  },
+  "the store is emptied under a running writer": async (script) => {
+    const cluster = await backedUp(script);
+    const { status } = cluster.writers[0]!;
+    await script.vanish(/./);
+    await script.run(6500, () => status.revision === 0);
+    assert.deepEqual([status.revision, status.safeUntilMs, status.gaps], [0, 0, 1]);
+    await script.puts(cluster, 3).then(() => script.rest(cluster));
+    script.killWriters(cluster);
+    const next = script.startWriter(cluster);
+    await script.rest(cluster);
+    assert.equal(next.status.lastGapMs, status.lastGapMs, "the next writer knows of the gap");
+  },
+  "objects of changes vanish, and a saved snapshot bridges the hole": async (script) => {
+    const cluster = await backedUp(script);
+    await script.puts(cluster, 1).then(() => script.rest(cluster));
+    script.killWriters(cluster);
+    script.startWriter(cluster);
+    await script.rest(cluster).then(() => script.puts(cluster, 2));
+    await script.save(cluster).then(() => script.puts(cluster, 2));
+    await script.rest(cluster);
+    assert.ok((await script.vanish(/-0\/changes-/)) > 0);
+    const restored = await tryRestore(script, await historiesIn(script), {});
+    assert.deepEqual(
+      typeof restored === "string" ? restored : restored.state,
+      cluster.history.at(-1),
+    );
+    assert.deepEqual((await reportsOf(script))[0]!.holes, [{ firstRevision: 2, lastRevision: 3 }]);
+    await script.run(62_000);
+    assert.equal(cluster.writers[0]!.status.gaps, 1);
+  },
+  "the last stored revision is a deletion, and is compacted": async (script) => {
+    const cluster = await backedUp(script);
+    await script.put(cluster, { key: "a" }).then(() => script.delete(cluster, "a"));
+    await script.compact(cluster).then(() => script.rest(cluster));
+    script.killWriters(cluster);
+    await script.puts(cluster, 2);
+    const { status } = script.startWriter(cluster);
+    await script.rest(cluster);
+    assert.deepEqual([await timelineCount(script), status.gaps], [1, 0]);
+  },
+  "a time at which the backup was down is refused": async (script) => {
+    const cluster = await backedUp(script);
+    await script.puts(cluster, 1).then(() => script.rest(cluster));
+    script.killWriters(cluster);
+    await script.puts(cluster, 3, 4000);
+    const timeMs = script.clock.wallMs() - 6000;
+    script.startWriter(cluster);
+    await script.rest(cluster);
+    assert.match(
+      (await tryRestore(script, await historiesIn(script), { timeMs })) as string,
+      /was not running/,
+    );
+  },
+};
+
+async function randomSequence(script: Script): Promise<void> {
+  const { random } = script;
+  script.isRandom = true;
+  const pick = <Item>(items: readonly Item[]): Item => items[random.below(items.length)]!;
+  const anyWriter = (): WriterOptions => ({
+    intervalMs: pick([200, 500, 20_000]),
+    isCommand: pick([true, false]),
+  });
+  const steps: ((cluster: Cluster, state: Cluster["history"][number]) => Promise<unknown>)[] = [
+    (cluster) => script.puts(cluster, 1 + random.below(8), pick([0, 30, 700])),
+    (cluster) => script.puts(cluster, 2).then(() => script.rest(cluster)),
+    (cluster) => script.rest(cluster),
+    (cluster) => script.delete(cluster),
+    async (cluster) => script.put(cluster, { lease: await script.grant(cluster) }),
+    async (cluster, { leases }) => leases.length > 0 && script.revoke(cluster, pick(leases)),
+    (cluster) => script.addUser(cluster),
+    async (cluster, { users }) =>
+      users.at(-1)?.startsWith("user") && script.deleteUser(cluster, users.at(-1)!),
+    (cluster) => script.toggleAuth(cluster),
+    (cluster) => script.compact(cluster),
+    (cluster) => script.save(cluster),
+    (cluster) => script.leap(cluster, pick([hourMs, -hourMs, yearMs])),
+    (cluster) => script.uploaded(cluster).then(() => script.killWriters(cluster)),
+    async (cluster) => cluster.writers.length < 2 && script.startWriter(cluster, anyWriter()),
+    async (cluster) => cluster.writers.length < 2 && script.startWriter(cluster, anyWriter()),
+    async () => random.below(3) === 0 && script.vanish(/./, pick(["one", "one", "all"] as const)),
+    async () => script.clusters.length < 3 && random.below(2) === 0 && script.found(),
+    async () => {
+      if (script.clusters.length > 2 || script.hasLostObjects || script.quietMoments.length === 0)
+        return;
+      const moment = pick(script.quietMoments);
+      await script.uploaded(moment.cluster);
+      await script.restore(moment, pick([0, 1000]));
+    },
+  ];
+  await backedUp(script, anyWriter());
+  for (let count = 0; count < randomSteps; count++) {
+    const cluster = pick(script.clusters);
+    await pick(steps)(cluster, cluster.history.at(-1)!);
+  }
+  for (const cluster of script.clusters)
+    if (cluster.writers.length === 0) script.startWriter(cluster, anyWriter());
+}
+
+/** Runs and judges a sequence; a random one by default. Returns how many restores were compared. */
+export async function runSequence(
+  seed: number,
+  sequence: Sequence = randomSequence,
+): Promise<number> {
+  const script = new Script(seed);
+  try {
+    await sequence(script);
+    return await judge(script);
+  } catch (error) {
+    if (error instanceof Error)
+      error.message += `\nseed ${seed}; the writers logged:\n${script.lines.join("\n")}`;
+    throw error;
+  }
+}
+
+/** Runs the written sequences, unless `from` is above 1, and then random ones. Returns whether one failed. */
+export async function runSequences(
+  { from, seeds }: { from: number; seeds: number },
+  print: (line: string) => void,
+): Promise<boolean> {
+  let compared = 0;
+  try {
+    if (from === 1)
+      for (const sequence of Object.values(sequences)) compared += await runSequence(1, sequence);
+    for (let seed = from; seed < from + seeds; seed++) compared += await runSequence(seed);
+  } catch (error) {
+    if (!(error instanceof Violation)) throw error;
+    print(`VIOLATION ${error.message}`);
+    return true;
+  }
+  print(`${compared} restores hold`);
+  return false;
+}

@@ -1,0 +1,204 @@
+// Several clusters of one member, their backup writers and one shared store, in one simulated time.
+import assert from "node:assert/strict";
+import {
+  Archive,
+  authVersionOf,
+  type BackupOptions,
+  BackupStatus,
+  Recorder,
+  saveSnapshot,
+} from "../../src/backup/index.ts";
+import { parseSchedule } from "../../src/backup/record/schedule.ts";
+import type { UnaryMethod, Wire } from "../../src/client/wire/index.ts";
+import { type Random, repeatableRandom, silentLog } from "../../src/io/host/index.ts";
+import { localWire } from "../../src/server/backup/local-wire.ts";
+import { SimDisk } from "../disk/disk.ts";
+import { RaftChecks } from "../judge/raft-checks.ts";
+import { Loop, Process, runEvent } from "../loop.ts";
+import { SimClock } from "../member/clock.ts";
+import { founderOf, SimMember } from "../member/member.ts";
+import type { Plan } from "../plan.ts";
+import { planFrom } from "../swarm.ts";
+import { methodsOf, promisesSettled } from "./backed-up-world.ts";
+import { emptyState, type State } from "./ledger.ts";
+import { immediateIo } from "./restore-checks.ts";
+import { folderOn, remote, synchronousCodec } from "./stores.ts";
+
+const basePlan = planFrom({ seed: 1, members: 1, seconds: 20, registers: true });
+const plan: Plan = {
+  ...basePlan,
+  cluster: {
+    ...basePlan.cluster,
+    backend: "file",
+    heartbeatMs: 500,
+    electionMs: 2500,
+    clockRates: [],
+  },
+  disk: { syncUsMin: 100, syncUsMax: 500, slowSyncPpm: 0 },
+};
+const sizes = {
+  partBytes: 64 << 10,
+  batchBytesMax: 32 << 10,
+  mergedBatchesMax: 8,
+  replayBytesMax: 1 << 20,
+};
+
+export interface Writer {
+  readonly status: BackupStatus;
+  readonly clock: SimClock;
+  readonly intervalMs: number;
+  kill(): void;
+}
+
+export interface Cluster {
+  readonly member: SimMember;
+  readonly client: Wire;
+  /** The state after every acknowledged request. */
+  readonly history: State[];
+  readonly writers: Writer[];
+}
+
+export interface WriterOptions {
+  readonly intervalMs?: number;
+  /** It runs beside the cluster, and so cannot see the member's state. */
+  readonly isCommand?: boolean;
+  readonly wallOffsetMs?: number;
+}
+
+export class Site {
+  readonly loop = new Loop();
+  readonly random: Random;
+  /** The true time. */
+  readonly clock: SimClock;
+  readonly store = folderOn(new SimDisk(immediateIo));
+  readonly keys: Uint8Array[] = [];
+  readonly clusters: Cluster[] = [];
+  /** What the writers have logged. */
+  readonly lines: string[] = [];
+  #writers = 0;
+
+  constructor(seed: number) {
+    this.random = repeatableRandom(seed);
+    this.clock = this.#clockOf(new Process("observer"));
+  }
+
+  /** Runs for `ms`, or until `isDone`. */
+  async run(ms: number, isDone = (): boolean => false): Promise<void> {
+    const untilUs = this.loop.nowUs + ms * 1000;
+    for (await promisesSettled(); !isDone(); await promisesSettled()) {
+      const event = this.loop.next(untilUs);
+      if (event === undefined) return void (this.loop.nowUs = untilUs);
+      runEvent(event);
+    }
+  }
+
+  /** Runs until `work` has settled. */
+  async until<Result>(work: Promise<Result>): Promise<Result> {
+    let isSettled = false;
+    const settle = (): boolean => (isSettled = true);
+    work.then(settle, settle);
+    await this.run(60_000, () => isSettled);
+    assert.ok(isSettled, "a call ends within a simulated minute");
+    return await work;
+  }
+
+  call<Request, Response>(
+    { client }: Cluster,
+    method: UnaryMethod<Request, Response>,
+    request: Partial<Request>,
+  ): Promise<Response> {
+    return this.until(client.call(method, request, { timeoutMs: 10_000 }));
+  }
+
+  /** Founds a cluster. All have the same flags, and so the same id. `prepare` may fill its disk first. */
+  async found(history = [emptyState], prepare?: (disk: SimDisk) => void): Promise<Cluster> {
+    const member: SimMember = new SimMember(
+      { index: 0, name: "m0", id: founderOf(1, 0).local.id },
+      {
+        plan,
+        loop: this.loop,
+        // Raft's checks know only logs that they have seen from the first entry on, unlike a restored one.
+        checks: Object.assign(new RaftChecks(), { started() {} }),
+        carrier: { isConnected: () => false, sends() {}, memberOf: () => undefined, carry() {} },
+        beforeCut() {},
+        stopped: (_, error) => assert.fail(error),
+      },
+      { kind: "founder" },
+    );
+    prepare?.(member.disk);
+    member.start();
+    await this.run(20_000, () => member.isReady);
+    const cluster = { member, history, writers: [], client: this.#connect(member) };
+    this.clusters.push(cluster);
+    return cluster;
+  }
+
+  startWriter(cluster: Cluster, options: WriterOptions = {}): Writer {
+    const { intervalMs = 500 } = options;
+    const { backup, clock, kill } = this.#machine(cluster, options);
+    new Recorder(backup, {
+      schedule: parseSchedule("@every 40s", 0)!,
+      retention: { count: 0 },
+      intervalMs,
+    });
+    const writer = { status: backup.status, clock, intervalMs, kill };
+    cluster.writers.push(writer);
+    return writer;
+  }
+
+  killWriters({ writers }: Cluster): void {
+    for (const writer of writers.splice(0)) writer.kill();
+  }
+
+  /** Runs `quorate backup save`. */
+  async save(cluster: Cluster): Promise<void> {
+    await this.until(
+      saveSnapshot(this.#machine(cluster, { isCommand: true }).backup, { count: 0 }),
+    );
+  }
+
+  #machine({ member }: Cluster, { isCommand = false, wallOffsetMs = 0 }: WriterOptions) {
+    const { loop, random } = this;
+    const process = new Process(`writer ${++this.#writers}`);
+    const clock = this.#clockOf(process, wallOffsetMs);
+    const disk = new SimDisk({ defer: (fn) => void loop.after(500, process, "backup disk", fn) });
+    const [host, wires, server] = [{ disk, clock, random }, new Array<Wire>(), member.server!];
+    const store = remote(this.store, process, { loop, random, failurePercent: () => 0 });
+    const say = (line: string, fields = {}): void =>
+      void this.lines.push(
+        `${loop.nowUs} ${process.name}: ${line} ${Object.values(fields).join(" ")}`,
+      );
+    const local = {
+      backend: () => server.backend.backend,
+      revision: () => server.store.currentRevision,
+      authVersion: () => authVersionOf(server.auth),
+    };
+    const backup: BackupOptions = {
+      host,
+      sizes,
+      archive: new Archive(store, { keys: this.keys, host, codec: synchronousCodec }),
+      log: { ...silentLog, info: say, warn: say },
+      status: new BackupStatus(),
+      writer: process.name,
+      scratchStem: "/scratch",
+      timeoutMs: 5000,
+      connect: () => wires[wires.push(this.#connect(member)) - 1]!,
+      ...(!isCommand && { local }),
+    };
+    const kill = (): void => {
+      process.isDead = true;
+      // A dead process sends nothing, not even the last upload that a closed connection would cause.
+      store.put = () => new Promise(() => {});
+      for (const wire of wires) wire.close();
+    };
+    return { backup, clock, kill };
+  }
+
+  #connect({ server, clock }: SimMember): Wire {
+    return localWire(methodsOf(server!), { clock: clock!, random: this.random });
+  }
+
+  #clockOf(process: Process, wallOffsetMs = 0): SimClock {
+    return new SimClock(this.loop, process, this.random, { rate: 1, wallOffsetMs });
+  }
+}

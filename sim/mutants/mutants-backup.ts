@@ -1,0 +1,40 @@
+// Planted bugs in backups and restores.
+import { type Mutant, mutantsOf } from "./mutant.ts";
+
+export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
+  [
+    "backup-joins-unproved-timeline",
+    "a writer continues a timeline that it could not compare with its cluster",
+    "backup/record/lineage.ts",
+    'return { is: byHash === "different" ? "different" : "unknown" };',
+    'return { is: "same", stored, revision: live.revision };',
+  ],
+  [
+    "backup-users-at-end-of-batch",
+    "a change of users counts only from the end of its batch",
+    "backup/restore/auth-replay.ts",
+    "this.#add(change, false);",
+    "this.#add({ ...change, ...head, after: head.revision }, false);",
+  ],
+  [
+    "backup-stops-at-first-late-stamp",
+    "a restore by time ends at the first stamp after that time",
+    "backup/restore/times.ts",
+    "!isLeap(pair));",
+    "true).slice(0, 1);",
+  ],
+  [
+    "backup-forgets-earlier-leases",
+    "a new run does not record the end of leases that only an earlier one knew",
+    "backup/record/lease-tracker.ts",
+    "this.#journal.keepOnlyLeases([...this.#known.keys()]);",
+    "",
+  ],
+  [
+    "backup-bump-not-in-cluster-id",
+    "members that are restored with different bumps get one cluster id",
+    "backup/restore/restore.ts",
+    "${rebuilt.fingerprint}${bump}",
+    "${rebuilt.fingerprint}",
+  ],
+]);

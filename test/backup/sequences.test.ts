@@ -1,0 +1,12 @@
+// Sequences of mishaps around one store, in the simulator. `npm run sim -- --backup` runs more random ones.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { runSequence, sequences } from "../../sim/backup/sequences.ts";
+
+for (const [name, sequence] of Object.entries(sequences))
+  test(`restores are right when ${name}`, async () =>
+    assert.ok((await runSequence(1, sequence)) > 0));
+
+for (const seed of [1, 2])
+  test(`restores are right after the random sequence of seed ${seed}`, async () =>
+    assert.ok((await runSequence(seed)) > 0));

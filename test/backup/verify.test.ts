@@ -1,0 +1,76 @@
+// What `quorate backup verify`, `list` and `quorate restore` say about backups that lack something.
+import assert from "node:assert/strict";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { clientOf, quick, Site } from "./site.ts";
+
+test("a stale backup, a hole and an emptied store fail, and a saved snapshot is a base", async () => {
+  await using site = new Site();
+  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using etcd = clientOf(server);
+  const cluster = `--endpoints=${server.endpoint}`;
+  const write = async (): Promise<void> => site.reaches((await etcd.put("a", "value")).revision);
+  const backup = site.record(server);
+  await backup.says(/stored a snapshot/);
+  await write().then(write).then(write);
+  await site.run("backup", "save", cluster);
+  await write().then(write);
+  assert.match(
+    await site.run("backup", "verify", cluster),
+    /revision 6 matches the running cluster/,
+  );
+  await backup.end("SIGKILL");
+  assert.match(
+    await site.run("backup", "list"),
+    /cluster [\da-f]+ \(default\), last written .* by quorate backup on/,
+  );
+
+  await etcd.put("a", "not backed up");
+  await site.refuses(/is 1 revisions behind: it ends at revision 6/, "backup", "verify", cluster);
+  await site.refuses(
+    /the backup is \w+ old, which is more than 1s/,
+    "backup",
+    "verify",
+    "--max-age=1s",
+  );
+  assert.match(await site.run("backup", "verify", cluster, "--max-age=1h"), /is 1 revisions ahead/);
+  await site.refuses(/--max-age takes a duration/, "backup", "verify", "--max-age=5");
+
+  for (const path of site.objects("changes-*-*-2-*")) rmSync(path);
+  await site.refuses(/revisions 2 to 3 of timeline .* cannot be restored/, "backup", "verify");
+  const folder = join(site.home, "restored");
+  const [{ clusterId = "" } = {}] = await site.list();
+  const restore = [
+    "restore",
+    `--timeline=${clusterId}`,
+    `--data-dir=${folder}`,
+    "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2",
+  ];
+  assert.match(await site.run(...restore), /restored revision 6 /);
+  rmSync(join(folder, "b.etcd"), { recursive: true });
+  await site.run(...restore, "--name=b");
+  assert.ok(
+    existsSync(join(folder, "b.etcd/member")),
+    "a repeated restore adds the missing member",
+  );
+
+  rmSync(site.folder, { recursive: true });
+  await site.refuses(/holds no complete snapshot/, "backup", "verify");
+});
+
+test("a writer that lacks the newest key fails, and begins no second timeline", async () => {
+  await using site = new Site();
+  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  const [old, current] = ["ab".repeat(32), "cd".repeat(32)];
+  const save = (keys: string): string[] => [
+    "backup",
+    "save",
+    `--endpoints=${server.endpoint}`,
+    `--encryption-key-file=${site.file("keys", keys)}`,
+  ];
+  await site.run(...save(`${current}\n${old}`));
+  await site.refuses(/key that is not in the key file/, ...save(old));
+  assert.equal((await site.list()).length, 1);
+});
