@@ -1,4 +1,4 @@
-// Small jobs on the buckets of a database file.
+// Clears a bucket of a database file, and finds its newest revision.
 import { emptyBytes, ownBytes } from "../base/index.ts";
 import { type Backend, type BucketName, mainOfKey } from "../core/mvcc/index.ts";
 import type { Disk } from "../io/host/index.ts";

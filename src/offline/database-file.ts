@@ -1,4 +1,4 @@
-// Opening a database that no member serves, or telling why it cannot be one.
+// Opens the database of a stopped member, or says why the file is not one.
 import { setTimeout as pause } from "node:timers/promises";
 import { InvariantError } from "../base/index.ts";
 import { type BackendOptions, FileBackend } from "../io/backend/index.ts";
@@ -11,7 +11,7 @@ import {
 import { isDiskError } from "../io/host/index.ts";
 import { refuseForeign, UnusableFileError } from "./foreign-file.ts";
 
-/** Between attempts to get a lock, as bbolt has it. */
+/** The pause between attempts to get the lock; bbolt uses the same. */
 const lockRetryMs = 50;
 
 export interface LockPatience {
@@ -19,13 +19,13 @@ export interface LockPatience {
   readonly lockTimeoutMs?: number | undefined;
 }
 
-export type DatabasePlace = Pick<DatabaseOptions, "disk" | "path" | "readOnly" | "isLocked"> &
+export type DatabaseFileOptions = Pick<DatabaseOptions, "disk" | "path" | "readOnly" | "isLocked"> &
   LockPatience;
 
-/** Throws DiskError or UnusableFileError; a file that is not there is never made. */
-export async function openDatabase(place: DatabasePlace): Promise<Database> {
-  refuseForeign(place.disk, place.path);
-  return whenUnlocked(place, () => named(place.path, () => Database.open(place)));
+/** Throws DiskError or UnusableFileError; it never creates a missing file. */
+export async function openDatabase(options: DatabaseFileOptions): Promise<Database> {
+  refuseForeign(options.disk, options.path);
+  return whenUnlocked(options, () => named(options.path, () => Database.open(options)));
 }
 
 /** Like `openDatabase`, with etcd's buckets. */
@@ -48,7 +48,7 @@ export function named<Result>(path: string, read: () => Result): Result {
     if (error instanceof InvalidDatabaseError) {
       throw new UnusableFileError(`${problemOf(error)}: ${path} is not an etcd database`);
     }
-    // What we know to be true of records is not true of damaged ones.
+    // A damaged record can break an invariant, which is then no bug of ours.
     if (error instanceof CorruptFileError || error instanceof InvariantError) {
       const what = error.message.replace(`${path}: `, "");
       throw new UnusableFileError(`${path} is damaged or cut short: ${what}`);

@@ -1,7 +1,7 @@
 // Recognises, by their first bytes, files that users mistake for snapshots.
 import { type Disk, DiskError } from "../io/host/index.ts";
 
-/** A file that cannot be what it was given as. The message names it and says why. */
+/** A file that is not a database or a snapshot. The message names it and says why. */
 export class UnusableFileError extends Error {
   override readonly name = "UnusableFileError";
 }
@@ -31,8 +31,8 @@ const packings: readonly Packing[] = [
 const headBytes = 512;
 
 /**
- * Throws DiskError when there is no such file, `operation` being what etcd would have been refused, and
- * UnusableFileError when it is a directory, empty or packed.
+ * Throws DiskError, naming `operation` as etcd does, when there is no such file. Throws
+ * UnusableFileError when it is a directory, empty or compressed.
  */
 export function refuseForeign(disk: Disk, path: string, operation = "stat"): void {
   const found = disk.stat(path);
@@ -49,7 +49,7 @@ export function refuseForeign(disk: Disk, path: string, operation = "stat"): voi
     file.close();
   }
   for (const { at, magic, what, remedy } of packings) {
-    if (!magic.every((byte, place) => head[at + place] === byte)) continue;
+    if (!magic.every((byte, offset) => head[at + offset] === byte)) continue;
     throw new UnusableFileError(
       `invalid database: ${path} is ${what}; unpack it first (${remedy} ${path})`,
     );

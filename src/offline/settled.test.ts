@@ -4,7 +4,7 @@ import { MemoryDisk } from "../../test/bbolt/memory-disk.ts";
 import { FileBackend } from "../io/backend/index.ts";
 import { commitAll } from "./settled.ts";
 
-test("a full disk ends a tool, which does not wait for room as a member does", async () => {
+test("a full disk ends a tool, which does not wait for space as a member does", async () => {
   const disk = new MemoryDisk();
   const path = "db";
   const backend = FileBackend.open({ disk, path, onFailure: () => {} });

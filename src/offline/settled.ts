@@ -9,7 +9,7 @@ export const settled = (begin: (done: Synced) => void): Promise<void> =>
   });
 
 /**
- * Commits what was written to the backend; resolves when it is durable. A member waits for room on a full
+ * Commits what was written to the backend; resolves when it is durable. A member waits for space on a full
  * disk; here its error is thrown, and the file is as it was.
  */
 export async function commitAll(backend: FileBackend): Promise<void> {

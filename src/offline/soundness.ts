@@ -1,4 +1,4 @@
-// Whether the pages of a database hold together, as `bbolt check` asks.
+// Checks the consistency of a database's pages, as `bbolt check` does.
 import type { Database } from "../io/bbolt/index.ts";
 import type { Disk } from "../io/host/index.ts";
 import { openDatabase } from "./database-file.ts";

@@ -5,7 +5,7 @@ import { type LockPatience, named, openBackend } from "../database-file.ts";
 
 /**
  * The hash of all records up to `revision`, 0 being the newest one. The file stays as it is. Throws
- * DiskError, UnusableFileError, and EtcdError for a revision that is compacted or to come.
+ * DiskError, UnusableFileError, and EtcdError for a revision that is compacted or in the future.
  */
 export async function hashFile(
   file: { readonly disk: Disk; readonly path: string; readonly revision: number } & LockPatience,

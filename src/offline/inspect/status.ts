@@ -56,7 +56,7 @@ function statusOf(database: Database, path: string): SnapshotStatus {
     hash = crc32c(hash, bytesFromLatin1(name));
     const isKeySpace = name === "key";
     view.scan(view.bucket(name)!, {}, (bytes, keyStart, valueStart, valueEnd) => {
-      // Keys and values follow one another, as the hash has them.
+      // Keys and values are adjacent here, in the order in which they are hashed.
       hash = crc32c(hash, bytes, keyStart, valueEnd);
       if (isKeySpace) records.take(bytes, keyStart, valueStart, valueEnd);
     });

@@ -1,11 +1,11 @@
-// Copying a snapshot file of any size: it is read once, and hashed on the way.
+// Copies a snapshot file of any size, and hashes it in the same pass.
 import { createHash } from "node:crypto";
 import type { Disk, DiskFile } from "../../io/host/index.ts";
 import { UnusableFileError } from "../foreign-file.ts";
 import { settled } from "../settled.ts";
 
 const digestBytes = 32;
-/** Pages are whole sectors: what is more is a digest (v3_snapshot.go hasChecksum). */
+/** Pages fill whole sectors, so any remainder is the digest (v3_snapshot.go hasChecksum). */
 const sectorBytes = 512;
 /** Small enough to stay in the processor's cache from reading to writing: half the time of 8 MiB. */
 const pieceBytes = 256 * 1024;
@@ -16,13 +16,13 @@ export interface CopyOptions {
   readonly disk: Disk;
   readonly from: string;
   readonly to: string;
-  /** Leaves the digest unread: for what was copied from a data directory. */
+  /** Skips the digest, which a file from a data directory does not have. */
   readonly skipHashCheck: boolean;
   /** Called with the bytes copied so far and the total. */
   readonly progress?: ((copied: number, total: number) => void) | undefined;
 }
 
-/** Copies the database without its digest, durably. Throws when it is not what was saved. */
+/** Copies the database without its digest, durably. Throws when the digest does not match. */
 export async function copySnapshot(options: CopyOptions): Promise<void> {
   const { disk, from, skipHashCheck } = options;
   const source = disk.open(from, { readOnly: true });

@@ -25,7 +25,7 @@ export interface FirstLogOptions {
   readonly founders: InitialMembers;
 }
 
-/** The term of the founders' entries; their number is the index the database stands at. */
+/** The term of the founding entries. Their count is the database's consistent index. */
 export const firstTerm = 1;
 
 /** Writes both durably. */
@@ -40,7 +40,7 @@ export async function writeFirstLog(options: FirstLogOptions): Promise<void> {
   await settled((done) => snapshotter.saveSnap({ data, metadata }, done));
 
   const ids = encodeMetadata(makeMetadata({ nodeID: local.id, clusterID: clusterId }));
-  // The log is closed at once, so zeros ahead of it would speed nothing up.
+  // The log is closed at once, so preallocating it would gain nothing.
   const wal = createWal({ disk, clock, directory: walDirectory, zeroAheadBytes: 0 }, ids);
   const hardState = { term: firstTerm, vote: members[0]!.id, commit: index };
   const saved = [

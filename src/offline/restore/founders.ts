@@ -40,7 +40,7 @@ function membersOf({ name, initialCluster, initialClusterToken }: FounderOptions
   try {
     return initialMembers({ name, initialCluster, token: initialClusterToken }, sha1);
   } catch (error) {
-    // Tools leave out what a member's start puts before it.
+    // Tools omit the prefix that a starting member adds to this message.
     throw new Error((error as Error).message.replace(/^error setting up initial cluster: /, ""));
   }
 }

@@ -122,7 +122,7 @@ test("a directory that is in use is refused and stays as it is", async () => {
   assert.deepEqual(nodeDisk.readdir(dataDirectory), ["something"]);
 });
 
-test("a snapshot that is not what was saved leaves a directory free for the next attempt", async () => {
+test("a snapshot with a wrong digest leaves the directory empty for the next attempt", async () => {
   const damaged = join(folder, "damaged.db");
   cpSync(snapshotPath, damaged);
   const file = nodeDisk.open(damaged);
@@ -136,7 +136,7 @@ test("a snapshot that is not what was saved leaves a directory free for the next
   await restoreSnapshot(optionsFor(dataDirectory));
 });
 
-test("a copy of a member's database is restored when it is said so, and only if it is sound", async () => {
+test("a copy of a member's database is restored only with the flag, and only if it is sound", async () => {
   const copy = join(folder, "copy.db");
   cpSync(snapshotPath, copy);
   const file = nodeDisk.open(copy);
@@ -152,8 +152,8 @@ test("a copy of a member's database is restored when it is said so, and only if 
   assert.deepEqual(nodeDisk.readdir(dataDirectory), []);
 });
 
-/** The machine's disk; `look` is called before each change: a process killed then leaves what it sees. */
-function watched(look: () => void): Disk {
+/** The machine's disk; `onChange` is called before each change: a process killed then leaves what it sees. */
+function watched(onChange: () => void): Disk {
   const changing = new Set([
     "open",
     "rename",
@@ -170,7 +170,7 @@ function watched(look: () => void): Disk {
         const method: unknown = Reflect.get(port, name, port);
         if (typeof method !== "function") return method;
         return (...given: unknown[]): unknown => {
-          if (changing.has(String(name))) look();
+          if (changing.has(String(name))) onChange();
           const result: unknown = Reflect.apply(method, port, given);
           return name === "open" ? wrap(result as DiskFile) : result;
         };
@@ -194,15 +194,15 @@ function foundIn(dataDirectory: string, walDirectory: string): "nothing" | "refu
   return "whole";
 }
 
-for (const place of ["within the data directory", "apart from it"]) {
-  test(`no moment of a restore shows a server half a member: log ${place}`, async () => {
+for (const where of ["within the data directory", "apart from it"]) {
+  test(`no moment of a restore shows a server half a member: log ${where}`, async () => {
     const dataDirectory = newFolder();
-    const walDirectory = place.startsWith("apart") ? newFolder() : `${dataDirectory}/member/wal`;
+    const walDirectory = where.startsWith("apart") ? newFolder() : `${dataDirectory}/member/wal`;
     const seen = new Set<string>();
-    const look = (): void => void seen.add(foundIn(dataDirectory, walDirectory));
-    await restoreSnapshot(optionsFor(dataDirectory, { disk: watched(look), walDirectory }));
-    look();
-    const refused = place.startsWith("apart") ? ["refused"] : [];
+    const onChange = (): void => void seen.add(foundIn(dataDirectory, walDirectory));
+    await restoreSnapshot(optionsFor(dataDirectory, { disk: watched(onChange), walDirectory }));
+    onChange();
+    const refused = where.startsWith("apart") ? ["refused"] : [];
     assert.deepEqual([...seen], ["nothing", ...refused, "whole"]);
   });
 }
@@ -222,7 +222,7 @@ test("a disk that fails at the last step leaves both directories free", async ()
   await restoreSnapshot({ ...options, disk: nodeDisk });
 });
 
-test("what an interrupted restore left is in nobody's way", async () => {
+test("the remains of an interrupted restore do not block the next one", async () => {
   const dataDirectory = newFolder();
   mkdirSync(join(dataDirectory, "member.restoring/snap"), { recursive: true });
   cpSync(snapshotPath, join(dataDirectory, "member.restoring/snap/db"));

@@ -82,7 +82,7 @@ async function restoreInto(
   founders: InitialMembers,
 ): Promise<void> {
   const { disk, log, snapshotPath, skipHashCheck = false, revisionBump = 0 } = options;
-  // Before gigabytes are copied: a file that is cut short is seen at its head.
+  // Before gigabytes are copied: the first pages show whether the file is truncated.
   (await openDatabase({ disk, path: snapshotPath, readOnly: true, isLocked: true })).close();
   const path = `${snapDirectory}/db`;
   const { progress } = options;

@@ -1,4 +1,4 @@
-// Where a member's files are made until they are whole, and how they come to their place at once.
+// Builds a member's files in a temporary directory, and then renames it atomically.
 import { isAbsolute, relative, resolve } from "node:path";
 import {
   type Disk,
@@ -8,39 +8,39 @@ import {
   writeWholeFile,
 } from "../../io/host/index.ts";
 
-/** Beside `member` in the data directory; servers take no notice of it. */
+/** Beside `member` in the data directory; servers ignore it. */
 const stagedName = "member.restoring";
 const firstSegment = "0000000000000000-0000000000000000.wal";
 
-export interface StagingPlace {
+export interface StagingOptions {
   readonly disk: Disk;
   readonly dataDirectory: string;
   readonly walDirectory: string;
 }
 
 /**
- * A member's directories in the making. A server that finds them, at whatever moment the restore ended,
- * begins as on an empty directory or refuses to start; it never takes a part for the whole.
+ * A member's directories while they are built. Whenever the restore is interrupted, a server either
+ * starts as on an empty directory or refuses to start. It never starts on incomplete data.
  */
 export class Staging {
   readonly snapDirectory: string;
   readonly walDirectory: string;
-  readonly #place: StagingPlace;
+  readonly #options: StagingOptions;
   readonly #member: string;
-  /** The log's directory where it is not within the member's. */
+  /** The WAL directory, if it lies outside the member's directory. */
   readonly #apart: string | undefined;
   readonly #lock: DiskLock;
   #isPlacing = false;
 
   /** Throws when one of the directories is in use. What an interrupted restore left is removed. */
-  constructor(place: StagingPlace) {
-    const { disk, dataDirectory } = place;
-    this.#place = place;
+  constructor(options: StagingOptions) {
+    const { disk, dataDirectory } = options;
+    this.#options = options;
     this.#member = `${dataDirectory}/${stagedName}`;
     this.snapDirectory = `${this.#member}/snap`;
-    const within = relative(resolve(dataDirectory, "member"), resolve(place.walDirectory));
+    const within = relative(resolve(dataDirectory, "member"), resolve(options.walDirectory));
     const isApart = within === "" || within.startsWith("..") || isAbsolute(within);
-    this.#apart = isApart ? resolve(place.walDirectory) : undefined;
+    this.#apart = isApart ? resolve(options.walDirectory) : undefined;
     this.walDirectory = isApart ? `${this.#apart}.restoring` : `${this.#member}/${within}`;
     this.#refuseTaken();
     disk.mkdir(dataDirectory);
@@ -51,9 +51,9 @@ export class Staging {
     disk.mkdir(this.snapDirectory);
   }
 
-  /** Puts everything in its place, durably. All files in it are synced before. */
+  /** Renames the directories to their final names, durably. Their files must be synced first. */
   commit(): void {
-    const { disk, dataDirectory } = this.#place;
+    const { disk, dataDirectory } = this.#options;
     const apart = this.#apart;
     disk.syncDirectoryNow(this.#member);
     this.#isPlacing = true;
@@ -69,9 +69,9 @@ export class Staging {
     this.#lock.release();
   }
 
-  /** Removes what was made, also what came to its place; the directories are as free as before. */
+  /** Removes everything that this restore created, even after a rename. */
   discard(): void {
-    const { disk, dataDirectory } = this.#place;
+    const { disk, dataDirectory } = this.#options;
     if (this.#isPlacing) {
       disk.rmtree(`${dataDirectory}/member`);
       if (this.#apart !== undefined) disk.rmtree(this.#apart);
@@ -81,11 +81,11 @@ export class Staging {
   }
 
   /**
-   * Two directories cannot be put in place at once. Until both are there the log is one that no server
-   * starts with: without any it would begin a cluster of its own on the restored keys.
+   * Two directories cannot be renamed atomically. Until both are, the WAL is one that no server
+   * accepts. Without a WAL, a server would found its own cluster on the restored keys.
    */
   #guard(walDirectory: string): void {
-    const { disk } = this.#place;
+    const { disk } = this.#options;
     disk.mkdir(walDirectory);
     writeWholeFile(disk, `${walDirectory}/${firstSegment}`, new Uint8Array(0));
     disk.syncDirectoryNow(walDirectory);
@@ -93,13 +93,13 @@ export class Staging {
   }
 
   #clear(): void {
-    const { disk } = this.#place;
+    const { disk } = this.#options;
     disk.rmtree(this.#member);
     disk.rmtree(this.walDirectory);
   }
 
   #refuseTaken(): void {
-    const { disk, dataDirectory, walDirectory } = this.#place;
+    const { disk, dataDirectory, walDirectory } = this.#options;
     const own = [resolve(this.#member), this.walDirectory];
     const found = disk.stat(dataDirectory);
     if (found?.isDirectory === false) throw taken(dataDirectory);

@@ -1,4 +1,4 @@
-// Making the database of a member that does not run as small as it can be (etcdutl's defrag).
+// Defragments the database of a stopped member (etcdutl's defrag).
 import { defragmentNow, packedFillOf } from "../../io/backend/index.ts";
 import { Batch, type Database } from "../../io/bbolt/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";

@@ -16,7 +16,7 @@ import { createWal } from "../../io/wal/index.ts";
 import { settled } from "../settled.ts";
 import { oldestReaderOf } from "./log-version.ts";
 
-test("a log is read by the etcd that knows its youngest request, and by none before", async () => {
+test("the oldest reader of a log is the etcd that knows its newest kind of request", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-log-version-"));
   const directory = join(folder, "wal");
   const put = encodePutRequest(makePutRequest({ key: Buffer.from("a") }));

@@ -14,10 +14,10 @@ import { isLess, type StorageVersion } from "./storage-version.ts";
 const requests = messageDescriptors["etcdserverpb.InternalRaftRequest"]!;
 const sinceByCase = new Map(requests.fields.map(({ property, since }) => [property, since]));
 
-/** Looks at the entries behind the newest snapshot. Throws DiskError and WalError. */
-export function oldestReaderOf(place: WalLocation): StorageVersion | undefined {
-  const newest = validSnapshotEntries(place).at(-1) ?? { index: 0, term: 0 };
-  const { entries, snapshotFound } = readWal(place, newest);
+/** Reads the entries after the newest snapshot. Throws DiskError and WalError. */
+export function oldestReaderOf(options: WalLocation): StorageVersion | undefined {
+  const newest = validSnapshotEntries(options).at(-1) ?? { index: 0, term: 0 };
+  const { entries, snapshotFound } = readWal(options, newest);
   if (!snapshotFound) throw new Error("failed to read wal: wal: snapshot not found");
   let oldest: StorageVersion | undefined;
   for (const entry of entries) {
@@ -30,7 +30,7 @@ export function oldestReaderOf(place: WalLocation): StorageVersion | undefined {
   return oldest;
 }
 
-/** Parts of requests are as old as etcd 3.5 or older, which reads every log that can be migrated. */
+/** The fields inside requests all date from etcd 3.5 or earlier, so only the request's kind counts. */
 function versionsIn({ type, data }: Entry): string[] {
   if (type !== EntryType.EntryNormal || data.length === 0) return [];
   // Logs of etcd 3.5 may hold v2 requests, which every version skips.

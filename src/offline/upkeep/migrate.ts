@@ -1,4 +1,4 @@
-// Changing a database so that another version of etcd takes it (etcdutl's migrate).
+// Migrates a database to the storage version of another etcd (etcdutl's migrate).
 import { bytesFromLatin1, parseVersion } from "../../base/index.ts";
 import { ClusterRecords } from "../../core/apply/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";

@@ -13,27 +13,27 @@ test("a database goes through every version between two, up and down", () => {
   assert.deepEqual(steps("3.6.4", "3.6.0"), []);
 });
 
-test("there is no way to a version whose changes are not known", () => {
+test("a migration to an unknown version is refused", () => {
   assert.throws(() => steps("3.7.0", "3.8.0"), { message: 'version "3.8.0" is not supported' });
   assert.throws(() => steps("3.8.0", "3.7.0"), { message: 'version "3.8.0" is not supported' });
   assert.throws(() => steps("3.7.0", "4.0.0"), /changing major storage version/);
 });
 
-test("what requests in a log are made of is no younger than the oldest target, 3.5", () => {
+test("no field inside a logged request is newer than the oldest target, 3.5", () => {
   const target = parseVersion("3.5.0")!;
   const isYoung = (since: string): boolean => isLess(target, parseVersion(`${since}.0`)!);
   const seen = new Set<string>();
   const young: string[] = [];
-  const look = (name: string): void => {
+  const visit = (name: string): void => {
     const message = messageDescriptors[name];
     if (message === undefined || seen.has(name)) return;
     seen.add(name);
     for (const field of message.fields) {
       if (isYoung(field.since)) young.push(field.name);
-      look(field.type);
+      visit(field.type);
     }
   };
-  look("etcdserverpb.InternalRaftRequest");
+  visit("etcdserverpb.InternalRaftRequest");
   assert.ok(seen.size > 20);
   assert.deepEqual(young, ["downgrade_version_test"]);
 });

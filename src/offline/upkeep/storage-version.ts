@@ -7,7 +7,7 @@ export type StorageVersion = Version;
 export const firstKnownVersion: StorageVersion = { major: 3, minor: 5, patch: 0 };
 /** The first minor version whose database records its storage version. */
 const firstNamedMinor = 6;
-/** The newest whose changes are known. */
+/** The newest minor version whose schema changes are known. */
 const newestMinor = 7;
 
 export const versionText = ({ major, minor, patch }: StorageVersion): string =>
@@ -16,11 +16,11 @@ export const versionText = ({ major, minor, patch }: StorageVersion): string =>
 export const isLess = (left: StorageVersion, right: StorageVersion): boolean =>
   (left.major - right.major || left.minor - right.minor || left.patch - right.patch) < 0;
 
-/** Whether a database of this version has it written in it. */
+/** Whether a database of this version records its storage version. */
 export const saysItsVersion = ({ major, minor }: StorageVersion): boolean =>
   major > 3 || minor >= firstNamedMinor;
 
-/** The versions a database goes through, without the one it has. Throws where the way is not known. */
+/** The versions that a migration passes, without the current one. Throws for an unknown version. */
 export function stepsBetween(current: StorageVersion, target: StorageVersion): StorageVersion[] {
   if (current.major !== target.major) {
     throw new Error("changing major storage version is not supported");

@@ -1,4 +1,4 @@
-// The duty as a member's flags describe it.
+// Sets up a member's backup from its flags.
 import { memberFlagPrefix } from "../../backup/flags/index.ts";
 import {
   addBackupMetrics,
