@@ -115,6 +115,36 @@ test("a leader with a slow log appends 16 MiB, and takes the rest as that is app
   assert.deepEqual([answers.length, [...new Set(answers)]], [80, ["ok"]]);
 });
 
+test("a flood of forwarded proposals does not overtake the leader's own", () => {
+  const { backend, answers, settle } = fixture();
+  const { server, clock, wal } = leadingServer(options, { backend });
+  const data = encodeInternalRaftRequest(
+    makeInternalRaftRequest({
+      header: makeRequestHeader({ ID: 7n }),
+      request: { case: "put", value: put(MiB) },
+    }),
+  );
+  const forward = (): void => {
+    const entries = [newEntry(EntryType.EntryNormal, data)];
+    server.member.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
+    clock.advance(1);
+  };
+  wal.isPrompt = false;
+  for (let count = 0; count < 20; count++) forward();
+  for (let count = 0; count < 10; count++) server.member.propose("put", put(MiB), settle);
+  const finishOne = (): void => {
+    while (wal.saves[0]?.entries.length === 0) wal.finish();
+    wal.finish();
+  };
+  while (answers.length < 10 && server.store.currentRevision < 60) {
+    clock.advance(1);
+    forward();
+    finishOne();
+  }
+  assert.equal(answers.length, 10);
+  assert.ok(server.store.currentRevision <= 33, `revision ${server.store.currentRevision}`);
+});
+
 test("a follower whose database is behind answers heartbeats, and takes appends later, in order", () => {
   const { durable, server, clock, sent, receive } = follower();
   const first = server.member.appliedIndex;

@@ -36,6 +36,8 @@ export class FlowControl {
   readonly #appends = new HeldMessages();
   #forwarded: Forwarded[] = [];
   #forwardedBytes = 0;
+  /** Whether own proposals were left waiting by the last turn. Those of others must not overtake them. */
+  #hasOlderOwn = false;
 
   constructor(deps: FlowControlDeps) {
     this.#deps = deps;
@@ -64,7 +66,8 @@ export class FlowControl {
       return stepped?.(undefined);
     }
     if (message.type !== MessageType.MsgProp) return this.#step(message, stepped);
-    if (raft.lead !== 0n && this.#proposals.isEmpty && !this.#isBehind()) {
+    const isNext = this.#proposals.isEmpty && !this.#hasOlderOwn;
+    if (raft.lead !== 0n && isNext && !this.#isBehind()) {
       return this.#step(message, stepped);
     }
     // The transport allows only so many unanswered messages. Under load, the limit in bytes must decide.
@@ -76,11 +79,18 @@ export class FlowControl {
   /** Gives raft as much of what waits as it may have in this turn. */
   release(): void {
     if (!this.#appends.isEmpty && !this.#deps.isBacklogged()) this.#stepAll(this.#appends);
-    if ((this.own.isEmpty && this.#proposals.isEmpty) || !this.#hasLeader) return;
-    if (!this.#isBehind()) {
-      if (!this.#proposals.isEmpty) this.#stepAll(this.#proposals);
-      if (!this.own.isEmpty) this.#propose(this.own.take(turnBytesMax));
+    const isIdle = this.own.isEmpty && this.#proposals.isEmpty;
+    if (!isIdle && this.#hasLeader) this.#releaseProposals();
+    this.#hasOlderOwn = !this.own.isEmpty;
+  }
+
+  /** Releases the oldest first, whichever member they came from. */
+  #releaseProposals(): void {
+    if (!this.#proposals.isEmpty && !this.#isBehind()) {
+      const oldest = this.own.entries[0]?.tag as Waiting<Settled> | undefined;
+      this.#stepAll(this.#proposals, oldest?.sinceMs);
     }
+    if (!this.own.isEmpty && !this.#isBehind()) this.#propose(this.own.take(turnBytesMax));
     if (this.own.hasUrgent) this.#propose(this.own.takeUrgent());
   }
 
@@ -125,8 +135,8 @@ export class FlowControl {
     stepped?.(refusal === undefined ? undefined : new Error(refusal.message));
   }
 
-  #stepAll(held: HeldMessages): void {
-    for (const { message, stepped } of held.release()) this.#step(message, stepped);
+  #stepAll(held: HeldMessages, limitMs?: number): void {
+    for (const { message, stepped } of held.release(limitMs)) this.#step(message, stepped);
   }
 
   #propose(entries: Entry[]): void {

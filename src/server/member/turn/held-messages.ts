@@ -38,19 +38,15 @@ export class HeldMessages {
 
   /** Drops the messages held since `limitMs` or earlier. */
   expire(limitMs: number): void {
-    while (this.#held.length > 0 && this.#held[0]!.sinceMs <= limitMs) {
-      const { stepped, bytes } = this.#held.shift()!;
-      this.#bytes -= bytes;
-      stepped?.(proposalDropped());
-    }
-    assert(this.#bytes >= 0, "no more bytes are released than were held");
+    for (const { stepped } of this.release(limitMs)) stepped?.(proposalDropped());
   }
 
-  /** Removes and returns all messages, oldest first. */
-  release(): readonly Held[] {
-    const held = this.#held;
-    this.#held = [];
-    this.#bytes = 0;
-    return held;
+  /** Removes and returns the messages held since `limitMs` or earlier, oldest first. */
+  release(limitMs = Infinity): readonly Held[] {
+    const kept = this.#held.findIndex(({ sinceMs }) => sinceMs > limitMs);
+    const released = this.#held.splice(0, kept < 0 ? this.#held.length : kept);
+    for (const { bytes } of released) this.#bytes -= bytes;
+    assert(this.#bytes >= 0, "no more bytes are released than were held");
+    return released;
   }
 }
