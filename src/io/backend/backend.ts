@@ -238,13 +238,15 @@ export class FileBackend implements Backend {
 
   /**
    * Whether to commit before the free pages are known, at the file's end. A few writes wait in memory
-   * instead. Near the quota all do, because the growth could raise NOSPACE.
+   * instead, unless a caller waits for them and the file is large. Near the quota all wait, because the
+   * growth could raise NOSPACE.
    */
   #mayGrow(): boolean {
     const { quotaBytes = 0 } = this.#options;
     const grownBytes = this.#database.size + 2 * this.#buffer.committing!.bytes;
     if (quotaBytes > 0 && grownBytes > quotaBytes * (1 - quotaShareKept)) return false;
-    return this.#isBehind();
+    const isAwaited = this.#committingFor.length + this.#waiting.length > 0;
+    return this.#isBehind() || (isAwaited && this.#database.prefetches);
   }
 
   /**

@@ -121,6 +121,19 @@ test("a commit that falls behind the writes does not wait for a prefetch", () =>
   assert.deepEqual(backend.check(), []);
 });
 
+test("a stop right after the start does not wait until the whole file is read", () => {
+  const { disk, backend, count } = coldBackend(900);
+  let isStopped = false;
+  backend.records.append(count + 1, 0, false, Uint8Array.of(1), 0, 1);
+  backend.stop((error) => (isStopped = error === undefined));
+  let turns = 0;
+  for (; !isStopped && turns < 1000; turns++) {
+    backend.maybeCommit(0);
+    disk.settle();
+  }
+  assert.ok(turns < 20, `${turns} turns; the walk takes about 100`);
+});
+
 test("a copy of the file finds its bytes loaded", () => {
   const { disk, backend, commit } = coldBackend(900);
   commit();
