@@ -53,7 +53,7 @@ export function* deleteInSteps(
   const end = rangeEndOf(request.rangeEnd);
   const { key } = request;
   const { ranges } = store;
-  body.room(16).countField(deletedTag, ranges.count(key, end, tx.revision));
+  body.writerFor(16).countField(deletedTag, ranges.count(key, end, tx.revision));
   if (request.prevKv) yield* previousValues(store, { key, end, tag: prevKvsTag }, body, stepKeys);
   if (end === "single") return void tx.deleteRange(key, end);
   store.counts.deletes++;

@@ -34,7 +34,7 @@ export function previousValues(
   function* stepsFrom(first: Uint8Array): Generator<void, void> {
     for (let from = first; ; yield) {
       const isLate = body.isFull;
-      const writer = isLate ? new ByteWriter(stepBytes + reserveBytes) : body.room(reserved);
+      const writer = isLate ? new ByteWriter(stepBytes + reserveBytes) : body.writerFor(reserved);
       const next = ranges.writeRecordsAt({ ...range, from }, tag, writer, most);
       if (isLate) {
         const part = { ...range, from, end: next ?? range.end };

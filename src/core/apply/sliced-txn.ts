@@ -26,7 +26,7 @@ export class SlicedTxn {
     this.#store = store;
     this.headerRevision = store.readRevision;
     this.#ranges = ranges.map((range) => SlicedRange.of(store, range));
-    writeSucceeded(this.body.room(rangeHeadBytes), succeeded);
+    writeSucceeded(this.body.writerFor(rangeHeadBytes), succeeded);
     store.pin();
   }
 

@@ -121,7 +121,7 @@ interface Steps {
 function* runInSteps(steps: Steps, request: TxnRequest, body: PiecedWriter): Generator<void, void> {
   const { tx, path, stepKeys } = steps;
   const succeeded = path.next();
-  writeSucceeded(body.room(rangeHeadBytes), succeeded);
+  writeSucceeded(body.writerFor(rangeHeadBytes), succeeded);
   for (const operation of succeeded ? request.success : request.failure) {
     const before = body.length;
     yield* runOperationInSteps(steps, operation, body);
@@ -149,13 +149,13 @@ function* runOperationInSteps(
     return appendRange(body, range);
   }
   if (inner === undefined || (inner.case === "requestPut" && !inner.value.prevKv)) {
-    const writer = body.room(rangeHeadBytes);
+    const writer = body.writerFor(rangeHeadBytes);
     const start = writer.beginMessage(responsesTag);
     runOperation(store, tx, operation, path, writer);
     return writer.endMessage(start);
   }
   const answer = body.limit(new PiecedWriter());
-  const head = answer.room(rangeHeadBytes);
+  const head = answer.writerFor(rangeHeadBytes);
   switch (inner.case) {
     case "requestTxn":
       writeEmptyHeader(head);
@@ -181,7 +181,7 @@ function* runOperationInSteps(
 /** Appends a range that has been read, as the response of one operation. */
 export function appendRange(body: PiecedWriter, range: SlicedRange | SlicedSort): void {
   const answer = new PiecedWriter();
-  writeInnerHeader(answer.room(rangeHeadBytes), range.headerRevision);
+  writeInnerHeader(answer.writerFor(rangeHeadBytes), range.headerRevision);
   answer.append(range.body);
   appendOperation(body, rangeTag, answer);
 }
@@ -189,7 +189,7 @@ export function appendRange(body: PiecedWriter, range: SlicedRange | SlicedSort)
 /** Puts the response of one operation, which is whole, behind the others. */
 function appendOperation(body: PiecedWriter, tag: number, answer: PiecedWriter): void {
   const { length } = answer;
-  const writer = body.room(rangeHeadBytes);
+  const writer = body.writerFor(rangeHeadBytes);
   writer.countField(responsesTag, 1 + sizeCount(length) + length);
   writer.countField(tag, length);
   body.append(answer);

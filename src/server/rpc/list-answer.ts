@@ -24,7 +24,7 @@ export function replyInSteps(
     for (let left = turnSteps; left > 0 && body.length < end; left--) {
       const { value } = steps.next();
       if (value === undefined) return true;
-      body.room(value.length).bytes(value, 0, value.length);
+      body.writerFor(value.length).bytes(value, 0, value.length);
     }
     return false;
   };

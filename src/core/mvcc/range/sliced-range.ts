@@ -106,7 +106,7 @@ export class SlicedRange {
     const limit = Math.min(keysMax, this.#keysIn(bytesMax), this.#left);
     const isHeld = !body.isFull;
     const bytes = this.#bytesOf(limit);
-    const writer = isHeld ? body.room(bytes) : new ByteWriter(bytes);
+    const writer = isHeld ? body.writerFor(bytes) : new ByteWriter(bytes);
     request.limit = limit;
     const { written, more, lastKey } = ranges.write(
       request,
@@ -123,7 +123,7 @@ export class SlicedRange {
     this.#left -= written;
     request.key = nextKey;
     if (!more || this.#left === 0) {
-      writeRangeEnd(body.room(rangeEndBytes), more, this.#count);
+      writeRangeEnd(body.writerFor(rangeEndBytes), more, this.#count);
       this.#isRead = true;
       // A fully buffered answer no longer needs the store.
       if (body.isHeld) this.close();

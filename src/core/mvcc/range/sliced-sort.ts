@@ -126,7 +126,7 @@ export class SlicedSort {
       const item = this.#nextItem();
       if (item === undefined) this.#isRead = true;
       else {
-        this.#store.ranges.writeItem(this.#request, item, late ?? body.room(itemBytes));
+        this.#store.ranges.writeItem(this.#request, item, late ?? body.writerFor(itemBytes));
         this.#written++;
         if (late !== undefined) items.push(item);
       }
@@ -175,7 +175,7 @@ export class SlicedSort {
     const { body } = this;
     this.#merger.clear();
     const more = this.#gathered > this.#written;
-    writeRangeEnd(body.room(rangeEndBytes), more, this.#count);
+    writeRangeEnd(body.writerFor(rangeEndBytes), more, this.#count);
     // A fully buffered answer no longer needs the store.
     if (body.isHeld) this.close();
   }

@@ -16,7 +16,7 @@ function written(count: number, value: number): PiecedWriter {
   const part = new Uint8Array(7001).fill(value);
   for (let left = count; left > 0; left -= part.length) {
     const length = Math.min(left, part.length);
-    body.room(length).bytes(part, 0, length);
+    body.writerFor(length).bytes(part, 0, length);
   }
   return body;
 }
@@ -27,7 +27,7 @@ test("short and long appended messages follow the existing bytes, and writing ca
   const expected: Uint8Array[] = [];
   for (const [value, size] of sizes.entries()) {
     whole.append(written(size, value));
-    whole.room(1).byte(255);
+    whole.writerFor(1).byte(255);
     expected.push(new Uint8Array(size).fill(value), Uint8Array.of(255));
   }
   assert.ok(equalBytes(bytesOf(whole), concatBytes(expected)));

@@ -79,8 +79,8 @@ export class PiecedWriter {
     return writer;
   }
 
-  /** Returns a writer with room for about `bytes`. Call it again before each write. */
-  room(bytes: number): ByteWriter {
+  /** Returns a writer with space for about `bytes`. Call it again before each write. */
+  writerFor(bytes: number): ByteWriter {
     const last = this.#last;
     if (last instanceof ByteWriter && (last.length === 0 || last.length + bytes <= pieceBytes)) {
       last.ensure(bytes);
@@ -109,7 +109,7 @@ export class PiecedWriter {
       for (const piece of other.#pieces) this.#add(piece);
       return;
     }
-    const to = this.room(length);
+    const to = this.writerFor(length);
     for (const piece of other.#pieces) {
       if (piece instanceof ByteWriter) to.bytes(piece.buffer, piece.start, piece.at);
     }
