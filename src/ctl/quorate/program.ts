@@ -203,6 +203,30 @@ const doctor: CommandSpec = {
   run: async (call) => (await import("./run/doctor.ts")).doctor(call),
 };
 
+const trial: CommandSpec = {
+  use: "trial [options]",
+  short: "Follow a running cluster as a learner, compare the data, and leave again",
+  flags: [
+    string("peer-url", "where the members reach this machine, such as http://10.0.0.9:2390"),
+    { name: "duration", kind: "duration", usage: "how long to follow", default: 600_000 },
+    {
+      name: "join-timeout",
+      kind: "duration",
+      usage: "how long catching up may take",
+      default: 600_000,
+    },
+    string("data-dir", "the folder for the copy of the data", { default: "quorate-trial.etcd" }),
+    string("listen-peer-urls", "where to listen, if not at --peer-url"),
+    string("peer-cert-file", "the learner's certificate for peer TLS"),
+    string("peer-key-file", "its key"),
+    string("peer-trusted-ca-file", "the authority of the members' peer certificates"),
+    dryRun,
+    json,
+  ],
+  arguments: exactly(0),
+  run: async (call) => (await import("./run/trial.ts")).trial(call),
+};
+
 export const keyCommands = [
   history,
   diff,
@@ -215,4 +239,4 @@ export const keyCommands = [
   importKeys,
 ];
 
-export const clusterCommands = [top, traffic, space, doctor];
+export const clusterCommands = [top, traffic, space, doctor, trial];

@@ -51,9 +51,14 @@ function silenceFinding({ member }: SeenMember): Finding {
     const what = "was added and has never started";
     return { severity: "warning", member: name, what, advice: "start it, or remove it" };
   }
+  if (member.isLearner && member.name === "quorate-trial") {
+    const advice = "if that trial was killed, repeat its command or remove this member";
+    return { severity: "note", member: name, what: "is the learner of `quorate trial`", advice };
+  }
   if (member.clientUrls.length > 0) {
     const advice = "start it, or replace it: it may not come back";
-    return { severity: "critical", member: name, what: "does not answer", advice };
+    const severity = member.isLearner ? "warning" : "critical";
+    return { severity, member: name, what: "does not answer", advice };
   }
   return {
     severity: "critical",

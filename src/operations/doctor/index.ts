@@ -3,4 +3,5 @@
 export { alarmsOf, clusterFindings } from "./cluster-findings.ts";
 export { examine } from "./examine.ts";
 export type { Finding } from "./finding.ts";
+export { readCommandLine } from "./pages.ts";
 export { type Check, checkNames, type CheckName, type Report } from "./report.ts";

@@ -58,13 +58,15 @@ export async function surveyMembers(etcd: Etcd, timeoutMs = defaultTimeoutMs): P
   const seen = await Promise.all(
     members.map(async (member) => {
       let found = answers.find(({ status }) => status?.memberId === member.id);
-      for (const url of member.clientUrls) {
+      // The learner of a trial serves no clients, and advertises port 0.
+      const urls = member.clientUrls.filter((url) => !url.endsWith(":0"));
+      for (const url of urls) {
         if (found !== undefined || asked.has(withoutScheme(url))) continue;
         // A URL such as localhost may lead to another member from here.
         const answer = await ask(url);
         if (answer.status?.memberId === member.id) found = answer;
       }
-      return { member, endpoint: found?.endpoint ?? member.clientUrls[0], status: found?.status };
+      return { member, endpoint: found?.endpoint ?? urls[0], status: found?.status };
     }),
   );
   const isMember = ({ endpoint, status }: EndpointAnswer): boolean =>

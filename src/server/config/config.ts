@@ -91,6 +91,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly enablePprof: boolean;
   readonly memoryMlock: boolean;
   readonly tracing: TracingOptions | undefined;
+  /** Set by `quorate trial`, not by a flag. The member raises no alarm and gives its peers no hash. */
+  readonly isObserver?: boolean;
   /** The backup flags by their short names; undefined when none is set. */
   readonly backup: Readonly<Record<string, string>> | undefined;
   readonly metrics: "basic" | "extensive";

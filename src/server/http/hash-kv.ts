@@ -8,6 +8,9 @@ const bodyBytesMax = 64 * 1024;
 
 export const hashKv = (server: EtcdMember): Handler =>
   onlyGet((request, response) => {
+    // etcd's corruption checks ask learners too, and skip only a member that gives no hash.
+    if (server.options.isObserver === true)
+      return replyError(response, 503, "this member only observes");
     const cluster = request.headers["x-etcd-cluster-id"] ?? "";
     if (cluster !== "" && cluster !== id64Hex(server.clusterId)) {
       return replyError(response, 412, "cluster ID mismatch");

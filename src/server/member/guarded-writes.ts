@@ -56,6 +56,7 @@ export class GuardedWrites {
 
   /** Raises the alarm through the log, and continues when that is done or has failed. */
   raiseNoSpace(then: () => void): void {
+    if (this.#server.options.isObserver === true) return then();
     this.#server.log.warn("message exceeded backend quota; raising alarm", {
       "quota-size-bytes": this.#server.options.quotaBackendBytes,
       "quota-size": humanSize(this.#server.options.quotaBackendBytes),

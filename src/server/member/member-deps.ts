@@ -18,6 +18,8 @@ export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly preVote: boolean;
+  /** The member raises no alarm, and gives its peers no hash. */
+  readonly isObserver?: boolean;
   readonly maxRequestBytes: number;
   /** --warning-apply-duration; without it nothing is too slow. */
   readonly warningApplyMs?: number;

@@ -1,0 +1,77 @@
+// Starts the trial's learner in this process.
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { isIP } from "node:net";
+import { join } from "node:path";
+import { errors } from "../../core/errors/index.ts";
+import { nodeLog } from "../../io/host/node/index.ts";
+import {
+  type Config,
+  configFrom,
+  loadStart,
+  parseFlags,
+  type RunningMember,
+} from "../../server/embed/index.ts";
+
+export const learnerName = "quorate-trial";
+/** A file that marks a directory as a trial's, and so as one that may be deleted. */
+export const markerName = ".made-by-quorate-trial";
+
+export interface LearnerOptions {
+  /** Where the members reach the learner. */
+  readonly peerUrl: string;
+  readonly dataDirectory: string;
+  /** etcd's flags for peer TLS and `listen-peer-urls`, without their dashes. Empty ones are ignored. */
+  readonly peerFlags: Readonly<Record<string, string>>;
+}
+
+/** @throws when a URL or a flag is invalid. */
+export function learnerConfig(options: LearnerOptions, initialCluster: string): Config {
+  const { peerUrl, dataDirectory, peerFlags } = options;
+  const listenUrl = new URL(peerUrl);
+  const { hostname } = listenUrl;
+  const isAddress = hostname === "localhost" || isIP(hostname.replaceAll(/[[\]]/g, "")) !== 0;
+  const flags = {
+    "listen-peer-urls": isAddress ? peerUrl : peerUrl.replace(hostname, "0.0.0.0"),
+    ...Object.fromEntries(Object.entries(peerFlags).filter(([, value]) => value !== "")),
+    name: learnerName,
+    "data-dir": dataDirectory,
+    "initial-advertise-peer-urls": peerUrl,
+    "initial-cluster": initialCluster,
+    "initial-cluster-state": "existing",
+    "listen-client-urls": "http://127.0.0.1:0",
+    "advertise-client-urls": "http://127.0.0.1:0",
+    // The cluster decides both limits.
+    "quota-backend-bytes": "-1",
+    "max-learners": "1000",
+    // A repair would ask the cluster for an election.
+    "quorate-heal": "false",
+  };
+  const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+  return { ...configFrom(parseFlags(words, {})), isObserver: true };
+}
+
+/** Resolves when the learner has caught up. `stopped` gets the reason if it ends by itself. */
+export async function startLearner(
+  options: LearnerOptions,
+  initialCluster: string,
+  stopped: (error: Error) => void,
+): Promise<RunningMember> {
+  removeDirectory(options);
+  mkdirSync(options.dataDirectory, { recursive: true, mode: 0o700 });
+  writeFileSync(join(options.dataDirectory, markerName), "");
+  const log = nodeLog({
+    level: "warn",
+    format: "json",
+    outputs: [join(options.dataDirectory, "log")],
+  });
+  const { startServer } = await loadStart();
+  return startServer(learnerConfig(options, initialCluster), log, {
+    fail: stopped,
+    removed: () => stopped(new Error("somebody removed the learner")),
+    intercept: () => errors.notSupportedForLearner(),
+  });
+}
+
+/** The directory holds a copy of the cluster's data. `planTrial` has checked that it is a trial's. */
+export const removeDirectory = ({ dataDirectory }: LearnerOptions): void =>
+  rmSync(dataDirectory, { recursive: true, force: true, maxRetries: 3 });

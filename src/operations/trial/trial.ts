@@ -1,0 +1,197 @@
+// Runs a trial: adds the learner, follows, compares, and removes it whatever happens.
+import { errorText, escapeForTerminal, formatDuration } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import { nodeClock } from "../../io/host/node/index.ts";
+import type { RunningMember } from "../../server/embed/index.ts";
+import { OperationError } from "../connection/index.ts";
+import { nextPoll } from "../members/index.ts";
+import { compare, type Comparison } from "./compare.ts";
+import { learnerName, removeDirectory, startLearner } from "./learner.ts";
+import {
+  checkFlags,
+  type FlagReport,
+  readUsage,
+  type Usage,
+  usageBetween,
+} from "./members-report.ts";
+import { requireHealthy, type TrialOptions, type TrialPlan } from "./plan.ts";
+
+/** How long a change of the members is tried. etcd refuses one for 5 s after a member has connected. */
+const changeMsMax = 30_000;
+
+export interface TrialReport {
+  /** "equal" only for a trial that ran to its end. */
+  readonly result: Comparison["result"];
+  readonly comparisons: readonly Comparison[];
+  readonly flags: readonly FlagReport[];
+  /** While the learner followed. */
+  readonly usage: readonly Usage[];
+  /** Why the trial ended early. */
+  readonly problem: string | undefined;
+}
+
+interface Hooks {
+  readonly signal: AbortSignal;
+  readonly progress: (text: string) => void;
+}
+
+/** @throws OperationError when the cluster is unhealthy, or the learner cannot be added or removed. */
+export async function runTrial(
+  etcd: Etcd,
+  plan: TrialPlan,
+  options: TrialOptions,
+  hooks: Hooks,
+): Promise<TrialReport> {
+  if (plan.leftover !== undefined) await removeLearner(etcd, options);
+  removeDirectory(options);
+  await requireHealthy(etcd, options.access);
+  const flags = await checkFlags(plan.members, options.access);
+  const run = new TrialRun(etcd, plan, options, hooks);
+  let problem: string | undefined;
+  try {
+    await addLearner(etcd, options, hooks.signal);
+    await run.follow().catch((error: unknown) => (problem = errorText(error)));
+  } finally {
+    // An addition that timed out may have been made.
+    await removeLearner(etcd, options).finally(async () => {
+      await run.stop();
+      removeDirectory(options);
+    });
+  }
+  const { comparisons, usage } = run;
+  const has = (result: Comparison["result"]): boolean =>
+    comparisons.some((one) => one.result === result);
+  const unlessDifferent = has("unknown") || problem !== undefined ? "unknown" : "equal";
+  return {
+    result: has("different") ? "different" : unlessDifferent,
+    comparisons,
+    flags,
+    usage,
+    problem,
+  };
+}
+
+class TrialRun {
+  readonly comparisons: Comparison[] = [];
+  usage: Usage[] = [];
+  readonly #etcd: Etcd;
+  readonly #plan: TrialPlan;
+  readonly #options: TrialOptions;
+  readonly #progress: Hooks["progress"];
+  readonly #ended = new AbortController();
+  #learner: RunningMember | undefined;
+
+  constructor(etcd: Etcd, plan: TrialPlan, options: TrialOptions, { signal, progress }: Hooks) {
+    this.#etcd = etcd;
+    this.#plan = plan;
+    this.#options = options;
+    this.#progress = progress;
+    const interrupt = (): void => this.#ended.abort(new Error("it was interrupted"));
+    if (signal.aborted) interrupt();
+    else signal.addEventListener("abort", interrupt, { once: true });
+  }
+
+  async follow(): Promise<void> {
+    const { access, durationMs } = this.#options;
+    const { members } = this.#plan;
+    const { signal } = this.#ended;
+    const { server } = await this.#join();
+    // Even if somebody promotes it.
+    server.raft.abstains = true;
+    const voters = members.filter(
+      ({ member, status }) => !member.isLearner && status !== undefined,
+    );
+    const { endpoint } = voters.find(({ isLeader }) => !isLeader) ?? voters[0]!;
+    const compareNow = async (): Promise<void> => {
+      const comparison = await compare(this.#etcd, endpoint!, server, signal);
+      this.comparisons.push(comparison);
+      this.#progress(`${comparison.result}: ${escapeForTerminal(comparison.detail)}`);
+      signal.throwIfAborted();
+    };
+    await compareNow();
+    const before = await readUsage(members, access);
+    const endMs = performance.now() + durationMs;
+    while (performance.now() < endMs && !signal.aborted) {
+      if (server.cluster.member(server.memberId)?.isLearner === false)
+        throw new Error("somebody promoted the learner");
+      await nextPoll();
+    }
+    this.usage = usageBetween(before, await readUsage(members, access));
+    signal.throwIfAborted();
+    await compareNow();
+  }
+
+  async stop(): Promise<void> {
+    await this.#learner?.stop("at once");
+  }
+
+  async #join(): Promise<RunningMember> {
+    const { peerUrl, joinTimeoutMs } = this.#options;
+    const { signal } = this.#ended;
+    signal.throwIfAborted();
+    // The learner ends if the member that it asks has not applied its addition yet.
+    const voters = this.#plan.members.filter(({ member }) => !member.isLearner);
+    const lists = await Promise.all(
+      voters.map(({ endpoint }) => this.#etcd.cluster.members({ endpoint })),
+    );
+    const initialCluster = lists[0]!.flatMap(({ id, peerUrls }) =>
+      peerUrls.map((url) => `${url === peerUrl ? learnerName : id.toString(16)}=${url}`),
+    );
+    const late =
+      `the learner has not caught up in ${formatDuration(joinTimeoutMs)}: ` +
+      `can the members reach ${peerUrl}?`;
+    const cancel = nodeClock.after(joinTimeoutMs, () => this.#ended.abort(new Error(late)));
+    try {
+      this.#learner = await new Promise<RunningMember>((resolve, reject) => {
+        signal.throwIfAborted();
+        signal.addEventListener("abort", () => reject(signal.reason as Error), { once: true });
+        startLearner(this.#options, initialCluster.join(), (error) =>
+          this.#ended.abort(error),
+        ).then(resolve, reject);
+      });
+    } finally {
+      cancel();
+    }
+    this.#progress("the learner has caught up");
+    return this.#learner;
+  }
+}
+
+async function addLearner(
+  etcd: Etcd,
+  { peerUrl }: TrialOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const endMs = performance.now() + changeMsMax;
+  for (;;) {
+    try {
+      return void (await etcd.cluster.add([peerUrl], { isLearner: true }));
+    } catch (error) {
+      const text = escapeForTerminal(errorText(error));
+      if (!text.includes("unhealthy cluster") || performance.now() > endMs || signal.aborted)
+        throw new OperationError(`the cluster takes no learner: ${text}`);
+    }
+    for (let poll = 0; poll < 10; poll++) await nextPoll();
+  }
+}
+
+/** Removes the member with the trial's peer URL, if there is one. */
+async function removeLearner(etcd: Etcd, { peerUrl }: TrialOptions): Promise<void> {
+  const endMs = performance.now() + changeMsMax;
+  for (;;) {
+    try {
+      const member = (await etcd.cluster.members()).find(({ peerUrls }) =>
+        peerUrls.includes(peerUrl),
+      );
+      return member && (await etcd.cluster.remove(member.id));
+    } catch (error) {
+      if (performance.now() > endMs) {
+        const text = escapeForTerminal(errorText(error));
+        throw new OperationError(
+          `the learner is still a member: ${text}. Repeat this command to remove it`,
+        );
+      }
+    }
+    for (let poll = 0; poll < 10; poll++) await nextPoll();
+  }
+}

@@ -1,0 +1,139 @@
+// `quorate trial` as a process, beside Go's etcd.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import type { TrialReport } from "../../src/operations/trial/index.ts";
+import { PutLoad } from "../e2e/put-load.ts";
+import { freePorts } from "../e2e/server-process.ts";
+import { TestCluster } from "../e2e/test-cluster.ts";
+import { flipBitOf, marker } from "../healing/harm.ts";
+import { databaseOf } from "../e2e/directory.ts";
+import { patienceMs } from "../patience.ts";
+import { projectRoot } from "../peers/peers.ts";
+import { untilTrue } from "../until.ts";
+import { refusalOf } from "./quorate.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-trial-"));
+after(() => rmSync(folder, { recursive: true }));
+const flags = ["--strict-reconfig-check=false", "--corrupt-check-time=1s"];
+
+async function trialBeside(cluster: TestCluster) {
+  const [port] = await freePorts(1);
+  const directory = join(folder, String(port));
+  const where = [`--peer-url=http://127.0.0.1:${port}`, `--data-dir=${directory}`];
+  const start = (...more: string[]) => {
+    const argv = [
+      "trial",
+      `--endpoints=${cluster.endpoints}`,
+      `--command-timeout=${patienceMs}ms`,
+      "--json",
+    ];
+    const child = spawn(join(projectRoot, "bin/quorate"), [...argv, ...where, ...more], {
+      timeout: patienceMs,
+    });
+    const said = { out: "", err: "" };
+    child.stdout.on("data", (text) => (said.out += String(text)));
+    child.stderr.on("data", (text) => (said.err += String(text)));
+    const closed = once(child, "close");
+    const says = (pattern: RegExp): Promise<void> =>
+      untilTrue(
+        String(pattern),
+        () => pattern.test(said.err) || (child.exitCode !== null && assert.fail(said.err)),
+      );
+    const report = async (code: number): Promise<TrialReport> => {
+      assert.equal((await closed)[0], code, said.out + said.err);
+      assert.equal((await cluster.list()).length, cluster.members.length);
+      assert.ok(!existsSync(directory));
+      return JSON.parse(said.out) as TrialReport;
+    };
+    return { child, closed, says, report };
+  };
+  return { start, where, directory };
+}
+
+test("it finds equal data under load, and cleans up after a kill", async () => {
+  const bySnapshot = ["--snapshot-count=5", "--snapshot-catchup-entries=2"];
+  await using cluster = await TestCluster.start(["etcd"], {
+    flags: [...flags, ...bySnapshot],
+  });
+  await using load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), {
+    pauseMilliseconds: 200,
+  });
+  await load.more(10);
+  const { start } = await trialBeside(cluster);
+  const killed = start("--duration=1h");
+  await killed.says(/^equal/m);
+  killed.child.kill("SIGKILL");
+  await killed.closed;
+  assert.equal((await cluster.list()).length, 2);
+  const report = await start("--duration=1s").report(0);
+  assert.deepEqual(
+    report.comparisons.map(({ result }) => result),
+    ["equal", "equal"],
+  );
+  assert.match(report.comparisons[1]!.detail, /HashKV and [1-9]\d* keys/);
+  assert.deepEqual(
+    report.flags.map(({ result }) => result),
+    ["accepted"],
+  );
+  assert.equal(
+    report.usage.filter(
+      ({ cpuSeconds, residentBytes }) => cpuSeconds !== undefined && residentBytes,
+    ).length,
+    2,
+  );
+});
+
+test("different data raises no alarm, and Ctrl-C removes the learner", async () => {
+  await using cluster = await TestCluster.start(["etcd"], { flags });
+  const member = cluster.members[0]!;
+  for (let key = 0; key < 8; key++) await cluster.ctl("put", `key${key}`, marker);
+  // The learner gets the sound log, and the member keeps a changed database.
+  await member.end("SIGTERM");
+  flipBitOf(databaseOf(member.dataDirectory), marker);
+  await member.restart();
+  const trial = (await trialBeside(cluster)).start("--duration=1h");
+  await trial.says(/^different: .*HashKV/m);
+  const checks = (): number => member.log.split("finished peer corruption check").length;
+  const before = checks();
+  await untilTrue("the leader has checked its peers twice", () => checks() >= before + 2);
+  assert.equal(await cluster.ctl("alarm", "list"), "");
+  trial.child.kill("SIGINT");
+  assert.equal((await trial.report(2)).problem, "it was interrupted");
+});
+
+test("it refuses a directory or URL in use, a second learner, and a cluster with an alarm", async () => {
+  await using cluster = await TestCluster.start(["etcd"], {
+    flags: [...flags, "--quota-backend-bytes=300000"],
+  });
+  const at = { endpoints: [cluster.endpoints] };
+  const { where } = await trialBeside(cluster);
+  writeFileSync(join(folder, "precious"), "");
+  assert.match(await refusalOf(at, "trial", where[0]!, `--data-dir=${folder}`), /is not empty/);
+  assert.match(
+    await refusalOf(at, "trial", `--peer-url=${cluster.members[0]!.peerUrl}`),
+    /cannot run here/,
+  );
+  await cluster.ctl(
+    "member",
+    "add",
+    "other",
+    "--learner",
+    `--peer-urls=http://127.0.0.1:${(await freePorts(1))[0]}`,
+  );
+  const refusal = async (pattern: RegExp): Promise<void> => {
+    const trial = (await trialBeside(cluster)).start();
+    assert.equal((await trial.closed)[0], 1);
+    await trial.says(pattern);
+    assert.equal((await cluster.list()).length, 2);
+  };
+  await refusal(/takes no learner: .*too many learner/);
+  await assert.rejects(async () => {
+    for (let count = 0; count < 100; count++) await cluster.ctl("put", "big", "v".repeat(100_000));
+  }, /space exceeded/);
+  await refusal(/not healthy: m0 has no room/);
+});
