@@ -5,7 +5,7 @@ import { ByteWriter } from "../../core/mvcc/index.ts";
 import { decodeKeyValue, decodeRangeResponse, makeRangeRequest } from "../../core/proto/index.ts";
 import { type EtcdMember, hashAt } from "../../server/member/index.ts";
 import { nextPoll } from "../members/index.ts";
-import { shownValue } from "../values/index.ts";
+import { summarizeValue } from "../values/index.ts";
 
 const samplesMax = 200;
 const attemptsMax = 3;
@@ -72,7 +72,7 @@ async function compareOnce(
     const pair = await etcd.get(key, { revision, signal });
     if (revision < learner.store.compactedRevision) throw new Error("the revision was compacted");
     if (!isSame(pair, learner.store.recordAt(key, revision)))
-      return different(`the key ${shownValue(key)} differs`);
+      return different(`the key ${summarizeValue(key)} differs`);
   }
   return { result: "equal", detail: `HashKV and ${keys.length} keys at revision ${revision}` };
 }
