@@ -10,7 +10,7 @@ import {
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { interruption } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
-import { isJson, jsonLine } from "../json.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
 
 const peerFlagNames = [
   "listen-peer-urls",
