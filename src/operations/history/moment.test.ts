@@ -56,3 +56,19 @@ test("a time that a change of the clocks skipped or repeated is not guessed", ()
   assert.deepEqual(read("2026-03-29 03:00"), { timeMs: Date.UTC(2026, 2, 29, 1) });
   assert.deepEqual(read("2026-10-25 03:00"), { timeMs: Date.UTC(2026, 9, 25, 2) });
 });
+
+test("a time without a date is today in its own zone, whatever day it is in the reader's", () => {
+  // At this time it is 28 February in Los Angeles, and 1 March in Tokyo.
+  const earlyMs = Date.UTC(2026, 2, 1, 2, 30);
+  const read = (text: string, zone: string) => parseMoment(text, earlyMs, zone);
+  const expected = { timeMs: earlyMs - 600_000 };
+  for (const zone of ["America/Los_Angeles", "Asia/Tokyo"]) {
+    for (const text of ["2:20 UTC", "02:20Z", "18:20 UTC-8", "08:05:00 GMT+5:45", "7:50 +530"])
+      assert.deepEqual(read(text, zone), expected, `${text} in ${zone}`);
+    assert.deepEqual(read("2026-03-01 08:05:00 UTC+5:45", zone), expected);
+  }
+  assert.deepEqual(read("18:20", "America/Los_Angeles"), expected);
+  assert.deepEqual(read("11:20", "Asia/Tokyo"), expected);
+  for (const text of ["25:00", "2:20 UTC+24", "2:20 +01:60", "2:20 pm", "2026-03-01t"])
+    assert.equal(read(text, "Asia/Tokyo"), undefined, text);
+});

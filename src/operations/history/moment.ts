@@ -18,11 +18,14 @@ const units: readonly (readonly [RegExp, number])[] = [
   [/^(?:w|weeks?)$/, 604_800_000],
 ];
 
-const dateAndTime =
-  /^(\d{4}-\d\d-\d\d)(?:[t ](\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(?:(z|utc)|([+-]\d\d):?(\d\d)?)?)?$/;
+const datePattern = /^(\d{4}-\d\d-\d\d)(?:$|[t ](?=\d))/;
+/** The offset may be written as in RFC 3339, or as the console shows it: UTC-8, UTC+5:45. */
+const timePattern =
+  /^(\d\d?)(:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(?:(z|utc|gmt)|(?:utc|gmt)?([+-])(\d\d?):?(\d\d)?)?$/;
 
 /**
- * Reads a revision or a time. Undefined if the text is neither.
+ * Reads a revision or a time. Undefined if the text is neither. A time without a date is on the day
+ * that it is now in that time's zone.
  *
  * @param timeZone The IANA zone of a time that names none. The default is this machine's.
  * @throws OperationError if the zone is unknown, or if a change of the clocks skipped or repeated the time.
@@ -36,7 +39,7 @@ export function parseMoment(given: string, nowMs: number, timeZone?: string): Mo
   if (text === "now") return { timeMs: nowMs };
   const timeMs = text.endsWith("ago")
     ? nowMs - durationMs(text.slice(0, -3))
-    : dateMs(text, timeZone);
+    : dateMs(text, nowMs, timeZone);
   return Number.isNaN(new Date(timeMs).getTime()) ? undefined : { timeMs: Math.floor(timeMs) };
 }
 
@@ -51,13 +54,21 @@ function durationMs(text: string): number {
   return totalMs;
 }
 
-function dateMs(text: string, timeZone: string | undefined): number {
-  const [, day, time = "00:00", utc, hours, minutes = "00"] = dateAndTime.exec(text) ?? [];
+function dateMs(text: string, nowMs: number, timeZone: string | undefined): number {
+  const [dateText = "", date] = datePattern.exec(text) ?? [];
+  const [, hour, afterHour = "", utc, sign, hours = 0, minutes = 0] =
+    timePattern.exec(text === date ? "0:00" : text.slice(dateText.length)) ?? [];
+  if (hour === undefined || Number(hours) > 23 || Number(minutes) > 59) return NaN;
+  const namedOffsetMs = (utc ?? sign) === undefined ? undefined : offsetMsOf(sign, hours, minutes);
+  const day =
+    date ??
+    new Date(nowMs + (namedOffsetMs ?? offsetMsAt(nowMs, timeZone))).toISOString().slice(0, 10);
   // Date reads 30 February as a day in March.
-  if (day === undefined || new Date(day).getUTCDate() !== Number(day.slice(-2))) return NaN;
-  const offset = hours === undefined ? "Z" : `${hours}:${minutes}`;
-  const writtenMs = Date.parse(`${day}T${time.replace(",", ".")}${offset}`);
-  if (utc !== undefined || hours !== undefined || Number.isNaN(writtenMs)) return writtenMs;
+  if (new Date(day).getUTCDate() !== Number(day.slice(-2))) return NaN;
+  const time = hour.padStart(2, "0") + afterHour;
+  const writtenMs = Date.parse(`${day}T${time.replace(",", ".")}Z`);
+  if (Number.isNaN(writtenMs)) return NaN;
+  if (namedOffsetMs !== undefined) return writtenMs - namedOffsetMs;
   // The offsets of the day before and the day after are the only ones that can apply.
   const offsets = new Set([-dayMs, dayMs].map((ms) => offsetMsAt(writtenMs + ms, timeZone)));
   const [first, second] = [...offsets]
@@ -92,5 +103,11 @@ function offsetMsAt(ms: number, timeZone: string | undefined): number {
     throw new OperationError(`unknown time zone "${escapeForTerminal(timeZone ?? "")}"`);
   }
   const [, sign, hours = 0, minutes = 0] = /GMT([+-])(\d\d):(\d\d)/.exec(format.format(ms)) ?? [];
-  return (sign === "-" ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+  return offsetMsOf(sign, hours, minutes);
 }
+
+const offsetMsOf = (
+  sign: string | undefined,
+  hours: string | number,
+  minutes: string | number,
+): number => (sign === "-" ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;

@@ -66,18 +66,6 @@ export interface TypedMoment {
 /** The clocks of the browser and of this machine may differ a little. */
 const futureMsMax = 60_000;
 
-/** The page lists clock times with offsets such as UTC-8. These become the forms that `parseMoment` reads. */
-function normalizeTime(text: string, today: string): string {
-  return text
-    .trim()
-    .replace(/^(?=\d\d?:\d\d)/, `${today} `)
-    .replace(/ (?=\d:\d\d)/, " 0")
-    .replace(
-      /(?:utc|gmt)([+-])(\d\d?)/i,
-      (_all, sign: string, hours: string) => sign + hours.padStart(2, "0"),
-    );
-}
-
 /**
  * Reads a revision, or a time in the browser's zone. Undefined for "now" and for no text. With
  * `includesSecond`, the changes that the page lists with that very second count as made.
@@ -88,11 +76,7 @@ export async function moment(
 ): Promise<TypedMoment | undefined> {
   if (/^\s*(now)?\s*$/i.test(text)) return undefined;
   const nowMs = clock.wallMs();
-  const parsed = parseMoment(
-    normalizeTime(text, timeText(nowMs, timeZone).slice(0, 10)),
-    nowMs,
-    timeZone,
-  );
+  const parsed = parseMoment(text, nowMs, timeZone);
   if (parsed === undefined) throw new Error(`Enter ${momentForms}.`);
   if ("revision" in parsed) return parsed;
   const typedMs = parsed.timeMs;
