@@ -148,3 +148,23 @@ test("every export is imported byte for byte", () => {
     { numRuns: 500 },
   );
 });
+
+test("YAML's nulls, booleans and tags keep their meaning", () => {
+  assert.deepEqual(read("a: [~, Null, {b: }, True, FALSE, '~', 'True', '', !!str 1]"), {
+    a: '[null,null,{"b":null},true,false,"~","True","","1"]',
+  });
+  assert.deepEqual(read("a: !!timestamp 2026-03-01\nb: !!binary aGk=\nc: !!str null"), {
+    a: "2026-03-01",
+    b: "hi",
+    c: "null",
+  });
+  assert.throws(() => read("a: 1\nb: !!binary /w=="), { message: /^f:2: .*!!binary/ });
+});
+
+test("the escapes of Java's properties are not stored by accident", () => {
+  const name = "app.properties";
+  const text = "# C:\\temp\na.b=1\nurl=http\\://x\n";
+  assert.throws(() => read(text, { name }), { message: /^app.properties:3: the escapes/ });
+  assert.equal(read(text, { name, format: "env" })["url"], "http\\://x");
+  assert.deepEqual(read("a.b=1\n", { name }), { "a.b": "1" });
+});

@@ -69,6 +69,7 @@ function read(file: ImportFile, { name, format, separator = "/" }: ImportOptions
   const kind = format ?? flatFormatOf(name, start, file.text);
   if (kind === "csv" || kind === "plain-csv") return readCsv(file, format && format === "csv");
   if (kind === "env") {
+    if (format === undefined && /\.properties$/i.test(name)) refuseEscapes(file);
     readEnv(file);
     return kind;
   }
@@ -79,6 +80,16 @@ function read(file: ImportFile, { name, format, separator = "/" }: ImportOptions
   if (found === "nested") readNested(file, trees, { separator, isGuessed: format === undefined });
   else readRecords(file, trees, found, format === undefined);
   return found;
+}
+
+/** Java's properties look like a .env file, but a backslash means something else in them. */
+function refuseEscapes(file: ImportFile): void {
+  const at = file.text.split("\n").findIndex((line) => /^\s*[^\s#].*\\/.test(line));
+  if (at >= 0)
+    file.refuse(
+      at + 1,
+      "the escapes of Java's properties are not supported. The format env stores them as written",
+    );
 }
 
 /** Undefined for JSON and YAML. */

@@ -48,7 +48,9 @@ function jsonOf(tree: Tree): string {
   if (tree.kind === "list") return `[${tree.items.map(jsonOf).join(",")}]`;
   if (tree.kind === "map")
     return `{${tree.entries.map(([name, inner]) => `${JSON.stringify(name)}:${jsonOf(inner)}`).join(",")}}`;
-  return tree.style !== "string" && jsonLiteral.test(tree.text)
-    ? tree.text
-    : JSON.stringify(tree.text);
+  if (tree.style === "string") return JSON.stringify(tree.text);
+  // YAML has more ways than JSON to write null and the booleans.
+  if (/^(?:|~|Null|NULL)$/.test(tree.text)) return "null";
+  if (/^(?:True|TRUE|False|FALSE)$/.test(tree.text)) return tree.text.toLowerCase();
+  return jsonLiteral.test(tree.text) ? tree.text : JSON.stringify(tree.text);
 }

@@ -2,6 +2,7 @@
 // they are written: `010` and a lease id of 19 digits stay what they are.
 import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from "yaml";
 import { escapeForTerminal } from "../../base/index.ts";
+import { textOf } from "../values/index.ts";
 import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
 
 export interface Scalar {
@@ -136,12 +137,20 @@ export function yamlTrees(file: ImportFile): Tree[] {
           node.items.map(({ key, value }) => [inner(key), inner(value)]),
         );
       if (!isScalar(node)) return { kind: "scalar", line, text: "", style: "plain" };
-      return {
-        kind: "scalar",
-        line,
-        text: String(node.value),
-        style: node.type === "PLAIN" ? "plain" : "string",
-      };
+      if (node.value instanceof Uint8Array) {
+        const text =
+          textOf(node.value) ??
+          file.refuse(
+            line,
+            "this !!binary value is not text. Use records such as " +
+              '{"key":"a","value":"/w==","base64":["value"]}',
+          );
+        return { kind: "scalar", line, text, style: "string" };
+      }
+      const isPlain = node.type === "PLAIN" && node.tag !== "tag:yaml.org,2002:str";
+      // The parser turns a !!timestamp into a Date, but keeps what was written.
+      const text = node.source ?? String(node.value);
+      return { kind: "scalar", line, text, style: isPlain ? "plain" : "string" };
     };
     const tree = treeOf(document.contents, 1, 0, false);
     return tree.kind === "scalar" && tree.text === "" ? [] : [tree];
