@@ -85,7 +85,10 @@ test("commands on a prefix neither revive a released lock nor break a held one",
   assert.match(exported.err, /--skip-leased/);
   assert.doesNotMatch(await outputOf(etcd, "export", "app/", "--skip-leased"), /lock/);
   await outputOf(etcd, "revert", "app/", "--prefix", "--to", revision);
-  await outputOf(etcd, "undo", held[0]!.modRevision);
+  assert.match(
+    await refusalOf(etcd, "undo", held[0]!.modRevision),
+    /--leased[^]*every key was left/,
+  );
   for (const value of ["", "other"])
     await outputOf(etcd, "import", fileOf([{ key: held[0]!.key, value }]));
   assert.equal((await etcd.get(held[0]!.key))?.modRevision, held[0]!.modRevision);
@@ -147,6 +150,65 @@ test("a busy key is named, and keeps no other transaction from being made", asyn
   );
   assert.equal((await etcd.get("busy/0150"))?.text, "newer");
   assert.ok((await applyPlan(etcd, large, { onConflict: "overwrite" })).isComplete);
+});
+
+test("a flag without its value does not swallow --dry-run", async (etcd) => {
+  const { revision } = await etcd.put("dry/a", "good");
+  await etcd.put("dry/a", "bad");
+  const file = fileOf([{ key: "dry/b", value: "1" }]);
+  for (const argv of [
+    ["import", file, "--prefix", "--dry-run"],
+    ["import", file, "--prefix", "--dry-run=true"],
+    ["revert", "dry/a", "--to", revision, "--exclude", "--dry-run"],
+  ])
+    assert.match(await refusalOf(etcd, ...argv), /is followed by the flag --dry-run/);
+  assert.equal((await etcd.put("dry/a", "")).revision, revision + 2);
+  await outputOf(etcd, "import", file, "--prefix=--dry-run");
+  assert.equal((await etcd.get("--dry-rundry/b"))?.text, "1");
+});
+
+test("an exclusion that misses its key changes nothing", async (etcd) => {
+  const keys = ["ex/a,b", "ex/db/host", "ex/size"];
+  const to = await putAll(etcd, [...keys, "ex/same"], "old");
+  await putAll(etcd, keys, "new");
+  const revert = ["revert", "ex/", "--prefix", "--to", to];
+  const file = fileOf([{ key: "size", value: "old" }]);
+  for (const argv of [revert, ["undo", to + 1], ["import", file, "--prefix=ex/"]])
+    for (const missed of ["size", "ex/sise", "siz*", "ex/db/", "ex/*/host", "ex/a,b"])
+      assert.match(await refusalOf(etcd, ...argv, "--exclude", missed), /names no key/);
+  assert.equal(await countOf(etcd, "ex/", "new"), 3);
+  const { out, err } = await quorate(etcd, ...revert, "--exclude=ex/a\\x2cb,ex/db/*,ex/same,no/*");
+  assert.equal(out, "put    ex/size  old  (now new)\n");
+  assert.match(err, /--exclude no\/\* names no key/);
+});
+
+test("undo and undelete say what they did not take back", async (etcd) => {
+  await putAll(etcd, ["gone/a", "gone/b"], "good");
+  const { revision } = await etcd
+    .txn()
+    .then(op.delete({ prefix: "gone/" }))
+    .commit();
+  await etcd.put("gone/a", "default");
+  assert.match(await refusalOf(etcd, "undo", revision, "gone/*"), /changed no key that begins/);
+  const refused = await quorate(etcd, "undo", revision);
+  assert.deepEqual([refused.status, refused.out], [1, ""]);
+  assert.match(refused.err, /put {4}gone\/a {2}good/);
+  assert.match((await quorate(etcd, "undo", revision, "--json")).out, /"isComplete":false,"error"/);
+  const exists = /1 key left out for being there already: gone\/a\n/;
+  assert.match(await refusalOf(etcd, "undelete", "gone/a"), exists);
+  const { out, err } = await quorate(etcd, "undelete", "gone/", "--prefix");
+  assert.equal(out, "put    gone/b  good\n");
+  assert.match(err, exists);
+});
+
+test("an import names repeated keys, and the revision that takes all of it back", async (etcd) => {
+  const records = numbered("many/", 200).map((key) => ({ key, value: "1" }));
+  const file = fileOf([...records, records[0]!, { key: "many/0001", value: "2" }]);
+  const { err } = await quorate(etcd, "import", file);
+  assert.match(err, /the last of several values counts for 1 key: many\/0001\n/);
+  const [, to = ""] = /made 2 revisions.* to revision (\d+)\n/.exec(err) ?? [];
+  await outputOf(etcd, "revert", "many/", "--prefix", "--to", to);
+  assert.equal(await etcd.count({ prefix: "many/" }), 0);
 });
 
 test("a value that is too large is named before anything is written", async (etcd) => {

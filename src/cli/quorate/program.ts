@@ -153,6 +153,7 @@ export const program: Program = {
   flags: [flags.bool("version", "show the version", { shorthand: "v" })],
   sharedFlags: connectionFlags.map((flag) => ({ ...flag, hidden: !usualFlags.has(flag.name) })),
   usageExitCode: 2,
+  refusesFlagAsValue: true,
   groups,
   commands: [
     ...groups.flatMap(({ id, commands }) => commands.map((command) => ({ ...command, group: id }))),

@@ -74,8 +74,17 @@ export interface ParsedArguments {
   readonly notices: readonly string[];
 }
 
+export interface ParseOptions {
+  /** Refuses `--prefix --dry-run`, where pflag takes the second flag as the value of the first. */
+  readonly refusesFlagAsValue?: boolean | undefined;
+}
+
 /** Sets the flags. Throws UsageError at the first that is unknown or has a wrong value. */
-export function parseArguments(flags: FlagSet, given: readonly string[]): ParsedArguments {
+export function parseArguments(
+  flags: FlagSet,
+  given: readonly string[],
+  { refusesFlagAsValue = false }: ParseOptions = {},
+): ParsedArguments {
   const positional: string[] = [];
   const notices: string[] = [];
   let countAtDash: number | undefined;
@@ -98,11 +107,28 @@ export function parseArguments(flags: FlagSet, given: readonly string[]): Parsed
       positional.push(...queue);
       break;
     }
+    if (refusesFlagAsValue) checkValue(flags, argument, queue[0] ?? "");
     if (!argument.startsWith("-") || argument === "-") positional.push(argument);
     else if (argument.startsWith("--")) parseLong(flags, argument, queue, set);
     else parseShort(flags, argument.slice(1), queue, set);
   }
   return { positional, countAtDash, notices };
+}
+
+/** Throws if `argument` is a flag that takes the next word as its value, and that word is a flag. */
+function checkValue(flags: FlagSet, argument: string, next: string): void {
+  const flagOf = (word: string): Flag | undefined => {
+    if (word.startsWith("--")) return flags.get(word.slice(2));
+    return word.startsWith("-") ? flags.byShorthand(word.slice(1)) : undefined;
+  };
+  const flag = flagOf(argument);
+  if (flag === undefined || flag.impliedValue !== undefined) return;
+  const other = flagOf(next.split("=", 1)[0]!);
+  if (other !== undefined)
+    throw new UsageError(
+      `flag needs an argument: ${argument} is followed by the flag --${other.name}. ` +
+        `If that is its value, write --${flag.name}=VALUE`,
+    );
 }
 
 type SetFlag = (flag: Flag, text: string) => void;

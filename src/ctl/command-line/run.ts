@@ -3,11 +3,11 @@ import type { Call, CommandSpec, Surroundings } from "./command.ts";
 import { Command } from "./command.ts";
 import { ExitError, UsageError } from "./exit-error.ts";
 import { findCommand, argumentsAfter } from "./find-command.ts";
-import { parseArguments } from "./flag-set.ts";
+import { parseArguments, type ParseOptions } from "./flag-set.ts";
 import { addHelpCommand } from "./help-command.ts";
 import { helpText, usageText } from "./help-text.ts";
 
-export interface Program extends CommandSpec {
+export interface Program extends CommandSpec, ParseOptions {
   /** The group in which `help` is listed. */
   readonly helpGroup?: string;
   /** A last line of every help text. */
@@ -54,7 +54,7 @@ export async function runProgram(
     return usageExitCode;
   }
   try {
-    return await execute(command, rest, { ...surroundings, explain });
+    return await execute(command, rest, { ...surroundings, explain }, program);
   } catch (failure) {
     if (failure instanceof UsageError) {
       if (!isSilent) surroundings.err(`Error: ${failure.message}\n`);
@@ -76,6 +76,7 @@ async function execute(
   command: Command,
   given: readonly string[],
   context: Context,
+  options: ParseOptions,
 ): Promise<number> {
   const { spec } = command;
   const { explain, ...surroundings } = context;
@@ -85,7 +86,7 @@ async function execute(
   }
   command.addHelpFlag();
   const { flags } = command;
-  const parsed = parseArguments(flags, given);
+  const parsed = parseArguments(flags, given, options);
   err(parsed.notices.join(""));
   if (flags.bool("help") || spec.run === undefined) {
     explain(command);

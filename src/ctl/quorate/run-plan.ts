@@ -14,20 +14,17 @@ import {
   type Report,
   reportNotes,
 } from "../../operations/history/index.ts";
-import { escapeBytes, unescaped } from "../../operations/values/index.ts";
-import type { Call } from "../command-line/index.ts";
+import { escapeBytes } from "../../operations/values/index.ts";
+import { type Call, ExitError } from "../command-line/index.ts";
 import { valueFormatter } from "./arguments.ts";
+import { checkExclusions, exclusionsOf } from "./exclusions.ts";
 import { planJson } from "./json.ts";
 import { isJson, jsonLine } from "../printing/index.ts";
 
 /** What the flags that all writing commands share ask for. */
-export const planOptionsOf = ({ flags }: Call): PlanOptions => ({
-  includeLeased: flags.isChanged("leased") ? flags.bool("leased") : undefined,
-  exclude: flags
-    .strings("exclude")
-    .map((text) =>
-      text.endsWith("*") ? { prefix: unescaped(text.slice(0, -1)) } : unescaped(text),
-    ),
+export const planOptionsOf = (call: Call): PlanOptions => ({
+  includeLeased: call.flags.isChanged("leased") ? call.flags.bool("leased") : undefined,
+  exclude: exclusionsOf(call),
 });
 
 const hints: Partial<Record<PlanNote["kind"], string>> = {
@@ -52,6 +49,7 @@ export async function runPlan(
   plan: Plan,
   options: RunOptions = {},
 ): Promise<number> {
+  await checkExclusions(call, etcd, plan);
   if (call.flags.bool("dry-run")) {
     showPlan(call, plan, options);
     await checkLimits(etcd, plan);
@@ -67,6 +65,12 @@ export async function runPlan(
     onProgress: isQuiet || isJson(call) ? undefined : (changes) => call.out(linesOf(call, changes)),
   });
   if (isJson(call)) call.out(jsonLine(planJson(plan, report)));
+  const [first = 0, ...later] = report.revisions;
+  if (later.length > 0)
+    call.err(
+      `this made ${later.length + 1} revisions, from ${first} to ${later.at(-1)}. ` +
+        `To take all of them back, revert the keys to revision ${first - 1}\n`,
+    );
   if (plan.changes.length > 0 || options.summary !== undefined) call.err(`${summary(report)}\n`);
   if (report.isComplete || (options.acceptsConflicts === true && report.error === undefined))
     return 0;
@@ -80,7 +84,15 @@ export async function runPlan(
   return shield?.exitCode() ?? 1;
 }
 
-export function showPlan(call: Call, plan: Plan, { isQuiet = false }: RunOptions = {}): void {
+/** Shows a plan that is not applied, and fails. Its changes stay off standard output, except as JSON. */
+export function refusePlan(call: Call, plan: Plan, error: string, hint?: string): never {
+  if (isJson(call)) call.out(jsonLine({ ...planJson(plan), isComplete: false, error }));
+  else call.err(linesOf(call, plan.changes));
+  printNotes(call, plan);
+  throw new ExitError(1, error, hint);
+}
+
+function showPlan(call: Call, plan: Plan, { isQuiet = false }: RunOptions): void {
   const hasValues = !isQuiet || call.flags.bool("full");
   call.out(isJson(call) ? jsonLine(planJson(plan)) : linesOf(call, plan.changes, { hasValues }));
   printNotes(call, plan);

@@ -14,7 +14,10 @@ export const keyCount = (count: number): string => `${count} ${count === 1 ? "ke
 export const leaseText = (lease: bigint): string => lease.toString(16).padStart(16, "0");
 
 /** The first few keys, escaped, and how many more there are. */
-function keyList(items: readonly { readonly key: Uint8Array }[], count = items.length): string {
+export function keyList(
+  items: readonly { readonly key: Uint8Array }[],
+  count = items.length,
+): string {
   const names = items.slice(0, namedKeysMax).map(({ key }) => escapeBytes(key));
   return names.join(", ") + (count > names.length ? ` and ${count - names.length} more` : "");
 }

@@ -1,5 +1,6 @@
-import { latin1FromBytes } from "../../base/index.ts";
+import { equalBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
+import { keyCount, keyList } from "./notes.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions, WantedKey } from "./plan.ts";
 import { currentRevision, scan, withPairs } from "./ranges.ts";
@@ -25,9 +26,9 @@ export async function planState(
   options: StateOptions = {},
 ): Promise<Plan> {
   const { replace, at: revision, signal } = options;
-  const wanted = await lastMentions(source);
-  const keys = [...wanted.values()];
   const builder = new PlanBuilder(etcd, replace, options);
+  const wanted = await lastMentions(source, builder);
+  const keys = [...wanted.values()];
   const readable = replace ?? keys[0]?.key;
   if (readable === undefined) return builder.finish(revision ?? 0);
   const at = revision ?? (await currentRevision(etcd, readable));
@@ -66,7 +67,8 @@ export async function planWrites(
     if (!isPermissionDenied(error) || options.ifAbsent === true || options.replace !== undefined)
       throw error;
     const builder = new PlanBuilder(etcd, undefined, options);
-    for (const asked of (await lastMentions(source)).values()) await builder.add(asked, undefined);
+    for (const asked of (await lastMentions(source, builder)).values())
+      await builder.add(asked, undefined);
     builder.warnings.push(
       "you may not read these keys, so their values and leases were not compared",
     );
@@ -74,10 +76,24 @@ export async function planWrites(
   }
 }
 
+/** Warns of keys that a file gives different values. */
 async function lastMentions(
   source: Iterable<WantedKey> | AsyncIterable<WantedKey>,
+  { warnings }: PlanBuilder,
 ): Promise<Map<string, WantedKey>> {
   const wanted = new Map<string, WantedKey>();
-  for await (const asked of source) wanted.set(latin1FromBytes(asked.key), asked);
+  const repeated = new Map<string, WantedKey>();
+  for await (const asked of source) {
+    const name = latin1FromBytes(asked.key);
+    const earlier = wanted.get(name)?.value;
+    if (earlier && asked.value && asked.origin !== undefined && !equalBytes(earlier, asked.value))
+      repeated.set(name, asked);
+    wanted.set(name, asked);
+  }
+  if (repeated.size > 0)
+    warnings.push(
+      `the last of several values counts for ${keyCount(repeated.size)}: ` +
+        keyList([...repeated.values()]),
+    );
   return wanted;
 }

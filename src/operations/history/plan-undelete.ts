@@ -16,6 +16,7 @@ export interface UndeleteOptions extends PlanOptions {
 /**
  * Plans to put the deleted keys of a target back with their last values. For a Kubernetes object that
  * is the last version without a `deletionTimestamp`, because Kubernetes would delete a later one again.
+ * A key that was created again is left out.
  */
 export async function planUndelete(
   etcd: Etcd,
@@ -26,19 +27,21 @@ export async function planUndelete(
   const at = options.at ?? (await currentRevision(etcd, target));
   const until = Math.min(at, options.until ?? at);
   const builder = new PlanBuilder(etcd, target, options);
-  const deletions = new Map<string, { key: Uint8Array; event: DeleteEvent }>();
+  // A key has no event if it was created again.
+  const deletions = new Map<string, { key: Uint8Array; event?: DeleteEvent }>();
   const onCompacted = (oldest: number): void =>
     void builder.warnings.push(`history before revision ${oldest} is compacted`);
   for await (const event of storedEvents(etcd, target, { since, signal, onCompacted })) {
     if (event.modRevision > until) break;
     const name = latin1FromBytes(event.keyBytes);
-    if (event.type === "put") deletions.delete(name);
-    else deletions.set(name, { key: event.keyBytes, event });
+    if (event.type === "delete") deletions.set(name, { key: event.keyBytes, event });
+    else if (deletions.has(name)) deletions.set(name, { key: Uint8Array.from(event.keyBytes) });
   }
   const revisionOf = new Map<string, number>();
   const found = withPairs(etcd, [...deletions.values()], { revision: options.at, signal });
   for await (const [{ key, event }, current] of found) {
-    if (current !== undefined) continue;
+    if (current !== undefined) builder.leaveOut(key, "exists");
+    if (current !== undefined || event === undefined) continue;
     const last = event.previous && (await beforeTermination(etcd, event.previous, signal));
     if (last !== undefined) await builder.add(wantedAs(key, last), undefined);
     else builder.leaveOut(key, event.previous === undefined ? "compacted" : "terminating");

@@ -30,7 +30,7 @@ export type LeftOutReason =
   | "leased"
   /** `exclude` names it. */
   | "excluded"
-  /** It exists, and `ifAbsent` was asked for. */
+  /** It exists, and only absent keys are written: by `planUndelete`, or with `ifAbsent`. */
   | "exists"
   /** The version to bring back is compacted. */
   | "compacted"

@@ -10,6 +10,8 @@ export const undelete = (call: Call): Promise<number | void> =>
     const since = await sinceOf(call, etcd);
     const plan = await planUndelete(etcd, targetOf(call), { ...planOptionsOf(call), since });
     const status = await runPlan(call, etcd, plan);
+    if (plan.leftOut.some(({ reason }) => reason === "exists"))
+      call.err("hint: quorate revert KEY --to REVISION gives an existing key an earlier value\n");
     if (plan.changes.length > 0) return status;
     if (plan.leftOut.length > 0) throw new ExitError(1, "every deleted key was left out");
     await suggestPrefix(call, etcd);
