@@ -1,12 +1,15 @@
+import { readdirSync, realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { nodeTls } from "../node-tls.ts";
-import { readPool } from "./pem-files.ts";
+import { readValidCertificates } from "./pem-files.ts";
 
 let system: string[] | undefined;
 
 /** The system's root certificates, which Go uses when no CA file is given. */
 export function systemPool(): string[] {
   const { getCACertificates, rootCertificates } = nodeTls() as Roots;
-  system ??= getCACertificates?.("system") ?? poolOfFiles(systemPoolFiles());
+  const hasOwnStore = process.platform === "darwin" || process.platform === "win32";
+  system ??= (hasOwnStore ? getCACertificates?.("system") : undefined) ?? unixPool(process.env);
   if (system.length === 0) system = getCACertificates?.("default") ?? [...rootCertificates];
   return system;
 }
@@ -18,8 +21,7 @@ interface Roots {
 }
 
 /** Where Linux distributions keep them (Go's crypto/x509/root_linux.go). */
-const systemPoolFiles = (): string[] => [
-  process.env["SSL_CERT_FILE"] ?? "",
+const systemFiles = [
   "/etc/ssl/certs/ca-certificates.crt",
   "/etc/pki/tls/certs/ca-bundle.crt",
   "/etc/ssl/ca-bundle.pem",
@@ -27,15 +29,29 @@ const systemPoolFiles = (): string[] => [
   "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
   "/etc/ssl/cert.pem",
 ];
+const systemDirectories = ["/etc/ssl/certs", "/etc/pki/tls/certs"];
 
-/** Returns the certificates in the first readable file. */
-export function poolOfFiles(paths: readonly string[]): string[] {
-  for (const path of paths) {
-    try {
-      return readPool(path);
-    } catch {
-      // This path belongs to another distribution.
-    }
+/** Returns the certificates of the first bundle and of all files in the directories, as Go does. */
+export function unixPool({ SSL_CERT_FILE, SSL_CERT_DIR }: NodeJS.ProcessEnv): string[] {
+  const bundle = SSL_CERT_FILE ? [SSL_CERT_FILE] : systemFiles.flatMap(realFile).slice(0, 1);
+  const others = (SSL_CERT_DIR ? SSL_CERT_DIR.split(":") : systemDirectories).flatMap((directory) =>
+    orNone(() => readdirSync(directory)).flatMap((name) => realFile(join(directory, name))),
+  );
+  // Several links lead to each file, and parsing is slow.
+  const files = [...new Set([...bundle, ...others])];
+  return [...new Set(files.flatMap((file) => orNone(() => readValidCertificates(file))))];
+}
+
+/** The real path of a regular file, or none. */
+function realFile(path: string): string[] {
+  return orNone(() => (statSync(path).isFile() ? [realpathSync.native(path)] : []));
+}
+
+/** A path may belong to another distribution, or be unreadable. */
+function orNone(read: () => string[]): string[] {
+  try {
+    return read();
+  } catch {
+    return [];
   }
-  return [];
 }
