@@ -13,7 +13,8 @@ import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { type LogFields, silentLog } from "../../io/host/index.ts";
 import { nodeDisk } from "../../io/host/node/index.ts";
-import { logDirectory, makeDirectories } from "./data-directory.ts";
+import { configFrom, parseFlags } from "../config/index.ts";
+import { logDirectory, makeDirectories, withFallbackDirectory } from "./data-directory.ts";
 
 function folderOf(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-directory-"));
@@ -62,4 +63,27 @@ test("the data directory's parents need not be readable or syncable", (t) => {
     chmodSync(above, 0o700);
   }
   assert.ok(existsSync(join(above, "new/data/member/snap")));
+});
+
+test("a member at the top of the volume is used, and a second one in NAME.etcd is reported", (t) => {
+  const directory = folderOf(t);
+  const dataDirectory = join(directory, "default.etcd");
+  const { lines, log } = keptLog();
+  const chosen = (...flags: string[]): string[] =>
+    [false, true].map((hasConfigFile) => {
+      const config = { ...configFrom(parseFlags(flags, {})), dataDirectory };
+      return withFallbackDirectory(config, { directory, hasConfigFile }, nodeDisk, log)
+        .dataDirectory;
+    });
+  assert.deepEqual(chosen(), [dataDirectory, dataDirectory]);
+  mkdirSync(join(directory, "member"));
+  assert.deepEqual(chosen(), [directory, directory]);
+  assert.deepEqual(chosen("--data-dir", dataDirectory), [dataDirectory, dataDirectory]);
+  assert.equal(lines.length, 0);
+  mkdirSync(join(dataDirectory, "member"), { recursive: true });
+  assert.deepEqual(chosen(), [directory, dataDirectory]);
+  assert.deepEqual(
+    lines.map(([, fields]) => fields["unused-data-dir"]),
+    [dataDirectory, directory],
+  );
 });

@@ -15,16 +15,25 @@ import type { Config } from "../config/index.ts";
 /**
  * The container image names its volume in `QUORATE_FALLBACK_DATA_DIR`. A server that was given no data
  * directory takes that one if it holds a member. `ETCD_DATA_DIR` would conflict with `--data-dir`.
+ * If the default directory holds a member too, a server with a configuration file keeps the default.
  */
 export function withFallbackDirectory(
   config: Config,
-  environment: NodeJS.ProcessEnv,
+  { directory, hasConfigFile }: { directory: string | undefined; hasConfigFile: boolean },
   disk: Disk,
+  log: Log,
 ): Config {
-  const directory = environment["QUORATE_FALLBACK_DATA_DIR"];
-  if (!directory || config.given.has("data-dir")) return config;
-  const holdsMember = disk.stat(join(directory, "member")) !== undefined;
-  return holdsMember ? { ...config, dataDirectory: directory } : config;
+  const holdsMember = (path: string): boolean => disk.stat(join(path, "member")) !== undefined;
+  if (!directory || config.given.has("data-dir") || !holdsMember(directory)) return config;
+  if (!holdsMember(config.dataDirectory)) return { ...config, dataDirectory: directory };
+  const [used, unused] = hasConfigFile
+    ? [config.dataDirectory, directory]
+    : [directory, config.dataDirectory];
+  log.warn("two directories hold a member; set data-dir to choose one", {
+    "data-dir": used,
+    "unused-data-dir": unused,
+  });
+  return { ...config, dataDirectory: used };
 }
 
 /** Logs whether the directory holds a member. Throws if it is unreadable, so it cannot pass for empty. */

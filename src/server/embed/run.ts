@@ -65,9 +65,11 @@ export async function runServer(
     );
   }
   log.info("Running: ", { args: [process.argv[1] ?? "etcd", ...redactArguments(argv)] });
-  // A configuration file overrides all variables.
-  const variables = path === "" ? process.env : {};
-  const config = withDefaultHost(withFallbackDirectory(given, variables, nodeDisk), log);
+  const fallback = {
+    directory: process.env["QUORATE_FALLBACK_DATA_DIR"],
+    hasConfigFile: path !== "",
+  };
+  const config = withDefaultHost(withFallbackDirectory(given, fallback, nodeDisk, log), log);
   warn(config, log);
   try {
     logDirectory(config.dataDirectory, nodeDisk, log);
