@@ -1,6 +1,7 @@
 import { dirname, join } from "node:path";
 import { cacheFolder } from "./cache-folder.ts";
 import { disableDebuggerSignal } from "./debugger.ts";
+import { exitOnSignalsAsProcessOne } from "./process-one.ts";
 
 /** Mirrors `engines` in package.json. */
 export function isSupportedNode(version: string): boolean {
@@ -16,6 +17,7 @@ export function launch(program: string, file: string, run: (cache?: string) => v
     process.exitCode = 1;
     return;
   }
+  exitOnSignalsAsProcessOne();
   disableDebuggerSignal();
   run(cacheFolder(dirname(dirname(file)), process.env));
 }
