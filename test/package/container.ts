@@ -57,7 +57,7 @@ export class Container implements AsyncDisposable {
   }
 
   /** Sends a signal, if one is given, and returns the exit code. */
-  async end(signal?: "TERM" | "KILL"): Promise<unknown> {
+  async end(signal?: "TERM" | "QUIT" | "KILL"): Promise<unknown> {
     if (signal !== undefined) run("runc", ["kill", this.#name, signal], { cwd: "/" });
     return (await this.#closed)[0];
   }

@@ -9,6 +9,7 @@ import {
   mkdtempSync,
   readdirSync,
   rmSync,
+  writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -187,5 +188,41 @@ test(
     await using restored = start({ volumes });
     await restored.logs();
     assert.equal(restored.exec(...etcdctl, "get", "a"), "a\n1\n");
+    await restored.end("TERM");
+
+    writeFileSync(join(backups, "etcd.yml"), "name: default\n");
+    await using configured = start({
+      command: ["etcd", "--config-file=/backups/etcd.yml"],
+      volumes,
+    });
+    await configured.logs();
+    assert.equal(configured.exec(...etcdctl, "get", "a"), "a\n1\n");
+  },
+);
+
+test("any user can use a volume that is mounted below the image's", withContainers, async () => {
+  const command = ["etcd", `--data-dir=${data}/data`];
+  await using pod = start({
+    command,
+    volumes: { [`${data}/data`]: newVolume(1001) },
+    userId: 1001,
+  });
+  await pod.logs();
+  assert.equal(pod.exec(...etcdctl, "put", "a", "1"), "OK\n");
+});
+
+test(
+  "a signal ends process 1 also where the program has no handler for it",
+  withContainers,
+  async () => {
+    await using gateway = start({ command: ["etcd", "gateway", "start"], volumes: {} });
+    await gateway.logs("ready to proxy client requests");
+    assert.equal(await gateway.end("TERM"), 143);
+    await using viewer = start({ command: ["quorate", "console"], volumes: {} });
+    await viewer.logs("http://");
+    assert.equal(await viewer.end("TERM"), 143);
+    await using server = start({ volumes: { [data]: newVolume() } });
+    await server.logs();
+    assert.equal(await server.end("QUIT"), 131);
   },
 );

@@ -43,9 +43,10 @@ export function writeImage({ files, arch, manifest, archive }) {
     fillTree(tree, files, Object.keys(manifest.bin));
     const layers = [join(work, "files.tar.gz"), join(work, "data.tar.gz")];
     tar(layers[0], tree, ["."]);
-    // Root without capabilities and the unprivileged user can both write to a new volume.
+    // Root without capabilities and the unprivileged user can both write to a new volume. Every other user
+    // must be able to reach a volume that is mounted below it.
     mkdirSync(join(work, dataFolder), { recursive: true });
-    chmodSync(join(work, dataFolder), 0o770);
+    chmodSync(join(work, dataFolder), 0o775);
     tar(layers[1], work, [dataFolder], user.id);
     const layout = join(work, "layout");
     writeLayout(layout, layers, { arch, manifest });
