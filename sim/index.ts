@@ -5,5 +5,5 @@ export type { Request } from "./load/request.ts";
 export { Loop, runEvent } from "./loop.ts";
 export { founderOf, type MemberScope, SimMember } from "./member/member.ts";
 export { ByteNetwork } from "./network/rafthttp/network.ts";
-export { byteTransport, type TransportPlace } from "./network/rafthttp/transport.ts";
+export { byteTransport, type TransportDeps } from "./network/rafthttp/transport.ts";
 export { type BytesPlan, faultlessNetwork, type Plan, seedFor } from "./plan.ts";

@@ -109,7 +109,7 @@ export class World implements Stage {
         connect: this.plan.bytes && ((place) => connectByBytes(this, place)),
         beforeCut: (cut) => {
           this.checks.observe(cut.witness);
-          this.#tell(cut);
+          this.#reportApplied(cut);
         },
         reach: (from, to) => {
           const peer = this.members.find((other) => other.id === to);
@@ -177,7 +177,7 @@ export class World implements Stage {
     const how = options.power ? "loses power" : "is killed";
     this.trace.line(this.loop.nowUs, member.name, how);
     // Entries applied in the member's last event may already be on its disk.
-    this.#tell(member);
+    this.#reportApplied(member);
     member.kill(options);
     this.network.hostDied(member.name, options.power);
     this.#afterDeath(member);
@@ -230,7 +230,7 @@ export class World implements Stage {
     const { server, booted, witness } = member;
     if (server === undefined || booted === undefined) return;
     this.checks.observe(witness);
-    this.#tell(member);
+    this.#reportApplied(member);
     this.oracle.checkStore(member.name, member.stateIndex, server);
     this.clients.settle(member);
     this.finalClients?.settle(member);
@@ -245,7 +245,7 @@ export class World implements Stage {
   }
 
   /** Tells the oracle what a member has applied since the last time. */
-  #tell(member: SimMember): void {
+  #reportApplied(member: SimMember): void {
     const { server, booted } = member;
     if (server === undefined || booted === undefined) return;
     const { appliedIndex } = server.member;

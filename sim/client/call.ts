@@ -7,7 +7,13 @@ import type {
   CallStatus,
   ClientCall,
 } from "../../src/io/grpc-client/index.ts";
-import type { MethodHandler, RequestSink, ServerCall, Status } from "../../src/io/grpc/index.ts";
+import {
+  InProcessCall,
+  type MethodHandler,
+  type RequestSink,
+  type ServerCall,
+  type Status,
+} from "../../src/io/grpc/index.ts";
 
 export interface Route {
   readonly handler: MethodHandler;
@@ -18,12 +24,10 @@ export interface Route {
   readonly ended: () => void;
 }
 
-type ServerEnd = Omit<ServerCall, "ended"> & { ended: boolean };
-
 export class SimCall implements ClientCall {
   readonly #events: CallEvents;
   readonly #route: Route;
-  readonly #server: ServerEnd;
+  readonly #server: InProcessCall;
   #sink: RequestSink | undefined;
   #hasEnded = false;
 
@@ -66,10 +70,7 @@ export class SimCall implements ClientCall {
 
   /** Ends the call for the client now. The member still gets the requests that were sent. */
   fail(status: CallStatus): void {
-    this.#atServer(() => {
-      this.#server.ended = true;
-      this.#server.onCancel?.("reset");
-    });
+    this.#atServer(() => this.#server.cancel());
     this.#end(status);
   }
 
@@ -86,36 +87,20 @@ export class SimCall implements ClientCall {
     this.#events.onEnd({ code, message });
   }
 
-  #serverEnd({ path, metadata = {} }: CallRequest): ServerEnd {
+  #serverEnd({ path, metadata = {} }: CallRequest): InProcessCall {
     const getAll = (name: string): string[] => [metadata[name] ?? []].flat();
-    const call: ServerEnd = {
+    return new InProcessCall({
       path,
       metadata: { getAll, get: (name) => getAll(name)[0], getBinary: () => undefined },
-      deadlineMs: undefined,
       peer: { address: "client", commonName: undefined },
-      ended: false,
-      bufferedBytes: 0,
-      onCancel: undefined,
-      onDrain: undefined,
-      context: undefined,
-      pause: () => {},
-      resume: () => {},
-      reply: (message) => {
-        call.send(message);
-        call.end({ code: Code.OK, message: "" });
-      },
-      send: (message) => {
+      onMessage: (message) => {
         const bytes = ownBytes(message);
         this.#route.toClient(() => {
           if (!this.#hasEnded) this.#events.onMessage(bytes);
         });
         return true;
       },
-      end: (status) => {
-        call.ended = true;
-        this.#route.toClient(() => this.#end(status));
-      },
-    };
-    return call;
+      onEnd: (status) => this.#route.toClient(() => this.#end(status)),
+    });
   }
 }

@@ -28,9 +28,9 @@ export function lookAtPromptness(
   // Notifications can be two intervals apart if an event was sent in the first. An interval has up
   // to 10% jitter, and ends only at the member's next turn.
   const longestMs = slowestClock * (1.1 * Math.max(100, intervalMs) + heartbeatMs);
-  const patienceMs = 2 * longestMs + progressSlackMs;
+  const waitMsMax = 2 * longestMs + progressSlackMs;
   hold(
-    silent === undefined || nowMs - silent <= patienceMs,
+    silent === undefined || nowMs - silent <= waitMsMax,
     "W13 progress on idle",
     () => `${watcher.name} has heard nothing since ${silent} ms`,
   );

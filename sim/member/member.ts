@@ -16,7 +16,7 @@ import {
   type PeerTransport,
   EtcdMember,
 } from "../../src/server/member/index.ts";
-import { initialMembers } from "../../src/server/member/start/initial-cluster.ts";
+import { initialMembers } from "../../src/io/initial-cluster/index.ts";
 import { SimClock } from "./clock.ts";
 import { simCredentials } from "./credentials.ts";
 import { SimDatabase } from "./database.ts";
@@ -35,7 +35,7 @@ import { drainSoon, type Loop, Process } from "../loop.ts";
 import type { Endpoint } from "../network/network.ts";
 import { type Plan, seedFor } from "../plan.ts";
 import type { RaftChecks, RaftWitness } from "../judge/raft-checks.ts";
-import type { TransportPlace } from "../network/rafthttp/transport.ts";
+import type { TransportDeps } from "../network/rafthttp/transport.ts";
 import { type DatabaseCarrier, Reception, SimTransport } from "../network/transport.ts";
 import type { Trace } from "../judge/trace.ts";
 import { PowerLoss, Violation } from "../judge/violation.ts";
@@ -52,7 +52,7 @@ export interface MemberScope {
   /** Required unless the plan uses byte streams. */
   readonly carrier?: DatabaseCarrier;
   /** Creates the real transport if the plan uses byte streams. */
-  readonly connect?: ((place: TransportPlace) => PeerTransport) | undefined;
+  readonly connect?: ((place: TransportDeps) => PeerTransport) | undefined;
   /** Called before the log drops entries, so that the applied ones can be reported to the oracle. */
   readonly beforeCut: (member: SimMember) => void;
   /** The member with this id, if it runs and `from` can reach it. */
@@ -220,7 +220,7 @@ export class SimMember implements Endpoint {
     if (process.isDead) return;
     this.#restoredIndex = database?.consistentIndex ?? 0;
     const booted = healer?.checkBooted(found, this.#restoredIndex) ?? found;
-    this.#tellBeforeCuts(booted.storage);
+    this.#reportBeforeCompaction(booted.storage);
     const server = this.#makeServer(booted, database, clock, process);
     if (process.isDead) return;
     if (this.healing.takeCleared()) checks.cleared(this.witness);
@@ -249,7 +249,7 @@ export class SimMember implements Endpoint {
   }
 
   /** One event can apply entries and compact them away, so the oracle must see them first. */
-  #tellBeforeCuts(storage: MemoryStorage): void {
+  #reportBeforeCompaction(storage: MemoryStorage): void {
     const { beforeCut } = this.#scope;
     const compact = storage.compact.bind(storage);
     const applySnapshot = storage.applySnapshot.bind(storage);
@@ -328,7 +328,7 @@ export class SimMember implements Endpoint {
     });
   }
 
-  #connect(place: Omit<TransportPlace, "member" | "snapshotter">): PeerTransport {
+  #connect(place: Omit<TransportDeps, "member" | "snapshotter">): PeerTransport {
     const { connect, carrier } = this.#scope;
     const whole = { ...place, member: this, snapshotter: this.#snapshotter };
     return connect?.(whole) ?? new SimTransport(this, carrier!, place.port);

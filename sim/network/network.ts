@@ -19,7 +19,7 @@ const queueMax = 4096;
 const parts = 1_000_000;
 /** A refused connection fails quickly. A silent one fails after a timeout. */
 const carryLostUs = 50_000;
-const carryPatienceUs = 5_000_000;
+const carryTimeoutUs = 5_000_000;
 
 interface Stream {
   lastArrivalUs: number;
@@ -138,8 +138,8 @@ export class Network {
   ): void {
     const { from, to, sender } = link;
     let isOver = false;
-    const give = (patienceUs: number): void => {
-      this.#loop.after(patienceUs, sender, "database lost", () => {
+    const give = (timeoutUs: number): void => {
+      this.#loop.after(timeoutUs, sender, "database lost", () => {
         if (!isOver) lost();
         isOver = true;
       });
@@ -154,7 +154,7 @@ export class Network {
       arrive();
     };
     this.#loop.at(atUs, process, "database", come);
-    give(atUs - this.#loop.nowUs + carryPatienceUs);
+    give(atUs - this.#loop.nowUs + carryTimeoutUs);
   }
 
   #deliverAt(

@@ -14,13 +14,13 @@ import { refuseForeign, UnusableFileError } from "./foreign-file.ts";
 /** The pause between attempts to get the lock; bbolt uses the same. */
 const lockRetryMs = 50;
 
-export interface LockPatience {
+export interface LockOptions {
   /** How long to wait for the file's lock. Default: 10 s. 0 waits forever. */
   readonly lockTimeoutMs?: number | undefined;
 }
 
 export type DatabaseFileOptions = Pick<DatabaseOptions, "disk" | "path" | "readOnly" | "isLocked"> &
-  LockPatience;
+  LockOptions;
 
 /** Throws DiskError or UnusableFileError; it never creates a missing file. */
 export async function openDatabase(options: DatabaseFileOptions): Promise<Database> {
@@ -30,7 +30,7 @@ export async function openDatabase(options: DatabaseFileOptions): Promise<Databa
 
 /** Like `openDatabase`, with etcd's buckets. */
 export async function openBackend(
-  options: Omit<BackendOptions, "onFailure"> & LockPatience,
+  options: Omit<BackendOptions, "onFailure"> & LockOptions,
 ): Promise<FileBackend> {
   refuseForeign(options.disk, options.path);
   // A failed commit is reported to its caller, and damage throws at the read.
@@ -61,7 +61,7 @@ const problemOf = (error: Error): string =>
   error.message.slice(error.message.lastIndexOf(": ") + 2);
 
 async function whenUnlocked<Opened>(
-  { path, lockTimeoutMs = 10_000 }: LockPatience & { readonly path: string },
+  { path, lockTimeoutMs = 10_000 }: LockOptions & { readonly path: string },
   open: () => Opened,
 ): Promise<Opened> {
   const startedMs = performance.now();

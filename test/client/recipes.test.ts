@@ -14,9 +14,8 @@ const page = "test-your-program.md";
 const project = new UserProject();
 after(() => project[Symbol.dispose]());
 
-/** Fetching Jest and Maven's plugins takes longer than all other recipes together. */
+/** Set by `npm run test:long`. Fetching Jest and Maven's plugins takes longer than all other recipes. */
 const runsAll = process.env["QUORATE_RECIPES"] === "all";
-const notRun = "runs with QUORATE_RECIPES=all";
 
 const node = process.execPath;
 const withServer = [project.program("quorate"), "test-server", "--"];
@@ -48,16 +47,17 @@ test("the recipe for Vitest passes", async () => {
   assert.match(await output(node, ...command), /Tests +2 passed/);
 });
 
-test("the recipe for Jest passes", async (t) => {
-  if (!runsAll) return t.diagnostic(notRun);
-  project.paste(page, "jest.test.js");
-  const jest = join(npmTool("jest", "30.5.2"), "bin/jest.js");
-  const printed = await output(node, jest, `--testTimeout=${patienceMs}`, "jest.test.js");
-  assert.match(printed, /Tests: +1 passed/);
-});
+if (runsAll) {
+  test("the recipe for Jest passes", async () => {
+    project.paste(page, "jest.test.js");
+    const jest = join(npmTool("jest", "30.5.2"), "bin/jest.js");
+    const printed = await output(node, jest, `--testTimeout=${patienceMs}`, "jest.test.js");
+    assert.match(printed, /Tests: +1 passed/);
+  });
+}
 
 test("the recipe for pytest passes", async (t) => {
-  if (!works("python3", "-c", "import pip, pytest")) return t.diagnostic("pytest is missing");
+  if (!works("python3", "-c", "import pip, pytest")) return t.skip("pytest is missing");
   project.paste(page, "test_lease.py");
   await output(
     "python3",
@@ -72,19 +72,20 @@ test("the recipe for pytest passes", async (t) => {
   assert.match(await output("PYTHONPATH=python", ...withServer, ...pytest), / 1 passed/);
 });
 
-test("the recipe for JUnit passes", async (t) => {
-  if (!runsAll) return t.diagnostic(notRun);
-  if (!works("mvn", "--version")) return t.diagnostic("Maven is missing");
-  project.paste(page, "EtcdTest.java", "src/test/java");
-  cpSync(join(import.meta.dirname, "junit-pom.xml"), join(project.folder, "pom.xml"));
-  const quickJava =
-    "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 " + (process.env["JAVA_TOOL_OPTIONS"] ?? "");
-  const printed = await output(quickJava, ...withServer, "mvn", "-B", "-ntp", "test");
-  assert.match(printed, /Tests run: 1, Failures: 0, Errors: 0, Skipped: 0/);
-});
+if (runsAll) {
+  test("the recipe for JUnit passes", async (t) => {
+    if (!works("mvn", "--version")) return t.skip("Maven is missing");
+    project.paste(page, "EtcdTest.java", "src/test/java");
+    cpSync(join(import.meta.dirname, "junit-pom.xml"), join(project.folder, "pom.xml"));
+    const quickJava =
+      "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 " + (process.env["JAVA_TOOL_OPTIONS"] ?? "");
+    const printed = await output(quickJava, ...withServer, "mvn", "-B", "-ntp", "test");
+    assert.match(printed, /Tests run: 1, Failures: 0, Errors: 0, Skipped: 0/);
+  });
+}
 
 test("the recipe for Go passes", async (t) => {
-  if (!works("go", "version")) return t.diagnostic("Go is missing");
+  if (!works("go", "version")) return t.skip("Go is missing");
   project.paste(page, "etcd_test.go");
   // With the modules and flags of the peers, Go finds the client compiled in its cache.
   for (const file of ["go.mod", "go.sum"]) {

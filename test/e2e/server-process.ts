@@ -26,13 +26,13 @@ export interface ServerOptions {
   environment?: Readonly<Record<string, string>>;
   readyMilliseconds?: number;
   /** Its place in a cluster of several; alone when undefined. */
-  place?: Place;
+  place?: MemberAddress;
   /** Fills the data directory before the first start: a restored snapshot, say. */
   prepare?: (server: ServerProcess) => Promise<void>;
 }
 
 /** Where a member of a cluster is found. */
-export interface Place {
+export interface MemberAddress {
   name: string;
   /** For clients and for members. */
   ports: readonly [number, number];

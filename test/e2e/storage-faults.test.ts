@@ -26,7 +26,7 @@ function whyNot(): string | undefined {
 }
 
 /** One member whose process is begun again and again on one directory. */
-class Patient {
+class TracedMember {
   readonly #home = mkdtempSync(join(tmpdir(), "quorate-faults-"));
   readonly data = join(this.#home, "data");
   readonly traceFile = join(this.#home, "trace");
@@ -139,9 +139,9 @@ class Patient {
   }
 }
 
-async function patientFor(t: TestContext): Promise<Patient | undefined> {
+async function tracedMemberFor(t: TestContext): Promise<TracedMember | undefined> {
   const reason = whyNot();
-  if (reason === undefined) return new Patient(await freePorts(2));
+  if (reason === undefined) return new TracedMember(await freePorts(2));
   t.skip(reason);
   return undefined;
 }
@@ -153,52 +153,52 @@ const places = (few: readonly number[], last: number): readonly number[] =>
     : Array.from({ length: last }, (_, at) => at + 1).filter((at) => at >= from && at <= to);
 
 test("killed at any storage system call, the next start has all that was acknowledged", async (t) => {
-  const patient = await patientFor(t);
-  if (patient === undefined) return;
+  const traced = await tracedMemberFor(t);
+  if (traced === undefined) return;
   try {
     for (const when of places([1, 6, 11, 16, 26, 40, 90, 200], 500)) {
       // Every fifth begins with nothing on disk.
-      if (when % 5 === 1) startAnew(patient);
-      await patient.begin(`inject=${calls}:signal=KILL:when=${when}`);
-      await patient.load(3 * when + 20);
-      if (!patient.isOver) await patient.kill();
-      assert.ok(await patient.begin(), `it starts again after call ${when}: ${patient.logEnd}`);
-      await patient.verify();
-      await patient.load(2);
-      await patient.kill();
+      if (when % 5 === 1) startAnew(traced);
+      await traced.begin(`inject=${calls}:signal=KILL:when=${when}`);
+      await traced.load(3 * when + 20);
+      if (!traced.isOver) await traced.kill();
+      assert.ok(await traced.begin(), `it starts again after call ${when}: ${traced.logEnd}`);
+      await traced.verify();
+      await traced.load(2);
+      await traced.kill();
     }
-    await inspectDatabase(databaseOf(patient.data));
+    await inspectDatabase(databaseOf(traced.data));
   } finally {
-    await patient.dispose();
+    await traced.dispose();
   }
 });
 
-function startAnew(patient: Patient): void {
-  rmSync(patient.data, { recursive: true, force: true });
-  patient.acknowledged = 0;
+function startAnew(traced: TracedMember): void {
+  rmSync(traced.data, { recursive: true, force: true });
+  traced.acknowledged = 0;
 }
 
 test("a sync that fails ends the member, and nothing is acknowledged after it", async (t) => {
-  const patient = await patientFor(t);
-  if (patient === undefined) return;
+  const traced = await tracedMemberFor(t);
+  if (traced === undefined) return;
   try {
     for (const when of places([1, 3, 20, 60], 100)) {
-      await patient.begin(`inject=fdatasync:error=EIO:when=${when}`);
-      await patient.load(400);
-      await patient.over(`sync ${when}`);
-      assert.ok((patient.exitCode ?? 0) > 0, `sync ${when}: exit code ${patient.exitCode}`);
-      const failed: RegExpMatchArray | null = readFileSync(patient.traceFile, "utf8").match(
+      await traced.begin(`inject=fdatasync:error=EIO:when=${when}`);
+      await traced.load(400);
+      await traced.over(`sync ${when}`);
+      assert.ok((traced.exitCode ?? 0) > 0, `sync ${when}: exit code ${traced.exitCode}`);
+      const failed: RegExpMatchArray | null = readFileSync(traced.traceFile, "utf8").match(
         // Or "<... fdatasync resumed>", when calls of several threads cross.
         /^\d+ +(\d+\.\d+) .*fdatasync.*INJECTED/m,
       );
       assert.ok(failed !== null, `sync ${when} failed`);
       const failedMs: number = Number(failed[1]) * 1000;
-      assert.ok(patient.lastBeganMs < failedMs + graceMilliseconds, "no put went through later");
-      assert.ok(await patient.begin(), `it starts again after sync ${when}: ${patient.logEnd}`);
-      await patient.verify();
-      await patient.kill();
+      assert.ok(traced.lastBeganMs < failedMs + graceMilliseconds, "no put went through later");
+      assert.ok(await traced.begin(), `it starts again after sync ${when}: ${traced.logEnd}`);
+      await traced.verify();
+      await traced.kill();
     }
   } finally {
-    await patient.dispose();
+    await traced.dispose();
   }
 });

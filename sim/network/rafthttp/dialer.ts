@@ -17,7 +17,7 @@ import type { Reports } from "./checks.ts";
 import type { ByteNetwork } from "./network.ts";
 import { headBytes, HttpParser } from "./parser.ts";
 
-export interface DialerPlace {
+export interface DialerDeps {
   readonly network: ByteNetwork;
   readonly place: number;
   readonly process: Process;
@@ -29,11 +29,11 @@ export interface DialerPlace {
 const idleTimeoutMs = 4000;
 
 export class SimPeerDialer implements PeerDialer {
-  readonly place: DialerPlace;
+  readonly place: DialerDeps;
   readonly #idle = new Map<string, ClientConnection[]>();
   readonly #all = new Set<ClientConnection>();
 
-  constructor(place: DialerPlace) {
+  constructor(place: DialerDeps) {
     this.place = place;
   }
 

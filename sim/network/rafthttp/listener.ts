@@ -10,7 +10,7 @@ import type { Reports } from "./checks.ts";
 import type { ByteEnd } from "./end.ts";
 import { chunkEnd, chunkHead, headBytes, type HttpHead, HttpParser, lastChunk } from "./parser.ts";
 
-export interface ListenerPlace {
+export interface ListenerDeps {
   readonly loop: Loop;
   readonly process: Process;
   readonly handle: (request: PeerRequest, response: PeerResponse) => void;
@@ -19,14 +19,14 @@ export interface ListenerPlace {
 
 /** One connection that another member has dialled. */
 export class ServerConnection {
-  readonly place: ListenerPlace;
+  readonly place: ListenerDeps;
   readonly end: ByteEnd;
   readonly #parser: HttpParser;
   #request: SimPeerRequest | undefined;
   #response: SimPeerResponse | undefined;
   #isGone = false;
 
-  constructor(place: ListenerPlace, end: ByteEnd) {
+  constructor(place: ListenerDeps, end: ByteEnd) {
     this.place = place;
     this.end = end;
     this.#parser = new HttpParser({

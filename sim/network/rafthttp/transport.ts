@@ -18,7 +18,7 @@ import { SimPeerDialer } from "./dialer.ts";
 import { ServerConnection } from "./listener.ts";
 import type { ByteNetwork } from "./network.ts";
 
-export interface TransportPlace {
+export interface TransportDeps {
   readonly member: LinkedMember;
   readonly process: Process;
   readonly clock: SimClock;
@@ -39,7 +39,7 @@ export interface ByteWorld {
 }
 
 /** Creates the transport for one start of a member. It listens and dials on the member's host. */
-export function byteTransport(world: ByteWorld, place: TransportPlace): Transport {
+export function byteTransport(world: ByteWorld, place: TransportDeps): Transport {
   const { network, electionMs } = world;
   const { member, process, clock, booted, snapshotter, port } = place;
   const { name, index } = member;

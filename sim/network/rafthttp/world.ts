@@ -2,11 +2,11 @@
 
 import type { PeerTransport } from "../../../src/server/member/index.ts";
 import { ByteNetwork } from "./network.ts";
-import { byteTransport, type TransportPlace } from "./transport.ts";
+import { byteTransport, type TransportDeps } from "./transport.ts";
 import { messageText } from "../../judge/trace.ts";
 import type { Stage } from "../../stage.ts";
 
-export function connectByBytes(world: Stage, place: TransportPlace): PeerTransport {
+export function connectByBytes(world: Stage, place: TransportDeps): PeerTransport {
   const { network, byteChecks, checks, plan, trace, loop } = world;
   if (!(network instanceof ByteNetwork)) throw new Error("the plan has bytes");
   return byteTransport(

@@ -1,5 +1,5 @@
 // ctl/etcdutl: the tool for the files of stopped members. Commands, flags, texts and exit codes match
-// Go's etcdutl. Inspecting a file never changes it. The room `offline` does the work.
+// Go's etcdutl. Inspecting a file never changes it. The module `offline` does the work.
 import { runProgram } from "../command-line/index.ts";
 import { standardOutput } from "../printing/index.ts";
 import { program } from "./program.ts";

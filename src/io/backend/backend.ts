@@ -8,7 +8,7 @@ import {
   deleted,
   type Prefetch,
 } from "../bbolt/index.ts";
-import { DiskError, type Failpoint, hasNoRoom } from "../host/index.ts";
+import { DiskError, type Failpoint, isOutOfSpace } from "../host/index.ts";
 import type { BackendOptions } from "./backend-options.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
@@ -454,7 +454,7 @@ export class FileBackend implements Backend {
 
   /** On a full disk nothing has changed, so the batch is retried. Any other error is fatal. */
   #onRefused(error: Error): void {
-    const isFull = hasNoRoom(error);
+    const isFull = isOutOfSpace(error);
     if (isFull && this.#database.stage === "idle") {
       this.#fullError = error;
       this.#retryAtMs = this.#nowMs + retryMs;

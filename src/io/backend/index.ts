@@ -7,3 +7,9 @@ export { type Done, FileBackend } from "./backend.ts";
 export { defragmentNow, type Defragmented } from "./defrag.ts";
 export { IndexFile } from "./index-file.ts";
 export { packedFillOf } from "./schema.ts";
+export {
+  type DatabaseSize,
+  defragmentedFields,
+  defragmentingFields,
+  sizeFields,
+} from "./size-fields.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
 import { seededRandom } from "../../base/index.ts";
-import type { Clock } from "../host/index.ts";
 import { HeaderField, RequestHead } from "../http2/index.ts";
 import { readCallHead } from "./call-head.ts";
 import { type Deadlined, DeadlineWheel } from "./deadline-wheel.ts";
@@ -238,36 +238,10 @@ test("a length is believed only as its bytes come", () => {
   assert.equal(reader.missing, 0xffff_ffff - 3);
 });
 
-/** A clock that moves by hand. */
-class HandClock implements Clock {
-  #nowMs = 0;
-  #timers: { at: number; fn: () => void }[] = [];
-  nowMs = (): number => this.#nowMs;
-  wallMs = (): number => this.#nowMs;
-  soon = (fn: () => void): void => fn();
-  later = (fn: () => void): void => fn();
-  after = (ms: number, fn: () => void): (() => void) => {
-    const timer = { at: this.#nowMs + ms, fn };
-    this.#timers.push(timer);
-    return () => {
-      this.#timers = this.#timers.filter((other) => other !== timer);
-    };
-  };
-  get timers(): number {
-    return this.#timers.length;
-  }
-  advance(ms: number): void {
-    this.#nowMs += ms;
-    const due = this.#timers.filter(({ at }) => at <= this.#nowMs);
-    this.#timers = this.#timers.filter(({ at }) => at > this.#nowMs);
-    for (const { fn } of due) fn();
-  }
-}
-
 test("deadlines expire once, never early, and at most two slots late", () => {
   const seed = 23;
   const random = seededRandom(seed);
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const wheel = new DeadlineWheel(clock);
   const live = new Set<Deadlined>();
   for (let step = 0; step < 4000; step++) {
@@ -293,11 +267,11 @@ test("deadlines expire once, never early, and at most two slots late", () => {
     }
     clock.advance(random.below(8));
     assert.equal(wheel.size, live.size, `seed ${seed}`);
-    assert.ok(clock.timers <= 1, "one timer for all");
+    assert.ok(clock.timerCount <= 1, "one timer for all");
   }
   for (let at = 0; at < 70_000 / 5; at++) clock.advance(5);
   assert.equal(live.size, 0);
-  assert.equal(clock.timers, 0, "no deadline, no timer");
+  assert.equal(clock.timerCount, 0, "no deadline, no timer");
 
   function drop(entry: Deadlined): void {
     live.delete(entry);

@@ -4,6 +4,7 @@
 // no service and never compresses answers.
 export type { CallCounts, CallStats, Gunzip, SlowCalls } from "./call-host.ts";
 export { unknownMethod as unknownMethodStatus } from "./call-head.ts";
+export { InProcessCall } from "./in-process-call.ts";
 export type { Metadata } from "./metadata.ts";
 export type {
   CallUsage,

@@ -46,5 +46,5 @@ export const isDiskError = (error: unknown, code: string): boolean =>
   error instanceof DiskError && error.code === code;
 
 /** Whether the disk is full or this user's quota is used up. */
-export const hasNoRoom = (error: unknown): boolean =>
+export const isOutOfSpace = (error: unknown): boolean =>
   isDiskError(error, "ENOSPC") || isDiskError(error, "EDQUOT");

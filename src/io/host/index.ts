@@ -16,7 +16,7 @@ export {
   unlinkIfThere,
   writeWholeFile,
 } from "./disk.ts";
-export { DiskError, hasNoRoom, isDiskError } from "./disk-error.ts";
+export { DiskError, isOutOfSpace, isDiskError } from "./disk-error.ts";
 export { behind, type Failpoint } from "./failpoint.ts";
 export { Fence } from "./fence.ts";
 export type { Host } from "./host.ts";

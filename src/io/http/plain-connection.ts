@@ -22,7 +22,7 @@ export type PlainListener = (
 const piecesMax = 8;
 const headEnd = Buffer.from("\r\n\r\n");
 
-interface Parts {
+interface Deps {
   readonly socket: Socket;
   readonly remoteAddress: string;
   readonly listener: PlainListener;
@@ -31,20 +31,20 @@ interface Parts {
 }
 
 export class PlainConnection {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   #unread: Buffer | undefined;
   #pieces = 0;
   #last: { readonly head: Buffer; readonly request: PlainRequest } | undefined;
   #isAnswering = false;
   #answer: PlainAnswer | undefined;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: Deps) {
+    this.#deps = deps;
   }
 
   /** `first` are the bytes that were read already. */
   start(first: Uint8Array): void {
-    const { socket } = this.#parts;
+    const { socket } = this.#deps;
     socket.on("drain", () => this.#answer?.onDrain?.());
     socket.on("close", () => this.#answer?.onGone?.());
     socket.on("data", this.#onData);
@@ -56,11 +56,11 @@ export class PlainConnection {
     this.#unread = unread;
     this.#pieces++;
     if (!this.#isAnswering) return this.#serve(unread);
-    if (this.#pieces >= piecesMax || unread.length > plainBodyBytesMax) this.#parts.socket.pause();
+    if (this.#pieces >= piecesMax || unread.length > plainBodyBytesMax) this.#deps.socket.pause();
   };
 
   #serve(bytes: Buffer): void {
-    const { socket, listener } = this.#parts;
+    const { socket, listener } = this.#deps;
     // Node's server knows how to hold back a client that does not read its answers.
     if (socket.writableNeedDrain || !this.#readHead(bytes)) return this.#handOver();
     const { head, request } = this.#last!;
@@ -83,7 +83,7 @@ export class PlainConnection {
     if (end < 0 || end > plainHeadBytesMax) return false;
     const parsed = plainHeadOf(bytes.toString("latin1", 0, end));
     if (parsed === undefined) return false;
-    const { socket, remoteAddress } = this.#parts;
+    const { socket, remoteAddress } = this.#deps;
     const head = Buffer.from(bytes.subarray(0, end + headEnd.length));
     this.#last = { head, request: { ...parsed, socket, remoteAddress } };
     return true;
@@ -97,7 +97,7 @@ export class PlainConnection {
   };
 
   #handOver(unread = this.#unread): void {
-    const { socket, handOver } = this.#parts;
+    const { socket, handOver } = this.#deps;
     this.#unread = undefined;
     socket.off("data", this.#onData);
     if (!socket.readable) return;

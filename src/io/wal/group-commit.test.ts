@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
 import { diskHost } from "../../../sim/disk/disk-host.ts";
-import { HandClock } from "../../server/member/member.fixture.ts";
 import type { Disk } from "../host/index.ts";
 import { createWal } from "./index.ts";
 
 /** The longest wait of writers that come back 1 ms after each answer, once they have settled. */
 function longestWaitMs(writers: number, syncMs: number): number {
   const host = diskHost();
-  const clock = new HandClock();
+  const clock = new ManualClock();
   host.disk.mkdir("/member");
   const open = host.disk.open.bind(host.disk);
   const slowOpen: Disk["open"] = (...args) =>

@@ -1,7 +1,7 @@
 // Writes encoded records to the segments. One write and sync runs at a time, and records that arrive
 // meanwhile share the next.
 import { assert, formatDuration, errorText } from "../../base/index.ts";
-import { type Cancel, type DiskFile, hasNoRoom, type Synced } from "../host/index.ts";
+import { type Cancel, type DiskFile, isOutOfSpace, type Synced } from "../host/index.ts";
 import { GroupCommit } from "./group-commit.ts";
 import { RecordEncoder } from "./record-encoder.ts";
 import { segmentBytesDefault } from "./record.ts";
@@ -222,7 +222,7 @@ export class LogWriter {
   /** A partial write can be repeated with the same bytes. Only a sync must never be retried. */
   #mayWait(error: unknown): boolean {
     if (this.#options.waitsForSpace !== true || this.#closing !== undefined) return false;
-    return hasNoRoom(error);
+    return isOutOfSpace(error);
   }
 
   #waitForSpace(waiting: Synced[], sealed: SealedBatch | undefined, error: unknown): void {
@@ -390,7 +390,7 @@ export class LogWriter {
     try {
       this.#spare.prepare();
     } catch (error) {
-      if (this.#options.waitsForSpace !== true || !hasNoRoom(error)) throw error;
+      if (this.#options.waitsForSpace !== true || !isOutOfSpace(error)) throw error;
     }
   }
 

@@ -7,7 +7,7 @@ import {
   type Disk,
   DiskError,
   type DiskFile,
-  hasNoRoom,
+  isOutOfSpace,
   unlinkIfThere,
 } from "../host/index.ts";
 
@@ -99,7 +99,7 @@ export class SyncedMark {
       this.#isSyncing = false;
       if (error === undefined || this.#isOver) return;
       this.#giveUp();
-      if (!hasNoRoom(error)) this.#onError(error);
+      if (!isOutOfSpace(error)) this.#onError(error);
     });
   }
 

@@ -1,14 +1,14 @@
 // HashKV of a database file, as its members would answer it (etcdutl's hashkv).
 import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import type { Disk } from "../../io/host/index.ts";
-import { type LockPatience, named, openBackend } from "../database-file.ts";
+import { type LockOptions, named, openBackend } from "../database-file.ts";
 
 /**
  * The hash of all records up to `revision`, 0 being the newest one. The file stays as it is. Throws
  * DiskError, UnusableFileError, and EtcdError for a revision that is compacted or in the future.
  */
 export async function hashFile(
-  file: { readonly disk: Disk; readonly path: string; readonly revision: number } & LockPatience,
+  file: { readonly disk: Disk; readonly path: string; readonly revision: number } & LockOptions,
 ): Promise<KeyValueHash> {
   const backend = await openBackend({ ...file, readOnly: true });
   try {

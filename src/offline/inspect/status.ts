@@ -18,7 +18,7 @@ import {
 } from "../../core/mvcc/index.ts";
 import type { Database, View } from "../../io/bbolt/index.ts";
 import type { Disk } from "../../io/host/index.ts";
-import { type LockPatience, named, openDatabase } from "../database-file.ts";
+import { type LockOptions, named, openDatabase } from "../database-file.ts";
 import { UnusableFileError } from "../foreign-file.ts";
 import { refuseUnsound } from "../soundness.ts";
 
@@ -37,7 +37,7 @@ export interface SnapshotStatus {
 
 /** Checks the file's pages first. Throws DiskError or UnusableFileError; the file stays as it is. */
 export async function snapshotStatus(
-  file: { readonly disk: Disk; readonly path: string } & LockPatience,
+  file: { readonly disk: Disk; readonly path: string } & LockOptions,
 ): Promise<SnapshotStatus> {
   const database = await openDatabase({ ...file, readOnly: true });
   try {

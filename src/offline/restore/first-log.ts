@@ -13,7 +13,7 @@ import {
 import type { Clock, Disk, Random } from "../../io/host/index.ts";
 import { encodeV2Store, Snapshotter } from "../../io/snap/index.ts";
 import { createWal } from "../../io/wal/index.ts";
-import type { InitialMembers } from "../../server/member/start/index.ts";
+import type { InitialMembers } from "../../io/initial-cluster/index.ts";
 import { settled } from "../settled.ts";
 
 export interface FirstLogOptions {

@@ -6,7 +6,7 @@ import {
   type InitialMembers,
   initialMembers,
   type ResolveHost,
-} from "../../server/member/start/index.ts";
+} from "../../io/initial-cluster/index.ts";
 import { urlProblem } from "../../base/index.ts";
 
 export interface FounderOptions {

@@ -1,7 +1,7 @@
 // Makes a new member's directory from a snapshot (etcdutl's snapshot/v3_snapshot.go).
 import { id64Hex } from "../../base/index.ts";
 import type { Clock, Disk, Log, Random } from "../../io/host/index.ts";
-import type { InitialMembers } from "../../server/member/start/index.ts";
+import type { InitialMembers } from "../../io/initial-cluster/index.ts";
 import { openDatabase } from "../database-file.ts";
 import { refuseForeign } from "../foreign-file.ts";
 import { assertSound } from "../soundness.ts";

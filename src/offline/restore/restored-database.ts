@@ -4,7 +4,7 @@ import { ClusterRecords } from "../../core/apply/index.ts";
 import { revisionKey, setScheduledCompaction } from "../../core/mvcc/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
-import type { InitialMembers } from "../../server/member/start/index.ts";
+import type { InitialMembers } from "../../io/initial-cluster/index.ts";
 import { clearBucket, newestRevision } from "../buckets.ts";
 import { openBackend } from "../database-file.ts";
 import { commitAll } from "../settled.ts";

@@ -1,13 +1,17 @@
 // Defragments the database of a stopped member (etcdutl's defrag).
-import { defragmentNow, packedFillOf } from "../../io/backend/index.ts";
+import {
+  defragmentedFields,
+  defragmentingFields,
+  defragmentNow,
+  packedFillOf,
+} from "../../io/backend/index.ts";
 import { Batch, type Database } from "../../io/bbolt/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
-import { defragmentedFields, defragmentingFields } from "../../server/member/upkeep/index.ts";
-import { type LockPatience, named, openDatabase } from "../database-file.ts";
+import { type LockOptions, named, openDatabase } from "../database-file.ts";
 
 /** Safe to interrupt: each step is a commit, and the progress is kept. */
 export async function defragmentFile(
-  file: { readonly disk: Disk; readonly path: string; readonly log: Log } & LockPatience,
+  file: { readonly disk: Disk; readonly path: string; readonly log: Log } & LockOptions,
 ): Promise<void> {
   const { log, path } = file;
   const database = await openDatabase(file);

@@ -3,7 +3,7 @@ import { bytesFromLatin1, parseVersion } from "../../base/index.ts";
 import { ClusterRecords } from "../../core/apply/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
-import { type LockPatience, named, openBackend } from "../database-file.ts";
+import { type LockOptions, named, openBackend } from "../database-file.ts";
 import { commitAll } from "../settled.ts";
 import { oldestReaderOf } from "./log-version.ts";
 import {
@@ -14,7 +14,7 @@ import {
   versionText,
 } from "./storage-version.ts";
 
-export interface MigrateOptions extends LockPatience {
+export interface MigrateOptions extends LockOptions {
   readonly disk: Disk;
   readonly log: Log;
   readonly dataDirectory: string;

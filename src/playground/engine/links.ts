@@ -10,7 +10,7 @@ import {
   type Plan,
   seedFor,
   type SimMember,
-  type TransportPlace,
+  type TransportDeps,
 } from "../../../sim/index.ts";
 import type { Fault } from "./actions.ts";
 import { entriesText } from "./notes.ts";
@@ -43,7 +43,7 @@ export class Links {
   }
 
   /** Creates the transport each time a member starts. */
-  connect(place: TransportPlace): Transport {
+  connect(place: TransportDeps): Transport {
     const { index } = place.member;
     return (this.#transports[index] = byteTransport(
       {
@@ -96,7 +96,7 @@ export class Links {
   }
 
   #admits(
-    { member, clock }: TransportPlace,
+    { member, clock }: TransportDeps,
     { path }: PeerRequest,
     response: PeerResponse,
   ): boolean {

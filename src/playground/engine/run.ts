@@ -18,7 +18,7 @@ import { type MemberView, Recording, Track } from "./recording.ts";
 import { simulatorPlan } from "./settings.ts";
 import { Watcher } from "./watcher.ts";
 
-const patienceMs = 30_000;
+const waitMsMax = 30_000;
 /** These events only move bytes. The member changes in the turn that follows them. */
 const byteEvents = new Set(["flush", "readable"]);
 
@@ -85,7 +85,7 @@ export class Run {
 
   /** Runs up to the first millisecond in which the condition holds. */
   until(condition: () => boolean): void {
-    const endMs = this.nowMs + patienceMs;
+    const endMs = this.nowMs + waitMsMax;
     while (!condition()) {
       assert(this.nowMs < endMs, "the cluster reaches the awaited state");
       this.advanceTo(this.nowMs + 1);

@@ -3,13 +3,7 @@ import { errorText, ownBytes } from "../../base/index.ts";
 import { type Connection, Wire } from "../../client/wire/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import type { CallEvents, ClientCall } from "../../io/grpc-client/index.ts";
-import type {
-  CancelReason,
-  MethodHandler,
-  RequestSink,
-  ServerCall,
-  Status,
-} from "../../io/grpc/index.ts";
+import { InProcessCall, type MethodHandler, type RequestSink } from "../../io/grpc/index.ts";
 import type { Clock, Host } from "../../io/host/index.ts";
 import { ownPeer } from "../rpc/index.ts";
 
@@ -25,8 +19,7 @@ export function localWire(
       isUsable: true,
       openCalls: 0,
       onLeave: () => {},
-      open: ({ path }, events) =>
-        clientSide(new LocalCall(path, events), methods.get(path)!, clock),
+      open: ({ path }, events) => clientSide(path, events, methods.get(path)!, clock),
       retire: () => {},
       close: () => {},
     });
@@ -36,17 +29,36 @@ export function localWire(
     host: {
       nowMs: () => clock.nowMs(),
       after: (ms, fn) => clock.after(ms, fn),
-      chance: () => random.bits32() / 2 ** 32,
+      random: () => random.bits32() / 2 ** 32,
       dial,
     },
   });
 }
 
+/** More than a watch may leave unread, so that it waits for `onDrain`. */
+const pausedReaderBytes = 2 << 20;
+
 /**
  * The handler is entered from the event loop, as for a socket, and never from inside a turn of the
  * member.
  */
-function clientSide(call: LocalCall, handler: MethodHandler, clock: Clock): ClientCall {
+function clientSide(
+  path: string,
+  events: CallEvents,
+  handler: MethodHandler,
+  clock: Clock,
+): ClientCall {
+  let isPaused = false;
+  const call = new InProcessCall({
+    path,
+    peer: ownPeer,
+    bufferedBytes: () => (isPaused ? pausedReaderBytes : 0),
+    onMessage: (message) => {
+      events.onMessage(message);
+      return !isPaused;
+    },
+    onEnd: (status) => events.onEnd(status),
+  });
   let sink: RequestSink | undefined;
   const enter = (step: () => void): void =>
     clock.later(() => {
@@ -74,55 +86,10 @@ function clientSide(call: LocalCall, handler: MethodHandler, clock: Clock): Clie
         call.end({ code: Code.Canceled, message: "context canceled" });
         call.onCancel?.("reset");
       }),
-    pause: () => void (call.isReaderFull = true),
+    pause: () => void (isPaused = true),
     resume: () => {
-      call.isReaderFull = false;
+      isPaused = false;
       enter(() => call.onDrain?.());
     },
   };
-}
-
-/** More than a watch may leave unread, so that it waits for `onDrain`. */
-const fullReaderBytes = 2 << 20;
-
-class LocalCall implements ServerCall {
-  readonly path: string;
-  readonly peer = ownPeer;
-  readonly metadata = { get: () => undefined, getAll: () => [], getBinary: () => undefined };
-  readonly deadlineMs = undefined;
-  context: unknown;
-  ended = false;
-  isReaderFull = false;
-  onCancel: ((reason: CancelReason) => void) | undefined;
-  onDrain: (() => void) | undefined;
-  readonly #events: CallEvents;
-
-  constructor(path: string, events: CallEvents) {
-    this.path = path;
-    this.#events = events;
-  }
-
-  get bufferedBytes(): number {
-    return this.isReaderFull ? fullReaderBytes : 0;
-  }
-
-  reply(message: Uint8Array): void {
-    this.send(message);
-    this.end({ code: Code.OK, message: "" });
-  }
-
-  send(message: Uint8Array): boolean {
-    if (!this.ended) this.#events.onMessage(message);
-    return !this.isReaderFull;
-  }
-
-  end(status: Status): void {
-    if (this.ended) return;
-    this.ended = true;
-    this.#events.onEnd(status);
-  }
-
-  // A backup sends one request on each call, so there is nothing to hold back.
-  pause(): void {}
-  resume(): void {}
 }

@@ -7,7 +7,7 @@ import {
   type RandomSource,
   seededRandom,
 } from "../../base/index.ts";
-import { parseInitialCluster } from "../member/start/initial-cluster.ts";
+import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import { configFrom } from "./read-config.ts";
 import { readConfigText } from "./config-file.ts";
 import { flagTable } from "./flag-table.ts";

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from "node:path";
 import {
   type Disk,
   type FileStat,
-  hasNoRoom,
+  isOutOfSpace,
   isDiskError,
   type Log,
   unlinkIfThere,
@@ -112,7 +112,7 @@ function checkDirectory(directory: string, disk: Disk, log: Log): boolean {
     unlinkIfThere(disk, probe);
   } catch (error) {
     // A member handles a full disk itself, and still answers reads.
-    if (hasNoRoom(error)) return true;
+    if (isOutOfSpace(error)) return true;
     const why = errorText(error);
     throw new Error(`cannot access data directory: ${why}`, { cause: error });
   }

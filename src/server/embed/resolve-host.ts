@@ -6,11 +6,11 @@ import type { Log } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import type { ResolveHost } from "../member/index.ts";
 
-const patienceMs = 30_000;
+const waitMsMax = 30_000;
 const retryMs = 1000;
 
 export function hostResolver(log: Log): ResolveHost {
-  const endMs = nodeClock.nowMs() + patienceMs;
+  const endMs = nodeClock.nowMs() + waitMsMax;
   return async (host, url) => {
     for (;;) {
       try {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
 import { seedOf } from "../../../test/seed.ts";
 import { seededRandom } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
@@ -25,7 +26,6 @@ import {
   type RequestSink,
   type ServerCall,
 } from "../../io/grpc/index.ts";
-import { HandClock } from "../member/member.fixture.ts";
 import type { BodyEvents, Exchange } from "./exchange.ts";
 import { fromJson } from "./from-json.ts";
 import { Gateway } from "./gateway.ts";
@@ -101,10 +101,10 @@ const put: MethodHandler = {
 
 function gatewayWith(watch?: MethodHandler): {
   gateway: Gateway;
-  clock: HandClock;
+  clock: ManualClock;
   counts: Map<string, MethodCounts>;
 } {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const methods = new Map([["/etcdserverpb.KV/Put", put]]);
   if (watch !== undefined) methods.set("/etcdserverpb.Watch/Watch", watch);
   const counts = new Map(
@@ -276,7 +276,7 @@ test("an answer in parts is the JSON of the whole, for one and for streams; half
     },
   };
   const methods = new Map([["/etcdserverpb.KV/Put", answering]]);
-  const other = new Gateway({ methods, maxReceiveBytes: 1000, clock: new HandClock() });
+  const other = new Gateway({ methods, maxReceiveBytes: 1000, clock: new ManualClock() });
   const one = post(other, "/v3/kv/put", "{}");
   assert.deepEqual([one.status, one.body, one.isOver], [200, `{"prev_kv":{"key":"aw=="}}`, true]);
 });

@@ -69,7 +69,9 @@ export class JsonValues {
       const need = length + chunk.length;
       const isOwn = this.#buffer.buffer.byteLength === this.#buffer.length;
       const target =
-        isOwn && this.#buffer.length >= need ? this.#buffer : new Uint8Array(this.#roomFor(need));
+        isOwn && this.#buffer.length >= need
+          ? this.#buffer
+          : new Uint8Array(this.#capacityFor(need));
       target.set(this.#buffer.subarray(kept, this.#end), 0);
       target.set(chunk, length);
       this.#buffer = target;
@@ -80,7 +82,7 @@ export class JsonValues {
   }
 
   /** A length that was only claimed takes no memory. */
-  #roomFor(bytes: number): number {
+  #capacityFor(bytes: number): number {
     return bytes > believedFromBytes ? Math.max(2 * bytes, this.#expectedBytes) : 2 * bytes;
   }
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
 import { seedOf } from "../../../test/seed.ts";
 import { seededRandom } from "../../base/index.ts";
 import { decodePutRequest, decodeTxnRequest } from "../../core/proto/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
-import { HandClock } from "../member/member.fixture.ts";
 import { Body } from "./body.ts";
 import type { BodyEvents, Exchange } from "./exchange.ts";
 import { fromJsonInSteps } from "./from-json.ts";
@@ -96,7 +96,7 @@ test("a long body is one value, whatever follows it, and its fault is told at it
 });
 
 test("a long request is carried out in a turn of its own, unless its client has gone", () => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const taken: number[] = [];
   const put: MethodHandler = {
     kind: "unary",
@@ -126,7 +126,7 @@ test("a long request is carried out in a turn of its own, unless its client has 
 });
 
 test("a long transaction is taken apart in steps, of which others have their turn between", () => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   let turnsOfOthers = 0;
   const other = (): void => {
     turnsOfOthers++;

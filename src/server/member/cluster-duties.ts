@@ -4,7 +4,7 @@ import { Checkpoints } from "./snapshot/checkpoints.ts";
 import { CorruptionDuty } from "./upkeep/corruption-duty.ts";
 import { ElectionAdvance } from "./cluster/election-advance.ts";
 import { HungDisk } from "./cluster/hung-disk.ts";
-import type { Sha1 } from "./start/initial-cluster.ts";
+import type { Sha1 } from "../../io/initial-cluster/index.ts";
 import { forwardingOf } from "./cluster/leader-forwarding.ts";
 import { Leadership } from "./cluster/leadership.ts";
 import { LostLeader } from "./cluster/lost-leader.ts";

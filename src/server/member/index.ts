@@ -10,7 +10,7 @@ export {
   memoryBackendHost,
 } from "./backend-host.ts";
 export { type Booted, bootstrap, type BootstrapOptions } from "./start/bootstrap.ts";
-export { defragmentedFields, defragmentingFields, sizeFields } from "./upkeep/database-size.ts";
+export { defragmentedFields, defragmentingFields, sizeFields } from "../../io/backend/index.ts";
 export { hashAt, hashBackend } from "./upkeep/hashing.ts";
 export { type Credentials, noTokens, type PasswordDone, type Passwords } from "./credentials.ts";
 export {
@@ -19,7 +19,7 @@ export {
   namedMembers,
   parseInitialCluster,
   type Sha1,
-} from "./start/initial-cluster.ts";
+} from "../../io/initial-cluster/index.ts";
 export type { LeaseTime } from "./leases/lease-service.ts";
 export {
   isAlreadyBootstrapped,
@@ -34,7 +34,7 @@ export {
   minorOf,
   minorText,
 } from "./cluster/cluster-version.ts";
-export type { ResolveHost } from "./start/same-urls.ts";
+export type { ResolveHost } from "../../io/initial-cluster/index.ts";
 export { SnapshotPace } from "./snapshot/snapshot-pace.ts";
 export { probeRead } from "./probe-read.ts";
 export type { PeerTransport } from "./cluster/peers.ts";

@@ -7,7 +7,7 @@ import type { BackendHost } from "./backend-host.ts";
 import type { Booted } from "./start/bootstrap.ts";
 import type { LeaseOptions } from "./leases/lease-clock.ts";
 import type { Credentials } from "./credentials.ts";
-import type { Sha1 } from "./start/initial-cluster.ts";
+import type { Sha1 } from "../../io/initial-cluster/index.ts";
 import type { PeerTransport } from "./cluster/peers.ts";
 import type { ReceivedReader } from "./snapshot/received-database.ts";
 import type { CorruptionOptions } from "./upkeep/corruption.ts";

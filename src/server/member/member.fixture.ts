@@ -1,8 +1,8 @@
-// Fixtures for the server's tests: a manual clock, a manually synced log, and a member that uses both.
+// Fixtures for the server's tests: a manually synced log, and a member that uses it.
+import { ManualClock } from "../../../test/manual-clock.ts";
 import { encodeConfChangeContext } from "../../core/membership/index.ts";
 import { type Entry, type HardState, MemoryStorage } from "../../core/raft/index.ts";
 import {
-  type Cancel,
   type Clock,
   type Log,
   type LogFields,
@@ -15,65 +15,6 @@ import { type BackendHost, memoryBackendHost } from "./backend-host.ts";
 import type { Booted } from "./start/bootstrap.ts";
 import { EtcdMember } from "./etcd-member.ts";
 import type { ServerOptions, MemberDeps } from "./member-deps.ts";
-
-interface Timer {
-  readonly atMs: number;
-  readonly fn: () => void;
-}
-
-/** Time stands still until `advance`; what is due at once runs in `settle`. */
-export class HandClock implements Clock {
-  now = 0;
-  #timers: Timer[] = [];
-  #due: (() => void)[] = [];
-
-  nowMs(): number {
-    return this.now;
-  }
-  wallMs(): number {
-    return 1_790_000_000_000 + this.now;
-  }
-  after(ms: number, fn: () => void): Cancel {
-    const timer = { atMs: this.now + ms, fn };
-    this.#timers.push(timer);
-    return () => {
-      this.#timers = this.#timers.filter((other) => other !== timer);
-    };
-  }
-  soon(fn: () => void): void {
-    this.#due.push(fn);
-  }
-  later(fn: () => void): void {
-    this.#due.push(fn);
-  }
-
-  /** Runs the callbacks that are due now. */
-  settle(): void {
-    for (let fn = this.#due.shift(); fn !== undefined; fn = this.#due.shift()) fn();
-  }
-
-  /** Lets time pass; timers run at their times, in order. */
-  advance(ms: number): void {
-    this.settle();
-    const endMs = this.now + ms;
-    for (;;) {
-      const next = this.#timers
-        .filter(({ atMs }) => atMs <= endMs)
-        .toSorted((a, b) => a.atMs - b.atMs)[0];
-      if (next === undefined) break;
-      this.#timers = this.#timers.filter((other) => other !== next);
-      this.now = Math.max(this.now, next.atMs);
-      next.fn();
-      this.settle();
-    }
-    this.now = endMs;
-  }
-
-  /** Time passes and no timer runs: the process was paused. */
-  pause(ms: number): void {
-    this.now += ms;
-  }
-}
 
 export interface Save {
   readonly state: HardState | undefined;
@@ -158,7 +99,7 @@ const optionsOfTest: ServerOptions = {
 
 export interface TestServer {
   readonly server: EtcdMember;
-  readonly clock: HandClock;
+  readonly clock: ManualClock;
   readonly wal: HandWal;
   readonly lines: Line[];
   readonly failures: Error[];
@@ -170,7 +111,7 @@ export function testServer(
   options: Partial<ServerOptions> = {},
   deps: Partial<MemberDeps> & { readonly peerIds?: readonly bigint[] } = {},
 ): TestServer {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const wal = new HandWal(clock);
   const lines: Line[] = [];
   const failures: Error[] = [];

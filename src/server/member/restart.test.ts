@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
 import { encodeUtf8 } from "../../base/index.ts";
 import { encodeConfChangeContext } from "../../core/membership/index.ts";
 import {
@@ -12,7 +13,7 @@ import {
   makeRequestHeader,
 } from "../../core/proto/index.ts";
 import { type Entry, EntryType, MemoryStorage, newEntry } from "../../core/raft/index.ts";
-import { HandClock, HandWal, testClusterId, testMemberId, testServer } from "./member.fixture.ts";
+import { HandWal, testClusterId, testMemberId, testServer } from "./member.fixture.ts";
 
 /** The log of a member that was killed: its puts are durable, that they were committed is not. */
 function logOfKilledMember(puts: number): MemoryStorage {
@@ -35,7 +36,7 @@ function logOfKilledMember(puts: number): MemoryStorage {
 }
 
 test("a linearizable read after a kill waits for everything that was acknowledged before it", () => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const wal = new HandWal(clock);
   const booted = {
     id: testMemberId,

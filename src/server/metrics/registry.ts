@@ -27,7 +27,7 @@ export class MetricsRegistry {
     this.#order = undefined;
   }
 
-  /** Says where the samples of a family come from. A room that is built later takes its own over. */
+  /** Says where the samples of a family come from. A module that is built later takes its own over. */
   feed(name: string, read: Reader): void {
     const entry = this.#families.get(name);
     assert(entry !== undefined, "only known metrics are fed");

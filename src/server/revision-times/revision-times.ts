@@ -6,7 +6,7 @@ import { CommitSightings } from "./commit-sightings.ts";
 import { type Span, Timeline } from "./timeline.ts";
 import { TimesFile } from "./times-file.ts";
 
-interface Parts {
+interface Deps {
   readonly path: string;
   readonly clusterId: Id64;
   readonly electionMs: number;
@@ -30,7 +30,7 @@ const spansPerWrite = 4096;
 
 export class RevisionTimes {
   readonly timeline: Timeline;
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   readonly #file: TimesFile;
   readonly #sightings = new CommitSightings();
   // The store's revision at the end of the previous turn.
@@ -46,16 +46,16 @@ export class RevisionTimes {
   #saving = Promise.resolve();
   #hasWarned = false;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    this.#file = new TimesFile(parts.disk, parts.path, id64Low(parts.clusterId));
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.#file = new TimesFile(deps.disk, deps.path, id64Low(deps.clusterId));
     this.timeline = new Timeline(this.#load());
   }
 
   /** Takes a peer's message. Only an append has the leader's own commit index; a heartbeat's may be lower. */
   heard({ type, term, commit }: Pick<Message, "type" | "term" | "commit">): void {
     if (type !== MessageType.MsgApp && type !== MessageType.MsgHeartbeat) return;
-    const { clock, electionMs } = this.#parts;
+    const { clock, electionMs } = this.#deps;
     const wallMs = clock.wallMs();
     // What arrives after a silence may have waited in the network, or for this process to wake up.
     if (term === this.#heardTerm && wallMs - this.#heardMs > electionMs) {
@@ -70,7 +70,7 @@ export class RevisionTimes {
 
   /** To be called at the end of each turn. */
   turned(revision: number, { term, isLeader, committedIndex, appliedIndex }: Progress): void {
-    const wallMs = this.#parts.clock.wallMs();
+    const wallMs = this.#deps.clock.wallMs();
     const sightedMs = this.#sightings.lastTimeAt(term, this.#appliedIndex);
     if (revision !== this.#revision) {
       // Entries of earlier terms may have been committed long before this leader knew of it.
@@ -81,7 +81,7 @@ export class RevisionTimes {
       this.#saveSoon();
     }
     this.#appliedIndex = appliedIndex;
-    if (this.#appliedTerm !== term) this.#appliedTerm = this.#parts.termAt(appliedIndex) ?? 0;
+    if (this.#appliedTerm !== term) this.#appliedTerm = this.#deps.termAt(appliedIndex) ?? 0;
     if (isLeader) this.#sightings.saw(term, committedIndex, wallMs);
   }
 
@@ -103,7 +103,7 @@ export class RevisionTimes {
   }
 
   #saveSoon(): void {
-    this.#cancelSave ??= this.#parts.clock.after(saveAfterMs, () => {
+    this.#cancelSave ??= this.#deps.clock.after(saveAfterMs, () => {
       const revision = this.#revision;
       this.#saving = this.#save().finally(() => {
         this.#cancelSave = undefined;
@@ -129,7 +129,7 @@ export class RevisionTimes {
   #warn(error: unknown): void {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
-    const { log, path } = this.#parts;
+    const { log, path } = this.#deps;
     log.warn("cannot use the file of revision times; a restart may lose them", { path, error });
   }
 }

@@ -10,7 +10,7 @@ import {
 } from "../../../backup/index.ts";
 import { existsOn } from "../../../io/host/index.ts";
 import { nodeHost } from "../../../io/host/node/index.ts";
-import { parseInitialCluster } from "../../../server/member/start/index.ts";
+import { parseInitialCluster } from "../../../io/initial-cluster/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { isJson, jsonLine, Progress } from "../../printing/index.ts";
 import { momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";

@@ -35,7 +35,7 @@ interface Dial {
   cancelSilence: Cancel;
 }
 
-export interface StreamReaderParts {
+export interface StreamReaderDeps {
   readonly context: TransportContext;
   readonly peer: Id64;
   readonly type: StreamType;
@@ -46,7 +46,7 @@ export interface StreamReaderParts {
 }
 
 export class StreamReader {
-  readonly #parts: StreamReaderParts;
+  readonly #deps: StreamReaderDeps;
   readonly #context: TransportContext;
   readonly #counters: PeerCounters;
   #dial: Dial | undefined;
@@ -56,10 +56,10 @@ export class StreamReader {
   #nextDialMs = -Infinity;
   #cancelDial: Cancel = () => {};
 
-  constructor(parts: StreamReaderParts) {
-    this.#parts = parts;
-    this.#context = parts.context;
-    this.#counters = parts.context.counters.of(id64Hex(parts.peer));
+  constructor(deps: StreamReaderDeps) {
+    this.#deps = deps;
+    this.#context = deps.context;
+    this.#counters = deps.context.counters.of(id64Hex(deps.peer));
   }
 
   start(): void {
@@ -84,7 +84,7 @@ export class StreamReader {
   }
 
   #open(): void {
-    const { context, type, picker, peer } = this.#parts;
+    const { context, type, picker, peer } = this.#deps;
     const url = picker.pick();
     const dial: Dial = {
       url,
@@ -117,13 +117,13 @@ export class StreamReader {
   }
 
   #answered(dial: Dial, head: PeerAnswerHead): void {
-    const { context, type, peer, status } = this.#parts;
+    const { context, type, peer, status } = this.#deps;
     const remote = parsePeerVersion(head.header("X-Server-Version"));
     const local = parsePeerVersion(context.options.serverVersion)!;
     if (remote === undefined || (compareVersions(remote, local) < 0 && !hasStreams(remote))) {
       this.#close();
       // As in etcd, a peer that does not support streams is not marked inactive.
-      this.#parts.picker.unreachable(dial.url);
+      this.#deps.picker.unreachable(dial.url);
       this.#openLater();
       return;
     }
@@ -150,7 +150,7 @@ export class StreamReader {
       decoder.feed(bytes);
       for (let message = decoder.next(); message !== undefined; message = decoder.next()) {
         if (this.#isPaused || isLinkHeartbeat(message)) continue;
-        this.#parts.receive(message);
+        this.#deps.receive(message);
         // Handling a message may have closed this stream.
         if (this.#dial !== dial) return;
       }
@@ -169,13 +169,13 @@ export class StreamReader {
       this.#lost(dial, error, isReset(error) ? "reset" : "broken");
       return;
     }
-    this.#parts.picker.unreachable(dial.url);
+    this.#deps.picker.unreachable(dial.url);
     this.#notOpened(error.message);
   }
 
   /** The answer was not a stream. */
   #refused(dial: Dial): void {
-    const { context, peer, picker } = this.#parts;
+    const { context, peer, picker } = this.#deps;
     const { log, raft } = context.options;
     const said = dial.refusal.replace(/\n$/, "");
     const status = dial.head?.status ?? 0;
@@ -204,13 +204,13 @@ export class StreamReader {
 
   #notOpened(reason: string): void {
     this.#close();
-    this.#parts.status.deactivate(streamName[this.#parts.type], "dial", reason);
+    this.#deps.status.deactivate(streamName[this.#deps.type], "dial", reason);
     this.#openLater();
   }
 
   /** Handles the end of an established stream. An orderly end by the peer is not a failure. */
   #lost(dial: Dial, error: Error, how: "ended" | "reset" | "broken"): void {
-    const { context, status, type, peer } = this.#parts;
+    const { context, status, type, peer } = this.#deps;
     const words = "lost TCP streaming connection with remote peer";
     context.options.log.warn(words, { ...this.#fields(), error });
     if (this.#dial === dial) this.#close();
@@ -255,12 +255,12 @@ export class StreamReader {
   #ids(): Record<string, string> {
     return {
       "local-member-id": this.#context.localHex,
-      "remote-peer-id": id64Hex(this.#parts.peer),
+      "remote-peer-id": id64Hex(this.#deps.peer),
     };
   }
 
   #fields(): Record<string, string> {
-    return { "stream-reader-type": streamName[this.#parts.type], ...this.#ids() };
+    return { "stream-reader-type": streamName[this.#deps.type], ...this.#ids() };
   }
 }
 

@@ -18,7 +18,7 @@ export interface ElectionAdvanceDeps {
 }
 
 const intervalMs = 50;
-const patienceMs = 5000;
+const waitMsMax = 5000;
 
 export class ElectionAdvance {
   readonly #deps: ElectionAdvanceDeps;
@@ -37,7 +37,7 @@ export class ElectionAdvance {
       return;
     }
     log.info("starting initial election tick advance", { "election-ticks": electionTicks });
-    this.#poll(peers, patienceMs / intervalMs);
+    this.#poll(peers, waitMsMax / intervalMs);
   }
 
   stop(): void {

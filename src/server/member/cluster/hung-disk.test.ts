@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import type { RawNode } from "../../../core/raft/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
 import { HungDisk } from "./hung-disk.ts";
-import { HandClock } from "../member.fixture.ts";
 
 /** A leader, member 1, whose log and whose followers' logs are written as far as the test says. */
-function leader(): { clock: HandClock; written: [number, number, number]; moved: bigint[] } {
-  const clock = new HandClock();
+function leader(): { clock: ManualClock; written: [number, number, number]; moved: bigint[] } {
+  const clock = new ManualClock();
   const written: [number, number, number] = [0, 0, 0];
   const moved: bigint[] = [];
   const status = (): unknown => ({

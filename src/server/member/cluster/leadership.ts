@@ -66,7 +66,7 @@ export class Leadership {
     });
   }
 
-  #transfer(transferee: Id64, patienceMs: number, done: Moved): void {
+  #transfer(transferee: Id64, waitMsMax: number, done: Moved): void {
     const { member, clock, log } = this.#deps;
     const startMs = clock.nowMs();
     const oldLead = id64Hex(member.lead);
@@ -87,7 +87,7 @@ export class Leadership {
         });
         return done(undefined);
       }
-      if (member.isStopped || clock.nowMs() - startMs > patienceMs) {
+      if (member.isStopped || clock.nowMs() - startMs > waitMsMax) {
         return done(errors.timeoutLeaderTransfer());
       }
       clock.after(Math.min(member.settings.heartbeatMs, 20), poll);

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import type { RawNode } from "../../../core/raft/index.ts";
 import { repeatableRandom, silentLog } from "../../../io/host/index.ts";
 import { LostLeader } from "./lost-leader.ts";
-import { HandClock } from "../member.fixture.ts";
 
 const leader = 7n;
 
 interface Scene {
   readonly lost: LostLeader;
-  readonly clock: HandClock;
+  readonly clock: ManualClock;
   /** What raft was asked. */
   readonly asked: string[];
   lead: bigint;
@@ -17,7 +17,7 @@ interface Scene {
 }
 
 function scene({ preVote = true, lead = leader } = {}): Scene {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const asked: string[] = [];
   const raft = {
     get lead(): bigint {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import type { AuthStore } from "../../../core/auth/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import { Lessor, type LessorOptions } from "../../../core/lease/index.ts";
@@ -11,7 +12,7 @@ import type { RawNode } from "../../../core/raft/index.ts";
 import { LeaseClock, lessorFor } from "./lease-clock.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 import type { ReadDone } from "../turn/read-index.ts";
-import { HandClock, keptLog, type Line } from "../member.fixture.ts";
+import { keptLog, type Line } from "../member.fixture.ts";
 
 const authOff = { rootInfo: () => undefined } as unknown as AuthStore;
 
@@ -53,7 +54,7 @@ class FakeMember {
 }
 
 interface Host {
-  readonly clock: HandClock;
+  readonly clock: ManualClock;
   readonly lessor: Lessor;
   readonly member: FakeMember;
   readonly leaseClock: LeaseClock;
@@ -61,7 +62,7 @@ interface Host {
 }
 
 function host(leases: number, options: Partial<LessorOptions> = {}): Host {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const lessor = new Lessor({ minTtl: 1, ...options });
   lessor.promote(0, 0);
   for (let id = 1; id <= leases; id++) lessor.grant(BigInt(id), 2, 0);
@@ -287,7 +288,7 @@ test("a member that stood still renews nothing before it knows that it leads", (
 
 test("a renewal that a member held up cannot answer is sent elsewhere in time", () => {
   const { clock: timeoutClock, lessor, member } = host(0);
-  const held = new HandClock();
+  const held = new ManualClock();
   const asMember = member as unknown as RaftLoop;
   const leaseClock = new LeaseClock(lessor, asMember, held, keptLog([]), authOff, timeoutClock);
   lessor.grant(1n, 60, 0);

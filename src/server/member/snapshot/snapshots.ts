@@ -14,7 +14,7 @@ import {
   type Cancel,
   type Clock,
   type Failpoint,
-  hasNoRoom,
+  isOutOfSpace,
   type Log,
 } from "../../../io/host/index.ts";
 import { encodeV2Store, type Snapshotter, type StoredMembership } from "../../../io/snap/index.ts";
@@ -164,7 +164,7 @@ export class Snapshots {
     const { index } = record;
     snapshotter.saveSnap(snapshot, (error) => {
       if (this.#isStopped) return;
-      if (hasNoRoom(error)) return this.#makeLater();
+      if (isOutOfSpace(error)) return this.#makeLater();
       if (error !== undefined) return fail(error);
       if (index <= this.#receivedIndex) return;
       failpoint?.("raftBeforeWALSaveSnaphot");

@@ -21,7 +21,7 @@ import {
 } from "../../../io/wal/index.ts";
 import { DamageError } from "../damage-error.ts";
 import { forceNewCluster } from "./force-new-cluster.ts";
-import { initialMembers, type Sha1 } from "./initial-cluster.ts";
+import { initialMembers, type Sha1 } from "../../../io/initial-cluster/index.ts";
 import type { JoinedCluster } from "./join.ts";
 
 export interface BootstrapOptions {

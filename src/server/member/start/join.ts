@@ -5,9 +5,13 @@ import { type Member, parseMembers } from "../../../core/membership/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import type { AskPeer, PeerAnswer, PeerQuestion } from "../../../io/rafthttp/index.ts";
 import { minClusterVersion } from "../../../release/index.ts";
-import { namedMembers, type Sha1 } from "./initial-cluster.ts";
+import {
+  differenceOfUrls,
+  namedMembers,
+  type ResolveHost,
+  type Sha1,
+} from "../../../io/initial-cluster/index.ts";
 import { isLessMinor, minorOf, minorText } from "../cluster/cluster-version.ts";
-import { differenceOfUrls, type ResolveHost } from "./same-urls.ts";
 import { askVersions } from "../cluster/version-monitor.ts";
 
 export interface JoinOptions {

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import { encodeUtf8, zeroId } from "../../../base/index.ts";
 import { finishedCompaction, Store } from "../../../core/mvcc/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
 import { type AutoCompactionOptions, CompactionRunner, startAutoCompaction } from "./compaction.ts";
 import { memoryBackendHost } from "../backend-host.ts";
-import { HandClock, keptLog, leadingServer, type Line } from "../member.fixture.ts";
+import { keptLog, leadingServer, type Line } from "../member.fixture.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -34,7 +35,7 @@ function sliced(slices: number): SlicedStore {
 }
 
 test("compaction deletes slice by slice, with the pause asked for between them", () => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const store = sliced(3);
   new CompactionRunner(store, clock, silentLog, { sleepMs: 10 }).run();
   assert.equal(store.left, 2);
@@ -47,7 +48,7 @@ test("compaction deletes slice by slice, with the pause asked for between them",
 });
 
 test("a slice grows with the writes since the last one, up to four times", (context) => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const store = sliced(9);
   const step = context.mock.method(store, "compactStep");
   new CompactionRunner(store, clock, silentLog, { sleepMs: 10 }).run();
@@ -63,7 +64,7 @@ test("a slice grows with the writes since the last one, up to four times", (cont
 });
 
 test("a compaction logs the same lines as in etcd", () => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const lines: Line[] = [];
   const backend = { sizeBytes: () => 24_576, inUseBytes: () => 20_480 };
   new CompactionRunner(sliced(2), clock, keptLog(lines), { sleepMs: 10, backend }).run();
@@ -91,7 +92,7 @@ test("a compaction logs the same lines as in etcd", () => {
 });
 
 test("a second run while one is under way changes nothing", () => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const store = sliced(3);
   const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
   runner.run();
@@ -100,7 +101,7 @@ test("a second run while one is under way changes nothing", () => {
 });
 
 test("callers of a physical compaction are answered at its end, or at once when none is left", () => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const store = sliced(2);
   const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
   let answers = 0;
@@ -117,7 +118,7 @@ test("callers of a physical compaction are answered at its end, or at once when 
 });
 
 test("a stopped runner leaves the store alone and calls no waiter", () => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const store = sliced(3);
   const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
   runner.whenDone(() => assert.fail("nothing is done"));
@@ -128,7 +129,7 @@ test("a stopped runner leaves the store alone and calls no waiter", () => {
 });
 
 interface Auto {
-  readonly clock: HandClock;
+  readonly clock: ManualClock;
   readonly asked: { readonly atMs: number; readonly revision: number }[];
   answer: string | undefined;
   leads: boolean;
@@ -138,7 +139,7 @@ interface Auto {
 }
 
 function auto(options: Pick<AutoCompactionOptions, "mode" | "retention">): Auto {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const all: Auto = {
     clock,
     asked: [],

@@ -4,7 +4,7 @@ import { assert, exponentialBounds, formatDuration, Histogram } from "../../../b
 import type { Store } from "../../../core/mvcc/index.ts";
 import type { Cancel, Clock, Failpoint, Log } from "../../../io/host/index.ts";
 import { noPrefetcher, type Prefetcher } from "../backend-host.ts";
-import { type DatabaseSize, sizeFields } from "./database-size.ts";
+import { type DatabaseSize, sizeFields } from "../../../io/backend/index.ts";
 
 /** The time, in about µs, that one slice may spend for each record of `batchLimit`. */
 const recordBudget = 2;

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import type { Id64 } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { KeyValueHash } from "../../../core/mvcc/index.ts";
 import { checkEvery, CorruptionChecker, type HashAnswer, type PeerHash } from "./corruption.ts";
-import { HandClock, keptLog, type Line } from "../member.fixture.ts";
+import { keptLog, type Line } from "../member.fixture.ts";
 
 const me = 1n as Id64;
 const sound: HashAnswer = { revision: 10, compactRevision: 5, hash: 77 };
@@ -134,7 +135,7 @@ test("the compaction check alarms for the minority, and for all when there is no
 });
 
 test("checks run while this member leads, one at a time", () => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   let leads = false;
   const running: (() => void)[] = [];
   const cancel = checkEvery(

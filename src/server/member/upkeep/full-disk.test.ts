@@ -1,14 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
 import type { AlarmType } from "../../../core/proto/index.ts";
 import { FullDiskPolicy } from "./full-disk.ts";
 import type { MemberDeps } from "../member-deps.ts";
-import { HandClock, testServer } from "../member.fixture.ts";
+import { testServer } from "../member.fixture.ts";
 
 /** Members by their ids; the disks of `full` are full, for their logs or for their databases. */
 class Hosts {
-  readonly clock = new HandClock();
+  readonly clock = new ManualClock();
   readonly ended = new Set<bigint>();
   hasAlarm = false;
   /** The leader that all members follow. */

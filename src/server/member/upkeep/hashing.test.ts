@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import { encodeUtf8, zeroId } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import { type KeyValueHash, Store } from "../../../core/mvcc/index.ts";
 import { DiskError } from "../../../io/host/index.ts";
 import { memoryBackendHost } from "../backend-host.ts";
-import { HandClock } from "../member.fixture.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import { hashAt, hashBackend } from "./hashing.ts";
 
@@ -22,7 +22,7 @@ function database(puts: number) {
 
 function hashing() {
   const member = { isStopped: false };
-  const state = { ...database(5), clock: new HandClock(), member: member as RaftLoop };
+  const state = { ...database(5), clock: new ManualClock(), member: member as RaftLoop };
   const answers: (KeyValueHash | number | Error)[] = [];
   return { state, member, answers, keep: (hash: (typeof answers)[0]) => void answers.push(hash) };
 }

@@ -7,7 +7,7 @@ import {
 } from "../../../core/proto/index.ts";
 import { type Cancel, every } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
-import { defragmentedFields, defragmentingFields } from "./database-size.ts";
+import { defragmentedFields, defragmentingFields } from "../../../io/backend/index.ts";
 
 const intervalMs = 500;
 /** History is forgotten until the data takes no more than this share of the quota. */

@@ -3,88 +3,38 @@
 // (etcd's v3client over its in-process adapters).
 import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
 import { ownBytes } from "../../../base/index.ts";
-import type {
-  CancelReason,
-  Metadata,
-  MethodHandler,
-  Peer,
-  RequestSink,
-  ServerCall,
-  Status,
+import {
+  InProcessCall,
+  type MethodHandler,
+  type RequestSink,
+  type ServerCall,
 } from "../../../io/grpc/index.ts";
 
 export type Methods = ReadonlyMap<string, MethodHandler>;
 
-export class InnerCall implements ServerCall {
-  readonly path: string;
-  readonly metadata: Metadata;
-  readonly peer: Peer;
-  /** The client's deadline ends the outer call, and that one ends this. */
-  readonly deadlineMs = undefined;
-  readonly context: unknown;
-  onCancel: ((reason: CancelReason) => void) | undefined = undefined;
-  onDrain: (() => void) | undefined = undefined;
-  #ended = false;
-  readonly #outer: ServerCall;
-  readonly #onMessage: (message: Uint8Array) => boolean;
-  readonly #onEnd: (error: EtcdError | undefined) => void;
-
-  constructor(
-    path: string,
-    outer: ServerCall,
-    onMessage: (message: Uint8Array) => boolean,
-    onEnd: (error: EtcdError | undefined) => void,
-  ) {
-    this.path = path;
-    this.peer = outer.peer;
-    this.context = outer.context;
-    this.#outer = outer;
-    this.#onMessage = onMessage;
-    this.#onEnd = onEnd;
-    const { metadata } = outer;
-    // A stream that requires a leader is cut without one. The client asked that of its own call,
-    // which was looked at when it began.
-    this.metadata = {
+/** Makes a call with the peer and the metadata of `outer`. The end of `outer` must cancel it. */
+export function innerCall(
+  path: string,
+  outer: ServerCall,
+  onMessage: (message: Uint8Array) => boolean,
+  onEnd: (error: EtcdError | undefined) => void,
+): InProcessCall {
+  const { peer, context, metadata } = outer;
+  return new InProcessCall({
+    path,
+    peer,
+    context,
+    // `hasleader` applies to the client's own call, where it was checked already.
+    metadata: {
       get: (name) => (name === "hasleader" ? undefined : metadata.get(name)),
       getAll: (name) => (name === "hasleader" ? [] : metadata.getAll(name)),
       getBinary: (name) => metadata.getBinary(name),
-    };
-  }
-
-  get ended(): boolean {
-    return this.#ended;
-  }
-
-  get bufferedBytes(): number {
-    return this.#outer.bufferedBytes;
-  }
-
-  reply(message: Uint8Array): void {
-    if (this.#ended) return;
-    this.#onMessage(message);
-    this.end({ code: Code.OK, message: "" });
-  }
-
-  send(message: Uint8Array): boolean {
-    return this.#ended || this.#onMessage(message);
-  }
-
-  end({ code, message }: Status): void {
-    if (this.#ended) return;
-    this.#ended = true;
-    this.#onEnd(code === Code.OK ? undefined : new EtcdError(code as Code, message));
-  }
-
-  // Only callers that send without reading are paused, and scripts send once.
-  pause(): void {}
-  resume(): void {}
-
-  /** Gives the call up from the client's side. */
-  cancel(): void {
-    if (this.#ended) return;
-    this.#ended = true;
-    this.onCancel?.("reset");
-  }
+    },
+    bufferedBytes: () => outer.bufferedBytes,
+    onMessage,
+    onEnd: ({ code, message }) =>
+      onEnd(code === Code.OK ? undefined : new EtcdError(code as Code, message)),
+  });
 }
 
 /** One unary call; `done` gets the response message or the error. */
@@ -104,7 +54,7 @@ export function callUnary(
   };
   const onEnd = (error: EtcdError | undefined): void =>
     done(error ?? answer ?? errors.contextCanceled());
-  handler.handle(new InnerCall(path, outer, onMessage, onEnd), request);
+  handler.handle(innerCall(path, outer, onMessage, onEnd), request);
 }
 
 /** One stream, with its first request. */
@@ -112,8 +62,8 @@ export function callStream(
   methods: Methods,
   path: string,
   request: Uint8Array,
-  open: () => InnerCall,
-): InnerCall {
+  open: () => InProcessCall,
+): InProcessCall {
   const call = open();
   const handler = methods.get(path);
   if (handler?.kind !== "stream") {

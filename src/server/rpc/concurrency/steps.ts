@@ -42,8 +42,8 @@ import {
   type TxnResponse,
   type WatchResponse,
 } from "../../../core/proto/index.ts";
-import type { ServerCall } from "../../../io/grpc/index.ts";
-import { callStream, callUnary, InnerCall, type Methods } from "./inner-call.ts";
+import type { InProcessCall, ServerCall } from "../../../io/grpc/index.ts";
+import { callStream, callUnary, innerCall, type Methods } from "./inner-call.ts";
 import type { Script, Step } from "./script.ts";
 
 /** Where the steps of one call go. */
@@ -250,17 +250,13 @@ export function openWatch(
   watched: { key: Uint8Array; rangeEnd?: Uint8Array; startRevision: number },
   onResponse: (response: WatchResponse) => boolean,
   onEnd: (error: EtcdError | undefined) => void,
-): InnerCall {
+): InProcessCall {
   const path = "/etcdserverpb.Watch/Watch";
   const value = makeWatchCreateRequest(watched);
   const request = encodeWatchRequest(
     makeWatchRequest({ requestUnion: { case: "createRequest", value } }),
   );
-  return callStream(
-    caller.methods,
-    path,
-    request,
-    () =>
-      new InnerCall(path, caller.call, (bytes) => onResponse(decodeWatchResponse(bytes)), onEnd),
+  return callStream(caller.methods, path, request, () =>
+    innerCall(path, caller.call, (bytes) => onResponse(decodeWatchResponse(bytes)), onEnd),
   );
 }

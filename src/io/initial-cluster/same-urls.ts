@@ -1,6 +1,6 @@
 // Compares two lists of URLs, and resolves host names to addresses if needed (pkg/netutil's
 // URLStringsEqual).
-import { errorText } from "../../../base/index.ts";
+import { errorText } from "../../base/index.ts";
 
 /** The address of a URL's host; rejects when there is none. */
 export type ResolveHost = (host: string, url: string) => Promise<string>;

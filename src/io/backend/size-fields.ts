@@ -1,9 +1,12 @@
 // The size of the database as etcd's log lines give it.
-import { formatDuration, humanSize } from "../../../base/index.ts";
-import type { LogFields } from "../../../io/host/index.ts";
-import type { BackendHost } from "../backend-host.ts";
+import { formatDuration, humanSize } from "../../base/index.ts";
+import type { LogFields } from "../host/index.ts";
 
-export type DatabaseSize = Pick<BackendHost, "sizeBytes" | "inUseBytes" | "path">;
+export interface DatabaseSize {
+  readonly path?: string | undefined;
+  sizeBytes(): number;
+  inUseBytes(): number;
+}
 
 /** Log fields for a defragmentation that begins (backend.go defrag). */
 export const defragmentingFields = (database: DatabaseSize): LogFields => ({

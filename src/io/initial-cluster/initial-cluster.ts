@@ -1,6 +1,6 @@
 // The first members of a cluster and their ids, as etcd derives them: the same flags give the same ids.
-import { compareId64, encodeUtf8, type Id64, printedUrl, urlProblem } from "../../../base/index.ts";
-import type { Member } from "../../../core/membership/index.ts";
+import { compareId64, encodeUtf8, type Id64, printedUrl, urlProblem } from "../../base/index.ts";
+import type { Member } from "../../core/membership/index.ts";
 import { differenceOfUrls, type ResolveHost } from "./same-urls.ts";
 
 /** SHA-1, from the host. */

@@ -1,0 +1,72 @@
+// The server's side of a call whose client is in the same process. It has no socket and no framing.
+import { Code } from "../../core/errors/index.ts";
+import type { Metadata } from "./metadata.ts";
+import type { CancelReason, Peer, ServerCall } from "./method.ts";
+import type { Status } from "./status.ts";
+
+interface InProcessClient {
+  readonly path: string;
+  readonly peer: Peer;
+  /** Default: none. */
+  readonly metadata?: Metadata;
+  readonly context?: unknown;
+  /** Borrows a response. Returns false to make the handler wait for `onDrain`. */
+  readonly onMessage: (message: Uint8Array) => boolean;
+  /** Called once when the handler ends the call, and not after `cancel`. */
+  readonly onEnd: (status: Status) => void;
+  /** The response bytes that the client has not read. Default: 0. */
+  readonly bufferedBytes?: () => number;
+}
+
+const noMetadata: Metadata = { get: () => undefined, getAll: () => [], getBinary: () => undefined };
+
+export class InProcessCall implements ServerCall {
+  readonly path: string;
+  readonly peer: Peer;
+  readonly metadata: Metadata;
+  /** The client keeps its own deadline, and cancels the call. */
+  readonly deadlineMs = undefined;
+  context: unknown;
+  ended = false;
+  onCancel: ((reason: CancelReason) => void) | undefined = undefined;
+  onDrain: (() => void) | undefined = undefined;
+  readonly #client: InProcessClient;
+
+  constructor(client: InProcessClient) {
+    this.path = client.path;
+    this.peer = client.peer;
+    this.metadata = client.metadata ?? noMetadata;
+    this.context = client.context;
+    this.#client = client;
+  }
+
+  get bufferedBytes(): number {
+    return this.#client.bufferedBytes?.() ?? 0;
+  }
+
+  reply(message: Uint8Array): void {
+    this.send(message);
+    this.end({ code: Code.OK, message: "" });
+  }
+
+  send(message: Uint8Array): boolean {
+    return this.ended || this.#client.onMessage(message);
+  }
+
+  end(status: Status): void {
+    if (this.ended) return;
+    this.ended = true;
+    this.#client.onEnd(status);
+  }
+
+  // Requests have no flow control: these clients send few of them.
+  pause(): void {}
+  resume(): void {}
+
+  /** Cancels the call from the client's side. */
+  cancel(): void {
+    if (this.ended) return;
+    this.ended = true;
+    this.onCancel?.("reset");
+  }
+}
