@@ -14,7 +14,8 @@ export interface TimelineReport {
   /** The members' names. Undefined when unknown, as in a timeline of release 0.2. */
   readonly members: readonly string[] | undefined;
   readonly lastWriter: string | undefined;
-  /** By the writer's clock. */
+  /** By the writers' clocks. */
+  readonly firstWriteMs: number;
   readonly lastWriteMs: number;
   /** The last writer's `--interval`. Undefined for `backup save`, and when unknown. */
   readonly intervalMs: number | undefined;
@@ -51,6 +52,7 @@ export async function inspectTimeline(
     clusterId: undefined,
     members: undefined,
     lastWriter: undefined,
+    firstWriteMs: timeline.objects[0]!.timeMs,
     lastWriteMs: timeline.lastWrite.timeMs,
     intervalMs: undefined,
     newestRestorable: end && { revision: end.revision, timeMs: end.timeMs },

@@ -75,5 +75,7 @@ void suite("doctor", { concurrency: 3 }, () => {
     await finds(/there is no leader/, 2);
     await cluster.members[0]!.kill();
     await finds(/no member can be asked/, 2);
+    const { out } = await quorate(where, "doctor", `--dir=${folder}`, "--command-timeout=500ms");
+    assert.match(out, /^note: the store holds no backup/m);
   });
 });

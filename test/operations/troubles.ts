@@ -210,6 +210,19 @@ const troubles: readonly Trouble[] = [
     },
   },
   {
+    name: "members with the same keys and other users",
+    run: async (site) => {
+      const before = await snapshotOf(site.members[0]);
+      await site.cluster.ask(site.members[1], "user", "add", "alice:secret");
+      const after = await snapshotOf(site.members[1]);
+      await restoreAll(site, (name) => [name === "m2" ? before : after]);
+      await expectFindings(
+        site.cluster.endpoints,
+        /^critical: members hold different users or roles: m0, m1 with auth revision 2; m2 with/m,
+      );
+    },
+  },
+  {
     name: "a restore that raised the revision of two members only",
     run: async (site) => {
       await put(site.members[0], "key");

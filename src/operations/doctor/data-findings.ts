@@ -1,9 +1,11 @@
-// Whether the members hold the same data: equal revisions at an equal index, and equal HashKV.
+// Whether the members hold the same data: equal revisions at an equal index, HashKV and auth revisions.
 import { errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
+import type { ClusterAccess } from "../connection/index.ts";
 import { nameOf, namesOf, refreshMembers } from "../members/index.ts";
 import { type Finding, notApplicable, type Outcome, splitAdvice, unchecked } from "./finding.ts";
-import { answering, type AnsweringMember, type Observation } from "./observation.ts";
+import { answering, type AnsweringMember, type Observation, observe } from "./observation.ts";
+import { type MemberMetrics, readMetrics } from "./pages.ts";
 
 /** A hash reads the whole database. It may take the command's timeout, plus its size at this speed. */
 const hashBytesPerMsMin = 10_000;
@@ -11,7 +13,8 @@ const hashBytesPerMsMin = 10_000;
 export async function checkData(
   etcd: Etcd,
   observation: Observation,
-  timeoutMs: number,
+  pages: readonly MemberMetrics[],
+  access: ClusterAccess,
 ): Promise<Outcome> {
   const { members, caughtUp } = observation;
   if (members.length === 1) return notApplicable("a single member");
@@ -30,8 +33,41 @@ export async function checkData(
     );
   }
   if (comparable.length < 2) return { detail: `revisions of ${namesOf(caughtUp)}`, findings };
-  const hashes = await compareHashes(etcd, comparable, timeoutMs);
-  return { detail: hashes.detail, findings: [...hashes.findings, ...findings] };
+  const hashes = await compareHashes(etcd, comparable, access.commandTimeoutMs);
+  const users = await userFindings(etcd, observation, pages, access);
+  return { detail: hashes.detail, findings: [...hashes.findings, ...users, ...findings] };
+}
+
+const authRevisionOf = (page: MemberMetrics | string): number | undefined =>
+  typeof page === "string" ? undefined : page.metrics.value("etcd_debugging_auth_revision");
+
+/**
+ * HashKV does not cover users and roles, but each change of them raises the auth revision. Members that show
+ * different ones may only be behind, so they are asked again when they have caught up.
+ */
+async function userFindings(
+  etcd: Etcd,
+  { members }: Observation,
+  pages: readonly MemberMetrics[],
+  access: ClusterAccess,
+): Promise<Finding[]> {
+  const seen = new Set(pages.flatMap((page) => authRevisionOf(page) ?? []));
+  if (seen.size < 2) return [];
+  const { caughtUp } = await observe(etcd, members, access.commandTimeoutMs);
+  const asked = await Promise.all(
+    caughtUp.map(async (one) => {
+      const page = await readMetrics({ ...one, name: nameOf(one.member) }, one.endpoint, access);
+      return { ...one, authRevision: authRevisionOf(page) };
+    }),
+  );
+  const known = asked.filter(({ authRevision }) => authRevision !== undefined);
+  if (known.some(({ authRevision }) => authRevision! < Math.max(...seen))) {
+    const sides = sidesOf(known, ({ authRevision }) => `auth revision ${authRevision}`);
+    const what = `members hold different users or roles: ${sides.join("; ")}`;
+    return [{ severity: "critical", what, advice: splitAdvice }];
+  }
+  if (known.length >= pages.length) return [];
+  return [unchecked("the members' users and roles could not be compared", "run the doctor again")];
 }
 
 /** A member that has applied an index must have every revision that another had at or before it. */

@@ -27,7 +27,7 @@ import { type MemberMetrics, readMetrics } from "./pages.ts";
 import { checkProgress } from "./progress-findings.ts";
 import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
-import { checkStore, type ReadStore } from "./store-findings.ts";
+import { checkStore, describeStore, type ReadStore } from "./store-findings.ts";
 import { checkTraffic } from "./traffic-findings.ts";
 
 export interface ExamineOptions {
@@ -70,14 +70,23 @@ async function checksOf(etcd: Etcd, options: ExamineOptions): Promise<Checks> {
   }
 }
 
-async function checksWithoutCluster({ access }: ExamineOptions, problem: string): Promise<Checks> {
-  const advice = "check that members run, and check --endpoints, --user and the TLS flags";
+async function checksWithoutCluster(
+  { access, readStore }: ExamineOptions,
+  problem: string,
+): Promise<Checks> {
+  const advice =
+    "check that members run, and check --endpoints, --user and the TLS flags; " +
+    "a member that was started without a quorum answers no client";
   const finding = unchecked(`no member can be asked: ${problem}`, advice, "critical");
   const outcome = (): Outcome => ({ detail: "", findings: [finding] });
   const repairs = await Promise.all(access.endpoints.map((url) => repairAt(url, url, access)));
   return {
     ...(Object.fromEntries(checkNames.map((name) => [name, outcome])) as Checks),
     certificates: () => checkCertificates([], access),
+    "backup-store": async () => ({
+      detail: "",
+      findings: readStore === undefined ? [finding] : [finding, await describeStore(readStore)],
+    }),
     repairs: () => ({ detail: "", findings: [finding, ...repairs.flatMap((one) => one ?? [])] }),
   };
 }
@@ -125,7 +134,7 @@ async function clusterChecks(
     }),
     leader: () => ({ detail: `as seen by ${present}`, findings: leaderFindings(members) }),
     progress: () => checkProgress(etcd, observation, access.commandTimeoutMs),
-    data: () => checkData(etcd, observation, access.commandTimeoutMs),
+    data: () => checkData(etcd, observation, pages, access),
     space: () => ({ detail: `alarms and quotas of ${present}`, findings: spaceFindings(members) }),
     versions: () => ({ detail: present, findings: versionFindings(members) }),
     certificates: () => checkCertificates(members, access),

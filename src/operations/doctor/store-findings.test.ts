@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TimelineReport } from "../../backup/index.ts";
-import { judgeStore } from "./store-findings.ts";
+import { describeStore, judgeStore } from "./store-findings.ts";
 
 const nowMs = Date.UTC(2026, 0, 1);
 const minutesAgo = (minutes: number): number => nowMs - minutes * 60_000;
@@ -15,6 +15,7 @@ const timeline = (
   clusterId: "c1",
   members: ["m"],
   lastWriter: "m",
+  firstWriteMs: minutesAgo(600),
   lastWriteMs: timeMs,
   intervalMs: 120_000,
   newestRestorable: { revision, timeMs },
@@ -60,4 +61,22 @@ test("holes and timelines that cannot be read are named", () => {
   assert.match(found(timeline(10, nowMs, { holes })), /revisions 3 to 6 cannot be restored/);
   const locked = timeline(10, nowMs, { clusterId: undefined, unreadable: "no key" });
   assert.match(found(locked), /cannot be read: no key/);
+});
+
+test("a new timeline names the one that it follows, and a gap counts for a day", () => {
+  const next = timeline(10, nowMs, { id: "t2", firstWriteMs: minutesAgo(1) });
+  assert.match(
+    found(timeline(99, minutesAgo(2)), next),
+    /^warning: the backup has just left timeline t1 \(up to revision 99 .*begun t2$/,
+  );
+  assert.match(found({ ...next, lastGapMs: minutesAgo(60) }), /^warning: a writer found a gap/);
+  assert.equal(found({ ...next, lastGapMs: minutesAgo(25 * 60) }), "");
+});
+
+test("without a cluster, the store's last moment is named", async () => {
+  const said = async (...timelines: TimelineReport[]): Promise<string> =>
+    (await describeStore(() => Promise.resolve(timelines))).what;
+  assert.match(await said(), /holds no backup/);
+  assert.match(await said(timeline(7, nowMs)), /t1 \(up to revision 7 of 2026-01-01/);
+  assert.match(await said(timeline(7, nowMs, { newestRestorable: undefined })), /no complete/);
 });

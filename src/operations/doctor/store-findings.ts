@@ -17,6 +17,7 @@ const awaitedIntervalMsMax = 5000;
 const uploadMs = 5000;
 const rereadMs = 1000;
 const snapshotAgeSecondsMax = 86_400;
+const gapAgeMsMax = 86_400_000;
 const checkWriter = "check that the writer runs and uses this store; its log names any failure";
 
 export interface StoreFacts {
@@ -97,11 +98,28 @@ export function judgeStore(facts: StoreFacts): Outcome {
   const written = own.filter(
     (one) => one.intervalMs !== undefined && latenessOf(one, one.lastWriteMs, nowMs) === undefined,
   );
-  if (written.length > 1) {
+  const earlier = written.findLast((one) => one !== timeline);
+  if (earlier !== undefined && earlier.lastWriteMs >= timeline.firstWriteMs) {
     const what =
       `${written.length} timelines of this cluster id are in use; ` +
       `only ${timeline.id} was checked`;
     findings.push(unchecked(what, "give clusters with equal founding flags a store each"));
+  } else if (earlier !== undefined) {
+    findings.push({
+      severity: "warning",
+      what: `the backup has just left timeline ${endText(earlier)}, and begun ${timeline.id}`,
+      advice:
+        "after a new founding or --force-new-cluster, the old timeline may hold writes that the " +
+        "cluster lacks; if a twin cluster writes to it, give each a store",
+    });
+  }
+  if (timeline.lastGapMs > 0 && nowMs - timeline.lastGapMs < gapAgeMsMax) {
+    findings.push({
+      severity: "warning",
+      what: `a writer found a gap in the backup at ${new Date(timeline.lastGapMs).toISOString()}`,
+      advice:
+        "`quorate backup list` shows what can be restored; keep more history when you compact",
+    });
   }
   for (const { firstRevision, lastRevision } of timeline.holes.slice(-3)) {
     const what = `revisions ${firstRevision} to ${lastRevision} cannot be restored from the store`;
@@ -116,6 +134,22 @@ export function judgeStore(facts: StoreFacts): Outcome {
     findings: [...freshnessFindings(timeline, facts), ...findings],
   };
 }
+
+/** Without a cluster to compare it with, the store's last moment tells what a restore would give. */
+export async function describeStore(readStore: ReadStore): Promise<Finding> {
+  const timelines = await readStore();
+  const last = timelines.at(-1);
+  const what =
+    last === undefined
+      ? "the store holds no backup"
+      : `the store's last timeline of ${timelines.length} is ${endText(last)}`;
+  return unchecked(what, "`quorate backup list` shows what can be restored", "note");
+}
+
+const endText = ({ id, newestRestorable: end }: TimelineReport): string =>
+  end === undefined
+    ? `${id} (no complete snapshot)`
+    : `${id} (up to revision ${end.revision} of ${new Date(end.timeMs).toISOString()})`;
 
 const latenessOf = ({ intervalMs = 0 }: TimelineReport, timeMs: number, nowMs: number) =>
   lateness((nowMs - timeMs) / 1000, intervalMs / 1000 + heartbeatSeconds);
