@@ -19,7 +19,7 @@ export { saveSnapshot } from "./record/save.ts";
 export { Source } from "./record/source.ts";
 export { addBackupMetrics, BackupStatus } from "./record/status.ts";
 export type { UsersChoice } from "./restore/auth-replay.ts";
-export { awaitRevision, checkAge, holesText } from "./restore/freshness.ts";
+export { awaitRevision, awaitUsers, checkAge, holesText } from "./restore/freshness.ts";
 export { choicesText, type Moment, planRestore, usableTimelines } from "./restore/plan.ts";
 export { readKeys, type StoredKey } from "./restore/read-keys.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";

@@ -1,5 +1,6 @@
 // `quorate revert --from-backup` brings keys back from a backup into Go's running etcd.
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
 import { test } from "node:test";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { clientOf, quick, Site } from "./site.ts";
@@ -23,7 +24,7 @@ test("a prefix comes back from a backup after its history is compacted, with a p
 
   const revert = ["revert", "--from-backup", "app/", "--prefix", cluster];
   await site.refuses(/--to is needed/, ...revert);
-  await site.refuses(/no backup holds revision 2/, ...revert, "--to=2");
+  await site.refuses(/no backup holds revision 2. .* with --to:/, ...revert, "--to=2");
   const preview = await site.run(...revert, `--to=${revision}`, "--dry-run");
   assert.match(preview, /put +app\/changed .*good[^]*delete app\/added[^]*--leased includes them/);
   assert.deepEqual(await state(), before);
@@ -36,4 +37,31 @@ test("a prefix comes back from a backup after its history is compacted, with a p
     "other=new",
   ]);
   assert.match(await site.run(...revert, `--to=${revision}`), /nothing to do/);
+});
+
+test("a time after the backup's end is refused, and so are another cluster and another history", async () => {
+  await using site = new Site();
+  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using etcd = clientOf(server);
+  const cluster = `--endpoints=${server.endpoint}`;
+  await etcd.put("app/a", "old");
+  await site.run("backup", "save", cluster);
+  await etcd.put("app/b", "good, and in no backup");
+  const [revert, now] = [["revert", "--from-backup", "app/", "--prefix"], new Date().toISOString()];
+  await site.refuses(/lacks any writes .* use --to 2/, ...revert, cluster, `--to=${now}`);
+  assert.match(await site.run("backup", "verify", `--at=${now}`), /warning: the backup ends at/);
+
+  await using other = await ServerProcess.start({ kind: "etcd", flags: quick });
+  const elsewhere = [...revert, `--endpoints=${other.endpoint}`, "--to=2"];
+  await site.refuses(/the backup is of cluster \w+, but this is \w+/, ...elsewhere);
+  const { timeline } = (await site.list())[0]!;
+  assert.match(await site.run(...elsewhere, `--timeline=${timeline}`), /1 key changed/);
+
+  await server.kill();
+  rmSync(server.dataDirectory, { recursive: true });
+  await server.restart();
+  await using founded = clientOf(server);
+  await site.refuses(/this cluster is only at revision 1/, ...revert, cluster, "--to=2");
+  await founded.put("app/a", "of the new cluster");
+  await site.refuses(/had other keys at revision 2/, ...revert, cluster, "--to=2");
 });

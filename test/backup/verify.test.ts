@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { etcdctl } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { clientOf, quick, Site } from "./site.ts";
 
@@ -73,4 +74,49 @@ test("a writer that lacks the newest key fails, and begins no second timeline", 
   await site.run(...save(`${current}\n${old}`));
   await site.refuses(/key that is not in the key file/, ...save(old));
   assert.equal((await site.list()).length, 1);
+});
+
+test("an older snapshot or timeline does not stand in for a newer one that is lost", async () => {
+  await using site = new Site();
+  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using etcd = clientOf(server);
+  const save = ["backup", "save", `--endpoints=${server.endpoint}`];
+  const restore = (name: string): string[] => ["restore", `--data-dir=${join(site.home, name)}`];
+  const lose = (pattern: string): void => site.objects(pattern).forEach((path) => rmSync(path));
+  await site.run(...save);
+  await etcd.put("a", "value");
+  await site.run(...save);
+  lose("snapshot-*-2-*-*-*.0");
+  await site.refuses(/newest changes cannot be restored/, ...restore("a"));
+  await site.refuses(/newest changes cannot be restored/, "backup", "verify");
+  lose("snapshot-*-2-*-*-*");
+  assert.match(await site.run(...restore("a")), /warning: the cluster had reached revision 2 /);
+
+  await etcd.put("a", "value");
+  await etcd.compact((await etcd.put("a", "value")).revision);
+  await site.run(...save);
+  const [first, next] = await site.list();
+  assert.ok(first && next);
+  const { timeline, clusterId = "" } = first;
+  lose("snapshot-*-4-*-*-*");
+  const refusal = new RegExp(`timeline ${next.timeline} has no complete snapshot`);
+  await site.refuses(refusal, ...restore("b"));
+  await site.refuses(refusal, ...restore("b"), `--timeline=${clusterId}`);
+  await site.refuses(refusal, "backup", "verify", "--all");
+  await site.run(...restore("b"), "--at=1");
+  await site.run(...restore("c"), `--timeline=${timeline}`);
+});
+
+test("a comparison with the cluster waits for changed users, and fails without them", async () => {
+  await using site = new Site();
+  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  const verify = ["backup", "verify", `--endpoints=${server.endpoint}`];
+  const backup = site.record(server);
+  await backup.says(/stored a snapshot/);
+  await etcdctl(server.endpoint, ["user", "add", "alice:secret"]);
+  assert.match(await site.run(...verify), /users: 1/);
+  await backup.end("SIGKILL");
+  await etcdctl(server.endpoint, ["user", "delete", "alice"]);
+  await site.refuses(/lacks the cluster's newest changes of users/, ...verify);
+  assert.match(await site.run(...verify, "--max-age=1h"), /the cluster has newer users/);
 });

@@ -41,6 +41,48 @@ export function checkAge(
   }
 }
 
+/** How long to wait for a running writer, and whether one that is not waited for is on time. */
+function allowanceOf(
+  { intervalMs = 0, newestRestorable }: TimelineReport,
+  clock: Clock,
+): { waitMs: number; isOnTime: boolean } {
+  const isSlow = intervalMs > awaitedIntervalMsMax;
+  const ageMs = clock.wallMs() - newestRestorable!.timeMs;
+  return {
+    waitMs: isSlow ? 0 : intervalMs + uploadMs,
+    isOnTime:
+      isSlow && Math.abs(ageMs) <= Math.max(intervalMs, heartbeatMs) + intervalMs + uploadMs,
+  };
+}
+
+/**
+ * Gives a running writer the time to store the users and roles of `authVersion`. `verify` restores the newest
+ * moment, and is called again whenever the timeline has grown.
+ * @throws when the backup stays behind.
+ */
+export async function awaitUsers<Result extends { readonly authVersion: number }>(
+  { archive, host: { clock } }: { archive: Archive; host: { clock: Clock } },
+  report: TimelineReport,
+  { authVersion, verify }: { authVersion: number; verify: (timeline: Timeline) => Promise<Result> },
+  first: Result,
+): Promise<Result> {
+  const { waitMs, isOnTime } = allowanceOf(report, clock);
+  const untilMs = clock.nowMs() + waitMs;
+  let [result, endMs] = [first, report.newestRestorable!.timeMs];
+  let isLast = false;
+  while (result.authVersion < authVersion && !isOnTime) {
+    if (isLast)
+      throw new Error("the backup lacks the cluster's newest changes of users, roles or auth");
+    await sleep(clock, listingPauseMs);
+    isLast = clock.nowMs() >= untilMs;
+    const timeline = await archive.timeline(report.id);
+    const end = timeline?.newestRestorable();
+    if (end === undefined) throw new Error(`timeline ${report.id} has vanished`);
+    if (end.timeMs !== endMs) [result, endMs] = [await verify(timeline!), end.timeMs];
+  }
+  return result;
+}
+
 /**
  * Waits for a running writer to store `revision`, and returns the timeline as it is then. A writer with a
  * long interval is not waited for; its last upload must lie within that interval.
@@ -48,14 +90,12 @@ export function checkAge(
  */
 export async function awaitRevision(
   { archive, host: { clock } }: { archive: Archive; host: { clock: Clock } },
-  { id, intervalMs = 0, newestRestorable }: TimelineReport,
+  report: TimelineReport,
   revision: number,
 ): Promise<Timeline> {
-  const isSlow = intervalMs > awaitedIntervalMsMax;
-  const ageMs = clock.wallMs() - newestRestorable!.timeMs;
-  const isOnTime =
-    isSlow && Math.abs(ageMs) <= Math.max(intervalMs, heartbeatMs) + intervalMs + uploadMs;
-  const untilMs = clock.nowMs() + (isSlow ? 0 : intervalMs + uploadMs);
+  const { id } = report;
+  const { waitMs, isOnTime } = allowanceOf(report, clock);
+  const untilMs = clock.nowMs() + waitMs;
   for (;;) {
     const timeline = await archive.timeline(id);
     const newest = timeline?.newestRestorable();

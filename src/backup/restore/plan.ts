@@ -22,6 +22,8 @@ export interface Plan {
   readonly target: Point;
   /** Each leads to the moment. The first has the least to replay; the others serve if it is damaged. */
   readonly spans: readonly Span[];
+  /** Says why the backup may lack writes from before the moment. */
+  readonly warning?: string | undefined;
 }
 
 interface PlanContext {
@@ -31,16 +33,47 @@ interface PlanContext {
 
 /**
  * The timelines that have a snapshot, or those that `name` selects: a timeline, a cluster id, or
- * `TIMELINE/RUN` for one branch. @throws when there is none.
+ * `TIMELINE/RUN` for one branch.
+ * @throws when there is none, and when the moment `at` may belong to a later timeline without a snapshot.
  */
-export async function usableTimelines(archive: Archive, name = ""): Promise<Timeline[]> {
-  const all = (await archive.timelines()).filter(({ snapshots }) => snapshots.length > 0);
+export async function usableTimelines(
+  archive: Archive,
+  name = "",
+  at?: Moment,
+): Promise<Timeline[]> {
+  const stored = await archive.timelines();
+  const all = stored.filter(({ snapshots }) => snapshots.length > 0);
   if (all.length === 0) throw new Error(`${archive.location} holds no complete snapshot`);
-  if (name === "") return all;
+  const usable = name === "" ? all : await namedTimelines(archive, all, name);
+  if (at === undefined || !(name === "" || isClusterId(name))) return usable;
+  for (const later of stored.slice(stored.indexOf(usable.at(-1)!) + 1)) {
+    if (later.snapshots.length > 0 || !mayHold(later, at)) continue;
+    const report = await inspectTimeline(archive, later);
+    if (name !== "" && (report.clusterId ?? name.toLowerCase()) !== name.toLowerCase()) continue;
+    throw new Error(
+      `timeline ${later.id} has no complete snapshot, so it cannot be restored: ${timelineText(report)}. ` +
+        `To take an older timeline, name it with --timeline:${await choicesText(archive, usable)}`,
+    );
+  }
+  return usable;
+}
+
+const isClusterId = (name: string): boolean => /^[\da-f]+$/i.test(name);
+
+const mayHold = ({ objects: [first], newest }: Timeline, { revision, timeMs }: Moment): boolean =>
+  revision === undefined
+    ? (timeMs ?? Infinity) >= first!.timeMs
+    : first!.run.revision <= revision && revision <= newest.revision;
+
+async function namedTimelines(
+  archive: Archive,
+  all: readonly Timeline[],
+  name: string,
+): Promise<Timeline[]> {
   const [id = "", run] = name.toLowerCase().split("/");
   const named: Timeline[] = [];
   for (const timeline of all) {
-    const isNamed = /^[\da-f]+$/.test(id)
+    const isNamed = isClusterId(id)
       ? (await inspectTimeline(archive, timeline)).clusterId === id
       : timeline.id.toLowerCase() === id;
     const chosen = run === undefined ? timeline : timeline.branch(run);
@@ -82,7 +115,10 @@ export async function planRestore(
     throw new Error(
       `several timelines fit; choose one with --timeline:${await choicesText(archive, timelines)}`,
     );
-  if (plan !== undefined) return await refusingFork(archive, plan);
+  if (plan !== undefined) {
+    const isExact = exact.some(({ timeline }) => timeline === plan.timeline);
+    return await refusingFork(archive, { ...plan, warning: warningOf(plan, isExact) });
+  }
   const problem = isNewest
     ? "the newest changes cannot be restored, because an object before them is missing"
     : `no backup holds ${at.timeMs === undefined ? `revision ${at.revision}` : timeText(at.timeMs)}`;
@@ -91,13 +127,27 @@ export async function planRestore(
   );
 }
 
+function warningOf({ timeline, at, target }: Plan, isExact: boolean): string | undefined {
+  if (!isExact) {
+    const end = pointText(timeline.newestRestorable()!);
+    return `the backup ends at ${end}, and lacks any writes from then until ${timeText(target.timeMs)}`;
+  }
+  const isNewest = at.revision === undefined && at.timeMs === undefined;
+  if (!isNewest || timeline.newest.revision <= target.revision) return undefined;
+  return `the cluster had reached ${pointText(timeline.newest)}, but the backup of that is incomplete`;
+}
+
 async function planIn(
   { archive, host }: PlanContext,
   timeline: Timeline,
   at: Moment,
   slackMs: number,
 ): Promise<Plan | undefined> {
-  const newest = [...timeline.changesOfRuns().map((run) => run.at(-1)!), timeline.snapshots.at(-1)!]
+  // This object is stored after the snapshot's parts, so it also tells of a snapshot that has lost one.
+  const marked = timeline.objects.findLast(
+    ({ kind, ending }) => kind === "snapshot" && ending === "",
+  )!;
+  const newest = [...timeline.changesOfRuns().map((run) => run.at(-1)!), marked]
     .toSorted(byPoint)
     .at(-1)!;
   const { timeMs = Infinity } = at;
@@ -120,6 +170,7 @@ async function planIn(
   const isNewest = at.revision === undefined && at.timeMs === undefined;
   const isCutShort = (span: Span): boolean =>
     byPoint(span.end, newest) < 0 && timeline.hasBatchesAfter(span);
+  if (isNewest && byPoint(timeline.newestRestorable()!, marked) < 0) return undefined;
   const whole = isNewest ? spans.filter((span) => !isCutShort(span)) : spans;
   return whole.length === 0 ? undefined : { timeline, at, target, spans: whole };
 }

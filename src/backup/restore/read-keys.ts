@@ -15,6 +15,8 @@ export interface StoredKey {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly lease: Id64;
+  readonly createRevision: number;
+  readonly modRevision: number;
 }
 
 /**
@@ -50,8 +52,8 @@ export const readKeys = (
           throw new Error(
             `this is more than ${readKeysMax} keys or ${humanSize(readBytesMax)}: take a longer prefix`,
           );
-        const { key, value, lease } = decodeKeyValue(record);
-        return { key, value, lease };
+        const { key, value, lease, createRevision, modRevision } = decodeKeyValue(record);
+        return { key, value, lease, createRevision, modRevision };
       });
       return { ...rebuilt, keys };
     } finally {

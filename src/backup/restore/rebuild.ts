@@ -46,7 +46,7 @@ export interface Rebuilt extends Point {
   readonly compaction: number | undefined;
   /** What the cluster answered to HashKV while it was backed up. */
   readonly hashes: readonly KeyValueHash[];
-  /** Set when the users and roles are not certain. */
+  /** Set when writes may be missing, or the users and roles are not certain. */
   readonly warning: string | undefined;
   /** Two rebuilds have the same fingerprint if they hold the same state. */
   readonly fingerprint: string;
@@ -105,7 +105,7 @@ async function rebuildFrom(
         new DamageError(`the backup lacks revision ${replay.revision + 1}`),
         replay,
       );
-    const warning = replay.auth.finish(context.users);
+    const warnings = [plan.warning, replay.auth.finish(context.users)];
     // Alarms name members of the old cluster.
     clearBucket(backend, "alarm");
     await commitAll(backend);
@@ -115,7 +115,7 @@ async function rebuildFrom(
       revision,
       timeMs,
       changes,
-      warning,
+      warning: warnings.filter((text) => text !== undefined).join("; ") || undefined,
       clusterId: mark.clusterId,
       compaction: compacted > Math.max(0, scheduledCompaction(backend)) ? compacted : undefined,
       hashes: [mark.hash, replay.hash].filter((hash) => hash !== undefined),

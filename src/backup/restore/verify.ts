@@ -4,6 +4,7 @@ import { AuthRecords } from "../../core/auth/index.ts";
 import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import { openBackend } from "../../offline/index.ts";
 import { type Archive, parallelRequests } from "../archive/archive.ts";
+import { storedAuthVersion } from "../archive/auth-image.ts";
 import { DamageError } from "../archive/envelope.ts";
 import { partNames } from "../archive/names.ts";
 import type { Timeline } from "../archive/timeline.ts";
@@ -26,6 +27,8 @@ export interface Verified extends Rebuilt {
   readonly leases: number;
   readonly users: number;
   readonly isAuthEnabled: boolean;
+  /** As `authVersionOf` counts it. HashKV does not cover users and roles. */
+  readonly authVersion: number;
   /** The hashes that were compared; all of them matched. */
   readonly matches: readonly Comparison[];
 }
@@ -63,6 +66,7 @@ export const verifyBackup = (
         leases: new ClusterRecords(backend).leases().length,
         users: auth.users().length,
         isAuthEnabled: auth.isEnabled(),
+        authVersion: storedAuthVersion(backend),
         matches: expected.filter((hash) => compare(store, hash)),
       };
     } finally {

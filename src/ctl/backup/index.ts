@@ -1,8 +1,10 @@
 // ctl/backup: `quorate backup` and `quorate restore`, for any etcd. They write nothing to a running cluster,
 // and never replace a data directory.
-import type { StoredKey, TimelineReport } from "../../backup/index.ts";
+import type { TimelineReport } from "../../backup/index.ts";
 import type { Call } from "../command-line/index.ts";
+import type { StoredMoment } from "./named-store.ts";
 
+export type { StoredMoment };
 export { commands, store as storeFlagSpecs } from "./program.ts";
 
 /** Reports on the store that `storeFlagSpecs` and their variables name. */
@@ -13,4 +15,4 @@ export const inspectNamedStore = async (call: Call): Promise<TimelineReport[]> =
 export const readNamedStore = async (
   call: Call,
   isWanted: (key: Uint8Array) => boolean,
-): Promise<StoredKey[]> => (await import("./named-store.ts")).readNamedStore(call, isWanted);
+): Promise<StoredMoment> => (await import("./named-store.ts")).readNamedStore(call, isWanted);

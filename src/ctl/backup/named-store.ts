@@ -8,6 +8,7 @@ import {
   type TimelineReport,
   usableTimelines,
 } from "../../backup/index.ts";
+import { errorText } from "../../base/index.ts";
 import type { Call } from "../command-line/index.ts";
 import { Progress } from "../printing/index.ts";
 import { momentOf, withWorkspace } from "./workspace.ts";
@@ -15,20 +16,33 @@ import { momentOf, withWorkspace } from "./workspace.ts";
 export const inspectNamedStore = (call: Call): Promise<TimelineReport[]> =>
   withWorkspace(call, "restore", ({ bareArchive }) => inspectStore(bareArchive));
 
+export interface StoredMoment {
+  readonly timeline: string;
+  readonly clusterId: string;
+  readonly revision: number;
+  readonly keys: readonly StoredKey[];
+}
+
 export const readNamedStore = (
   call: Call,
   isWanted: (key: Uint8Array) => boolean,
-): Promise<StoredKey[]> =>
+): Promise<StoredMoment> =>
   withWorkspace(call, "restore", async (workspace) => {
     if (!call.flags.isChanged("to"))
       throw new Error("--to is needed: the revision or time to go back to");
-    const timelines = await usableTimelines(workspace.archive, call.flags.string("timeline"));
-    const plan = await planRestore(workspace, timelines, momentOf(call, "to"));
+    const at = momentOf(call, "to");
+    const timelines = await usableTimelines(workspace.archive, call.flags.string("timeline"), at);
+    const plan = await planRestore(workspace, timelines, at).catch((error: unknown) => {
+      // The refusals name the flag of `quorate restore`.
+      throw new Error(errorText(error).replace("with --at", "with --to"), { cause: error });
+    });
+    // The cluster still has the writes that the backup lacks, and a revert would take them back too.
+    if (plan.warning !== undefined)
+      throw new Error(`${plan.warning}. To go back that far, use --to ${plan.target.revision}`);
     const progress = new Progress();
     const context = { ...workspace, progress: (text: string) => progress.show(text) };
     const read = await readKeys(context, plan, isWanted).finally(() => progress[Symbol.dispose]());
-    call.err(
-      `read ${pointText(read)} of timeline ${plan.timeline.id}, cluster ${read.clusterId}\n`,
-    );
-    return read.keys;
+    const { clusterId, revision, keys } = read;
+    call.err(`read ${pointText(read)} of timeline ${plan.timeline.id}, cluster ${clusterId}\n`);
+    return { timeline: plan.timeline.id, clusterId, revision, keys };
   });

@@ -28,7 +28,7 @@ export const restore = (call: Call): Promise<void> =>
     const users = usersChoiceOf(call);
     const plan = await planRestore(
       workspace,
-      await usableTimelines(workspace.archive, flags.string("timeline")),
+      await usableTimelines(workspace.archive, flags.string("timeline"), at),
       at,
     );
     const progress = new Progress();

@@ -2,6 +2,7 @@
 import {
   type Archive,
   awaitRevision,
+  awaitUsers,
   checkAge,
   choicesText,
   findDamage,
@@ -35,12 +36,13 @@ export const verify = (call: Call): Promise<void> =>
     ];
     // A running writer may be reading a change of users just now, which is no fault of the backup.
     const users = usersChoiceOf(call) ?? (isNewest ? "before" : undefined);
-    let timelines = await usableTimelines(archive, flags.string("timeline"));
+    let timelines = await usableTimelines(archive, flags.string("timeline"), at);
     const cluster =
       flags.bool("live") || flags.isChanged("endpoints") ? await clusterOf(call) : undefined;
     await using wire = cluster?.connect();
     const live = wire && (await Source.open(wire, cluster!.timeoutMs));
     const position = await live?.position();
+    const authVersion = (isNewest && (await live?.authStatus())?.version) || 0;
     if (isNewest) {
       const nowMs = host.clock.wallMs();
       const { timeline, report } = await currentTimeline(archive, timelines, {
@@ -62,14 +64,25 @@ export const verify = (call: Call): Promise<void> =>
     if (damage.length > 0) throw new Error(damage.join("\n"));
     const progress = new Progress();
     const context = { ...workspace, users, progress: (text: string) => progress.show(text) };
-    const verified = await verifyBackup(context, plan, live).finally(() =>
-      progress[Symbol.dispose](),
-    );
+    const again = async (timeline: Timeline): Promise<Verified> =>
+      await verifyBackup(context, await planRestore(workspace, [timeline], at), live);
+    const verified = await verifyBackup(context, plan, live)
+      .then((first) =>
+        maxAgeMs === undefined
+          ? awaitUsers(workspace, report, { authVersion, verify: again }, first)
+          : first,
+      )
+      .finally(() => progress[Symbol.dispose]());
+    const lacksUsers = authVersion === 0 ? undefined : verified.authVersion < authVersion;
     const behind =
       position && isNewest ? Math.max(0, position.revision - verified.revision) : undefined;
-    if (isJson(call)) return call.out(`${JSON.stringify(jsonOf(verified, report, behind))}\n`);
+    if (isJson(call)) {
+      const json = { ...jsonOf(verified, report, behind), usersBehind: lacksUsers };
+      return call.out(`${JSON.stringify(json)}\n`);
+    }
     printResult(call, verified);
     if (behind !== undefined && behind > 0) call.out(`the cluster is ${behind} revisions ahead\n`);
+    if (lacksUsers === true) call.out("the cluster has newer users, roles or auth\n");
     call.err(`timeline ${report.id}: ${timelineText(report)}\n`);
   });
 

@@ -1,4 +1,5 @@
-import type { Etcd } from "../../../client/index.ts";
+import { equalBytes, id64Hex, latin1FromBytes } from "../../../base/index.ts";
+import type { Etcd, Target } from "../../../client/index.ts";
 import {
   contains,
   type Plan,
@@ -6,9 +7,10 @@ import {
   planRevert,
   planState,
   rangeOf,
+  scan,
 } from "../../../operations/history/index.ts";
-import { readNamedStore } from "../../backup/index.ts";
-import type { Call } from "../../command-line/index.ts";
+import { readNamedStore, type StoredMoment } from "../../backup/index.ts";
+import { type Call, ExitError } from "../../command-line/index.ts";
 import { suggestPrefix, targetOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { neededRevisionOf } from "../moments.ts";
@@ -34,8 +36,39 @@ async function planFromHistory(call: Call, etcd: Etcd): Promise<Plan> {
 async function planFromBackup(call: Call, etcd: Etcd): Promise<Plan> {
   const replace = targetOf(call);
   const range = rangeOf(replace);
-  const wanted = await readNamedStore(call, (key) => contains(range, key));
-  return await planState(etcd, wanted, { ...planOptionsOf(call), replace });
+  const stored = await readNamedStore(call, (key) => contains(range, key));
+  const isNamed = call.flags.string("timeline") !== "";
+  const problem = isNamed ? undefined : await mismatchOf(etcd, replace, stored);
+  if (problem !== undefined)
+    throw new ExitError(1, `${problem}. To use it all the same, add --timeline ${stored.timeline}`);
+  return await planState(etcd, stored.keys, { ...planOptionsOf(call), replace });
+}
+
+/**
+ * Says why the stored moment is not in this cluster's past. Clusters with equal founding flags share an id,
+ * so it also compares the keys that the cluster has had since that revision.
+ */
+async function mismatchOf(
+  etcd: Etcd,
+  target: Target,
+  { clusterId, revision, keys }: StoredMoment,
+): Promise<string | undefined> {
+  const ownId = id64Hex(await etcd.cluster.id());
+  if (ownId !== clusterId) return `the backup is of cluster ${clusterId}, but this is ${ownId}`;
+  const problem = `the backup holds another history: this cluster had other keys at revision ${revision}`;
+  const byKey = new Map(keys.map((stored) => [latin1FromBytes(stored.key), stored]));
+  for await (const pairs of scan(etcd, target)) {
+    for (const { keyBytes, bytes, createRevision, modRevision } of pairs) {
+      if (createRevision > revision) continue;
+      const stored = byKey.get(latin1FromBytes(keyBytes));
+      if (stored?.createRevision !== createRevision) return problem;
+      if (modRevision > revision) continue;
+      if (stored.modRevision !== modRevision || !equalBytes(stored.value, bytes)) return problem;
+    }
+  }
+  const { revision: reached } = await etcd.list(rangeOf(target).from, { keysOnly: true }).first();
+  if (reached >= revision) return undefined;
+  return `the backup holds another history: this cluster is only at revision ${reached}`;
 }
 
 export const revertNamespace = (call: Call): Promise<number | void> =>
