@@ -13,7 +13,7 @@ export const rule = (expected: string, accepts: Rule["accepts"]): Rule => ({ exp
 export const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null;
 
-const isPromise = (value: unknown): boolean =>
+export const isPromise = (value: unknown): boolean =>
   isObject(value) && typeof value["then"] === "function";
 
 export const oneOf = (...values: readonly string[]): Rule =>
@@ -81,6 +81,11 @@ export function checkOptions(call: string, options: unknown, rules: Rules): void
     if (!rules[name]!.accepts(value))
       checkArgument(`the option ${name} of ${call}`, value, rules[name]!);
   }
+}
+
+/** Throws a TypeError if a call that has no options was given some. `advice` says where they belong. */
+export function checkNoOptions(call: string, extra: unknown, advice: string): void {
+  if (isObject(extra)) throw new TypeError(`${call} takes no options here: ${advice}`);
 }
 
 export function checkArgument(name: string, value: unknown, { accepts, expected }: Rule): void {

@@ -120,3 +120,35 @@ onEach("an observer can hear that there is no leader", async (stage) => {
   await leadership.release();
   assert.equal(await hear(), "nobody");
 });
+
+onEach("withLock throws for a loss that its watch has not reported yet", async (stage) => {
+  await using cable = await Cable.to(stage.server.endpoint);
+  const [etcd, other] = [stage.connect({ endpoints: cable.endpoint }), stage.connect()];
+  const running = etcd.withLock("unreported", async (lock) => {
+    cable.silence();
+    await other.delete(lock.key);
+    assert.equal(lock.isHeld, true);
+    cable.cut();
+    cable.speak();
+  });
+  await assert.rejects(running, /was deleted, or has lost its turn/);
+});
+
+onEach(
+  "an instance is listed again when its key is gone, and yields to a later one",
+  async (stage) => {
+    const etcd = stage.connect();
+    const registry = etcd.registry("relisted");
+    const instances = await registry.instances();
+    const listed = (value: string, after = 0) =>
+      instances.until((now) => now.get("a")?.text === value && now.revision > after);
+    await using first = await registry.register("a", "first");
+    await listed("first", (await etcd.delete(first.key)).revision);
+    const second = await registry.register("a", "second");
+    await listed("second");
+    await second.close();
+    await listed("first");
+    await first.close();
+    assert.equal(await etcd.get(first.key), undefined);
+  },
+);

@@ -20,7 +20,15 @@ for (const kind of kinds) {
     await using server = await ServerProcess.start({ kind });
     await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
     await etcd.put("config/level", "info");
+    const lease = await etcd.lease({ ttlSeconds: 3600 });
+    const released = [await etcd.lock("first", { lease }), await etcd.lock("second", { lease })];
+    const kept = await etcd.lock("kept", { lease });
+    const own = `alive/${lease.id.toString(16)}`;
+    await etcd.put(own, "1", { lease });
+    const registration = await etcd.registry("api").register("one", "old", { ttlSeconds: 3600 });
     await pipeline(etcd.maintenance.snapshot(), createWriteStream(file));
+    for (const one of released) await one.release();
+    await registration.update("new");
     const lock = await etcd.lock("job", { ttlSeconds: 3600 });
     const view = await etcd.view("config/");
     await etcd.put("config/level", "debug");
@@ -53,5 +61,12 @@ for (const kind of kinds) {
     assert.deepEqual([...view.keys()], ["config/level"]);
     await assert.rejects(take(watch, 1), isRolledBack);
     await aborted(lock.lost);
+
+    // The restore has brought back the released keys, and the registration's old value.
+    for (const name of ["first", "second"]) await etcd.lock(name, { timeoutMs: patienceMs });
+    assert.equal(await etcd.count(kept.key), 1);
+    assert.equal(await etcd.count(own), 1);
+    const instances = await etcd.registry("api").instances();
+    await instances.until((now) => now.get("one")?.text === "new", { timeoutMs: patienceMs });
   });
 }

@@ -59,6 +59,9 @@ export class ClaimQueue {
     const { session } = this.deps;
     const { ttlSeconds = ttlSecondsDefault, timeoutMs } = options;
     const ownsLease = options.lease === undefined;
+    if (!ownsLease && options.ttlSeconds !== undefined) {
+      throw new TypeError("ttlSeconds cannot be combined with lease");
+    }
     using limit = session.abortScope([options.signal], timeoutMs);
     const { signal } = limit;
     // The first grant has a call's timeout, so that a wrong endpoint does not look like a long queue.

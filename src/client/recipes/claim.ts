@@ -4,10 +4,11 @@ import type { Lease } from "../lease/lease.ts";
 import { type CallOptions, callRules, checkArgument, checkOptions, is } from "../options.ts";
 import type { Contender } from "./contender.ts";
 
-/** The longest wait for the release when a claim is disposed of. */
+/** The longest wait for the cluster after the work: for the check of the claim, and for its release. */
 const releaseTimeoutMs = 5000;
 
-const released = new WeakSet<Claim>();
+/** A claim that its holder has released has no entry. */
+const contenders = new WeakMap<Claim, Contender>();
 
 /** A held lock, permit or leadership. */
 export class Claim implements AsyncDisposable {
@@ -27,6 +28,7 @@ export class Claim implements AsyncDisposable {
     this.fencingToken = contender.createRevision;
     this.lease = contender.lease;
     this.#contender = contender;
+    contenders.set(this, contender);
   }
 
   /**
@@ -57,7 +59,7 @@ export class Claim implements AsyncDisposable {
    */
   async release(options: CallOptions = {}): Promise<void> {
     checkOptions("release", options, callRules);
-    if (this.isHeld) released.add(this);
+    if (this.isHeld) contenders.delete(this);
     await this.#contender.leave(options);
   }
 
@@ -76,6 +78,6 @@ export async function runWhileHeld<Held extends Claim, Result>(
   checkArgument("the work", work, is.function);
   await using claim = await acquire();
   const result = await work(claim);
-  if (!released.has(claim)) claim.lost.throwIfAborted();
+  await contenders.get(claim)?.checkTurn(releaseTimeoutMs);
   return result;
 }

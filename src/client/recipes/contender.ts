@@ -1,5 +1,4 @@
 // One key in a wait queue, from its put until it is removed again.
-import { id64Hex } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import type { TxnRequest } from "../../core/proto/codecs/index.ts";
 import type { Scope } from "../keys.ts";
@@ -8,6 +7,7 @@ import type { CallOptions } from "../options.ts";
 import type { Session } from "../session.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
 import { CallError, methods, onAbort } from "../wire/index.ts";
+import { LeaseKeys } from "./lease-keys.ts";
 import { type Position, type QueueEntry, WaitQueue } from "./wait-queue.ts";
 
 export interface QueueDeps {
@@ -16,9 +16,6 @@ export interface QueueDeps {
   readonly name: string;
   readonly permits: number;
 }
-
-/** How many keys each lease has had. Each gets a name of its own, so no two callers share a turn. */
-const keyCounts = new WeakMap<Lease, number>();
 
 export class Contender {
   readonly deps: QueueDeps;
@@ -37,11 +34,9 @@ export class Contender {
 
   constructor(deps: QueueDeps, lease: Lease, { ownsLease }: { readonly ownsLease: boolean }) {
     const { session, scope, name, permits } = deps;
-    const count = (keyCounts.get(lease) ?? 0) + 1;
-    keyCounts.set(lease, count);
     this.deps = deps;
     this.lease = lease;
-    this.key = `${name}/${id64Hex(lease.id)}${count === 1 ? "" : `-${count}`}`;
+    this.key = LeaseKeys.of(session, lease).add(scope, name);
     this.#ownsLease = ownsLease;
     const txn = (request: Partial<TxnRequest>, signal?: AbortSignal) =>
       session.retryUntilAborted(methods.txn, request, {
@@ -78,11 +73,28 @@ export class Contender {
     return position.state;
   }
 
+  /**
+   * Throws if the turn was lost. The watch may not have reported that yet, so it asks the cluster.
+   * Without an answer it relies on the lease, which was alive when the check began.
+   */
+  async checkTurn(timeoutMs: number): Promise<void> {
+    this.lost.throwIfAborted();
+    using limit = this.deps.session.abortScope(
+      [],
+      Math.min(timeoutMs, this.lease.ttlSeconds * 1000),
+    );
+    const position = await this.#queue.position(this.#entry, limit.signal).catch(() => undefined);
+    if (position === undefined || position.state === "holding") return;
+    this.#lose(this.#turnLostError());
+    this.lost.throwIfAborted();
+  }
+
   /** Removes the key. If that fails, it still goes: with its own lease, or by further attempts. */
   async leave(options: CallOptions): Promise<void> {
     const { session } = this.deps;
     if (this.#ownsLease) return await this.lease.revoke(options);
     this.#lost.abort(new CallError(Code.Canceled, "the claim was released"));
+    LeaseKeys.of(session, this.lease).remove(this.#entry.key);
     try {
       const request = { key: this.#entry.key };
       await session.send(methods.deleteRange, request, { ...options, idempotent: true });
@@ -109,17 +121,24 @@ export class Contender {
       signal,
       onAbort(this.lease.lost, () => this.#lost.abort(this.lease.lost.reason)),
     );
-    const message = `the key ${JSON.stringify(this.key)} was deleted, or has lost its turn`;
-    const lose = (reason: unknown): void => {
-      if (signal.aborted) return;
-      this.#lost.abort(reason);
-      if (this.#ownsLease) this.lease.release();
-      else this.#keepRemoving();
-    };
     // If the key cannot be watched, nobody would hear of its loss. That counts as a loss, too.
-    this.#queue
-      .waitForLoss(this.#entry, revision, signal)
-      .then(() => lose(new CallError(Code.Aborted, message, { key: this.key })), lose);
+    this.#queue.waitForLoss(this.#entry, revision, signal).then(
+      () => this.#lose(this.#turnLostError()),
+      (error: unknown) => this.#lose(error),
+    );
+  }
+
+  #turnLostError(): CallError {
+    const message = `the key ${JSON.stringify(this.key)} was deleted, or has lost its turn`;
+    return new CallError(Code.Aborted, message, { key: this.key });
+  }
+
+  #lose(reason: unknown): void {
+    if (this.#lost.signal.aborted) return;
+    this.#lost.abort(reason);
+    if (this.#ownsLease) return this.lease.release();
+    LeaseKeys.of(this.deps.session, this.lease).remove(this.#entry.key);
+    this.#keepRemoving();
   }
 
   /** A key that stayed behind on a lease that lives on would block the queue as long. */

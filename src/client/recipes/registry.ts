@@ -1,11 +1,21 @@
 // Services by name, each instance listed as long as its process lives.
-import type { Bytes, Scope } from "../keys.ts";
+import { equalBytes } from "../../base/index.ts";
+import { type Bytes, type Scope, toBytes } from "../keys.ts";
 import type { Kv } from "../kv.ts";
 import type { Lease } from "../lease/lease.ts";
-import { type CallOptions, callRules, checkArgument, checkOptions, is } from "../options.ts";
-import { type Session, unlimited } from "../session.ts";
+import {
+  type CallOptions,
+  callRules,
+  checkArgument,
+  checkNoOptions,
+  checkOptions,
+  is,
+} from "../options.ts";
+import { pairOf } from "../pair.ts";
+import { isTransient, type Session, unlimited } from "../session.ts";
 import { View, type ViewOptions } from "../view.ts";
-import { isClosed } from "../wire/index.ts";
+import { waitForChange } from "../watch/wait-for-change.ts";
+import { isClosed, methods } from "../wire/index.ts";
 
 export interface RegistryDeps {
   readonly kv: Pick<Kv, "lease" | "put">;
@@ -23,10 +33,11 @@ const ttlSecondsDefault = 10;
 /** The pause between attempts to register again. */
 const retryMs = 1000;
 
-/** One instance. It is listed again by itself when a long outage has ended its lease. */
+/** One instance. It is listed again by itself when it has lost its lease or its key. */
 export class Registration implements AsyncDisposable {
   readonly key: string;
   readonly #session: Session;
+  readonly #scope: Scope;
   readonly #kv: RegistryDeps["kv"];
   readonly #ttlSeconds: number;
   readonly #closed = new AbortController();
@@ -34,11 +45,12 @@ export class Registration implements AsyncDisposable {
   #lease: Lease | undefined;
 
   private constructor(
-    { session, kv }: RegistryDeps,
+    { session, scope, kv }: RegistryDeps,
     [key, value]: readonly [string, Bytes],
     ttlSeconds: number,
   ) {
     this.#session = session;
+    this.#scope = scope;
     this.#kv = kv;
     this.key = key;
     this.#value = value;
@@ -67,6 +79,7 @@ export class Registration implements AsyncDisposable {
 
   /** Removes the instance. It never throws: without an answer, the instance goes with its lease. */
   async close(): Promise<void> {
+    checkNoOptions("close", arguments[0], "it waits five seconds at most");
     this.#closed.abort();
     await this.#lease?.[Symbol.asyncDispose]();
   }
@@ -88,6 +101,34 @@ export class Registration implements AsyncDisposable {
     this.#lease = lease;
     // This tries until it succeeds or the registration is closed, and never rejects.
     lease.lost.addEventListener("abort", () => void this.#registerAgain(), { once: true });
+    // This ends with the lease. It fails earlier if the user may write the key but not read it.
+    this.#keepListed(lease).catch(() => {});
+  }
+
+  /** Puts the key again if it was deleted, or a restore has undone an update. */
+  async #keepListed(lease: Lease): Promise<void> {
+    const session = this.#session;
+    const signal = lease.lost;
+    const request = { key: this.#scope.key(this.key) };
+    let mayBeRestored = false;
+    for (;;) {
+      const { kvs, header } = await session.retryUntilAborted(methods.range, request, { signal });
+      const pair = pairOf(kvs[0], this.#scope);
+      // A key with another lease belongs to a later registration of this id.
+      const isOutdated =
+        mayBeRestored && pair?.lease === lease.id && !equalBytes(pair.bytes, toBytes(this.#value));
+      if (pair !== undefined && !isOutdated) {
+        const from = { revision: header?.revision ?? 0, signal };
+        mayBeRestored = (await waitForChange(session.watches, request, from)) === "unknown";
+        continue;
+      }
+      try {
+        await this.#kv.put(this.key, this.#value, { lease, signal, ifUnchanged: pair });
+      } catch (error) {
+        if (!isTransient(error)) throw error;
+      }
+      await session.sleep(retryMs, signal);
+    }
   }
 
   async #registerAgain(): Promise<void> {
