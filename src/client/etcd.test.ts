@@ -3,6 +3,10 @@ import { getEventListeners } from "node:events";
 import { test } from "node:test";
 import { Code, connect, op, when } from "./index.ts";
 
+type Untyped<Name extends string = "election" | "semaphore" | "registry"> = {
+  [Method in Name]: { call(...args: unknown[]): unknown }["call"];
+};
+
 test("mistakes in plain JavaScript are named before anything is sent", async () => {
   assert.throws(() => connect(undefined as never), /needs endpoints/);
   assert.throws(() => connect({ hosts: "a:1" } as never), /needs endpoints/);
@@ -33,6 +37,16 @@ test("an option that is wrong or unknown is a TypeError that names it", async ()
     [() => etcd.view("k", any({ timeout: 1 })), /view has no option timeout/],
     [() => etcd.lock("k", any({ ttl: 1 })), /lock has no option ttl/],
     [() => etcd.lock("k", { lease: any(1n) }), /must be a Lease/],
+    [
+      () => etcd.lock("k", { lease: any({ id: 1n, lost: {} }), ttlSeconds: 1 }),
+      /cannot be combined/,
+    ],
+    [() => Reflect.apply(connect, undefined, ["a:1", {}]), /connect takes no options here/],
+    [() => (etcd as Untyped).election("k", { ttlSeconds: 1 }), /pass them to campaign/],
+    [() => (etcd as Untyped).semaphore("k", 1, { ttlSeconds: 1 }), /pass them to acquire/],
+    [() => (etcd as Untyped).registry("k", { ttlSeconds: 1 }), /pass them to register/],
+    [() => etcd.transact((draft) => (draft as Untyped<"get">).get("k", {})), /draft.get takes no/],
+    [() => etcd.transact((draft) => (draft as Untyped<"delete">).delete("k", {})), /to guard it/],
     [() => etcd.lease({ ttlSeconds: any("10") }), /ttlSeconds of lease/],
     [() => etcd.txn().then(any([op.get("k")])), /made by `op`/],
     [() => op.put("k", "v", any({ ttlSeconds: 1 })), /op.put has no option ttlSeconds/],

@@ -8,7 +8,15 @@ import { Traffic } from "./admin/traffic.ts";
 import { channels } from "./diagnostics.ts";
 import { Scope } from "./keys.ts";
 import { Namespace } from "./namespace.ts";
-import { type CallOptions, callRules, checkArgument, checkOptions, is, rule } from "./options.ts";
+import {
+  type CallOptions,
+  callRules,
+  checkArgument,
+  checkNoOptions,
+  checkOptions,
+  is,
+  rule,
+} from "./options.ts";
 import { Session } from "./session.ts";
 import { type ClientStatus, StatusMonitor } from "./state.ts";
 import { connectionTls, type TlsOptions } from "./tls.ts";
@@ -165,6 +173,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
  * etcd.close();
  */
 export function connect(options: ConnectOptions | string | readonly string[]): Etcd {
+  checkNoOptions("connect", arguments[1], "put them beside the endpoints, in one object");
   const isPlain = typeof options === "string" || Array.isArray(options);
   const given = (isPlain ? { endpoints: options } : options) as Partial<ConnectOptions> | undefined;
   if (given?.endpoints === undefined) {

@@ -4,6 +4,7 @@ import { type Codec, codecOf } from "./keyspace/codec.ts";
 import { Keyspace } from "./keyspace/keyspace.ts";
 import type { StandardSchema } from "./keyspace/standard-schema.ts";
 import { Kv } from "./kv.ts";
+import { checkNoOptions } from "./options.ts";
 import { ClaimQueue, type LockOptions } from "./recipes/claim-queue.ts";
 import { runWhileHeld } from "./recipes/claim.ts";
 import { Election } from "./recipes/election.ts";
@@ -73,6 +74,7 @@ export class Namespace extends Kv {
    * @example await using permit = await etcd.semaphore("locks/uploads", 3).acquire();
    */
   semaphore(name: string, permits: number): Semaphore {
+    checkNoOptions("semaphore", arguments[2], "pass them to acquire");
     if (!Number.isSafeInteger(permits) || permits < 1) {
       throw new RangeError(`a semaphore has at least one permit, not ${permits}`);
     }
@@ -84,6 +86,7 @@ export class Namespace extends Kv {
    * @example await using leadership = await etcd.election("scheduler").campaign("10.0.0.1:80");
    */
   election(name: string): Election {
+    checkNoOptions("election", arguments[1], "pass them to campaign");
     return new Election(this.#queue(name));
   }
 
@@ -92,6 +95,7 @@ export class Namespace extends Kv {
    * @example await using registration = await etcd.registry("api").register("one", "10.0.0.1:80");
    */
   registry(name: string): Registry {
+    checkNoOptions("registry", arguments[1], "pass them to register");
     return new Registry({ kv: this, session: this.session, scope: this.scope }, name);
   }
 

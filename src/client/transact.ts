@@ -14,7 +14,7 @@ import {
   type WriteOptions,
   writeRules,
 } from "./operations.ts";
-import { type CallOptions, callRules, checkOptions } from "./options.ts";
+import { type CallOptions, callRules, checkNoOptions, checkOptions } from "./options.ts";
 import { Pair, pairOf } from "./pair.ts";
 import type { Session } from "./session.ts";
 import { Txn } from "./txn.ts";
@@ -31,6 +31,7 @@ export class Draft {
   /** The last put of each key that was not deleted afterwards. */
   readonly #puts = new Map<string, PutRequest>();
   readonly #deletes: KeyRange[] = [];
+  #committed: Promise<boolean> | undefined;
 
   constructor(session: Session, scope: Scope, options: CallOptions) {
     this.#session = session;
@@ -43,6 +44,7 @@ export class Draft {
    * @throws {EtcdError} If the read fails.
    */
   async get(key: Bytes): Promise<Pair | undefined> {
+    checkNoOptions("draft.get", arguments[1], "pass them to transact");
     const stored = this.#scope.key(key);
     const id = latin1FromBytes(stored);
     const put = this.#puts.get(id);
@@ -62,10 +64,11 @@ export class Draft {
 
   /**
    * Writes a key at the commit. A later put or delete of the key replaces this one.
-   * @throws {TypeError} If an option is wrong or unknown.
+   * @throws {TypeError} If an option is wrong or unknown, or the draft is committed.
    */
   put(key: Bytes, value: Bytes, options: WriteOptions = {}): void {
     checkOptions("draft.put", options, writeRules);
+    this.#checkOpen();
     const request = putRequest(this.#scope, key, value, options);
     const id = latin1FromBytes(request.key);
     const earlier = this.#puts.get(id);
@@ -73,15 +76,29 @@ export class Draft {
     this.#puts.set(id, keepsEarlier ? { ...earlier, value: request.value } : request);
   }
 
-  /** Deletes a key or a range at the commit. */
+  /**
+   * Deletes a key or a range at the commit.
+   * @throws {TypeError} If the draft is committed.
+   */
   delete(target: Target): void {
+    checkNoOptions("draft.delete", arguments[1], "read the key with draft.get to guard it");
+    this.#checkOpen();
     const range = this.#scope.range(target);
     for (const [id, { key }] of this.#puts) if (contains(range, key)) this.#puts.delete(id);
     this.#deletes.push(range);
   }
 
-  /** Sends the writes. Returns false if a key that was read has changed. `transact` calls this itself. */
-  async commit(): Promise<boolean> {
+  /** Sends the writes, once. Returns false if a key that was read has changed. `transact` calls it. */
+  commit(): Promise<boolean> {
+    return (this.#committed ??= this.#send());
+  }
+
+  #checkOpen(): void {
+    if (this.#committed === undefined) return;
+    throw new TypeError("the draft is committed already: is an await missing?");
+  }
+
+  async #send(): Promise<boolean> {
     const puts = [...this.#puts.values()];
     // The reads saw one revision, so without writes there is nothing to check.
     if (puts.length === 0 && this.#deletes.length === 0) return true;

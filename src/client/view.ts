@@ -6,7 +6,7 @@ import { decodeEvent, EventType } from "../core/proto/codecs/index.ts";
 import { closing } from "./generators.ts";
 import { type Bytes, type Scope, type Target, toBytes } from "./keys.ts";
 import { Listing } from "./listing.ts";
-import { checkOptions, waitRules } from "./options.ts";
+import { checkOptions, isPromise, waitRules } from "./options.ts";
 import { Keyed, Pair } from "./pair.ts";
 import { isTransient, type Session, unlimited } from "./session.ts";
 import { Feed, needsReload } from "./watch/feed.ts";
@@ -202,7 +202,9 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
       const poll = (): void => {
         try {
           if (this.#failure !== undefined) throw this.#failure;
-          if (holds(this)) resolve();
+          const result: unknown = holds(this);
+          if (isPromise(result)) throw new TypeError("the condition of until must not be async");
+          if (result) resolve();
           else if (signal.aborted) reject(abortedError(signal));
           else if (this.#lifetime.signal.aborted) reject(closedError());
           else return;

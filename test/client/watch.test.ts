@@ -177,3 +177,8 @@ onEach("a view's waits take a time limit, and its changes end with the client", 
   const far = stage.connect({ endpoints: cable.endpoint });
   await assert.rejects(far.view("a", { timeoutMs: 1 }), /deadline exceeded/);
 });
+
+onEach("until refuses an async condition, which would always count as true", async (stage) => {
+  await using view = await stage.connect().view("async/");
+  await assert.rejects(view.until((() => Promise.resolve(false)) as never), /must not be async/);
+});

@@ -118,3 +118,15 @@ onEach("transact reads its own writes, and may write a key twice", async (stage)
   const stored = (await etcd.list({ prefix: "" }).all()).map(({ key, text }) => `${key}=${text}`);
   assert.deepEqual(stored, ["d/2=new", "e=new", "n=2"]);
 });
+
+onEach("a draft is committed once, and refuses later writes", async (stage) => {
+  const etcd = stage.connect();
+  const ended = await etcd.transact(async (draft) => {
+    draft.put("once", `${(await draft.get("once"))?.text ?? ""}x`);
+    await draft.commit();
+    return draft;
+  });
+  assert.equal((await etcd.get("once"))?.text, "x");
+  assert.throws(() => ended.put("once", "late"), /is an await missing/);
+  assert.throws(() => ended.delete("once"), /is an await missing/);
+});
