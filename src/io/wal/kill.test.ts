@@ -33,7 +33,9 @@ const writer = (directory: string, first: number): string => `
     });
   };
   save();
-  setTimeout(save, 5);`;
+  setTimeout(save, 5);
+  // The clock's timers keep no process alive, and a group commit waits on one. A server has listeners.
+  process.stdin.resume();`;
 
 test("a writer that is killed leaves a log with all it confirmed, and no lock", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-kill-"));
@@ -42,13 +44,14 @@ test("a writer that is killed leaves a log with all it confirmed, and no lock", 
     let next = 1;
     for (let round = 0; round < 4; round++) {
       const program = ["--input-type=module-typescript", "-e", writer(directory, next)];
-      const child = spawn(process.execPath, program, { stdio: ["ignore", "pipe", "inherit"] });
+      const child = spawn(process.execPath, program, { stdio: ["pipe", "pipe", "inherit"] });
       let said = "";
       child.stdout.on("data", (data: Buffer) => {
         said += data.toString();
         if (said.length > 1000 + 1500 * round) child.kill("SIGKILL");
       });
       await new Promise((resolve) => child.once("close", resolve));
+      assert.equal(child.signalCode, "SIGKILL");
       const confirmed = Number(said.slice(0, said.lastIndexOf("\n")).split("\n").at(-1));
       const options = { disk: nodeDisk, clock: nodeClock, directory };
       const { wal, content } = openOrRepairWal(options, { index: 0, term: 0 });
