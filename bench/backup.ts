@@ -43,7 +43,7 @@ function note(what: string, figure: string): void {
 }
 
 async function succeed(file: string, args: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await run(file, args, { patienceMilliseconds: 600_000 });
+  const { code, stdout, stderr } = await run(file, args, { waitMillisecondsMax: 600_000 });
   assert.equal(code, 0, stdout + stderr);
   return stdout;
 }

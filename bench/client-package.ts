@@ -41,7 +41,7 @@ const testFile = `
 
 export async function printPackageFigures(fileCount: number): Promise<void> {
   using project = new UserProject();
-  const options = { directory: project.folder, patienceMilliseconds: 600_000 };
+  const options = { directory: project.folder, waitMillisecondsMax: 600_000 };
   project.write("start.mjs", startScript);
   const samples: [name: string, ms: number][] = [];
   for (let left = processes; left > 0; left--) {

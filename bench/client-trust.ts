@@ -43,7 +43,7 @@ async function runLoad(
 ): Promise<Report> {
   const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   const onOutput = (text: string): void => void (text.includes("ready") && onReady());
-  const done = await run(file, [...args, ...words], { onOutput, patienceMilliseconds: 900_000 });
+  const done = await run(file, [...args, ...words], { onOutput, waitMillisecondsMax: 900_000 });
   assert.equal(done.code, 0, done.stderr);
   return JSON.parse(done.stdout.trim().split("\n").at(-1)!) as Report;
 }

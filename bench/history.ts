@@ -25,7 +25,7 @@ const timeoutMs = 120_000;
 
 async function quorate(endpoints: string, ...argv: string[]): Promise<string> {
   const done = await run(join(projectRoot, "bin/quorate"), [...argv, "--endpoints", endpoints], {
-    patienceMilliseconds: timeoutMs,
+    waitMillisecondsMax: timeoutMs,
   });
   assert.equal(done.code, 0, done.stderr);
   return done.stdout;

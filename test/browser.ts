@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { chromiumIsMissing, findChromium } from "./chromium.ts";
-import { patienceMs } from "./patience.ts";
+import { waitMsMax } from "./wait-limit.ts";
 
 function chromiumPath(): string {
   const path = findChromium();
@@ -16,7 +16,7 @@ function chromiumPath(): string {
 export const launchBrowser = (): Promise<Browser> =>
   chromium.launch({
     executablePath: chromiumPath(),
-    timeout: patienceMs,
+    timeout: waitMsMax,
     args: [
       "--disable-gpu",
       "--disable-quic",
@@ -41,7 +41,7 @@ export async function openPage(
     ...options,
   });
   const problems: string[] = [];
-  page.setDefaultTimeout(Number(process.env["BROWSER_PATIENCE_MS"] ?? patienceMs));
+  page.setDefaultTimeout(Number(process.env["BROWSER_PATIENCE_MS"] ?? waitMsMax));
   page.on("pageerror", (error) => problems.push(error.stack ?? error.message));
   page.on("console", (message) => {
     if (/Content.Security.Policy/.test(message.text())) problems.push(message.text());

@@ -1,13 +1,13 @@
 // Waits for a state that no event announces. A fixed pause can end before the sockets were read.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
-import { patienceMs } from "./patience.ts";
+import { waitMsMax } from "./wait-limit.ts";
 
 /** Calls `look` until it returns a value. Fails with `what` when the time is up. */
 export async function until<Found>(
   what: string,
   look: () => Promise<Found | undefined>,
-  limitMs = patienceMs,
+  limitMs = waitMsMax,
 ): Promise<Found> {
   const endMs = performance.now() + limitMs;
   for (let pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 50)) {

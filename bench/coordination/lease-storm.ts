@@ -7,7 +7,7 @@ import { peer } from "../../test/peers/peers.ts";
 export async function leaseStorm(leases: number, parent: string): Promise<Record<string, number>> {
   await using server = await ServerProcess.start({ kind: "quorate", parent });
   const args = [`-endpoint=${server.endpoint}`, `-leases=${leases}`, "-granting=40s"];
-  const done = await run(peer("leasestorm"), args, { patienceMilliseconds: 300_000 });
+  const done = await run(peer("leasestorm"), args, { waitMillisecondsMax: 300_000 });
   if (done.code !== 0) throw new Error(`leasestorm: ${done.stdout}${done.stderr}`);
   const storm = /storm puts .* max ([\d.]+) ms/.exec(done.stdout)?.[1];
   const rate = /revoked in .*, (\d+)\/s/.exec(done.stdout)?.[1];

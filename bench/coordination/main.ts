@@ -108,7 +108,7 @@ async function sample({ load, small, lengths = 1 }: Load, kind: Kind): Promise<F
   const args = [`-endpoint=${server.endpoint}`, `-load=${load}`, `-pid=${server.pid}`];
   args.push(`-length=${options.small ? 1 : Number(options.seconds) * lengths}s`);
   if (options.small) args.push(`-size=${small}`);
-  const done = await run(peer("drive"), args, { patienceMilliseconds: 900_000 });
+  const done = await run(peer("drive"), args, { waitMillisecondsMax: 900_000 });
   if (done.code !== 0) throw new Error(`${load} on ${kind}: ${done.stdout}${done.stderr}`);
   return JSON.parse(done.stdout.trim().split("\n").at(-1) ?? "") as Figures;
 }

@@ -20,7 +20,7 @@ const { values: options } = parseArgs({
   },
 });
 const scale = Number(options.scale);
-const patienceMs = 600_000;
+const waitMsMax = 600_000;
 
 interface Growth {
   readonly name: string;
@@ -63,13 +63,13 @@ async function atSize({ fill, isStored }: Growth, kind: Kind, count: number): Pr
     kind,
     flags,
     parent: workFolder(),
-    readyMilliseconds: patienceMs,
+    readyMilliseconds: waitMsMax,
   });
   using owner = new DisposableStack();
   await fill(server, count, owner);
   const memory = { MiB: mebibytes(server) };
   if (!isStored) return memory;
-  await server.end("SIGTERM", patienceMs);
+  await server.end("SIGTERM", waitMsMax);
   const since = performance.now();
   await server.restart();
   return { ...memory, "start ms": performance.now() - since };

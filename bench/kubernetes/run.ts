@@ -75,7 +75,7 @@ export async function runLoad(
     `-pids=${cluster.members.map(({ pid }) => pid).join(",")}`,
     ...flags,
   ];
-  const done = await run(peer("kubeload"), args, { patienceMilliseconds: 900_000 });
+  const done = await run(peer("kubeload"), args, { waitMillisecondsMax: 900_000 });
   if (done.code !== 0) throw new Error(`kubeload on ${kind}: ${done.stderr}`);
   const sizes = cluster.members.map(
     (one) => statSync(join(one.dataDirectory, "member/snap/db")).size,

@@ -148,7 +148,7 @@ export async function preload(
     `-key-size=${keys.keyBytes}`,
     `-value-size=${keys.valueBytes}`,
   ];
-  const done = await run(peer("preload"), args, { patienceMilliseconds: 600_000 });
+  const done = await run(peer("preload"), args, { waitMillisecondsMax: 600_000 });
   if (done.code !== 0) throw new Error(`preload: ${done.stdout}${done.stderr}`);
 }
 

@@ -11,7 +11,7 @@ export interface LoadReport {
   seconds: number;
 }
 
-const patienceMilliseconds = 600_000;
+const waitMillisecondsMax = 600_000;
 
 export interface LoadOptions {
   /** May pin the tool: `["taskset", "-c", "1"]`. */
@@ -40,7 +40,7 @@ export async function loadText(
       : [peer(tool), `-endpoint=${endpoint}`];
   const command = [...wrapper, ...program, ...args];
   const [file = "", ...rest] = command;
-  const done = await run(file, rest, { patienceMilliseconds });
+  const done = await run(file, rest, { waitMillisecondsMax });
   if (done.code !== 0) {
     throw new Error(
       `benchmark ${args.join(" ")} ended with ${done.code}: ${done.stderr.slice(-500)}`,

@@ -26,7 +26,7 @@ export function grpcFrame(message: Uint8Array): Buffer {
 }
 
 export async function h2load(args: readonly string[]): Promise<H2loadReport> {
-  const done = await run("h2load", args, { patienceMilliseconds: 120_000 });
+  const done = await run("h2load", args, { waitMillisecondsMax: 120_000 });
   if (done.code !== 0) throw new Error(`h2load ended with ${done.code}: ${done.stderr}`);
   return parseH2load(done.stdout);
 }

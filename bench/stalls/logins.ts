@@ -8,7 +8,7 @@ import { freePorts, ServerProcess } from "../../test/e2e/server-process.ts";
 import { CertificateFolder } from "../../test/integration/tls/certificates.ts";
 import { metered, type Stalls } from "./meter.ts";
 
-const patienceMs = 120_000;
+const waitMsMax = 120_000;
 const atOnce = 64;
 const rounds = 5;
 const handshakesPerSecond = 500;
@@ -23,7 +23,7 @@ export async function authentications(name: string): Promise<Stalls> {
   }
   const channel = new GrpcChannel({
     endpoints: [parseEndpoint(`http://${server.endpoint}`)],
-    dialTimeoutMs: patienceMs,
+    dialTimeoutMs: waitMsMax,
     receiveBytesMax: 2 ** 20,
   });
   const request = makeAuthenticateRequest({ name: "root", password: "word" });
@@ -32,7 +32,7 @@ export async function authentications(name: string): Promise<Stalls> {
   const stalls = await metered(name, server, async () => {
     for (let round = 0; round < rounds; round++) {
       const calls = Array.from({ length: atOnce }, () =>
-        callUnary(channel, { path, timeoutMs: patienceMs }, bytes),
+        callUnary(channel, { path, timeoutMs: waitMsMax }, bytes),
       );
       await Promise.all(calls);
     }

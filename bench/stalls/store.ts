@@ -34,7 +34,7 @@ import { freePorts, ServerProcess } from "../../test/e2e/server-process.ts";
 import { peer } from "../../test/peers/peers.ts";
 import { metered, type Stalls, sinceStart } from "./meter.ts";
 
-const patienceMs = 900_000;
+const waitMsMax = 900_000;
 const fillOps = 1000;
 const MiB = 1024 * 1024;
 const text = new TextEncoder();
@@ -65,7 +65,7 @@ const putOp = (key: string, bytes: number): RequestOp => {
 function channelTo(server: ServerProcess): GrpcChannel {
   return new GrpcChannel({
     endpoints: [parseEndpoint(`http://${server.endpoint}`)],
-    dialTimeoutMs: patienceMs,
+    dialTimeoutMs: waitMsMax,
     receiveBytesMax: 2 ** 31 - 1,
   });
 }
@@ -147,7 +147,7 @@ export class Store {
           kind: "quorate",
           flags: [...flags, "--initial-cluster-state=existing"],
           place: { name: "second", ports: [port, peerPort], initialCluster },
-          readyMilliseconds: patienceMs,
+          readyMilliseconds: waitMsMax,
         });
         joined.push(second);
         await this.#caughtUp(second);
@@ -166,7 +166,7 @@ export class Store {
 
   #call(method: string, request: Uint8Array): Promise<Uint8Array> {
     const path = `/etcdserverpb.${method}`;
-    return callUnary(this.#channel, { path, timeoutMs: patienceMs }, request);
+    return callUnary(this.#channel, { path, timeoutMs: waitMsMax }, request);
   }
 
   #range(more: Partial<RangeRequest>): Promise<Uint8Array> {
@@ -207,7 +207,7 @@ export class Store {
 
   async #fanout(): Promise<void> {
     const args = [`-endpoint=${this.#server.endpoint}`, "-load=fanout", "-length=5s"];
-    const done = await run(peer("drive"), args, { patienceMilliseconds: patienceMs });
+    const done = await run(peer("drive"), args, { waitMillisecondsMax: waitMsMax });
     if (done.code !== 0) throw new Error(done.stderr);
   }
 
@@ -257,7 +257,7 @@ export class Store {
     const path = "/etcdserverpb.Maintenance/Status";
     const goal = decodeStatusResponse(await this.#call("Maintenance/Status", request)).raftIndex;
     for (;;) {
-      const answer = await callUnary(channel, { path, timeoutMs: patienceMs }, request);
+      const answer = await callUnary(channel, { path, timeoutMs: waitMsMax }, request);
       if (decodeStatusResponse(answer).raftAppliedIndex >= goal) break;
       await pause(200);
     }

@@ -27,7 +27,7 @@ const { values: options } = parseArgs({
 const kinds: readonly Kind[] = ["etcd", "quorate"];
 const valueBytes = 1024;
 const keys = Math.ceil((Number(options.megabytes) * 2 ** 20) / (valueBytes + 80));
-const patienceMilliseconds = 600_000;
+const waitMillisecondsMax = 600_000;
 mkdirSync(options.folder, { recursive: true });
 const work = mkdtempSync(join(options.folder, "storage-"));
 /** Where snapshots are saved: in memory if there is such a place, for a disk is as fast for everybody. */
@@ -51,7 +51,7 @@ const start = (kind: Kind): Promise<ServerProcess> =>
 
 async function fill(server: ServerProcess, count: number): Promise<void> {
   const args = [`-count=${count}`, `-value-size=${valueBytes}`, `-endpoint=${server.endpoint}`];
-  const done = await run(peer("preload"), args, { patienceMilliseconds });
+  const done = await run(peer("preload"), args, { waitMillisecondsMax });
   // It counts what is there in the end, and keys that were there before surprise it.
   if (done.code !== 0 && !/^\d+ keys where \d+ were put/.test(done.stdout))
     throw new Error(`preload: ${done.stdout}${done.stderr}`);
@@ -59,7 +59,7 @@ async function fill(server: ServerProcess, count: number): Promise<void> {
 
 async function ctl(server: ServerProcess, ...args: string[]): Promise<string> {
   const all = ["--command-timeout=600s", ...args];
-  const done = await etcdctl(server.endpoint, all, { patienceMilliseconds });
+  const done = await etcdctl(server.endpoint, all, { waitMillisecondsMax });
   if (done.code !== 0) throw new Error(`etcdctl ${args.join(" ")}: ${done.stderr}`);
   return done.stdout;
 }

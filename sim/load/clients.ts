@@ -111,7 +111,7 @@ export class Clients {
     const look = (): void => {
       if (client.member !== member || client.ops[client.at - 1] !== op) return;
       if (member.isUp && member.lives === lives) {
-        this.#loop.after(250_000, undefined, "patience", look);
+        this.#loop.after(250_000, undefined, "waitLimit", look);
         return;
       }
       client.call = undefined;
@@ -119,7 +119,7 @@ export class Clients {
       this.errors++;
       this.#schedule(client, retryUs);
     };
-    this.#loop.after(250_000, undefined, "patience", look);
+    this.#loop.after(250_000, undefined, "waitLimit", look);
   }
 
   #call(client: Client, op: PlannedOp, member: SimMember): void {

@@ -8,7 +8,7 @@ const range = "/etcdserverpb.KV/Range";
 const put = "/etcdserverpb.KV/Put";
 const txn = "/etcdserverpb.KV/Txn";
 const MiB = 1024 * 1024;
-const patienceMs = 15_000;
+const waitMsMax = 15_000;
 
 interface Call {
   readonly path?: string;
@@ -21,7 +21,7 @@ interface Call {
 function ask(port: number, { path = range, fields = {}, body }: Call): Promise<string> {
   return new Promise((resolve) => {
     const session = connect(`http://127.0.0.1:${port}`);
-    const timer = setTimeout(() => done("silence"), patienceMs);
+    const timer = setTimeout(() => done("silence"), waitMsMax);
     const done = (said: string): void => {
       clearTimeout(timer);
       session.destroy();

@@ -4,7 +4,7 @@ import type { Attack, Arena } from "./arena.ts";
 
 const gatewayPost = "POST /v3/kv/range HTTP/1.1\r\nhost: x\r\n";
 const webSocket = "connection: upgrade\r\nupgrade: websocket\r\nsec-websocket-version: 13\r\n";
-const patienceMs = 15_000;
+const waitMsMax = 15_000;
 type Port = "clientPort" | "peerPort";
 
 /** The status of the first answer, "closed" without one, "silence" after a while. */
@@ -12,7 +12,7 @@ function ask(port: number, text: string | Uint8Array): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1");
     let answer = "";
-    const timer = setTimeout(() => done("silence"), patienceMs);
+    const timer = setTimeout(() => done("silence"), waitMsMax);
     const done = (said: string): void => {
       clearTimeout(timer);
       socket.destroy();

@@ -5,7 +5,7 @@ import { frameType, setting } from "../../src/io/http2/frame.ts";
 import { frame, uint32 } from "../../src/io/http2/http2.fixture.ts";
 import { envelope, RawClient, requestTo } from "../integration/http2/raw-client.ts";
 import type { Arena, Attack } from "./arena.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 const MiB = 1024 * 1024;
 const callsOfBystander = 1;
@@ -103,7 +103,7 @@ function givenUp(id: string, connections: number, ask: typeof askRange): Attack 
 
 /** Watchers, watch streams and calls that have not ended, once they are none or some time is over. */
 async function whatIsLeft(port: number): Promise<string> {
-  const deadline = Date.now() + patienceMs;
+  const deadline = Date.now() + waitMsMax;
   for (;;) {
     const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
     const sum = (name: string): number =>

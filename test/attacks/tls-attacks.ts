@@ -5,14 +5,14 @@ import type { Arena, Attack } from "./arena.ts";
 
 /** The first bytes of a ClientHello, whose rest never comes. */
 const halfHello = Buffer.from([22, 3, 1, 2, 0, 1, 0, 1, 252, 3, 3]);
-const patienceMs = 30_000;
+const waitMsMax = 30_000;
 
 /** A handshake and a request over it, from an address nobody else comes from. */
 function secureGet(port: number, localAddress = "127.0.0.9"): Promise<string> {
   return new Promise((resolve) => {
     const options = { host: "127.0.0.1", port, localAddress, rejectUnauthorized: false };
     const socket = connect({ ...options });
-    const timer = setTimeout(() => done("silence"), patienceMs);
+    const timer = setTimeout(() => done("silence"), waitMsMax);
     const done = (said: string): void => {
       clearTimeout(timer);
       socket.destroy();

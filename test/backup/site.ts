@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
 import { runQuorate } from "../../src/cli/quorate/run-quorate.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { untilTrue } from "../until.ts";
 
@@ -25,7 +25,7 @@ export interface ListedTimeline {
 export const clientOf = (
   { endpoint }: ServerProcess,
   options: Partial<ConnectOptions> = {},
-): Etcd => connect({ endpoints: [endpoint], timeoutMs: patienceMs, ...options });
+): Etcd => connect({ endpoints: [endpoint], timeoutMs: waitMsMax, ...options });
 
 export class Site implements AsyncDisposable {
   readonly home = mkdtempSync(join(tmpdir(), "quorate-backup-"));
@@ -37,9 +37,9 @@ export class Site implements AsyncDisposable {
   constructor(store?: Record<string, string>) {
     this.environment = {
       XDG_CACHE_HOME: this.home,
-      ETCDCTL_COMMAND_TIMEOUT: `${patienceMs}ms`,
-      ETCDCTL_DIAL_TIMEOUT: `${patienceMs}ms`,
-      ETCDCTL_KEEPALIVE_TIMEOUT: `${patienceMs}ms`,
+      ETCDCTL_COMMAND_TIMEOUT: `${waitMsMax}ms`,
+      ETCDCTL_DIAL_TIMEOUT: `${waitMsMax}ms`,
+      ETCDCTL_KEEPALIVE_TIMEOUT: `${waitMsMax}ms`,
       ...(store ?? { QUORATE_BACKUP_DIR: this.folder }),
     };
   }

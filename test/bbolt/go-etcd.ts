@@ -3,7 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { freePorts } from "../free-ports.ts";
 import { peer } from "../peers/peers.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 /** Runs Go's etcd on the data directory while `use` works with its client address. */
 export async function withEtcd(data: string, use: (endpoint: string) => void): Promise<void> {
@@ -16,7 +16,7 @@ export async function withEtcd(data: string, use: (endpoint: string) => void): P
   const server = spawn(peer("etcd"), words, { stdio: "ignore" });
   const ended = once(server, "exit");
   try {
-    const end = performance.now() + patienceMs;
+    const end = performance.now() + waitMsMax;
     for (;;) {
       try {
         execFileSync(peer("etcdctl"), ["--endpoints", endpoint, "endpoint", "health"], {

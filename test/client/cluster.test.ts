@@ -4,7 +4,7 @@ import { describe, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "../../src/client/index.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { kinds, take } from "./servers.ts";
 import { untilTrue } from "../until.ts";
 
@@ -12,7 +12,7 @@ for (const kind of kinds) {
   describe(kind, () => {
     test("no event, lease, lock or office is lost with a member", async () => {
       await using cluster = await TestCluster.start([kind, kind, kind]);
-      await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
+      await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: waitMsMax });
       const space = etcd.namespace("load/");
       await using lease = await etcd.lease({ ttlSeconds: 60 });
       await using lock = await etcd.lock("job", { ttlSeconds: 60 });

@@ -7,13 +7,13 @@ import { test } from "node:test";
 import { type CallTrace, connect, type EtcdError } from "../../src/client/index.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { run } from "../e2e/command.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { untilTrue } from "../until.ts";
 import { aborted, Cable, take } from "./servers.ts";
 
 const addressOf = ({ endpoint }: { endpoint: string }): string => new URL(endpoint).host;
-const timeoutMs = patienceMs;
+const timeoutMs = waitMsMax;
 
 test("the state, its events and a view's isCurrent follow an outage", async () => {
   await using server = await startTestEtcd();

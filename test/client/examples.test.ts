@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { connect, op, when } from "../../src/client/index.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
 import { UserProject } from "./user-project.ts";
 
@@ -14,7 +14,7 @@ const jobsEachRound = 20;
 test("every job gets one result, and the configuration follows", async (t) => {
   using project = new UserProject();
   await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"]);
-  await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
+  await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: waitMsMax });
   const start = (file: string) => {
     const env = { ...process.env, ETCD_ENDPOINTS: cluster.endpoints };
     const child = spawn("node", [file], {
@@ -35,7 +35,7 @@ test("every job gets one result, and the configuration follows", async (t) => {
   config.stdout.on("data", (bytes: Buffer) => (printed += bytes.toString()));
   await using results = await etcd.view("results/");
   const hasResults = (count: number): Promise<void> =>
-    results.until(({ size }) => size >= count, { timeoutMs: patienceMs });
+    results.until(({ size }) => size >= count, { timeoutMs: waitMsMax });
 
   for (const [round, victims] of [[await cluster.leader()], cluster.members].entries()) {
     const jobs = Array.from({ length: jobsEachRound }, (_, at) =>

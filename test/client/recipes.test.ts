@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { run } from "../e2e/command.ts";
 import { npmTool } from "../npm-tool.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { UserProject } from "./user-project.ts";
 
@@ -26,7 +26,7 @@ const works = (program: string, ...args: string[]): boolean =>
 async function output(...command: string[]): Promise<string> {
   // With that variable an inner `node --test` would run nothing.
   const args = ["-u", "NODE_TEST_CONTEXT", "NO_COLOR=1", ...command];
-  const options = { directory: project.folder, patienceMilliseconds: 3 * patienceMs };
+  const options = { directory: project.folder, waitMillisecondsMax: 3 * waitMsMax };
   const { code, stdout, stderr } = await run("env", args, options);
   assert.equal(code, 0, stdout + stderr);
   return stdout + stderr;
@@ -42,7 +42,7 @@ test("the recipe for Vitest passes", async () => {
   project.paste(page, "vitest.test.mjs");
   const vitest = npmTool("vitest", "5.1.2");
   symlinkSync(vitest, join(project.folder, "node_modules/vitest"));
-  const limits = [`--testTimeout=${patienceMs}`, `--hookTimeout=${patienceMs}`];
+  const limits = [`--testTimeout=${waitMsMax}`, `--hookTimeout=${waitMsMax}`];
   const command = [join(vitest, "vitest.mjs"), "run", ...limits, "vitest.test.mjs"];
   assert.match(await output(node, ...command), /Tests +2 passed/);
 });
@@ -51,7 +51,7 @@ if (runsAll) {
   test("the recipe for Jest passes", async () => {
     project.paste(page, "jest.test.js");
     const jest = join(npmTool("jest", "30.5.2"), "bin/jest.js");
-    const printed = await output(node, jest, `--testTimeout=${patienceMs}`, "jest.test.js");
+    const printed = await output(node, jest, `--testTimeout=${waitMsMax}`, "jest.test.js");
     assert.match(printed, /Tests: +1 passed/);
   });
 }

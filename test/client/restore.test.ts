@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { connect, isRolledBack } from "../../src/client/index.ts";
 import { run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { aborted, kinds, take } from "./servers.ts";
 
@@ -18,7 +18,7 @@ for (const kind of kinds) {
     t.after(() => rmSync(folder, { recursive: true }));
     const file = join(folder, "snapshot.db");
     await using server = await ServerProcess.start({ kind });
-    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
     await etcd.put("config/level", "info");
     const lease = await etcd.lease({ ttlSeconds: 3600 });
     const released = [await etcd.lock("first", { lease }), await etcd.lock("second", { lease })];
@@ -63,10 +63,10 @@ for (const kind of kinds) {
     await aborted(lock.lost);
 
     // The restore has brought back the released keys, and the registration's old value.
-    for (const name of ["first", "second"]) await etcd.lock(name, { timeoutMs: patienceMs });
+    for (const name of ["first", "second"]) await etcd.lock(name, { timeoutMs: waitMsMax });
     assert.equal(await etcd.count(kept.key), 1);
     assert.equal(await etcd.count(own), 1);
     const instances = await etcd.registry("api").instances();
-    await instances.until((now) => now.get("one")?.text === "new", { timeoutMs: patienceMs });
+    await instances.until((now) => now.get("one")?.text === "new", { timeoutMs: waitMsMax });
   });
 }

@@ -36,7 +36,7 @@ const environment = {
   CA_FILE: cast.ca.certFile,
   ...offline,
 };
-const options = { environment, directory: project.folder, patienceMilliseconds: 30_000 };
+const options = { environment, directory: project.folder, waitMillisecondsMax: 30_000 };
 
 const printRow = (...cells: string[]): void => console.log(`| ${cells.join(" | ")} |`);
 printRow("", ...runtimes.map(([name, version]) => `${name} ${version}`));

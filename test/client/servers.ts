@@ -11,7 +11,7 @@ import {
 } from "node:net";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 export const kinds: readonly Kind[] = ["etcd", "quorate"];
 
@@ -39,7 +39,7 @@ export function testsOnEachServer(): (name: string, body: Body) => void {
       void test(`${name} (${kind})`, async (t) => {
         const server = await started(kind);
         const connectTo = (options: Partial<ConnectOptions> = {}): Etcd => {
-          const client = connect({ endpoints: server.endpoint, timeoutMs: patienceMs, ...options });
+          const client = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax, ...options });
           t.after(() => client.close());
           return client;
         };

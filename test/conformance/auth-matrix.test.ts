@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";
 import { ServerProcess, targetKind } from "../e2e/server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { peer } from "../peers/peers.ts";
 
 const flags = ["--bcrypt-cost=4", "--unsafe-no-fsync"];
@@ -16,7 +16,7 @@ test("exactly the callers that etcd permits are permitted, with the same errors"
   const seed = process.env["QUORATE_SEED"] ?? "0";
   const args = [`-a=${reference.endpoint}`, `-b=${subject.endpoint}`];
   const done = await run(peer("authmatrix"), [...args, `-forms=${forms}`, `-seed=${seed}`], {
-    patienceMilliseconds: 5 * patienceMs,
+    waitMillisecondsMax: 5 * waitMsMax,
   });
   t.diagnostic(done.stdout.trim().replaceAll("\n", "; ").slice(0, 4000));
   assert.equal(done.code, 0, done.stdout + done.stderr);

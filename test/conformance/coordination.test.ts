@@ -5,13 +5,13 @@ import { run } from "../e2e/command.ts";
 import { type Kind, ServerProcess, targetKind } from "../e2e/server-process.ts";
 import { peer } from "../peers/peers.ts";
 
-const patienceMilliseconds = 240_000;
+const waitMillisecondsMax = 240_000;
 
 async function coordinate(kind: Kind, ...args: string[]): Promise<string> {
   const flags = kind === "etcd" ? ["--unsafe-no-fsync"] : [];
   await using server = await ServerProcess.start({ kind, flags });
   const command = [`-endpoint=${server.endpoint}`, ...args];
-  const done = await run(peer("coordination"), command, { patienceMilliseconds });
+  const done = await run(peer("coordination"), command, { waitMillisecondsMax });
   assert.equal(done.code, 0, `${done.stdout}\n${done.stderr}\n${server.log.slice(-2000)}`);
   return done.stdout;
 }

@@ -26,7 +26,7 @@ test("our decoders accept and refuse the same inputs as etcd's", async (t) => {
     const done = await run(peer("decoders"), [], {
       input: Buffer.concat(cases.map(framed)),
       directory,
-      patienceMilliseconds: 300_000,
+      waitMillisecondsMax: 300_000,
     });
     assert.equal(done.stdout.length, cases.length, done.stderr);
     const counts: Record<string, number> = {};

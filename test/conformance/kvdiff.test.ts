@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";
 import { type Kind, ServerProcess, targetKind } from "../e2e/server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { peer } from "../peers/peers.ts";
 import { seedOf } from "../seed.ts";
 
@@ -14,7 +14,7 @@ const minute = 60_000;
 async function compare(
   kind: Kind,
   args: readonly string[],
-  patience: number,
+  waitLimit: number,
 ): Promise<{ code: number | null; stdout: string; hasReferenceDied: boolean }> {
   // Nothing is killed here, so the reference need not wait for the disk.
   const noSync = ["--unsafe-no-fsync"];
@@ -25,7 +25,7 @@ async function compare(
   void reference.exited.then(() => (hasReferenceDied = true));
   // Awaited here: both servers are disposed of when this function is left.
   const done = await run(peer("kvdiff"), [...endpoints, ...args], {
-    patienceMilliseconds: patience,
+    waitMillisecondsMax: waitLimit,
   });
   const log = done.code === 0 ? "" : `\nthe subject's log ends:\n${subject.log.slice(-2000)}`;
   return { code: done.code, stdout: done.stdout + log, hasReferenceDied };
@@ -50,7 +50,7 @@ test("every call of a long random history is answered as etcd answers it", async
         `-seed=${seed + history - 1}`,
         `-leases=${process.env["QUORATE_LEASES"] !== "0"}`,
       ],
-      seconds * 1000 + patienceMs,
+      seconds * 1000 + waitMsMax,
     );
     t.diagnostic(done.stdout.trim().replaceAll("\n", "; ").slice(0, 4000));
     // Of some requests real etcd dies, where ours answers (docs/testing.md): on with another history.

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { connect, op } from "../../src/client/index.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import type { StepContext } from "./keys.steps.ts";
 import {
   button,
@@ -111,7 +111,7 @@ async function signIn({ page, etcd, go }: StepContext): Promise<void> {
     endpoints: etcd.endpoints,
     username: "root",
     password: "secret",
-    timeoutMs: patienceMs,
+    timeoutMs: waitMsMax,
   });
   await go("keys", { key: "/mail/sender" });
   await field(page, "User").fill("mailer");

@@ -13,7 +13,7 @@ import type { ChangeSet, TreeEntry } from "../../src/console/server/index.ts";
 import { escapeBytes } from "../../src/operations/values/index.ts";
 import { run } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { peer, projectRoot } from "../peers/peers.ts";
 import { until } from "../until.ts";
 import { ask, runQuorate, startTestConsole } from "./test-console.ts";
@@ -219,7 +219,7 @@ test("quorate console reaches Go's etcd over TLS, behind a secret path", async (
   await using client = connect({
     endpoints: secure.endpoint,
     tls: { caFile },
-    timeoutMs: patienceMs,
+    timeoutMs: waitMsMax,
   });
   await client.auth.addUser("root", "secret");
   await client.auth.grantRole("root", "root");

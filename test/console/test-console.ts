@@ -9,7 +9,7 @@ import { connect, type Etcd } from "../../src/client/index.ts";
 import { type ConsoleOptions, startConsole } from "../../src/console/server/index.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
 import { openPage } from "../browser.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../peers/peers.ts";
 
 export interface TestConsole extends Disposable {
@@ -26,10 +26,10 @@ export async function startTestConsole(
     endpoints,
     tls: undefined,
     login: { username: "", password: "", token: "" },
-    commandTimeoutMs: patienceMs,
+    commandTimeoutMs: waitMsMax,
   };
   const running = await startConsole(access, nodeClock, { host: "127.0.0.1", port: 0 }, options);
-  const etcd = connect({ endpoints, timeoutMs: patienceMs });
+  const etcd = connect({ endpoints, timeoutMs: waitMsMax });
   return {
     url: running.url,
     etcd,
@@ -42,7 +42,7 @@ export async function runQuorate(
   args: readonly string[],
   pattern: RegExp,
 ): Promise<{ url: string } & AsyncDisposable> {
-  const child = spawn(join(projectRoot, "bin/quorate"), args, { timeout: patienceMs });
+  const child = spawn(join(projectRoot, "bin/quorate"), args, { timeout: waitMsMax });
   const ended = once(child, "close");
   let output = "";
   const url = await new Promise<string>((resolve, reject) => {

@@ -6,7 +6,7 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { type Block, blocksOf, isShown, scriptOf } from "./shell-page.ts";
 
@@ -14,7 +14,7 @@ const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--",
 /** Keeps outgoing connections off the ports that the pages' members listen on, such as 42380. */
 const highPorts = "echo 50000 60999 > /proc/sys/net/ipv4/ip_local_port_range";
 /** A server may take its time to start where others use the processor. */
-const patience = { ETCDCTL_DIAL_TIMEOUT: "60s", ETCDCTL_COMMAND_TIMEOUT: "60s" };
+const waitLimit = { ETCDCTL_DIAL_TIMEOUT: "60s", ETCDCTL_COMMAND_TIMEOUT: "60s" };
 
 interface Ran {
   readonly status: string;
@@ -37,10 +37,10 @@ function run(blocks: readonly Block[]): Ran[] {
     const script = `ip link set lo up; ${highPorts}; cd '${home}'\n${scriptOf(blocks, results)}`;
     const done = spawnSync("unshare", [...alone, script], {
       encoding: "utf8",
-      timeout: 2 * patienceMs,
+      timeout: 2 * waitMsMax,
       // With SIGTERM the servers would live on.
       killSignal: "SIGKILL",
-      env: { HOME: home, PATH: `${projectRoot}/bin:${process.env["PATH"] ?? ""}`, ...patience },
+      env: { HOME: home, PATH: `${projectRoot}/bin:${process.env["PATH"] ?? ""}`, ...waitLimit },
     });
     // A page that hangs shows what its blocks and servers have said.
     const said = (): string =>

@@ -187,7 +187,7 @@ test("a program of clientv3 goes on through stops and kills, and nothing is done
   const kind = targetKind();
   await using cluster = await TestCluster.start([kind, kind, kind], { flags: [steadyLeader] });
   const args = [`-endpoints=${cluster.endpoints}`, `-seconds=${programSeconds}`];
-  const running = run(peer("reconnects"), args, { patienceMilliseconds: 180_000 });
+  const running = run(peer("reconnects"), args, { waitMillisecondsMax: 180_000 });
   let isOver = false;
   void running.then(() => (isOver = true));
   await writtenBeyond(cluster.members[0]!.endpoint, 1);

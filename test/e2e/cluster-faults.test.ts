@@ -106,8 +106,8 @@ async function withFaults(kinds: readonly Kind[], note: (line: string) => void):
     await scene.learn();
     const args = [`-endpoint=${cluster.endpoints}`, `-seconds=${seconds}`, "-clients=6"];
     args.push("-rate=40", `-seed=${process.env["QUORATE_SEED"] ?? 0}`);
-    const patienceMilliseconds = (seconds + 150) * 1000;
-    const checked = run(peer("linearizable"), args, { patienceMilliseconds });
+    const waitMillisecondsMax = (seconds + 150) * 1000;
+    const checked = run(peer("linearizable"), args, { waitMillisecondsMax });
     await writtenBeyond(cluster.members[0]!.endpoint, 1);
     const endMs = performance.now() + (seconds - 2) * 1000;
     const names = Object.keys(faults);

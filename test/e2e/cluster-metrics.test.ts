@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { untilTrue } from "../until.ts";
 import { steadyLeader } from "./test-cluster.ts";
 
@@ -22,14 +22,14 @@ async function cluster(kinds: readonly Kind[]): Promise<ServerProcess[]> {
         steadyLeader,
         "--heartbeat-interval=300",
       ];
-      return ServerProcess.start({ kind, flags, readyMilliseconds: patienceMs });
+      return ServerProcess.start({ kind, flags, readyMilliseconds: waitMsMax });
     }),
   );
 }
 
 async function samplesOf(server: ServerProcess): Promise<Map<string, number>> {
   const url = `http://${server.endpoint}/metrics`;
-  const text = await (await fetch(url, { signal: AbortSignal.timeout(patienceMs) })).text();
+  const text = await (await fetch(url, { signal: AbortSignal.timeout(waitMsMax) })).text();
   const lines = text.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
   return new Map(
     lines.map((line) => {

@@ -1,6 +1,6 @@
 // Running a foreign program to its end, bounded in time.
 import { spawn } from "node:child_process";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { peer } from "../peers/peers.ts";
 
 export interface Finished {
@@ -12,7 +12,7 @@ export interface Finished {
 
 export interface CommandOptions {
   input?: string | Uint8Array;
-  patienceMilliseconds?: number;
+  waitMillisecondsMax?: number;
   environment?: Readonly<Record<string, string>>;
   directory?: string;
   /** Called with each piece of stdout as it comes. */
@@ -31,10 +31,7 @@ export function run(
       cwd: options.directory,
       env: { ...process.env, ...options.environment },
     });
-    const timer = setTimeout(
-      () => child.kill("SIGKILL"),
-      options.patienceMilliseconds ?? patienceMs,
-    );
+    const timer = setTimeout(() => child.kill("SIGKILL"), options.waitMillisecondsMax ?? waitMsMax);
     const out: Buffer[] = [];
     const err: Buffer[] = [];
     child.stdout.on("data", (chunk: Buffer) => {
@@ -58,7 +55,7 @@ export function run(
 }
 
 /** etcdctl's own five seconds are few on a busy machine. A test that wants fewer says so behind these. */
-const patient = ["--command-timeout=60s", "--dial-timeout=60s"];
+const longTimeouts = ["--command-timeout=60s", "--dial-timeout=60s"];
 
 /** `etcdctl` against one endpoint. */
 export function etcdctl(
@@ -66,5 +63,5 @@ export function etcdctl(
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<Finished> {
-  return run(peer("etcdctl"), [`--endpoints=${endpoint}`, ...patient, ...args], options);
+  return run(peer("etcdctl"), [`--endpoints=${endpoint}`, ...longTimeouts, ...args], options);
 }

@@ -93,7 +93,7 @@ test("a concurrent history under kill -9 is linearizable", async (t) => {
       `-seconds=${seconds}`,
       `-seed=${process.env["QUORATE_SEED"] ?? 0}`,
     ],
-    { patienceMilliseconds: (seconds + 150) * 1000 },
+    { waitMillisecondsMax: (seconds + 150) * 1000 },
   );
   await writtenBeyond(server.endpoint, 1);
   const stop = setTimeout(() => (running = false), (seconds - 1) * 1000);

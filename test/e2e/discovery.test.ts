@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { etcdctl } from "./command.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
-import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 import { steadyLeader } from "./test-cluster.ts";
 
 async function ctl(endpoint: string, ...args: string[]): Promise<string> {
@@ -15,7 +15,7 @@ async function ctl(endpoint: string, ...args: string[]): Promise<string> {
 const member = (kind: Kind, name: string, service: ServerProcess): Promise<ServerProcess> =>
   ServerProcess.start({
     kind,
-    readyMilliseconds: patienceMilliseconds,
+    readyMilliseconds: waitMillisecondsMax,
     flags: [
       `--name=${name}`,
       "--initial-cluster=",

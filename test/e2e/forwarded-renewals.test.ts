@@ -6,7 +6,7 @@ import {
   encodeLeaseKeepAliveRequest,
 } from "../../src/core/proto/index.ts";
 import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 /** Each lease has its id as its TTL. */
@@ -19,12 +19,12 @@ for (const kind of ["etcd", "quorate"] as const) {
     await cluster.moveLeader(cluster.members[0]!);
     const channel = new GrpcChannel({
       endpoints: [parseEndpoint(cluster.members[1]!.endpoint)],
-      dialTimeoutMs: patienceMs,
+      dialTimeoutMs: waitMsMax,
       receiveBytesMax: 1 << 20,
     });
     context.after(() => channel.close());
     const call = (method: string, request: Uint8Array): Promise<Uint8Array> =>
-      callUnary(channel, { path: `/etcdserverpb.Lease/${method}`, timeoutMs: patienceMs }, request);
+      callUnary(channel, { path: `/etcdserverpb.Lease/${method}`, timeoutMs: waitMsMax }, request);
     await Promise.all(
       ttls.map((TTL) => call("LeaseGrant", encodeLeaseGrantRequest({ ID: BigInt(TTL), TTL }))),
     );

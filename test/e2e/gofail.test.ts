@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { etcdctl } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { freePorts, ServerProcess } from "./server-process.ts";
-import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 
 /** Places a lone member reaches by writes, by a compaction, by a defragmentation, by a snapshot. */
 const places: readonly (readonly [name: string, reached: "put" | "compact" | "defrag"])[] = [
@@ -72,7 +72,7 @@ test("a panic at any failpoint ends the process, nothing acknowledged is lost, e
     assert.match(list, new RegExp(`^${name}=$`, "m"));
     const set = await fetch(`http://${address}/${name}`, { method: "PUT", body: "panic" });
     assert.equal(set.status, 204, name);
-    const end = performance.now() + patienceMilliseconds;
+    const end = performance.now() + waitMillisecondsMax;
     while (isAlive(server.pid)) {
       assert.ok(performance.now() < end, `${name} is reached`);
       tried++;

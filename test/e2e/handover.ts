@@ -10,12 +10,12 @@ export interface Written {
   compactions: number;
 }
 
-const patienceMilliseconds = 120_000;
+const waitMillisecondsMax = 120_000;
 
 /** Writes a piece of history. `flags` are handover's own. */
 export async function write(endpoint: string, ...flags: string[]): Promise<Written> {
   const args = [`-endpoint=${endpoint}`, ...flags];
-  const done = await run(peer("handover"), args, { patienceMilliseconds });
+  const done = await run(peer("handover"), args, { waitMillisecondsMax });
   assert.equal(done.code, 0, done.stderr);
   return JSON.parse(done.stdout);
 }
@@ -26,7 +26,7 @@ export async function write(endpoint: string, ...flags: string[]): Promise<Writt
  */
 export async function dump(endpoint: string, revisions: readonly number[]): Promise<string[]> {
   const args = [`-endpoint=${endpoint}`, `-dump=${revisions.join(",")}`];
-  const done = await run(peer("handover"), args, { patienceMilliseconds });
+  const done = await run(peer("handover"), args, { waitMillisecondsMax });
   assert.equal(done.code, 0, done.stderr);
   return done.stdout.trimEnd().split("\n");
 }

@@ -23,7 +23,7 @@ const MiB = 1024 * 1024;
 const valueBytes = 1_000_000;
 /** `QUORATE_VALUES=100` for a shorter look: then the JSON is no longer than a string may be. */
 const values = Number(env["QUORATE_VALUES"] ?? 420);
-const patienceMs = 280_000;
+const waitMsMax = 280_000;
 const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Left alone, V8 may keep hundreds of megabytes of dead buffers, which would count as held. */
 const collecting = {
@@ -37,7 +37,7 @@ before(async () => {
   server = await ServerProcess.start({ kind: targetKind(), flags, environment: collecting });
   channel = new GrpcChannel({
     endpoints: [parseEndpoint(`http://${server.endpoint}`)],
-    dialTimeoutMs: patienceMs,
+    dialTimeoutMs: waitMsMax,
     receiveBytesMax: 2 ** 31 - 1,
   });
   for (let at = 0; at < values; at++) {
@@ -50,7 +50,7 @@ after(async () => {
 });
 
 const call = (method: string, request: Uint8Array): Promise<Uint8Array> =>
-  callUnary(channel, { path: `/etcdserverpb.${method}`, timeoutMs: patienceMs }, request);
+  callUnary(channel, { path: `/etcdserverpb.${method}`, timeoutMs: waitMsMax }, request);
 
 const keyOf = (at: number): Buffer => Buffer.from(`key ${String(at).padStart(5, "0")}`);
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl, type Finished } from "./command.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 const quotaBytes = 300_000;
 const flags = [
@@ -18,7 +18,7 @@ const flags = [
 ];
 
 async function says(server: ServerProcess, ...words: readonly string[]): Promise<void> {
-  const until = performance.now() + patienceMs;
+  const until = performance.now() + waitMsMax;
   while (!words.every((word) => server.log.includes(`"${word}"`))) {
     assert.ok(performance.now() < until, `${server.kind} did not say ${words.join(", ")}`);
     await new Promise((resolve) => setTimeout(resolve, 50));

@@ -7,7 +7,7 @@ import type { TestContext } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
-import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 
 const imageBytes = 768 * 1024 * 1024;
 
@@ -51,7 +51,7 @@ export class LoopDisk {
   }
 
   async #unmount(): Promise<void> {
-    const end = performance.now() + patienceMilliseconds;
+    const end = performance.now() + waitMillisecondsMax;
     for (;;) {
       const refused = await tried("umount", this.directory);
       if (refused === undefined) break;
@@ -68,7 +68,7 @@ export class LoopDisk {
 }
 
 async function tried(file: string, ...args: string[]): Promise<string | undefined> {
-  const done = await run(file, args, { patienceMilliseconds }).catch((error: Error) => error);
+  const done = await run(file, args, { waitMillisecondsMax }).catch((error: Error) => error);
   if (done instanceof Error) return done.message;
   return done.code === 0 ? undefined : `${file}: ${done.stderr.trim()}${done.stdout.trim()}`;
 }

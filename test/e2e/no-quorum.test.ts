@@ -33,7 +33,7 @@ import {
 import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
 import type { Kind } from "./server-process.ts";
 import { TestCluster } from "./test-cluster.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
 
 /** Far below the 7 s after which a member gives up itself. */
@@ -118,14 +118,14 @@ const asked: Readonly<Record<string, Asked>> = {
 const channelTo = (endpoint: string): GrpcChannel =>
   new GrpcChannel({
     endpoints: [parseEndpoint(`http://${endpoint}`)],
-    dialTimeoutMs: patienceMs,
+    dialTimeoutMs: waitMsMax,
     receiveBytesMax: 1 << 20,
   });
 
 /** The status of one call, as a client sees it. */
 async function told(
   channel: GrpcChannel,
-  { path, message, timeoutMs = patienceMs }: Asked,
+  { path, message, timeoutMs = waitMsMax }: Asked,
 ): Promise<string> {
   return callUnary(channel, { path, timeoutMs }, message).then(
     () => "OK",
@@ -136,7 +136,7 @@ async function told(
 /** Repeats a call that an election cuts short. */
 const insist = (channel: GrpcChannel, method: string, message: Uint8Array): Promise<Uint8Array> =>
   until(method, () =>
-    callUnary(channel, { path: kv + method, timeoutMs: patienceMs }, message).catch(
+    callUnary(channel, { path: kv + method, timeoutMs: waitMsMax }, message).catch(
       (error: Error) => {
         assert.match(error.message, /leader|timed out|proposal dropped/);
         return undefined;

@@ -8,7 +8,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { diskFor, type LoopDisk } from "./loop-disk.ts";
 import { ServerProcess } from "./server-process.ts";
-import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 
 const cuts = Number(process.env["QUORATE_POWER_CUTS"] ?? 4);
 const writers = 16;
@@ -16,7 +16,7 @@ const writers = 16;
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 async function ask(endpoint: string, path: string, body: unknown): Promise<unknown> {
-  const signal = AbortSignal.timeout(patienceMilliseconds);
+  const signal = AbortSignal.timeout(waitMillisecondsMax);
   const request = { method: "POST", body: JSON.stringify(body), signal };
   const answer = await fetch(`http://${endpoint}/v3/kv/${path}`, request).catch(() => undefined);
   return answer?.ok === true ? answer.json().catch(() => undefined) : undefined;

@@ -163,7 +163,7 @@ test("a thousand clients at once are each served what is theirs", async (t) => {
     peer("manyclients"),
     [`-endpoint=${server.endpoint}`, "-clients=1000", "-rounds=3"],
     {
-      patienceMilliseconds: 150_000,
+      waitMillisecondsMax: 150_000,
     },
   );
   t.diagnostic(done.stdout.trim());

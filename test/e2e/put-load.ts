@@ -2,7 +2,7 @@
 // acknowledged: nothing of it may be missing afterwards.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
 
 export interface LoadOptions {
@@ -44,8 +44,8 @@ export class PutLoad {
       const next = this.#last[writer]! + 1;
       const endpoints = this.#endpoints();
       const endpoint = endpoints[turn % endpoints.length]!;
-      const patience = attemptMilliseconds - Math.random() * attemptSpreadMilliseconds;
-      if (await put(endpoint, `load/${writer}/${next}`, Math.ceil(patience))) {
+      const waitLimit = attemptMilliseconds - Math.random() * attemptSpreadMilliseconds;
+      if (await put(endpoint, `load/${writer}/${next}`, Math.ceil(waitLimit))) {
         this.#last[writer] = next;
         this.#acknowledge();
         await pause(pauseMilliseconds);
@@ -65,11 +65,11 @@ export class PutLoad {
   }
 
   /** Waits until so many more are acknowledged. */
-  async more(count: number, patienceMilliseconds = patienceMs): Promise<void> {
+  async more(count: number, waitMillisecondsMax = waitMsMax): Promise<void> {
     const goal = this.acknowledged + count;
-    const endMs = performance.now() + patienceMilliseconds;
+    const endMs = performance.now() + waitMillisecondsMax;
     while (this.acknowledged < goal) {
-      assert.ok(performance.now() < endMs, `${count} writes: not in ${patienceMilliseconds} ms`);
+      assert.ok(performance.now() < endMs, `${count} writes: not in ${waitMillisecondsMax} ms`);
       await pause(20);
     }
   }
@@ -98,21 +98,21 @@ async function post(
   endpoint: string,
   path: string,
   body: object,
-  patienceMilliseconds: number,
+  waitMillisecondsMax: number,
 ): Promise<unknown> {
   const response = await fetch(`http://${endpoint}/v3/kv/${path}`, {
     method: "POST",
     body: JSON.stringify(body),
-    signal: AbortSignal.timeout(patienceMilliseconds),
+    signal: AbortSignal.timeout(waitMillisecondsMax),
   });
   const text = await response.text();
   if (!response.ok) throw new Error(text);
   return JSON.parse(text);
 }
 
-async function put(endpoint: string, key: string, patience: number): Promise<boolean> {
+async function put(endpoint: string, key: string, waitLimit: number): Promise<boolean> {
   try {
-    await post(endpoint, "put", { key: base64(key), value: base64("written") }, patience);
+    await post(endpoint, "put", { key: base64(key), value: base64("written") }, waitLimit);
     return true;
   } catch {
     return false;
@@ -123,7 +123,7 @@ async function keysBelow(endpoint: string, prefix: string): Promise<string[]> {
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
   const body = { key: base64(prefix), range_end: base64(end), keys_only: true };
   const answer = await until("a read that no election cuts short", () =>
-    post(endpoint, "range", body, patienceMs).catch((error: Error) => {
+    post(endpoint, "range", body, waitMsMax).catch((error: Error) => {
       if (!/leader changed|request timed out/.test(error.message)) throw error;
     }),
   );

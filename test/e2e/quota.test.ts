@@ -5,9 +5,9 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { etcdctl } from "./command.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
-import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 
-const patience = "--command-timeout=30s";
+const waitLimit = "--command-timeout=30s";
 const valueBytes = 96 * 1024;
 
 interface Case {
@@ -22,15 +22,15 @@ const cases: readonly Case[] = [
 ];
 
 async function ctl(server: ServerProcess, ...args: string[]): Promise<string> {
-  const done = await etcdctl(server.endpoint, [...args, patience], { patienceMilliseconds });
+  const done = await etcdctl(server.endpoint, [...args, waitLimit], { waitMillisecondsMax });
   assert.equal(done.code, 0, `etcdctl ${args[0]}: ${done.stderr}`);
   return done.stdout;
 }
 
 /** What a put of some bytes is refused with, or "". */
 async function put(server: ServerProcess, bytes: number): Promise<string> {
-  const args = ["put", "key", "v".repeat(bytes), patience];
-  const { code, stderr } = await etcdctl(server.endpoint, args, { patienceMilliseconds });
+  const args = ["put", "key", "v".repeat(bytes), waitLimit];
+  const { code, stderr } = await etcdctl(server.endpoint, args, { waitMillisecondsMax });
   return code === 0 ? "" : stderr;
 }
 
@@ -67,7 +67,7 @@ for (const { kind, environment } of cases) {
       assert.match(await put(server, 1), /mvcc: database space exceeded/);
       assert.match(await ctl(server, "alarm", "disarm"), /alarm:NOSPACE/);
     }
-    const end = performance.now() + patienceMilliseconds;
+    const end = performance.now() + waitMillisecondsMax;
     while (/NOSPACE/.test(await ctl(server, "alarm", "list"))) {
       assert.ok(clears && performance.now() < end, "the alarm ends");
       await pause(100);

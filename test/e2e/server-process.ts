@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "../free-ports.ts";
 import { peer, projectRoot } from "../peers/peers.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 export { freePorts };
 
@@ -181,7 +181,7 @@ export class ServerProcess {
   }
 
   #ready(child: ChildProcess): Promise<void> {
-    const patience = this.#options.readyMilliseconds ?? patienceMs;
+    const waitLimit = this.#options.readyMilliseconds ?? waitMsMax;
     return new Promise((resolve, reject) => {
       let seen = "";
       const fail = (why: string): void => {
@@ -189,7 +189,7 @@ export class ServerProcess {
         child.kill("SIGKILL");
         reject(new Error(`${this.kind} ${why}; its log ends:\n${this.#log.slice(-3000)}`));
       };
-      const timer = setTimeout(() => fail(`was not ready in ${patience} ms`), patience);
+      const timer = setTimeout(() => fail(`was not ready in ${waitLimit} ms`), waitLimit);
       child.once("error", (error) => fail(`did not start: ${error.message}`));
       // At "exit" the last lines of its log may still be unread.
       child.once("close", (code, signal) => fail(`ended with ${code ?? signal}`));
@@ -211,12 +211,12 @@ export class ServerProcess {
   }
 
   /** Sends a signal and waits for the end; the time is from the signal to the end. */
-  async end(signal: NodeJS.Signals, patienceMilliseconds = patienceMs): Promise<Exit> {
+  async end(signal: NodeJS.Signals, waitMillisecondsMax = waitMsMax): Promise<Exit> {
     const child = this.#child;
     if (child === undefined || this.#exited === undefined) throw new Error("it does not run");
     const since = performance.now();
     child.kill(signal);
-    const timer = setTimeout(() => child.kill("SIGKILL"), patienceMilliseconds);
+    const timer = setTimeout(() => child.kill("SIGKILL"), waitMillisecondsMax);
     const exit = await this.#exited;
     clearTimeout(timer);
     this.#child = undefined;

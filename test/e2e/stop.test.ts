@@ -16,7 +16,7 @@ import {
 import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
 import { RawSession } from "./raw-call.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 const text = new TextEncoder();
 /** Puts under way at any time before the stop. */
@@ -104,7 +104,7 @@ class Writer {
 
   /** Waits until so many are done. */
   async until(done: number): Promise<void> {
-    const deadline = performance.now() + patienceMs;
+    const deadline = performance.now() + waitMsMax;
     while (this.done < done && performance.now() < deadline) {
       await new Promise((resolve) => setTimeout(resolve, 5));
     }
@@ -116,14 +116,14 @@ class Writer {
 async function keysAt(endpoint: string): Promise<Map<string, number>> {
   const channel = new GrpcChannel({
     endpoints: [parseEndpoint(`http://${endpoint}`)],
-    dialTimeoutMs: patienceMs,
+    dialTimeoutMs: waitMsMax,
     receiveBytesMax: 64 * 1024 * 1024,
   });
   const all = Uint8Array.of(0);
   const request = encodeRangeRequest(makeRangeRequest({ key: all, rangeEnd: all }));
   const path = "/etcdserverpb.KV/Range";
   const response = decodeRangeResponse(
-    await callUnary(channel, { path, timeoutMs: patienceMs }, request),
+    await callUnary(channel, { path, timeoutMs: waitMsMax }, request),
   );
   channel.close();
   return new Map(

@@ -11,7 +11,7 @@ import { test, type TestContext } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { inspectDatabase, databaseOf } from "./directory.ts";
 import { executable, freePorts } from "./server-process.ts";
-import { patienceMs as patienceMilliseconds } from "../patience.ts";
+import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 
 const asked = process.env["QUORATE_STORAGE_FAULTS"];
 const [from = 1, to = Infinity] = asked === "all" ? [] : (asked?.split("-").map(Number) ?? []);
@@ -81,7 +81,7 @@ class TracedMember {
   }
 
   async #until(what: string, holds: () => boolean): Promise<void> {
-    const end = performance.now() + patienceMilliseconds;
+    const end = performance.now() + waitMillisecondsMax;
     while (!holds()) {
       assert.ok(performance.now() < end, `${what}; its log ends ${this.#log.slice(-2000)}`);
       await pause(5);
@@ -90,7 +90,7 @@ class TracedMember {
 
   async #ask(path: string, body: unknown): Promise<Record<string, unknown> | undefined> {
     try {
-      const signal = AbortSignal.timeout(patienceMilliseconds);
+      const signal = AbortSignal.timeout(waitMillisecondsMax);
       const request = { method: "POST", body: JSON.stringify(body), signal };
       const answer = await fetch(`http://127.0.0.1:${this.#ports[0]}/v3/kv/${path}`, request);
       return answer.ok ? ((await answer.json()) as Record<string, unknown>) : undefined;

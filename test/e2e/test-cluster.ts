@@ -80,7 +80,7 @@ export class TestCluster {
           flags: flagsOf(options, kinds[at]!),
           flagsAt: options.flagsAt,
           ...(options.parents?.[at] !== undefined && { parent: options.parents[at] }),
-          ...patienceOf(options),
+          ...readyLimitOf(options),
           place: { ...place, initialCluster },
         }),
       ),
@@ -133,7 +133,7 @@ export class TestCluster {
     const member = await ServerProcess.start({
       kind,
       flags: [...flagsOf(this.#options, kind), "--initial-cluster-state=existing"],
-      ...patienceOf(this.#options),
+      ...readyLimitOf(this.#options),
       place: {
         name,
         ports: [client, peer],
@@ -264,7 +264,7 @@ async function listsPeer(endpoint: string, url: string): Promise<void> {
 const flagsOf = ({ flags = [] }: ClusterOptions, kind: Kind): readonly string[] =>
   typeof flags === "function" ? flags(kind) : flags;
 
-const patienceOf = ({ readyMilliseconds }: ClusterOptions): { readyMilliseconds?: number } =>
+const readyLimitOf = ({ readyMilliseconds }: ClusterOptions): { readyMilliseconds?: number } =>
   readyMilliseconds === undefined ? {} : { readyMilliseconds };
 
 interface StatusLine {

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import protobuf from "protobufjs";
 import { type Kind, ServerProcess } from "./server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 /** As much of OTLP as is looked at here. */
 const { root } = protobuf.parse(`
@@ -175,7 +175,7 @@ test("a collector that is not there holds nobody up", async () => {
   const response = await fetch(`http://${server.endpoint}/v3/kv/put`, {
     method: "POST",
     body: '{"key":"YQ=="}',
-    signal: AbortSignal.timeout(patienceMs),
+    signal: AbortSignal.timeout(waitMsMax),
   });
   assert.equal(response.status, 200);
   const { code } = await server.end("SIGTERM");

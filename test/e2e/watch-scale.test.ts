@@ -22,7 +22,7 @@ import {
 } from "../../src/io/grpc-client/index.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
 
-const patienceMs = 120_000;
+const waitMsMax = 120_000;
 const MiB = 1024 * 1024;
 const text = new TextEncoder();
 
@@ -37,14 +37,14 @@ function channelTo(endpoint: string): GrpcChannel {
   const parsed = parseEndpoint(`http://${endpoint}`);
   return new GrpcChannel({
     endpoints: [parsed],
-    dialTimeoutMs: patienceMs,
+    dialTimeoutMs: waitMsMax,
     receiveBytesMax: 64 * MiB,
   });
 }
 
 async function put(channel: GrpcChannel, key: string, value: Uint8Array): Promise<void> {
   const request = encodePutRequest(makePutRequest({ key: text.encode(key), value }));
-  await callUnary(channel, { path: "/etcdserverpb.KV/Put", timeoutMs: patienceMs }, request);
+  await callUnary(channel, { path: "/etcdserverpb.KV/Put", timeoutMs: waitMsMax }, request);
 }
 
 /** One Watch stream that counts what it is told. */
@@ -110,10 +110,10 @@ class Streams {
   }
 
   async until(what: string, holds: () => boolean): Promise<void> {
-    const deadline = performance.now() + patienceMs;
+    const deadline = performance.now() + waitMsMax;
     while (!holds()) {
       const left = deadline - performance.now();
-      assert.ok(left > 0, `${what}, not within ${patienceMs} ms`);
+      assert.ok(left > 0, `${what}, not within ${waitMsMax} ms`);
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, Math.min(left, 1000));
         this.#wake = () => {

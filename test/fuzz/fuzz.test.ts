@@ -13,7 +13,7 @@ test("no input makes a decoder crash, hang, grow, or lose what it read", async (
   const args = whole === undefined ? ["--executions=1000000", "--seconds=0.5", "--jobs=2"] : [];
   const main = join(import.meta.dirname, "main.ts");
   const done = await run(process.execPath, [main, ...args], {
-    patienceMilliseconds: whole === undefined ? 600_000 : 86_400_000,
+    waitMillisecondsMax: whole === undefined ? 600_000 : 86_400_000,
   });
   assert.equal(done.code, 0, done.stdout + done.stderr);
   const rows = done.stdout.trim().split("\n");

@@ -106,14 +106,14 @@ async function runChild(name: string): Promise<void> {
     told += `${name}: silent for ${silenceMsMax} ms, an input hangs`;
     child.kill("SIGKILL");
   };
-  let patience = setTimeout(kill, silenceMsMax);
+  let waitLimit = setTimeout(kill, silenceMsMax);
   child.stderr.on("data", (chunk: Buffer) => {
-    clearTimeout(patience);
-    patience = setTimeout(kill, silenceMsMax);
+    clearTimeout(waitLimit);
+    waitLimit = setTimeout(kill, silenceMsMax);
     told = (told + String(chunk).replaceAll(/^\.+/g, "")).slice(-4000);
   });
   const code = await new Promise((resolve) => child.on("close", resolve));
-  clearTimeout(patience);
+  clearTimeout(waitLimit);
   if (code === 0) return;
   process.exitCode = 1;
   process.stderr.write(`FAIL ${name}: ${told}\n`);

@@ -27,7 +27,7 @@ import { TestCluster } from "../e2e/test-cluster.ts";
 /** `QUORATE_DELETED=100000` for a shorter look. */
 const keyCount = Number(env["QUORATE_DELETED"] ?? 1_000_000);
 const opsMax = 1000;
-const patienceMs = 120_000;
+const waitMsMax = 120_000;
 const text = new TextEncoder();
 const everyKey = { key: text.encode("k/"), rangeEnd: text.encode("k0") };
 
@@ -41,7 +41,7 @@ before(async () => {
     ({ endpoint }) =>
       new GrpcChannel({
         endpoints: [parseEndpoint(`http://${endpoint}`)],
-        dialTimeoutMs: patienceMs,
+        dialTimeoutMs: waitMsMax,
         receiveBytesMax: 2 ** 31 - 1,
       }),
   );
@@ -52,7 +52,7 @@ after(async () => {
 });
 
 const call = (at: number, method: string, request: Uint8Array): Promise<Uint8Array> =>
-  callUnary(channels[at]!, { path: `/etcdserverpb.${method}`, timeoutMs: patienceMs }, request);
+  callUnary(channels[at]!, { path: `/etcdserverpb.${method}`, timeoutMs: waitMsMax }, request);
 
 /** That every member is in, under one leader. */
 async function term(): Promise<number> {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { patientFlags } from "../e2e/ctl/patient-flags.ts";
+import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { npmTool } from "../npm-tool.ts";
 import { nodeFolder } from "../package/nodes.ts";
@@ -81,7 +81,7 @@ for (const [at, [name, { command, runs }]] of Object.entries(managers).entries()
     const pid = Number(readFileSync(pidFile, "utf8"));
     try {
       process.kill(pid, "SIGUSR1");
-      const put = ["--endpoints", server.endpoint, ...patientFlags, "put", "a", "1"];
+      const put = ["--endpoints", server.endpoint, ...timeoutFlags, "put", "a", "1"];
       assert.equal(call(runs, "etcdctl", ...put), "OK\n");
       assert.doesNotMatch(server.log, /Debugger/);
     } finally {

@@ -6,13 +6,13 @@ import { after, test } from "node:test";
 import { UserProject } from "../client/user-project.ts";
 import { run } from "../e2e/command.ts";
 import { npmTool } from "../npm-tool.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 const project = new UserProject();
 after(() => project[Symbol.dispose]());
 
 async function output(...args: string[]): Promise<string> {
-  const options = { directory: project.folder, patienceMilliseconds: 3 * patienceMs };
+  const options = { directory: project.folder, waitMillisecondsMax: 3 * waitMsMax };
   const command = ["-u", "NODE_TEST_CONTEXT", "NO_COLOR=1", process.execPath, ...args];
   const { code, stdout, stderr } = await run("env", command, options);
   assert.equal(code, 0, stdout + stderr);
@@ -66,7 +66,7 @@ test("both work under Jest's fake timers, also those that are on from the start"
   project.write("timers.test.js", requires + tests("jest"));
   const jest = join(npmTool("jest", "30.5.2"), "bin/jest.js");
   for (const enableGlobally of [false, true]) {
-    const config = JSON.stringify({ testTimeout: patienceMs, fakeTimers: { enableGlobally } });
+    const config = JSON.stringify({ testTimeout: waitMsMax, fakeTimers: { enableGlobally } });
     assert.match(await output(jest, `--config=${config}`, "timers.test.js"), /Tests: +2 passed/);
   }
 });
@@ -80,7 +80,7 @@ test("both work under Vitest's fake timers, also those of a setup file", async (
   );
   project.write("setup.mjs", 'import { vi } from "vitest"; vi.useFakeTimers();');
   for (const setupFiles of [[], ["setup.mjs"]]) {
-    const config = { test: { testTimeout: patienceMs, setupFiles } };
+    const config = { test: { testTimeout: waitMsMax, setupFiles } };
     project.write("vitest.config.mjs", `export default ${JSON.stringify(config)};`);
     const printed = await output(join(vitest, "vitest.mjs"), "run", "timers.test.mjs");
     assert.match(printed, /Tests +2 passed/);

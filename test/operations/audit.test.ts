@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { connect, EtcdError, op, when } from "../../src/client/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
-import { patienceMs as timeoutMs } from "../patience.ts";
+import { waitMsMax as timeoutMs } from "../wait-limit.ts";
 import { until } from "../until.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-audit-"));

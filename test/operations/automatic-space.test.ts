@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { connect, type Etcd } from "../../src/client/index.ts";
 import { oldestRevision } from "../../src/operations/history/index.ts";
 import { startTestCluster, startTestEtcd, type TestEtcd } from "../../src/testing/index.ts";
-import { patienceMs as timeoutMs } from "../patience.ts";
+import { waitMsMax as timeoutMs } from "../wait-limit.ts";
 import { until } from "../until.ts";
 import { fill } from "./quorate.ts";
 

@@ -6,12 +6,12 @@ import { join } from "node:path";
 import { after } from "node:test";
 import { type Etcd, op } from "../../src/client/index.ts";
 import { testsOnEachServer } from "../client/servers.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { outputOf, quorate, refusalOf } from "./quorate.ts";
 
 const onEach = testsOnEachServer();
 const test = (name: string, body: (etcd: Etcd) => Promise<void>): void =>
-  onEach(name, (stage) => body(stage.connect({ timeoutMs: patienceMs })));
+  onEach(name, (stage) => body(stage.connect({ timeoutMs: waitMsMax })));
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-history-"));
 after(() => rmSync(folder, { recursive: true }));

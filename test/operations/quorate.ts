@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Etcd } from "../../src/client/index.ts";
 import { runQuorate } from "../../src/cli/quorate/run-quorate.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 interface Said {
   readonly status: number;
@@ -15,7 +15,7 @@ type Where = Pick<Etcd, "endpoints">;
 /** Also checks that the command prints nothing that a terminal acts on. */
 export async function quorate({ endpoints }: Where, ...argv: (string | number)[]): Promise<Said> {
   const said = { out: "", err: "" };
-  const flags = [`--endpoints=${endpoints.join()}`, `--command-timeout=${patienceMs}ms`];
+  const flags = [`--endpoints=${endpoints.join()}`, `--command-timeout=${waitMsMax}ms`];
   const status = await runQuorate([...flags, ...argv.map(String)], {
     out: (data) => void (said.out += Buffer.from(data).toString()),
     err: (text) => void (said.err += text),
@@ -51,7 +51,7 @@ export async function fill(
     for (let count = 0; count < 500; count++) {
       await etcd.put(keyOf(count), new Uint8Array(200_000), {
         idempotent: true,
-        timeoutMs: patienceMs,
+        timeoutMs: waitMsMax,
       });
     }
   }, /database space exceeded/);

@@ -7,7 +7,7 @@ import { kinds } from "../client/servers.ts";
 import { diskFor } from "../e2e/loop-disk.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
 import { fill, outputOf, quorate, refusalOf, smallQuota } from "./quorate.ts";
 
@@ -38,9 +38,9 @@ async function strikeDuring(
   at: number,
   strike: (victim: ServerProcess) => Promise<void>,
 ): Promise<ServerProcess> {
-  await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
+  await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: waitMsMax });
   const step = await until("the earlier steps", async () => {
-    const steps = await planRecovery(etcd, { keep: 0, timeoutMs: patienceMs });
+    const steps = await planRecovery(etcd, { keep: 0, timeoutMs: waitMsMax });
     assert.equal(steps.length, allSteps.length);
     try {
       for (const earlier of steps.slice(0, at)) await earlier.run();
@@ -54,7 +54,7 @@ async function strikeDuring(
     cluster.members.find(({ name }) => step.what.includes(name)) ?? (await cluster.leader());
   const running = step.run().catch(() => {});
   // About as long as the step's health gate takes.
-  await planRecovery(etcd, { keep: 0, timeoutMs: patienceMs }).catch(() => {});
+  await planRecovery(etcd, { keep: 0, timeoutMs: waitMsMax }).catch(() => {});
   await strike(victim);
   etcd.close();
   await running;
@@ -65,7 +65,7 @@ void suite("space recover", { concurrency: 2 }, () => {
   for (const kind of kinds) {
     test(`it can be repeated after a member was killed (${kind})`, async () => {
       await using cluster = await TestCluster.start([kind, kind, kind], { flags: smallQuota });
-      await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
+      await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: waitMsMax });
       for (const at of killedSteps) {
         await fill(etcd);
         assert.match(
@@ -94,7 +94,7 @@ void suite("space recover", { concurrency: 2 }, () => {
   for (const kind of kinds) {
     test(`the alarm stays while live keys fill the quota (${kind})`, async () => {
       await using server = await ServerProcess.start({ kind, flags: smallQuota.slice(1) });
-      await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+      await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
       for (const at of allSteps) await etcd.put(`live/keys/${at}`, new Uint8Array(1_000_000));
       await server.end("SIGTERM");
       await server.restart(...smallQuota);
@@ -117,7 +117,7 @@ test("space recover can be repeated after all members lost power", async (t) => 
   const three = ["quorate", "quorate", "quorate"] as const;
   const parents = three.map(() => disk.directory);
   await using cluster = await TestCluster.start(three, { flags: smallQuota, parents });
-  await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: patienceMs });
+  await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: waitMsMax });
   for (const at of killedSteps) {
     await fill(etcd);
     const acknowledged = (await etcd.get("big"))!.version;

@@ -5,7 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { connect, type Etcd } from "../../src/client/index.ts";
 import { startTestCluster, startTestEtcd } from "../../src/testing/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
 import { outputOf, quorate, refusalOf } from "./quorate.ts";
 
@@ -18,7 +18,7 @@ async function nextSecond(): Promise<string> {
 
 test("commands take a time, and no time is claimed for what Go's etcd did in between", async () => {
   await using server = await ServerProcess.start({ kind: "quorate" });
-  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
   await etcd.put("early", "1");
   await etcd.put("a", "good");
   await etcd.delete("early");
@@ -52,7 +52,7 @@ test("commands take a time, and no time is claimed for what Go's etcd did in bet
 
   await server.end("SIGTERM");
   await server.handOver("etcd");
-  await using go = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+  await using go = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
   await go.put("a", "by Go");
   assert.match(await refusalOf(go, "show", "a", "--at", "10m ago"), /Go's etcd does not/);
   assert.match((await quorate(go, "history", "a")).err, /Go's etcd does not/);
@@ -81,7 +81,7 @@ test("a follower that catches up, by log or by snapshot, claims no time for what
   const endpoint = cluster.endpoints[follower]!;
   await using etcd = connect({
     endpoints: cluster.endpoints.toSpliced(follower, 1),
-    timeoutMs: patienceMs,
+    timeoutMs: waitMsMax,
   });
   for (const count of [1, 150]) {
     await putSeenLive(etcd, endpoint);
@@ -98,7 +98,7 @@ test("a follower that catches up, by log or by snapshot, claims no time for what
 
 test("times are served as JSON, and only to users once auth is on", async () => {
   await using server = await startTestEtcd({ flags: { "bcrypt-cost": 4 } });
-  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
   await etcd.put("a", "1");
   const ask = async (path: string, body: object): Promise<string> => {
     const request = { method: "POST", body: JSON.stringify(body) };

@@ -12,7 +12,7 @@ import { freePorts } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { flipBitOf, marker } from "../healing/harm.ts";
 import { databaseOf } from "../e2e/directory.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { untilTrue } from "../until.ts";
 import { refusalOf } from "./quorate.ts";
@@ -29,11 +29,11 @@ async function trialBeside(cluster: TestCluster) {
     const argv = [
       "trial",
       `--endpoints=${cluster.endpoints}`,
-      `--command-timeout=${patienceMs}ms`,
+      `--command-timeout=${waitMsMax}ms`,
       "--json",
     ];
     const child = spawn(join(projectRoot, "bin/quorate"), [...argv, ...where, ...more], {
-      timeout: patienceMs,
+      timeout: waitMsMax,
     });
     const said = { out: "", err: "" };
     child.stdout.on("data", (text) => (said.out += String(text)));

@@ -11,13 +11,13 @@ import { connect, type Etcd, op } from "../../src/client/index.ts";
 import { applyPlan, planRevert, reportNotes, scan } from "../../src/operations/history/index.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { Cable, testsOnEachServer } from "../client/servers.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../peers/peers.ts";
 import { outputOf, quorate, refusalOf } from "./quorate.ts";
 
 const onEach = testsOnEachServer();
 const test = (name: string, body: (etcd: Etcd) => Promise<void>): void =>
-  onEach(name, (stage) => body(stage.connect({ timeoutMs: patienceMs })));
+  onEach(name, (stage) => body(stage.connect({ timeoutMs: waitMsMax })));
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-undo-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -296,7 +296,7 @@ void testOnce(
       "quota-backend-bytes": 2 << 20,
     };
     await using server = await startTestEtcd({ flags });
-    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
     const fileWith = (bytes: number) =>
       fileOf(numbered("k", 300).map((key) => ({ key, value: "x".repeat(bytes) })));
     assert.match(await refusalOf(etcd, "import", fileWith(10_000)), /the quota leaves/);
@@ -308,7 +308,7 @@ void testOnce(
 
 void testOnce("a refusal leaves a report, and a user who may only write can import", async () => {
   await using server = await startTestEtcd({ flags: { "bcrypt-cost": 4 } });
-  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
   for (const name of ["root", "ann"]) {
     await etcd.auth.addUser(name, "secret");
     await etcd.auth.addRole(name);
@@ -349,7 +349,7 @@ onEach("a transaction without an answer is reported as uncertain", async (stage)
 
 void testOnce("Ctrl-C leaves a report, and a closed pipe does not stop the work", async () => {
   await using server = await startTestEtcd();
-  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: patienceMs });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
   const keys = numbered("m/", 3000);
   const to = await putAll(etcd, keys, "good");
   await putAll(etcd, keys, "bad".repeat(60));

@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { Code, connect, type Etcd } from "../../src/client/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { outputOf, quorate } from "../operations/quorate.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { untilTrue } from "../until.ts";
 import { Connection, list, times } from "./connection.ts";
 
@@ -20,7 +20,7 @@ let etcd: Etcd;
 before(async () => {
   writeFileSync(path, "prefixes:\n  /few/: { keys: 10 }\n  /small/: { bytes: 10kB }\n");
   member = await ServerProcess.start({ kind: "quorate", flags });
-  etcd = connect({ endpoints: [member.endpoint], timeoutMs: patienceMs });
+  etcd = connect({ endpoints: [member.endpoint], timeoutMs: waitMsMax });
 });
 
 after(async () => {

@@ -5,7 +5,7 @@ import { latin1FromBytes } from "../../src/base/index.ts";
 import { connect } from "../../src/client/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { outputOf, quorate, refusalOf } from "../operations/quorate.ts";
-import { patienceMs } from "../patience.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { untilTrue } from "../until.ts";
 import { Connection, list, times } from "./connection.ts";
 
@@ -14,7 +14,7 @@ const metricsOf = async ({ endpoint }: ServerProcess): Promise<string> =>
 
 test("reads, writes and watchers are counted by prefix, over gRPC and JSON", async () => {
   await using member = await ServerProcess.start({ kind: "quorate" });
-  await using etcd = connect({ endpoints: [member.endpoint], timeoutMs: patienceMs });
+  await using etcd = connect({ endpoints: [member.endpoint], timeoutMs: waitMsMax });
   const stop = new AbortController();
   for (const prefix of ["/app/quiet/", "/app/busy/"]) {
     const watch = etcd.watch({ prefix }, { signal: stop.signal })[Symbol.asyncIterator]();
@@ -53,10 +53,10 @@ test("a flood is named in the log and by the commands, and with auth on only to 
     endpoints,
     username: "root",
     password: "secret",
-    timeoutMs: patienceMs,
+    timeoutMs: waitMsMax,
   });
   {
-    await using setup = connect({ endpoints, timeoutMs: patienceMs });
+    await using setup = connect({ endpoints, timeoutMs: waitMsMax });
     await Promise.all(
       times(100, (at) => setup.put(`/registry/pods/${at}`, new Uint8Array(10_000))),
     );

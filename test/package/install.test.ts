@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { patientFlags } from "../e2e/ctl/patient-flags.ts";
+import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { npmTool } from "../npm-tool.ts";
 import { nodeFolder, nodeVersions } from "./nodes.ts";
@@ -41,7 +41,7 @@ async function putAndGet(path: string): Promise<void> {
   const server = await ServerProcess.start({ kind: "quorate", environment });
   try {
     const call = (...args: string[]): string =>
-      run(program("etcdctl"), ["--endpoints", server.endpoint, ...patientFlags, ...args], {
+      run(program("etcdctl"), ["--endpoints", server.endpoint, ...timeoutFlags, ...args], {
         cwd: folder,
         path,
       });

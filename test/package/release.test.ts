@@ -14,7 +14,7 @@ import {
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { quorateVersion } from "../../src/server/embed/index.ts";
-import { patientFlags } from "../e2e/ctl/patient-flags.ts";
+import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { makeCast } from "../integration/tls/cast.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
@@ -49,7 +49,7 @@ test("the archive's server runs where there is no Node, and its sums are right",
   const environment = { PATH: "/usr/bin:/bin", HOME: "/nonexistent" };
   await using server = await ServerProcess.start({ kind: "quorate", environment });
   const call = (...args: string[]): string =>
-    run(join(unpacked, "etcdctl"), ["--endpoints", server.endpoint, ...patientFlags, ...args], {
+    run(join(unpacked, "etcdctl"), ["--endpoints", server.endpoint, ...timeoutFlags, ...args], {
       cwd: "/",
     });
   assert.equal(call("put", "a", "1"), "OK\n");
@@ -62,7 +62,7 @@ const canRunContainers =
 const withContainers = { skip: !canRunContainers && "containers need root, umoci and runc" };
 const bundle = join(folder, "bundle");
 const data = "/var/lib/etcd";
-const etcdctl = ["etcdctl", ...patientFlags];
+const etcdctl = ["etcdctl", ...timeoutFlags];
 
 function start(options: ContainerOptions): Container {
   if (!existsSync(bundle)) {

@@ -170,10 +170,10 @@ export class LeaseKeeper {
 
   #attend(renewal: LeaseRenewal, nowMs: number): void {
     const leftMs = renewal.endsMs - nowMs;
-    const patienceMs = Math.max(silenceMsMin, Math.min(silenceMsMax, leftMs / 4));
+    const waitMsMax = Math.max(silenceMsMin, Math.min(silenceMsMax, leftMs / 4));
     if (this.#unanswered.has(renewal)) {
       // The wire finds a member that is down. This one may pass its probes and still not renew.
-      if (this.#stream?.isHealthy === true && nowMs - this.#silentSinceMs >= patienceMs) {
+      if (this.#stream?.isHealthy === true && nowMs - this.#silentSinceMs >= waitMsMax) {
         this.#stream.cancelAndAvoid();
         this.#openStream();
       }
@@ -184,7 +184,7 @@ export class LeaseKeeper {
       if (this.#stream !== undefined) this.#send(this.#stream, renewal, nowMs);
       else if (this.#cancelReopen === undefined) this.#openStream();
     }
-    this.#schedule(renewal, toBatch(nowMs + patienceMs + batchMs));
+    this.#schedule(renewal, toBatch(nowMs + waitMsMax + batchMs));
   }
 
   #send(stream: Stream, renewal: LeaseRenewal, nowMs: number): void {

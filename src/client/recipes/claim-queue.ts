@@ -101,14 +101,14 @@ export class ClaimQueue {
   /** Waits for the removal of the key only while a member serves, so that a timeout is kept. */
   async #leave(contender: Contender): Promise<void> {
     const { session } = this.deps;
-    using patience = session.abortScope([], leaveWaitMsMax);
+    using waitLimit = session.abortScope([], leaveWaitMsMax);
     const check = (): void => {
-      if (!session.wire.statuses.some(({ state }) => state === "ready")) patience.abort();
+      if (!session.wire.statuses.some(({ state }) => state === "ready")) waitLimit.abort();
     };
     const unsubscribe = session.wire.onChange(check);
     check();
     const timeoutMs = contender.lease.ttlSeconds * 1000;
-    await abortable(contender.leave({ timeoutMs }), patience.signal).catch(() => {});
+    await abortable(contender.leave({ timeoutMs }), waitLimit.signal).catch(() => {});
     unsubscribe();
   }
 }

@@ -100,14 +100,14 @@ export class Health {
     if (this.state === "ready" && this.#openCalls === 0 && !this.isProbing) this.#dueMs = Infinity;
   }
 
-  /** Notes an answer that needed a quorum. Calls that are still open get `patienceMs` more. */
-  served(patienceMs = this.#stallMs): void {
+  /** Notes an answer that needed a quorum. Calls that are still open get `waitMsMax` more. */
+  served(waitMsMax = this.#stallMs): void {
     const nowMs = this.#deps.host.nowMs();
     const wasProven = this.state === "ready" && nowMs - this.#servedMs < provenMs;
     this.#servedMs = nowMs;
     this.state = "ready";
     this.error = undefined;
-    this.#setDue(this.#openCalls > 0 ? nowMs + patienceMs : Infinity);
+    this.#setDue(this.#openCalls > 0 ? nowMs + waitMsMax : Infinity);
     if (!wasProven) this.#deps.onChange();
   }
 

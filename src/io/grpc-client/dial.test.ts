@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { createServer, type TLSSocket } from "node:tls";
 import { serverIdentity } from "../http/http.fixture.ts";
-import { patienceMs } from "../../../test/patience.ts";
+import { waitMsMax } from "../../../test/wait-limit.ts";
 import { dial } from "./dial.ts";
 import { parseEndpoint } from "./endpoint.ts";
 
@@ -17,7 +17,7 @@ test("a TLS dial names its server, unless the endpoint is an address", async (t)
     const tls = () => ({ rejectUnauthorized: false, ...more });
     const accepted = once(server, "secureConnection") as Promise<[TLSSocket]>;
     const endpoint = parseEndpoint(`https://${host}:${port}`);
-    const socket = await dial(endpoint, { tls, timeoutMs: patienceMs }, () => {});
+    const socket = await dial(endpoint, { tls, timeoutMs: waitMsMax }, () => {});
     const [{ servername }] = await accepted;
     socket.end();
     return servername;

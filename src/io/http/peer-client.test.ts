@@ -17,7 +17,7 @@ import { PeerClient } from "./peer-client.ts";
 import type { PeerCallRequest, PeerRequest } from "./peer-exchange.ts";
 import { peerListener } from "./peer-server.ts";
 import { clientIdentity, serverIdentity, serverTls } from "./http.fixture.ts";
-import { patienceMs } from "../../../test/patience.ts";
+import { waitMsMax } from "../../../test/wait-limit.ts";
 import { untilTrue } from "../../../test/until.ts";
 
 interface Outcome {
@@ -320,7 +320,7 @@ test("a server with slow handshakes gets few dials, however often callers retry"
   await new Promise<void>((resolve) => gate.listen(0, "127.0.0.1", resolve));
   const url = `https://127.0.0.1:${(gate.address() as AddressInfo).port}/leases`;
   const client = new PeerClient({
-    dialTimeoutMs: patienceMs,
+    dialTimeoutMs: waitMsMax,
     tls: () => ({ ca: serverIdentity.cert, ...clientIdentity }),
   });
   const request = { method: "GET", url, headers: {}, connection: "pooled" } as const;

@@ -20,8 +20,8 @@ const commands = [
 ] as const;
 
 async function resultsOf(program: string, args: readonly string[]): Promise<unknown[]> {
-  const patient = ["--command-timeout=60s", "--dial-timeout=60s"];
-  const { code, stdout, stderr } = await run(program, [...patient, ...args]);
+  const longTimeouts = ["--command-timeout=60s", "--dial-timeout=60s"];
+  const { code, stdout, stderr } = await run(program, [...longTimeouts, ...args]);
   return [code, stdout, stderr];
 }
 

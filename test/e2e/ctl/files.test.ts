@@ -8,7 +8,7 @@ import { CertificateFolder } from "../../integration/tls/certificates.ts";
 import { projectRoot } from "../../peers/peers.ts";
 import { type CommandOptions, run } from "../command.ts";
 import { ServerProcess } from "../server-process.ts";
-import { patientFlags } from "./patient-flags.ts";
+import { timeoutFlags } from "./timeout-flags.ts";
 
 const folder = new CertificateFolder();
 const cast = await makeCast(folder);
@@ -24,7 +24,7 @@ after(async () => {
 });
 
 async function etcdctl(args: readonly string[], options?: CommandOptions): Promise<string> {
-  const flags = [`--endpoints=https://${server.endpoint}`, ...patientFlags];
+  const flags = [`--endpoints=https://${server.endpoint}`, ...timeoutFlags];
   const { stdout, stderr } = await run(
     join(projectRoot, "bin/etcdctl"),
     [...flags, ...args],

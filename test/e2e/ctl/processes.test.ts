@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { peer, projectRoot } from "../../peers/peers.ts";
 import { ServerProcess } from "../server-process.ts";
-import { patientFlags } from "./patient-flags.ts";
+import { timeoutFlags } from "./timeout-flags.ts";
 
 const ours = join(projectRoot, "bin/etcdctl");
 const programs = (): readonly string[] => [peer("etcdctl"), ours];
@@ -37,7 +37,7 @@ class Running {
     // Given twice, the flag names both.
     const isNamed = words[0]?.startsWith("--endpoints") === true;
     const endpoints = isNamed ? [] : [`--endpoints=${server.endpoint}`];
-    const child = spawn(program, [...endpoints, ...patientFlags, ...words]);
+    const child = spawn(program, [...endpoints, ...timeoutFlags, ...words]);
     this.#child = child;
     this.ended = new Promise((resolve) => child.once("close", resolve));
     const take = (name: "out" | "err") => (chunk: Buffer) => {

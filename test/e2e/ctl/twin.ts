@@ -5,10 +5,10 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { isDeepStrictEqual } from "node:util";
 import { runEtcdctl } from "../../../src/ctl/etcdctl/index.ts";
-import { patienceMs } from "../../patience.ts";
+import { waitMsMax } from "../../wait-limit.ts";
 import { peer } from "../../peers/peers.ts";
 import { type Kind, ServerProcess } from "../server-process.ts";
-import { patientFlags } from "./patient-flags.ts";
+import { timeoutFlags } from "./timeout-flags.ts";
 
 /** Words between blanks; '' stands for an empty one, $NAME for what `keep` has kept. */
 export type Line = string | LineWith;
@@ -64,7 +64,7 @@ class Side {
         word === "''" ? "" : word.replace(/\$([A-Z]+)/, (_, name) => this.#kept.get(name)!),
       );
     // Completion does not offer a flag that is already given.
-    const limits = words[0] === "__complete" ? [] : patientFlags;
+    const limits = words[0] === "__complete" ? [] : timeoutFlags;
     const argv = [`--endpoints=${this.server.endpoint}`, ...limits, ...words];
     const given = { input, environment };
     const outcome = isOurs ? await runInside(argv, given) : await runTheirs(argv, given);
@@ -145,7 +145,7 @@ async function runInside(argv: readonly string[], { input, environment }: Given)
 }
 
 function runTheirs(argv: readonly string[], { input, environment }: Given): Promise<Outcome> {
-  const options = { env: { ...process.env, ...environment }, timeout: patienceMs };
+  const options = { env: { ...process.env, ...environment }, timeout: waitMsMax };
   return new Promise((resolve) => {
     const child = spawn(peer("etcdctl"), argv, options);
     const out: Buffer[] = [];

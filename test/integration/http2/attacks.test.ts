@@ -11,7 +11,7 @@ import { frame, settingsFrame, uint32 } from "../../../src/io/http2/http2.fixtur
 import { waitingAnswerBytesMax } from "../../../src/io/grpc/index.ts";
 import { type GrpcProcess, maxReceiveBytes, startGrpcProcess } from "./grpc-process.ts";
 import { envelope, RawClient, requestTo } from "./raw-client.ts";
-import { patienceMs } from "../../patience.ts";
+import { waitMsMax } from "../../wait-limit.ts";
 
 const MiB = 1024 * 1024;
 /** What any flood may add to the process, whatever it sends. */
@@ -50,7 +50,7 @@ function callGood(): Promise<void> {
 
 /** Resolves once the server has this many connections; the good client's is one. */
 async function untilConnections(count: number): Promise<void> {
-  const deadline = Date.now() + patienceMs;
+  const deadline = Date.now() + waitMsMax;
   while ((await server.report()).stats.openConnections !== count) {
     assert.ok(Date.now() < deadline, "connections come and go in time");
     await new Promise((resolve) => setTimeout(resolve, 50));
@@ -209,7 +209,7 @@ const waitingRssMax = 2 * waitingAnswerBytesMax + floodBytesMax;
 
 test("answers that nobody takes are held up to a limit, and come when they are wanted", async (t) => {
   // A busy machine needs longer than the short stall time to take them all.
-  await stop().then(() => start(patienceMs));
+  await stop().then(() => start(waitMsMax));
   t.after(() => stop().then(() => start()));
   const count = 400;
   const client = new RawClient(server.port, [[setting.initialWindowSize, 0]]);

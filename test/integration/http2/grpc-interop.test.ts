@@ -7,7 +7,7 @@ import { GrpcServer, type MethodHandler, type ServerCall } from "../../../src/io
 import { gunzip, Mux } from "../../../src/io/http/index.ts";
 import { nodeClock } from "../../../src/io/host/node/index.ts";
 import { echoMethods, maxReceiveBytes } from "./grpc-process.ts";
-import { patienceMs } from "../../patience.ts";
+import { waitMsMax } from "../../wait-limit.ts";
 import { untilTrue } from "../../until.ts";
 
 const same = (bytes: Buffer): Buffer => bytes;
@@ -149,7 +149,7 @@ function unary(
   message: Uint8Array,
   options: { metadata?: grpc.Metadata; deadlineMs?: number; by?: grpc.Client } = {},
 ): Promise<Buffer> {
-  const { metadata = new grpc.Metadata(), deadlineMs = patienceMs, by = client } = options;
+  const { metadata = new grpc.Metadata(), deadlineMs = waitMsMax, by = client } = options;
   const callOptions = { deadline: Date.now() + deadlineMs };
   return new Promise((resolve, reject) => {
     const path = `/test.Echo/${method}`;
@@ -344,7 +344,7 @@ test("a drained server finishes its calls, and the client goes elsewhere", async
   const pending = unary("Remember", Buffer.from("2"), { by });
   await untilTrue("the call arrives", () => seen.length > calls);
   door.stopAccepting();
-  const drained = other.drain(patienceMs);
+  const drained = other.drain(waitMsMax);
   await new Promise((resolve) => setTimeout(resolve, 30));
   seen.at(-1)!.reply(Buffer.from("done"));
   assert.equal((await pending).toString(), "done");

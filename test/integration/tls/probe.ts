@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
 import type { Client } from "./cases.ts";
 import type { Cast } from "./cast.ts";
-import { patienceMs } from "../../patience.ts";
+import { waitMsMax } from "../../wait-limit.ts";
 
 /** Connects and asks for the path over HTTP/1.1: "accepted", or how it ended. */
 export function probe(
@@ -30,7 +30,7 @@ export function probe(
       socket.destroy();
       resolve(how);
     };
-    const timer = setTimeout(() => end("silence"), patienceMs);
+    const timer = setTimeout(() => end("silence"), waitMsMax);
     socket.once("secureConnect", () => {
       socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`);
     });

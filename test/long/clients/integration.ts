@@ -113,7 +113,7 @@ async function run(kind: Kind, folder: string, path: string): Promise<Outcomes> 
     const { stdout } = await program(suite, ["-test.v", `-test.run=^${test}$`], {
       directory,
       environment,
-      patienceMilliseconds: minutesMax * 60_000,
+      waitMillisecondsMax: minutesMax * 60_000,
     });
     const [, word = "no end"] =
       new RegExp(`^--- (PASS|FAIL|SKIP): ${test} `, "m").exec(stdout) ?? [];

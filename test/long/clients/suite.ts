@@ -43,7 +43,7 @@ export function program(
 ): Promise<Finished> {
   const path = `${peersFolder()}:${process.env["PATH"] ?? ""}`;
   return run(file, args, {
-    patienceMilliseconds: minutesMax * 60_000,
+    waitMillisecondsMax: minutesMax * 60_000,
     ...options,
     environment: { PATH: path, ...options.environment },
   });

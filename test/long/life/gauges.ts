@@ -3,7 +3,7 @@ import { globSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "../../../src/client/index.ts";
 import type { ServerProcess } from "../../e2e/server-process.ts";
-import { patienceMs } from "../../patience.ts";
+import { waitMsMax } from "../../wait-limit.ts";
 
 interface Gauge {
   /** Less is chance. */
@@ -33,7 +33,7 @@ const families: Readonly<Record<string, string>> = {
 /** The value of each gauge. */
 export async function read(member: ServerProcess): Promise<Readonly<Record<string, number>>> {
   const url = `http://${member.endpoint}/metrics`;
-  const text = await (await fetch(url, { signal: AbortSignal.timeout(patienceMs) })).text();
+  const text = await (await fetch(url, { signal: AbortSignal.timeout(waitMsMax) })).text();
   const told = Object.entries(families).map(([name, family]) => [
     name,
     Number(new RegExp(`^${family} (.*)$`, "m").exec(text)?.[1] ?? Number.NaN),

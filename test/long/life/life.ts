@@ -7,7 +7,7 @@ import { gauges, read } from "./gauges.ts";
 import { growthOf, isGrowing } from "./growth.ts";
 import { live } from "./habits.ts";
 import { operate } from "./operator.ts";
-import { patienceMs } from "../../patience.ts";
+import { waitMsMax } from "../../wait-limit.ts";
 import { until } from "../../until.ts";
 
 export interface Life {
@@ -66,7 +66,7 @@ export async function spend(ms: number, tell: (line: string) => void): Promise<L
 
 /** Watches end with their connections, leases and their keys by their time. */
 async function leftAlone(cluster: TestCluster, endpoints: readonly string[]): Promise<void> {
-  await using etcd = connect({ endpoints, timeoutMs: patienceMs });
+  await using etcd = connect({ endpoints, timeoutMs: waitMsMax });
   await until("no lease is left, nor a key of one", async () => {
     const leases = await etcd.leases.ids();
     const kept = await Promise.all(["member/", "killed/"].map((prefix) => etcd.count({ prefix })));

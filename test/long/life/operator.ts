@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "../../../src/client/index.ts";
 import type { TestCluster } from "../../e2e/test-cluster.ts";
 import type { Certificates } from "./certificates.ts";
-import { patienceMs } from "../../patience.ts";
+import { waitMsMax } from "../../wait-limit.ts";
 
 type Task = (cluster: TestCluster, round: number, certificates: Certificates) => Promise<void>;
 
@@ -17,7 +17,7 @@ export const tasks: Readonly<Record<string, Task>> = {
     await cluster.leader();
     await using etcd = connect({
       endpoints: cluster.members.map(({ endpoint }) => endpoint),
-      timeoutMs: patienceMs,
+      timeoutMs: waitMsMax,
     });
     const { revision } = await etcd.maintenance.status();
     await etcd.compact(revision);

@@ -13,7 +13,7 @@ import {
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { etcdctl } from "../../e2e/command.ts";
-import { patientFlags } from "../../e2e/ctl/patient-flags.ts";
+import { timeoutFlags } from "../../e2e/ctl/timeout-flags.ts";
 import { freePorts, ServerProcess } from "../../e2e/server-process.ts";
 import { npmTool } from "../../npm-tool.ts";
 import { newFolder, pack } from "../../package/packed.ts";
@@ -49,7 +49,7 @@ async function newMember(): Promise<Member> {
     start: (directory, ...flags) =>
       wine.start(...program("etcd"), `--data-dir=${directory}`, ...urls, ...flags),
     ctl: (...args) =>
-      wine.run(...program("etcdctl"), `--endpoints=${endpoint}`, ...patientFlags, ...args),
+      wine.run(...program("etcdctl"), `--endpoints=${endpoint}`, ...timeoutFlags, ...args),
   };
 }
 

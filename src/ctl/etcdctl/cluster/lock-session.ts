@@ -41,15 +41,15 @@ export async function waitForTurn(client: Client, request: TurnRequest): Promise
       bytesOf(`${name}/`),
     );
   // Once the key is in the queue, it waits and holds through any outage that its lease survives.
-  const [queue, patientQueue] = [queueOf({}), queueOf({ timeoutMs: undefined })];
+  const [queue, untimedQueue] = [queueOf({}), queueOf({ timeoutMs: undefined })];
   const key = bytesOf(`${name}/${id64Hex(lease)}`);
   const entry = await queue.enter({ key, value, lease }, signal);
   const release = (): Promise<void> => queue.leave(entry);
   try {
-    const { state, revision } = await patientQueue.waitForTurn(entry, signal);
+    const { state, revision } = await untimedQueue.waitForTurn(entry, signal);
     if (state === "gone") throw new ExitError(1, "mutex: session is expired");
     const lose = (): void => lost.abort();
-    patientQueue.waitForLoss(entry, revision, lost.signal).then(lose, lose);
+    untimedQueue.waitForLoss(entry, revision, lost.signal).then(lose, lose);
     return { key, revision, lost: lost.signal, release };
   } catch (error) {
     await release();

@@ -7,7 +7,7 @@ import { connect as connectTls } from "node:tls";
 import type { ListenerLimits } from "../limits.ts";
 import { Mux } from "../mux.ts";
 import { serverIdentity, serverTls } from "../http.fixture.ts";
-import { patienceMs } from "../../../../test/patience.ts";
+import { waitMsMax } from "../../../../test/wait-limit.ts";
 import { untilTrue } from "../../../../test/until.ts";
 
 async function listen(context: TestContext, limits: Partial<ListenerLimits>) {
@@ -66,7 +66,7 @@ test("a flood from one address does not delay another address", async (context) 
 test("handshakes dropped from a full queue are counted", async (context) => {
   const limits = { tlsHandshakesPerSecond: 1, tlsHandshakesBurst: 2, tlsHandshakesWaitingMax: 10 };
   // No connection may end for another reason while the test waits.
-  const tlsHandshakeTimeoutMs = 3 * patienceMs;
+  const tlsHandshakeTimeoutMs = 3 * waitMsMax;
   const { mux, port, handshakes } = await listen(context, { ...limits, tlsHandshakeTimeoutMs });
   const flood = Array.from({ length: 40 }, () => stall(port));
   await untilTrue("most are crowded out", () => handshakes.crowdedOut >= 25);

@@ -42,7 +42,7 @@ const cache = join(projectRoot, ".cache/clients");
 export async function buildApiServer(): Promise<string> {
   const output = join(cache, "kube-apiserver");
   const args = ["build", "-ldflags=-s -w", "-o", output, "k8s.io/kubernetes/cmd/kube-apiserver"];
-  const options = { directory: import.meta.dirname, patienceMilliseconds: buildMinutesMax * 6e4 };
+  const options = { directory: import.meta.dirname, waitMillisecondsMax: buildMinutesMax * 6e4 };
   const built = await run("go", args, options);
   if (built.code !== 0) throw new Error(`kube-apiserver is not built: ${built.stderr}`);
   return output;
@@ -150,8 +150,8 @@ export class ApiServer {
   }
 
   /** Asks again and again until it is so; an error is as good as no. */
-  async until(what: string, isSo: () => Promise<boolean>, patienceMs = 120_000): Promise<void> {
-    const end = performance.now() + patienceMs;
+  async until(what: string, isSo: () => Promise<boolean>, waitMsMax = 120_000): Promise<void> {
+    const end = performance.now() + waitMsMax;
     while (!(await isSo().catch(() => false))) {
       if (performance.now() > end) throw new Error(`never ${what}`);
       await new Promise((resolve) => setTimeout(resolve, 100));

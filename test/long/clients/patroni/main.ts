@@ -17,7 +17,7 @@ import { until } from "../../../until.ts";
 import { PatroniNode, type Programs } from "./node.ts";
 
 const version = "4.1.0";
-const patienceMs = 180_000;
+const waitMsMax = 180_000;
 
 async function programs(): Promise<Programs> {
   const folder = join(projectRoot, ".cache/clients", `patroni-${version}`);
@@ -72,7 +72,7 @@ async function leads(leader: PatroniNode, replica?: PatroniNode): Promise<void> 
     if (replica === undefined) return true;
     return second?.role === "replica" && /running|streaming/.test(second.state) ? true : undefined;
   };
-  await until(what, look, patienceMs);
+  await until(what, look, waitMsMax);
 }
 
 async function life(kind: Kind, wanted: Programs): Promise<object> {
