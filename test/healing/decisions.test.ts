@@ -184,5 +184,6 @@ test("a process ends at the sixth damage within an hour", async () => {
     return Promise.reject(damage);
   });
   await assert.rejects(supervisor.start(), damage);
-  assert.deepEqual({ starts, closed }, { starts: 6, closed: 5 });
+  // The last run releases its ports and locks too, so that an embedding program can start again.
+  assert.deepEqual({ starts, closed }, { starts: 6, closed: 6 });
 });
