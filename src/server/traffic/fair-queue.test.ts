@@ -50,7 +50,17 @@ test("clients get equal cost, however many connections they use and whatever the
   rounds.pass(100);
   const wideMs = connections.reduce((sum, flow) => sum + rounds.servedOf(flow) * 0.01, 0);
   const costs = [rounds.servedOf(cheap) * 0.01, rounds.servedOf(costly), wideMs];
-  assert.ok(Math.max(...costs) - Math.min(...costs) <= 1.5, String(costs));
+  // Each of the 20 connections may be ahead by its turn of a quarter of a millisecond.
+  assert.ok(Math.max(...costs) - Math.min(...costs) <= 20 * 0.25, String(costs));
+});
+
+test("a connection's small calls run together, so that their answers share a write", () => {
+  const rounds = new Rounds();
+  rounds.ask(flowOf(), 1, 2);
+  const flows = Array.from({ length: 16 }, () => flowOf());
+  for (const flow of flows) rounds.ask(flow, 16, 1 / 64);
+  rounds.pass(1);
+  assert.deepEqual([...new Set(flows.map((flow) => rounds.servedOf(flow)))], [16, 0]);
 });
 
 test("cancelled calls are dropped at no cost, and an empty queue admits at once again", () => {

@@ -6,6 +6,8 @@ import type { Clock } from "../../io/host/index.ts";
 import type { Flow } from "./flow.ts";
 
 const roundCostMs = 2;
+/** A flow keeps its turn for this much cost, so that the answers to small calls share a socket write. */
+const quantumMs = 0.25;
 /** Further calls are not queued, so that the queue refuses nothing and still has a bound. */
 const queuedCallsMax = 65_536;
 
@@ -81,22 +83,29 @@ export class FairQueue {
     else this.#isRoundFull = false;
   }
 
+  /** Runs one quantum of the flow whose turn it is. */
   #runNext(nowMs: number): void {
     const queue = this.#heap.pop()!;
-    const { flow, first } = queue;
-    const costMs = first.call.ended ? 0 : first.costMs;
-    this.size--;
-    this.#spentMs += costMs;
+    const { flow } = queue;
+    const endMs = Math.min(this.#spentMs + quantumMs, roundCostMs);
     this.#virtualMs = flow.finishTag;
-    flow.finishTag += costMs * flow.client.waitingFlows;
-    flow.waitMs += nowMs - first.sinceMs;
-    if (first.next === undefined) {
-      flow.client.waitingFlows--;
-      this.#queues.delete(flow);
-    } else {
-      queue.first = first.next;
-      this.#heap.push(queue);
+    for (;;) {
+      const { first } = queue;
+      const costMs = first.call.ended ? 0 : first.costMs;
+      this.size--;
+      this.#spentMs += costMs;
+      flow.finishTag += costMs * flow.client.waitingFlows;
+      flow.waitMs += nowMs - first.sinceMs;
+      const isTurnOver = first.next === undefined || this.#spentMs >= endMs;
+      if (first.next === undefined) {
+        flow.client.waitingFlows--;
+        this.#queues.delete(flow);
+      } else {
+        queue.first = first.next;
+        if (isTurnOver) this.#heap.push(queue);
+      }
+      if (!first.call.ended) first.run();
+      if (isTurnOver) return;
     }
-    if (!first.call.ended) first.run();
   }
 }

@@ -77,6 +77,8 @@ export class Flow implements CallUsage, Counts {
   /** Cost and calls of the last ticks. Each tick halves them. */
   recentMs = 0;
   recentCalls = 0;
+  /** Ticks since the last one in which it made a call. */
+  idleTicks = 0;
   /** The fair queue's virtual time at which its calls so far are paid for. */
   finishTag = 0;
   #atTick = { costMs: 0, calls: 0, waitMs: 0 };
@@ -103,6 +105,7 @@ export class Flow implements CallUsage, Counts {
     const costMs = this.#atTick.costMs - before.costMs;
     this.recentMs = this.recentMs / 2 + costMs;
     this.recentCalls = this.recentCalls / 2 + this.calls - before.calls;
+    this.idleTicks = this.calls > before.calls ? 0 : this.idleTicks + 1;
     return { costMs, waitMs: this.waitMs - before.waitMs };
   }
 

@@ -26,8 +26,8 @@ const rowsMax = 1000;
 const lightFactor = 8;
 /** A flow whose recent cost is below this is light in any case. It is 1 % of a core. */
 const lightMs = 10;
-/** A flow counts as present until its last call has been halved this far: for two seconds. */
-const presentCallsMin = 1 / 16;
+/** A flow counts as present for this many ticks after its last call: two seconds. */
+const idleTicksMax = 4;
 /** Processor time beyond this multiple of the calls' cost went to other work. */
 const cpuPerCostMax = 20;
 
@@ -164,7 +164,7 @@ export class Traffic {
         flow.recentMs * lightFactor <= flowMsMax ||
         flow.client.recentMs * lightFactor <= clientMsMax;
       flow.isLight = isOutweighed || flow.client.recentMs < lightMs;
-      hasLight ||= isOutweighed && flow.recentCalls >= presentCallsMin;
+      hasLight ||= isOutweighed && flow.idleTicks <= idleTicksMax;
     }
     this.#queue.isContended = hasLight && clientMsMax >= lightFactor * lightMs;
     return sums;
