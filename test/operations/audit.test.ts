@@ -4,7 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { connect, EtcdError, op, when } from "../../src/client/index.ts";
+import { connect, op, when } from "../../src/client/index.ts";
+import { etcdctl } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { waitMsMax as timeoutMs } from "../wait-limit.ts";
@@ -134,9 +135,10 @@ test("a write whose client stops waiting has an unknown result", async () => {
     flags: (kind) => (kind === "quorate" ? [`--quorate-audit-log=${file}`] : []),
   });
   await cluster.members[1]!.kill();
-  await using alone = connect({ endpoints: cluster.members[0]!.endpoint, timeoutMs: 200 });
+  // Our client demands a leader, and would be refused at once. Go's etcdctl waits for one.
+  const put = ["put", "late", "v", "--command-timeout=200ms"];
   await until("the member has seen the write", async () => {
-    await assert.rejects(alone.put("late", ""), EtcdError);
+    assert.match((await etcdctl(cluster.members[0]!.endpoint, put)).stderr, /deadline exceeded/);
     return readFileSync(file, "utf8") || undefined;
   });
   assert.equal((await lineWith("late", file))["result"], "unknown");
