@@ -1,5 +1,6 @@
 // A gRPC connection that counts the bytes of answers instead of keeping them, for floods.
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from "node:http2";
+import { createConnection, type Socket } from "node:net";
 import { encodeUtf8, prefixEnd } from "../../src/base/index.ts";
 import {
   encodePutRequest,
@@ -20,12 +21,16 @@ export interface Answer {
 }
 
 export class Connection {
+  readonly #socket: Socket;
   readonly #session: ClientHttp2Session;
   readonly #metadata: Readonly<Record<string, string>>;
 
   constructor(endpoint: string, metadata: Readonly<Record<string, string>> = {}) {
     this.#metadata = metadata;
-    this.#session = connect(`http://${endpoint}`, {
+    const url = new URL(`http://${endpoint}`);
+    this.#socket = createConnection(Number(url.port), url.hostname);
+    this.#session = connect(url, {
+      createConnection: () => this.#socket,
       maxSessionMemory: 4096,
       settings: { initialWindowSize: 256 * 1024 },
     });
@@ -54,7 +59,9 @@ export class Connection {
     return this.call("KV/Put", encodePutRequest(makePutRequest({ key: encodeUtf8(key), value })));
   }
 
+  /** Cancels all calls at once. The session would reset them one by one, each admitting the next. */
   [Symbol.dispose](): void {
+    this.#socket.destroy();
     this.#session.destroy();
   }
 }

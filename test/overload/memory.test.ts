@@ -84,7 +84,8 @@ test("lists that nobody reads wait, and are not made once they are cancelled", a
     await assertServed();
   }
   await assertServed();
-  assert.ok((await metric("etcd_mvcc_range_total")) - rangesBefore < 20);
+  const ranges = (await metric("etcd_mvcc_range_total")) - rangesBefore;
+  assert.ok(ranges < 20, `${ranges} lists were made`);
   assertBounded(t);
 });
 
