@@ -57,27 +57,23 @@ for (const file of globSync("src/*/*/index.ts")) {
     found.push(`${file}: a module's entry point begins with a comment on what the module is for`);
 }
 
-// docs/limits.md: constants in the first column, the file below src/ in the third.
-const limits = readFileSync("docs/limits.md", "utf8").split("\n");
-let limitCount = 0;
-for (const [at, line] of limits.entries()) {
-  const [, names = "", , where = ""] = line.split("|");
-  const file = /`([^`]+\.ts)`/.exec(where)?.[1];
-  if (file === undefined) continue;
+// docs/limits.md is for users. A row names its constants only in a comment: <!-- FILE: NAME NAME -->.
+for (const [at, line] of readFileSync("docs/limits.md", "utf8").split("\n").entries()) {
   const position = `docs/limits.md:${at + 1}`;
-  const path = `src/${file}`;
-  if (!existsSync(path)) {
-    found.push(`${position}: there is no ${path}`);
-    continue;
+  if (/`[^`]+\.tsx?`/.test(line)) {
+    found.push(
+      `${position}: list only limits that users meet; end the row with <!-- FILE: NAME -->`,
+    );
   }
-  const code = readFileSync(path, "utf8");
-  for (const [, name = ""] of names.matchAll(/`(\w+)`/g)) {
-    limitCount++;
+  const [, file, names = ""] = /<!-- (\S+): ([\w ]+) -->/.exec(line) ?? [];
+  if (file === undefined) continue;
+  const path = `src/${file}`;
+  const code = existsSync(path) ? readFileSync(path, "utf8") : "";
+  for (const name of names.split(" ")) {
     const stated = new RegExp(String.raw`\b(const ${name}\b|${name}\??:|${name} =)`);
     if (!stated.test(code)) found.push(`${position}: there is no ${name} in ${path}`);
   }
 }
-if (limitCount === 0) found.push("docs/limits.md: no limits");
 
 console.log(found.join("\n") || "tidy");
 process.exitCode = found.length === 0 ? 0 : 1;
