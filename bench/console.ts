@@ -9,7 +9,8 @@ import { launchBrowser, openPage } from "../test/browser.ts";
 import { ask, runQuorate } from "../test/console/test-console.ts";
 import { run } from "../test/e2e/command.ts";
 import { type Kind, ServerProcess } from "../test/e2e/server-process.ts";
-import { peer, projectRoot } from "../test/peers/peers.ts";
+import { peer } from "../test/peers/peers.ts";
+import { projectRoot } from "../test/project-root.ts";
 import { median } from "./report.ts";
 
 const { values } = parseArgs({

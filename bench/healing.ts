@@ -5,7 +5,7 @@ import { parseArgs } from "node:util";
 import { databaseOf } from "../test/e2e/directory.ts";
 import { PutLoad } from "../test/e2e/put-load.ts";
 import { TestCluster } from "../test/e2e/test-cluster.ts";
-import { linesWith, repairedLine } from "../test/healing/harm.ts";
+import { linesWith, repairedLine } from "../test/healing/damage.ts";
 import { load } from "./load/benchmark.ts";
 
 const { values } = parseArgs({

@@ -9,7 +9,7 @@ import { connect, type Etcd } from "../src/client/index.ts";
 import { run } from "../test/e2e/command.ts";
 import { ServerProcess } from "../test/e2e/server-process.ts";
 import { TestCluster } from "../test/e2e/test-cluster.ts";
-import { projectRoot } from "../test/peers/peers.ts";
+import { projectRoot } from "../test/project-root.ts";
 import { median } from "./report.ts";
 
 const { values } = parseArgs({

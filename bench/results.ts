@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 import { join } from "node:path";
-import { projectRoot } from "../test/peers/peers.ts";
+import { projectRoot } from "../test/project-root.ts";
 
 /** Where servers keep their data: on the project's disk, since the temporary directory may be in memory. */
 export function workFolder(): string {

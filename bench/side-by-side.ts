@@ -33,14 +33,14 @@ export interface Bench {
   /** What a reader must know of the figures. */
   readonly about: readonly string[];
   /** False for a try that is no result. */
-  readonly isKept: boolean;
+  readonly writesResults: boolean;
 }
 
 const kinds: readonly Kind[] = ["etcd", "quorate"];
 
 type Samples = Record<Kind, Figures[]>;
 
-export const shown = (value: number): string =>
+export const formatFigure = (value: number): string =>
   Math.abs(value) >= 1000 ? Math.round(value).toLocaleString("en") : value.toPrecision(3);
 
 /** Its bound, and whether it is met. */
@@ -61,7 +61,7 @@ export function tableLine(
   const [theirs, ours] = [median(samples.etcd), median(samples.quorate)];
   const ratio = ours / theirs;
   const told = goal === undefined ? "" : verdict(goal, ours, ratio);
-  const cells = [theirs, ours].map((value) => (Number.isNaN(value) ? "–" : shown(value)));
+  const cells = [theirs, ours].map((value) => (Number.isNaN(value) ? "–" : formatFigure(value)));
   const by = Number.isFinite(ratio) ? `${ratio.toPrecision(3)}×` : "–";
   return `| ${[...names, ...cells, by, told].join(" | ")} |`;
 }
@@ -98,7 +98,13 @@ async function taken(row: Row, pairs: number): Promise<{ samples: Samples; faile
 }
 
 /** Runs the rows, prints their table line by line, and writes it with all samples to bench/results. */
-export async function sideBySide({ name, rows, pairs, about, isKept }: Bench): Promise<void> {
+export async function sideBySide({
+  name,
+  rows,
+  pairs,
+  about,
+  writesResults,
+}: Bench): Promise<void> {
   const date = minuteNow();
   const text: string[] = [];
   const say = (line: string): void => {
@@ -117,7 +123,7 @@ export async function sideBySide({ name, rows, pairs, about, isKept }: Bench): P
     results.push({ row: row.name, ...samples });
     for (const line of [...lines(row, samples), ...failed]) say(line);
   }
-  if (isKept) writeResults(`${date}-${name}`, text.join("\n"), { date, results });
+  if (writesResults) writeResults(`${date}-${name}`, text.join("\n"), { date, results });
 }
 
 /** The rows that were asked for; an error names those there are. */

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectRoot } from "./peers/peers.ts";
+import { projectRoot } from "./project-root.ts";
 
 /** The tools' own dependencies are those of this day, so that no later release can fail a test. */
 const releasedBefore = "2026-12-20";

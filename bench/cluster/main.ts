@@ -86,5 +86,5 @@ await sideBySide({
   rows: chosen(rows, options.only),
   pairs: Number(options.pairs),
   about: ["Members, load and disk share the machine."],
-  isKept: true,
+  writesResults: true,
 });

@@ -143,5 +143,5 @@ await sideBySide({
     "Times in milliseconds, rates by the second; cpu is the server's, in microseconds for each",
     "thing counted, driver cpu the load's own: with two cores, no rate is above two seconds of it.",
   ],
-  isKept: !options.small,
+  writesResults: !options.small,
 });

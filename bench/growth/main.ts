@@ -123,5 +123,5 @@ await sideBySide({
   rows: chosen([threeMembers, ...growths.map(rowOf)], options.only),
   pairs: Number(options.pairs),
   about: ["A slope is the figure at the whole size divided by the figure at a tenth."],
-  isKept: scale >= 1,
+  writesResults: scale >= 1,
 });

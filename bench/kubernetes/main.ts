@@ -101,5 +101,5 @@ await sideBySide({
     `Nodes are held if no call fails and each kind of write has a p99 of at most ${p99MsMax} ms.`,
     "Servers, load and disk share the machine.",
   ],
-  isKept: !options.small,
+  writesResults: !options.small,
 });

@@ -1,6 +1,6 @@
 // The load table: one line a row, with medians, ratios and goals.
 import { median } from "../report.ts";
-import { shown, verdict } from "../side-by-side.ts";
+import { formatFigure, verdict } from "../side-by-side.ts";
 import type { Row } from "./rows.ts";
 import type { Sample, Samples } from "./sample.ts";
 
@@ -25,7 +25,7 @@ export const legend = `- Each cell holds medians: etcd / Quorate.
 - Logging slows h2load down, so its latencies come from one extra run.`;
 
 const cell = (value: number, unit = ""): string =>
-  Number.isFinite(value) ? shown(value) + unit : "–";
+  Number.isFinite(value) ? formatFigure(value) + unit : "–";
 
 export function tableLine(row: Pick<Row, "name" | "title" | "goals">, samples: Samples): string {
   const of = (side: keyof Samples, figure: Figure): number =>

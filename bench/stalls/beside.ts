@@ -123,5 +123,5 @@ await sideBySide({
   rows: chosen(rows, options.only),
   pairs: Number(options.pairs),
   about: ["A deletion asks for the previous values."],
-  isKept: Number(options.scale) >= 1,
+  writesResults: Number(options.scale) >= 1,
 });

@@ -146,7 +146,7 @@ export class Store {
         const second = await ServerProcess.start({
           kind: "quorate",
           flags: [...flags, "--initial-cluster-state=existing"],
-          place: { name: "second", ports: [port, peerPort], initialCluster },
+          address: { name: "second", ports: [port, peerPort], initialCluster },
           readyMilliseconds: waitMsMax,
         });
         joined.push(second);

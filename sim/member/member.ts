@@ -25,7 +25,7 @@ import {
   clusterNames,
   databasePath,
   directory,
-  healingPlace,
+  healingOptions,
   serverOptions,
   snapDirectory,
   walDirectory,
@@ -193,7 +193,7 @@ export class SimMember implements Endpoint {
     }
     const random = repeatableRandom(seedFor(plan.seed, `repair ${this.name} ${this.lives}`));
     const life: HealingLife = {
-      place: healingPlace(plan, { disk, clock, random }),
+      place: healingOptions(plan, { disk, clock, random }),
       connect: (port) => new SimTransport(this, carrier!, port),
       reach: (id) => reach?.(this, id),
     };

@@ -39,7 +39,7 @@ export function serverOptions(plan: Plan, name: string): ServerOptions {
   };
 }
 
-export const healingPlace = ({ cluster }: Plan, host: Host): HealingOptions => ({
+export const healingOptions = ({ cluster }: Plan, host: Host): HealingOptions => ({
   ...cluster,
   ...host,
   log: silentLog,

@@ -49,5 +49,5 @@ export {
   writeUint32,
 } from "./varint.ts";
 export { isOpenEnd, openEnd, prefixEnd } from "./key-range.ts";
-export { shownJson } from "./shown-json.ts";
+export { terminalSafeJson } from "./terminal-json.ts";
 export { parseVersion, type Version } from "./version.ts";

@@ -2,7 +2,7 @@
 // back, and its other client hardly notices.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { AttackedMember } from "./arena.ts";
+import { AttackedMember } from "./attacked-member.ts";
 import { grpcAttacks } from "./grpc-attacks.ts";
 import { http1Attacks } from "./http1-attacks.ts";
 import { http2Attacks } from "./http2-attacks.ts";

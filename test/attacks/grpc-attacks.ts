@@ -2,7 +2,7 @@
 import { connect, type IncomingHttpHeaders } from "node:http2";
 import { gzipSync } from "node:zlib";
 import { envelope } from "../integration/http2/raw-client.ts";
-import type { Attack } from "./arena.ts";
+import type { Attack } from "./attacked-member.ts";
 
 const range = "/etcdserverpb.KV/Range";
 const put = "/etcdserverpb.KV/Put";

@@ -1,6 +1,6 @@
 // Text on the client port and on the peer port.
 import { connect } from "node:net";
-import type { Attack, Arena } from "./arena.ts";
+import type { Attack, Arena } from "./attacked-member.ts";
 
 const gatewayPost = "POST /v3/kv/range HTTP/1.1\r\nhost: x\r\n";
 const webSocket = "connection: upgrade\r\nupgrade: websocket\r\nsec-websocket-version: 13\r\n";

@@ -2,7 +2,7 @@
 import { frameFlag, frameType, setting } from "../../src/io/http2/frame.ts";
 import { frame, settingsFrame, uint32 } from "../../src/io/http2/http2.fixture.ts";
 import { envelope, RawClient, requestTo } from "../integration/http2/raw-client.ts";
-import type { Attack } from "./arena.ts";
+import type { Attack } from "./attacked-member.ts";
 
 const rangePath = "/etcdserverpb.KV/Range";
 const watchPath = "/etcdserverpb.Watch/Watch";

@@ -4,7 +4,7 @@ import { connect, type Socket } from "node:net";
 import { frameType, setting } from "../../src/io/http2/frame.ts";
 import { frame, uint32 } from "../../src/io/http2/http2.fixture.ts";
 import { envelope, RawClient, requestTo } from "../integration/http2/raw-client.ts";
-import type { Arena, Attack } from "./arena.ts";
+import type { Arena, Attack } from "./attacked-member.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
 const MiB = 1024 * 1024;

@@ -1,7 +1,7 @@
 // What a stranger may do before a handshake is done, and beside it.
 import { connect as connectTcp, type Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
-import type { Arena, Attack } from "./arena.ts";
+import type { Arena, Attack } from "./attacked-member.ts";
 
 /** The first bytes of a ClientHello, whose rest never comes. */
 const halfHello = Buffer.from([22, 3, 1, 2, 0, 1, 0, 1, 252, 3, 3]);

@@ -9,7 +9,7 @@ import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.
 import { runQuorate } from "../../src/cli/quorate/run-quorate.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
 
 export const quorate = join(projectRoot, "bin/quorate");

@@ -7,7 +7,7 @@ import { Code, connect, isPermissionDenied } from "../../src/client/index.ts";
 import { run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax as timeoutMs } from "../wait-limit.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { until } from "../until.ts";
 import { Cable, kinds, testsOnEachServer, take } from "./servers.ts";
 

@@ -8,7 +8,7 @@ import { type CallTrace, connect, type EtcdError } from "../../src/client/index.
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { run } from "../e2e/command.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
 import { aborted, Cable, take } from "./servers.ts";
 

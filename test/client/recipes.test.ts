@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { run } from "../e2e/command.ts";
 import { npmTool } from "../npm-tool.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { UserProject } from "./user-project.ts";
 
 const page = "test-your-program.md";

@@ -9,7 +9,7 @@ import { connect, isRolledBack } from "../../src/client/index.ts";
 import { run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { aborted, kinds, take } from "./servers.ts";
 
 for (const kind of kinds) {

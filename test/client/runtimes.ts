@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { freePorts } from "../free-ports.ts";
-import { makeCast } from "../integration/tls/cast.ts";
+import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { npmTool } from "../npm-tool.ts";
 import { UserProject } from "./user-project.ts";
@@ -18,14 +18,14 @@ const runtimes = [
 
 using project = new UserProject();
 using certificates = new CertificateFolder();
-const cast = await makeCast(certificates);
+const certs = await makeTestCertificates(certificates);
 const script = join(project.folder, "checks.mjs");
 cpSync(join(import.meta.dirname, "runtime-checks.mjs"), script);
 const SECURE = `https://127.0.0.1:${(await freePorts(1))[0]}`;
 const SOCKET = `unix://${project.folder}/etcd.sock`;
 await using server = await ServerProcess.start({
   kind: "etcd",
-  flags: [`--cert-file=${cast.server.certFile}`, `--key-file=${cast.server.keyFile}`],
+  flags: [`--cert-file=${certs.server.certFile}`, `--key-file=${certs.server.keyFile}`],
   flagsAt: (url) => [`--listen-client-urls=${url},${SECURE},${SOCKET}`],
 });
 const offline = { DENO_NO_UPDATE_CHECK: "1", DO_NOT_TRACK: "1" };
@@ -33,7 +33,7 @@ const environment = {
   PLAIN: server.endpoint,
   SECURE,
   SOCKET,
-  CA_FILE: cast.ca.certFile,
+  CA_FILE: certs.ca.certFile,
   ...offline,
 };
 const options = { environment, directory: project.folder, waitMillisecondsMax: 30_000 };

@@ -14,7 +14,8 @@ import { escapeBytes } from "../../src/operations/values/index.ts";
 import { run } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { peer, projectRoot } from "../peers/peers.ts";
+import { peer } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { until } from "../until.ts";
 import { ask, runQuorate, startTestConsole } from "./test-console.ts";
 

@@ -10,7 +10,7 @@ import { type ConsoleOptions, startConsole } from "../../src/console/server/inde
 import { nodeClock } from "../../src/io/host/node/index.ts";
 import { openPage } from "../browser.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 
 export interface TestConsole extends Disposable {
   readonly url: string;

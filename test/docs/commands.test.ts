@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { type Block, blocksOf, isShown, scriptOf } from "./shell-page.ts";
 
 const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--", "bash", "-c"];

@@ -3,26 +3,29 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client, credentials, status } from "@grpc/grpc-js";
 import { encodeRangeRequest, makeRangeRequest } from "../../src/core/proto/index.ts";
-import { type Cast, makeCast } from "../integration/tls/cast.ts";
+import {
+  type TestCertificates,
+  makeTestCertificates,
+} from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
 
 const folder = new CertificateFolder();
-let cast: Cast;
+let certs: TestCertificates;
 let member: ServerProcess;
 
 before(async () => {
-  cast = await makeCast(folder);
+  certs = await makeTestCertificates(folder);
   member = await ServerProcess.start({
     kind: targetKind(),
     flagsAt: (url) => [
       `--listen-client-urls=${url.replace("http", "https")}`,
       `--advertise-client-urls=${url.replace("http", "https")}`,
-      `--cert-file=${cast.server.certFile}`,
-      `--key-file=${cast.server.keyFile}`,
-      `--trusted-ca-file=${cast.ca.certFile}`,
+      `--cert-file=${certs.server.certFile}`,
+      `--key-file=${certs.server.keyFile}`,
+      `--trusted-ca-file=${certs.ca.certFile}`,
       "--client-cert-auth",
     ],
   });
@@ -34,15 +37,19 @@ after(async () => {
 });
 
 test("clientv3 keeps its connection through calls, uploads, watches and cancellations", async () => {
-  const { certFile, keyFile } = cast.clients.get("good")!;
-  const files = [`--cacert=${cast.ca.certFile}`, `--cert=${certFile}`, `--key=${keyFile}`];
+  const { certFile, keyFile } = certs.clients.get("good")!;
+  const files = [`--cacert=${certs.ca.certFile}`, `--cert=${certFile}`, `--key=${keyFile}`];
   const busy = await run(peer("busyclient"), [`--endpoint=${member.endpoint}`, ...files]);
   assert.equal(busy.stdout, "connections: 1\n", busy.stderr);
 });
 
 test("grpc-js loses no call when it makes thousands at once and cancels half of them", async (t) => {
-  const { cert, key } = cast.clients.get("good")!;
-  const tls = credentials.createSsl(Buffer.from(cast.ca.cert), Buffer.from(key), Buffer.from(cert));
+  const { cert, key } = certs.clients.get("good")!;
+  const tls = credentials.createSsl(
+    Buffer.from(certs.ca.cert),
+    Buffer.from(key),
+    Buffer.from(cert),
+  );
   const client = new Client(member.endpoint.replace("127.0.0.1", "localhost"), tls);
   t.after(() => client.close());
   const request = Buffer.from(encodeRangeRequest(makeRangeRequest({ key: Buffer.from("k") })));

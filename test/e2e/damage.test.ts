@@ -1,7 +1,7 @@
 // A bit that the disk changed: Go's etcd serves it; ours must find it before a client sees it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { flipBitOf } from "../healing/harm.ts";
+import { flipBitOf } from "../healing/damage.ts";
 import { etcdctl } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { ServerProcess } from "./server-process.ts";

@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { run } from "./command.ts";
 import { executable, type Kind } from "./server-process.ts";
 
@@ -29,7 +29,7 @@ async function found(
 ): Promise<Found> {
   const path = join(folder, "resolv.conf");
   writeFileSync(path, resolvConf);
-  const place = ["tools/run.mjs", "test/e2e/dns-place.ts", executable(kind), ...names];
+  const place = ["tools/run.mjs", "test/e2e/discovery-dns-server.ts", executable(kind), ...names];
   const data = mkdtempSync(join(folder, kind));
   const done = await run("unshare", [...alone, path, process.execPath, ...place, data], {
     directory: projectRoot,
@@ -63,7 +63,7 @@ test("services are asked for by the resolver's search list, in Go's order", asyn
   await t.test("etcdctl finds its endpoints as Go's does", async () => {
     const path = join(folder, "resolv.conf");
     writeFileSync(path, kubernetes);
-    const place = join(projectRoot, "test/e2e/ctl/dns-place.ts");
+    const place = join(projectRoot, "test/e2e/ctl/discovery-dns-client.ts");
     const done = await run("unshare", [...alone, path, process.execPath, place]);
     assert.equal(done.code, 0, done.stderr);
   });

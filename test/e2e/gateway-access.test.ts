@@ -8,7 +8,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { routes } from "../../src/server/gateway/index.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
 
 const kinds: readonly Kind[] = ["etcd", "quorate"];

@@ -2,15 +2,18 @@
 import assert from "node:assert/strict";
 import { request } from "node:https";
 import { after, before, test } from "node:test";
-import { type Cast, makeCast } from "../integration/tls/cast.ts";
+import {
+  type TestCertificates,
+  makeTestCertificates,
+} from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { etcdctl } from "./command.ts";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
 
 const folder = new CertificateFolder();
-let cast: Cast;
+let certs: TestCertificates;
 before(async () => {
-  cast = await makeCast(folder);
+  certs = await makeTestCertificates(folder);
 });
 after(() => folder[Symbol.dispose]());
 
@@ -21,10 +24,10 @@ interface Answer {
 
 /** A range by JSON, with the certificate of this client. */
 function range(port: number, client: string, path = "/v3/kv/range"): Promise<Answer> {
-  const { cert, key } = cast.clients.get(client)!;
+  const { cert, key } = certs.clients.get(client)!;
   // Without Accept real etcd takes the gateway's own certificate for the caller's.
   const headers = { Accept: "*/*" };
-  const options = { method: "POST", ca: cast.ca.cert, cert, key, headers, agent: false as const };
+  const options = { method: "POST", ca: certs.ca.cert, cert, key, headers, agent: false as const };
   return new Promise((resolve, reject) => {
     const call = request(`https://127.0.0.1:${port}${path}`, options, (response) => {
       let body = "";
@@ -39,14 +42,14 @@ function range(port: number, client: string, path = "/v3/kv/range"): Promise<Ans
 
 /** Asks for a WebSocket, with the certificate of this client: 101 when it is opened. */
 function shake(port: number, client: string, path: string): Promise<Answer> {
-  const { cert, key } = cast.clients.get(client)!;
+  const { cert, key } = certs.clients.get(client)!;
   const headers = {
     Connection: "Upgrade",
     Upgrade: "websocket",
     "Sec-WebSocket-Version": "13",
     "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ==",
   };
-  const options = { ca: cast.ca.cert, cert, key, headers, agent: false as const };
+  const options = { ca: certs.ca.cert, cert, key, headers, agent: false as const };
   return new Promise((resolve, reject) => {
     const call = request(`https://127.0.0.1:${port}${path}`, options, (response) => {
       response.resume();
@@ -62,7 +65,7 @@ function shake(port: number, client: string, path: string): Promise<Answer> {
 }
 
 async function answersOf(kind: Kind): Promise<Answer[]> {
-  const { server, ca, clients } = cast;
+  const { server, ca, clients } = certs;
   const [port = 0] = await freePorts(1);
   const url = `https://127.0.0.1:${port}`;
   await using member = await ServerProcess.start({

@@ -5,14 +5,17 @@ import { type ClientHttp2Session, connect } from "node:http2";
 import { get } from "node:https";
 import { after, before, test } from "node:test";
 import { connect as connectTls } from "node:tls";
-import { type Cast, makeCast } from "../integration/tls/cast.ts";
+import {
+  type TestCertificates,
+  makeTestCertificates,
+} from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
 
 const folder = new CertificateFolder();
-let cast: Cast;
+let certs: TestCertificates;
 before(async () => {
-  cast = await makeCast(folder);
+  certs = await makeTestCertificates(folder);
 });
 after(() => folder[Symbol.dispose]());
 
@@ -34,15 +37,15 @@ async function start(
     `--listen-client-urls=${url},http://127.0.0.1:${clear}`,
     `--advertise-client-urls=${url}`,
     `--listen-metrics-urls=https://127.0.0.1:${metrics}`,
-    `--cert-file=${cast.server.certFile}`,
-    `--key-file=${cast.server.keyFile}`,
+    `--cert-file=${certs.server.certFile}`,
+    `--key-file=${certs.server.keyFile}`,
   ];
   if (isSplit) flags.push(`--listen-client-http-urls=https://127.0.0.1:${http}`);
   return { client, http, metrics, clear, member: await ServerProcess.start({ kind, flags }) };
 }
 
 const open = (port: number, scheme = "https"): ClientHttp2Session => {
-  const session = connect(`${scheme}://127.0.0.1:${port}`, { ca: cast.ca.cert });
+  const session = connect(`${scheme}://127.0.0.1:${port}`, { ca: certs.ca.cert });
   session.on("error", () => {});
   return session;
 };
@@ -165,7 +168,7 @@ test("a client that offers both protocols gets HTTP/2, and one with HTTP/1.1 alo
   await using _member = member;
   const chosen = (port: number, offered: string[]): Promise<string | false | null> =>
     new Promise((resolve, reject) => {
-      const options = { port, host: "127.0.0.1", ca: cast.ca.cert, ALPNProtocols: offered };
+      const options = { port, host: "127.0.0.1", ca: certs.ca.cert, ALPNProtocols: offered };
       const socket = connectTls(options, () => {
         resolve(socket.alpnProtocol);
         socket.destroy();
@@ -178,7 +181,7 @@ test("a client that offers both protocols gets HTTP/2, and one with HTTP/1.1 alo
     assert.equal(await chosen(port, ["http/1.1"]), "http/1.1");
   }
   const status = await new Promise((resolve) => {
-    get(`https://127.0.0.1:${client}/health`, { ca: cast.ca.cert, agent: false }, (answer) => {
+    get(`https://127.0.0.1:${client}/health`, { ca: certs.ca.cert, agent: false }, (answer) => {
       answer.resume();
       resolve(answer.statusCode);
     });

@@ -2,15 +2,18 @@
 // in the place of the image's: its flags, its probes, and the apiserver's way in.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { type Cast, makeCast } from "../integration/tls/cast.ts";
+import {
+  type TestCertificates,
+  makeTestCertificates,
+} from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { etcdctl } from "./command.ts";
 import { freePorts, ServerProcess } from "./server-process.ts";
 
 const folder = new CertificateFolder();
-let cast: Cast;
+let certs: TestCertificates;
 before(async () => {
-  cast = await makeCast(folder);
+  certs = await makeTestCertificates(folder);
 });
 after(() => folder[Symbol.dispose]());
 
@@ -24,7 +27,7 @@ const probes = [
 
 test("a member starts with kubeadm's flags, answers its probes and serves the apiserver", async () => {
   const [client = 0, peer = 0, metrics = 0] = await freePorts(3);
-  const { ca, server } = cast;
+  const { ca, server } = certs;
   const [own, others] = [`https://127.0.0.1:${client}`, `https://127.0.0.1:${peer}`];
   await using member = await ServerProcess.start({
     kind: "quorate",
@@ -49,7 +52,7 @@ test("a member starts with kubeadm's flags, answers its probes and serves the ap
       "--watch-progress-notify-interval=5s",
     ],
   });
-  const good = cast.clients.get("good")!;
+  const good = certs.clients.get("good")!;
   const tls = [`--cacert=${ca.certFile}`, `--cert=${good.certFile}`, `--key=${good.keyFile}`];
   const put = await etcdctl(own, [...tls, "put", "/registry/a", "b"]);
   assert.equal(put.stdout, "OK\n", put.stderr);

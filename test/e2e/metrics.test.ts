@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { etcdFamilies } from "../../src/server/metrics/index.ts";
 import { ServerProcess, type Kind } from "./server-process.ts";
 import { versionsDecided } from "./progress.ts";

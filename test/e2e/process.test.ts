@@ -108,7 +108,7 @@ test("a client that comes while a member still starts waits, and is not refused"
   const starting = ServerProcess.start({
     kind: targetKind(),
     flags: ["--initial-cluster-state=existing"],
-    place: { name: "new", ports: [client, peerPort], initialCluster },
+    address: { name: "new", ports: [client, peerPort], initialCluster },
   });
   const end = assert.rejects(starting, /ended with/);
   const [asking] = (await once(silent, "connection")) as [Socket];

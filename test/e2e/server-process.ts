@@ -5,7 +5,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "../free-ports.ts";
-import { peer, projectRoot } from "../peers/peers.ts";
+import { peer } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
 export { freePorts };
@@ -26,7 +27,7 @@ export interface ServerOptions {
   environment?: Readonly<Record<string, string>>;
   readyMilliseconds?: number;
   /** Its place in a cluster of several; alone when undefined. */
-  place?: MemberAddress;
+  address?: MemberAddress;
   /** Fills the data directory before the first start: a restored snapshot, say. */
   prepare?: (server: ServerProcess) => Promise<void>;
 }
@@ -92,14 +93,14 @@ export class ServerProcess {
     this.#ports = ports;
     this.dataDirectory = join(home, "data");
     this.endpoint = `127.0.0.1:${ports[0]}`;
-    const scheme = options.place?.advertisedPeerUrl?.startsWith("https:") ? "https" : "http";
+    const scheme = options.address?.advertisedPeerUrl?.startsWith("https:") ? "https" : "http";
     this.peerUrl = `${scheme}://127.0.0.1:${ports[1]}`;
   }
 
   /** Starts a member with a data directory of its own and returns when it says it is ready. */
   static async start(options: ServerOptions): Promise<ServerProcess> {
     const home = mkdtempSync(join(options.parent ?? tmpdir(), "quorate-"));
-    const ports = options.place?.ports ?? (await freePorts(2));
+    const ports = options.address?.ports ?? (await freePorts(2));
     const server = new ServerProcess(options, home, ports);
     try {
       await options.prepare?.(server);
@@ -130,26 +131,26 @@ export class ServerProcess {
   }
 
   get name(): string {
-    return this.#options.place?.name ?? "default";
+    return this.#options.address?.name ?? "default";
   }
 
   /** Its peer URL as others know it. */
   get advertisedPeerUrl(): string {
-    return this.#options.place?.advertisedPeerUrl ?? this.peerUrl;
+    return this.#options.address?.advertisedPeerUrl ?? this.peerUrl;
   }
 
   /** Starts it again on the same ports and data, and returns when it is ready. */
   async restart(...more: string[]): Promise<void> {
     const [client] = this.#ports;
-    const { place } = this.#options;
+    const { address } = this.#options;
     const flags = [
       `--data-dir=${this.dataDirectory}`,
       `--listen-client-urls=http://127.0.0.1:${client}`,
       `--advertise-client-urls=http://127.0.0.1:${client}`,
       `--listen-peer-urls=${this.peerUrl}`,
       `--initial-advertise-peer-urls=${this.advertisedPeerUrl}`,
-      `--initial-cluster=${place?.initialCluster ?? `default=${this.peerUrl}`}`,
-      ...(place === undefined ? [] : [`--name=${place.name}`]),
+      `--initial-cluster=${address?.initialCluster ?? `default=${this.peerUrl}`}`,
+      ...(address === undefined ? [] : [`--name=${address.name}`]),
       ...(this.#options.flags ?? []),
       ...(this.#options.flagsAt?.(`http://127.0.0.1:${client}`) ?? []),
       ...more,

@@ -61,7 +61,7 @@ export class TestCluster {
   /** Founds a cluster with a member of each of these kinds. */
   static async start(kinds: readonly Kind[], options: ClusterOptions = {}): Promise<TestCluster> {
     const ports = await freePorts(2 * kinds.length);
-    const places = await Promise.all(
+    const addresses = await Promise.all(
       kinds.map(async (_kind, at) => {
         const [client, peer] = [ports[2 * at]!, ports[2 * at + 1]!];
         const name = `m${at}`;
@@ -70,18 +70,18 @@ export class TestCluster {
         return { name, ports: [client, peer] as const, advertisedPeerUrl };
       }),
     );
-    const initialCluster = places
+    const initialCluster = addresses
       .map(({ name, advertisedPeerUrl }) => `${name}=${advertisedPeerUrl}`)
       .join(",");
     const starts = await Promise.allSettled(
-      places.map((place, at) =>
+      addresses.map((address, at) =>
         ServerProcess.start({
           kind: kinds[at]!,
           flags: flagsOf(options, kinds[at]!),
           flagsAt: options.flagsAt,
           ...(options.parents?.[at] !== undefined && { parent: options.parents[at] }),
           ...readyLimitOf(options),
-          place: { ...place, initialCluster },
+          address: { ...address, initialCluster },
         }),
       ),
     );
@@ -134,7 +134,7 @@ export class TestCluster {
       kind,
       flags: [...flagsOf(this.#options, kind), "--initial-cluster-state=existing"],
       ...readyLimitOf(this.#options),
-      place: {
+      address: {
         name,
         ports: [client, peer],
         advertisedPeerUrl,

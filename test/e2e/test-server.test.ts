@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
-import { peersFolder, projectRoot } from "../peers/peers.ts";
+import { peersFolder } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 
 function testServer(...args: string[]): { code: number | null; stdout: string; stderr: string } {
   const done = spawnSync(join(projectRoot, "bin/quorate"), ["test-server", ...args], {

@@ -4,15 +4,18 @@ import assert from "node:assert/strict";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { connect, type TLSSocket } from "node:tls";
-import { type Cast, makeCast } from "../integration/tls/cast.ts";
+import {
+  type TestCertificates,
+  makeTestCertificates,
+} from "../integration/tls/test-certificates.ts";
 import { CertificateFolder, type Issued } from "../integration/tls/certificates.ts";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
 
 const kinds: readonly Kind[] = ["quorate", "etcd"];
 const folder = new CertificateFolder();
-let cast: Cast;
+let certs: TestCertificates;
 before(async () => {
-  cast = await makeCast(folder);
+  certs = await makeTestCertificates(folder);
 });
 after(() => folder[Symbol.dispose]());
 
@@ -30,7 +33,7 @@ async function secureMember(kind: Kind, more: readonly string[] = []) {
   const [client = 0, peer = 0, metrics = 0] = await freePorts(3);
   const own = (name: string): string => `${folder.path}/${kind}-${name}`;
   const socket = own("client.sock");
-  const { server, ca, files } = cast;
+  const { server, ca, files } = certs;
   const copies: Record<string, string> = {
     crt: server.certFile,
     key: server.keyFile,
@@ -74,7 +77,7 @@ function visit(
   path: string,
   { as = "good", alpn }: Visit,
 ): Promise<{ said: string; serial: string }> {
-  const { cert, key } = cast.clients.get(as)!;
+  const { cert, key } = certs.clients.get(as)!;
   const where = typeof place === "number" ? { host: "127.0.0.1", port: place } : { path: place };
   return new Promise((resolve) => {
     const options = { ...where, cert, key, rejectUnauthorized: false };
@@ -134,7 +137,7 @@ test("a renewed certificate is shown, and a new CRL heeded, without a restart", 
   const renewed: Issued = await folder.issue(
     "renewed",
     { hosts: ["127.0.0.1", "localhost"], usages: ["serverAuth", "clientAuth"] },
-    cast.ca,
+    certs.ca,
   );
   const hex = ({ serialNumber }: Issued): string => serialNumber.toString(16).toUpperCase();
   for (const kind of kinds) {
@@ -153,10 +156,10 @@ test("a renewed certificate is shown, and a new CRL heeded, without a restart", 
         isServed,
         hex(by).padStart(hex(by).length + (hex(by).length % 2), "0"),
       ]);
-    assert.deepEqual(await all("revoked"), expected(true, cast.server), kind);
-    writeFileSync(served.own("crl"), readFileSync(cast.files["crl"]!));
-    assert.deepEqual(await all("revoked"), expected(false, cast.server), kind);
-    assert.deepEqual(await all("good"), expected(true, cast.server), kind);
+    assert.deepEqual(await all("revoked"), expected(true, certs.server), kind);
+    writeFileSync(served.own("crl"), readFileSync(certs.files["crl"]!));
+    assert.deepEqual(await all("revoked"), expected(false, certs.server), kind);
+    assert.deepEqual(await all("good"), expected(true, certs.server), kind);
     copyFileSync(renewed.certFile, served.own("crt"));
     copyFileSync(renewed.keyFile, served.own("key"));
     assert.deepEqual(await all("good"), expected(true, renewed), kind);

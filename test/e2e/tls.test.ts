@@ -5,26 +5,29 @@ import { rmSync } from "node:fs";
 import { request } from "node:http";
 import { request as secureRequest } from "node:https";
 import { after, before, test } from "node:test";
-import { type Cast, makeCast } from "../integration/tls/cast.ts";
+import {
+  type TestCertificates,
+  makeTestCertificates,
+} from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { until } from "../until.ts";
 import { etcdctl, run } from "./command.ts";
 import { executable, freePorts, type Kind, ServerProcess } from "./server-process.ts";
 
 const folder = new CertificateFolder();
-let cast: Cast;
+let certs: TestCertificates;
 before(async () => {
-  cast = await makeCast(folder);
+  certs = await makeTestCertificates(folder);
 });
 after(() => folder[Symbol.dispose]());
 
 /** Status and body of a GET over TCP, TLS or a unix socket. */
 function ask(url: string, socketPath?: string): Promise<string> {
   const isSecure = url.startsWith("https");
-  const good = cast.clients.get("good")!;
+  const good = certs.clients.get("good")!;
   const options = {
     ...(socketPath !== undefined && { socketPath }),
-    ...(isSecure && { ca: cast.ca.cert, cert: good.cert, key: good.key }),
+    ...(isSecure && { ca: certs.ca.cert, cert: good.cert, key: good.key }),
     agent: false as const,
   };
   return new Promise((resolve, reject) => {
@@ -43,7 +46,7 @@ const healthy = '200 {"health":"true","reason":""}';
 
 test("one member on TLS, clear text, unix sockets and ports of their own", async () => {
   const [secure = 0, http = 0, metrics = 0] = await freePorts(3);
-  const { server, ca, clients, files } = cast;
+  const { server, ca, clients, files } = certs;
   const socket = `${folder.path}/client.sock`;
   const secureSocket = `${folder.path}/secure.sock`;
   const urls = [
@@ -117,7 +120,7 @@ test("--auto-tls serves, and keeps its certificate", async () => {
 });
 
 test("a start is refused as by etcd, in its words and with its exit code", async () => {
-  const { server, clients } = cast;
+  const { server, clients } = certs;
   const own = [`--cert-file=${server.certFile}`, `--key-file=${server.keyFile}`];
   const peer = [`--peer-cert-file=${server.certFile}`, `--peer-key-file=${server.keyFile}`];
   const [secure = 0, other = 0] = await freePorts(2);

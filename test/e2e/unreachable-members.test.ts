@@ -60,17 +60,17 @@ test("a member at a URL that leads nowhere ends nobody, now or at the next start
 
 test("a founder at a URL that leads nowhere does not keep the others from founding", async () => {
   const ports = await freePorts(4);
-  const places = [0, 1].map((at) => ({
+  const addresses = [0, 1].map((at) => ({
     name: `m${at}`,
     ports: [ports[2 * at]!, ports[2 * at + 1]!] as const,
   }));
   const initialCluster = [
-    ...places.map(({ name, ports: [, peer] }) => `${name}=http://127.0.0.1:${peer}`),
+    ...addresses.map(({ name, ports: [, peer] }) => `${name}=http://127.0.0.1:${peer}`),
     "m2=http://etcd.4:2380",
   ].join(",");
   const members = await Promise.all(
-    places.map((place) =>
-      ServerProcess.start({ kind: "quorate", place: { ...place, initialCluster } }),
+    addresses.map((address) =>
+      ServerProcess.start({ kind: "quorate", address: { ...address, initialCluster } }),
     ),
   );
   try {

@@ -8,7 +8,7 @@ import { databaseOf } from "../e2e/directory.ts";
 import type { Kind, ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { until } from "../until.ts";
-import { harms, nextLine } from "./harm.ts";
+import { damages, nextLine } from "./damage.ts";
 
 const flags = ["--heartbeat-interval=50", "--election-timeout=500", "--corrupt-check-time=1s"];
 const refusal = /founded this cluster anew/;
@@ -42,7 +42,7 @@ for (const peers of ["quorate", "etcd"] as const) {
 test("a damaged member is not repaired from peers that were founded anew", async () => {
   await using cluster = await start("etcd");
   const survivor = await foundAnew(cluster);
-  harms["a zeroed sector in the log"](survivor.dataDirectory);
+  damages["a zeroed sector in the log"](survivor.dataDirectory);
   await assert.rejects(survivor.restart(), refusal);
   assert.match(survivor.log, /found damage;/);
   assert.ok(!existsSync(join(survivor.dataDirectory, "member/snap.damaged")));

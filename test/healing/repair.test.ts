@@ -9,17 +9,17 @@ import { databaseOf } from "../e2e/directory.ts";
 import { PutLoad } from "../e2e/put-load.ts";
 import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { type ClusterOptions, TestCluster } from "../e2e/test-cluster.ts";
-import { makeCast } from "../integration/tls/cast.ts";
+import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { peer } from "../peers/peers.ts";
 import { until } from "../until.ts";
-import { harms, linesWith, marker, nextLine, repairedLine } from "./harm.ts";
+import { damages, linesWith, marker, nextLine, repairedLine } from "./damage.ts";
 
 const rounds = Number(process.env["QUORATE_REAL_REPAIRS"] ?? 2);
 const quick = ["--heartbeat-interval=50", "--election-timeout=500"];
 const bySnapshot = [...quick, "--snapshot-count=5", "--snapshot-catchup-entries=2"];
 const withGo = ["quorate", "etcd", "etcd"] as const;
-const flipBit = harms["a flipped bit in the database"];
+const flipBit = damages["a flipped bit in the database"];
 
 /** Repeats a command that an election may cut short. */
 const ask = (member: ServerProcess, ...args: string[]): Promise<string> =>
@@ -42,7 +42,7 @@ async function underGoLeader(): Promise<void> {
   await using cluster = await filled(withGo, { flags: bySnapshot });
   const member = cluster.members[0]!;
   const load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint));
-  const list = Object.entries(harms);
+  const list = Object.entries(damages);
   try {
     for (let round = 0; round < rounds; round++) {
       const [name, harm] = list[round % list.length]!;
@@ -98,7 +98,7 @@ async function whileServing(): Promise<void> {
 
 async function withAuthAndTls(): Promise<void> {
   using folder = new CertificateFolder();
-  const { server, ca } = await makeCast(folder);
+  const { server, ca } = await makeTestCertificates(folder);
   await using cluster = await filled(withGo, {
     advertise: (_name, url) => Promise.resolve(url.replace("http:", "https:")),
     flags: [
@@ -133,7 +133,7 @@ async function withoutQuorum(): Promise<void> {
   const [member, other] = cluster.members as [ServerProcess, ServerProcess];
   await member.end("SIGTERM");
   await other.kill();
-  harms["zeroed meta pages"](member.dataDirectory);
+  damages["zeroed meta pages"](member.dataDirectory);
   const damaged = readFileSync(databaseOf(member.dataDirectory));
   const refusal = nextLine(member, "healing is off");
   await assert.rejects(member.restart("--quorate-heal=false"), /ended with 1/);
@@ -232,11 +232,11 @@ async function asLearner(): Promise<void> {
   const twin = ServerProcess.start({
     kind: "quorate",
     flags: ["--initial-cluster-state=existing"],
-    place: { name, advertisedPeerUrl, initialCluster, ports },
+    address: { name, advertisedPeerUrl, initialCluster, ports },
   });
   await assert.rejects(twin, /is already running at/);
   await learner.end("SIGTERM");
-  harms["a lost log"](learner.dataDirectory);
+  damages["a lost log"](learner.dataDirectory);
   await learner.restart();
   assert.match(linesWith(learner, repairedLine)[0]!, /the log in .* is missing/);
   assert.equal(await valueAt(learner, "key3"), marker);
@@ -247,7 +247,7 @@ async function alone(): Promise<void> {
   const { dataDirectory } = member;
   await ask(member, "put", "key", marker);
   await member.end("SIGTERM");
-  harms["a log that ends early"](dataDirectory);
+  damages["a log that ends early"](dataDirectory);
   const told = nextLine(member, "cannot repair");
   await assert.rejects(member.restart());
   const { lost, advice } = JSON.parse(await told) as { lost: string; advice: string };

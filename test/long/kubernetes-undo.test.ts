@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { outputOf, quorate } from "../operations/quorate.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { ApiServer } from "./clients/kubernetes/api-server.ts";
 
 const release = "kubernetes-server=1.34.3";

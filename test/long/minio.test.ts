@@ -10,7 +10,7 @@ import { AwsClient } from "aws4fetch";
 import { clientOf, quick, Site } from "../backup/site.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { freePorts } from "../free-ports.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
 
 const prefix = join(projectRoot, ".cache/minio");

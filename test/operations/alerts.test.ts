@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 
 const ruleFiles = ["backup", "cluster"].map((name) =>
   join(projectRoot, `deploy/${name}-alerts.yml`),

@@ -10,10 +10,10 @@ import type { TrialReport } from "../../src/operations/trial/index.ts";
 import { PutLoad } from "../e2e/put-load.ts";
 import { freePorts } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
-import { flipBitOf, marker } from "../healing/harm.ts";
+import { flipBitOf, marker } from "../healing/damage.ts";
 import { databaseOf } from "../e2e/directory.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
 import { refusalOf } from "./quorate.ts";
 

@@ -9,7 +9,7 @@ import { etcdctl, run } from "../e2e/command.ts";
 import { PutLoad } from "../e2e/put-load.ts";
 import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
-import { harms, marker } from "../healing/harm.ts";
+import { damages, marker } from "../healing/damage.ts";
 import { CuttingProxy } from "../integration/rafthttp/cutting-proxy.ts";
 import { peer } from "../peers/peers.ts";
 import { until } from "../until.ts";
@@ -175,7 +175,7 @@ const troubles: readonly Trouble[] = [
     run: async ({ cluster, members: [member] }) => {
       for (let key = 0; key < 8; key++) await put(member, `key${key}`, marker);
       await member.end("SIGTERM");
-      harms["a flipped bit in the database"](member.dataDirectory);
+      damages["a flipped bit in the database"](member.dataDirectory);
       rmSync(join(member.dataDirectory, "member/db.sum"), { force: true });
       await member.restart();
       await expectFindings(
@@ -366,7 +366,7 @@ const troubles: readonly Trouble[] = [
     run: async ({ cluster, members: [member, other] }) => {
       await member.end("SIGTERM");
       await other.kill();
-      harms["a lost log"](member.dataDirectory);
+      damages["a lost log"](member.dataDirectory);
       const repaired = member.restart();
       await expectFindings(cluster.endpoints, /^critical: m0 is damaged, and waits for a quorum/m);
       await expectFindings(member.endpoint, /is damaged, and waits for a quorum/);

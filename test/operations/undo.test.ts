@@ -12,7 +12,7 @@ import { applyPlan, planRevert, reportNotes, scan } from "../../src/operations/h
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { Cable, testsOnEachServer } from "../client/servers.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { outputOf, quorate, refusalOf } from "./quorate.ts";
 
 const onEach = testsOnEachServer();

@@ -9,7 +9,7 @@ import { silentLog } from "../../src/io/host/index.ts";
 import { proxyEndpoints } from "../../src/server/tcpproxy/index.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { executable, freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
-import { makeCast } from "../integration/tls/cast.ts";
+import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { peer } from "../peers/peers.ts";
 import { untilTrue } from "../until.ts";
@@ -99,8 +99,8 @@ test("our proxy and Go's list each other under a resolver prefix, until one is g
 
 test("a discovered endpoint must show a certificate for the domain, if that is checked", async (t) => {
   using folder = new CertificateFolder();
-  const cast = await makeCast(folder);
-  const server = createServer({ cert: cast.server.cert, key: cast.server.key }, (socket) =>
+  const certs = await makeTestCertificates(folder);
+  const server = createServer({ cert: certs.server.cert, key: certs.server.key }, (socket) =>
     socket.destroy(),
   );
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -110,7 +110,7 @@ test("a discovered endpoint must show a certificate for the domain, if that is c
   const resolver = { services: () => Promise.resolve(records) };
   const found = (domain: string, isInsecure = false): Promise<readonly string[]> =>
     proxyEndpoints(
-      { domain, serviceName: "", isInsecure, caFile: cast.ca.certFile },
+      { domain, serviceName: "", isInsecure, caFile: certs.ca.certFile },
       ["given"],
       silentLog,
       resolver,

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { test } from "node:test";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { newFolder, quietly, run } from "./packed.ts";
 
 const repository = `git+${pathToFileURL(projectRoot).href.replace(/\/$/, "")}`;

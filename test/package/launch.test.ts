@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
 import { newFolder, run } from "./packed.ts";
 

@@ -16,9 +16,9 @@ import { after, before, test } from "node:test";
 import { quorateVersion } from "../../src/server/embed/index.ts";
 import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { makeCast } from "../integration/tls/cast.ts";
+import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { Container, type ContainerOptions } from "./container.ts";
 import { newFolder, run } from "./packed.ts";
 
@@ -86,7 +86,7 @@ test(
   withContainers,
   async () => {
     using certificates = new CertificateFolder();
-    const { ca, server, clients } = await makeCast(certificates);
+    const { ca, server, clients } = await makeTestCertificates(certificates);
     const client = clients.get("good")!;
     const pki = "/etc/kubernetes/pki/etcd";
     const files = { ca, server, peer: server, "healthcheck-client": client };

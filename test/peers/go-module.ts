@@ -1,7 +1,7 @@
 // Finds the source of a Go module that test/peers/go.mod pins.
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { projectRoot } from "./peers.ts";
+import { projectRoot } from "../project-root.ts";
 
 /** Returns the module's folder in Go's cache, and downloads it if it is not there. */
 export function goModuleFolder(module: string): string {

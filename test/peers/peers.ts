@@ -1,10 +1,7 @@
 // Where the Go programs are that we are compared with. `node tools/setup.mjs --peers` builds them.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-
-/** The project's root folder, with a slash at its end. */
-export const projectRoot = fileURLToPath(new URL("../..", import.meta.url));
+import { projectRoot } from "../project-root.ts";
 
 /** The folder of the peers: `QUORATE_PEERS` when set, else `.cache/peers` of the project. */
 export function peersFolder(): string {

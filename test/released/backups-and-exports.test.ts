@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { projectRoot } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import { allKeys, ctl, hashOf, keysOf, startOn, unpack } from "./released-data.ts";
 
 const pathOf = (file: string): string => join(import.meta.dirname, "f5d0398", file);

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { shownJson } from "../../base/index.ts";
+import { terminalSafeJson } from "../../base/index.ts";
 import type { Pair } from "../../client/index.ts";
 import { csvLine, escapeBytes, textOf } from "../values/index.ts";
 
@@ -33,13 +33,13 @@ const needsQuotes = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]|^\s| $| \n|\n\
 const cellOf = (bytes: Uint8Array): string => escapeBytes(bytes).replace(/^'/, String.raw`\x27`);
 
 const exporters: Readonly<Record<ExportFormat, Exporter>> = {
-  ndjson: { header: "", textOf: (pair) => `${shownJson(recordOf(pair))}\n` },
+  ndjson: { header: "", textOf: (pair) => `${terminalSafeJson(recordOf(pair))}\n` },
   yaml: {
     header: "",
     textOf(pair) {
       const record = recordOf(pair);
       return needsQuotes.test(record.key) || needsQuotes.test(record.value)
-        ? `- ${shownJson(record)}\n`
+        ? `- ${terminalSafeJson(record)}\n`
         : stringify([record], { lineWidth: 0 });
     },
   },

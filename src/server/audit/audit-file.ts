@@ -1,5 +1,5 @@
 // Appends lines of JSON in the background, and rotates FILE to FILE.1, FILE.2 and so on.
-import { shownJson } from "../../base/index.ts";
+import { terminalSafeJson } from "../../base/index.ts";
 import {
   type Cancel,
   type Clock,
@@ -87,7 +87,7 @@ export class AuditFile {
   }
 
   #lineOf(fields: object): string {
-    return `${shownJson({ time: new Date(this.#ports.clock.wallMs()), ...fields })}\n`;
+    return `${terminalSafeJson({ time: new Date(this.#ports.clock.wallMs()), ...fields })}\n`;
   }
 
   async #flush(): Promise<void> {

@@ -22,7 +22,7 @@ function folderOf(t: TestContext): string {
   return folder;
 }
 
-function keptLog(): {
+function recordingLog(): {
   readonly lines: (readonly [string, LogFields])[];
   readonly log: typeof silentLog;
 } {
@@ -35,7 +35,7 @@ function keptLog(): {
 test("a directory that cannot be listed is not taken for an empty one", (t) => {
   const path = join(folderOf(t), "data");
   writeFileSync(path, "");
-  const { lines, log } = keptLog();
+  const { lines, log } = recordingLog();
   assert.throws(() => logDirectory(path, nodeDisk, log), {
     message: `open ${path}: not a directory`,
   });
@@ -68,7 +68,7 @@ test("the data directory's parents need not be readable or syncable", (t) => {
 test("a member at the top of the volume is used, and a second one in NAME.etcd is reported", (t) => {
   const directory = folderOf(t);
   const dataDirectory = join(directory, "default.etcd");
-  const { lines, log } = keptLog();
+  const { lines, log } = recordingLog();
   const chosen = (...flags: string[]): string[] =>
     [false, true].map((hasConfigFile) => {
       const config = { ...configFrom(parseFlags(flags, {})), dataDirectory };

@@ -95,7 +95,7 @@ test("an alarm makes /health fail by its name, unless it is excluded", () => {
 
 test("a read that fails makes /health fail with its error", () => {
   const test = leadingServer();
-  test.wal.isPrompt = false;
+  test.wal.completesAtOnce = false;
   test.server.member.stop();
   assert.equal(
     ask(test, "/health").body,

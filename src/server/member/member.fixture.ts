@@ -22,9 +22,9 @@ export interface Save {
   readonly done: Synced;
 }
 
-/** A log whose saves end when the test calls `finish`, or at once while `isPrompt` is set. */
-export class HandWal {
-  isPrompt = true;
+/** A log whose saves end when the test calls `finish`, or at once while `completesAtOnce` is set. */
+export class ManualWal {
+  completesAtOnce = true;
   saves: Save[] = [];
   isClosed = false;
   readonly #clock: Clock;
@@ -34,7 +34,7 @@ export class HandWal {
   }
 
   save(state: HardState | undefined, entries: readonly Entry[], done: Synced): void {
-    if (this.isPrompt) this.#clock.soon(() => done(undefined));
+    if (this.completesAtOnce) this.#clock.soon(() => done(undefined));
     else this.saves.push({ state, entries, done });
   }
 
@@ -60,7 +60,7 @@ export interface Line {
 }
 
 /** A log that keeps its lines. */
-export function keptLog(lines: Line[]): Log {
+export function recordingLog(lines: Line[]): Log {
   const at =
     (level: string) =>
     (message: string, fields: LogFields = {}): void => {
@@ -71,7 +71,7 @@ export function keptLog(lines: Line[]): Log {
     info: at("info"),
     warn: at("warn"),
     error: at("error"),
-    named: () => keptLog(lines),
+    named: () => recordingLog(lines),
   };
 }
 
@@ -100,7 +100,7 @@ const optionsOfTest: ServerOptions = {
 export interface TestServer {
   readonly server: EtcdMember;
   readonly clock: ManualClock;
-  readonly wal: HandWal;
+  readonly wal: ManualWal;
   readonly lines: Line[];
   readonly failures: Error[];
   readonly backend: BackendHost;
@@ -112,7 +112,7 @@ export function testServer(
   deps: Partial<MemberDeps> & { readonly peerIds?: readonly bigint[] } = {},
 ): TestServer {
   const clock = new ManualClock();
-  const wal = new HandWal(clock);
+  const wal = new ManualWal(clock);
   const lines: Line[] = [];
   const failures: Error[] = [];
   const peerIds = deps.peerIds ?? [testMemberId];
@@ -136,7 +136,7 @@ export function testServer(
     snapshotter: undefined,
     clock,
     random: repeatableRandom(1),
-    log: keptLog(lines),
+    log: recordingLog(lines),
     send: () => {},
     endTurn: () => {},
     fail: (error) => failures.push(error),

@@ -13,7 +13,7 @@ import {
   makeRequestHeader,
 } from "../../core/proto/index.ts";
 import { type Entry, EntryType, MemoryStorage, newEntry } from "../../core/raft/index.ts";
-import { HandWal, testClusterId, testMemberId, testServer } from "./member.fixture.ts";
+import { ManualWal, testClusterId, testMemberId, testServer } from "./member.fixture.ts";
 
 /** The log of a member that was killed: its puts are durable, that they were committed is not. */
 function logOfKilledMember(puts: number): MemoryStorage {
@@ -37,7 +37,7 @@ function logOfKilledMember(puts: number): MemoryStorage {
 
 test("a linearizable read after a kill waits for everything that was acknowledged before it", () => {
   const clock = new ManualClock();
-  const wal = new HandWal(clock);
+  const wal = new ManualWal(clock);
   const booted = {
     id: testMemberId,
     clusterId: testClusterId,
@@ -47,7 +47,7 @@ test("a linearizable read after a kill waits for everything that was acknowledge
     snapshotIndex: 0,
   };
   const { server } = testServer({}, { booted, clock });
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   const seen: number[] = [];
   server.start(() => {});
   let isAsked = false;

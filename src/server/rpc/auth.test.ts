@@ -95,7 +95,7 @@ const hashOf = (password: string): string => `$${password.split("").toReversed()
 
 /** Hashes that are the password backwards; compared when the test says so. */
 class PlainPasswords {
-  isPrompt = true;
+  completesAtOnce = true;
   readonly asked: (() => void)[] = [];
   readonly verified: (string | undefined)[] = [];
 
@@ -106,7 +106,7 @@ class PlainPasswords {
     const text = hash === undefined ? undefined : decodeUtf8(hash);
     this.verified.push(text);
     const answer = (): void => done(text === hashOf(password));
-    if (this.isPrompt) answer();
+    if (this.completesAtOnce) answer();
     else this.asked.push(answer);
   }
 }
@@ -223,7 +223,7 @@ test("a wrong password, a user that is not there and one without a password cost
 });
 
 test("a password that was changed while it was compared lets nobody in", () => {
-  passwords.isPrompt = false;
+  passwords.completesAtOnce = false;
   const request = makeAuthenticateRequest({ name: "alice", password: "alice" });
   const path = "/etcdserverpb.Auth/Authenticate";
   const call = begin(path, encodeAuthenticateRequest(request), nobody);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
-import { projectRoot } from "../../peers/peers.ts";
+import { projectRoot } from "../../project-root.ts";
 import { run } from "../command.ts";
 
 // `COMP_WORDS` is what readline makes of the line.

@@ -3,18 +3,18 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { makeCast } from "../../integration/tls/cast.ts";
+import { makeTestCertificates } from "../../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../../integration/tls/certificates.ts";
-import { projectRoot } from "../../peers/peers.ts";
+import { projectRoot } from "../../project-root.ts";
 import { type CommandOptions, run } from "../command.ts";
 import { ServerProcess } from "../server-process.ts";
 import { timeoutFlags } from "./timeout-flags.ts";
 
 const folder = new CertificateFolder();
-const cast = await makeCast(folder);
+const certs = await makeTestCertificates(folder);
 const server = await ServerProcess.start({
   kind: "etcd",
-  flags: [`--cert-file=${cast.server.certFile}`, `--key-file=${cast.server.keyFile}`],
+  flags: [`--cert-file=${certs.server.certFile}`, `--key-file=${certs.server.keyFile}`],
   flagsAt: (url) =>
     ["listen", "advertise"].map((use) => `--${use}-client-urls=${url.replace("http", "https")}`),
 });
@@ -35,16 +35,16 @@ async function etcdctl(args: readonly string[], options?: CommandOptions): Promi
 
 test("https without flags trusts the machine's roots and NODE_EXTRA_CA_CERTS, and nobody else", async () => {
   for (const name of ["SSL_CERT_FILE", "NODE_EXTRA_CA_CERTS"]) {
-    const environment = { [name]: cast.ca.certFile };
+    const environment = { [name]: certs.ca.certFile };
     const printed = await etcdctl(["lock", "a", "printenv", name], { environment });
-    assert.equal(printed, `${cast.ca.certFile}\n`);
+    assert.equal(printed, `${certs.ca.certFile}\n`);
   }
   assert.match(await etcdctl(["put", "a", "1", "--command-timeout=1s"]), /Error: context deadline/);
 });
 
 test("certificates and keys may have a byte order mark, any line end, and spaces before it", async () => {
-  const { certFile, keyFile } = cast.clients.get("good")!;
-  const files = Object.entries({ cacert: cast.ca.certFile, cert: certFile, key: keyFile });
+  const { certFile, keyFile } = certs.clients.get("good")!;
+  const files = Object.entries({ cacert: certs.ca.certFile, cert: certFile, key: keyFile });
   for (const lineEnd of [" \t\r\n", "\r"]) {
     const flags = files.map(([flag, file]) => {
       writeFileSync(
@@ -62,6 +62,6 @@ test("values keep their bytes: Latin-1 in a script, and emoji beside it", async 
     Buffer.from("\nput a \xfc", "latin1"),
     Buffer.from("💡\nget a\n\n\n"),
   ]);
-  const printed = await etcdctl([`--cacert=${cast.ca.certFile}`, "txn", "--hex"], { input });
+  const printed = await etcdctl([`--cacert=${certs.ca.certFile}`, "txn", "--hex"], { input });
   assert.equal(printed, "SUCCESS\n\nOK\n\n\\x61\n\\xfc\\xf0\\x9f\\x92\\xa1\n");
 });

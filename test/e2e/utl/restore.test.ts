@@ -7,7 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { peer, projectRoot } from "../../peers/peers.ts";
+import { peer } from "../../peers/peers.ts";
+import { projectRoot } from "../../project-root.ts";
 import { etcdctl, run } from "../command.ts";
 import { freePorts, type Kind, ServerProcess } from "../server-process.ts";
 import { until } from "../../until.ts";
@@ -65,7 +66,7 @@ test("members of both kinds, restored by both tools, are one cluster", async () 
     members.map(({ kind, tool: [command = "", ...first] }, at) =>
       ServerProcess.start({
         kind,
-        place: { name: `m${at}`, ports: [ports[2 * at]!, ports[2 * at + 1]!], initialCluster },
+        address: { name: `m${at}`, ports: [ports[2 * at]!, ports[2 * at + 1]!], initialCluster },
         prepare: async (server) => {
           const done = await run(command, [...first, ...flagsOf(server, initialCluster)]);
           assert.equal(done.code, 0, done.stderr);

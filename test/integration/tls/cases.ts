@@ -1,6 +1,6 @@
 // Who may come in where: one row for each way to configure a port, with everybody who tries.
 import type { SecureVersion } from "node:tls";
-import type { Cast } from "./cast.ts";
+import type { TestCertificates } from "./test-certificates.ts";
 
 /** How a client that is let in or not would connect. */
 export interface Client {
@@ -61,7 +61,7 @@ const oddNames = [
   "wildcard",
 ];
 
-function authenticationCases({ ca, files }: Cast): PortCase[] {
+function authenticationCases({ ca, files }: TestCertificates): PortCase[] {
   const port = "client";
   const trust = `--trusted-ca-file=${ca.certFile}`;
   const auth = ["--client-cert-auth", trust];
@@ -122,7 +122,7 @@ function authenticationCases({ ca, files }: Cast): PortCase[] {
   ];
 }
 
-function trustCases({ ca, intermediate, files }: Cast): PortCase[] {
+function trustCases({ ca, intermediate, files }: TestCertificates): PortCase[] {
   const port = "client";
   const auth = ["--client-cert-auth", `--trusted-ca-file=${ca.certFile}`];
   const hostname = (names: string): string => `--client-cert-allowed-hostname=${names}`;
@@ -198,7 +198,7 @@ function versionCases(): PortCase[] {
   ];
 }
 
-function suiteCases({ rsaServer }: Cast): PortCase[] {
+function suiteCases({ rsaServer }: TestCertificates): PortCase[] {
   const port = "client";
   const rsa = [`--cert-file=${rsaServer.certFile}`, `--key-file=${rsaServer.keyFile}`];
   return [
@@ -252,7 +252,7 @@ function suiteCases({ rsaServer }: Cast): PortCase[] {
   ];
 }
 
-function peerPortCases({ ca }: Cast): PortCase[] {
+function peerPortCases({ ca }: TestCertificates): PortCase[] {
   const port = "peer";
   const trust = `--peer-trusted-ca-file=${ca.certFile}`;
   const auth = ["--peer-client-cert-auth", trust];
@@ -289,7 +289,7 @@ function peerPortCases({ ca }: Cast): PortCase[] {
   ];
 }
 
-function peerNameCases({ ca, files }: Cast): PortCase[] {
+function peerNameCases({ ca, files }: TestCertificates): PortCase[] {
   const port = "peer";
   const auth = ["--peer-client-cert-auth", `--peer-trusted-ca-file=${ca.certFile}`];
   const skip = "--peer-skip-client-san-verification";
@@ -332,7 +332,7 @@ function peerNameCases({ ca, files }: Cast): PortCase[] {
   ];
 }
 
-function peerProtocolCases({ rsaServer }: Cast): PortCase[] {
+function peerProtocolCases({ rsaServer }: TestCertificates): PortCase[] {
   const port = "peer";
   const rsa = [`--peer-cert-file=${rsaServer.certFile}`, `--peer-key-file=${rsaServer.keyFile}`];
   return [
@@ -360,7 +360,7 @@ function peerProtocolCases({ rsaServer }: Cast): PortCase[] {
   ];
 }
 
-function metricsCases({ ca, rsaServer, files }: Cast): PortCase[] {
+function metricsCases({ ca, rsaServer, files }: TestCertificates): PortCase[] {
   const port = "metrics";
   const auth = ["--client-cert-auth", `--trusted-ca-file=${ca.certFile}`];
   const rsa = [`--cert-file=${rsaServer.certFile}`, `--key-file=${rsaServer.keyFile}`];
@@ -414,13 +414,13 @@ function metricsCases({ ca, rsaServer, files }: Cast): PortCase[] {
   ];
 }
 
-export const portCases = (cast: Cast): PortCase[] => [
-  ...authenticationCases(cast),
-  ...trustCases(cast),
+export const portCases = (certs: TestCertificates): PortCase[] => [
+  ...authenticationCases(certs),
+  ...trustCases(certs),
   ...versionCases(),
-  ...suiteCases(cast),
-  ...peerPortCases(cast),
-  ...peerNameCases(cast),
-  ...peerProtocolCases(cast),
-  ...metricsCases(cast),
+  ...suiteCases(certs),
+  ...peerPortCases(certs),
+  ...peerNameCases(certs),
+  ...peerProtocolCases(certs),
+  ...metricsCases(certs),
 ];

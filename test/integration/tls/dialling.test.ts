@@ -15,13 +15,13 @@ import {
   ServerTls,
   type TlsInfo,
 } from "../../../src/io/http/index.ts";
-import { type Cast, makeCast } from "./cast.ts";
+import { type TestCertificates, makeTestCertificates } from "./test-certificates.ts";
 import { CertificateFolder, type Issued } from "./certificates.ts";
 
 const folder = new CertificateFolder();
-let cast: Cast;
+let certs: TestCertificates;
 before(async () => {
-  cast = await makeCast(folder);
+  certs = await makeTestCertificates(folder);
 });
 after(() => folder[Symbol.dispose]());
 
@@ -83,7 +83,7 @@ function dial(port: number, info: TlsInfo, host = "127.0.0.1"): Promise<string> 
 }
 
 test("a member believes servers by CA, name and list, as etcd's transport does", async (context) => {
-  const { ca, otherCa, server, clients } = cast;
+  const { ca, otherCa, server, clients } = certs;
   const trust = { trustedCaFile: ca.certFile };
   const good = clients.get("good")!;
   const other = clients.get("of-another-address")!;
@@ -144,7 +144,7 @@ test("a member believes servers by CA, name and list, as etcd's transport does",
 });
 
 test("a member that refuses the one it calls says so, by the alert that Go's sends", async (context) => {
-  const { ca, otherCa, server, clients } = cast;
+  const { ca, otherCa, server, clients } = certs;
   for (const [bearer, info] of [
     [clients.get("good")!, { trustedCaFile: ca.certFile, allowedCommonNames: ["server"] }],
     [clients.get("of-another-address")!, { trustedCaFile: ca.certFile }],
@@ -160,7 +160,7 @@ test("a member that refuses the one it calls says so, by the alert that Go's sen
 });
 
 test("a member shows its client certificate, or else its server's", async (context) => {
-  const { ca, server, clients } = cast;
+  const { ca, server, clients } = certs;
   const good = clients.get("good")!;
   const auth = { trustedCaFile: ca.certFile, clientCertAuth: true };
   const served = await listen(context, infoOf(server, { ...auth, allowedCommonNames: ["client"] }));
@@ -185,9 +185,9 @@ test("a member shows its client certificate, or else its server's", async (conte
 });
 
 test("rejections are told in Go's words", async (context) => {
-  const { ca, server, clients } = cast;
+  const { ca, server, clients } = certs;
   const auth = { trustedCaFile: ca.certFile, clientCertAuth: true };
-  const files = { crlFile: cast.files["crl"]! };
+  const files = { crlFile: certs.files["crl"]! };
   const served = await listen(context, infoOf(server, { ...auth, ...files }));
   const authority = "x509: certificate signed by unknown authority";
   for (const [name, words] of [
@@ -222,7 +222,7 @@ test("rejections are told in Go's words", async (context) => {
 });
 
 test("renewed files count at the next handshake, damaged ones never", async (context) => {
-  const { ca, server } = cast;
+  const { ca, server } = certs;
   const certFile = folder.write("rotating.crt", server.cert);
   const keyFile = folder.write("rotating.key", server.key);
   const served = await listen(context, { ...noTls, certFile, keyFile });
@@ -253,7 +253,7 @@ test("renewed files count at the next handshake, damaged ones never", async (con
 });
 
 test("handshakes that stall are ended, and nobody waits for them", async (context) => {
-  const served = await listen(context, infoOf(cast.server), 3_000);
+  const served = await listen(context, infoOf(certs.server), 3_000);
   const stalled = Array.from({ length: 200 }, () => connectTcp(served.port, "127.0.0.1"));
   const ends = stalled.map(
     (socket) =>
@@ -263,12 +263,12 @@ test("handshakes that stall are ended, and nobody waits for them", async (contex
         socket.resume();
       }),
   );
-  assert.equal(await dial(served.port, { ...noTls, trustedCaFile: cast.ca.certFile }), "");
+  assert.equal(await dial(served.port, { ...noTls, trustedCaFile: certs.ca.certFile }), "");
   await Promise.all(ends);
 });
 
 test("a certificate with a common name is refused to whom speaks for others", () => {
-  const { server, clients } = cast;
+  const { server, clients } = certs;
   requireEmptyCommonName(infoOf(server));
   const alice = clients.get("alice")!;
   assert.throws(() => requireEmptyCommonName(infoOf(alice)), {

@@ -9,14 +9,14 @@ import { silentLog } from "../../../src/io/host/index.ts";
 import { Mux, ServerTls } from "../../../src/io/http/index.ts";
 import { freePorts, ServerProcess } from "../../e2e/server-process.ts";
 import { type Client, type PortCase, portCases } from "./cases.ts";
-import { type Cast, makeCast } from "./cast.ts";
+import { type TestCertificates, makeTestCertificates } from "./test-certificates.ts";
 import { CertificateFolder } from "./certificates.ts";
 import { probe } from "./probe.ts";
 
 const folder = new CertificateFolder();
-let cast: Cast;
+let certs: TestCertificates;
 before(async () => {
-  cast = await makeCast(folder);
+  certs = await makeTestCertificates(folder);
 });
 after(() => folder[Symbol.dispose]());
 
@@ -29,7 +29,7 @@ async function everybody(port: number, one: PortCase): Promise<Verdicts> {
   const verdicts: Verdicts = new Map();
   for (const who of [...accepts, ...refuses]) {
     const client: Client = typeof who === "string" ? { as: who } : who;
-    const how = await probe(port, path, client, cast);
+    const how = await probe(port, path, client, certs);
     verdicts.set(JSON.stringify(client), how.startsWith("refused") ? "refused" : how);
   }
   return verdicts;
@@ -44,7 +44,7 @@ function expected({ accepts, refuses }: PortCase): Verdicts {
   ]);
 }
 
-const flagsOf = ({ port, flags }: PortCase, { server }: Cast): string[] => {
+const flagsOf = ({ port, flags }: PortCase, { server }: TestCertificates): string[] => {
   const prefix = port === "peer" ? "--peer-" : "--";
   const own = [`${prefix}cert-file=${server.certFile}`, `${prefix}key-file=${server.keyFile}`];
   return flags.some((flag) => flag.startsWith(`${prefix}cert-file`))
@@ -54,7 +54,7 @@ const flagsOf = ({ port, flags }: PortCase, { server }: Cast): string[] => {
 
 /** Our listener of this port, as server/embed makes it. */
 async function ourVerdicts(one: PortCase): Promise<Verdicts> {
-  const config = configFrom(parseFlags(flagsOf(one, cast), {}));
+  const config = configFrom(parseFlags(flagsOf(one, certs), {}));
   const info = one.port === "peer" ? config.peerTls : config.clientTls;
   const tls = await ServerTls.load(info, {
     log: silentLog,
@@ -84,7 +84,7 @@ async function etcdVerdicts(client: PortCase, peer: PortCase): Promise<Verdicts[
     `--listen-peer-urls=${peerUrl}`,
     `--initial-advertise-peer-urls=${peerUrl}`,
     `--initial-cluster=default=${peerUrl}`,
-    ...new Set([...flagsOf(client, cast), ...flagsOf(peer, cast)]),
+    ...new Set([...flagsOf(client, certs), ...flagsOf(peer, certs)]),
   ];
   try {
     await using _server = await ServerProcess.start({ kind: "etcd", flags, parent: data });
@@ -97,7 +97,7 @@ async function etcdVerdicts(client: PortCase, peer: PortCase): Promise<Verdicts[
 
 test("every port lets in whom it should and nobody else", async (context) => {
   const cases = { client: 0, peer: 0, metrics: 0 };
-  for (const one of portCases(cast)) {
+  for (const one of portCases(certs)) {
     cases[one.port] += one.accepts.length + one.refuses.length;
     assert.deepEqual(await ourVerdicts(one), expected(one), one.name);
   }
@@ -106,7 +106,7 @@ test("every port lets in whom it should and nobody else", async (context) => {
 });
 
 test("real etcd lets in and refuses the same", async () => {
-  const all = portCases(cast);
+  const all = portCases(certs);
   const clients = all.filter(({ port, etcdDies }) => port !== "peer" && etcdDies !== true);
   const peers = all.filter(({ port }) => port === "peer");
   const plainPeers = peers.filter(isPlain);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
 import type { Client } from "./cases.ts";
-import type { Cast } from "./cast.ts";
+import type { TestCertificates } from "./test-certificates.ts";
 import { waitMsMax } from "../../wait-limit.ts";
 
 /** Connects and asks for the path over HTTP/1.1: "accepted", or how it ended. */
@@ -9,7 +9,7 @@ export function probe(
   port: number,
   path: string,
   client: Client,
-  { ca, clients }: Cast,
+  { ca, clients }: TestCertificates,
 ): Promise<string> {
   const issued = clients.get(client.as);
   if (issued === undefined && client.as !== "nobody") throw new Error(`who is ${client.as}?`);

@@ -3,7 +3,8 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type CommandOptions, type Finished, run } from "../../e2e/command.ts";
 import { freePorts, type Kind, ServerProcess } from "../../e2e/server-process.ts";
-import { peersFolder, projectRoot } from "../../peers/peers.ts";
+import { peersFolder } from "../../peers/peers.ts";
+import { projectRoot } from "../../project-root.ts";
 
 /** What became of each test, by its name: `pass`, or else its own word for it. */
 export type Outcomes = ReadonlyMap<string, string>;
@@ -68,8 +69,8 @@ export async function memberAtFixedPort(
 ): Promise<ServerProcess> {
   const [peerPort = 0] = await freePorts(1);
   const initialCluster = `default=http://127.0.0.1:${peerPort}`;
-  const place = { name: "default", ports: [port, peerPort] as const, initialCluster };
-  return ServerProcess.start({ kind, flags, place });
+  const address = { name: "default", ports: [port, peerPort] as const, initialCluster };
+  return ServerProcess.start({ kind, flags, address });
 }
 
 /** Verdicts of a text, by a pattern whose groups are `name` and `word`; `passes` are words for a pass. */

@@ -20,7 +20,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { peer, peersFolder, projectRoot } from "../../peers/peers.ts";
+import { peer, peersFolder } from "../../peers/peers.ts";
+import { projectRoot } from "../../project-root.ts";
 import { executable, type Kind } from "../../e2e/server-process.ts";
 
 export const moduleFolder = join(projectRoot, "test/peers/suites");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { growthOf, isGrowing } from "./growth.ts";
-import { habits } from "./habits.ts";
+import { workloads } from "./workloads.ts";
 import { spend } from "./life.ts";
 import { tasks } from "./operator.ts";
 
@@ -19,7 +19,7 @@ test("a figure grows when it goes on growing after the beginning", () => {
 test("clients of every habit and a busy operator leave nothing behind", async (context) => {
   const { done } = await spend(60_000, (line) => context.diagnostic(line));
   for (const [name, count] of done) context.diagnostic(`${name}: ${count} times`);
-  for (const name of [...Object.keys(habits), "is killed", ...Object.keys(tasks)]) {
+  for (const name of [...Object.keys(workloads), "is killed", ...Object.keys(tasks)]) {
     assert.ok((done.get(name) ?? 0) > 0, `"${name}" was done`);
   }
 });

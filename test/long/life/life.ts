@@ -5,7 +5,7 @@ import { steadyLeader, TestCluster } from "../../e2e/test-cluster.ts";
 import { makeCertificates } from "./certificates.ts";
 import { gauges, read } from "./gauges.ts";
 import { growthOf, isGrowing } from "./growth.ts";
-import { live } from "./habits.ts";
+import { live } from "./workloads.ts";
 import { operate } from "./operator.ts";
 import { waitMsMax } from "../../wait-limit.ts";
 import { until } from "../../until.ts";

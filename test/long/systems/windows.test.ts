@@ -17,7 +17,7 @@ import { timeoutFlags } from "../../e2e/ctl/timeout-flags.ts";
 import { freePorts, ServerProcess } from "../../e2e/server-process.ts";
 import { npmTool } from "../../npm-tool.ts";
 import { newFolder, pack } from "../../package/packed.ts";
-import { projectRoot } from "../../peers/peers.ts";
+import { projectRoot } from "../../project-root.ts";
 import { untilTrue } from "../../until.ts";
 import { hasWine, Wine, windowsNode, type WineProcess } from "./wine.ts";
 

@@ -1,4 +1,4 @@
-import { escapeForTerminal, shownJson } from "../../../base/index.ts";
+import { escapeForTerminal, terminalSafeJson } from "../../../base/index.ts";
 import {
   type Check,
   type CheckName,
@@ -18,8 +18,8 @@ export const doctor = (call: Call): Promise<number | void> =>
     const readStore = namesStore(call) ? () => inspectNamedStore(call) : undefined;
     const report = await examine(etcd, { access, readStore, skip: skippedChecks(call) });
     const { findings, checks } = report;
-    if (call.flags.string("write-out") === "json") call.out(`${shownJson(report)}\n`);
-    else if (call.flags.bool("json")) call.out(`${shownJson(findings)}\n`);
+    if (call.flags.string("write-out") === "json") call.out(`${terminalSafeJson(report)}\n`);
+    else if (call.flags.bool("json")) call.out(`${terminalSafeJson(findings)}\n`);
     else {
       call.err(`${checks.map(checkText).join("")}\n`);
       for (const finding of findings) call.out(findingText(finding));
@@ -37,7 +37,10 @@ const skippedChecks = ({ flags }: Call): CheckName[] =>
   flags.strings("skip").map((word) => {
     const name = checkNames.find((one) => one === word);
     if (name !== undefined) return name;
-    throw new ExitError(128, `--skip takes ${checkNames.join(", ")}; not ${shownJson(word)}`);
+    throw new ExitError(
+      128,
+      `--skip takes ${checkNames.join(", ")}; not ${terminalSafeJson(word)}`,
+    );
   });
 
 const checkText = ({ name, result, detail }: Check): string =>

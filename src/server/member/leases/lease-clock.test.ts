@@ -12,7 +12,7 @@ import type { RawNode } from "../../../core/raft/index.ts";
 import { LeaseClock, lessorFor } from "./lease-clock.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 import type { ReadDone } from "../turn/read-index.ts";
-import { keptLog, type Line } from "../member.fixture.ts";
+import { recordingLog, type Line } from "../member.fixture.ts";
 
 const authOff = { rootInfo: () => undefined } as unknown as AuthStore;
 
@@ -69,7 +69,7 @@ function host(leases: number, options: Partial<LessorOptions> = {}): Host {
   const member = new FakeMember();
   const lines: Line[] = [];
   const asMember = member as unknown as RaftLoop;
-  const leaseClock = new LeaseClock(lessor, asMember, clock, keptLog(lines), authOff);
+  const leaseClock = new LeaseClock(lessor, asMember, clock, recordingLog(lines), authOff);
   leaseClock.start();
   return { clock, lessor, member, leaseClock, lines };
 }
@@ -290,7 +290,14 @@ test("a renewal that a member held up cannot answer is sent elsewhere in time", 
   const { clock: timeoutClock, lessor, member } = host(0);
   const held = new ManualClock();
   const asMember = member as unknown as RaftLoop;
-  const leaseClock = new LeaseClock(lessor, asMember, held, keptLog([]), authOff, timeoutClock);
+  const leaseClock = new LeaseClock(
+    lessor,
+    asMember,
+    held,
+    recordingLog([]),
+    authOff,
+    timeoutClock,
+  );
   lessor.grant(1n, 60, 0);
   leaseClock.start();
   member.reads = [];

@@ -4,7 +4,7 @@ import { errors } from "../../../core/errors/index.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
 import type { Settled } from "../turn/raft-loop.ts";
 import { publish, type PublishingDeps } from "./publishing.ts";
-import { keptLog, type Line, testServer } from "../member.fixture.ts";
+import { recordingLog, type Line, testServer } from "../member.fixture.ts";
 
 function publishing() {
   const { clock } = testServer();
@@ -24,7 +24,7 @@ function publishing() {
       cluster: { member: () => record } as unknown as Cluster,
       clusterId: 1n,
       clock,
-      log: keptLog(lines),
+      log: recordingLog(lines),
       name: "m1",
       clientUrls: ["http://a:1", "http://b:2"],
     },

@@ -104,7 +104,7 @@ test("a proposal that must not wait overtakes the others in the turn of its requ
 test("a leader with a slow log appends 16 MiB, and takes the rest as that is applied", () => {
   const { backend, answers, settle } = fixture();
   const { server, clock, wal } = leadingServer(options, { backend });
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   for (let count = 0; count < 80; count++) server.member.propose("put", put(MiB), settle);
   clock.settle();
   assert.equal(wal.saves.flatMap(({ entries }) => entries).length, 16);
@@ -129,7 +129,7 @@ test("a flood of forwarded proposals does not overtake the leader's own", () => 
     server.member.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
     clock.advance(1);
   };
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   for (let count = 0; count < 20; count++) forward();
   for (let count = 0; count < 10; count++) server.member.propose("put", put(MiB), settle);
   const finishOne = (): void => {

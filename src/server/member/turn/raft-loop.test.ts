@@ -32,7 +32,7 @@ const record = (outcome: Settled): unknown => answers.push(textOf(outcome));
 test("nothing is acknowledged before the log says that it is durable", () => {
   const { server, clock, wal } = leadingServer();
   const outcomes: string[] = [];
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   server.member.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
   clock.settle();
   assert.equal(wal.saves.length, 1);
@@ -47,7 +47,7 @@ test("nothing is acknowledged before the log says that it is durable", () => {
 test("the proposals of one turn share one save, and are answered in order", () => {
   const { server, clock, wal } = leadingServer();
   const outcomes: string[] = [];
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   for (const key of ["a", "b", "c"]) {
     server.member.propose("put", put(key), (outcome) => outcomes.push(textOf(outcome)));
   }
@@ -64,7 +64,7 @@ test("the proposals of one turn share one save, and are answered in order", () =
 test("proposals beyond a turn's limit go into several saves, each with its own answers", () => {
   const { server, clock, wal } = leadingServer({ maxRequestBytes: 2 << 20 });
   const outcomes: string[] = [];
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   for (const [key, megabytes] of [
     ["a", 1.5],
     ["b", 1.5],
@@ -89,7 +89,7 @@ test("proposals beyond a turn's limit go into several saves, each with its own a
 test("saves that overlap are acknowledged each by its own", () => {
   const { server, clock, wal } = leadingServer();
   const outcomes: string[] = [];
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   for (const key of ["a", "b"]) {
     server.member.propose("put", put(key), (outcome) => outcomes.push(`${key} ${textOf(outcome)}`));
     clock.settle();
@@ -106,7 +106,7 @@ test("saves that overlap are acknowledged each by its own", () => {
 test("a log that fails stops the member: all waiting callers fail, and nothing is acknowledged", () => {
   const { server, clock, wal, failures } = leadingServer();
   const outcomes: string[] = [];
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   server.member.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
   clock.settle();
   server.member.propose("put", put("b"), (outcome) => outcomes.push(textOf(outcome)));
@@ -137,7 +137,7 @@ test("a stopped member takes nothing any more and says so at once", () => {
 test("a request longer than --max-request-bytes is refused before it is logged", () => {
   const { server, clock, wal } = leadingServer({ maxRequestBytes: 100 });
   answers.length = 0;
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   server.member.propose("put", put("a", 100), record);
   clock.settle();
   assert.deepEqual(answers, ["etcdserver: request is too large"]);
@@ -221,7 +221,7 @@ function behind(
     clock.settle();
   };
   append(0);
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   append(count);
   return { ...made, first, append, forwarded };
 }
@@ -289,7 +289,7 @@ test("a term and vote are on disk before any message carries them", () => {
     { preVote: false },
     { peerIds: [testMemberId, 2n, 3n], send: (messages) => sent.push(...messages) },
   );
-  wal.isPrompt = false;
+  wal.completesAtOnce = false;
   server.start(() => {});
   clock.advance(2100);
   while (wal.saves.length > 0 && wal.saves[0]!.state?.vote !== testMemberId) {

@@ -6,7 +6,7 @@ import { finishedCompaction, Store } from "../../../core/mvcc/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
 import { type AutoCompactionOptions, CompactionRunner, startAutoCompaction } from "./compaction.ts";
 import { memoryBackendHost } from "../backend-host.ts";
-import { keptLog, leadingServer, type Line } from "../member.fixture.ts";
+import { recordingLog, leadingServer, type Line } from "../member.fixture.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -67,7 +67,7 @@ test("a compaction logs the same lines as in etcd", () => {
   const clock = new ManualClock();
   const lines: Line[] = [];
   const backend = { sizeBytes: () => 24_576, inUseBytes: () => 20_480 };
-  new CompactionRunner(sliced(2), clock, keptLog(lines), { sleepMs: 10, backend }).run();
+  new CompactionRunner(sliced(2), clock, recordingLog(lines), { sleepMs: 10, backend }).run();
   clock.advance(10);
   assert.deepEqual(
     lines.map(({ message, fields }) => [message, fields]),

@@ -5,7 +5,7 @@ import type { Id64 } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { KeyValueHash } from "../../../core/mvcc/index.ts";
 import { checkEvery, CorruptionChecker, type HashAnswer, type PeerHash } from "./corruption.ts";
-import { keptLog, type Line } from "../member.fixture.ts";
+import { recordingLog, type Line } from "../member.fixture.ts";
 
 const me = 1n as Id64;
 const sound: HashAnswer = { revision: 10, compactRevision: 5, hash: 77 };
@@ -33,7 +33,7 @@ function among(
   const hashes = [...(own.hashes ?? [local])];
   const checker = new CorruptionChecker({
     memberId: me,
-    log: keptLog(lines),
+    log: recordingLog(lines),
     timeoutMs: 7000,
     currentRevision: () => own.newest ?? 10,
     hash: (done) => done(hashes.length > 1 ? hashes.shift()! : hashes[0]!),

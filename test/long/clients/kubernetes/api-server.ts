@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "../../../e2e/command.ts";
 import { freePorts } from "../../../e2e/server-process.ts";
-import { projectRoot } from "../../../peers/peers.ts";
+import { projectRoot } from "../../../project-root.ts";
 
 /** An object of Kubernetes, of which only what is asked for is known. */
 export interface KubeObject {

@@ -7,14 +7,14 @@ import assert from "node:assert/strict";
 import { type Kind, ServerProcess } from "../../../e2e/server-process.ts";
 import { TestCluster } from "../../../e2e/test-cluster.ts";
 import { ApiServer, buildApiServer } from "./api-server.ts";
-import { story } from "./story.ts";
+import { scenario } from "./scenario.ts";
 
 const program = await buildApiServer();
 
 async function alone(kind: Kind): Promise<object> {
   await using server = await ServerProcess.start({ kind });
   await using api = await ApiServer.start(program, server.endpoint);
-  const { seen, createsPerSecond } = await story(api);
+  const { seen, createsPerSecond } = await scenario(api);
   console.log(`${kind}: ${createsPerSecond.toFixed(0)} objects created a second`);
   return seen;
 }

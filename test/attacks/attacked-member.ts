@@ -62,7 +62,7 @@ export class AttackedMember implements Arena {
     const [client, peer, tls] = (await freePorts(3)) as [number, number, number];
     const initialCluster = `default=http://127.0.0.1:${peer}`;
     const ports = [client, peer] as const;
-    const place = { name: "default", ports, initialCluster };
+    const address = { name: "default", ports, initialCluster };
     const folder = new CertificateFolder();
     const { certFile, keyFile } = await folder.issue("server", { hosts: ["127.0.0.1"] });
     const flags = [
@@ -70,7 +70,7 @@ export class AttackedMember implements Arena {
       `--cert-file=${certFile}`,
       `--key-file=${keyFile}`,
     ];
-    const server = await ServerProcess.start({ kind: "quorate", place, flags });
+    const server = await ServerProcess.start({ kind: "quorate", address, flags });
     const member = new AttackedMember(server, [client, peer, tls], folder);
     const quiet: number[] = [];
     for (let round = 0; round < 300; round++) quiet.push(await member.#use());

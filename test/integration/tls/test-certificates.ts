@@ -1,7 +1,7 @@
 // Who is who in the table of cases: authorities, servers, clients and files of a run.
 import type { CertificateFolder, Issued } from "./certificates.ts";
 
-export interface Cast {
+export interface TestCertificates {
   readonly folder: CertificateFolder;
   readonly ca: Issued;
   readonly otherCa: Issued;
@@ -17,7 +17,7 @@ const revokedSerial = 0xbad5e71a1n;
 const here = ["127.0.0.1", "localhost"];
 const both = ["clientAuth", "serverAuth"] as const;
 
-export async function makeCast(folder: CertificateFolder): Promise<Cast> {
+export async function makeTestCertificates(folder: CertificateFolder): Promise<TestCertificates> {
   const ca = await folder.authority("ca");
   const otherCa = await folder.authority("other-ca");
   const intermediate = await folder.authority("intermediate", ca);

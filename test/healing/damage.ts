@@ -39,7 +39,7 @@ export function flipBitOf(file: string, value: string): void {
 export const marker = "a value that the disk will damage".padEnd(200, ".");
 
 /** Each takes the data directory of a member that was stopped in order. */
-export const harms = {
+export const damages = {
   "a flipped bit in the database": (at) => flipBitOf(databaseOf(at), marker),
   "a log that ends early": (at) => truncateSync(lastLogFileOf(at), 100),
   "a lost database": (at) => rmSync(databaseOf(at)),

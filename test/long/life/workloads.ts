@@ -8,7 +8,7 @@ const keys = 200;
 const ttlSeconds = 5;
 
 /** Each by its name, with a client of its own. */
-export const habits: Readonly<Record<string, Round>> = {
+export const workloads: Readonly<Record<string, Round>> = {
   writes: (etcd, round) => etcd.put(`config/${round % keys}`, "x".repeat(500)),
   "writes and deletes": async (etcd, round) => {
     await etcd.put(`short/${round}`, "x");
@@ -69,7 +69,7 @@ export async function live(
     etcd.close();
   };
   await Promise.all([
-    ...Object.entries(habits).map(([name, round]) => client(name, round)),
+    ...Object.entries(workloads).map(([name, round]) => client(name, round)),
     repeat("is killed", (round) => dies(options, round)),
   ]);
   return done;

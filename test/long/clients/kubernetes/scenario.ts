@@ -91,7 +91,7 @@ async function otherKinds(api: ApiServer, seen: Seen): Promise<void> {
 }
 
 /** A life from an empty etcd to an emptied namespace. */
-export async function story(api: ApiServer): Promise<{ seen: Seen; createsPerSecond: number }> {
+export async function scenario(api: ApiServer): Promise<{ seen: Seen; createsPerSecond: number }> {
   const seen: Seen = {};
   const namespaces = (await api.call("GET", "/api/v1/namespaces")).object.items ?? [];
   seen["namespaces"] = namespaces.map(({ metadata }) => metadata.name).toSorted();
