@@ -3,7 +3,7 @@ import type { RandomSource } from "../../src/base/index.ts";
 import { existsOn, parentDirectory } from "../../src/io/host/index.ts";
 import { readSyncedMark } from "../../src/io/wal/synced-mark.ts";
 import type { SimDisk } from "../disk/disk.ts";
-import { sectorBytes } from "../disk/disk-node.ts";
+import { sectorBytes } from "../../src/io/memory-disk/index.ts";
 import { databasePath, directory, snapDirectory, walDirectory } from "../member/settings.ts";
 import type { Damage } from "../plan.ts";
 

@@ -8,8 +8,8 @@ import {
   type FileChange,
   FileNode,
   sectorBytes,
-  type SimNode,
-} from "./disk-node.ts";
+  type DiskNode,
+} from "../../src/io/memory-disk/index.ts";
 
 /** One independent choice: the number of possible outcomes, and the chosen one. */
 interface Unit {
@@ -76,7 +76,7 @@ export class CrashChoices {
     return this.#buildDirectory(this.#root, new Map());
   }
 
-  #collect(node: SimNode): void {
+  #collect(node: DiskNode): void {
     if (this.#files.has(node as FileNode) || this.#directories.has(node as DirectoryNode)) return;
     if (node.kind === "file") {
       const units = unitsOfFile(node);
@@ -91,7 +91,7 @@ export class CrashChoices {
     for (const change of node.pending) if (change.node !== undefined) this.#collect(change.node);
   }
 
-  #buildDirectory(node: DirectoryNode, built: Map<SimNode, SimNode>): DirectoryNode {
+  #buildDirectory(node: DirectoryNode, built: Map<DiskNode, DiskNode>): DirectoryNode {
     const names = new Map(node.durable);
     const { happened } = this.#directories.get(node)!;
     for (const change of node.pending.slice(0, happened.chosen)) applyNameChange(names, change);
@@ -102,7 +102,7 @@ export class CrashChoices {
         made = child.kind === "file" ? this.#buildFile(child) : this.#buildDirectory(child, built);
         built.set(child, made);
       }
-      copy.seen.set(name, made);
+      copy.visible.set(name, made);
       copy.durable.set(name, made);
     }
     return copy;
@@ -121,7 +121,7 @@ export class CrashChoices {
       }
       copy.durable.truncate(chosenSize);
     }
-    copy.seen = copy.durable.clone();
+    copy.visible = copy.durable.clone();
     return copy;
   }
 }

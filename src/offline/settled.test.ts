@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../test/manual-disk.ts";
 import { FileBackend } from "../io/backend/index.ts";
 import { commitAll } from "./settled.ts";
 
 test("a full disk ends a tool, which does not wait for space as a member does", async () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const path = "db";
   const backend = FileBackend.open({ disk, path, onFailure: () => {} });
-  disk.files.get(path)!.refuse = () => "ENOSPC";
+  disk.failEvery("write", "ENOSPC");
   backend.put("meta", new Uint8Array(4), new Uint8Array(100));
   await assert.rejects(commitAll(backend), { message: "write db: no space left on device" });
 });

@@ -5,8 +5,8 @@ import { type Log, silentLog } from "../io/host/index.ts";
 import { nodeRandom } from "../io/host/node/index.ts";
 import { configFrom, loadStart, parseFlags, type RunningMember } from "../server/embed/index.ts";
 import { PlannedFailures } from "./failures.ts";
-import { MemoryDisk } from "./memory-disk.ts";
 import { withPosixPaths } from "./posix-paths.ts";
+import { TestDisk } from "./test-disk.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
 export interface MemberOptions {
@@ -23,13 +23,11 @@ export interface MemberOptions {
 
 /** All members use this path, each on a disk of its own. */
 const dataDirectory = "/etcd";
-/** With so little free space, a member reports a full disk. */
-const fullDiskFreeBytes = 1024;
 
 export class TestMember {
   readonly options: MemberOptions;
   readonly failures = new PlannedFailures();
-  readonly #disk = new MemoryDisk();
+  readonly #disk = new TestDisk();
   #running: RunningMember | undefined;
   #failure: Error | undefined;
 
@@ -98,11 +96,11 @@ export class TestMember {
   }
 
   get isFull(): boolean {
-    return this.#disk.free <= fullDiskFreeBytes;
+    return this.#disk.isFull;
   }
 
   /** Fills the disk, or frees it. */
   setFull(isFull: boolean): void {
-    this.#disk.free = isFull ? fullDiskFreeBytes : 2 ** 40;
+    this.#disk.isFull = isFull;
   }
 }

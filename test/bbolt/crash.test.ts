@@ -4,18 +4,55 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { Batch, Database, Operations } from "../../src/io/bbolt/index.ts";
-import { type Effect, MemoryDisk, type MemoryFile } from "./memory-disk.ts";
+import type { Extent } from "../../src/io/host/index.ts";
+import type {
+  DiskFault,
+  DiskOperation,
+  FileNode,
+  SparseBytes,
+} from "../../src/io/memory-disk/index.ts";
+import { ManualDisk } from "../manual-disk.ts";
 import { type Model, modelOf, readModel } from "./model.ts";
 
 const path = "db";
 const pageBytes = 1024;
 const sectorBytes = 512;
 
+type Effect =
+  | { readonly kind: "write"; readonly position: number; readonly bytes: Uint8Array }
+  | { readonly kind: "truncate"; readonly size: number }
+  | { readonly kind: "sync" };
+
+function apply(file: SparseBytes, effect: Effect): void {
+  if (effect.kind === "write") file.write(effect.bytes, effect.position);
+  else if (effect.kind === "truncate") file.truncate(effect.size);
+}
+
+/** Records writes, truncations and syncs in their order. */
+class RecordingDisk extends ManualDisk {
+  effects: Effect[] = [];
+
+  override writeNode(node: FileNode, name: string, bytes: Uint8Array, position: number): void {
+    super.writeNode(node, name, bytes, position);
+    this.effects.push({ kind: "write", position, bytes: Uint8Array.from(bytes) });
+  }
+
+  override truncateNode(node: FileNode, size: number): void {
+    super.truncateNode(node, size);
+    this.effects.push({ kind: "truncate", size });
+  }
+
+  override faultOf(operation: DiskOperation, name: string, extent?: Extent): DiskFault | undefined {
+    if (operation === "sync") this.effects.push({ kind: "sync" });
+    return super.faultOf(operation, name, extent);
+  }
+}
+
 interface Epoch {
   /** What the file surely holds when the epoch begins. */
-  readonly base: MemoryFile;
+  readonly base: SparseBytes;
   /** Writes and truncations that no sync has covered yet. */
-  readonly loose: Effect[];
+  readonly unsynced: Effect[];
   readonly allowed: readonly Model[];
 }
 
@@ -50,9 +87,9 @@ function* subsets(random: RandomSource, items: number, most: number): Generator<
   }
 }
 
-function checkState(file: MemoryFile, epoch: Epoch, what: string): void {
-  const disk = new MemoryDisk();
-  disk.files.set(path, file);
+function checkState(file: SparseBytes, epoch: Epoch, what: string): void {
+  const disk = new ManualDisk();
+  disk.setContent(path, file);
   const database = Database.open({ disk, path, cacheBytesMax: 0 });
   assert.deepEqual(database.check(), [], what);
   const found = readModel(database.view);
@@ -75,21 +112,21 @@ function checkState(file: MemoryFile, epoch: Epoch, what: string): void {
 }
 
 function enumerate(random: RandomSource, epoch: Epoch, what: string): number {
-  const pieces = sectors(epoch.loose);
+  const pieces = sectors(epoch.unsynced);
   let states = 0;
   for (const chosen of subsets(random, pieces.length, 64)) {
     const file = epoch.base.clone();
-    for (const [at, piece] of pieces.entries()) if (chosen[at] === 1) file.apply(piece);
+    for (const [at, piece] of pieces.entries()) if (chosen[at] === 1) apply(file, piece);
     checkState(file, epoch, `${what} subset ${chosen.join("")}`);
     states++;
   }
   for (const [at, piece] of pieces.slice(0, 8).entries()) {
     if (piece.kind !== "write") continue;
     const file = epoch.base.clone();
-    for (const whole of pieces.slice(0, at)) file.apply(whole);
+    for (const whole of pieces.slice(0, at)) apply(file, whole);
     // Not every disk writes a sector whole.
     const cut = 1 + random.below(80);
-    file.apply({ kind: "write", position: piece.position, bytes: piece.bytes.subarray(0, cut) });
+    apply(file, { kind: "write", position: piece.position, bytes: piece.bytes.subarray(0, cut) });
     checkState(file, epoch, `${what} sector ${at} torn at ${cut}`);
     states++;
   }
@@ -99,25 +136,25 @@ function enumerate(random: RandomSource, epoch: Epoch, what: string): number {
 /** Splits what one commit did at its syncs and enumerates each part. */
 function crashDuring(
   random: RandomSource,
-  base: MemoryFile,
+  base: SparseBytes,
   effects: readonly Effect[],
   models: { readonly before: Model; readonly after: Model },
   what: string,
 ): number {
   let states = 0;
   const durable = base.clone();
-  let loose: Effect[] = [];
+  let unsynced: Effect[] = [];
   const allowed = [models.before, models.after];
   for (const effect of effects) {
     if (effect.kind !== "sync") {
-      loose.push(effect);
+      unsynced.push(effect);
       continue;
     }
-    states += enumerate(random, { base: durable, loose, allowed }, what);
-    for (const done of loose) durable.apply(done);
-    loose = [];
+    states += enumerate(random, { base: durable, unsynced, allowed }, what);
+    for (const done of unsynced) apply(durable, done);
+    unsynced = [];
   }
-  return states + enumerate(random, { base: durable, loose, allowed: [models.after] }, what);
+  return states + enumerate(random, { base: durable, unsynced, allowed: [models.after] }, what);
 }
 
 function nextBatch(random: RandomSource, model: Model): Batch {
@@ -150,7 +187,7 @@ function touchAll(model: Model): Map<string, Operations> {
   return new Map([["key", touch]]);
 }
 
-function commitInSteps(disk: MemoryDisk, database: Database, batch: Batch, options: object): void {
+function commitInSteps(disk: ManualDisk, database: Database, batch: Batch, options: object): void {
   let outcome: Error | "running" | undefined = "running";
   database.startCommit(batch, options, (error) => (outcome = error));
   while (outcome === "running") while (database.step(1) || disk.settle());
@@ -159,30 +196,28 @@ function commitInSteps(disk: MemoryDisk, database: Database, batch: Batch, optio
 
 function runCrashes(seed: number, commits: number): number {
   const random = seededRandom(seed);
-  const disk = new MemoryDisk();
+  const disk = new RecordingDisk();
   const database = Database.open({ disk, path, pageBytes, cacheBytesMax: 0 });
-  const file = disk.files.get(path)!;
+  const file = disk.contentOf(path);
   const model: Model = new Map();
   let states = 0;
   for (let commit = 0; commit < commits; commit++) {
     const before = modelOf(model);
     const base = file.clone();
-    file.effects = [];
+    disk.effects = [];
     const batch = nextBatch(random, model);
     const isMoving = random.below(3) === 0 && before.has("key");
     const options = isMoving ? { touch: touchAll(before), mayShrink: true } : {};
     commitInSteps(disk, database, batch, options);
-    const effects = file.effects;
-    file.effects = undefined;
+    const effects = disk.effects;
     const what = `seed ${seed} commit ${commit}`;
     states += crashDuring(random, base, effects, { before, after: model }, what);
     if (isMoving) {
       const shortened = file.clone();
-      file.effects = [];
+      disk.effects = [];
       database.truncateUnused();
-      const epoch = { base: shortened, loose: file.effects, allowed: [modelOf(model)] };
+      const epoch = { base: shortened, unsynced: disk.effects, allowed: [modelOf(model)] };
       states += enumerate(random, epoch, `${what} truncation`);
-      file.effects = undefined;
     }
   }
   database.close();

@@ -7,13 +7,13 @@ import {
   Database,
   InvalidDatabaseError,
 } from "../../src/io/bbolt/index.ts";
-import { MemoryDisk, MemoryFile } from "./memory-disk.ts";
+import { ManualDisk } from "../manual-disk.ts";
 import { readModel } from "./model.ts";
 
 const path = "db";
 
 function soundFile(random: RandomSource): Uint8Array {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const database = Database.open({ disk, path, pageBytes: 1024 });
   for (let round = 0; round < 4; round++) {
     const batch = new Batch();
@@ -28,7 +28,7 @@ function soundFile(random: RandomSource): Uint8Array {
   const { size } = database;
   database.close();
   const bytes = new Uint8Array(size);
-  disk.files.get(path)!.read(bytes, 0, size, 0);
+  disk.contentOf(path).read(bytes, 0, size, 0);
   return bytes;
 }
 
@@ -46,8 +46,8 @@ function damage(random: RandomSource, bytes: Uint8Array): void {
 
 /** Everything a caller may do with a file; the errors it may meet are the two kinds. */
 function useAll(bytes: Uint8Array): "sound" | "found" | "unseen" {
-  const disk = new MemoryDisk();
-  disk.files.set(path, MemoryFile.of(bytes));
+  const disk = new ManualDisk();
+  disk.setContent(path, bytes);
   let result: "sound" | "found" | "unseen" = "unseen";
   const attempt = (use: () => void): void => {
     try {
@@ -96,13 +96,12 @@ test("a damaged file gives data or an error with the place, and never anything e
 
 test("the error of a damaged page names the file and the offset of the page", () => {
   const bytes = soundFile(seededRandom(9));
-  const disk = new MemoryDisk();
-  const file = MemoryFile.of(bytes);
-  disk.files.set(path, file);
+  const disk = new ManualDisk();
+  disk.setContent(path, bytes);
   const clean = Database.open({ disk, path });
   const { root } = clean.view.bucket("key")!;
   clean.close();
-  file.bytes[root * 1024]! ^= 0x40;
+  disk.flipBits(path, root * 1024, 0x40);
   const database = Database.open({ disk, path });
   assert.throws(
     () => database.view.get(database.view.bucket("key")!, Buffer.from("1")),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { Batch, Database } from "../../src/io/bbolt/index.ts";
-import { MemoryDisk } from "./memory-disk.ts";
+import { ManualDisk } from "../manual-disk.ts";
 import { type Model, modelOf, readModel } from "./model.ts";
 
 const path = "db";
@@ -52,7 +52,7 @@ function valueOf(random: RandomSource): Buffer {
 
 function runHistory(seed: number, pageBytes: number): void {
   const random = seededRandom(seed);
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   let database = Database.open({ disk, path, pageBytes, cacheBytesMax: 64 * pageBytes });
   const model: Model = new Map();
   const pinned: { reader: ReturnType<Database["beginRead"]>; expected: Model }[] = [];

@@ -9,13 +9,13 @@ import {
   type FileImage,
   InvalidDatabaseError,
 } from "../../src/io/bbolt/index.ts";
-import { MemoryDisk, MemoryFile } from "./memory-disk.ts";
+import { ManualDisk } from "../manual-disk.ts";
 import { type Model, readModel } from "./model.ts";
 
 const path = "db";
 const pageBytes = 1024;
 
-const open = (disk: MemoryDisk): Database =>
+const open = (disk: ManualDisk): Database =>
   Database.open({ disk, path, sumsPath: "db.sum", pageBytes, cacheBytesMax: 0 });
 
 function batchOf(random: RandomSource): Batch {
@@ -28,8 +28,8 @@ function batchOf(random: RandomSource): Batch {
   return batch;
 }
 
-function written(random: RandomSource): MemoryDisk {
-  const disk = new MemoryDisk();
+function written(random: RandomSource): ManualDisk {
+  const disk = new ManualDisk();
   const database = open(disk);
   for (let round = 0; round < 6; round++) database.commitNow(batchOf(random));
   database.close();
@@ -49,8 +49,8 @@ function restOf(image: FileImage, random: RandomSource): Buffer {
 
 /** What a copy holds, read without sums, as whoever gets it would. */
 function modelOfCopy(bytes: Buffer): Model {
-  const disk = new MemoryDisk();
-  disk.files.set(path, MemoryFile.of(bytes));
+  const disk = new ManualDisk();
+  disk.setContent(path, bytes);
   const database = Database.open({ disk, path });
   assert.deepEqual(database.check(), []);
   return readModel(database.view);
@@ -66,14 +66,13 @@ test("of a thousand single faults in the file none gets into a copy: it is found
   database.close();
   const counts = { found: 0, harmless: 0 };
   for (let round = 0; round < 1000; round++) {
-    const disk = new MemoryDisk();
-    for (const [name, file] of sound.files) disk.files.set(name, file.clone());
-    const { bytes } = disk.files.get(path)!;
+    const disk = sound.clone();
+    const file = disk.contentOf(path);
     // A damaged meta page leaves the state before, which the log brings up to date again.
     const anywhere = (): number => 2 * pageBytes + random.below(size - 2 * pageBytes);
     const [from, to] = [anywhere() & ~511, anywhere() & ~511];
-    if (round % 3 > 0) bytes[anywhere()]! ^= 1 << random.below(8);
-    else bytes.copyWithin(to, from, from + 512);
+    if (round % 3 > 0) disk.flipBits(path, anywhere(), 1 << random.below(8));
+    else file.write(file.slice(from, 512), to);
     try {
       using reader = open(disk).beginRead();
       const copy = restOf(reader.image(), random);

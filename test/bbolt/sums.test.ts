@@ -9,7 +9,9 @@ import {
   Database,
   InvalidDatabaseError,
 } from "../../src/io/bbolt/index.ts";
-import { MemoryDisk, type MemoryFile } from "./memory-disk.ts";
+import { type Disk, readWholeFile, writeWholeFile } from "../../src/io/host/index.ts";
+import { diskHost } from "../../sim/disk/disk-host.ts";
+import { ManualDisk } from "../manual-disk.ts";
 import { type Model, readModel } from "./model.ts";
 
 const path = "db";
@@ -17,7 +19,7 @@ const sumsPath = "db.sum";
 const pageBytes = 1024;
 const sectorBytes = 512;
 
-function open(disk: MemoryDisk): Database {
+function open(disk: Disk): Database {
   return Database.open({ disk, path, sumsPath, pageBytes, cacheBytesMax: 0 });
 }
 
@@ -31,22 +33,16 @@ function batchOf(random: RandomSource, keys: number): Batch {
   return batch;
 }
 
-function written(random: RandomSource): MemoryDisk {
-  const disk = new MemoryDisk();
+function written(random: RandomSource): ManualDisk {
+  const disk = new ManualDisk();
   const database = open(disk);
   for (let round = 0; round < 4; round++) database.commitNow(batchOf(random, 300));
   database.close();
   return disk;
 }
 
-function copied(disk: MemoryDisk): MemoryDisk {
-  const copy = new MemoryDisk();
-  for (const [name, file] of disk.files) copy.files.set(name, file.clone());
-  return copy;
-}
-
 /** What reading everything gives: the model, or the refusal. */
-function readAll(disk: MemoryDisk): Model | Error {
+function readAll(disk: Disk): Model | Error {
   try {
     const database = open(disk);
     try {
@@ -60,16 +56,19 @@ function readAll(disk: MemoryDisk): Model | Error {
   }
 }
 
-function damage(random: RandomSource, bytes: Uint8Array, size: number): void {
+function damage(random: RandomSource, disk: ManualDisk, size: number): void {
+  const file = disk.contentOf(path);
   const kind = random.below(5);
   const at = random.below(size);
   const page = at - (at % pageBytes);
   const from = random.below(size / pageBytes) * pageBytes;
-  if (kind <= 1) bytes[at]! ^= 1 << random.below(8);
-  else if (kind === 2) bytes.fill(0, page, page + sectorBytes);
-  else if (kind === 3) bytes.copyWithin(page, from, from + pageBytes);
-  else bytes.copyWithin(page + sectorBytes, from + sectorBytes, from + pageBytes);
+  if (kind <= 1) disk.flipBits(path, at, 1 << random.below(8));
+  else if (kind === 2) file.write(new Uint8Array(sectorBytes), page);
+  else if (kind === 3) file.write(file.slice(from, pageBytes), page);
+  else file.write(file.slice(from + sectorBytes, pageBytes - sectorBytes), page + sectorBytes);
 }
+
+const metaPagesOf = (disk: ManualDisk): Uint8Array => disk.contentOf(path).slice(0, 2 * pageBytes);
 
 test("of a thousand single faults in the file none changes what is read: it is found or harmless", () => {
   const seed = Number(process.env["SEED"] ?? 11);
@@ -77,16 +76,15 @@ test("of a thousand single faults in the file none changes what is read: it is f
   const sound = written(random);
   const expected = readAll(sound);
   assert.ok(!(expected instanceof Error));
+  const database = open(sound);
+  const { size } = database;
+  database.close();
   let found = 0;
   for (let round = 0; round < 1000; round++) {
-    const disk = copied(sound);
-    const file = disk.files.get(path)!;
-    // Beyond the pages of the tree lies only the room the file has grown by.
-    damage(random, file.bytes, Math.min(file.size, file.bytes.length));
-    // A damaged meta page leaves the state before, which the log brings up to date again.
-    const isMeta = !Buffer.from(file.bytes.subarray(0, 2 * pageBytes)).equals(
-      sound.files.get(path)!.bytes.subarray(0, 2 * pageBytes),
-    );
+    const disk = sound.clone();
+    damage(random, disk, size);
+    // A damaged meta page leaves the previous state, which the log brings up to date again.
+    const isMeta = !isDeepStrictEqual(metaPagesOf(disk), metaPagesOf(sound));
     const read = readAll(disk);
     if (read instanceof Error) found++;
     else if (!isMeta) assert.deepEqual(read, expected, `seed ${seed}, round ${round}`);
@@ -100,11 +98,11 @@ test("a damaged, cut or missing sidecar is not believed, and no sound page is re
   const sound = written(random);
   const expected = readAll(sound);
   for (let round = 0; round < 300; round++) {
-    const disk = copied(sound);
-    const file = disk.files.get(sumsPath)!;
-    if (round === 0) disk.files.delete(sumsPath);
-    else if (round % 3 === 0) file.apply({ kind: "truncate", size: random.below(file.size) });
-    else file.bytes[random.below(file.size)]! ^= 1 << random.below(8);
+    const disk = sound.clone();
+    const file = disk.contentOf(sumsPath);
+    if (round === 0) disk.unlink(sumsPath);
+    else if (round % 3 === 0) file.truncate(random.below(file.size));
+    else disk.flipBits(sumsPath, random.below(file.size), 1 << random.below(8));
     assert.deepEqual(readAll(disk), expected, `seed ${seed}, round ${round}`);
   }
 });
@@ -132,12 +130,12 @@ test("an older copy of the file that was put back is believed, and goes on", () 
   const random = seededRandom(seed);
   for (let round = 0; round < 20; round++) {
     const disk = written(random);
-    const older = disk.files.get(path)!.clone();
+    const older = disk.contentOf(path).clone();
     const expected = readAll(disk);
     const database = open(disk);
     for (let commit = 0; commit <= round % 4; commit++) database.commitNow(batchOf(random, 200));
     database.close();
-    disk.files.set(path, older);
+    disk.setContent(path, older);
     assert.deepEqual(readAll(disk), expected, `seed ${seed}, round ${round}`);
     const again = open(disk);
     again.commitNow(batchOf(random, 100));
@@ -152,18 +150,13 @@ test("a power cut at any moment of a commit leaves sums that fit the state found
   const random = seededRandom(seed);
   let old = 0;
   for (let round = 0; round < 150; round++) {
-    const disk = written(random);
-    const before = readAll(disk);
-    const database = open(disk);
-    const bases = new Map<string, MemoryFile>();
-    for (const [name, file] of disk.files) {
-      bases.set(name, file.clone());
-      file.effects = [];
-    }
-    const model = commitInPart(disk, database, random);
-    const crashed = new MemoryDisk();
-    for (const [name, base] of bases) crashed.files.set(name, cut(random, disk, name, base));
-    const found = readAll(crashed);
+    const start = written(random);
+    const before = readAll(start);
+    const batch = batchOf(random, 40);
+    const found = readAll(crashDuringCommit(start, batch, random));
+    const whole = open(start);
+    whole.commitNow(batch);
+    const model = readModel(whole.view);
     if (found instanceof Error) assert.fail(`seed ${seed}, round ${round}: ${found.message}`);
     const isOld = isDeepStrictEqual(found, before);
     if (isOld) old++;
@@ -172,40 +165,15 @@ test("a power cut at any moment of a commit leaves sums that fit the state found
   assert.ok(old > 20 && old < 130, `${old} of 150 were cut before the commit counted`);
 });
 
-/** Takes some steps of a commit; returns the state it leads to. */
-function commitInPart(disk: MemoryDisk, database: Database, random: RandomSource): Model {
-  const batch = batchOf(random, 40);
-  const whole = copied(disk);
-  const other = open(whole);
-  other.commitNow(batch);
-  const model = readModel(other.view);
-  other.close();
-  let isDone = false;
-  database.startCommit(batch, {}, () => {
-    isDone = true;
-  });
+/** Starts the commit on a copy of `start`, cuts the power after some steps, and returns what is left. */
+function crashDuringCommit(start: ManualDisk, batch: Batch, random: RandomSource): Disk {
+  const host = diskHost();
+  const { disk } = host;
+  for (const name of [path, sumsPath]) writeWholeFile(disk, name, readWholeFile(start, name));
+  disk.settleEverything();
+  const database = open(disk);
+  database.startCommit(batch, {}, () => {});
   while (database.step(8)) {}
-  for (let left = random.below(5); left > 0 && !isDone; left--) disk.settle();
-  return model;
-}
-
-/** What a disk may hold of a file: all that a sync covers, and some sectors of what follows. */
-function cut(random: RandomSource, disk: MemoryDisk, name: string, base: MemoryFile): MemoryFile {
-  const { effects = [] } = disk.files.get(name)!;
-  const syncs = effects.flatMap(({ kind }, at) => (kind === "sync" ? [at] : []));
-  // The last sync may not have ended: what only it covers may be lost in part too.
-  const isEnded = disk.files.get(name)!.waiting.length === 0;
-  const sure = syncs.at(isEnded ? -1 : -2) ?? -1;
-  for (const [at, effect] of effects.entries()) {
-    if (effect.kind === "sync") continue;
-    if (at < sure || effect.kind === "truncate") base.apply(effect);
-    else {
-      for (let from = 0; from < effect.bytes.length; from += sectorBytes) {
-        if (random.below(2) === 0) continue;
-        const bytes = effect.bytes.subarray(from, from + sectorBytes);
-        base.apply({ kind: "write", position: effect.position + from, bytes });
-      }
-    }
-  }
-  return base;
+  for (let left = random.below(8); left > 0; left--) host.step();
+  return disk.crash(random);
 }

@@ -18,7 +18,7 @@ import {
 import { RecordFile } from "../../src/server/healing/records.ts";
 import { keptPaths, setAside } from "../../src/server/healing/set-aside.ts";
 import { DamageError } from "../../src/server/member/index.ts";
-import { MemoryDisk } from "../../src/testing/memory-disk.ts";
+import { MemoryDisk } from "../../src/io/memory-disk/index.ts";
 
 const rosterOf = (size: number): Roster => ({
   id: 1n,
@@ -33,7 +33,7 @@ const rosterOf = (size: number): Roster => ({
 });
 
 function optionsOf(size = 3): HealingOptions & { disk: MemoryDisk } {
-  const disk = new MemoryDisk();
+  const disk = new MemoryDisk({ defer: (fn) => setImmediate(fn) });
   const options = {
     ...nodeHost,
     disk,
@@ -148,14 +148,14 @@ test("a roster without log and database does not make a new member look damaged"
 
 test("damaged files are kept only where the disk has room for their replacement", () => {
   const [spacious, tight] = [optionsOf(), optionsOf()];
-  tight.disk.free = 100 * 2 ** 20;
+  tight.disk.freeBytes = () => 100 * 2 ** 20;
   for (const options of [spacious, tight]) setAside(options, "database");
   assert.deepEqual([spacious, tight].map(keptPaths), [["/data/member/snap.damaged"], []]);
 });
 
 test("files that only differ from the peers' are kept on any disk", () => {
   const options = optionsOf();
-  options.disk.free = 100 * 2 ** 20;
+  options.disk.freeBytes = () => 100 * 2 ** 20;
   setAside(options, "content");
   assert.deepEqual(keptPaths(options), ["/data/member/snap.damaged"]);
 });

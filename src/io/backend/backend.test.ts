@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom } from "../../base/index.ts";
 import {
   type Backend,
@@ -10,13 +10,12 @@ import {
   RecordRun,
 } from "../../core/mvcc/index.ts";
 import { Database } from "../bbolt/index.ts";
-import { DiskError } from "../host/index.ts";
 import { FileBackend } from "./backend.ts";
 
 const path = "db";
 const noBytes = new Uint8Array(0);
 
-function open(disk: MemoryDisk, wake = (): void => {}): FileBackend {
+function open(disk: ManualDisk, wake = (): void => {}): FileBackend {
   return FileBackend.open({
     disk,
     path,
@@ -30,11 +29,11 @@ function open(disk: MemoryDisk, wake = (): void => {}): FileBackend {
 }
 
 /** Works until nothing is left to do. */
-function settle(disk: MemoryDisk, backend: FileBackend, nowMs: number): void {
+function settle(disk: ManualDisk, backend: FileBackend, nowMs: number): void {
   while (backend.maybeCommit(nowMs) || disk.settle());
 }
 
-function commitNow(disk: MemoryDisk, backend: FileBackend, nowMs = 0): void {
+function commitNow(disk: ManualDisk, backend: FileBackend, nowMs = 0): void {
   let isDone = false;
   backend.commit((error) => {
     assert.equal(error, undefined);
@@ -141,7 +140,7 @@ function compare(random: RandomSource, file: Backend, memory: Backend, written: 
 test("whatever is written is read at once, before, during and after its commit", () => {
   const seed = Number(process.env["SEED"] ?? 31);
   const random = seededRandom(seed);
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   let file = open(disk);
   const memory = new MemoryBackend();
   const written: Written[] = [];
@@ -168,7 +167,7 @@ test("whatever is written is read at once, before, during and after its commit",
 });
 
 test("the ten buckets are there from the first commit on", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const backend = open(disk);
   commitNow(disk, backend);
   backend.close();
@@ -176,7 +175,7 @@ test("the ten buckets are there from the first commit on", () => {
 });
 
 test("a commit begins after the interval, or at the limit of operations, not before", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const backend = open(disk);
   settle(disk, backend, 1000);
   settle(disk, backend, 1100);
@@ -194,13 +193,13 @@ test("a commit begins after the interval, or at the limit of operations, not bef
 });
 
 test("the consistent index is in the same commit as what it describes, at every power cut", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const backend = open(disk);
   let index = 0;
   const indexKey = bytesFromLatin1("consistent_index");
   backend.setBeforeCommit(() => backend.put("meta", indexKey, Buffer.from(`${index}`)));
   let nowMs = 0;
-  const file = disk.files.get(path)!;
+  const file = disk.contentOf(path);
   let states = 0;
   for (let turn = 0; turn < 400; turn++) {
     index++;
@@ -208,8 +207,8 @@ test("the consistent index is in the same commit as what it describes, at every 
     backend.records.append(index + 1, 0, false, Buffer.alloc(500), 0, 500);
     backend.maybeCommit((nowMs += 9));
     if (turn % 3 === 0) disk.settle();
-    const after = new MemoryDisk();
-    after.files.set(path, file.clone());
+    const after = new ManualDisk();
+    after.setContent(path, file);
     const { view } = Database.open({ disk: after, path });
     const lease = view.bucket("lease");
     const stored = lease && view.get(view.bucket("meta")!, indexKey)?.toString();
@@ -223,12 +222,11 @@ test("the consistent index is in the same commit as what it describes, at every 
   assert.ok(states > 300);
 });
 
-test("a full disk keeps everything readable, and the commit succeeds when there is room again", () => {
-  const disk = new MemoryDisk();
+test("a full disk keeps everything readable, and the commit succeeds when there is space again", () => {
+  const disk = new ManualDisk();
   const backend = open(disk);
   commitNow(disk, backend);
-  const file = disk.files.get(path)!;
-  file.refuse = () => "ENOSPC";
+  disk.failEvery("write", "ENOSPC");
   backend.put("meta", bytesFromLatin1("k"), bytesFromLatin1("v"));
   let outcome: Error | undefined | "waiting" = "waiting";
   backend.commit((error) => (outcome = error));
@@ -237,7 +235,7 @@ test("a full disk keeps everything readable, and the commit succeeds when there 
   assert.deepEqual(Buffer.from(backend.get("meta", bytesFromLatin1("k"))!).toString(), "v");
   settle(disk, backend, 400);
   assert.equal(outcome, "waiting");
-  file.refuse = undefined;
+  disk.fault = undefined;
   settle(disk, backend, 1300);
   assert.equal(outcome, undefined);
   assert.equal(backend.fullError, undefined);
@@ -245,11 +243,11 @@ test("a full disk keeps everything readable, and the commit succeeds when there 
 });
 
 test("a failed sync stops the member", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   let failure: Error | undefined;
   const onFailure = (error: Error): void => void (failure = error);
   const backend = FileBackend.open({ disk, path, onFailure });
-  disk.files.get(path)!.syncError = new DiskError("sync", path, "EIO");
+  disk.failEvery("sync", "EIO");
   let answers: Error | undefined;
   backend.commit((error) => (answers = error));
   settle(disk, backend, 0);
@@ -259,7 +257,7 @@ test("a failed sync stops the member", () => {
 });
 
 test("a snapshot is the file as it was, whatever is written while it is read", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const backend = open(disk);
   const value = Buffer.alloc(700, 1);
   for (let main = 2; main < 900; main++) backend.records.append(main, 0, false, value, 0, 700);
@@ -267,9 +265,9 @@ test("a snapshot is the file as it was, whatever is written while it is read", (
   backend.snapshot((made) => (snapshot = made));
   while (snapshot === undefined) settle(disk, backend, 0);
   if (snapshot instanceof Error) throw snapshot;
-  const copy = new MemoryDisk().open("copy", { create: true });
+  const copy = new ManualDisk().open("copy", { create: true });
   const chunk = Buffer.alloc(32 * 1024);
-  const restored = new MemoryDisk();
+  const restored = new ManualDisk();
   const target = restored.open(path, { create: true });
   let main = 900;
   for (let at = 0; snapshot.remaining > 0;) {
@@ -291,7 +289,7 @@ test("a snapshot is the file as it was, whatever is written while it is read", (
 });
 
 test("stopping commits what was written", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const backend = open(disk);
   backend.put("cluster", bytesFromLatin1("clusterVersion"), bytesFromLatin1("3.7.0"));
   let isStopped = false;
@@ -304,7 +302,7 @@ test("stopping commits what was written", () => {
 });
 
 test("while it is held no batch is closed, and what was asked for waits", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const backend = open(disk);
   const [first, half] = [bytesFromLatin1("first"), bytesFromLatin1("half")];
   const answers: string[] = [];
@@ -329,7 +327,7 @@ test("while it is held no batch is closed, and what was asked for waits", () => 
 });
 
 test("stopping while it is held leaves out what was written since the last commit", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const backend = open(disk);
   backend.put("lease", bytesFromLatin1("whole"), noBytes);
   commitNow(disk, backend);
@@ -342,7 +340,7 @@ test("stopping while it is held leaves out what was written since the last commi
 });
 
 test("closing fails the running commit, those that wait, and later ones", () => {
-  const backend = open(new MemoryDisk());
+  const backend = open(new ManualDisk());
   const answers: unknown[] = [];
   const commit = (): void => backend.commit((error) => answers.push(error?.message));
   commit();
@@ -357,7 +355,7 @@ test("closing fails the running commit, those that wait, and later ones", () => 
 });
 
 test("a commit keeps up with a megabyte of writes in every turn", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const backend = FileBackend.open({ disk, path, onFailure: assert.ifError });
   const value = new Uint8Array(100_000);
   for (let turn = 1; turn <= 100; turn++) {

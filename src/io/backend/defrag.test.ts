@@ -1,27 +1,27 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import { seededRandom } from "../../base/index.ts";
 import { Database } from "../bbolt/index.ts";
 import { FileBackend } from "./backend.ts";
 
 const path = "db";
 
-function open(disk: MemoryDisk): FileBackend {
+function open(disk: ManualDisk): FileBackend {
   const onFailure = (error: Error): void => {
     throw error;
   };
   return FileBackend.open({ disk, path, onFailure, stepPages: 8 });
 }
 
-function work(disk: MemoryDisk, backend: FileBackend, isDone: () => boolean, nowMs = 0): void {
+function work(disk: ManualDisk, backend: FileBackend, isDone: () => boolean, nowMs = 0): void {
   while (!isDone()) {
     backend.maybeCommit(nowMs);
     disk.settle();
   }
 }
 
-function commit(disk: MemoryDisk, backend: FileBackend): void {
+function commit(disk: ManualDisk, backend: FileBackend): void {
   let isDone = false;
   backend.commit(() => (isDone = true));
   work(disk, backend, () => isDone);
@@ -30,7 +30,7 @@ function commit(disk: MemoryDisk, backend: FileBackend): void {
 const value = (main: number): Buffer => Buffer.alloc(100 + (main % 400), main);
 
 /** Writes many revisions and removes all but `keptShare` of them, as a compaction would. */
-function aged(disk: MemoryDisk, keptShare: number): { backend: FileBackend; kept: number[] } {
+function aged(disk: ManualDisk, keptShare: number): { backend: FileBackend; kept: number[] } {
   const random = seededRandom(3);
   const backend = open(disk);
   for (let main = 2; main < 20_000; main++) {
@@ -60,7 +60,7 @@ function recordsOf(backend: FileBackend): number[] {
 
 for (const keptShare of [0.02, 0.3, 0.7, 1]) {
   test(`defragmenting a file of which ${keptShare * 100} % is alive leaves little else`, () => {
-    const disk = new MemoryDisk();
+    const disk = new ManualDisk();
     const { backend, kept } = aged(disk, keptShare);
     const before = backend.sizeBytes();
     let isDone = false;
@@ -75,7 +75,7 @@ for (const keptShare of [0.02, 0.3, 0.7, 1]) {
     for (const main of kept) live += value(main).length + 33;
     const most = live * 1.15 + 60 * 4096;
     assert.ok(backend.sizeBytes() <= most, `${before} to ${backend.sizeBytes()}, most ${most}`);
-    assert.ok(disk.files.get(path)!.size <= most);
+    assert.ok(disk.contentOf(path).size <= most);
     backend.close();
     assert.deepEqual(Database.open({ disk, path }).check(), []);
   });
@@ -83,7 +83,7 @@ for (const keptShare of [0.02, 0.3, 0.7, 1]) {
 
 for (const written of [2, 5, 9]) {
   test(`a file of some pages becomes as short as etcd makes it, ${written} values after a commit`, () => {
-    const disk = new MemoryDisk();
+    const disk = new ManualDisk();
     const backend = open(disk);
     commit(disk, backend);
     for (let main = 2; main < 12; main++) {
@@ -103,15 +103,15 @@ for (const written of [2, 5, 9]) {
 }
 
 test("reads and writes go on during a defragmentation, and a crash at any moment loses nothing", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const { backend, kept } = aged(disk, 0.25);
   let isDone = false;
   backend.defragment(() => (isDone = true));
   let main = 20_000;
   let turns = 0;
   const committed = (): number[] => {
-    const crashed = new MemoryDisk();
-    crashed.files.set(path, disk.files.get(path)!.clone());
+    const crashed = new ManualDisk();
+    crashed.setContent(path, disk.contentOf(path));
     const database = Database.open({ disk: crashed, path });
     assert.deepEqual(database.check(), []);
     const found: number[] = [];
@@ -141,7 +141,7 @@ test("reads and writes go on during a defragmentation, and a crash at any moment
 });
 
 test("a defragmentation beside a pinned snapshot ends, and the snapshot stays whole", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const { backend, kept } = aged(disk, 0.3);
   let image: Uint8Array | undefined;
   backend.snapshot((snapshot) => {
@@ -157,7 +157,7 @@ test("a defragmentation beside a pinned snapshot ends, and the snapshot stays wh
   });
   work(disk, backend, () => backend.isDefragmenting);
   return Promise.resolve().then(() => {
-    const copy = new MemoryDisk();
+    const copy = new ManualDisk();
     copy.open(path, { create: true }).write(image!, 0);
     const found = open(copy);
     assert.deepEqual(found.check(), []);
@@ -168,7 +168,7 @@ test("a defragmentation beside a pinned snapshot ends, and the snapshot stays wh
 });
 
 test("a second call for a defragmentation ends with the first", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const { backend } = aged(disk, 0.5);
   const answers: string[] = [];
   backend.defragment(() => answers.push("first"));

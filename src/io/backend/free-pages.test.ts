@@ -1,7 +1,7 @@
 // Commits right after a start, while the walk that finds the free pages is still under way.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import type { BackendOptions } from "./backend-options.ts";
 import { FileBackend } from "./backend.ts";
 
@@ -10,7 +10,7 @@ const records = 3000;
 
 /** A reopened file of 30 MB. The older half of its records is deleted. */
 function reopened(options: Partial<BackendOptions> = {}) {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const common = { disk, path: "db", sumsPath: "sums", stepPages: 2, onFailure: assert.ifError };
   let backend = FileBackend.open(common);
   let [main, nowMs] = [0, 0];

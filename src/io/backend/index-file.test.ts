@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import { seededRandom } from "../../base/index.ts";
 import { imageBlockBytes } from "../../core/mvcc/index.ts";
 import { IndexFile } from "./index-file.ts";
 
-const path = "member/db.index";
+const path = "db.index";
 const revision = 2 ** 40 + 5;
 
-function written(blocks: number): MemoryDisk {
-  const disk = new MemoryDisk();
+function written(blocks: number): ManualDisk {
+  const disk = new ManualDisk();
   const writer = new IndexFile(disk, path).begin()!;
   for (let at = 0; at < blocks; at++) writer.append(new Uint8Array(imageBlockBytes).fill(at + 1));
   assert.ok(writer.finish(revision, -1));
@@ -26,14 +26,14 @@ test("what was written is read, and only under its name", () => {
   const disk = written(1);
   disk.rename(path, `${path}.tmp`);
   assert.equal(new IndexFile(disk, path).load(), undefined);
-  assert.equal(new IndexFile(new MemoryDisk(), path).load(), undefined);
+  assert.equal(new IndexFile(new ManualDisk(), path).load(), undefined);
 });
 
 test("a file with any single fault is none", () => {
   const seed = 77;
   const random = seededRandom(seed);
   const sound = written(2);
-  const size = sound.files.get(path)!.size;
+  const size = sound.contentOf(path).size;
   for (let round = 0; round < 60; round++) {
     const disk = written(2);
     const file = disk.open(path);

@@ -1,14 +1,14 @@
 // Long work on a database whose pages the system has dropped from its cache.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import type { DiskFile, OpenOptions } from "../host/index.ts";
 import { FileBackend } from "./backend.ts";
 
 const pageBytes = 4096;
 
 /** Counts the pages that `readInto` has to wait for. */
-class ColdDisk extends MemoryDisk {
+class ColdDisk extends ManualDisk {
   readonly #loaded = new Set<number>();
   readonly #prefetches: (() => void)[] = [];
   coldPages = 0;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seedOf } from "../../../test/seed.ts";
-import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import { bytesFromLatin1, seededRandom, zeroId } from "../../base/index.ts";
 import { ByteWriter, Store } from "../../core/mvcc/index.ts";
 import { makeRangeRequest } from "../../core/proto/index.ts";
@@ -19,7 +19,7 @@ function bodyOf(store: Store, key: string, rangeEnd: string, limit = 0): Buffer 
 
 /** A store over a file with few cached pages; some of it committed, the last writes not. */
 function filled(seed: number, largest: number): { store: Store; keys: string[] } {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const backend = FileBackend.open({
     disk,
     path: "db",

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import { seededRandom } from "../../base/index.ts";
 import type { RecordCursor } from "../../core/mvcc/index.ts";
 import { FileBackend } from "./backend.ts";
 
 test("records of several pages stay intact while the cache and the batches reuse their memory", () => {
-  const [disk, random] = [new MemoryDisk(), seededRandom(1)];
+  const [disk, random] = [new ManualDisk(), seededRandom(1)];
   const options = { disk, path: "db", sumsPath: "sums", cacheBytesMax: 1 << 20, stepPages: 8 };
   const backend = FileBackend.open({ ...options, onFailure: assert.ifError });
   const live = new Map<number, Buffer>();

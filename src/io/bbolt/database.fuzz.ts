@@ -1,5 +1,5 @@
 // Fuzzes a small database with random damage. Every reader must return data or a typed bbolt error.
-import { MemoryDisk, MemoryFile } from "../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import { readModel } from "../../../test/bbolt/model.ts";
 import { assert, type RandomSource, seededRandom } from "../../base/index.ts";
 import { Batch, CorruptFileError, Database, InvalidDatabaseError, type View } from "./index.ts";
@@ -11,7 +11,7 @@ const elementsMax = 20_000;
 let sound: Uint8Array | undefined;
 
 function soundFile(): Uint8Array {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const database = Database.open({ disk, path, pageBytes });
   const batch = new Batch();
   for (const name of ["key", "meta"]) batch.createBucket(name);
@@ -24,7 +24,7 @@ function soundFile(): Uint8Array {
   const size = Math.min(database.size, 16 * pageBytes);
   database.close();
   const bytes = new Uint8Array(size);
-  disk.files.get(path)!.read(bytes, 0, size, 0);
+  disk.contentOf(path).read(bytes, 0, size, 0);
   return bytes;
 }
 
@@ -66,8 +66,8 @@ export function fuzzDatabase(seed: number): string {
   const random = seededRandom(seed);
   const bytes = Uint8Array.from(sound);
   damage(random, bytes);
-  const disk = new MemoryDisk();
-  disk.files.set(path, MemoryFile.of(bytes));
+  const disk = new ManualDisk();
+  disk.setContent(path, bytes);
   let end = "read";
   const attempt = (use: () => void): void => {
     try {

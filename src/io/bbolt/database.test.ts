@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
-import { DiskError } from "../host/index.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import { Batch } from "./batch.ts";
 import { Database } from "./database.ts";
 import { CorruptFileError, InvalidDatabaseError } from "./errors.ts";
@@ -9,7 +8,7 @@ import { CorruptFileError, InvalidDatabaseError } from "./errors.ts";
 const path = "db";
 const key = (number: number): Buffer => Buffer.from(`key-${`${number}`.padStart(6, "0")}`);
 
-function filled(disk: MemoryDisk, keys: number): Database {
+function filled(disk: ManualDisk, keys: number): Database {
   const database = Database.open({ disk, path, cacheBytesMax: 0 });
   const batch = new Batch();
   batch.createBucket("key");
@@ -19,22 +18,22 @@ function filled(disk: MemoryDisk, keys: number): Database {
   return database;
 }
 
-function finish(disk: MemoryDisk, database: Database, isDone: () => boolean): void {
+function finish(disk: ManualDisk, database: Database, isDone: () => boolean): void {
   while (!isDone()) while (database.step(4) || disk.settle());
 }
 
 test("a new file has bbolt's four pages", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   Database.open({ disk, path }).close();
-  assert.equal(disk.files.get(path)!.size, 4 * 4096);
-  assert.deepEqual(disk.readdir(), [path]);
+  assert.equal(disk.contentOf(path).size, 4 * 4096);
+  assert.deepEqual(disk.readdir("/"), [path]);
   const { meta } = Database.open({ disk, path });
   const expected = { pageBytes: 4096, root: 3, sequence: 0, freelist: 2, highWater: 4, txid: 1 };
   assert.deepEqual(meta, expected);
 });
 
 test("readers go on during a commit and see the old state until it is durable", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const database = filled(disk, 3000);
   const batch = new Batch();
   for (let number = 0; number < 3000; number += 2)
@@ -60,7 +59,7 @@ test("readers go on during a commit and see the old state until it is durable", 
 });
 
 test("a cursor goes either way and finds the place of a key that is not there", () => {
-  const database = filled(new MemoryDisk(), 2000);
+  const database = filled(new ManualDisk(), 2000);
   const cursor = database.view.cursor(database.view.bucket("key")!);
   assert.ok(cursor.seek(Buffer.from("key-000999x")));
   assert.equal(cursor.key.toString(), "key-001000");
@@ -77,7 +76,7 @@ test("a cursor goes either way and finds the place of a key that is not there", 
 });
 
 test("long pages that a walk meets are kept: the next walk reads nothing", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   let database = Database.open({ disk, path });
   const batch = new Batch();
   batch.createBucket("key");
@@ -86,7 +85,7 @@ test("long pages that a walk meets are kept: the next walk reads nothing", () =>
   database.commitNow(batch);
   database.close();
   database = Database.open({ disk, path });
-  const file = disk.files.get(path)!;
+  const file = disk.contentOf(path);
   let reads = 0;
   const read = file.read.bind(file);
   file.read = (...args) => {
@@ -111,13 +110,13 @@ test("long pages that a walk meets are kept: the next walk reads nothing", () =>
 });
 
 test("a full disk fails the commit, changes nothing, and the batch can be committed later", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const database = filled(disk, 500);
   const { sizeInUse } = database;
-  const file = disk.files.get(path)!;
   const batch = new Batch();
   for (let number = 0; number < 2000; number++) batch.put("key", key(number), Buffer.alloc(900));
-  file.refuse = (position) => (position > 2_000_000 ? "ENOSPC" : undefined);
+  disk.fault = (operation, _path, extent) =>
+    operation === "write" && extent!.position > 2_000_000 ? { code: "ENOSPC" } : undefined;
   const outcomes: (string | undefined)[] = [];
   const done = (error: Error | undefined): void => void outcomes.push(error?.message);
   database.startCommit(batch, {}, done);
@@ -126,7 +125,7 @@ test("a full disk fails the commit, changes nothing, and the batch can be commit
   assert.equal(database.stage, "idle");
   assert.ok(database.sizeInUse <= sizeInUse, "only pages that nobody needed have become free");
   assert.deepEqual(database.check(), []);
-  file.refuse = undefined;
+  disk.fault = undefined;
   database.startCommit(batch, {}, done);
   finish(disk, database, () => outcomes.length === 2);
   assert.deepEqual(database.check(), []);
@@ -135,12 +134,11 @@ test("a full disk fails the commit, changes nothing, and the batch can be commit
 });
 
 test("after a failed sync nothing more is written", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const database = filled(disk, 10);
   const batch = new Batch();
   batch.put("key", key(1), Buffer.from("x"));
-  const file = disk.files.get(path)!;
-  file.syncError = new DiskError("sync", path, "EIO");
+  disk.failEvery("sync", "EIO");
   let outcome: Error | undefined;
   database.startCommit(batch, {}, (error) => (outcome = error));
   finish(disk, database, () => outcome !== undefined);
@@ -150,7 +148,7 @@ test("after a failed sync nothing more is written", () => {
 });
 
 test("the image of a pinned transaction is a sound file, whatever is committed meanwhile", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const database = filled(disk, 4000);
   const reader = database.beginRead();
   const image = reader.image();
@@ -166,7 +164,7 @@ test("the image of a pinned transaction is a sound file, whatever is committed m
     database.commitNow(batch);
   }
   reader.close();
-  const other = new MemoryDisk();
+  const other = new ManualDisk();
   const file = other.open(path, { create: true });
   file.write(copy, 0);
   const restored = Database.open({ disk: other, path });
@@ -181,7 +179,7 @@ test("the image of a pinned transaction is a sound file, whatever is committed m
 });
 
 test("pages under a long reader are not used again, and are when it ends", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const database = filled(disk, 2000);
   const rewrite = (): void => {
     const batch = new Batch();
@@ -202,12 +200,11 @@ test("pages under a long reader are not used again, and are when it ends", () =>
 });
 
 test("a file without a valid meta page is refused with bbolt's words", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   Database.open({ disk, path }).close();
-  const file = disk.files.get(path)!;
-  file.bytes[4096 + 20] = 9;
+  disk.contentOf(path).write(Uint8Array.of(9), 4096 + 20);
   assert.equal(Database.open({ disk, path, isLocked: true }).meta.txid, 0);
-  file.bytes[60]! ^= 1;
+  disk.flipBits(path, 60, 1);
   assert.throws(
     () => Database.open({ disk, path }),
     new InvalidDatabaseError(path, "checksum error"),
@@ -215,14 +212,14 @@ test("a file without a valid meta page is refused with bbolt's words", () => {
 });
 
 test("a file shorter than its meta says is refused", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   filled(disk, 5000).close();
   disk.open(path).truncate(40_000);
   assert.throws(() => Database.open({ disk, path }), CorruptFileError);
 });
 
 test("only one process writes a file", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const database = Database.open({ disk, path });
   assert.throws(() => Database.open({ disk, path }), /flock db/);
   database.close();
@@ -230,7 +227,7 @@ test("only one process writes a file", () => {
 });
 
 test("a file that only grows is changed without reading its pages, and stays sound", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   filled(disk, 4000).close();
   const database = Database.open({ disk, path, onlyGrows: true, cacheBytesMax: 0 });
   const { highWater } = database.meta;

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../test/manual-disk.ts";
 import { readWholeFile, writeWholeFile } from "../host/index.ts";
 import { createDatabaseFile } from "./open.ts";
 
 test("a database that another program has created meanwhile is not replaced", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   writeWholeFile(disk, "db", Buffer.from("theirs"));
   createDatabaseFile(disk, "db", 4096, undefined);
   assert.equal(Buffer.from(readWholeFile(disk, "db")).toString(), "theirs");

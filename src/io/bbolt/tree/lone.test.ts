@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryDisk } from "../../../../test/bbolt/memory-disk.ts";
+import { ManualDisk } from "../../../../test/manual-disk.ts";
 import { Batch } from "../batch.ts";
 import type { CommitOptions } from "../commit.ts";
 import { Database } from "../database.ts";
@@ -11,27 +11,28 @@ const MiB = 1024 * 1024;
 const key = (number: number): Buffer => Buffer.from(`key-${`${number}`.padStart(6, "0")}`);
 
 interface Traffic {
-  readonly disk: MemoryDisk;
+  readonly disk: ManualDisk;
   readonly database: Database;
   read: number;
   written: number;
 }
 
 /** The cache is too small for large pages, so every access to one reads the file. */
-function open(disk: MemoryDisk): Traffic {
+function open(disk: ManualDisk): Traffic {
   const sumsPath = "sums";
   const database = Database.open({ disk, path, sumsPath, cacheBytesMax: 0, isLocked: true });
   const traffic: Traffic = { disk, database, read: 0, written: 0 };
-  const file = disk.files.get(path)!;
+  const file = disk.contentOf(path);
   const read = file.read.bind(file);
   file.read = (...args) => {
     const got = read(...args);
     traffic.read += got;
     return got;
   };
-  file.refuse = (_position, length) => {
-    traffic.written += length;
-    return undefined;
+  const write = file.write.bind(file);
+  file.write = (bytes, position) => {
+    traffic.written += bytes.length;
+    write(bytes, position);
   };
   return traffic;
 }
@@ -68,7 +69,7 @@ function cost(traffic: Traffic, change: (batch: Batch) => void): number {
 }
 
 test("what is put around a record of megabytes, or deletes it, does not touch its pages", () => {
-  const disk = new MemoryDisk();
+  const disk = new ManualDisk();
   const traffic = open(disk);
   commit(traffic, (batch) => {
     for (const number of [300, 500]) batch.put("key", key(number), Buffer.alloc(3 * MiB, 1));
@@ -104,7 +105,7 @@ function stepsOf(traffic: Traffic, batch: Batch, options: CommitOptions): number
 }
 
 test("a record of megabytes is written, and moved, in steps of some pages each", () => {
-  const traffic = open(new MemoryDisk());
+  const traffic = open(new ManualDisk());
   const batch = new Batch();
   batch.createBucket("key");
   for (const number of [1, 2]) batch.put("key", key(number), Buffer.alloc(4 * MiB, number));
@@ -120,7 +121,7 @@ test("a record of megabytes is written, and moved, in steps of some pages each",
 });
 
 test("long records that share a leaf are given leaves of their own when it is written again", () => {
-  const traffic = open(new MemoryDisk());
+  const traffic = open(new ManualDisk());
   const sizes = [10, 70_000, 20, 30, 65_495, 65_496, 40, 5000, 90_000];
   commit(traffic, (batch) => {
     for (const [at, size] of sizes.entries()) batch.put("key", key(at), Buffer.alloc(size, at));

@@ -1,4 +1,4 @@
-// The files and directories of a simulated disk. Each has a visible state, a durable state, and a
+// The files and directories of a disk in memory. Each has a visible state, a durable state, and a
 // list of the unsynced changes between the two.
 import { SparseBytes } from "./sparse-bytes.ts";
 
@@ -15,7 +15,7 @@ export class FileNode {
   readonly inode: number;
   mode: number;
   /** What reads see. */
-  seen = new SparseBytes();
+  visible = new SparseBytes();
   /** The content that is certain to survive a power loss. */
   durable = new SparseBytes();
   pending: FileChange[] = [];
@@ -28,24 +28,24 @@ export class FileNode {
   }
 
   write(bytes: Uint8Array, position: number): void {
-    const before = this.seen.size;
-    this.seen.write(bytes, position);
+    const before = this.visible.size;
+    this.visible.write(bytes, position);
     // Record the length first, or sectors past the old end would be truncated again.
-    if (this.seen.size !== before) this.pending.push({ kind: "size", size: this.seen.size });
+    if (this.visible.size !== before) this.pending.push({ kind: "size", size: this.visible.size });
     const first = Math.floor(position / sectorBytes);
     const last = Math.ceil((position + bytes.length) / sectorBytes);
-    const image = this.seen.slice(first * sectorBytes, (last - first) * sectorBytes);
+    const image = this.visible.slice(first * sectorBytes, (last - first) * sectorBytes);
     this.pending.push({ kind: "sectors", first, image });
   }
 
   truncate(size: number): void {
-    const before = this.seen.size;
-    this.seen.truncate(size);
+    const before = this.visible.size;
+    this.visible.truncate(size);
     this.pending.push({ kind: "size", size });
     // A partly truncated sector keeps its first bytes.
     if (size < before && size % sectorBytes !== 0) {
       const first = Math.floor(size / sectorBytes);
-      const image = this.seen.slice(first * sectorBytes, sectorBytes);
+      const image = this.visible.slice(first * sectorBytes, sectorBytes);
       this.pending.push({ kind: "sectors", first, image });
     }
   }
@@ -76,7 +76,7 @@ export function applyChange(bytes: SparseBytes, change: FileChange): void {
 /** An unsynced change to a directory entry. */
 export interface NameChange {
   readonly name: string;
-  readonly node: SimNode | undefined;
+  readonly node: DiskNode | undefined;
   /** For a rename within the directory: the old name, which is removed atomically. */
   readonly gone?: string;
 }
@@ -85,8 +85,8 @@ export class DirectoryNode {
   readonly kind = "directory";
   readonly inode: number;
   readonly mode: number;
-  seen = new Map<string, SimNode>();
-  durable = new Map<string, SimNode>();
+  visible = new Map<string, DiskNode>();
+  durable = new Map<string, DiskNode>();
   pending: NameChange[] = [];
 
   constructor(inode: number, mode: number) {
@@ -95,7 +95,7 @@ export class DirectoryNode {
   }
 
   change(change: NameChange): void {
-    applyNameChange(this.seen, change);
+    applyNameChange(this.visible, change);
     this.pending.push(change);
   }
 
@@ -104,9 +104,9 @@ export class DirectoryNode {
   }
 }
 
-export type SimNode = FileNode | DirectoryNode;
+export type DiskNode = FileNode | DirectoryNode;
 
-export function applyNameChange(names: Map<string, SimNode>, change: NameChange): void {
+export function applyNameChange(names: Map<string, DiskNode>, change: NameChange): void {
   if (change.gone !== undefined) names.delete(change.gone);
   if (change.node === undefined) names.delete(change.name);
   else names.set(change.name, change.node);

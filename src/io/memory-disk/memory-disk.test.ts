@@ -1,8 +1,8 @@
-import { diskContract } from "../../test/contracts/disk.ts";
+import { diskContract } from "../../../test/contracts/disk.ts";
 import { MemoryDisk } from "./memory-disk.ts";
 
 diskContract("a disk in memory", () => {
-  const disk = new MemoryDisk();
+  const disk = new MemoryDisk({ defer: (fn) => setImmediate(fn) });
   disk.mkdir("/root");
   return { disk, root: "/root", settle: () => {}, dispose: () => {} };
 });

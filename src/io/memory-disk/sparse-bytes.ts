@@ -1,6 +1,6 @@
-// The content of a simulated file, as sparse copy-on-write pages.
+// The content of a file in memory, as sparse copy-on-write pages.
 
-const pageBytes = 4096;
+export const pageBytes = 4096;
 const noPage: Uint8Array = new Uint8Array(pageBytes);
 
 /** Only a page's owner may write to it in place. Others copy it first. */
