@@ -1,6 +1,6 @@
 // Cuts a request body into gRPC messages: a flag, four bytes of length, the message. What lies whole
 // in a frame is handed on where it lies; only a message cut in two is copied together.
-import { assert } from "../../base/index.ts";
+import { assert, emptyBytes, releaseBuffer, takeBuffer } from "../../base/index.ts";
 
 export const prefixBytes = 5;
 const firstBufferBytes = 4096;
@@ -20,7 +20,7 @@ export interface MessageSink {
 export class MessageReader {
   readonly #sink: MessageSink;
   /** The incomplete message with its prefix, or all bytes received while paused. */
-  #buffer: Uint8Array = new Uint8Array(0);
+  #buffer: Uint8Array = emptyBytes;
   #length = 0;
 
   constructor(sink: MessageSink) {
@@ -65,8 +65,9 @@ export class MessageReader {
     const at = this.#readWhole(buffer, 0, end);
     if (at === 0) return;
     this.#length = 0;
-    this.#buffer = new Uint8Array(0);
+    this.#buffer = emptyBytes;
     if (at < end) this.#keep(buffer, at, end);
+    releaseBuffer(buffer);
   }
 
   /** Returns where the first byte not handed on is. */
@@ -104,8 +105,9 @@ export class MessageReader {
     const ahead = this.#length === 0 ? needed : needed > firstWindowBytes ? whole : 2 * needed;
     const capacity = Math.max(needed, Math.min(whole, Math.max(firstBufferBytes, ahead)));
     assert(capacity >= needed, "a message buffer holds what is kept in it");
-    const larger = new Uint8Array(capacity);
+    const larger = takeBuffer(capacity);
     larger.set(this.#buffer.subarray(0, this.#length));
+    releaseBuffer(this.#buffer);
     this.#buffer = larger;
   }
 }

@@ -1,5 +1,6 @@
 // Cuts the bytes of a connection into frames (RFC 9113 §3.4, §4.1). Whole frames are handed on where
 // they lie; only what a read cut in two is copied together.
+import { releaseBuffer, takeBuffer } from "../../base/index.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { clientPreface, frameHeaderBytes, framePayloadBytesMax, readUint31 } from "./frame.ts";
 
@@ -69,7 +70,7 @@ export class FrameReader {
     }
     const whole = frameHeaderBytes + payloadLength(this.#held ?? this.#header, 0);
     if (this.#held === undefined) {
-      this.#held = new Uint8Array(whole);
+      this.#held = takeBuffer(whole);
       this.#held.set(this.#header);
     }
     const part = Math.min(whole - this.#heldLength, end - at);
@@ -81,6 +82,7 @@ export class FrameReader {
     this.#held = undefined;
     this.#heldLength = 0;
     this.#hand(held, 0, whole);
+    releaseBuffer(held);
     return at;
   }
 
@@ -90,7 +92,7 @@ export class FrameReader {
       this.#header.set(bytes.subarray(start, end));
       return;
     }
-    this.#held = new Uint8Array(frameHeaderBytes + payloadLength(bytes, start));
+    this.#held = takeBuffer(frameHeaderBytes + payloadLength(bytes, start));
     this.#held.set(bytes.subarray(start, end));
   }
 

@@ -1,12 +1,13 @@
-// Reading without garbage: every plain TCP or unix socket reads into one buffer that all share,
-// since what is read is used before the next read. Measured on Node 26: an allocation of 64 KiB and
-// the readable stream's machinery less for each read.
+// Reads sockets into a buffer that all share, since what is read is used before the next read. That
+// saves an allocation and the readable stream's work for each read.
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 
 const sharedBytes = 64 * 1024;
 /** Not a Buffer, whose views are made by Node's own JavaScript around V8's. */
 let shared: Uint8Array | undefined;
+const tlsRecordBytesMax = 16 * 1024;
+let sharedDecrypted: Uint8Array | undefined;
 
 /** Receives bytes[0, length), borrowed until it returns. */
 type OnBytes = (bytes: Uint8Array, length: number) => void;
@@ -17,6 +18,10 @@ interface HandleOwner {
   _server: unknown;
 }
 
+interface TlsHandle {
+  useUserBuffer?(buffer: Uint8Array): void;
+}
+
 /**
  * Begins to read. Returns the stream to write to and to close: the same one, or for a plain socket
  * that nobody has read from, a new one on its handle.
@@ -25,8 +30,28 @@ export function beginReading(duplex: Duplex, onBytes: OnBytes): Duplex {
   const adopted = adoptSocket(duplex, onBytes);
   if (adopted !== undefined) return adopted;
   duplex.on("data", (bytes: Buffer) => onBytes(bytes, bytes.length));
+  decryptIntoShared(duplex, onBytes);
   duplex.resume();
   return duplex;
+}
+
+/**
+ * Gives a TLS socket the `onread` option, which node:tls offers only to sockets that it dials. Leaves it
+ * to its `data` events if bytes wait in its stream, or if Node keeps the option elsewhere.
+ */
+function decryptIntoShared(duplex: Duplex, onBytes: OnBytes): void {
+  if (!(duplex instanceof Socket) || !("encrypted" in duplex) || duplex.readableLength > 0) return;
+  const symbols = Object.getOwnPropertySymbols(duplex);
+  const buffer = symbols.find(({ description }) => description === "kBuffer");
+  const callback = symbols.find(({ description }) => description === "kBufferCb");
+  const handle = (duplex as unknown as HandleOwner)._handle as TlsHandle | null;
+  if (buffer === undefined || callback === undefined || handle?.useUserBuffer === undefined) return;
+  sharedDecrypted ??= new Uint8Array(tlsRecordBytesMax);
+  Object.assign(duplex, {
+    [buffer]: sharedDecrypted,
+    [callback]: (length: number, bytes: Uint8Array): void => onBytes(bytes, length),
+  });
+  handle.useUserBuffer(sharedDecrypted);
 }
 
 /** Moves the connection to a new socket, if it can. The old one is left without it. */
