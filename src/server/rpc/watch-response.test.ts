@@ -44,6 +44,19 @@ test("for every id the bytes are those of the generated codec", () => {
   }
 });
 
+test("runs that take turns keep their own events", () => {
+  const runs = [runOf([10, 20]), runOf([300]), runOf([400_000])].map(({ run, events }) => ({
+    events,
+    responses: new RunResponses(run, encodeResponseHeader(header)),
+  }));
+  for (const watchId of [0, 0, 1, 1, 200, 200, 0, 1]) {
+    for (const { events, responses } of runs) {
+      const expected = encodeWatchResponse(makeWatchResponse({ header, watchId, events }));
+      assert.deepEqual(Buffer.from(responses.for(watchId)), Buffer.from(expected));
+    }
+  }
+});
+
 test("a large response splits below the limit, whole events each, and only the last says it ends", () => {
   const { run, events } = runOf([400, 400, 400, 1500, 100, 700]);
   const responses = new RunResponses(run, encodeResponseHeader(header));

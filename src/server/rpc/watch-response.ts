@@ -1,6 +1,6 @@
-// WatchResponse bytes on the hot path. WatchStream that receive the same events differ in nothing but
-// their id, so a response is built once for all ids of one length, and each watcher's id is written
-// over the last one's: io/grpc copies a message before `send` returns.
+// WatchResponse bytes on the hot path. Watchers that receive the same events differ in nothing but
+// their id, so the events are copied together once, and each watcher's id is written over the last
+// one's: io/grpc copies a message before `send` returns.
 import { concatBytes, sizeCount, writeCount } from "../../base/index.ts";
 import { encodeWatchResponse, makeWatchResponse } from "../../core/proto/index.ts";
 import type { EventRun } from "../../core/mvcc/watch/index.ts";
@@ -8,7 +8,7 @@ import type { EventRun } from "../../core/mvcc/watch/index.ts";
 const headerTag = 0x0a;
 const watchIdTag = 0x10;
 const fragmentField = Uint8Array.of(0x38, 0x01);
-const noBytes = new Uint8Array(0);
+const noBytes: Uint8Array = new Uint8Array(0);
 /** Events copied together, at least. */
 const pieceBytes = 128 * 1024;
 // Ids past this are rare, and encoded the slow way.
@@ -37,33 +37,44 @@ function response(
   let length = 1 + sizeCount(header.length) + header.length + idField.length;
   for (const part of rest) length += part.length;
   const bytes = Buffer.allocUnsafe(length);
+  writeParts([idField, ...rest], bytes, writeHeader(header, bytes));
+  return bytes;
+}
+
+/** Writes field 1 at the start of `bytes`, and returns its end. */
+function writeHeader(header: Uint8Array, bytes: Uint8Array): number {
   bytes[0] = headerTag;
-  let at = writeCount(header.length, bytes, 1);
+  const at = writeCount(header.length, bytes, 1);
   bytes.set(header, at);
-  at += header.length;
-  bytes.set(idField, at);
-  at += idField.length;
-  for (const part of rest) {
+  return at + header.length;
+}
+
+function writeParts(parts: readonly Uint8Array[], bytes: Uint8Array, start: number): void {
+  let at = start;
+  for (const part of parts) {
     bytes.set(part, at);
     at += part.length;
   }
-  return bytes;
 }
+
+/** Space before the events for the longest header and id. */
+const headBytesMax = 64;
+/** The events of the run that was sent last, behind `headBytesMax`. */
+const shared = { bytes: noBytes, owner: undefined as RunResponses | undefined };
+const sharedBytesMax = 320 * 1024;
+/** A run that other runs displaced from the shared buffer so often gets a buffer of its own. */
+const joinsMax = 4;
 
 /** One run's responses, for every watcher that receives it. */
 export class RunResponses {
   readonly #header: Uint8Array;
   readonly #run: EventRun;
-  /** Encoded responses, by the length of their id field. */
-  readonly #byIdLength: (Uint8Array | undefined)[] = [
-    undefined,
-    undefined,
-    undefined,
-    undefined,
-    undefined,
-    undefined,
-  ];
   readonly #idAt: number;
+  #own: Uint8Array | undefined;
+  #joins = 0;
+  /** The last response, and the length of its id field. */
+  #last: Uint8Array = noBytes;
+  #lastIdLength = -1;
 
   /** `header` is the ResponseHeader of the run's header revision. */
   constructor(run: EventRun, header: Uint8Array) {
@@ -72,21 +83,38 @@ export class RunResponses {
     this.#idAt = 1 + sizeCount(header.length) + header.length;
   }
 
-  /** The response for one watcher; valid until the next is asked for. */
+  /** The response for one watcher; valid until the next one of any run is asked for. */
   for(watchId: number): Uint8Array {
     if (watchId < 0 || watchId > smallIdMax) {
       return response(this.#header, watchIdField(watchId), this.#run.frames);
     }
-    const length = smallIdLength(watchId);
-    let bytes = this.#byIdLength[length];
-    if (bytes === undefined) {
-      bytes = response(this.#header, new Uint8Array(length), this.#run.frames);
-      this.#byIdLength[length] = bytes;
+    const joined = this.#own ?? (shared.owner === this ? shared.bytes : this.#join());
+    const idLength = smallIdLength(watchId);
+    if (idLength !== this.#lastIdLength) {
+      const start = headBytesMax - this.#idAt - idLength;
+      this.#last = joined.subarray(start, headBytesMax + this.#run.byteLength);
+      this.#lastIdLength = idLength;
+      writeHeader(this.#header, this.#last);
     }
-    if (length > 0) {
+    const bytes = this.#last;
+    if (idLength > 0) {
       bytes[this.#idAt] = watchIdTag;
       writeCount(watchId, bytes, this.#idAt + 1);
     }
+    return bytes;
+  }
+
+  /** Copies the events together. */
+  #join(): Uint8Array {
+    const length = headBytesMax + this.#run.byteLength;
+    if (length > sharedBytesMax || ++this.#joins > joinsMax) this.#own = Buffer.allocUnsafe(length);
+    else {
+      if (shared.bytes === noBytes) shared.bytes = new Uint8Array(sharedBytesMax);
+      shared.owner = this;
+    }
+    const bytes = this.#own ?? shared.bytes;
+    writeParts(this.#run.frames, bytes, headBytesMax);
+    this.#lastIdLength = -1;
     return bytes;
   }
 

@@ -257,6 +257,11 @@ export function openWatch(
     makeWatchRequest({ requestUnion: { case: "createRequest", value } }),
   );
   return callStream(caller.methods, path, request, () =>
-    innerCall(path, caller.call, (bytes) => onResponse(decodeWatchResponse(bytes)), onEnd),
+    innerCall(
+      path,
+      caller.call,
+      (bytes) => onResponse(decodeWatchResponse(ownBytes(bytes))),
+      onEnd,
+    ),
   );
 }
