@@ -52,7 +52,7 @@ export {
 } from "./record/revision-key.ts";
 export { Store } from "./store.ts";
 export type { Changes, LeaseChange, StoreEvent } from "./store-event.ts";
-export { imageBlockBytes, TreeIndex } from "./tree/index.ts";
+export { imageBlockBytes, KeyState, TreeIndex } from "./tree/index.ts";
 export { choosePath } from "./txn-compare.ts";
 export type { WriteTx } from "./write-tx.ts";
 export { type BucketName, bucketNames } from "./buckets.ts";

@@ -1,6 +1,14 @@
 // Estimates the memory of an answer before it is made, for admission.
-import { rangeEndOf, SlicedSort, type Store } from "../../core/mvcc/index.ts";
-import type { RangeRequest, RequestOp, TxnRequest } from "../../core/proto/index.ts";
+import { equalBytes } from "../../base/index.ts";
+import { KeyState, rangeEndOf, SlicedSort, type Store } from "../../core/mvcc/index.ts";
+import {
+  CompareResult,
+  CompareTarget,
+  type PutRequest,
+  type RangeRequest,
+  type RequestOp,
+  type TxnRequest,
+} from "../../core/proto/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 
 /** A write's answer holds no more than this (`heldBytesDefault`). */
@@ -36,8 +44,35 @@ export function rangeBytes(store: Store, { key, rangeEnd, limit = 0, keysOnly }:
   return Math.min(heldBytesMax, Math.ceil((sampled * count) / keys));
 }
 
+const state = new KeyState();
+
+/**
+ * The put of kube-apiserver's update (compare `mod_revision`, put, or else get), if the comparison holds
+ * now. It can then fail only after another write of that key, so the stored record need not be read.
+ */
+function currentUpdateOf(
+  store: Store,
+  { compare, success, failure }: TxnRequest,
+): PutRequest | undefined {
+  if (compare.length !== 1 || success.length !== 1 || failure.length !== 1) return undefined;
+  const { key, rangeEnd, target, result, targetUnion } = compare[0]!;
+  const [put, get] = [success[0]!.request, failure[0]!.request];
+  if (put?.case !== "requestPut" || get?.case !== "requestRange") return undefined;
+  const isUpdate =
+    target === CompareTarget.MOD &&
+    result === CompareResult.EQUAL &&
+    targetUnion?.case === "modRevision" &&
+    !put.value.prevKv &&
+    rangeEnd.length + get.value.rangeEnd.length === 0 &&
+    equalBytes(key, get.value.key);
+  if (!isUpdate || !store.index.get(key, store.readRevision, state)) return undefined;
+  return state.main === targetUnion.value ? put.value : undefined;
+}
+
 /** Bytes that the answer of a writing transaction would hold now, about. */
 export function txnAnswerBytes({ store, member }: EtcdMember, txn: TxnRequest): number {
+  const updated = currentUpdateOf(store, txn);
+  if (updated !== undefined) return updated.value.length;
   const isBusy = member.pendingProposals > uncheckedProposalsMax;
   const bytesOf = (operations: readonly RequestOp[], isNested: boolean): number => {
     const checksKeys = isBusy || isNested || operations.length > uncheckedKeysMax;
