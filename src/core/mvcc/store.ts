@@ -5,6 +5,7 @@ import { errors } from "../errors/index.ts";
 import type { Backend, RecordCursor, ScanPosition } from "./backend.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 import { type Compaction, Compactor } from "./compaction/compactor.ts";
+import { RecordSums, type StoredRecord } from "./hash/record-sums.ts";
 import { HistoricEvent } from "./historic-event.ts";
 import { leastKey } from "./key.ts";
 import { KeyValueView } from "./record/key-value.ts";
@@ -28,6 +29,7 @@ export class Store {
   /** Reads ranges. */
   readonly ranges: RangeWriter;
   readonly #hashes = new HashStorage();
+  readonly #sums = new RecordSums();
   readonly #compactor: Compactor;
   readonly #scratch = new WriteScratch();
   readonly #state = new KeyState();
@@ -50,7 +52,7 @@ export class Store {
     this.recordCursor = backend.records.cursor();
     this.keyCursor = this.index.cursor();
     this.ranges = new RangeWriter(this);
-    this.#compactor = new Compactor(backend, this.index, this.#hashes);
+    this.#compactor = new Compactor(backend, this.index, this.#hashes, this.#sums);
     this.#restore(known);
   }
 
@@ -107,6 +109,13 @@ export class Store {
     assert(this.#paused !== undefined, "a paused transaction goes on");
     this.#writing = this.#paused;
     this.#paused = undefined;
+  }
+
+  /** Called by the transaction, for each change. */
+  appendRecord(record: StoredRecord): void {
+    const { main, sub, tombstone, buffer, start, end } = record;
+    this.backend.records.append(main, sub, tombstone, buffer, start, end);
+    if (this.#sums.end === undefined) this.#sums.addNewest(record);
   }
 
   /** Called by the transaction. */

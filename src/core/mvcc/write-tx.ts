@@ -80,8 +80,7 @@ export class WriteTx {
   /** Stores a value under `key`. Both are borrowed; `value` may be a view of a stored record. */
   put(key: Uint8Array, value: Uint8Array, lease: Id64): void {
     const { before, after, change, fields, memory } = this.#scratch;
-    const { index, backend } = this.#store;
-    const { counts } = this.#store;
+    const { index, counts } = this.#store;
     counts.puts++;
     counts.putBytes += key.length + value.length;
     change.main = this.#main;
@@ -98,7 +97,14 @@ export class WriteTx {
     memory.allocate(size);
     const { buffer, start } = memory;
     writeKeyValue(fields, buffer, start);
-    backend.records.append(this.#main, change.sub, false, buffer, start, start + size);
+    this.#store.appendRecord({
+      main: this.#main,
+      sub: change.sub,
+      tombstone: false,
+      buffer,
+      start,
+      end: start + size,
+    });
     this.#addEvent(key.length, buffer, start, start + size, false);
     if (before.leased || change.leased) this.#changeLease(lease);
   }
@@ -175,7 +181,6 @@ export class WriteTx {
   /** Writes the record and the event of a deletion that the index already has. */
   #deleted(key: Uint8Array): void {
     const { before, memory } = this.#scratch;
-    const { backend } = this.#store;
     const sub = this.#changes;
     // A stored tombstone has only its key; its event has the revision, too.
     const stored = key.length === 0 ? 0 : 1 + sizeCount(key.length) + key.length;
@@ -188,7 +193,14 @@ export class WriteTx {
     }
     buffer[start + stored] = modTag;
     writeCount(this.#main, buffer, start + stored + 1);
-    backend.records.append(this.#main, sub, true, buffer, start, start + stored);
+    this.#store.appendRecord({
+      main: this.#main,
+      sub,
+      tombstone: true,
+      buffer,
+      start,
+      end: start + stored,
+    });
     this.#addEvent(key.length, buffer, start, start + size, true);
     if (before.leased) this.#changeLease(zeroId);
   }

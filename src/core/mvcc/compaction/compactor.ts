@@ -8,7 +8,7 @@ import {
 } from "./compact-marks.ts";
 import { leastKey } from "../key.ts";
 import { type HashStorage, RevisionHash } from "../hash/revision-hash.ts";
-import { RecordSums } from "../hash/record-sums.ts";
+import type { RecordSums } from "../hash/record-sums.ts";
 import { orderOf, type TreeIndex } from "../tree/index.ts";
 
 /** Superseded records that are sorted together. That takes about 2 ms. */
@@ -39,13 +39,14 @@ export class Compactor {
   readonly #hashes: HashStorage;
   readonly #jobs: Job[] = [];
   #hash: RevisionHash | undefined;
-  readonly #sums = new RecordSums();
+  readonly #sums: RecordSums;
   /** The first positions of the queue of superseded records, by revision, and how many are deleted. */
   #sorted: { readonly order: ArrayLike<number>; deleted: number } | undefined;
   #pins = 0;
   #deleted = 0;
 
-  constructor(backend: Backend, index: TreeIndex, hashes: HashStorage) {
+  constructor(backend: Backend, index: TreeIndex, hashes: HashStorage, sums: RecordSums) {
+    this.#sums = sums;
     this.#backend = backend;
     this.#index = index;
     this.#hashes = hashes;
@@ -62,7 +63,8 @@ export class Compactor {
 
   /** The revision that the next step reads; undefined if it reads nothing. */
   get position(): ScanPosition | undefined {
-    return this.#jobs[0]?.hashed === true ? (this.#hash?.position ?? this.#sums.end) : undefined;
+    if (this.#jobs[0]?.hashed !== true) return undefined;
+    return this.#hash === undefined ? this.#sums.end : this.#hash.position;
   }
 
   /** Notes in the backend that `revision` is compacted, and queues the deletion. */
@@ -189,6 +191,7 @@ export class Compactor {
       const [main, sub, entry] = [tombstones.mainAt(0), tombstones.subAt(0), tombstones.refAt(0)];
       tombstones.dropHead();
       this.#backend.records.remove(main, sub, true);
+      this.#sums.remove(main, sub);
       this.#deleted++;
       this.#index.forget(entry, main, sub);
       left--;

@@ -41,14 +41,14 @@ class Counted {
   }
 }
 
-test("a compaction reads only the records written since the last one, and deletes in revision order", () => {
+test("a compaction after the first reads no record, and deletes in revision order", () => {
   const counted = new Counted();
   for (let key = 0; key < 5000; key++) counted.write([key], 1000);
   counted.compact();
   for (let key = 100; key > 0; key--) counted.write([key * 7], 1000);
   counted.read = 0;
   counted.compact();
-  assert.ok(counted.read >= 100 && counted.read < 120, `${counted.read} records were read`);
+  assert.equal(counted.read, 0);
   assert.deepEqual(
     counted.removed,
     Array.from({ length: 100 }, (_, at) => 7 * (at + 1) + 2),

@@ -1,4 +1,6 @@
+import { crc32c } from "../../../base/index.ts";
 import type { ScanPosition } from "../backend.ts";
+import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 
 /** Each entry takes 20 bytes, so it is kept only while the records average this size. */
 const averageBytesMin = 640;
@@ -6,36 +8,80 @@ const averageBytesMin = 640;
 const countMin = 4096;
 const countMax = 8 * 1024 * 1024;
 
+const tombstoneBit = 0x8000_0000;
+const lengthMask = 0x7fff_ffff;
+
+/** A stored record: its revision, and its value at buffer[start, end). */
+export interface StoredRecord extends ScanPosition {
+  readonly tombstone: boolean;
+  readonly buffer: Uint8Array;
+  readonly start: number;
+  readonly end: number;
+}
+
+const key = new Uint8Array(tombstoneKeyLength);
+
+/** Continues `crc` over a record's key and value. */
+export function sumRecord(crc: number, record: StoredRecord): number {
+  const keyEnd = writeRevisionKey(record.main, record.sub, record.tombstone, key, 0);
+  return crc32c(crc32c(crc, key, 0, keyEnd), record.buffer, record.start, record.end);
+}
+
+/** The bytes that `sumRecord` covers. */
+export const summedBytes = ({ tombstone, start, end }: StoredRecord): number =>
+  tombstoneKeyLength - (tombstone ? 0 : 1) + end - start;
+
+export type SumVisitor = (
+  main: number,
+  sub: number,
+  tombstone: boolean,
+  crc: number,
+  length: number,
+) => void;
+
 /**
- * The CRC of each record that earlier compactions have hashed and kept, in revision order. The next
- * compaction combines these, and reads only the records from `end` on.
+ * The CRC of each record, in revision order. A compaction combines these, and reads only the records from
+ * `end` on. Once it has read the newest, further records are summed as they are written.
  */
 export class RecordSums {
-  /** Every record before this revision is listed, except for tombstones and deleted records. */
-  end: ScanPosition = { main: 0, sub: 0 };
+  /** Every record before this revision is listed. It is undefined while all are. */
+  end: ScanPosition | undefined = { main: 0, sub: 0 };
   #mains = new Float64Array(0);
-  /** Three words for each record: sub revision, CRC and length. The length of a deleted one is 0. */
+  /** Three words for each record: sub revision, CRC, and length with `tombstoneBit`, or 0 if deleted. */
   #words = new Uint32Array(0);
   #count = 0;
-  #bytes = 0;
+  /** The number and the length of the records that are not deleted. */
+  #liveCount = 0;
+  #liveBytes = 0;
   /** A pass reads at `#read`, and moves the entries that it keeps down to `#kept`. */
   #read = 0;
   #kept = 0;
 
   get isFull(): boolean {
-    const count = this.#count;
-    return count >= countMax || (count >= countMin && count * averageBytesMin > this.#bytes);
+    const live = this.#liveCount;
+    return (
+      this.#count >= countMax || (live >= countMin && live * averageBytesMin > this.#liveBytes)
+    );
   }
 
-  /** Appends a record. `length` counts the bytes that `crc` covers. */
-  add(main: number, sub: number, crc: number, length: number): void {
+  /** Appends a record, and returns its CRC. */
+  add(record: StoredRecord): number {
     const at = this.#count++;
     if (at === this.#mains.length) this.#grow();
-    this.#mains[at] = main;
-    this.#words[3 * at] = sub;
+    const [crc, length] = [sumRecord(0, record), summedBytes(record)];
+    this.#mains[at] = record.main;
+    this.#words[3 * at] = record.sub;
     this.#words[3 * at + 1] = crc;
-    this.#words[3 * at + 2] = length;
-    this.#bytes += length;
+    this.#words[3 * at + 2] = record.tombstone ? length + tombstoneBit : length;
+    this.#liveCount++;
+    this.#liveBytes += length;
+    return crc;
+  }
+
+  /** Takes a record that was just written, while `end` is undefined. */
+  addNewest(record: StoredRecord): void {
+    if (this.isFull) this.end = { main: record.main, sub: record.sub };
+    else this.add(record);
   }
 
   /** Forgets a record, if it is listed. No pass may be under way. */
@@ -48,22 +94,22 @@ export class RecordSums {
       if (order < 0) low = middle + 1;
       else high = middle;
     }
-    if (low === this.#count || mains[low] !== main || words[3 * low] !== sub) return;
-    this.#bytes -= words[3 * low + 2]!;
+    const isListed = low < this.#count && mains[low] === main && words[3 * low] === sub;
+    if (!isListed || words[3 * low + 2] === 0) return;
+    this.#liveCount--;
+    this.#liveBytes -= words[3 * low + 2]! & lengthMask;
     words[3 * low + 2] = 0;
   }
 
   /** Continues a pass over the records by up to `limit` entries. Returns true when it has ended. */
-  visit(
-    limit: number,
-    visit: (main: number, sub: number, crc: number, length: number) => void,
-  ): boolean {
+  visit(limit: number, visit: SumVisitor): boolean {
     const [mains, words] = [this.#mains, this.#words];
     for (const end = Math.min(this.#count, this.#read + limit); this.#read < end; this.#read++) {
       const [from, to] = [3 * this.#read, 3 * this.#kept];
-      if (words[from + 2] === 0) continue;
-      visit(mains[this.#read]!, words[from]!, words[from + 1]!, words[from + 2]!);
-      mains[this.#kept++] = mains[this.#read]!;
+      const [main, length] = [mains[this.#read]!, words[from + 2]!];
+      if (length === 0) continue;
+      visit(main, words[from]!, length >= tombstoneBit, words[from + 1]!, length & lengthMask);
+      mains[this.#kept++] = main;
       for (let word = 0; word < 3; word++) words[to + word] = words[from + word]!;
     }
     if (this.#read < this.#count) return false;

@@ -1,9 +1,8 @@
 import { bytesFromLatin1, crc32c, crc32cCombine } from "../../../base/index.ts";
 import type { Backend, RecordCursor, ScanPosition } from "../backend.ts";
 import { neverCompacted } from "../revision.ts";
-import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 import type { TreeIndex } from "../tree/index.ts";
-import type { RecordSums } from "./record-sums.ts";
+import { type RecordSums, summedBytes, sumRecord } from "./record-sums.ts";
 
 /** A hash of the key space, and the revisions that it covers. */
 export interface KeyValueHash {
@@ -34,13 +33,12 @@ export class RevisionHash {
   #collected = 0;
   #collecting = true;
   #crc = crc32c(0, bucketName);
-  #main = 0;
-  #sub = 0;
+  /** The next record to read; undefined after the last. */
+  #next: ScanPosition | undefined = { main: 0, sub: 0 };
   /** The known sums, until they are all combined. */
   #unread: RecordSums | undefined;
   /** Takes the sums of the records that are read, until it is full. */
   #sums: RecordSums | undefined;
-  readonly #key = new Uint8Array(tombstoneKeyLength);
 
   /** Only a compaction passes `sums`. A client's HashKV reads every record. */
   constructor(
@@ -57,12 +55,11 @@ export class RevisionHash {
     this.#keepsNothing = about.keepsNothing;
     this.#unread = sums;
     this.#sums = sums;
-    this.#main = sums?.end.main ?? 0;
-    this.#sub = sums?.end.sub ?? 0;
   }
 
-  get position(): ScanPosition {
-    return { main: this.#main, sub: this.#sub };
+  /** The revision that the next step reads; undefined if it reads nothing. */
+  get position(): ScanPosition | undefined {
+    return this.#unread === undefined ? this.#next : this.#unread.end;
   }
 
   /** Continues for about `budget` µs. Returns the unused budget, which is positive only at the end. */
@@ -71,9 +68,7 @@ export class RevisionHash {
     if (this.#collecting) left = this.#collect(left);
     if (left > 0 && this.#unread !== undefined) left = this.#combine(this.#unread, left);
     if (left <= 0) return 0;
-    left = this.#hash(left);
-    if (this.#sums !== undefined) this.#sums.end = this.position;
-    return left;
+    return this.#next === undefined ? left : this.#hash(this.#next, left);
   }
 
   result(): KeyValueHash {
@@ -103,47 +98,53 @@ export class RevisionHash {
   }
 
   #combine(sums: RecordSums, budget: number): number {
-    const isDone = sums.visit(Math.ceil(budget * sumsPerUnit), (main, sub, crc, length) => {
-      if (!this.#isSkipped(main, sub, false)) this.#crc = crc32cCombine(this.#crc, crc, length);
-    });
+    const isDone = sums.visit(
+      Math.ceil(budget * sumsPerUnit),
+      (main, sub, tombstone, crc, length) => {
+        if (!this.#isSkipped(main, sub, tombstone))
+          this.#crc = crc32cCombine(this.#crc, crc, length);
+      },
+    );
     if (!isDone) return 0;
+    this.#next = sums.end;
     this.#unread = undefined;
     return budget;
   }
 
-  #hash(budget: number): number {
+  /** Reads up to the revision, and on to the newest record while the sums take them. */
+  #hash(from: ScanPosition, budget: number): number {
     const cursor = this.#cursor;
     let left = budget;
-    let more = cursor.seekFrom(this.#main, this.#sub);
+    let more = cursor.seekFrom(from.main, from.sub);
     for (; more && left > 0; more = cursor.next()) {
-      const { main, sub } = cursor;
-      if (main > this.#revision) return left;
       if (this.#sums?.isFull === true) {
-        this.#sums.end = this.position;
+        this.#sums.end = { main: cursor.main, sub: cursor.sub };
         this.#sums = undefined;
       }
-      this.#main = main;
-      this.#sub = sub + 1;
+      if (cursor.main > this.#revision && this.#sums === undefined) {
+        more = false;
+        break;
+      }
       left -= 1 + (cursor.end - cursor.start) / bytesPerUnit;
-      if (this.#isSkipped(main, sub, cursor.tombstone)) continue;
       this.#addRecord(cursor);
     }
+    this.#next = more ? { main: cursor.main, sub: cursor.sub } : undefined;
+    if (this.#sums !== undefined) this.#sums.end = this.#next;
     // A positive result signals the end, even if the last record used up the budget.
     return more ? 0 : Math.max(left, Number.MIN_VALUE);
   }
 
-  #addRecord({ main, sub, tombstone, buffer, start, end }: RecordCursor): void {
-    const keyEnd = writeRevisionKey(main, sub, tombstone, this.#key, 0);
-    // Later compactions skip this tombstone, so it needs no sum of its own.
-    const sums = tombstone ? undefined : this.#sums;
-    const ofKey = crc32c(sums === undefined ? this.#crc : 0, this.#key, 0, keyEnd);
-    const crc = crc32c(ofKey, buffer, start, end);
-    const length = keyEnd + end - start;
-    sums?.add(main, sub, crc, length);
-    this.#crc = sums === undefined ? crc : crc32cCombine(this.#crc, crc, length);
+  #addRecord(record: RecordCursor): void {
+    const crc = this.#sums?.add(record);
+    if (this.#isSkipped(record.main, record.sub, record.tombstone)) return;
+    this.#crc =
+      crc === undefined
+        ? sumRecord(this.#crc, record)
+        : crc32cCombine(this.#crc, crc, summedBytes(record));
   }
 
   #isSkipped(main: number, sub: number, tombstone: boolean): boolean {
+    if (main > this.#revision) return true;
     if (main > this.#compactRevision) return false;
     return tombstone || this.#skipped.has(nameOf(main, sub));
   }
