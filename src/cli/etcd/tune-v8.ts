@@ -1,7 +1,7 @@
 // The server's V8 settings (docs/adr/0030-short-paths.md). They are set while it runs, so they need no
 // flags from whatever starts it.
-import { PerformanceObserver } from "node:perf_hooks";
-import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { constants, PerformanceObserver } from "node:perf_hooks";
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /** Every server loads these. */
 const nodeModules = [
@@ -18,6 +18,12 @@ const nodeModules = [
 /** This size trades pauses against memory. It is V8's own limit before Node 23. */
 const semiSpaceBytesMax = 16 * 1024 * 1024;
 
+/** What heap and buffers may grow by between full collections that come within `busyIntervalMs`. */
+const busyGrowthBytes = 96 * 1024 * 1024;
+const busyIntervalMs = 5000;
+/** V8's own limit for buffers. */
+const defaultGrowthShare = 0.3;
+
 export function tuneV8(): void {
   // Node ships its modules as bytecode that fits only V8's default flags, so they are loaded first.
   for (const name of nodeModules) process.getBuiltinModule(name);
@@ -31,7 +37,32 @@ export function tuneV8(): void {
   setFlagsFromString("--no-allocation-site-pretenuring");
   // By default, every few dozen megabytes of new buffers cause a full collection, which takes 40 % of the
   // time under puts of 1 MB. V8 complains about flags that it does not know.
-  if (nodeMajor === 26) setFlagsFromString("--external-memory-accounted-in-global-limit");
+  if (nodeMajor === 26) {
+    setFlagsFromString("--external-memory-accounted-in-global-limit");
+    spaceFullCollections();
+  }
+}
+
+/**
+ * V8 lets a heap grow by a share of its size before a full collection. For a small heap that is a few
+ * thousand large values. While such collections follow each other closely, the share is raised.
+ */
+function spaceFullCollections(): void {
+  let lastMs = -Infinity;
+  new PerformanceObserver((list) => {
+    for (const entry of list.getEntries()) {
+      const { detail } = entry as { readonly detail?: { readonly kind: number } };
+      if (detail?.kind !== constants.NODE_PERFORMANCE_GC_MAJOR) continue;
+      const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
+      const share = busyGrowthBytes / (heapBytes + bufferBytes);
+      const isRaised = entry.startTime - lastMs < busyIntervalMs && share > defaultGrowthShare;
+      lastMs = entry.startTime;
+      setFlagsFromString(`--heap-growing-percent=${isRaised ? Math.round(100 * share) : 0}`);
+      setFlagsFromString(
+        `--external-memory-max-growing-factor=${1 + (isRaised ? share : defaultGrowthShare)}`,
+      );
+    }
+  }).observe({ type: "gc" });
 }
 
 /**
