@@ -26,6 +26,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   storage: ["storage/main.ts", "snapshots, defragmentation and bytes written"],
   tails: ["coordination/main.ts --only latency,kubernetes", "p99 of watches and a Kubernetes mix"],
   tools: ["tools.ts", "etcdctl, etcdutl and the start of the installed package"],
+  trial: ["trial.ts", "p99 of a Go cluster during a trial, and beside a Go learner"],
   wal: ["parts/wal.ts", "durable appends alone"],
   watch: ["parts/watch.ts", "the watch hub alone"],
 };

@@ -1,59 +1,24 @@
 // `quorate trial` as a process, beside Go's etcd.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import type { TrialReport } from "../../src/operations/trial/index.ts";
 import { PutLoad } from "../e2e/put-load.ts";
 import { freePorts } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { flipBitOf, marker } from "../healing/damage.ts";
 import { databaseOf } from "../e2e/directory.ts";
-import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
 import { refusalOf } from "./quorate.ts";
+import { trialAt } from "./trial-process.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-trial-"));
 after(() => rmSync(folder, { recursive: true }));
 const flags = ["--strict-reconfig-check=false", "--corrupt-check-time=1s"];
 
-async function trialBeside(cluster: TestCluster) {
-  const [port] = await freePorts(1);
-  const directory = join(folder, String(port));
-  const where = [`--peer-url=http://127.0.0.1:${port}`, `--data-dir=${directory}`];
-  const start = (...more: string[]) => {
-    const argv = [
-      "trial",
-      `--endpoints=${cluster.endpoints}`,
-      `--command-timeout=${waitMsMax}ms`,
-      "--json",
-    ];
-    const child = spawn(join(projectRoot, "bin/quorate"), [...argv, ...where, ...more], {
-      timeout: waitMsMax,
-    });
-    const said = { out: "", err: "" };
-    child.stdout.on("data", (text) => (said.out += String(text)));
-    child.stderr.on("data", (text) => (said.err += String(text)));
-    const closed = once(child, "close");
-    const says = (pattern: RegExp): Promise<void> =>
-      untilTrue(
-        String(pattern),
-        () => pattern.test(said.err) || (child.exitCode !== null && assert.fail(said.err)),
-      );
-    const report = async (code: number): Promise<TrialReport> => {
-      assert.equal((await closed)[0], code, said.out + said.err);
-      assert.equal((await cluster.list()).length, cluster.members.length);
-      assert.ok(!existsSync(directory));
-      return JSON.parse(said.out) as TrialReport;
-    };
-    return { child, closed, says, report };
-  };
-  return { start, where, directory };
-}
+const trialBeside = (cluster: TestCluster) =>
+  trialAt(folder, [`--endpoints=${cluster.endpoints}`], async () => (await cluster.list()).length);
 
 test("it finds equal data under load, and cleans up after a kill", async () => {
   const bySnapshot = ["--snapshot-count=5", "--snapshot-catchup-entries=2"];
@@ -70,6 +35,8 @@ test("it finds equal data under load, and cleans up after a kill", async () => {
   killed.child.kill("SIGKILL");
   await killed.closed;
   assert.equal((await cluster.list()).length, 2);
+  const elsewhere = (await trialBeside(cluster)).start();
+  await elsewhere.refuses(/too many learner.*repeat it with --peer-url http:/);
   const report = await start("--duration=1s").report(0);
   assert.deepEqual(
     report.comparisons.map(({ result }) => result),
@@ -102,8 +69,19 @@ test("different data raises no alarm, and Ctrl-C removes the learner", async () 
   const before = checks();
   await untilTrue("the leader has checked its peers twice", () => checks() >= before + 2);
   assert.equal(await cluster.ctl("alarm", "list"), "");
+  // Ctrl-C also ends the program that reads a pipe.
+  trial.child.stderr.destroy();
   trial.child.kill("SIGINT");
   assert.equal((await trial.report(2)).problem, "it was interrupted");
+});
+
+test("a learner that somebody promotes leaves at once", async () => {
+  await using cluster = await TestCluster.start(["etcd"], { flags });
+  const trial = (await trialBeside(cluster)).start("--duration=1h");
+  await trial.says(/^equal/m);
+  await cluster.promote((await cluster.list()).find(({ isLearner }) => isLearner)!.id);
+  assert.equal((await trial.report(1)).problem, "somebody promoted the learner");
+  await cluster.ctl("put", "still", "writable");
 });
 
 test("it refuses a directory or URL in use, a second learner, and a cluster with an alarm", async () => {
@@ -126,14 +104,12 @@ test("it refuses a directory or URL in use, a second learner, and a cluster with
     `--peer-urls=http://127.0.0.1:${(await freePorts(1))[0]}`,
   );
   const refusal = async (pattern: RegExp): Promise<void> => {
-    const trial = (await trialBeside(cluster)).start();
-    assert.equal((await trial.closed)[0], 1);
-    await trial.says(pattern);
-    assert.equal((await cluster.list()).length, 2);
+    await (await trialBeside(cluster)).start().refuses(pattern);
   };
   await refusal(/takes no learner: .*too many learner/);
   await assert.rejects(async () => {
     for (let count = 0; count < 100; count++) await cluster.ctl("put", "big", "v".repeat(100_000));
   }, /space exceeded/);
   await refusal(/not healthy: m0 has no room/);
+  assert.match(await refusalOf(at, "trial", ...where, "--dry-run"), /not healthy/);
 });

@@ -1,6 +1,6 @@
 // Compares the learner's data with one member's, at one revision.
 import { equalBytes, errorText } from "../../base/index.ts";
-import type { Etcd, Pair } from "../../client/index.ts";
+import type { CallOptions, Etcd, Pair } from "../../client/index.ts";
 import { ByteWriter } from "../../core/mvcc/index.ts";
 import { decodeKeyValue, decodeRangeResponse, makeRangeRequest } from "../../core/proto/index.ts";
 import { type EtcdMember, hashAt } from "../../server/member/index.ts";
@@ -16,22 +16,40 @@ export interface Comparison {
   readonly detail: string;
 }
 
-/** A compaction at the same time spoils an attempt. `endpoint` is the member that is asked. */
+/** A compaction at the same time spoils an attempt. The first of `endpoints` that answers is asked. */
 export async function compare(
   etcd: Etcd,
-  endpoint: string,
+  endpoints: readonly string[],
   learner: EtcdMember,
-  signal: AbortSignal,
+  { signal, timeoutMs }: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<Comparison> {
   let detail = "";
   for (let attempt = 0; attempt < attemptsMax && !signal.aborted; attempt++) {
     try {
+      const endpoint = await firstAnswering(etcd, endpoints, { signal, timeoutMs });
       return await compareOnce(etcd, endpoint, learner, signal);
     } catch (error) {
       detail = errorText(error);
     }
   }
   return { result: "unknown", detail: signal.aborted ? "the trial ended first" : detail };
+}
+
+async function firstAnswering(
+  etcd: Etcd,
+  endpoints: readonly string[],
+  options: CallOptions,
+): Promise<string> {
+  let failure: unknown;
+  for (const endpoint of endpoints) {
+    try {
+      await etcd.maintenance.status({ ...options, endpoint });
+      return endpoint;
+    } catch (error) {
+      failure = error;
+    }
+  }
+  throw failure;
 }
 
 async function compareOnce(
@@ -42,7 +60,6 @@ async function compareOnce(
 ): Promise<Comparison> {
   const theirs = await etcd.maintenance.hashKv(0, { endpoint, signal, timeoutMs: hashTimeoutMs });
   const { raftIndex } = await etcd.maintenance.status({ endpoint, signal });
-  // Members before 3.6 do not name the revision of their hash.
   if (theirs.revision === 0) throw new Error("the member does not say which revision it hashed");
   const { revision } = theirs;
   const endMs = performance.now() + hashTimeoutMs;

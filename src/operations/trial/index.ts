@@ -1,4 +1,4 @@
 // operations/trial: runs a Quorate learner inside this process beside a running cluster, compares the two,
 // and removes the learner again. The learner never votes, serves no client and can cause no alarm.
-export { planTrial, type TrialOptions } from "./plan.ts";
+export { checkTrial, planTrial, type TrialOptions } from "./plan.ts";
 export { runTrial, type TrialReport } from "./trial.ts";

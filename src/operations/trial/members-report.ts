@@ -34,6 +34,8 @@ export const checkFlags = (
       });
       const words = await readCommandLine(endpoint, access);
       if (typeof words === "string") return report("unknown", words);
+      const refusals = refusalsOf(words.slice(1));
+      if (refusals.length > 0) return report("refused", refusals.join("; "));
       try {
         const { text } = parseFlags(words.slice(1), {});
         if (words.length === 1 || text.get("config-file") !== "")
@@ -44,6 +46,23 @@ export const checkFlags = (
       }
     }),
   );
+
+/** Parses each flag alone, because the parser stops at the first that it refuses. */
+export function refusalsOf(words: readonly string[]): string[] {
+  const flags: string[][] = [];
+  for (const word of words) {
+    if (/^--?[a-z]/i.test(word) || flags.length === 0) flags.push([word]);
+    else flags.at(-1)!.push(word);
+  }
+  return flags.flatMap((flag) => {
+    try {
+      parseFlags(flag, {});
+      return [];
+    } catch (error) {
+      return errorText(error).replaceAll("\n", ": ");
+    }
+  });
+}
 
 /** The totals since each process began. The learner's are those of this process, and come last. */
 export async function readUsage(

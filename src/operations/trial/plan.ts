@@ -4,10 +4,12 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { errorText, escapeForTerminal, formatDuration, humanSize } from "../../base/index.ts";
 import type { ClusterMember, Etcd } from "../../client/index.ts";
+import type { Config } from "../../server/embed/index.ts";
 import { type ClusterAccess, OperationError } from "../connection/index.ts";
 import { checkNames, examine } from "../doctor/index.ts";
-import { nameOf, type SeenMember, seenMembers } from "../members/index.ts";
+import { nameOf, namesOf, type SeenMember, seenMembers } from "../members/index.ts";
 import { learnerConfig, learnerName, type LearnerOptions, markerName } from "./learner.ts";
+import { checkPeers } from "./peer-check.ts";
 
 export interface TrialOptions extends LearnerOptions {
   readonly access: ClusterAccess;
@@ -26,10 +28,10 @@ export interface TrialPlan {
 
 const healthChecks: readonly string[] = ["members", "leader", "progress", "space"];
 
-/** @throws OperationError when the cluster is unhealthy, or the URL or the directory is in use. */
+/** @throws OperationError when the URL or the directory is in use. */
 export async function planTrial(etcd: Etcd, options: TrialOptions): Promise<TrialPlan> {
   const { access, peerUrl, dataDirectory, durationMs } = options;
-  await checkMachine(options);
+  await checkMachine(options).catch(cannotRunHere);
   const all = await seenMembers(etcd, access.commandTimeoutMs);
   const leftover = all.find(({ member }) => member.peerUrls.includes(peerUrl))?.member;
   if (
@@ -39,9 +41,13 @@ export async function planTrial(etcd: Etcd, options: TrialOptions): Promise<Tria
     throw new OperationError(`${peerUrl} is the peer URL of the member ${nameOf(leftover)}`);
   const members = all.filter(({ member }) => member !== leftover);
   const bytes = Math.max(...members.map(({ status }) => status?.databaseBytes ?? 0));
+  const learners = members.filter(({ member }) => member.isLearner);
   const steps = [
     ...(leftover === undefined ? [] : [`remove the learner of an earlier trial at ${peerUrl}`]),
     `add the learner ${learnerName} at ${peerUrl}; it never votes, and serves no client`,
+    learners.length === 0
+      ? "take a learner's place meanwhile; by default a cluster has only one (--max-learners)"
+      : `need a place beside ${namesOf(learners)}; by default a cluster has only one (--max-learners)`,
     `receive the database (${humanSize(bytes)}) from the leader into ${dataDirectory}`,
     `follow the cluster for ${formatDuration(durationMs)}`,
     "before and after, ask one member for HashKV and for some keys",
@@ -50,8 +56,30 @@ export async function planTrial(etcd: Etcd, options: TrialOptions): Promise<Tria
   return { steps, leftover, members };
 }
 
-/** @throws OperationError with the doctor's critical findings. */
-export async function requireHealthy(etcd: Etcd, access: ClusterAccess): Promise<void> {
+/**
+ * Checks the cluster, and the way to it. It changes nothing.
+ * @throws OperationError when the cluster is unhealthy or too old, or the learner could not talk to it.
+ */
+export async function checkTrial(
+  etcd: Etcd,
+  { members }: TrialPlan,
+  options: TrialOptions,
+): Promise<void> {
+  const { access, peerUrl } = options;
+  await requireHealthy(etcd, access);
+  // Older members do not say which revision they hashed, and etcd mixes only neighbouring versions.
+  const old = members.find(({ status }) => /^3\.[0-5]\./.test(status?.version ?? ""));
+  if (old !== undefined) {
+    const version = escapeForTerminal(old.status!.version);
+    throw new OperationError(`${nameOf(old.member)} runs etcd ${version}; a trial needs 3.6 or 3.7`);
+  }
+  const voters = members.map(({ member }) => member).filter(({ isLearner }) => !isLearner);
+  await checkPeers(configOf(options), peerUrl, voters, access.commandTimeoutMs).catch(
+    cannotRunHere,
+  );
+}
+
+async function requireHealthy(etcd: Etcd, access: ClusterAccess): Promise<void> {
   const skip = checkNames.filter((name) => !healthChecks.includes(name));
   const { findings } = await examine(etcd, { access, skip });
   const reasons = findings
@@ -63,22 +91,24 @@ export async function requireHealthy(etcd: Etcd, access: ClusterAccess): Promise
     throw new OperationError(`the cluster is not healthy: ${reasons.join("; ")}`);
 }
 
+const configOf = (options: TrialOptions): Config =>
+  learnerConfig(options, `${learnerName}=${options.peerUrl}`);
+
+function cannotRunHere(error: unknown): never {
+  throw new OperationError(`the learner cannot run here: ${escapeForTerminal(errorText(error))}`);
+}
+
 async function checkMachine(options: TrialOptions): Promise<void> {
   const { dataDirectory } = options;
-  try {
-    const { host, port } = learnerConfig(options, `${learnerName}=${options.peerUrl}`)
-      .listenPeerUrls[0]!;
-    // A free port also shows that no other trial runs under this URL.
-    await new Promise<void>((resolve, reject) => {
-      const probe = createServer().once("error", reject);
-      probe.listen({ host: host === "localhost" ? "127.0.0.1" : host, port }, () =>
-        probe.close(() => resolve()),
-      );
-    });
-    const isOurs = existsSync(join(dataDirectory, markerName));
-    if (existsSync(dataDirectory) && !isOurs && readdirSync(dataDirectory).length > 0)
-      throw new Error(`${dataDirectory} is not empty, and is not the directory of a trial`);
-  } catch (error) {
-    throw new OperationError(`the learner cannot run here: ${escapeForTerminal(errorText(error))}`);
-  }
+  const { host, port } = configOf(options).listenPeerUrls[0]!;
+  // A free port also shows that no other trial runs under this URL.
+  await new Promise<void>((resolve, reject) => {
+    const probe = createServer().once("error", reject);
+    probe.listen({ host: host === "localhost" ? "127.0.0.1" : host, port }, () =>
+      probe.close(() => resolve()),
+    );
+  });
+  const isOurs = existsSync(join(dataDirectory, markerName));
+  if (existsSync(dataDirectory) && !isOurs && readdirSync(dataDirectory).length > 0)
+    throw new Error(`${dataDirectory} is not empty, and is not the directory of a trial`);
 }

@@ -14,7 +14,7 @@ import {
   type Usage,
   usageBetween,
 } from "./members-report.ts";
-import { requireHealthy, type TrialOptions, type TrialPlan } from "./plan.ts";
+import { checkTrial, type TrialOptions, type TrialPlan } from "./plan.ts";
 
 /** How long a change of the members is tried. etcd refuses one for 5 s after a member has connected. */
 const changeMsMax = 30_000;
@@ -35,7 +35,7 @@ interface Hooks {
   readonly progress: (text: string) => void;
 }
 
-/** @throws OperationError when the cluster is unhealthy, or the learner cannot be added or removed. */
+/** @throws OperationError as `checkTrial` does, or when the learner cannot be added or removed. */
 export async function runTrial(
   etcd: Etcd,
   plan: TrialPlan,
@@ -44,12 +44,13 @@ export async function runTrial(
 ): Promise<TrialReport> {
   if (plan.leftover !== undefined) await removeLearner(etcd, options);
   removeDirectory(options);
-  await requireHealthy(etcd, options.access);
+  await checkTrial(etcd, plan, options);
   const flags = await checkFlags(plan.members, options.access);
+  if (hooks.signal.aborted) throw new OperationError("the trial was interrupted before it began");
   const run = new TrialRun(etcd, plan, options, hooks);
   let problem: string | undefined;
   try {
-    await addLearner(etcd, options, hooks.signal);
+    await addLearner(etcd, plan, options, hooks.signal);
     await run.follow().catch((error: unknown) => (problem = errorText(error)));
   } finally {
     // An addition that timed out may have been made.
@@ -101,9 +102,13 @@ class TrialRun {
     const voters = members.filter(
       ({ member, status }) => !member.isLearner && status !== undefined,
     );
-    const { endpoint } = voters.find(({ isLeader }) => !isLeader) ?? voters[0]!;
+    // A hash reads the whole database, so the leader is asked last.
+    const endpoints = voters
+      .toSorted((a, b) => Number(a.isLeader) - Number(b.isLeader))
+      .map(({ endpoint }) => endpoint!);
+    const limits = { signal, timeoutMs: access.commandTimeoutMs };
     const compareNow = async (): Promise<void> => {
-      const comparison = await compare(this.#etcd, endpoint!, server, signal);
+      const comparison = await compare(this.#etcd, endpoints, server, limits);
       this.comparisons.push(comparison);
       this.#progress(`${comparison.result}: ${escapeForTerminal(comparison.detail)}`);
       signal.throwIfAborted();
@@ -159,9 +164,15 @@ class TrialRun {
 
 async function addLearner(
   etcd: Etcd,
+  { members }: TrialPlan,
   { peerUrl }: TrialOptions,
   signal: AbortSignal,
 ): Promise<void> {
+  const other = members.find(({ member }) => member.name === learnerName)?.member.peerUrls[0];
+  const advice =
+    other === undefined
+      ? ""
+      : `. Another trial is a member; if it was killed, repeat it with --peer-url ${escapeForTerminal(other)}`;
   const endMs = performance.now() + changeMsMax;
   for (;;) {
     try {
@@ -169,7 +180,7 @@ async function addLearner(
     } catch (error) {
       const text = escapeForTerminal(errorText(error));
       if (!text.includes("unhealthy cluster") || performance.now() > endMs || signal.aborted)
-        throw new OperationError(`the cluster takes no learner: ${text}`);
+        throw new OperationError(`the cluster takes no learner: ${text}${advice}`);
     }
     for (let poll = 0; poll < 10; poll++) await nextPoll();
   }

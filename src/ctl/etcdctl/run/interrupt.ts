@@ -1,8 +1,8 @@
-/** Aborts at the first SIGINT or SIGTERM, which then do not end the program by themselves. */
-export function interruption(): AbortSignal {
+/** Aborts at the first of these signals, which then do not end the program by themselves. */
+export function interruption(
+  signals: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM"],
+): AbortSignal {
   const controller = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM"] as const) {
-    process.on(signal, () => controller.abort());
-  }
+  for (const signal of signals) process.on(signal, () => controller.abort());
   return controller.signal;
 }

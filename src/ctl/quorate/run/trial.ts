@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import { escapeForTerminal, humanSize } from "../../../base/index.ts";
 import { nodeClock } from "../../../io/host/node/index.ts";
 import {
+  checkTrial,
   planTrial,
   runTrial,
   type TrialOptions,
@@ -16,6 +17,8 @@ const peerFlagNames = [
   "listen-peer-urls",
   "peer-cert-file",
   "peer-key-file",
+  "peer-client-cert-file",
+  "peer-client-key-file",
   "peer-trusted-ca-file",
 ];
 const exitCodes = { equal: 0, unknown: 1, different: 2 } as const;
@@ -26,8 +29,11 @@ export const trial = (call: Call): Promise<number | void> =>
     const plan = await planTrial(etcd, options);
     const say = isJson(call) ? call.err : call.out;
     say(`The trial will:\n${plan.steps.map((step) => `- ${escapeForTerminal(step)}\n`).join("")}`);
-    if (call.flags.bool("dry-run")) return;
-    const hooks = { signal: interruption(), progress: (text: string) => call.err(`${text}\n`) };
+    if (call.flags.bool("dry-run")) return checkTrial(etcd, plan, options);
+    // The learner must leave, also when the terminal closes or Ctrl-C ends the reader of a pipe.
+    using _ = call.shield?.();
+    const signal = interruption(["SIGINT", "SIGTERM", "SIGHUP"]);
+    const hooks = { signal, progress: (text: string) => call.err(`${text}\n`) };
     // A learner that never became ready cannot be stopped. Only then does this timer come to fire.
     const report = await runTrial(etcd, plan, options, hooks).finally(() =>
       nodeClock.after(2000, () => process.exit(process.exitCode ?? 1)),
@@ -56,7 +62,7 @@ function optionsOf({ flags }: Call): Omit<TrialOptions, "access"> {
     durationMs,
     joinTimeoutMs,
     dataDirectory: resolve(flags.string("data-dir") || "quorate-trial.etcd"),
-    peerFlags: { ...peerFlags, "peer-client-cert-auth": String(hasCa) },
+    peerFlags: { ...peerFlags, "peer-client-cert-auth": String(hasCa), "peer-auto-tls": String(flags.bool("peer-auto-tls")) },
   };
 }
 
