@@ -7,6 +7,8 @@ export interface AuthConfig {
   readonly bcryptCost: number;
   /** Whether the common name of a client's certificate is a user's name. */
   readonly clientCertAuth: boolean;
+  /** Holds the password with which auth is enabled at the start. Empty or absent for none. */
+  readonly rootPasswordFile?: string;
 }
 
 export const readAuth = (text: (name: string) => string): AuthConfig => ({
@@ -14,4 +16,5 @@ export const readAuth = (text: (name: string) => string): AuthConfig => ({
   authTokenTtlMs: Number(text("auth-token-ttl")) * 1000,
   bcryptCost: Number(text("bcrypt-cost")),
   clientCertAuth: text("client-cert-auth") === "true",
+  rootPasswordFile: text("quorate-root-password-file"),
 });

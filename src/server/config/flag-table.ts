@@ -219,6 +219,7 @@ const otherGroups: readonly FlagGroup[] = [
         "Defragment unasked; end NOSPACE by compacting.",
       ),
       flag("quorate-recover-space-keep", "uint", "0", "Revisions that this never compacts."),
+      flag("quorate-root-password-file", "string", "", "Enable auth with this password for root."),
       flag("quorate-audit-log", "string", "", "File that records who changed what."),
       flag("quorate-audit-log-maxsize", "uint", "100", "MiB at which that file is rotated."),
       flag("quorate-audit-log-maxbackup", "uint", "10", "Rotated audit files to keep."),

@@ -41,6 +41,7 @@ import {
   probesDuringRefill,
   refusingDoubtful,
 } from "./repair.ts";
+import { enableAuth, readRootPassword } from "./root-password.ts";
 import { logClientTls } from "./security.ts";
 import { openMethods } from "./methods.ts";
 import { type Serving, servingOf } from "./serving.ts";
@@ -89,6 +90,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const { config, log, removed, dialer, failpoint, hold, watchFailpoints } = options;
   const { host, healer, fail } = run;
   const { clock } = host;
+  const rootPassword = readRootPassword(config.rootPasswordFile ?? "");
   const backup = await loadBackup(config, run, log);
   let server: EtcdMember | undefined = undefined;
   const listening = await listenContext(config, log);
@@ -124,7 +126,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   flush = () => serving.grpc.flush();
   logServing(config, log, server);
   defragmentAtStart(backend.host, config.bootstrapDefragMegabytes, { clock, log });
-  healer.start(server, booted, { ask: link.ask, fail, ready: () => becomeReady(serving) });
+  const serve = (): void => enableAuth(server, rootPassword, () => becomeReady(serving));
+  healer.start(server, booted, { ask: link.ask, fail, ready: serve });
   const background = startBackground(config, log, server, { served, metrics });
   run.own(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
