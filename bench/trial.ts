@@ -1,7 +1,8 @@
 // npm run bench -- trial: p99 of puts to three Go members, beside a Go learner and during `quorate trial`.
 //   npm run bench -- trial [--pairs 3] [--seconds 5] [--rate 1000] [--keys 20000]
-// Both learners are measured after they have caught up. They share the machine with the members and the
-// load, as they would not in production. Writes bench/results/<date>-trial.md.
+// Both learners are measured after they have caught up and warmed up. They share the machine with the
+// members and the load, as they would not in production.
+// Writes bench/results/<date>-trial.md.
 import { mkdtempSync, rmSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { TestCluster } from "../test/e2e/test-cluster.ts";
@@ -18,13 +19,15 @@ const { values: options } = parseArgs({
     keys: { type: "string", default: "20000" },
   },
 });
+const warmUpSeconds = 3;
 const work = mkdtempSync(`${workFolder()}/trial-`);
 const put = ["--clients=16", "put", "--val-size=256", `--key-space-size=${options.keys}`];
 
 async function p99Of(endpoint: string): Promise<number> {
-  const total = Number(options.seconds) * Number(options.rate);
-  return (await load(endpoint, [...put, `--rate=${options.rate}`, `--total=${total}`]))
-    .p99Milliseconds;
+  const loadFor = (seconds: number) =>
+    load(endpoint, [...put, `--rate=${options.rate}`, `--total=${seconds * Number(options.rate)}`]);
+  await loadFor(warmUpSeconds);
+  return (await loadFor(Number(options.seconds))).p99Milliseconds;
 }
 
 async function besideGo(cluster: TestCluster, endpoint: string): Promise<number> {

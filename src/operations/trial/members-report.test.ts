@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { refusalsOf } from "./members-report.ts";
 
 test("every flag that needs a change is named, with its successor", () => {
-  const words = "--name a --experimental-initial-corrupt-check --quota-backend-bytes -1 --enable-v2=true";
+  const words =
+    "--name a --experimental-initial-corrupt-check --quota-backend-bytes -1 --enable-v2=true";
   assert.deepEqual(refusalsOf(words.split(" ")), [
     "flag provided but not defined: -experimental-initial-corrupt-check: " +
       "etcd 3.7 has --feature-gates=InitialCorruptCheck=true for it",

@@ -71,7 +71,9 @@ export async function checkTrial(
   const old = members.find(({ status }) => /^3\.[0-5]\./.test(status?.version ?? ""));
   if (old !== undefined) {
     const version = escapeForTerminal(old.status!.version);
-    throw new OperationError(`${nameOf(old.member)} runs etcd ${version}; a trial needs 3.6 or 3.7`);
+    throw new OperationError(
+      `${nameOf(old.member)} runs etcd ${version}; a trial needs 3.6 or 3.7`,
+    );
   }
   const voters = members.map(({ member }) => member).filter(({ isLearner }) => !isLearner);
   await checkPeers(configOf(options), peerUrl, voters, access.commandTimeoutMs).catch(

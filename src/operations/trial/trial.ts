@@ -172,7 +172,7 @@ async function addLearner(
   const advice =
     other === undefined
       ? ""
-      : `. Another trial is a member; if it was killed, repeat it with --peer-url ${escapeForTerminal(other)}`;
+      : `. If the other trial was killed, repeat it with --peer-url ${escapeForTerminal(other)}`;
   const endMs = performance.now() + changeMsMax;
   for (;;) {
     try {

@@ -28,7 +28,11 @@ export function readRootPassword(path: string): string | undefined {
     if (!statSync(path).isFile()) throw new Error(`${path} is not a file`);
     const text = new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path));
     const password = text.replace(/\r?\n$/, "");
-    if (password === "" || password.includes("\n") || Buffer.byteLength(password) > passwordBytesMax)
+    if (
+      password === "" ||
+      password.includes("\n") ||
+      Buffer.byteLength(password) > passwordBytesMax
+    )
       throw new Error(`${path} must hold one line of 1 to ${passwordBytesMax} bytes`);
     return password;
   } catch (error) {

@@ -62,7 +62,11 @@ function optionsOf({ flags }: Call): Omit<TrialOptions, "access"> {
     durationMs,
     joinTimeoutMs,
     dataDirectory: resolve(flags.string("data-dir") || "quorate-trial.etcd"),
-    peerFlags: { ...peerFlags, "peer-client-cert-auth": String(hasCa), "peer-auto-tls": String(flags.bool("peer-auto-tls")) },
+    peerFlags: {
+      ...peerFlags,
+      "peer-client-cert-auth": String(hasCa),
+      "peer-auto-tls": String(flags.bool("peer-auto-tls")),
+    },
   };
 }
 
