@@ -211,7 +211,7 @@ export class Faults {
     if (member?.process === undefined) return;
     this.#world.loop.after(0, member.process, "operator", () => {
       const { installs } = member;
-      member.server?.backend.durable?.defragment((error) => {
+      member.server?.backend.durable.defragment((error) => {
         const isReplaced = member.installs > installs;
         if (error === undefined) member.defragments++;
         else if (!member.hasFailedDisk && !isReplaced && member.process?.isDead === false) {

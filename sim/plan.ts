@@ -25,9 +25,7 @@ export interface ClusterPlan {
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly preVote: boolean;
-  /** Whether members keep their state in memory or in a database file. */
-  readonly backend: "memory" | "file";
-  /** Members repair damaged files; they need the backend "file" for it. */
+  /** Members repair damaged files. */
   readonly heals?: true;
   readonly snapshotCount: number;
   /** How many applied entries stay in memory. If absent, all do. */

@@ -77,8 +77,8 @@ export function planFrom(options: SwarmOptions): Plan {
     : faultNames.filter((name) => (members > 1 || isForOne(name)) && chance(random, 35));
   const network = planNetwork(random, names.length > 0);
   const disk = planDisk(random);
-  const fitted = fitting(planCluster(random, members), network, disk);
-  const cluster = withSteps(withUpkeep(withSnapshots(fitted, seed, members), seed), seed);
+  const fitted = fitting(planCluster(random, members, seed), network, disk);
+  const cluster = withSteps(withUpkeep(fitted, seed), seed);
   const repeatingMs = (cluster.applySteps?.pauseMs ?? 0) * stepsRepeatedMost;
   const faults = [
     ...planFaults({ seed, members, healAtMs, names }),
@@ -124,7 +124,7 @@ const isForOne = (name: FaultName): boolean =>
     name,
   );
 
-function planCluster(random: RandomSource, members: number): ClusterPlan {
+function planCluster(random: RandomSource, members: number, seed: number): ClusterPlan {
   const [heartbeatMs, electionMs] = pick(random, [
     [100, 1000],
     [100, 1000],
@@ -132,11 +132,12 @@ function planCluster(random: RandomSource, members: number): ClusterPlan {
     [29, 271],
     [100, 2000],
   ] as const);
-  return {
+  const preVote = chance(random, 80);
+  const maySendSnapshots = chance(random, 40) && members > 1;
+  const cluster = {
     heartbeatMs,
     electionMs,
-    preVote: chance(random, 80),
-    backend: chance(random, 40) ? "file" : "memory",
+    preVote,
     snapshotCount: members === 1 ? pick(random, [20, 100, 10_000]) : 1_000_000,
     segmentBytes: pick(random, [8192, 65_536, 65_536, 1 << 20]),
     zeroAheadBytes: pick(random, [0, 0, 16_384, 65_536]),
@@ -145,11 +146,11 @@ function planCluster(random: RandomSource, members: number): ClusterPlan {
     // The extra rate is for a learner that may join.
     clockRates: Array.from({ length: members + 1 }, () => 1 + (random.below(2001) - 1000) / 1e6),
   };
+  return maySendSnapshots ? withSnapshots(cluster, seed) : cluster;
 }
 
-/** Snapshots need the file backend, because only a database file can be sent to a lagging member. */
-function withSnapshots(cluster: ClusterPlan, seed: number, members: number): ClusterPlan {
-  if (cluster.backend === "memory" || members === 1) return cluster;
+/** Mostly keeps the log so short that a lagging member needs a snapshot. */
+function withSnapshots(cluster: ClusterPlan, seed: number): ClusterPlan {
   const random = seededRandom(seedFor(seed, "snapshots"));
   if (chance(random, 30)) return cluster;
   return {

@@ -3,6 +3,7 @@
 // busy machine disturbs less; one thread does all of it.
 // Run: node --expose-gc bench/parts/mvcc.ts [keys] [value bytes] [random | ascending]
 import { argv, cpuUsage, hrtime, memoryUsage } from "node:process";
+import { testBackend } from "../../test/test-backend.ts";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import {
   applyPut,
@@ -11,7 +12,7 @@ import {
   HeaderTemplate,
   readRange,
 } from "../../src/core/apply/kv.ts";
-import { MemoryBackend, RangeStream, Store } from "../../src/core/mvcc/index.ts";
+import { RangeStream, Store } from "../../src/core/mvcc/index.ts";
 import {
   makePutRequest,
   makeRangeRequest,
@@ -167,7 +168,7 @@ function maintenance(store: Store): void {
   row("  records a second", 1e9 / (restored / (keys + 100_000)), "");
 }
 
-const store = new Store(new MemoryBackend());
+const store = new Store(testBackend());
 console.log(`${keys} keys of 32 bytes, values of ${valueBytes} bytes`);
 load(store);
 singles(store);

@@ -63,7 +63,7 @@ export class BackedUpWorld {
   readonly #wires = new Map<Wire, readonly Process[]>();
 
   constructor(plan: Plan, policy: Policy) {
-    this.world = new World({ ...plan, cluster: { ...plan.cluster, backend: "file" } });
+    this.world = new World(plan);
     this.random = repeatableRandom(seedFor(plan.seed, "backup"));
     this.keys = plan.seed % 2 === 0 ? [] : [new Uint8Array(32).fill(plan.seed)];
     this.clock = this.#clockOf(new Process("observer"));

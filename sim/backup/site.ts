@@ -29,7 +29,6 @@ const plan: Plan = {
   ...basePlan,
   cluster: {
     ...basePlan.cluster,
-    backend: "file",
     heartbeatMs: 500,
     electionMs: 2500,
     clockRates: [],

@@ -33,7 +33,7 @@ export function damage(world: Stage, member: SimMember, fault: Damage, random: R
 function bringToLight(world: Stage, member: SimMember, restartAfterMs: number): void {
   const { process, server } = member;
   world.loop.after(0, process, "operator", () => {
-    server!.backend.durable!.snapshot((copy) => {
+    server!.backend.durable.snapshot((copy) => {
       if (copy instanceof Error) return;
       while (copy.remaining > 0) copy.next(copy.remaining);
       copy.close();

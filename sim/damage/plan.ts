@@ -41,7 +41,6 @@ export function withDamage(plan: Plan): Plan {
     features: [...(isAlone ? [] : plan.features), `${how} in ${damage.file}, ${damage.when}`],
     cluster: {
       ...plan.cluster,
-      backend: "file",
       heals: true,
       ...(pick(true, true, false) && {
         snapshotCount: pick(5, 25, 100),

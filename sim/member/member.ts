@@ -12,7 +12,6 @@ import {
   type Booted,
   bootstrap,
   type Credentials,
-  memoryBackendHost,
   type PeerTransport,
   EtcdMember,
 } from "../../src/server/member/index.ts";
@@ -218,7 +217,7 @@ export class SimMember implements Endpoint {
     healer?.checkLogExists();
     const found = this.#boot(clock, database);
     if (process.isDead) return;
-    this.#restoredIndex = database?.consistentIndex ?? 0;
+    this.#restoredIndex = database.consistentIndex;
     const booted = healer?.checkBooted(found, this.#restoredIndex) ?? found;
     this.#reportBeforeCompaction(booted.storage);
     const server = this.#makeServer(booted, database, clock, process);
@@ -264,7 +263,7 @@ export class SimMember implements Endpoint {
     };
   }
 
-  #boot(clock: SimClock, database: SimDatabase | undefined): Booted {
+  #boot(clock: SimClock, database: SimDatabase): Booted {
     const { plan } = this.#scope;
     const { segmentBytes, zeroAheadBytes } = plan.cluster;
     if (this.#joining.kind === "learner" && !walExists(this.#disk, walDirectory)) {
@@ -282,7 +281,7 @@ export class SimMember implements Endpoint {
       unsafeNoFsync: false,
       syncing: "background",
       walSizes: { segmentBytes, zeroAheadBytes, largeWriteBytes },
-      recoverDatabase: (logBegins) => database?.recover(logBegins) ?? 0,
+      recoverDatabase: (logBegins) => database.recover(logBegins),
     });
   }
 
@@ -306,10 +305,8 @@ export class SimMember implements Endpoint {
     return { id, clusterId, wal, storage, peers: [], snapshotIndex: 0 };
   }
 
-  /** Opens the database file on the simulated disk. Returns undefined for the memory backend. */
-  #openDatabase(process: Process, clock: SimClock): SimDatabase | undefined {
-    this.#snapshotter = undefined;
-    if (this.#scope.plan.cluster.backend === "memory") return undefined;
+  /** Opens the database file on the simulated disk. */
+  #openDatabase(process: Process, clock: SimClock): SimDatabase {
     const random = repeatableRandom(
       seedFor(this.#scope.plan.seed, `snap ${this.name} ${this.lives}`),
     );
@@ -336,7 +333,7 @@ export class SimMember implements Endpoint {
 
   #makeServer(
     booted: Booted,
-    database: SimDatabase | undefined,
+    database: SimDatabase,
     clock: SimClock,
     process: Process,
   ): EtcdMember {
@@ -345,7 +342,7 @@ export class SimMember implements Endpoint {
     const server = new EtcdMember({
       options: serverOptions(plan, this.name),
       booted,
-      backend: database?.host ?? memoryBackendHost(),
+      backend: database.host,
       snapshotter: this.#snapshotter,
       credentials: this.#credentials(clock),
       clock,
@@ -354,16 +351,16 @@ export class SimMember implements Endpoint {
       connect: (port: RaftPort) => this.#connect({ port, booted, clock, process }),
       installDatabase: (index) => {
         this.installs++;
-        return database!.install(index);
+        return database.install(index);
       },
-      openReceived: (index) => database!.openReceived(index),
+      openReceived: (index) => database.openReceived(index),
       send: () => {},
       endTurn: () => {},
       fail: (error) => {
         if (!process.isDead) this.#scope.stopped(this, error);
       },
     });
-    database?.setBeforeCommit(() => server.beforeCommit());
+    database.setBeforeCommit(() => server.beforeCommit());
     const { ids } = server.member;
     const takeId = ids.nextSuffix.bind(ids);
     ids.nextSuffix = () => {

@@ -1,8 +1,8 @@
 // The parts of a backup that need neither a cluster nor a real store.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../test/test-backend.ts";
 import { ClusterRecords } from "../core/apply/index.ts";
-import { MemoryBackend } from "../core/mvcc/index.ts";
 import { encodeEvent, encodeKeyValue, makeEvent, makeKeyValue } from "../core/proto/index.ts";
 import { nodeHost } from "../io/host/node/index.ts";
 import { Archive } from "./archive/archive.ts";
@@ -207,7 +207,7 @@ test("a key's lease gets a TTL that was recorded after the restored moment", () 
     ...batchesOf(Buffer.concat([batch(1, 1n), batch(2, 2n), batch(3, 0n, { 1: 900, 2: 0, 3: 5 })])),
   ];
   const leasesAt = (revision: number): string[] => {
-    const backend = new MemoryBackend();
+    const backend = testBackend();
     const replay = new Replay(backend, { revision: 1, timeMs: 0 }, { revision, timeMs: Infinity });
     for (const each of batches) replay.apply(each);
     return new ClusterRecords(backend).leases().map(({ id, ttl }) => `${id}: ${ttl}`);

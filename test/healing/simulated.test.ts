@@ -29,7 +29,6 @@ function quiet(members: number, faults: readonly Fault[], healAtMs = 4000): Plan
       heartbeatMs: 100,
       electionMs: 500,
       preVote: true,
-      backend: "file",
       heals: true,
       snapshotCount: 10,
       catchUpEntries: 2,

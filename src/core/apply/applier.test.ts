@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
+import { testBackend } from "../../../test/test-backend.ts";
 import { encodeUtf8, hexOf, latin1FromBytes, ownBytes } from "../../base/index.ts";
 import { AuthStore, SimpleTokens } from "../auth/index.ts";
 import { EtcdError } from "../errors/index.ts";
 import { Lessor } from "../lease/index.ts";
 import { Cluster, encodeConfChangeContext, type Member } from "../membership/index.ts";
-import { type BucketName, MemoryBackend, Store } from "../mvcc/index.ts";
+import { type BucketName, Store } from "../mvcc/index.ts";
 import {
   AlarmAction,
   AlarmType,
@@ -55,7 +56,7 @@ const silentLog = { debug: silent, info: silent, warn: silent, error: silent };
 
 const answers: string[] = [];
 let isOver = false;
-let backend = new MemoryBackend();
+let backend = testBackend();
 let { machine, applier } = start();
 let index = 0;
 
@@ -93,7 +94,7 @@ function start(): { machine: Machine; applier: Applier } {
 }
 
 beforeEach(() => {
-  backend = new MemoryBackend();
+  backend = testBackend();
   isOver = false;
   index = 0;
   ({ machine, applier } = start());

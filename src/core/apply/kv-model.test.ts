@@ -2,9 +2,10 @@
 // every stored byte, with compactions half done and restarts between.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../test/test-backend.ts";
 import { id64 } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
-import { type Changes, MemoryBackend, RangeStream, Store } from "../mvcc/index.ts";
+import { type Changes, RangeStream, Store } from "../mvcc/index.ts";
 import {
   decodeDeleteRangeResponse,
   decodeKeyValue,
@@ -70,7 +71,7 @@ const failureOf = (run: () => void): Failure | undefined => {
 };
 
 class History extends RandomRequests {
-  readonly backend = new MemoryBackend();
+  readonly backend = testBackend();
   readonly model = new KvModel(leases);
   store = new Store(this.backend);
   /** Compactions accepted and not yet done, and whether they leave a hash behind. */
@@ -311,7 +312,7 @@ class History extends RandomRequests {
   checkBackend(): void {
     const found: [Uint8Array, Uint8Array][] = [];
     this.backend.visit("key", new Uint8Array(0), undefined, (key, value) => {
-      found.push([key, value.slice()]);
+      found.push([Uint8Array.from(key), Uint8Array.from(value)]);
       return true;
     });
     assert.deepEqual(found, this.model.records.map(stored));

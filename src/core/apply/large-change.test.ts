@@ -2,13 +2,14 @@
 // the steps.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../test/test-backend.ts";
 import { seedOf } from "../../../test/seed.ts";
 import { bytesFromLatin1, compareBytes, hexOf, latin1FromBytes } from "../../base/index.ts";
 import { AuthStore, SimpleTokens } from "../auth/index.ts";
 import { EtcdError } from "../errors/index.ts";
 import { Lessor } from "../lease/index.ts";
 import { Cluster } from "../membership/index.ts";
-import { BackendHash, MemoryBackend, Store } from "../mvcc/index.ts";
+import { BackendHash, Store } from "../mvcc/index.ts";
 import {
   encodeDeleteRangeRequest,
   encodeInternalRaftRequest,
@@ -53,7 +54,7 @@ const header = new HeaderTemplate(1n, 2n, 3);
 
 /** A machine that changes so many keys in a step. */
 class TestMachine {
-  readonly backend = new MemoryBackend();
+  readonly backend = testBackend();
   readonly store = new Store(this.backend);
   readonly lessor = new Lessor({ minTtl: 2 });
   readonly published: string[] = [];

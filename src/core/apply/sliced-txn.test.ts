@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../test/test-backend.ts";
 import { bytesFromLatin1, concatBytes, equalBytes, ownBytes, zeroId } from "../../base/index.ts";
-import { MemoryBackend, type PiecedWriter, Store } from "../mvcc/index.ts";
+import { type PiecedWriter, Store } from "../mvcc/index.ts";
 import {
   CompareResult,
   CompareTarget,
@@ -29,7 +30,7 @@ function put(store: Store, key: string, value: string): void {
 }
 
 function filled(): Store {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   for (let at = 0; at < keys; at++) put(store, `k/${String(at).padStart(5, "0")}`, "v");
   return store;
 }

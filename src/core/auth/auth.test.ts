@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
+import { testBackend } from "../../../test/test-backend.ts";
 import { encodeUtf8, hexOf, seededRandom } from "../../base/index.ts";
 import { EtcdError } from "../errors/index.ts";
-import { MemoryBackend } from "../mvcc/index.ts";
 import {
   makeAuthRoleGrantPermissionRequest,
   makeAuthRoleRevokePermissionRequest,
@@ -22,14 +22,14 @@ const note = (message: string): void => void lines.push(message);
 const log = { debug: note, info: note, warn: note, error: note };
 
 let nowMs = 0;
-let backend = new MemoryBackend();
+let backend = testBackend();
 let tokens = new SimpleTokens({ ttlMs: 300_000, nowMs: () => nowMs });
 let auth = new AuthStore({ backend, tokens, log });
 
 beforeEach(() => {
   nowMs = 0;
   lines.length = 0;
-  backend = new MemoryBackend();
+  backend = testBackend();
   tokens = new SimpleTokens({ ttlMs: 300_000, nowMs: () => nowMs });
   auth = new AuthStore({ backend, tokens, log });
 });
@@ -137,7 +137,7 @@ test("records are etcd's bytes, and a store that begins on them is the same", ()
 test("after a snapshot replaces the backend, only its users and roles are known", () => {
   enable();
   addUser("here");
-  const other = new MemoryBackend();
+  const other = testBackend();
   const there = new AuthStore({ backend: other, tokens, log });
   there.addRole("there");
   auth.recover(other);

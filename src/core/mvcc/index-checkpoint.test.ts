@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import { test } from "node:test";
+import { testBackend } from "../../../test/test-backend.ts";
 import { bytesFromLatin1, type Id64, type RandomSource, seededRandom } from "../../base/index.ts";
-import { CheckpointJob, type IndexCheckpoint, MemoryBackend, Store } from "./index.ts";
+import { CheckpointJob, type IndexCheckpoint, Store } from "./index.ts";
 import { KeyState } from "./tree/index.ts";
 
 /** Everything the index says: keys, their kept revisions, and what compaction will remove. */
@@ -97,7 +98,7 @@ for (const keys of [1, 40, 700, 4000]) {
     const seed = Number(env["SEED"] ?? 11) + keys;
     const random = seededRandom(seed);
     try {
-      const backends = [new MemoryBackend(), new MemoryBackend()] as const;
+      const backends = [testBackend(), testBackend()] as const;
       let stores = backends.map((backend) => new Store(backend));
       const load = new Load(random, keys);
       for (let round = 0; round < 3; round++) {
@@ -127,7 +128,7 @@ for (const keys of [1, 40, 700, 4000]) {
 }
 
 test("a checkpoint is not believed after a compaction, or without its newest record", () => {
-  const backend = new MemoryBackend();
+  const backend = testBackend();
   const store = new Store(backend);
   const put = (key: string): void => {
     const tx = store.write();

@@ -28,7 +28,6 @@ export {
   sizeKeyValue,
   writeKeyValue,
 } from "./record/key-value.ts";
-export { MemoryBackend } from "./memory/index.ts";
 export {
   hasRevisionFilters,
   isDefaultOrdering,

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../test/test-backend.ts";
 import { bytesFromLatin1, zeroId } from "../../base/index.ts";
-import { IndexRestore, MemoryBackend, Store } from "./index.ts";
+import { IndexRestore, Store } from "./index.ts";
 
 test("a large record is a step of its own, so that several never come in one piece", () => {
-  const backend = new MemoryBackend();
+  const backend = testBackend();
   const store = new Store(backend);
   const large = new Uint8Array(8 * 1024 * 1024);
   for (let at = 0; at < 30; at++) {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../test/test-backend.ts";
 import { bytesFromLatin1, seededRandom, zeroId } from "../../base/index.ts";
-import { MemoryBackend, Store } from "./index.ts";
+import { Store } from "./index.ts";
 import { WatchHub } from "./watch/index.ts";
 import { RecordingSink, type SeenEvent, specOf } from "./watch/hub.fixture.ts";
 
@@ -12,7 +13,7 @@ const eventsOf = (sink: RecordingSink): SeenEvent[] =>
 
 test("a watcher that reads the store's history gets the same events as a synced one", () => {
   const random = seededRandom(3);
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   const hub = new WatchHub({
     source: store,
     random: seededRandom(4),

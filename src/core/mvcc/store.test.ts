@@ -1,15 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { bytesFromLatin1, zeroId } from "../../base/index.ts";
-import { errors } from "../errors/index.ts";
 import {
+  type Backend,
   finishedCompaction,
   KeyValueView,
-  MemoryBackend,
   revisionKey,
   scheduledCompaction,
   Store,
 } from "./index.ts";
+import { testBackend } from "../../../test/test-backend.ts";
+import { bytesFromLatin1, zeroId } from "../../base/index.ts";
+import { errors } from "../errors/index.ts";
 
 const text = bytesFromLatin1;
 
@@ -25,7 +26,7 @@ function remove(store: Store, key: string): void {
   tx.end();
 }
 
-function keysIn(backend: MemoryBackend): string[] {
+function keysIn(backend: Backend): string[] {
   const found: string[] = [];
   backend.visit("key", new Uint8Array(0), undefined, (key) => {
     found.push(`${key[7]}.${key[16]}${key.length === 18 ? "t" : ""}`);
@@ -35,7 +36,7 @@ function keysIn(backend: MemoryBackend): string[] {
 }
 
 test("an empty store is at revision 1, never compacted, and its first change makes revision 2", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   assert.deepEqual([store.currentRevision, store.compactedRevision], [1, -1]);
   const nothing = store.write();
   assert.equal(nothing.deleteRange(text("a"), undefined), 0);
@@ -45,7 +46,7 @@ test("an empty store is at revision 1, never compacted, and its first change mak
 });
 
 test("a transaction's changes share a revision, take sub revisions in order, and are seen inside it", () => {
-  const backend = new MemoryBackend();
+  const backend = testBackend();
   const store = new Store(backend);
   const tx = store.write();
   for (const key of ["b", "a"]) tx.put(text(key), text("v"), zeroId);
@@ -63,7 +64,7 @@ test("a transaction's changes share a revision, take sub revisions in order, and
 });
 
 test("revisions at the edges of what is readable are refused with etcd's errors", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   for (let round = 0; round < 5; round++) put(store, "k");
   const refused = (run: () => void, error: Error): void => {
     assert.throws(run, (thrown) => thrown === error);
@@ -93,7 +94,7 @@ test("compaction keeps the newest record of each key, and a tombstone at its own
     [7, ["7.0"]],
   ];
   for (const [revision, records] of kept) {
-    const backend = new MemoryBackend();
+    const backend = testBackend();
     const store = new Store(backend);
     put(store, "k");
     put(store, "k");
@@ -110,7 +111,7 @@ test("compaction keeps the newest record of each key, and a tombstone at its own
 
 test("wherever a compaction is cut off, the restarted store has the same keys and finishes it", () => {
   for (let steps = 0; steps < 25; steps++) {
-    const backend = new MemoryBackend();
+    const backend = testBackend();
     const store = new Store(backend);
     for (const key of ["a", "b", "a", "c"]) put(store, key);
     for (const key of ["b", "a"]) remove(store, key);
@@ -135,7 +136,7 @@ test("wherever a compaction is cut off, the restarted store has the same keys an
 });
 
 test("the revision does not go down when compaction took the last record", () => {
-  const backend = new MemoryBackend();
+  const backend = testBackend();
   const store = new Store(backend);
   put(store, "k");
   remove(store, "k");
@@ -148,7 +149,7 @@ test("the revision does not go down when compaction took the last record", () =>
 });
 
 test("a record without a key, as a restored backup has one, is indexed and disturbs nobody", () => {
-  const backend = new MemoryBackend();
+  const backend = testBackend();
   backend.put("key", revisionKey(2, 0), text("\x0a\x01a\x10\x02\x18\x02\x20\x01"));
   backend.put("key", revisionKey(1_000_000, 0), new Uint8Array(0));
   const store = new Store(backend);
@@ -159,21 +160,21 @@ test("a record without a key, as a restored backup has one, is indexed and distu
 });
 
 test("a compaction deletes no more in a step than it is given", () => {
-  const backend = new MemoryBackend();
+  const backend = testBackend();
   const store = new Store(backend);
   for (let round = 0; round < 500; round++) put(store, "k", String(round));
   store.compact(501);
-  let before = backend.records.count;
+  let before = keysIn(backend).length;
   while (!store.compactStep(10)) {
-    assert.ok(before - backend.records.count <= 10);
-    before = backend.records.count;
+    assert.ok(before - keysIn(backend).length <= 10);
+    before = keysIn(backend).length;
   }
-  assert.equal(backend.records.count, 1);
+  assert.equal(keysIn(backend).length, 1);
   assert.equal(store.compactedRecords, 499);
 });
 
 test("memory of deleted and compacted keys is used again", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   let first = 0;
   for (let round = 0; round < 4; round++) {
     for (let key = 0; key < 2000; key++) put(store, `${round}/key/${key}`);

@@ -2,13 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualDisk } from "../../../test/manual-disk.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom } from "../../base/index.ts";
-import {
-  type Backend,
-  type BucketName,
-  bucketNames,
-  MemoryBackend,
-  RecordRun,
-} from "../../core/mvcc/index.ts";
+import { type Backend, type BucketName, bucketNames, RecordRun } from "../../core/mvcc/index.ts";
 import { Database } from "../bbolt/index.ts";
 import { FileBackend } from "./backend.ts";
 
@@ -84,57 +78,65 @@ interface Written {
   readonly main: number;
   readonly sub: number;
   readonly tombstone: boolean;
+  /** The record as `recordsOf` prints it. */
+  readonly row: string;
 }
 
-function writeSome(
-  random: RandomSource,
-  main: number,
-  both: readonly Backend[],
-  written: Written[],
-): void {
+/** What the backend must hold. */
+interface Model {
+  /** In the order of revisions. */
+  readonly records: Written[];
+  /** The values of the small buckets, by "bucket/key". */
+  readonly values: Map<string, string>;
+}
+
+const hexOf = (text: string): string => Buffer.from(text).toString("hex");
+
+function writeSome(random: RandomSource, main: number, backend: Backend, model: Model): void {
+  const { records, values } = model;
   for (let sub = 0; sub < 1 + random.below(4); sub++) {
     const tombstone = random.below(5) === 0;
     const length = random.below(20) === 0 ? random.below(20_000) : random.below(300);
     const value = Buffer.alloc(length, main);
-    for (const one of both) one.records.append(main, sub, tombstone, value, 0, value.length);
-    written.push({ main, sub, tombstone });
+    backend.records.append(main, sub, tombstone, value, 0, value.length);
+    const row = `${main}_${sub}${tombstone ? "t" : ""}=${value.toString("hex")}`;
+    records.push({ main, sub, tombstone, row });
   }
-  for (let removal = random.below(4); removal > 0 && written.length > 0; removal--) {
-    const [gone] = written.splice(random.below(written.length), 1);
-    for (const one of both) one.records.remove(gone!.main, gone!.sub, gone!.tombstone);
+  for (let removal = random.below(4); removal > 0 && records.length > 0; removal--) {
+    const [gone] = records.splice(random.below(records.length), 1);
+    backend.records.remove(gone!.main, gone!.sub, gone!.tombstone);
   }
-  const name = bucketNames[random.below(5)]!;
-  const key = bytesFromLatin1(`${random.below(30)}`);
-  for (const one of both) {
-    if (main % 4 === 0) one.delete(name, key);
-    else one.put(name, key, bytesFromLatin1(`v${main}`));
+  const [name, key] = [bucketNames[random.below(5)]!, `${random.below(30)}`];
+  if (main % 4 === 0) {
+    backend.delete(name, bytesFromLatin1(key));
+    values.delete(`${name}/${key}`);
+  } else {
+    backend.put(name, bytesFromLatin1(key), bytesFromLatin1(`v${main}`));
+    values.set(`${name}/${key}`, `v${main}`);
   }
 }
 
-function compare(random: RandomSource, file: Backend, memory: Backend, written: Written[]): void {
-  const place = written[random.below(written.length)];
-  if (place !== undefined) {
-    const { main, sub } = place;
-    assert.deepEqual(
-      recordsOf(file, main, sub).slice(0, 40),
-      recordsOf(memory, main, sub).slice(0, 40),
-    );
-    const plain = recordsOf(memory, main, sub).map((row) => row.replace("t=", "="));
-    for (const backend of [file, memory]) {
-      assert.ok(runsOf(backend, main, sub).join() === plain.join(), "runs and steps agree");
-      const cursor = backend.records.cursor();
-      assert.ok(cursor.seek(main, sub));
-      assert.equal(cursor.tombstone, place.tombstone);
-      assert.equal(cursor.seek(main, sub + 9), false);
-    }
+function compare(random: RandomSource, backend: Backend, { records, values }: Model): void {
+  const from = records.slice(random.below(records.length));
+  if (from.length > 0) {
+    const { main, sub, tombstone } = from[0]!;
+    const expected = from.map(({ row }) => row).join();
+    assert.ok(recordsOf(backend, main, sub).join() === expected, "record by record");
+    assert.ok(runsOf(backend, main, sub).join() === expected.replaceAll("t=", "="), "run by run");
+    const cursor = backend.records.cursor();
+    assert.ok(cursor.seek(main, sub));
+    assert.equal(cursor.tombstone, tombstone);
+    assert.equal(cursor.seek(main, sub + 9), false);
   }
   const name = bucketNames[random.below(5)]!;
-  assert.deepEqual(rowsOf(file, name), rowsOf(memory, name));
-  const key = bytesFromLatin1(`${random.below(30)}`);
+  const paths = [...values.keys()].filter((each) => each.startsWith(`${name}/`)).toSorted();
   assert.deepEqual(
-    Buffer.from(file.get(name, key) ?? "none"),
-    Buffer.from(memory.get(name, key) ?? "none"),
+    rowsOf(backend, name),
+    paths.map((each) => `${hexOf(each.slice(name.length + 1))}=${hexOf(values.get(each)!)}`),
   );
+  const key = `${random.below(30)}`;
+  const found = backend.get(name, bytesFromLatin1(key));
+  assert.equal(found && Buffer.from(found).toString(), values.get(`${name}/${key}`));
 }
 
 test("whatever is written is read at once, before, during and after its commit", () => {
@@ -142,21 +144,23 @@ test("whatever is written is read at once, before, during and after its commit",
   const random = seededRandom(seed);
   const disk = new ManualDisk();
   let file = open(disk);
-  const memory = new MemoryBackend();
-  const written: Written[] = [];
+  const model: Model = { records: [], values: new Map() };
   let nowMs = 0;
   let main = 1;
   for (let round = 0; round < 600; round++) {
     try {
-      writeSome(random, (main += 1 + random.below(3)), [file, memory], written);
+      writeSome(random, (main += 1 + random.below(3)), file, model);
       nowMs += random.below(40);
       if (random.below(3) > 0) file.maybeCommit(nowMs);
       if (random.below(4) === 0) disk.settle();
-      compare(random, file, memory, written);
+      compare(random, file, model);
       if (round % 150 === 149) {
         commitNow(disk, file, nowMs);
         assert.deepEqual(file.check(), []);
-        assert.deepEqual(recordsOf(file, 0, 0), recordsOf(memory, 0, 0));
+        assert.deepEqual(
+          recordsOf(file, 0, 0),
+          model.records.map(({ row }) => row),
+        );
         file.close();
         file = open(disk);
       }

@@ -33,7 +33,6 @@ export const simulatorPlan = ({ members, seed }: PlayPlan): Plan => ({
     heartbeatMs: 100,
     electionMs,
     preVote: true,
-    backend: "file",
     snapshotCount: 19,
     catchUpEntries,
     segmentBytes: 65_536,

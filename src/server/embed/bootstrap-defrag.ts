@@ -19,7 +19,7 @@ export function defragmentAtStart(
   thresholdMegabytes: number,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
 ): void {
-  if (thresholdMegabytes === 0 || host.durable === undefined) return;
+  if (thresholdMegabytes === 0) return;
   const size = host.sizeBytes();
   const inUse = host.inUseBytes();
   const threshold = thresholdMegabytes * bytesPerMegabyte;

@@ -169,7 +169,7 @@ export class Healer {
         if ((booted.storage.term(server.member.appliedIndex) ?? 0) <= forgottenTerm) return;
         // After this commit a restart finds the present members, and not those of an old entry.
         // Another snapshot may replace the database first, so each heartbeat asks again.
-        server.backend.durable!.commit((error) => {
+        server.backend.durable.commit((error) => {
           if (error !== undefined || server.member.isStopped || !this.#isRefilling) return;
           cancel();
           orFail(hooks, () => {

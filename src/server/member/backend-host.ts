@@ -1,10 +1,5 @@
 // The member's interface to its database.
-import {
-  type Backend,
-  type IndexCheckpoint,
-  MemoryBackend,
-  type ScanPosition,
-} from "../../core/mvcc/index.ts";
+import type { Backend, IndexCheckpoint, ScanPosition } from "../../core/mvcc/index.ts";
 
 export type BackendDone = (error: Error | undefined) => void;
 
@@ -33,13 +28,10 @@ export interface Prefetcher {
   whenLoaded(next: ScanPosition | undefined, go: () => void): void;
 }
 
-/** For records in memory. */
+/** For a scan that does not load ahead. */
 export const noPrefetcher: Prefetcher = { whenLoaded: (_next, go) => go() };
 
-export const prefetcherOf = ({ durable }: Pick<BackendHost, "durable">): Prefetcher =>
-  durable?.prefetcher() ?? noPrefetcher;
-
-/** What only a backend on a disk can do. */
+/** The commits, copies and defragmentation of the database file. */
 export interface DurableBackend {
   /** Whether so much waits for a commit that the member must take no more writes. */
   readonly isBacklogged: boolean;
@@ -77,17 +69,6 @@ export interface BackendHost {
   isDiskFull?(): boolean;
   /** States of the database that readers pin. */
   readonly openReaders?: () => number;
-  /** Undefined for a backend in memory, whose log is replayed from the beginning at each start. */
-  readonly durable: DurableBackend | undefined;
+  readonly durable: DurableBackend;
   readonly checkpoints?: CheckpointFile | undefined;
-}
-
-/** etcd's own database is five pages before the first key; etcdctl divides by this size. */
-const emptySizeBytes = 5 * 4096;
-
-/** A backend in memory: for tests, simulation and members that need not outlive their process. */
-export function memoryBackendHost(): BackendHost {
-  const backend = new MemoryBackend();
-  const sizeBytes = (): number => Math.max(emptySizeBytes, backend.records.capacityBytes);
-  return { backend, sizeBytes, inUseBytes: sizeBytes, durable: undefined };
 }

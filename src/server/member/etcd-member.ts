@@ -19,7 +19,7 @@ import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../
 import type { Cancel, Clock, Log } from "../../io/host/index.ts";
 import { alarmTexts, logAlarm } from "./upkeep/alarm-text.ts";
 import { Authenticator } from "./authenticator.ts";
-import { type BackendHost, prefetcherOf } from "./backend-host.ts";
+import type { BackendHost } from "./backend-host.ts";
 import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";
 import { CompactionRunner } from "./upkeep/compaction.ts";
 import { ClusterDuties } from "./cluster-duties.ts";
@@ -129,7 +129,7 @@ export class EtcdMember implements MemberState {
       ...deps,
       sleepMs: options.compactionSleepMs,
       batchLimit: options.compactionBatchLimit,
-      prefetcher: () => prefetcherOf(this.backend),
+      prefetcher: () => this.backend.durable.prefetcher(),
     });
     checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
     this.raft = startRaft(deps);
@@ -204,7 +204,6 @@ export class EtcdMember implements MemberState {
       timeoutError: (sinceMs) => this.peers?.timeoutError(sinceMs) ?? errors.timeout(),
       saveSnapshot: (snapshot, done) => this.#snapshots.receive(snapshot, done),
       installSnapshot: (snapshot) => this.#installSnapshot(snapshot),
-      canSendSnapshot: this.backend.durable !== undefined,
       logNeededAfter: () => this.#snapshots.logNeededAfter,
     });
   }
@@ -281,7 +280,6 @@ export class EtcdMember implements MemberState {
     this.peers?.transport.stop();
     const { durable } = this.backend;
     this.#deps.booted.wal.close((error) => {
-      if (durable === undefined) return done(error);
       stopBackend(durable, this.clock, (failed) => done(error ?? failed));
     });
   }
@@ -378,12 +376,12 @@ export class EtcdMember implements MemberState {
     this.#puts = puts;
     this.#deps.endTurn();
     this.#snapshots.applied(this.member.appliedIndex);
-    if (this.backend.durable?.maybeCommit(nowMs)) this.member.wake();
+    if (this.backend.durable.maybeCommit(nowMs)) this.member.wake();
   }
 
   /** A member that refuses writes for lack of space must still take the entries that raise the alarm. */
   #isBacklogged(): boolean {
-    return this.backend.durable?.isBacklogged === true && !this.#fullDisk.refusesWrites();
+    return this.backend.durable.isBacklogged && !this.#fullDisk.refusesWrites();
   }
 
   /** Whether a write of this size must be refused, because of the quota or a full disk. */

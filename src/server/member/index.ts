@@ -7,7 +7,6 @@ export {
   type BackendHost,
   type Digest,
   type DurableBackend,
-  memoryBackendHost,
 } from "./backend-host.ts";
 export { type Booted, bootstrap, type BootstrapOptions } from "./start/bootstrap.ts";
 export { defragmentedFields, defragmentingFields, sizeFields } from "../../io/backend/index.ts";

@@ -49,7 +49,7 @@ export interface MemberDeps {
   readonly options: ServerOptions;
   readonly booted: Booted;
   readonly backend: BackendHost;
-  /** With a durable backend: where snapshots of the log are kept. */
+  /** Keeps the snapshot files. Without it the member takes no snapshots. */
   readonly snapshotter: Snapshotter | undefined;
   readonly failpoint?: Failpoint | undefined;
   /** While a failpoint holds the member up, it takes no turn. */

@@ -1,4 +1,5 @@
 // Fixtures for the server's tests: a manually synced log, and a member that uses it.
+import { testBackend } from "../../../test/test-backend.ts";
 import { ManualClock } from "../../../test/manual-clock.ts";
 import { encodeConfChangeContext } from "../../core/membership/index.ts";
 import { type Entry, type HardState, MemoryStorage } from "../../core/raft/index.ts";
@@ -11,7 +12,7 @@ import {
   type Synced,
 } from "../../io/host/index.ts";
 import type { Wal } from "../../io/wal/index.ts";
-import { type BackendHost, memoryBackendHost } from "./backend-host.ts";
+import type { BackendHost } from "./backend-host.ts";
 import type { Booted } from "./start/bootstrap.ts";
 import { EtcdMember } from "./etcd-member.ts";
 import type { ServerOptions, MemberDeps } from "./member-deps.ts";
@@ -97,6 +98,17 @@ const optionsOfTest: ServerOptions = {
   serverVersion: "3.7.0",
 };
 
+/** Returns an empty database on a disk in memory. By default its syncs never complete. */
+export function testBackendHost(defer: (fn: () => void) => void = () => {}): BackendHost {
+  const file = testBackend(defer);
+  return {
+    backend: file,
+    sizeBytes: () => file.sizeBytes(),
+    inUseBytes: () => file.inUseBytes(),
+    durable: file,
+  };
+}
+
 export interface TestServer {
   readonly server: EtcdMember;
   readonly clock: ManualClock;
@@ -128,7 +140,7 @@ export function testServer(
     }),
     snapshotIndex: 0,
   };
-  const backend = deps.backend ?? memoryBackendHost();
+  const backend = deps.backend ?? testBackendHost((fn) => clock.soon(fn));
   const server = new EtcdMember({
     options: { ...optionsOfTest, ...options },
     booted,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createHash } from "node:crypto";
+import { testBackendHost, testServer } from "../member/member.fixture.ts";
 import { ownBytes } from "../../base/index.ts";
 import {
   decodeHealthCheckResponse,
@@ -9,8 +10,7 @@ import {
   ServingStatus,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
-import { type BackendDone, type DurableBackend, memoryBackendHost } from "../member/index.ts";
-import { testServer } from "../member/member.fixture.ts";
+import type { BackendDone, DurableBackend } from "../member/index.ts";
 import { services } from "./index.ts";
 
 /** A call that keeps what it is sent. */
@@ -42,7 +42,7 @@ function defragmenting(stopsOnDefrag: boolean) {
     defragment: (done) => void begun.push(done),
     stop: (done) => done(undefined),
   };
-  const { server, clock } = testServer({}, { backend: { ...memoryBackendHost(), durable } });
+  const { server, clock } = testServer({}, { backend: { ...testBackendHost(), durable } });
   const sha256 = () => createHash("sha256");
   const options = { maxTxnOps: 128, maxRequestBytes: 4096, sha256, stopsOnDefrag };
   const { methods } = services(server, options);

@@ -41,13 +41,10 @@ export const backendMethods = (
   ["/etcdserverpb.Maintenance/Snapshot", snapshot(context, sha256)],
 ];
 
-const noFile = { code: Code.Unimplemented, message: "this member keeps no database file" };
-
 const defragment = (context: RpcContext, health: HealthService | undefined): MethodHandler =>
   unary(context, decodeDefragmentRequest, (call) => {
     requireAdmin(context, call);
     const { durable } = context.server.backend;
-    if (durable === undefined) return call.end(noFile);
     const answer = (error: Error | undefined): void => {
       health?.setServing(true);
       if (error !== undefined) return fail(context, call, error);
@@ -85,7 +82,6 @@ function snapshot(context: RpcContext, sha256: () => Digest): MethodHandler {
   const begin = (call: ServerCall): void => {
     const { server } = context;
     const { durable } = server.backend;
-    if (durable === undefined) return call.end(noFile);
     durable.snapshot((copy) => {
       if (copy instanceof Error) return fail(context, call, copy);
       if (call.ended) return copy.close();

@@ -245,14 +245,6 @@ test("Status without a leader says so", () => {
   assert.deepEqual(errors, ["etcdserver: no leader"]);
 });
 
-test("a member without a database file says that it cannot copy or shorten it", () => {
-  const all = serving(leadingServer());
-  for (const path of ["Defragment", "Snapshot"]) {
-    const { status } = call(all, `/etcdserverpb.Maintenance/${path}`);
-    assert.equal(status?.code, Code.Unimplemented, path);
-  }
-});
-
 test("the hash of an empty store is that of its bucket's name, at revision one", () => {
   const test = leadingServer();
   const one = call(serving(test), "/etcdserverpb.Maintenance/HashKV");

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, concatBytes, crc32c, zeroId } from "../../../base/index.ts";
-import { BackendHash, MemoryBackend, memberHashIgnores, revisionKey, Store } from "../index.ts";
+import { BackendHash, memberHashIgnores, revisionKey, Store } from "../index.ts";
 
 const text = bytesFromLatin1;
 
 test("Hash covers every bucket in name order, without what members differ in", () => {
-  const backend = new MemoryBackend();
+  const backend = testBackend();
   const store = new Store(backend);
   for (const key of ["a", "b"]) {
     const tx = store.write();

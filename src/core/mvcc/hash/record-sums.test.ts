@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, seededRandom, zeroId } from "../../../base/index.ts";
-import { MemoryBackend, Store } from "../index.ts";
+import { Store } from "../index.ts";
 
 /** A store that counts the records that its hashes read, and notes the order of its deletions. */
 class Counted {
-  readonly backend = new MemoryBackend();
+  readonly backend = testBackend();
   store = new Store(this.backend);
   read = 0;
   removed: number[] = [];

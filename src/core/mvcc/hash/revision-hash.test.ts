@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, zeroId } from "../../../base/index.ts";
-import { type KeyValueHash, MemoryBackend, Store } from "../index.ts";
+import { type KeyValueHash, Store } from "../index.ts";
 import { rangeEndOf } from "../key.ts";
 
 const text = bytesFromLatin1;
@@ -33,7 +34,7 @@ function compact(store: Store, revision: number): void {
 
 // The literals were read from etcd 3.7.3 with `etcdctl endpoint hashkv` after the same commands.
 test("HashKV is etcd's through puts, deletes, a transaction and compactions", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   const expect = (at: number, hash: number, compactRevision: number, revision: number): void => {
     assert.deepEqual(hashOf(store, at), { hash, compactRevision, revision });
   };
@@ -114,7 +115,7 @@ const guarded = [
 
 test("HashKV between compactions has the values etcd guards, deleted already or not", () => {
   for (const deletes of [true, false]) {
-    const store = new Store(new MemoryBackend());
+    const store = new Store(testBackend());
     for (const [row, [hash, compactRevision, revision]] of guarded.entries()) {
       const start = row * cycle;
       const count = row === guarded.length - 1 ? 1210 : cycle;
@@ -129,7 +130,7 @@ test("HashKV between compactions has the values etcd guards, deleted already or 
 });
 
 test("a compaction under way waits for a hash, and a cancelled hash lets it go on", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   for (let number = 0; number < 100; number++) put(store, "k", String(number));
   const expected = hashOf(store, 50);
   const [first, second] = [store.hashByRevision(50), store.hashByRevision(50)];
@@ -145,7 +146,7 @@ test("a compaction under way waits for a hash, and a cancelled hash lets it go o
 // The literals are etcd 3.7.3's own, before and after `compact --physical 4`: it leaves out what the
 // index does not keep only where the index keeps something.
 test("where nothing lives the hash changes with the compaction, as etcd's does", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   put(store, "a", "1");
   put(store, "a", "2");
   compact(store, 3);
@@ -156,7 +157,7 @@ test("where nothing lives the hash changes with the compaction, as etcd's does",
 });
 
 test("ten compactions' hashes are kept, but none of one that began before the last had ended", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   for (let number = 0; number < 20; number++) put(store, "k", String(number));
   compact(store, 2);
   store.compact(3);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../../test/test-backend.ts";
 import { makeRangeRequest } from "../../proto/index.ts";
 import { bytesFromLatin1, zeroId } from "../../../base/index.ts";
-import { MemoryBackend } from "../memory/index.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { Store } from "../store.ts";
 import { HotRecords } from "./hot-records.ts";
@@ -59,7 +59,7 @@ test("a record that was offered once, or is too long, is not kept", () => {
 });
 
 test("a list asked for again and again while its keys change is what a first reading gives", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   const next = chance(7);
   const keyOf = (at: number): Uint8Array => bytesFromLatin1(`/k/${String(at).padStart(5, "0")}`);
   const put = (at: number): void => {

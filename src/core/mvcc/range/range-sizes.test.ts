@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, decodeUtf8, zeroId } from "../../../base/index.ts";
 import { decodeKeyValue, decodeRangeResponse, makeRangeRequest } from "../../proto/index.ts";
-import { ByteWriter, MemoryBackend, Store } from "../index.ts";
+import { ByteWriter, Store } from "../index.ts";
 
 const text = bytesFromLatin1;
 
 test("answers of every number of keys are whole, one after another, however much memory they share", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   const request = makeRangeRequest({ key: text("k/"), rangeEnd: text("k0") });
   for (let keys = 1; keys <= 400; keys++) {
     const tx = store.write();

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, concatBytes, equalBytes, ownBytes, zeroId } from "../../../base/index.ts";
 import {
   decodeRangeResponse,
@@ -10,7 +11,6 @@ import {
 } from "../../proto/index.ts";
 import {
   ByteWriter,
-  MemoryBackend,
   type PiecedWriter,
   RangeStream,
   SlicedRange,
@@ -29,7 +29,7 @@ function put(store: Store, at: number, value: string): void {
 
 /** A store of so many keys; every third was written twice and every seventh deleted. */
 function filled(keys: number, value = "v"): Store {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   for (let at = 0; at < keys; at++) {
     put(store, at, value);
     if (at % 3 === 0) put(store, at, `${value}again`);
@@ -240,7 +240,7 @@ test("a sort that drops all but its first keys on the way gives the same answer"
 });
 
 test("values that differ only far behind their start are merged in order, also when none is held", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   for (let at = 0; at < 700; at++) put(store, at, `${"v".repeat(5000)}${(at * 37) % 300}`);
   for (const length of [255, 256, 257]) put(store, 1000 - length, "v".repeat(length));
   for (const sortOrder of [SortOrder.ASCEND, SortOrder.DESCEND]) {
@@ -252,7 +252,7 @@ test("values that differ only far behind their start are merged in order, also w
 });
 
 test("a stream's chunk stays short when long values follow many short ones", () => {
-  const store = new Store(new MemoryBackend());
+  const store = new Store(testBackend());
   for (let at = 0; at < 150; at++) put(store, at, "v");
   for (let at = 150; at < 190; at++) put(store, at, "v".repeat(1 << 20));
   const stream = new RangeStream(store, all(), 1 << 20);

@@ -1,9 +1,10 @@
 // Random lives of a hub against a naive model: the whole history, replayed for each watcher.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../../test/test-backend.ts";
 import { seedOf } from "../../../../test/seed.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom, zeroId } from "../../../base/index.ts";
-import { MemoryBackend, Store } from "../index.ts";
+import { Store } from "../index.ts";
 import type { StoreEvent } from "../store-event.ts";
 import { type Change, MemoryHistory } from "./memory-history.fixture.ts";
 import type { WatchSpec, WatchStream } from "./stream.ts";
@@ -273,7 +274,7 @@ class Model {
 
 /** The real store, checked at every write against the history in memory. */
 class StoreHistory extends MemoryHistory {
-  readonly #store = new Store(new MemoryBackend());
+  readonly #store = new Store(testBackend());
 
   override write(changes: readonly Change[]): StoreEvent[] {
     const expected = super.write(changes);

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackend } from "../../../../test/test-backend.ts";
 import { ClusterRecords } from "../../../core/apply/index.ts";
-import { MemoryBackend } from "../../../core/mvcc/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
 import { clusterVersionChanged, followByStorage } from "./cluster-version.ts";
 
 const recordsAt = (term: number): ClusterRecords => {
-  const records = new ClusterRecords(new MemoryBackend());
+  const records = new ClusterRecords(testBackend());
   records.saveConsistentIndex(9, term);
   return records;
 };

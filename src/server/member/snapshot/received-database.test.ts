@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type Backend, ByteWriter, Store } from "../../../core/mvcc/index.ts";
+import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, type Id64, zeroId } from "../../../base/index.ts";
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import { Lessor } from "../../../core/lease/index.ts";
-import { ByteWriter, MemoryBackend, Store } from "../../../core/mvcc/index.ts";
 import { encodeLease, makeLease, makeRangeRequest } from "../../../core/proto/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { ReceivedDatabase, type ReceivedReader } from "./received-database.ts";
@@ -14,15 +15,15 @@ const text = bytesFromLatin1;
 const leaseCount = 5000;
 const newLessor = (): Lessor => new Lessor({ minTtl: 5 });
 
-function saveLease(backend: MemoryBackend, id: Id64): void {
+function saveLease(backend: Backend, id: Id64): void {
   const key = new Uint8Array(8);
   new DataView(key.buffer).setBigUint64(0, id);
   backend.put("lease", key, encodeLease(makeLease({ ID: id, TTL: Number(id % 100n) })));
 }
 
 /** Puts, puts over puts, some under leases, and deletions, compacted halfway. */
-function filled(keys: number): MemoryBackend {
-  const backend = new MemoryBackend();
+function filled(keys: number): Backend {
+  const backend = testBackend();
   for (let id = 1n; id <= leaseCount; id++) saveLease(backend, id);
   const store = new Store(backend);
   for (let at = 0; at < keys; at++) {
@@ -50,7 +51,7 @@ function everything(store: Store): Uint8Array {
 }
 
 /** Every lease with its keys, as a start finds them. */
-function leasesOf(backend: MemoryBackend, store: Store): Lessor {
+function leasesOf(backend: Backend, store: Store): Lessor {
   const lessor = newLessor();
   lessor.restore(new ClusterRecords(backend).leases());
   store.visitLeases((key, lease) => lessor.setLease(key, lease));

@@ -13,7 +13,7 @@ export interface SnapshotSendingDeps {
   readonly member: () => RaftLoop;
   readonly clock: Clock;
   readonly log: Log;
-  readonly durable: () => DurableBackend | undefined;
+  readonly durable: () => DurableBackend;
   /** The state at the newest commit. */
   readonly committed: () => CommittedState | undefined;
   readonly send: (snapshot: OutgoingSnapshot) => void;
@@ -42,7 +42,7 @@ export class SnapshotSending {
   /** Sends the snapshot that raft asked for, and reports the result to raft. */
   send(message: Message): void {
     const durable = this.#deps.durable();
-    if (durable === undefined || this.#making >= waitingMax) return this.#failed(message);
+    if (this.#making >= waitingMax) return this.#failed(message);
     this.#making++;
     durable.snapshot((copy) => {
       this.#making--;

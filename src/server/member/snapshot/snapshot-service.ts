@@ -95,8 +95,8 @@ export class SnapshotService {
   }
 
   #makeFiles(): Snapshots | undefined {
-    const { booted, backend, snapshotter, options } = this.#deps;
-    if (backend.durable === undefined || snapshotter === undefined) return undefined;
+    const { booted, snapshotter, options } = this.#deps;
+    if (snapshotter === undefined) return undefined;
     const deps = {
       ...options,
       ...this.#deps,

@@ -26,7 +26,7 @@ export interface SnapshotDeps {
   readonly storage: MemoryStorage;
   readonly snapshotter: Snapshotter;
   /** Returns the current database, which an installed snapshot replaces. */
-  readonly durable: () => DurableBackend | undefined;
+  readonly durable: () => DurableBackend;
   readonly clock: Clock;
   readonly log: Log;
   readonly failpoint?: Failpoint | undefined;
@@ -99,7 +99,7 @@ export class Snapshots {
     assert(term !== undefined, "snapshots are made of entries in the log");
     const snapshot: Snapshot = { data, metadata: { confState, index, term } };
     // The database must be durable up to this entry before the snapshot is recorded.
-    this.#deps.durable()?.commit((error) => {
+    this.#deps.durable().commit((error) => {
       // A received snapshot closes the database that it replaces. That is no failure.
       if (this.#isStopped || index <= this.#receivedIndex) return;
       if (error === undefined) this.#save(snapshot, { index, term, confState });

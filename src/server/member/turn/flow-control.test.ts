@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { leadingServer, testBackendHost, testMemberId, testServer } from "../member.fixture.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
 import {
   encodeInternalRaftRequest,
@@ -16,8 +17,7 @@ import {
   newMessage,
   payloadSize,
 } from "../../../core/raft/index.ts";
-import { type BackendHost, type DurableBackend, memoryBackendHost } from "../backend-host.ts";
-import { leadingServer, testMemberId, testServer } from "../member.fixture.ts";
+import type { BackendHost, DurableBackend } from "../backend-host.ts";
 import type { Settled } from "./raft-loop.ts";
 
 const MiB = 1024 * 1024;
@@ -36,7 +36,7 @@ const foreignPut = encodeInternalRaftRequest(
 function fixture() {
   const durable = { isBacklogged: false, maybeCommit: () => false };
   const backend: BackendHost = {
-    ...memoryBackendHost(),
+    ...testBackendHost(),
     durable: durable as unknown as DurableBackend,
   };
   const answers: string[] = [];

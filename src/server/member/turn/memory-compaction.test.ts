@@ -21,7 +21,6 @@ function firstIndexes(
     settings,
     logNeededAfter,
     raft,
-    canSendSnapshot: true,
   });
   const seen: number[] = [];
   for (let index = 1; index <= 300; index++) {

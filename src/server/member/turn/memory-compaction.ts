@@ -9,7 +9,7 @@ const intervalEntriesMax = 100;
 /** A member without followers drops all applied entries after this many bytes. */
 const aloneBytesMax = 4 * 1024 * 1024;
 
-type Deps = Pick<RaftLoopDeps, "storage" | "settings" | "logNeededAfter" | "canSendSnapshot"> & {
+type Deps = Pick<RaftLoopDeps, "storage" | "settings" | "logNeededAfter"> & {
   readonly raft: { readonly applied: number };
 };
 
@@ -35,7 +35,7 @@ export class MemoryCompaction {
     this.#bytes += bytes;
     const isAlone = confState.voters.length === 1 && confState.learners.length === 0;
     // A member that joins later gets the database.
-    const keepsNone = isAlone && this.#bytes >= aloneBytesMax && this.#deps.canSendSnapshot;
+    const keepsNone = isAlone && this.#bytes >= aloneBytesMax;
     if (keepsNone) this.#bytes = 0;
     else if (index < this.#doneAt + interval) return;
     this.#doneAt = index;

@@ -57,8 +57,6 @@ export interface RaftLoopDeps {
   readonly saveSnapshot: (snapshot: Snapshot, done: (error: Error | undefined) => void) => void;
   /** Replaces the member's state by that of a received snapshot. */
   readonly installSnapshot: (snapshot: Snapshot) => void;
-  /** False for a backend in memory. A new member then needs the whole log. */
-  readonly canSendSnapshot: boolean;
   /** The log in memory keeps the entries after this index, for the receivers of snapshots. */
   readonly logNeededAfter: () => number;
 }

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { leadingServer, type Line, recordingLog, testBackendHost } from "../member.fixture.ts";
 import { ManualClock } from "../../../../test/manual-clock.ts";
 import { encodeUtf8, zeroId } from "../../../base/index.ts";
 import { finishedCompaction, Store } from "../../../core/mvcc/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
 import { type AutoCompactionOptions, CompactionRunner, startAutoCompaction } from "./compaction.ts";
-import { memoryBackendHost } from "../backend-host.ts";
-import { recordingLog, leadingServer, type Line } from "../member.fixture.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -247,7 +246,7 @@ test("without a retention nothing is ever compacted, nor after a stop", () => {
 });
 
 test("a compaction that was cut off is finished after the next start", () => {
-  const backend = memoryBackendHost();
+  const backend = testBackendHost();
   const before = new Store(backend.backend);
   for (let round = 0; round < 20; round++) {
     const tx = before.write();

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testBackendHost } from "../member.fixture.ts";
 import { ManualClock } from "../../../../test/manual-clock.ts";
 import { encodeUtf8, zeroId } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import { type KeyValueHash, Store } from "../../../core/mvcc/index.ts";
 import { DiskError } from "../../../io/host/index.ts";
-import { memoryBackendHost } from "../backend-host.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import { hashAt, hashBackend } from "./hashing.ts";
 
 function database(puts: number) {
-  const backend = memoryBackendHost();
+  const backend = testBackendHost();
   const store = new Store(backend.backend);
   for (let at = 0; at < puts; at++) {
     const tx = store.write();

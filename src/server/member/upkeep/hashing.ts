@@ -7,7 +7,6 @@ import {
   memberHashIgnores,
   type ScanPosition,
 } from "../../../core/mvcc/index.ts";
-import { prefetcherOf } from "../backend-host.ts";
 import type { MemberState } from "../member-state.ts";
 
 /** The time, in about µs, that hashing takes in one round of the event loop. */
@@ -48,7 +47,7 @@ function run<Hash>(state: Hashed, begin: () => Job<Hash>, done: Done<Hash>, call
   const { backend, clock } = state;
   const job = orError(begin);
   if (job instanceof Error) return done(job);
-  const prefetcher = prefetcherOf(backend);
+  const prefetcher = backend.durable.prefetcher();
   const resume = (): void => clock.later(() => prefetcher.whenLoaded(job.position, step));
   const step = (): void => {
     if (caller?.ended === true) return job.cancel?.();

@@ -57,7 +57,7 @@ class SpaceRecovery {
     const { durable } = backend;
     this.#measuredRevision = store.compactedRevision;
     this.#isBusy = true;
-    durable?.commit(() => durable.commit(() => (this.#isBusy = false)));
+    durable.commit(() => durable.commit(() => (this.#isBusy = false)));
   }
 
   #tidy(): void {
@@ -98,7 +98,7 @@ class SpaceRecovery {
     const { backend, clock, log } = this.#server;
     const startedMs = clock.nowMs();
     const isPaused = startedMs < this.#pause.untilMs && this.#freeBytes() < this.#pause.freeBytes;
-    if (backend.durable === undefined || isPaused) return;
+    if (isPaused) return;
     const before = { size: backend.sizeBytes(), inUse: backend.inUseBytes() };
     log.info("defragmenting", defragmentingFields(backend));
     this.#isBusy = true;

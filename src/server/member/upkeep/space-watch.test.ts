@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { leadingServer, testBackendHost, type TestServer } from "../member.fixture.ts";
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import {
   AlarmType,
@@ -7,9 +8,7 @@ import {
   makePutRequest,
   type PutRequest,
 } from "../../../core/proto/index.ts";
-import { memoryBackendHost } from "../backend-host.ts";
 import { watchSpace } from "./space-watch.ts";
-import { leadingServer, type TestServer } from "../member.fixture.ts";
 
 function put({ server, clock }: TestServer): unknown {
   const request: PutRequest = makePutRequest({ key: Buffer.of(1), value: Buffer.of(2) });
@@ -26,7 +25,7 @@ for (const clears of [false, true]) {
     clears ? "is taken back when the flag says so" : "waits for an operator, as etcd's does"
   }`, () => {
     let isFull = false;
-    const backend = { ...memoryBackendHost(), isDiskFull: () => isFull };
+    const backend = { ...testBackendHost(), isDiskFull: () => isFull };
     const test = leadingServer({}, { backend });
     if (clears) watchSpace(test.server);
     assert.ok(isDone(put(test)));
