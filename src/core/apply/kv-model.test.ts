@@ -433,7 +433,7 @@ function checkEvent(
   const bytes = encoded(
     kv ?? { key, value: "", createRevision: 0, modRevision: main, version: 0, lease: 0n },
   );
-  assert.deepEqual(event.kv.slice(), bytes);
+  assert.deepEqual(Uint8Array.from(event.kv), bytes);
 }
 
 test("answers, events, hashes and stored bytes are the model's, through compactions and restarts", () => {
