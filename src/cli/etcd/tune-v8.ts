@@ -18,6 +18,8 @@ const nodeModules = [
 /** This size trades pauses against memory. It is V8's own limit before Node 23. */
 const semiSpaceBytesMax = 16 * 1024 * 1024;
 
+/** Collections so far apart cost too little to be worth more memory. */
+const rareIntervalMs = 500;
 /** What heap and buffers may grow by between full collections that come within `busyIntervalMs`. */
 const busyGrowthBytes = 96 * 1024 * 1024;
 const busyIntervalMs = 5000;
@@ -29,7 +31,8 @@ export function tuneV8(): void {
   for (const name of nodeModules) process.getBuiltinModule(name);
   const nodeMajor = Number.parseInt(process.versions.node, 10);
   const options = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].join(" ");
-  if (nodeMajor >= 23 && !/semi.space/.test(options)) limitYoungGeneration();
+  const isLimited = nodeMajor < 23 || /semi.space/.test(options);
+  limitYoungGeneration(isLimited ? Infinity : semiSpaceBytesMax);
   // Helper threads for young collections cost more processor time than they save: 7 % of a put.
   setFlagsFromString("--no-parallel-scavenge");
   // Where V8 guesses that a request's objects will live long, dead requests keep their successors alive.
@@ -67,14 +70,19 @@ function spaceFullCollections(): void {
 
 /**
  * V8 reads `--max-semi-space-size` only at its start, but the growth factor at every growth. A factor
- * of 1 holds the size. V8 still shrinks an idle heap, which may then double again.
+ * of 1 holds the size: at `bytesMax`, and while collections are rare. V8 still shrinks an idle heap.
  */
-function limitYoungGeneration(): void {
+function limitYoungGeneration(bytesMax: number): void {
   let factor = 2;
-  new PerformanceObserver(() => {
+  let lastMs = 0;
+  new PerformanceObserver((list) => {
+    const entries = list.getEntries();
+    const nowMs = entries.at(-1)!.startTime;
+    const isRare = (nowMs - lastMs) / entries.length > rareIntervalMs;
+    lastMs = nowMs;
     const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
     const bytes = young === undefined ? 0 : young.space_used_size + young.space_available_size;
-    const wanted = bytes > 0.75 * semiSpaceBytesMax ? 1 : 2;
+    const wanted = isRare || bytes > 0.75 * bytesMax ? 1 : 2;
     if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`);
     factor = wanted;
   }).observe({ type: "gc" });
