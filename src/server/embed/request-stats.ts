@@ -58,7 +58,10 @@ export function requestStats(warningMs: number, log: Log, clock: Clock): SlowCal
         "request size": found?.requestBytes ?? unknown,
         "response count": found?.responses ?? unknown,
         "response size": found === undefined ? unknown : Math.max(responseBytes, 0),
-        "request content": isShown ? messageText(method.type, request) : "",
+        // Under overload every call is slow, and the log drops most lines without reading them.
+        get "request content"() {
+          return isShown ? messageText(method.type, request) : "";
+        },
       };
       if (log.debugging) log.debug("request stats", fields);
       else log.warn("request stats", fields);
