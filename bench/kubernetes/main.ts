@@ -46,15 +46,18 @@ async function nodesHeld(kind: Kind, members: number): Promise<Figures> {
   return { nodes };
 }
 
-const loadRow = (name: string, title: string, flags: readonly string[], cpuMax?: number): Row => ({
+const loadRow = (
+  name: string,
+  title: string,
+  flags: readonly string[],
+  goals: Row["goals"] = {},
+  members = 1,
+): Row => ({
   name,
   title,
-  goals: {
-    "failed calls": { atMost: 0, own: true },
-    ...(cpuMax !== undefined && { "CPU µs a write": { atMost: cpuMax } }),
-  },
+  goals: { "failed calls": { atMost: 0, own: true }, ...goals },
   sample: async (kind) => {
-    const outcome = await runLoad(kind, 1, [...common, ...flags]);
+    const outcome = await runLoad(kind, members, [...common, ...flags]);
     if (failuresOf(outcome) > 0)
       console.error(`${kind}, ${name}: ${JSON.stringify(outcome.failures)}`);
     return {
@@ -81,15 +84,25 @@ const rows: readonly Row[] = [
     sample: (kind) => nodesHeld(kind, 3),
     goals: {},
   },
-  loadRow("updates", "100 writers of pods", ["-compact=0", "-watchers=0"], 0.25),
+  loadRow("updates", "100 writers of pods", ["-compact=0", "-watchers=0"], {
+    "CPU µs a write": { atMost: 0.25 },
+  }),
   loadRow("compacted", "… and a compaction every 3 s", ["-compact=3s", "-watchers=0"]),
-  loadRow("watched", "… and three watchers", ["-compact=3s", "-watchers=3"], 0.35),
+  loadRow("watched", "… and three watchers", ["-compact=3s", "-watchers=3"], {
+    "CPU µs a write": { atMost: 0.35 },
+  }),
   loadRow(
-    "quiet",
-    "750 nodes: 100 writes a second",
-    ["-nodes=750", "-pods=2000", "-compact=5m"],
-    0.6,
+    "three-updates",
+    "100 writers of 20 kB, three members",
+    ["-compact=0", "-watchers=0", "-pods=2000", "-pod-bytes=20000"],
+    { "writes/s": { atLeast: 2 } },
+    3,
   ),
+  loadRow("steady", "20,000 nodes", ["-nodes=20000"], { "file MB": { atMost: 1 } }),
+  loadRow("quiet", "750 nodes: 100 writes a second", ["-nodes=750", "-pods=2000", "-compact=5m"], {
+    "CPU µs a write": { atMost: 0.6 },
+    "peak MiB": { atMost: 180, own: true },
+  }),
 ];
 
 await sideBySide({
