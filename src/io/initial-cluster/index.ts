@@ -2,6 +2,7 @@
 // what they resolve to. A starting member and a restore get the same ids and error texts.
 export {
   checkAdvertised,
+  clusterIdOf,
   initialMembers,
   type InitialMembers,
   memberIdOf,

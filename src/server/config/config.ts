@@ -1,5 +1,6 @@
 // The configuration of a member. read-config.ts fills it and validate.ts checks it.
 import type { AuditOptions } from "../audit/index.ts";
+import type { AutopilotSettings } from "../autopilot/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
 import type { AuthConfig } from "./config-auth.ts";
 import type { CompactionConfig } from "./config-compaction.ts";
@@ -83,6 +84,7 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   /** Limits for prefixes and users; empty for none. */
   readonly limitsFile: string;
   readonly heals: boolean;
+  readonly autopilot?: AutopilotSettings | undefined;
   readonly clearsNoSpaceAlarm: boolean;
   readonly spaceRecovery: { readonly keepRevisions: number } | undefined;
   readonly audit: AuditOptions | undefined;

@@ -211,6 +211,10 @@ const otherGroups: readonly FlagGroup[] = [
       ),
       flag("quorate-limits-file", "string", "", "YAML file of limits for prefixes and users."),
       flag("quorate-heal", "bool", "true", "Repair damaged files from the other members."),
+      flag("quorate-autopilot", "bool", "false", "Keep the members equal to --initial-cluster."),
+      flag("quorate-autopilot-voters", "uint", "0", "Members that vote, beside spares; 0 is all."),
+      flag("quorate-autopilot-dead-after", "duration", "30s", "Silence until a voter is replaced."),
+      flag("quorate-autopilot-rejoin", "bool", "false", "Join even if others dropped this name."),
       flag("quorate-disarm-nospace", "bool", "false", "Disarm NOSPACE when there is room again."),
       flag(
         "quorate-recover-space",

@@ -3,6 +3,7 @@ import { errorText, parseDuration } from "../../base/index.ts";
 import type { Config } from "./config.ts";
 import { readAudit } from "./config-audit.ts";
 import { readAuth } from "./config-auth.ts";
+import { readAutopilot } from "./config-autopilot.ts";
 import { readBackup } from "./config-backup.ts";
 import { readFounding } from "./config-cluster.ts";
 import { readCompaction } from "./config-compaction.ts";
@@ -152,6 +153,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     memoryMlock: bool("memory-mlock"),
     tracing: readTracing(text),
     audit: readAudit(text),
+    autopilot: readAutopilot(values),
     backup: readBackup(text),
     metrics: text("metrics") === "extensive" ? "extensive" : "basic",
     enableGrpcGateway: bool("enable-grpc-gateway"),

@@ -30,6 +30,7 @@ import {
   namedMembers,
   requestTimeoutMs,
 } from "../member/index.ts";
+import { type Admission, bootstrapOptionsOf } from "../autopilot/index.ts";
 import { type Config, discovers } from "../config/index.ts";
 import type { Healer } from "../healing/index.ts";
 import { localAddressOf } from "./local-address.ts";
@@ -90,6 +91,8 @@ export interface BootDeps {
   readonly failpoint: Failpoint | undefined;
   readonly walMeter: WalMeter;
   readonly healer: Healer;
+  /** The cluster that the autopilot has found for a member without data. */
+  readonly admission: Admission | undefined;
 }
 
 /** Founds a cluster, joins one, or restarts from the data directory. */
@@ -106,14 +109,15 @@ export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> 
 }
 
 async function begin(
-  { config, host, log, backend, snapshotter, failpoint, walMeter, healer }: BootDeps,
+  { config, host, log, backend, snapshotter, failpoint, walMeter, healer, admission }: BootDeps,
   ask: AskPeer,
 ): Promise<Booted> {
   requireKnownStorage(backend, log);
   const walDirectory = walDirectoryOf(config);
   const isNew = !walExists(host.disk, walDirectory);
-  const founding = isNew ? await foundersOf(config, log) : config;
-  const joined = isNew ? await joinIfExisting(founding, log, ask) : undefined;
+  const startsByFlags = isNew && config.autopilot === undefined;
+  const founding = startsByFlags ? await foundersOf(config, log) : config;
+  const joined = startsByFlags ? await joinIfExisting(founding, log, ask) : undefined;
   if (joined !== undefined && (await hasLostItsData(joined, ask))) healer.checkNewcomer(joined);
   if (!isNew && discovers(config.discovery)) {
     const warning =
@@ -135,6 +139,7 @@ async function begin(
     unsafeNoFsync: config.unsafeNoFsync,
     syncing: "adaptive",
     joined,
+    ...(config.autopilot && bootstrapOptionsOf(admission)),
     forceNewCluster: config.forceNewCluster,
     recoverDatabase: (logBegins) => recoverDatabase(log, backend, snapshotter, logBegins),
   });

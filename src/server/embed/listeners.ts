@@ -30,6 +30,9 @@ export interface Listeners {
   close(): Promise<void>;
 }
 
+/** Sees a request first, and returns true if it has answered it. */
+export type Interceptor = (...exchange: Parameters<RequestListener>) => boolean;
+
 export async function listenContext(config: Config, log: Log): Promise<ListenContext> {
   const none = (): HandshakeCounts => ({ completed: 0, failed: 0, crowdedOut: 0 });
   const handshakes = { client: none(), peer: none(), metrics: none() };
@@ -54,6 +57,7 @@ const peerLimits = {
 export async function listenForPeers(
   { config, security, log, handshakes }: ListenContext,
   server: () => EtcdMember | undefined,
+  intercept?: Interceptor,
 ): Promise<PeerListeners> {
   let raft: RequestListener | undefined;
   let rest: RequestListener | undefined;
@@ -66,6 +70,7 @@ export async function listenForPeers(
       handshakes: handshakes.peer,
       onRejected: (rejection) => logRejected(log, "peer", rejection),
       onHttp1: (request, response) => {
+        if (intercept?.(request, response) === true) return;
         const running = server();
         if (raft !== undefined && isRaftPath(request.url)) return raft(request, response);
         if (running !== undefined) {
@@ -101,8 +106,8 @@ export interface ClientListeners extends Listeners {
 export async function listenForClients(
   { config, security, log, handshakes }: ListenContext,
   ready: Promise<Serving>,
-  /** Gets the HTTP requests that come early. Returns true for those that it has answered. */
-  answersEarly: (...exchange: Parameters<RequestListener>) => boolean,
+  /** Gets the HTTP requests that come early. */
+  answersEarly: Interceptor,
 ): Promise<ClientListeners> {
   const early = new EarlyClients(ready);
   const answer: RequestListener = (request, response) => {

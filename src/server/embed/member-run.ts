@@ -1,4 +1,4 @@
-// One run of a member inside its process. Damage ends a run as a kill would, and the next run repairs it.
+// One run of a member inside its process. Damage or removal ends a run as a kill would, and another follows.
 import { join } from "node:path";
 import { Fence, type Host, type Log } from "../../io/host/index.ts";
 import type { Config } from "../config/index.ts";
@@ -13,13 +13,18 @@ export interface RunDeps {
   readonly fail: (error: Error) => void;
 }
 
+/** Why a run has ended. Without damage, the autopilot has ended it. */
+export interface RunEnd {
+  readonly repair: Repair | undefined;
+}
+
 export class MemberRun {
   readonly fence = new Fence();
   /** Its timers, files and locks end with the run. */
   readonly host: Host;
   readonly healer: Healer;
   readonly #closers: (() => unknown)[] = [];
-  readonly #damage = Promise.withResolvers<Repair>();
+  readonly #end = Promise.withResolvers<RunEnd>();
   readonly #fail: RunDeps["fail"];
   #isAborted = false;
 
@@ -40,10 +45,16 @@ export class MemberRun {
     this.healer = new Healer(deps, found);
   }
 
-  /** Resolves when damage has ended this run. */
-  get damaged(): Promise<Repair> {
-    return this.#damage.promise;
+  /** Resolves when this run has ended and another should follow. */
+  get ended(): Promise<RunEnd> {
+    return this.#end.promise;
   }
+
+  /** Aborts the run, so that the next one begins. */
+  readonly restart = (): void => {
+    this.abort();
+    this.#end.resolve({ repair: undefined });
+  };
 
   /** Registers functions for an abort to call. Sockets and threads need this; `host` covers the rest. */
   own(...closers: (() => unknown)[]): void {
@@ -68,7 +79,7 @@ export class MemberRun {
     const repair = this.healer.diagnose(error);
     if (repair === undefined) return false;
     this.abort();
-    this.#damage.resolve(repair);
+    this.#end.resolve({ repair });
     return true;
   }
 

@@ -4,11 +4,13 @@ import type { GrpcStats, MethodCounts, ServerCall } from "../../io/grpc/index.ts
 import { type Log, redactArguments, type StallMonitor } from "../../io/host/index.ts";
 import { nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
 import type { RequestListener } from "../../io/http/index.ts";
+import type { Autopilot } from "../autopilot/index.ts";
 import type { Healer } from "../healing/index.ts";
 import type { HealthCounts, ProcessVariables } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import {
   addAlarmMetrics,
+  addAutopilotMetrics,
   addGrpcMetrics,
   addHandshakeMetrics,
   addProcessMetrics,
@@ -42,10 +44,12 @@ export class ServerMetrics {
     log: Log,
     { handshakes }: ListenContext,
     healer: Pick<Healer, "status">,
+    pilot?: Pick<Autopilot, "status">,
   ) {
     const { registry } = this;
     addHandshakeMetrics(registry, handshakes);
     addRepairMetrics(registry, () => healer.status);
+    if (pilot !== undefined) addAutopilotMetrics(registry, () => pilot.status);
     this.#gates = config.gates;
     this.methods = methodCounts({ isTimed: config.metrics === "extensive" });
     const scrapes = { ok: 0, failed: 0 };

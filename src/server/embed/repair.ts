@@ -75,6 +75,19 @@ export async function prepareRepair(
     };
   };
   const answer = repairProbes(run.healer, log);
+  const error = await servingProbes<Error | undefined>(run, listening, answer, (done) =>
+    run.healer.prepare(linkOf, done),
+  );
+  if (error !== undefined) throw error;
+}
+
+/** Serves nothing but probes on the client and metrics addresses until `wait` calls back. */
+export async function servingProbes<Result>(
+  run: MemberRun,
+  listening: ListenContext,
+  answer: RequestListener,
+  wait: (done: (result: Result) => void) => void,
+): Promise<Result> {
   const probes = [
     run.owned(await listenForProbes(listening, answer)),
     run.owned(await listenForMetrics(listening, answer)),
@@ -82,9 +95,7 @@ export async function prepareRepair(
   // The clock's timers do not keep the process alive, and no peer may be there.
   const alive = setInterval(() => {}, 2 ** 30);
   run.own(() => clearInterval(alive));
-  await new Promise<void>((resolve, reject) => {
-    run.healer.prepare(linkOf, (error) => (error === undefined ? resolve() : reject(error)));
-  }).finally(async () => {
+  return new Promise<Result>(wait).finally(async () => {
     await Promise.all(probes.map((listeners) => listeners.close()));
     clearInterval(alive);
   });

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import type { ServerCall, Status } from "../../io/grpc/index.ts";
 import type { PeerDialer } from "../../io/http/index.ts";
-import { type Host, type Log, StallMonitor } from "../../io/host/index.ts";
+import { type DiskLock, type Host, type Log, StallMonitor } from "../../io/host/index.ts";
 import { nodeClock, nodeHost, threadCpuMs } from "../../io/host/node/index.ts";
 import { Snapshotter } from "../../io/snap/index.ts";
 import {
@@ -16,6 +16,7 @@ import {
 import type { RevisionTimes } from "../revision-times/index.ts";
 import { monitorLeader, type Services } from "../rpc/index.ts";
 import { openCredentials, type TokenClock } from "./auth-token.ts";
+import { awaitCluster } from "./await-cluster.ts";
 import { loadBackup } from "./backup.ts";
 import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
@@ -27,20 +28,13 @@ import {
   listenContext,
   listenForClients,
   listenForMetrics,
-  listenForPeers,
   type PeerListeners,
 } from "./listeners.ts";
 import type { MemberRun } from "./member-run.ts";
 import { ServerMetrics } from "./metrics.ts";
 import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
 import { openRevisionTimes } from "./revision-times.ts";
-import {
-  checkFounding,
-  linkOfRun,
-  prepareRepair,
-  probesDuringRefill,
-  refusingDoubtful,
-} from "./repair.ts";
+import { checkFounding, linkOfRun, refusingDoubtful } from "./repair.ts";
 import { enableAuth, readRootPassword } from "./root-password.ts";
 import { logClientTls } from "./security.ts";
 import { openMethods } from "./methods.ts";
@@ -52,7 +46,7 @@ import { etcdVersion } from "./version.ts";
 export interface StartOptions {
   /** The member stopped by itself: its disk failed, or its state contradicts itself. */
   readonly fail: (error: Error) => void;
-  /** The member is no longer in its cluster. */
+  /** The member is no longer in its cluster. With the autopilot it waits instead. */
   readonly removed: () => void;
   /** The disk, clock and randomness. Default: Node's. */
   readonly host?: Host;
@@ -87,30 +81,25 @@ type RunOptions = StartOptions & Failpoints & { readonly config: Config; readonl
 
 /** Whatever is opened here without `host` must be given to `run`, which closes it for a repair. */
 async function startRun(run: MemberRun, options: RunOptions): Promise<RunningServer> {
-  const { config, log, removed, dialer, failpoint, hold, watchFailpoints } = options;
+  const { config, log, dialer, failpoint, hold, watchFailpoints } = options;
   const { host, healer, fail } = run;
-  const { clock } = host;
   const rootPassword = readRootPassword(config.rootPasswordFile ?? "");
   const backup = await loadBackup(config, run, log);
   let server: EtcdMember | undefined = undefined;
   const listening = await listenContext(config, log);
-  await prepareRepair(run, listening, dialer);
-  const peers = run.owned(await listenForPeers(listening, () => server));
+  const admitted = await awaitCluster(run, listening, dialer, () => server);
+  const { peers, pilot, admission, answersEarly, removed = options.removed } = admitted;
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
-  const clients = run.owned(
-    await listenForClients(listening, ready, probesDuringRefill(healer, log)),
-  );
+  const clients = run.owned(await listenForClients(listening, ready, answersEarly));
   let flush = (): void => {};
-  const metrics = new ServerMetrics(config, log, listening, healer);
+  const metrics = new ServerMetrics(config, log, listening, healer, pilot);
   const wake = (): void => server?.member.wake();
-  makeDirectories(config.dataDirectory, host.disk, log);
-  const directoryLock = await lockDataDirectory(config.dataDirectory, host.disk, log);
   const files = await openFiles({ config, host, log, meter: metrics.disk, wake, fail, failpoint });
-  const { backend, snapshotter } = files;
-  const login = run.owned(openCredentials(config, options.tokenClock ?? clock, log));
+  const { backend, snapshotter, directoryLock } = files;
+  const login = run.owned(openCredentials(config, options.tokenClock ?? host.clock, log));
   const link = linkOfRun(run, listening, dialer);
   const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
-  const booted = await bootMember(boot, link.ask);
+  const booted = await bootMember({ ...boot, admission }, link.ask);
   const deps = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
   const times = openRevisionTimes(deps);
@@ -125,14 +114,16 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   run.owned(serving.grpc);
   flush = () => serving.grpc.flush();
   logServing(config, log, server);
-  defragmentAtStart(backend.host, config.bootstrapDefragMegabytes, { clock, log });
+  defragmentAtStart(backend.host, config.bootstrapDefragMegabytes, { ...host, log });
   const serve = (): void => enableAuth(server, rootPassword, () => becomeReady(serving));
+  pilot?.run(server, booted);
   healer.start(server, booted, { ask: link.ask, fail, ready: serve });
   const background = startBackground(config, log, server, { served, metrics });
   run.own(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
   const probes = run.owned(await listenForMetrics(listening, serving.metricsHttp));
   await ready;
+  pilot?.ready();
   clients.logReady();
   backup?.start(server, served.methods, metrics.registry);
   return { server, stalls: background.stalls, stop };
@@ -141,6 +132,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
     const fields = closingFields(config);
     log.info("closing etcd server", fields);
     clients.stopAccepting();
+    admitted.stop?.();
     background.stop();
     await serving.grpc.drain(how === "at once" ? 0 : drainGraceMs);
     await backup?.stop();
@@ -162,14 +154,18 @@ interface FileDeps
   readonly wake: () => void;
 }
 
-async function openFiles(deps: FileDeps): Promise<Pick<ServerDeps, "backend" | "snapshotter">> {
+type Files = Pick<ServerDeps, "backend" | "snapshotter"> & { readonly directoryLock: DiskLock };
+
+async function openFiles(deps: FileDeps): Promise<Files> {
   const { config, host, log, meter, wake, fail, failpoint } = deps;
+  makeDirectories(config.dataDirectory, host.disk, log);
+  const directoryLock = await lockDataDirectory(config.dataDirectory, host.disk, log);
   const directory = join(config.dataDirectory, "member", "snap");
   const hooks = { meter, wake, onFailure: fail, failpoint };
   const backend = await openBackend(join(directory, "db"), deps, hooks);
   const snapshotter = new Snapshotter({ ...host, log, directory, failpoint, meter });
   snapshotter.removeTemporary();
-  return { backend, snapshotter };
+  return { backend, snapshotter, directoryLock };
 }
 
 const sha256 = (): Digest => createHash("sha256");

@@ -1,4 +1,4 @@
-// Starts a member, and starts it again each time that damage ends its run.
+// Starts a member, and starts it again each time that damage or the autopilot ends its run.
 import type { StallMonitor } from "../../io/host/index.ts";
 import type { Repair } from "../healing/index.ts";
 import type { EtcdMember } from "../member/index.ts";
@@ -50,15 +50,15 @@ export class Supervisor implements RunningServer {
     const run = new MemberRun(this.#deps, () => this.#mayRepair(), found);
     this.#run = run;
     const started = this.#start(run).catch((error: unknown) => {
-      if (run.endsForRepair(error)) return run.damaged;
+      if (run.endsForRepair(error)) return run.ended;
       // The program that embeds the server may try again, so release the ports and locks.
       run.abort();
       throw error;
     });
-    const outcome = await Promise.race([started, run.damaged]);
-    if ("damage" in outcome) return this.start(outcome);
+    const outcome = await Promise.race([started, run.ended]);
+    if ("repair" in outcome) return this.start(outcome.repair);
     this.#ready = { run, running: outcome };
-    run.damaged.then((repair) => this.start(repair)).catch(this.#deps.fail);
+    run.ended.then(({ repair }) => this.start(repair)).catch(this.#deps.fail);
   }
 
   /** A repair that is under way goes on at the next start. */
@@ -66,7 +66,7 @@ export class Supervisor implements RunningServer {
     this.#isStopped = true;
     const { run, running } = this.#ready!;
     if (run.fence.isClosed) this.#run!.abort();
-    else await Promise.race([running.stop(how), run.damaged]);
+    else await Promise.race([running.stop(how), run.ended]);
   }
 
   #mayRepair(): boolean {

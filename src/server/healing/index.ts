@@ -5,4 +5,5 @@
 export { askMembersByHttp } from "./ask-members.ts";
 export { Healer } from "./healer.ts";
 export type { HealingOptions, RepairLink } from "./ports.ts";
-export type { Repair, Roster } from "./records.ts";
+export { RemovedError } from "./preparation.ts";
+export { RecordFile, type Repair, type Roster } from "./records.ts";

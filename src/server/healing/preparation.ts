@@ -17,6 +17,14 @@ interface Preparation {
   readonly done: Synced;
 }
 
+/** The damaged member cannot be repaired, because its cluster has removed it. */
+export class RemovedError extends Error {
+  constructor() {
+    const advice = "add it again and start it on an empty data directory";
+    super(`this member is damaged and was removed from its cluster: ${advice}`);
+  }
+}
+
 /** Election timeouts before the log first says that the member waits. */
 const firstReminderTimeouts = 10;
 const reminderMs = 60_000;
@@ -26,10 +34,7 @@ export function prepareRefill(preparation: Preparation, repair: Repair): void {
   logFound(options, repair);
   if (repair.stage === "clearing") return clear(preparation, () => repair);
   inquire(preparation, repair, (outcome) => {
-    if (outcome === "removed") {
-      const advice = "add it again and start it on an empty data directory";
-      return done(new Error(`this member is damaged and was removed from its cluster: ${advice}`));
-    }
+    if (outcome === "removed") return done(new RemovedError());
     if (outcome === "founded anew") return done(new FoundedAnewError());
     clear(preparation, () => {
       if (!repair.isRepeated) removeKept(options);

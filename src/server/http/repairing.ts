@@ -1,25 +1,24 @@
-// The probes of a member that serves no clients because it is being repaired.
+// The probes of a member that serves no clients because it is being repaired, or waits for its cluster.
 import type { RequestListener } from "../../io/http/index.ts";
 import { type Handler, onlyGet, replyError } from "./reply.ts";
-
-const reason = "this member is being repaired";
 
 const alive: Handler = (_request, response) => {
   response.setHeader("Content-Type", "text/plain; charset=utf-8");
   response.end("ok\n");
 };
 
-const unhealthy: Handler = (_request, response) =>
-  replyError(response, 503, JSON.stringify({ health: "false", reason }));
-
-const unavailable: Handler = (_request, response) => replyError(response, 503, reason);
-
 /** Whether `repairingHttp` has an answer of its own for this URL. */
 export const isProbeUrl = (url = ""): boolean =>
   /^\/(?:livez|readyz|health|metrics)(?:[/?]|$)/.test(url);
 
 /** `/livez` passes, because a restart would not help. All but `/metrics` is otherwise unavailable. */
-export function repairingHttp(metrics: RequestListener): RequestListener {
+export function repairingHttp(
+  metrics: RequestListener,
+  reason = (): string => "this member is being repaired",
+): RequestListener {
+  const unhealthy: Handler = (_request, response) =>
+    replyError(response, 503, JSON.stringify({ health: "false", reason: reason() }));
+  const unavailable: Handler = (_request, response) => replyError(response, 503, reason());
   const routes = new Map<string, Handler>([
     ["/livez", onlyGet(alive)],
     ["/health", onlyGet(unhealthy)],

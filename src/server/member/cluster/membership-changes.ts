@@ -64,6 +64,14 @@ export class MembershipChanges {
     );
   }
 
+  /** Adds a learner under the id that it has chosen. A learner changes no quorum, so a voter may be down. */
+  addLearner(learner: Pick<Member, "id" | "name" | "peerUrls">, done: Changed): void {
+    const member: Member = { ...learner, isLearner: true, clientUrls: [] };
+    const context = encodeConfChangeContext({ member, isPromote: false });
+    const type = ConfChangeType.ConfChangeAddLearnerNode;
+    this.#configure(makeConfChange({ type, nodeId: member.id, context }), done);
+  }
+
   remove(id: Id64, done: Changed): void {
     const refusal = this.#mayRemove(id);
     if (refusal !== undefined) return done(refusal);

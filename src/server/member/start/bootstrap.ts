@@ -21,7 +21,11 @@ import {
 } from "../../../io/wal/index.ts";
 import { DamageError } from "../damage-error.ts";
 import { forceNewCluster } from "./force-new-cluster.ts";
-import { initialMembers, type Sha1 } from "../../../io/initial-cluster/index.ts";
+import {
+  initialMembers,
+  type InitialMembers,
+  type Sha1,
+} from "../../../io/initial-cluster/index.ts";
 import type { JoinedCluster } from "./join.ts";
 
 export interface BootstrapOptions {
@@ -43,6 +47,8 @@ export interface BootstrapOptions {
   readonly walSizes?: Pick<WalOptions, "segmentBytes" | "zeroAheadBytes" | "largeWriteBytes">;
   /** The cluster that is joined; without it `initialClusterState` must be "new". */
   readonly joined?: JoinedCluster | undefined;
+  /** The first members, where their ids do not follow from `initialCluster`. */
+  readonly founders?: InitialMembers | undefined;
   /**
    * Brings the database up to the log's start and returns its index. A database received with a
    * snapshot may not be installed yet.
@@ -87,13 +93,16 @@ export function bootstrap(options: BootstrapOptions): Booted {
     : begin(options, walOptions);
 }
 
+const firstMembers = (options: BootstrapOptions): InitialMembers =>
+  options.founders ?? initialMembers(options, options.sha1);
+
 function begin(options: BootstrapOptions, walOptions: WalOptions): Booted {
   const { joined } = options;
   assert(
     joined !== undefined || options.initialClusterState === "new",
     "a cluster is joined by asking it first",
   );
-  const { members, local, clusterId } = joined ?? initialMembers(options, options.sha1);
+  const { members, local, clusterId } = joined ?? firstMembers(options);
   const metadata = encodeMetadata(makeMetadata({ nodeID: local.id, clusterID: clusterId }));
   const wal = createWal(walOptions, metadata);
   options.log.info("starting local member", {
@@ -125,7 +134,7 @@ function foundAgain(
   clusterId: Id64,
 ): Booted | undefined {
   if (options.initialClusterState !== "new") return undefined;
-  const initial = initialMembers(options, options.sha1);
+  const initial = firstMembers(options);
   if (initial.local.id !== id || initial.clusterId !== clusterId) return undefined;
   const { members } = initial;
   const storage = new MemoryStorage();

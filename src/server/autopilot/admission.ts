@@ -1,0 +1,139 @@
+// Decides what a member without data does: found a cluster, join one, or wait. It is a pure function.
+import type { Id64 } from "../../base/index.ts";
+import type { Member } from "../../core/membership/index.ts";
+import type { BootstrapOptions } from "../member/index.ts";
+import { refusalOf } from "./lists.ts";
+import { type Rules, timeouts } from "./options.ts";
+import { type Founding, listsItself, listText, type Report } from "./report.ts";
+import { namesOf, sightingsOf } from "./sightings.ts";
+import { type Answers, reportsOf } from "./survey.ts";
+import { leaderlessWait, unlistedWait, wait, type Wait } from "./waits.ts";
+
+/** The cluster in which an empty member starts. */
+export interface Admission extends Founding {
+  readonly local: Member;
+  /** The member writes the first entries itself. Otherwise it gets them from the leader. */
+  readonly isFounder: boolean;
+}
+
+/** The options with which `bootstrap` starts a member of the autopilot. It never founds by the flags. */
+export function bootstrapOptionsOf(
+  admission: Admission | undefined,
+): Pick<BootstrapOptions, "initialClusterState" | "founders" | "joined"> {
+  if (admission?.isFounder) return { initialClusterState: "new", founders: admission };
+  const joined = admission && { ...admission, remotes: admission.members };
+  return { initialClusterState: "existing", joined };
+}
+
+export type EmptyStep =
+  /** All are empty, and this member chooses the first voters. */
+  | { readonly kind: "propose"; readonly members: readonly Member[] }
+  | { readonly kind: "found" | "join"; readonly cluster: Founding }
+  /** The id was added and removed again before the member took it up. */
+  | { readonly kind: "renew" }
+  | { readonly kind: "wait"; readonly wait: Wait };
+
+export interface EmptyView {
+  readonly self: Report;
+  readonly answers: Answers;
+  readonly rules: Rules;
+  /** For how long this process has listened on its peer addresses. */
+  readonly listenedMs: number;
+}
+
+const has = (cluster: Founding | undefined, id: Id64): cluster is Founding =>
+  cluster?.members.some((member) => member.id === id) === true;
+
+export function decideEmpty(view: EmptyView): EmptyStep {
+  const { self, answers } = view;
+  const reports = reportsOf(answers);
+  if (reports.some(({ cluster }) => cluster?.removedId === self.id)) return { kind: "renew" };
+  for (const { founding } of reports) {
+    if (has(founding, self.id)) return { kind: "found", cluster: founding };
+  }
+  for (const { cluster } of reports) {
+    if (has(cluster, self.id)) return { kind: "join", cluster };
+  }
+  const obstacle = listsItself(self)
+    ? (clusterWait(view, reports) ?? dataWait(view) ?? foundingWait(view, reports))
+    : unlistedWait(self);
+  if (obstacle !== undefined) return { kind: "wait", wait: obstacle };
+  const members = self.list.slice(0, self.voters || undefined).map(({ name }): Member => {
+    const { id, peerUrls } = [self, ...reports].find((one) => one.name === name)!;
+    return { id, name, peerUrls, isLearner: false, clientUrls: [] };
+  });
+  return { kind: "propose", members };
+}
+
+/** Undefined if no running member has answered. */
+function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): Wait | undefined {
+  const running = reports.filter(({ cluster }) => cluster !== undefined);
+  if (running.length === 0) return undefined;
+  if (running.some(({ cluster }) => cluster!.leaderId !== 0n)) {
+    const advice = "if this lasts, see what the leader waits for";
+    return (
+      refusalOf(self, running) ??
+      wait("admission", `${self.name} has no data, and waits to be added as a learner`, advice)
+    );
+  }
+  const [newest] = running
+    .map(({ cluster }) => cluster!)
+    .toSorted((a, b) => b.lastIndex - a.lastIndex);
+  return leaderlessWait(sightingsOf(newest!, self, answers));
+}
+
+/** Undefined only if every known address has answered that it has no data. */
+function dataWait({ self, answers, rules }: EmptyView): Wait | undefined {
+  const unknown = (what: string, advice: string): Wait =>
+    wait("founding", `no cluster is founded: ${what}`, advice);
+  const all = [...answers];
+  const silent = all.filter(([, { kind }]) => kind === "silent");
+  if (silent.length > 0) {
+    const urls = silent.map(([url, { problem }]) => (problem ? `${url} (${problem})` : url));
+    const advice = "start every listed member, and check its address and its peer certificate";
+    return unknown(`these addresses do not answer, and may have data: ${urls.join(", ")}`, advice);
+  }
+  const plain = all.filter(([, { kind }]) => kind === "plain").map(([url]) => url);
+  if (plain.length > 0) {
+    const advice = "start at least one voter of that cluster with --quorate-autopilot";
+    return unknown(`servers without the autopilot run at ${plain.join(", ")}`, advice);
+  }
+  const reports = [self, ...all.map(([, { report }]) => report!)];
+  const holder = reports.find(({ isEmpty }) => !isEmpty);
+  if (holder !== undefined) return unknown(`${holder.name} has data`, "wait until it has started");
+  const former = reports.find(({ hasOldData }) => hasOldData);
+  if (former !== undefined) {
+    const advice = "restore a backup, or empty that data directory to begin without data";
+    return unknown(`${former.name} keeps files of an earlier cluster in member/removed`, advice);
+  }
+  if (rules.mayFound) return undefined;
+  return unknown("--initial-cluster-state is existing", "start a member that has data");
+}
+
+function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undefined {
+  const { self, answers, rules, listenedMs } = view;
+  const all = [self, ...reports];
+  for (const { name } of self.list) {
+    const named = all.filter((one) => one.name === name);
+    if (named.length !== 1) {
+      const what = `no cluster is founded: ${named.length} members answer as ${name}`;
+      return wait("conflict", what, "check each member's --name and --initial-advertise-peer-urls");
+    }
+  }
+  const differing = self.list
+    .map(({ name }) => all.find((one) => one.name === name)!)
+    .filter((one) => listText(one.list) !== listText(self.list) || one.token !== self.token);
+  if (differing.length > 0) {
+    const what = `no cluster is founded: ${self.name} has other flags than ${namesOf(differing)}`;
+    const advice = "give all members the same --initial-cluster and --initial-cluster-token";
+    return wait("lists-differ", what, advice);
+  }
+  // Answers come at different times. If each was repeated after the last first one, all held at one instant.
+  const allSeenMs = Math.max(...[...answers.values()].map(({ sinceMs }) => sinceMs));
+  const isConfirmed = [...answers.values()].every(({ askedMs }) => askedMs > allSeenMs);
+  const founder = self.list[0]!.name;
+  const hasListened = listenedMs >= timeouts.listen * rules.electionMs;
+  if (founder === self.name && isConfirmed && hasListened) return undefined;
+  const advice = `if this lasts, see what ${founder} waits for`;
+  return wait("founding", `all members are empty, and ${founder} founds the cluster`, advice);
+}

@@ -1,0 +1,241 @@
+// Drives the autopilot through one start of a member: while it has no data, and while it runs.
+import { type Id64, id64FromHex, id64Hex, zeroId } from "../../base/index.ts";
+import { type Cancel, DiskError, every } from "../../io/host/index.ts";
+import { clusterIdOf, parseInitialCluster } from "../../io/initial-cluster/index.ts";
+import type { AskPeer } from "../../io/rafthttp/index.ts";
+import type { Booted, EtcdMember } from "../member/index.ts";
+import { type Admission, decideEmpty } from "./admission.ts";
+import { Memory } from "./memory.ts";
+import { type AutopilotOptions, timeouts } from "./options.ts";
+import { encodeReport, type Founding, type Listed, listText, type Report } from "./report.ts";
+import { Steering } from "./steering.ts";
+import { bareUrl, byName, reportsOf, Survey } from "./survey.ts";
+import { WaitLog } from "./wait-log.ts";
+import type { Wait } from "./waits.ts";
+
+export interface AutopilotStatus {
+  readonly waits: readonly Wait[];
+  /** The changes that this member has made since it started, by kind. */
+  readonly changes: ReadonlyMap<string, number>;
+}
+
+interface Hooks {
+  readonly ask: AskPeer;
+  /** The member is no longer in its cluster. End it as a kill would, and start it again. */
+  readonly restart: () => void;
+  readonly fail: (error: Error) => void;
+}
+
+export class Autopilot {
+  readonly #options: AutopilotOptions;
+  readonly #hooks: Hooks;
+  readonly #list: readonly Listed[];
+  readonly #memory: Memory;
+  readonly #survey: Survey;
+  readonly #waits: WaitLog;
+  #isEmpty = false;
+  #steering: Steering | undefined;
+  #stopPolling: Cancel = () => {};
+  /** This member's own Raft has learned of its removal. */
+  #isRemoved = false;
+  #removedSinceMs: number | undefined;
+
+  constructor(options: AutopilotOptions, hooks: Hooks) {
+    this.#options = options;
+    this.#hooks = hooks;
+    const listed = [...parseInitialCluster(options.initialCluster)];
+    this.#list = listed.map(([name, peerUrls]) => ({ name, peerUrls })).toSorted(byName);
+    this.#memory = new Memory(options);
+    this.#survey = new Survey(options);
+    this.#waits = new WaitLog(options);
+  }
+
+  get status(): AutopilotStatus {
+    return { waits: this.#waits.current, changes: this.#steering?.changes ?? new Map() };
+  }
+
+  /**
+   * Looks at the data directory, which the caller has made and locked. Returns false if it has set the
+   * files of a removed member aside; the caller must then begin its start again.
+   */
+  open(): boolean {
+    const found = this.#memory.open();
+    this.#isEmpty = found === "empty";
+    if (found !== "cleared") return true;
+    const kept = `${this.#options.directory}/removed`;
+    this.#options.log.warn("autopilot set the files of this member aside", { kept });
+    return false;
+  }
+
+  /** Answers a peer. The arguments are its headers X-Server-From and X-PeerURLs. */
+  answer(from: string, callerUrls: string): string {
+    this.#survey.heard(callerUrls);
+    return encodeReport(this.#report(/^[0-9a-f]{1,16}$/.test(from) ? id64FromHex(from) : zeroId));
+  }
+
+  /** Notes the X-PeerURLs of a Raft request. It shows an empty member that a cluster knows its address. */
+  heard(callerUrls: string): void {
+    if (this.#isEmpty) this.#survey.heard(callerUrls);
+  }
+
+  /** Calls back when the member may open its files: with its cluster, unless its log names that. */
+  awaitAdmission(done: (admission: Admission | undefined) => void): void {
+    const admit = (cluster: Founding, isFounder: boolean): void => {
+      this.#isEmpty = false;
+      this.stop();
+      this.#waits.update([]);
+      const { clusterId, members } = cluster;
+      const local = members.find(({ id }) => id === this.#memory.id)!;
+      const fields = { "cluster-id": id64Hex(clusterId), members: members.map(({ name }) => name) };
+      this.#options.log.info(`autopilot ${isFounder ? "founds" : "joins"} a cluster`, fields);
+      done({ clusterId, members, local, isFounder });
+    };
+    if (this.#memory.founding !== undefined) return admit(this.#memory.founding, true);
+    if (!this.#isEmpty) return done(undefined);
+    const { clock } = this.#options;
+    const startMs = clock.nowMs();
+    this.#repeat(() => this.#stepEmpty(clock.nowMs() - startMs, admit));
+  }
+
+  /** Call it before the member starts. */
+  run(server: EtcdMember, booted: Booted): void {
+    const names = this.#list.map(({ name }) => name);
+    const memberNames = server.cluster.members().map(({ name }) => name);
+    this.#memory.start(names, memberNames);
+    const steering = new Steering(this.#options, server, booted);
+    this.#steering = steering;
+    this.#repeat(() => this.#stepRunning(steering));
+  }
+
+  /** The member serves clients. */
+  ready(): void {
+    this.#steering!.isReady = true;
+  }
+
+  /** The member's Raft says that it was removed. It goes on voting until a peer confirms that. */
+  removed(): void {
+    this.#isRemoved = true;
+  }
+
+  /** Gives up this membership. The files are set aside at the next start. */
+  leave(reason: string): void {
+    this.stop();
+    this.#options.log.warn("autopilot leaves the cluster; this member starts empty", { reason });
+    this.#memory.leave();
+    this.#hooks.restart();
+  }
+
+  stop(): void {
+    this.#stopPolling();
+  }
+
+  #report(askerId = zeroId): Report {
+    const { name, peerUrls, token, voters, rejoins } = this.#options;
+    const { id, dropped, hasOldData, founding } = this.#memory;
+    return {
+      name,
+      peerUrls,
+      token,
+      list: this.#list,
+      dropped,
+      voters,
+      rejoins,
+      isEmpty: this.#isEmpty,
+      id: this.#steering?.id ?? id,
+      hasOldData,
+      founding,
+      cluster: this.#steering?.view(askerId),
+    };
+  }
+
+  /** Each poll asks the addresses, and then decides on the answers that have come so far. */
+  #repeat(step: () => void): void {
+    const { clock, electionMs, log } = this.#options;
+    const poll = (): void => {
+      const self = this.#report();
+      this.#survey.poll(this.#hooks.ask, self, this.#addresses(self));
+      try {
+        step();
+      } catch (error) {
+        // A full disk must not stop a member that serves. The next poll writes again.
+        if (!(error instanceof DiskError) || self.isEmpty) this.#hooks.fail(error as Error);
+        else log.warn("autopilot could not write its file", { error });
+      }
+    };
+    this.#stopPolling = every(clock, timeouts.poll * electionMs, poll);
+    poll();
+  }
+
+  /** An empty member also asks everybody that others know of, because any of them may have data. */
+  #addresses(self: Report): string[] {
+    const heard = [...this.#survey.answers.values()].flatMap(({ report }) => report ?? []);
+    const named = ({ list, cluster }: Report): Listed[] => [...list, ...(cluster?.members ?? [])];
+    const isMember = ({ cluster }: Report): boolean =>
+      cluster?.clusterId === self.cluster?.clusterId;
+    const sources = self.isEmpty ? heard : heard.filter(isMember);
+    const misplaced = [...this.#survey.answers].flatMap(([url, { report }]) =>
+      report === undefined || report.peerUrls.includes(url) ? [] : [report],
+    );
+    const all = [self, ...sources].flatMap(named).concat(misplaced);
+    return [...new Set(all.flatMap(({ peerUrls }) => peerUrls.map(bareUrl)))];
+  }
+
+  #stepEmpty(listenedMs: number, admit: (cluster: Founding, isFounder: boolean) => void): void {
+    const rules = this.#options;
+    const step = decideEmpty({
+      self: this.#report(),
+      answers: this.#survey.answers,
+      rules,
+      listenedMs,
+    });
+    const found = (founding: Founding): void => {
+      this.#memory.found(founding);
+      admit(founding, true);
+    };
+    switch (step.kind) {
+      case "wait":
+        return this.#waits.update([step.wait]);
+      case "renew":
+        return this.#memory.drawId();
+      case "join":
+        return admit(step.cluster, false);
+      case "found":
+        return found(step.cluster);
+      case "propose": {
+        const ids = step.members.map(({ id }) => id);
+        return found({ clusterId: clusterIdOf(ids, rules.sha1), members: step.members });
+      }
+    }
+  }
+
+  #stepRunning(steering: Steering): void {
+    const self = this.#report();
+    const { answers } = this.#survey;
+    const reports = reportsOf(answers);
+    const peers = reports.filter(({ cluster }) => cluster?.clusterId === self.cluster!.clusterId);
+    if (this.#isRemovalConfirmed(self.id, peers)) return this.leave("it was removed");
+    const hasNoEntry = self.cluster!.lastIndex <= (self.founding?.members.length ?? -1);
+    const isOvertaken = reports.some((one) => one.cluster?.isReady && !peers.includes(one));
+    if (hasNoEntry && isOvertaken)
+      return this.leave("the others have founded a cluster without it");
+    this.#waits.update(steering.step(self, answers));
+    if (steering.isReady && self.founding !== undefined) this.#memory.served();
+    for (const { list, dropped } of peers) {
+      if (listText(list) === listText(this.#list)) this.#memory.inherit(dropped);
+    }
+  }
+
+  /**
+   * A leader that crashes just after a removal may forget it, and need this member's vote once more. So
+   * the member stays until a peer has known of the removal for an election timeout.
+   */
+  #isRemovalConfirmed(id: Id64, peers: readonly Report[]): boolean {
+    const { clock, electionMs } = this.#options;
+    const hasPlainPeer = [...this.#survey.answers.values()].some(({ kind }) => kind === "plain");
+    const isRemoved =
+      peers.some(({ cluster }) => cluster!.removedId === id && cluster!.leaderId !== zeroId) ||
+      (this.#isRemoved && hasPlainPeer);
+    this.#removedSinceMs = isRemoved ? (this.#removedSinceMs ?? clock.nowMs()) : undefined;
+    return isRemoved && clock.nowMs() - this.#removedSinceMs! >= electionMs;
+  }
+}

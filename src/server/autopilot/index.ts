@@ -1,0 +1,7 @@
+// server/autopilot: keeps a cluster's members equal to --initial-cluster. It promises that no cluster is
+// founded while a listed member may have data, that an id never outlives its disk, and that no change
+// costs the quorum. docs/adr/0033-autopilot.md has the argument. It opens no socket and takes no clock.
+export { type Admission, bootstrapOptionsOf } from "./admission.ts";
+export { Autopilot, type AutopilotStatus } from "./autopilot.ts";
+export type { AutopilotOptions, AutopilotSettings } from "./options.ts";
+export { reportPath } from "./report.ts";

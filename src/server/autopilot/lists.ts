@@ -1,0 +1,79 @@
+// Decides who is wanted while members hold different lists.
+//
+// A longer list counts at once: whoever lists itself is admitted. A shorter list counts when all members
+// that it names hold it. A member remembers the names that it dropped, which tells a list that has shrunk
+// from one that has not grown yet. A dropped name is not admitted, so no member is added and removed in turn.
+import { type Rules, timeouts } from "./options.ts";
+import { isListed, type Listed, listsItself, listText, type Report } from "./report.ts";
+import type { Sighting } from "./sightings.ts";
+import { droppedWait, tokenWait, unlistedWait, type Wait } from "./waits.ts";
+
+const insists = (report: Report | undefined): boolean =>
+  report !== undefined && report.rejoins && listsItself(report);
+
+/** A member that stays and has dropped this name. */
+const dropperOf = (name: string, members: readonly Report[]): Report | undefined =>
+  members.find((one) => listsItself(one) && one.dropped.includes(name));
+
+/** Why the members, of which the first decides, do not admit an empty process. */
+export function refusalOf(newcomer: Report, members: readonly Report[]): Wait | undefined {
+  if (!listsItself(newcomer)) return unlistedWait(newcomer);
+  const [first] = members;
+  if (first !== undefined && first.token !== newcomer.token) return tokenWait(newcomer, first);
+  const dropper = insists(newcomer) ? undefined : dropperOf(newcomer.name, members);
+  return dropper && droppedWait(newcomer.name, dropper);
+}
+
+export class Lists {
+  /** The reports of the cluster's members. */
+  readonly reports: readonly Report[];
+  /** The list that all members which it names hold. Undefined if there is none, or more than one. */
+  readonly agreed: readonly Listed[] | undefined;
+  readonly #rules: Rules;
+
+  constructor(sightings: readonly Sighting[], rules: Rules) {
+    this.#rules = rules;
+    this.reports = sightings.flatMap(({ report }) => report ?? []);
+    const holds = (one: Sighting, list: readonly Listed[]): boolean =>
+      one.report === undefined
+        ? one.presence === "plain" || one.silentMs >= rules.deadAfterMs
+        : listText(one.report.list) === listText(list);
+    const agreed = this.reports
+      .filter(listsItself)
+      .map(({ list }) => list)
+      .filter((list) => sightings.every((one) => !isListed(list, one.name) || holds(one, list)));
+    this.agreed = new Set(agreed.map(listText)).size === 1 ? agreed[0] : undefined;
+  }
+
+  /** How many voters there should be at most. */
+  get votersMax(): number {
+    return Math.max(...this.reports.map(({ voters }) => voters || Infinity));
+  }
+
+  /** Whether the member should become a voter. */
+  isWanted({ name, report }: Sighting): boolean {
+    if (report !== undefined) return listsItself(report);
+    return this.#isOnAnyList(name);
+  }
+
+  /** Why the member should be removed; undefined if it should stay. */
+  surplusReason({ name, report, silentMs }: Sighting): string | undefined {
+    if (insists(report)) return undefined;
+    const dropper = dropperOf(name, this.reports);
+    const isLeftOut = dropper !== undefined || (report !== undefined && !listsItself(report));
+    if (isLeftOut && this.agreed !== undefined && !isListed(this.agreed, name)) {
+      return "the list that the remaining members hold does not name it";
+    }
+    if (dropper !== undefined && silentMs >= timeouts.gone * this.#rules.electionMs) {
+      return `it does not answer, and was taken off the list of ${dropper.name}`;
+    }
+    if (silentMs >= this.#rules.deadAfterMs && !this.#isOnAnyList(name)) {
+      return "it does not answer, and no list names it";
+    }
+    return undefined;
+  }
+
+  #isOnAnyList(name: string): boolean {
+    return this.reports.some(({ list }) => isListed(list, name));
+  }
+}

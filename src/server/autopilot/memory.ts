@@ -1,0 +1,152 @@
+// The file `member/autopilot`: the id that an empty disk has drawn, and the member's last list.
+import { type Id64, zeroId } from "../../base/index.ts";
+import { existsOn, parentDirectory } from "../../io/host/index.ts";
+import { walExists } from "../../io/wal/index.ts";
+import { RecordFile } from "../healing/index.ts";
+import type { AutopilotOptions } from "./options.ts";
+import type { Founding } from "./report.ts";
+
+interface Content {
+  /** An id that has sent no Raft message yet. */
+  readonly id?: Id64 | undefined;
+  /** Kept until the cluster serves, so that a crash cannot leave a founding half done. */
+  readonly founding?: Founding | undefined;
+  /** The names of the last list. */
+  readonly names?: readonly string[];
+  readonly dropped?: readonly string[];
+  /** The member was removed, and its files are being set aside. */
+  readonly isLeaving?: boolean;
+}
+
+const fileName = "autopilot";
+const keptName = "removed";
+/** Older names are forgotten. */
+const droppedMax = 64;
+
+export class Memory {
+  readonly #options: AutopilotOptions;
+  readonly #file: RecordFile<Content>;
+  #content: Content = {};
+  #hasOldData = false;
+
+  constructor(options: AutopilotOptions) {
+    this.#options = options;
+    this.#file = new RecordFile(options, fileName);
+  }
+
+  get id(): Id64 {
+    return this.#content.id ?? zeroId;
+  }
+  get founding(): Founding | undefined {
+    return this.#content.founding;
+  }
+  get dropped(): readonly string[] {
+    return this.#content.dropped ?? [];
+  }
+  get hasOldData(): boolean {
+    return this.#hasOldData;
+  }
+
+  /** Reads the file, and says what the disk holds. "cleared" means that files were set aside. */
+  open(): "member" | "empty" | "cleared" {
+    const { disk, directory, walDirectory } = this.#options;
+    this.#content = this.#file.read() ?? {};
+    const holds = (name: string): boolean => existsOn(disk, `${directory}/${name}`);
+    const hasLog = walExists(disk, walDirectory) || holds("repair");
+    // A database without its log cannot run under its old id.
+    if (!hasLog && this.id === zeroId && holds("snap/db") && !this.#content.isLeaving) this.leave();
+    if (this.#content.isLeaving) {
+      this.#setAside();
+      this.drawId();
+      return "cleared";
+    }
+    this.#hasOldData = holds(keptName);
+    if (hasLog) return "member";
+    if (this.id === zeroId) this.drawId();
+    return "empty";
+  }
+
+  drawId(): void {
+    const bytes = new Uint8Array(8);
+    this.#options.random.fill(bytes);
+    this.#save({ id: new DataView(bytes.buffer).getBigUint64(0) || 1n });
+  }
+
+  found(founding: Founding): void {
+    this.#save({ ...this.#content, founding });
+  }
+
+  /**
+   * Call it when the log exists, and before Raft runs. If the list has changed, it drops those of the
+   * last list and of `memberNames` that `names` leaves out.
+   */
+  start(names: readonly string[], memberNames: readonly string[]): void {
+    const { id, founding, names: last } = this.#content;
+    const isChanged = id === undefined && String(last) !== String(names);
+    const left = isChanged ? [...(last ?? []), ...memberNames] : [];
+    this.#save({
+      ...this.#content,
+      id: founding && id,
+      names,
+      dropped: this.#dropping(left, names),
+    });
+  }
+
+  served(): void {
+    this.#save({ ...this.#content, id: undefined, founding: undefined });
+  }
+
+  /** Takes over what a member with the same list has dropped, so that a wiped disk loses none of it. */
+  inherit(dropped: readonly string[]): void {
+    if (this.dropped.length >= droppedMax) return;
+    if (dropped.every((name) => this.dropped.includes(name))) return;
+    this.#save({ ...this.#content, dropped: this.#dropping(dropped, this.#content.names ?? []) });
+  }
+
+  /** The next `open` sets the files aside, in place of those that are kept now. */
+  leave(): void {
+    const { disk } = this.#options;
+    for (const path of [this.#kept, this.#keptLog]) {
+      if (!existsOn(disk, path)) continue;
+      disk.rmtree(path);
+      disk.syncDirectoryNow(parentDirectory(path));
+    }
+    this.#save({ isLeaving: true });
+  }
+
+  get #kept(): string {
+    return `${this.#options.directory}/${keptName}`;
+  }
+
+  /** For a log in a folder of its own, which may be on another file system. */
+  get #keptLog(): string {
+    return `${this.#options.walDirectory.replace(/\/+$/, "")}.${keptName}`;
+  }
+
+  #dropping(more: readonly string[], names: readonly string[]): string[] {
+    const all = [...new Set([...this.dropped, ...more])];
+    return all.filter((name) => name !== "" && !names.includes(name)).slice(-droppedMax);
+  }
+
+  /** It may be repeated after a crash. */
+  #setAside(): void {
+    const { disk, directory, walDirectory } = this.#options;
+    disk.mkdir(this.#kept);
+    disk.syncDirectoryNow(directory);
+    for (const name of disk.readdir(directory)) {
+      if (name === keptName || name.startsWith(fileName)) continue;
+      disk.rmtree(`${this.#kept}/${name}`);
+      disk.rename(`${directory}/${name}`, `${this.#kept}/${name}`);
+    }
+    disk.syncDirectoryNow(this.#kept);
+    disk.syncDirectoryNow(directory);
+    if (!existsOn(disk, walDirectory)) return;
+    disk.rename(walDirectory, this.#keptLog);
+    disk.syncDirectoryNow(parentDirectory(this.#keptLog));
+  }
+
+  #save(content: Content): void {
+    this.#file.write(content);
+    this.#content = content;
+  }
+}

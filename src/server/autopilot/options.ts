@@ -1,0 +1,48 @@
+// The settings and interfaces that the autopilot needs, and the times that follow from them.
+import type { Host, Log } from "../../io/host/index.ts";
+import type { Sha1 } from "../member/index.ts";
+
+export interface AutopilotSettings {
+  /** How many listed members vote. The others are spares. 0 for all. */
+  readonly voters: number;
+  /** How long a voter must be silent before a spare replaces it. */
+  readonly deadAfterMs: number;
+  /** This member is wanted whenever its own list names it, also after the others dropped its name. */
+  readonly rejoins: boolean;
+}
+
+export interface Rules extends AutopilotSettings {
+  readonly electionMs: number;
+  readonly maxLearners: number;
+  /** False with --initial-cluster-state=existing. */
+  readonly mayFound: boolean;
+}
+
+export interface AutopilotOptions extends Host, Rules {
+  readonly log: Log;
+  readonly sha1: Sha1;
+  /** The folder `member` of the data directory. */
+  readonly directory: string;
+  readonly walDirectory: string;
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+  readonly initialCluster: string;
+  readonly token: string;
+}
+
+/** Durations, in election timeouts. */
+export const timeouts = {
+  /** Between two questions to one address. */
+  poll: 0.5,
+  answer: 2,
+  /** An empty member listens this long for a cluster that knows its address, before it founds one. */
+  listen: 2,
+  /** A learner keeps up this long before it is promoted. */
+  stable: 2,
+  /** A member that was dropped from the list, or a learner, is silent this long before it is removed. */
+  gone: 5,
+  /** An address that has called is asked this long. */
+  caller: 10,
+  /** A wait is logged when it has lasted this long. */
+  notice: 3,
+} as const;

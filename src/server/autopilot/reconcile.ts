@@ -1,0 +1,242 @@
+// Decides the next change of a running cluster's members. It is a pure function.
+import { formatDuration, type Id64 } from "../../base/index.ts";
+import { Lists, refusalOf } from "./lists.ts";
+import { type Rules, timeouts } from "./options.ts";
+import { isListed, listText, type Report } from "./report.ts";
+import { isVoter, namesOf, quorumOf, type Sighting, sightingsOf } from "./sightings.ts";
+import { type Answers, reportsOf } from "./survey.ts";
+import { foreignWait, wait, type Wait } from "./waits.ts";
+
+export interface Change {
+  /** "transfer" hands the leadership to the member. */
+  readonly kind: "add" | "promote" | "remove" | "update" | "transfer";
+  readonly id: Id64;
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+  readonly reason: string;
+}
+
+export interface Decision {
+  readonly change: Change | undefined;
+  readonly waits: readonly Wait[];
+}
+
+export interface MemberView {
+  /** Its `cluster` is set and has a leader. */
+  readonly self: Report;
+  readonly answers: Answers;
+  readonly rules: Rules;
+  /** The members to which Raft has a connection. */
+  readonly connected: ReadonlySet<Id64>;
+  /** The learners that have kept up with the leader for long enough. */
+  readonly caughtUp: ReadonlySet<Id64>;
+}
+
+export const reconcile = (view: MemberView): Decision => new Reconciliation(view).decide();
+
+const changeOf = (kind: Change["kind"], { member, name }: Sighting, reason: string): Change => ({
+  kind,
+  id: member.id,
+  name,
+  peerUrls: member.peerUrls,
+  reason,
+});
+
+class Reconciliation {
+  readonly #view: MemberView;
+  readonly #members: readonly Sighting[];
+  readonly #voters: readonly Sighting[];
+  readonly #lists: Lists;
+  /** The voters that are not surplus. */
+  readonly #staying: readonly Sighting[];
+  readonly #waits: Wait[] = [];
+
+  constructor(view: MemberView) {
+    const { self, answers, rules } = view;
+    this.#view = view;
+    this.#members = sightingsOf(self.cluster!, self, answers);
+    this.#voters = this.#members.filter(isVoter);
+    this.#lists = new Lists(this.#members, rules);
+    this.#staying = this.#voters.filter((one) => this.#lists.surplusReason(one) === undefined);
+  }
+
+  /** Members that give nothing go first, and working ones last, so that the cluster is never weaker. */
+  decide(): Decision {
+    const changes = [
+      this.#move(),
+      this.#removeUseless(),
+      this.#useLearner(),
+      this.#admit(),
+      this.#shrink(),
+    ];
+    this.#noteAbsent();
+    this.#noteLists();
+    return { change: changes.find((change) => change !== undefined), waits: this.#waits };
+  }
+
+  #isHealthy({ member, presence, report }: Sighting): boolean {
+    const { self, connected } = this.#view;
+    if (member.id === self.id) return true;
+    if (!connected.has(member.id)) return false;
+    if (presence === "plain") return true;
+    return report?.cluster?.isReady === true && report.cluster.leaderId === self.cluster!.leaderId;
+  }
+
+  /** The removal, unless the healthy voters that remain would be no quorum. */
+  #removal(target: Sighting, reason: string): Change | undefined {
+    const rest = this.#voters.filter((one) => one !== target);
+    const unhealthy = rest.filter((one) => !this.#isHealthy(one));
+    if (!isVoter(target) || rest.length - unhealthy.length >= quorumOf(rest.length)) {
+      return changeOf("remove", target, reason);
+    }
+    const what = `${target.name} is not removed yet, because that would cost the quorum`;
+    this.#waits.push(wait("member-absent", what, `start ${namesOf(unhealthy)}`));
+    return undefined;
+  }
+
+  /** etcd refuses a URL that another member has. A query makes it differ, and dialers ignore it. */
+  #freeUrls({ id, peerUrls }: Report): string[] {
+    const isTaken = (url: string): boolean =>
+      this.#members.some(({ member }) => member.id !== id && member.peerUrls.includes(url));
+    return peerUrls.map((url) => (isTaken(url) ? `${url}?moved` : url));
+  }
+
+  #move(): Change | undefined {
+    for (const one of this.#members) {
+      if (one.presence !== "reports") continue;
+      const peerUrls = this.#freeUrls(one.report!);
+      if (String(peerUrls.toSorted()) === String(one.member.peerUrls.toSorted())) continue;
+      return { ...changeOf("update", one, "it runs at a new address"), peerUrls };
+    }
+    return undefined;
+  }
+
+  #removeUseless(): Change | undefined {
+    for (const one of this.#members) {
+      const isConnected = this.#view.connected.has(one.member.id);
+      if (isVoter(one) && (isConnected || this.#isHealthy(one))) continue;
+      const isWiped = one.presence === "wiped" && !isConnected;
+      const reason = isWiped ? "it has lost its data" : this.#lists.surplusReason(one);
+      const change = reason && this.#removal(one, reason);
+      if (change) return change;
+    }
+    return undefined;
+  }
+
+  #useLearner(): Change | undefined {
+    const { caughtUp, rules, connected } = this.#view;
+    const learners = this.#members.filter((one) => !isVoter(one) && this.#lists.isWanted(one));
+    const ready = learners.find((one) => this.#isHealthy(one) && caughtUp.has(one.member.id));
+    if (this.#staying.length < this.#lists.votersMax) {
+      if (ready) return changeOf("promote", ready, "it has caught up and stayed healthy");
+      if (learners.length > 0) {
+        const what = `these learners are promoted when they have caught up: ${namesOf(learners)}`;
+        this.#waits.push(wait("catching-up", what, "if this lasts, see their logs"));
+      }
+      return undefined;
+    }
+    const dead = this.#voters.find(
+      ({ silentMs, member }) => silentMs >= rules.deadAfterMs && !connected.has(member.id),
+    );
+    if (ready === undefined || dead === undefined) return undefined;
+    const silence = formatDuration(rules.deadAfterMs);
+    return this.#removal(dead, `it has not answered for ${silence}, and ${ready.name} is a spare`);
+  }
+
+  /** The empty processes that should become members. */
+  #newcomers(): Report[] {
+    const { self, answers } = this.#view;
+    return reportsOf(answers).filter((report) => {
+      const { id, name, isEmpty, cluster } = report;
+      if (cluster !== undefined && cluster.clusterId !== self.cluster!.clusterId) {
+        if (isListed(self.list, name)) this.#waits.push(foreignWait(report));
+        return false;
+      }
+      if (!isEmpty || this.#members.some(({ member }) => member.id === id)) return false;
+      const namesake = this.#members.find((one) => one.name === name);
+      if (namesake !== undefined && namesake.presence !== "wiped") {
+        const what = `a second process answers as ${name}, at ${report.peerUrls.join(",")}`;
+        this.#waits.push(wait("conflict", what, "stop it, or give it a name of its own"));
+      }
+      const refusal = refusalOf(report, [self, ...this.#lists.reports]);
+      if (refusal !== undefined) this.#waits.push(refusal);
+      return refusal === undefined && namesake === undefined;
+    });
+  }
+
+  #admit(): Change | undefined {
+    const { maxLearners, electionMs } = this.#view.rules;
+    const [newcomer] = this.#newcomers();
+    if (newcomer === undefined) return undefined;
+    const { id, name } = newcomer;
+    const learners = this.#members.filter((one) => !isVoter(one));
+    if (learners.length < maxLearners) {
+      const reason = "it is listed and has no data";
+      return { kind: "add", id, name, peerUrls: this.#freeUrls(newcomer), reason };
+    }
+    const gone = learners.find(({ silentMs }) => silentMs >= timeouts.gone * electionMs);
+    if (gone) return this.#removal(gone, `it does not answer, and ${name} needs a learner's place`);
+    const what = `${name} is not added yet, because --max-learners is ${maxLearners}`;
+    const advice = `raise it, or wait until a learner is promoted or removed: ${namesOf(learners)}`;
+    this.#waits.push(wait("admission", what, advice));
+    return undefined;
+  }
+
+  /** Removes a working voter that is surplus, or one more than --quorate-autopilot-voters. */
+  #shrink(): Change | undefined {
+    const { self } = this.#view;
+    const { agreed, votersMax } = this.#lists;
+    if (agreed === undefined) return undefined;
+    const isOther = ({ member }: Sighting): boolean => member.id !== self.cluster!.leaderId;
+    const surplus = this.#voters.filter((one) => !this.#staying.includes(one));
+    const target = surplus.findLast(isOther) ?? surplus[0];
+    if (target === undefined) {
+      const isCalm = this.#members.every((one) => this.#isHealthy(one));
+      if (!isCalm || this.#voters.length <= votersMax) return undefined;
+      const reason = `only ${votersMax} members should vote, so it becomes a spare`;
+      return this.#removal(this.#voters.findLast(isOther)!, reason);
+    }
+    if (this.#voters.length <= Math.min(votersMax, agreed.length)) {
+      const missing = agreed.filter(({ name }) => !this.#voters.some((one) => one.name === name));
+      const what = `${target.name} is removed when a listed member votes in its place`;
+      this.#waits.push(wait("surplus", what, `start ${namesOf(missing)}`));
+      return undefined;
+    }
+    const removal = this.#removal(target, this.#lists.surplusReason(target)!);
+    if (removal === undefined || isOther(target)) return removal;
+    const successor = this.#staying.find((one) => this.#isHealthy(one));
+    return successor && changeOf("transfer", successor, `the leader ${target.name} is surplus`);
+  }
+
+  #noteAbsent(): void {
+    const { self, answers } = this.#view;
+    const reports = reportsOf(answers);
+    const isKnown = ({ name }: { name: string }): boolean =>
+      [...this.#members, ...reports].some((one) => one.name === name);
+    const absent = [
+      ...this.#members.filter(({ presence }) => presence === "silent"),
+      ...self.list.filter((one) => !isKnown(one)),
+    ];
+    if (absent.length > 0) {
+      const advice = "start them with --quorate-autopilot, or take them off the list";
+      this.#waits.push(
+        wait("member-absent", `these members do not answer: ${namesOf(absent)}`, advice),
+      );
+    }
+    for (const { name } of this.#members.filter(({ presence }) => presence === "twice")) {
+      const what = `two processes run on copies of the data of ${name}`;
+      this.#waits.push(wait("conflict", what, "stop one of them at once"));
+    }
+  }
+
+  #noteLists(): void {
+    const { self } = this.#view;
+    const others = this.#lists.reports.filter(({ list }) => listText(list) !== listText(self.list));
+    if (others.length > 0) {
+      const what = `the --initial-cluster of ${self.name} differs from that of ${namesOf(others)}`;
+      this.#waits.push(
+        wait("lists-differ", what, "restart each member with the list that you want"),
+      );
+    }
+  }
+}

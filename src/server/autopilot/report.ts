@@ -1,0 +1,131 @@
+// What a member tells its peers about itself, as JSON on its peer port.
+import { type Id64, id64FromHex, id64Hex, peerUrls } from "../../base/index.ts";
+import type { Member } from "../../core/membership/index.ts";
+
+export const reportPath = "/quorate/autopilot";
+
+/** One member of --initial-cluster. */
+export interface Listed {
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+}
+
+/** The first voters of a new cluster. */
+export interface Founding {
+  readonly clusterId: Id64;
+  readonly members: readonly Member[];
+}
+
+export interface ClusterView {
+  readonly clusterId: Id64;
+  readonly members: readonly Member[];
+  /** 0 while none is known. */
+  readonly leaderId: Id64;
+  /** The member has published itself and is not being repaired. */
+  readonly isReady: boolean;
+  readonly lastTerm: number;
+  readonly lastIndex: number;
+  /** The id of the member that asked, if that id was removed. Otherwise 0. */
+  readonly removedId: Id64;
+}
+
+export interface Report {
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+  readonly token: string;
+  /** Sorted by name. */
+  readonly list: readonly Listed[];
+  /** Names that were taken off this member's list. */
+  readonly dropped: readonly string[];
+  readonly voters: number;
+  readonly rejoins: boolean;
+  /** The member has no log. It has never used `id`, and asks to be added under it. */
+  readonly isEmpty: boolean;
+  /** 0 while the member opens its files. */
+  readonly id: Id64;
+  /** The disk holds the files of an earlier membership. */
+  readonly hasOldData: boolean;
+  /** Set until the cluster that this member helps to found has served. */
+  readonly founding?: Founding | undefined;
+  /** Set while the member runs. */
+  readonly cluster?: ClusterView | undefined;
+}
+
+export const isListed = (list: readonly Listed[], name: string): boolean =>
+  list.some((one) => one.name === name);
+
+export const listText = (list: readonly Listed[]): string =>
+  list.flatMap(({ name, peerUrls: urls }) => urls.map((url) => `${name}=${url}`)).join(",");
+
+/** Whether the member's own list names it. */
+export const listsItself = ({ list, name }: Report): boolean => isListed(list, name);
+
+export const encodeReport = (report: Report): string =>
+  JSON.stringify(report, (_key, value: unknown) =>
+    typeof value === "bigint" ? id64Hex(value) : value,
+  );
+
+type Check = (value: unknown) => boolean;
+
+const is =
+  (type: string): Check =>
+  (value) =>
+    typeof value === type;
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value);
+const arrayOf =
+  (check: Check): Check =>
+  (value) =>
+    Array.isArray(value) && value.every((item) => check(item));
+const shape =
+  (fields: Record<string, Check>): Check =>
+  (value) =>
+    typeof value === "object" &&
+    value !== null &&
+    Object.entries(fields).every(([key, check]) => check((value as Record<string, unknown>)[key]));
+
+const [isText, isFlag, isId] = [is("string"), is("boolean"), is("bigint")];
+const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
+const isUrls: Check = (value) => arrayOf(isText)(value) && !!peerUrls(value as string[]);
+const named = { name: isText, peerUrls: isUrls };
+const isMember = shape({ ...named, id: isId, isLearner: isFlag, clientUrls: arrayOf(isText) });
+const membership = { clusterId: isId, members: arrayOf(isMember) };
+const isReport = shape({
+  ...named,
+  token: isText,
+  list: arrayOf(shape(named)),
+  dropped: arrayOf(isText),
+  voters: isCount,
+  rejoins: isFlag,
+  isEmpty: isFlag,
+  id: isId,
+  hasOldData: isFlag,
+  founding: optional(shape(membership)),
+  cluster: optional(
+    shape({
+      ...membership,
+      leaderId: isId,
+      isReady: isFlag,
+      lastTerm: isCount,
+      lastIndex: isCount,
+      removedId: isId,
+    }),
+  ),
+});
+
+const parsedIds = (key: string, value: unknown): unknown =>
+  /^id$|Id$/.test(key) && typeof value === "string" && /^[0-9a-f]{1,16}$/.test(value)
+    ? id64FromHex(value)
+    : value;
+
+/** Undefined for anything but a whole report. Unknown fields are ignored. */
+export function parseReport(text: string): Report | undefined {
+  try {
+    const parsed: unknown = JSON.parse(text, parsedIds);
+    return isReport(parsed) ? (parsed as Report) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,168 @@
+// Carries out the decisions for a running member: one change at a time, by the leader.
+import { type Id64, id64Hex } from "../../base/index.ts";
+import { EtcdError } from "../../core/errors/index.ts";
+import type { Member } from "../../core/membership/index.ts";
+import type { Booted, EtcdMember } from "../member/index.ts";
+import { type AutopilotOptions, timeouts } from "./options.ts";
+import { type Change, reconcile } from "./reconcile.ts";
+import type { ClusterView, Report } from "./report.ts";
+import { isVoter, type Sighting, sightingsOf } from "./sightings.ts";
+import type { Answers } from "./survey.ts";
+import { leaderlessWait, type Wait } from "./waits.ts";
+
+const logLines: Record<Change["kind"], string> = {
+  add: "autopilot added a learner",
+  promote: "autopilot promoted a learner",
+  remove: "autopilot removed a member",
+  update: "autopilot updated a member's peer URLs",
+  transfer: "autopilot transferred the leadership",
+};
+
+export class Steering {
+  /** The changes that this member has made, by kind. */
+  readonly changes = new Map<string, number>();
+  isReady = false;
+  readonly #options: AutopilotOptions;
+  readonly #server: EtcdMember;
+  readonly #storage: Booted["storage"];
+  /** Since when each learner has had what was committed one poll earlier. */
+  readonly #keepsUpSinceMs = new Map<Id64, number>();
+  #lastCommitted = Infinity;
+  /** The addresses that the transport dials in place of a member's record. */
+  readonly #redirects = new WeakMap<Member, string>();
+  #nextChangeMs = 0;
+
+  constructor(options: AutopilotOptions, server: EtcdMember, { storage }: Booted) {
+    this.#options = options;
+    this.#server = server;
+    this.#storage = storage;
+  }
+
+  get id(): Id64 {
+    return this.#server.memberId;
+  }
+
+  view(askerId: Id64): ClusterView {
+    const { cluster, clusterId, member } = this.#server;
+    const lastIndex = this.#storage.lastIndex();
+    return {
+      clusterId,
+      members: cluster.members(),
+      leaderId: member.lead,
+      isReady: this.isReady && !member.isStopped,
+      lastTerm: this.#storage.term(lastIndex) ?? 0,
+      lastIndex,
+      removedId: cluster.isRemoved(askerId) ? askerId : 0n,
+    };
+  }
+
+  /** Makes the next change, if there is one and it is this member's turn. Returns what it waits for. */
+  step(self: Report, answers: Answers): readonly Wait[] {
+    const { member, peers } = this.#server;
+    if (member.isStopped) return [];
+    const sightings = sightingsOf(self.cluster!, self, answers);
+    this.#redirect(sightings);
+    const caughtUp = this.#caughtUp(sightings);
+    if (member.lead === 0n) return [leaderlessWait(sightings)];
+    if (!member.isLeader && !this.#standsIn(sightings)) return [];
+    const connected = new Set(
+      sightings
+        .map((one) => one.member.id)
+        .filter((id) => peers?.transport.activeSinceMs(id) !== undefined),
+    );
+    const { change, waits } = reconcile({
+      self,
+      answers,
+      rules: this.#options,
+      connected,
+      caughtUp,
+    });
+    // A new leader knows the members only when it has applied an entry of its own term.
+    const isCurrent = this.isReady && this.#storage.term(member.appliedIndex) === member.term;
+    if (change !== undefined && isCurrent && this.#options.clock.nowMs() >= this.#nextChangeMs) {
+      if (member.isLeader) this.#make(change);
+      else this.#askToLead(change);
+    }
+    return waits;
+  }
+
+  /** Dials members where they are. If most have moved, no leader could record that otherwise. */
+  #redirect(sightings: readonly Sighting[]): void {
+    for (const { member, presence, report } of sightings) {
+      if (presence !== "reports" || member.id === this.id) continue;
+      const urls = String(report!.peerUrls);
+      if (urls === (this.#redirects.get(member) ?? String(member.peerUrls))) continue;
+      this.#redirects.set(member, urls);
+      this.#server.peers?.transport.updatePeer(member.id, report!.peerUrls);
+    }
+  }
+
+  #caughtUp(sightings: readonly Sighting[]): Set<Id64> {
+    const { raft, member } = this.#server;
+    const { clock, electionMs } = this.#options;
+    const since = this.#keepsUpSinceMs;
+    const { progress } = raft.status();
+    const keepsUp = ({ member: { id }, presence, report }: Sighting): boolean => {
+      const isRunning = presence === "plain" || report?.cluster?.isReady === true;
+      // Only a leader knows the progress. It checks again before it promotes.
+      return (
+        isRunning && (!member.isLeader || (progress.get(id)?.match ?? 0) >= this.#lastCommitted)
+      );
+    };
+    const ids = sightings
+      .filter((one) => !isVoter(one) && keepsUp(one))
+      .map((one) => one.member.id);
+    for (const id of since.keys()) if (!ids.includes(id)) since.delete(id);
+    for (const id of ids) if (!since.has(id)) since.set(id, clock.nowMs());
+    this.#lastCommitted = member.committedIndex;
+    return new Set(
+      ids.filter((id) => clock.nowMs() - since.get(id)! >= timeouts.stable * electionMs),
+    );
+  }
+
+  /** Under a leader without the autopilot, the first voter that has it decides. */
+  #standsIn(sightings: readonly Sighting[]): boolean {
+    const leader = sightings.find(({ member }) => member.id === this.#server.member.lead);
+    const first = sightings.find((one) => isVoter(one) && one.report?.cluster?.isReady);
+    return leader?.presence === "plain" && first?.member.id === this.id;
+  }
+
+  #askToLead({ name, reason }: Change): void {
+    const { clock, electionMs, log } = this.#options;
+    this.#nextChangeMs = clock.nowMs() + timeouts.gone * electionMs;
+    log.info("autopilot asks for the leadership, to make a change", { member: name, reason });
+    this.#server.member.request((raft) => raft.transferLeader(this.id));
+  }
+
+  #make({ kind, id, name, peerUrls, reason }: Change): void {
+    const { clock, electionMs, log } = this.#options;
+    const { membership, leadership } = this.#server.duties;
+    const fields = { member: name, "member-id": id64Hex(id), "peer-urls": peerUrls, reason };
+    this.#nextChangeMs = Infinity;
+    const done = (outcome: unknown): void => {
+      if (outcome instanceof EtcdError) {
+        this.#nextChangeMs = clock.nowMs() + electionMs;
+        return log.warn("autopilot could not make a change yet", {
+          kind,
+          ...fields,
+          error: outcome,
+        });
+      }
+      this.#nextChangeMs = 0;
+      this.changes.set(kind, (this.changes.get(kind) ?? 0) + 1);
+      log.info(logLines[kind], fields);
+    };
+    switch (kind) {
+      case "add":
+        return membership.addLearner({ id, name, peerUrls }, done);
+      case "promote":
+        return membership.promoteHere(id, done);
+      case "remove":
+        return membership.remove(id, done);
+      case "update":
+        return membership.update(id, peerUrls, done);
+      case "transfer":
+        return leadership.move(id, done);
+    }
+  }
+}

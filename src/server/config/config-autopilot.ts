@@ -1,0 +1,32 @@
+// The flags of the autopilot.
+import { parseDuration } from "../../base/index.ts";
+import type { AutopilotSettings } from "../autopilot/index.ts";
+import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
+import type { FlagValues } from "./flags.ts";
+
+/** Undefined without --quorate-autopilot. Throws for flags with which it cannot work. */
+export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | undefined {
+  if (text.get("quorate-autopilot") !== "true") return undefined;
+  // The default list names this member alone, which would remove all others.
+  const list = given.has("initial-cluster") ? (text.get("initial-cluster") ?? "") : "";
+  const urls = [...parseInitialCluster(list).values()].flat();
+  if (urls.length === 0) {
+    throw new Error(
+      "--quorate-autopilot needs --initial-cluster, with every member that there should be",
+    );
+  }
+  if (new Set(urls).size < urls.length)
+    throw new Error(`initial cluster ${list} has duplicate url`);
+  if (Number(text.get("max-learners")) < 1) {
+    throw new Error(
+      "--quorate-autopilot adds members as learners, so --max-learners must be at least 1",
+    );
+  }
+  const deadAfterMs = parseDuration(text.get("quorate-autopilot-dead-after") ?? "") ?? 0;
+  if (deadAfterMs <= 0) throw new Error("--quorate-autopilot-dead-after must be >0");
+  return {
+    voters: Math.min(Number(text.get("quorate-autopilot-voters")), Number.MAX_SAFE_INTEGER),
+    deadAfterMs,
+    rejoins: text.get("quorate-autopilot-rejoin") === "true",
+  };
+}

@@ -1,0 +1,109 @@
+// The part of a start before the member opens its files: a repair, and the autopilot's wait for a cluster.
+import { join } from "node:path";
+import type { Log } from "../../io/host/index.ts";
+import type { RequestListener } from "../../io/http/index.ts";
+import { type Admission, Autopilot, reportPath } from "../autopilot/index.ts";
+import { RemovedError } from "../healing/index.ts";
+import { isProbeUrl, repairingHttp } from "../http/index.ts";
+import type { EtcdMember } from "../member/index.ts";
+import { addAutopilotMetrics, metricsListener, MetricsRegistry } from "../metrics/index.ts";
+import { type LinkDeps, type PeerLink, sha1, walDirectoryOf } from "./cluster.ts";
+import { makeDirectories } from "./data-directory.ts";
+import type { ListenContext } from "./listen-context.ts";
+import { type Interceptor, listenForPeers, type PeerListeners } from "./listeners.ts";
+import type { MemberRun } from "./member-run.ts";
+import { lockDataDirectory } from "./open-backend.ts";
+import { linkOfRun, prepareRepair, probesDuringRefill, servingProbes } from "./repair.ts";
+
+/** The optional fields are the autopilot's. */
+interface Admitted {
+  readonly peers: PeerListeners;
+  /** Answers probes until the member is ready. */
+  readonly answersEarly: Interceptor;
+  readonly pilot?: Autopilot;
+  readonly admission?: Admission | undefined;
+  /** Takes the place of the program's own reaction to a removal. */
+  readonly removed?: () => void;
+  readonly stop?: () => void;
+}
+
+/** Opens the peer addresses. Resolves when the member may open its files. */
+export async function awaitCluster(
+  run: MemberRun,
+  listening: ListenContext,
+  dialer: LinkDeps["dialer"],
+  server: () => EtcdMember | undefined,
+): Promise<Admitted> {
+  const { config, log } = listening;
+  const duringRefill = probesDuringRefill(run.healer, log);
+  if (config.autopilot === undefined) {
+    await prepareRepair(run, listening, dialer);
+    const peers = run.owned(await listenForPeers(listening, server));
+    return { peers, answersEarly: duringRefill };
+  }
+  const link = linkOfRun(run, listening, dialer);
+  const pilot = makeAutopilot(run, listening, link);
+  makeDirectories(config.dataDirectory, run.host.disk, log);
+  const lock = await lockDataDirectory(config.dataDirectory, run.host.disk, log);
+  if (!pilot.open()) {
+    run.restart();
+    throw new Error("the member starts again on its emptied data directory");
+  }
+  await prepareRepair(run, listening, dialer).catch((error: unknown) => {
+    if (error instanceof RemovedError) pilot.leave("it was removed while it was damaged");
+    throw error;
+  });
+  const peers = run.owned(await listenForPeers(listening, server, reportRoute(pilot)));
+  const probes = waitingProbes(pilot, log);
+  const admission = await servingProbes<Admission | undefined>(run, listening, probes, (done) =>
+    pilot.awaitAdmission(done),
+  );
+  lock.release();
+  // A member that is not ready may lack a quorum, and a restart would not help it.
+  const answersEarly: Interceptor = (request, response) => {
+    if (!isProbeUrl(request.url)) return false;
+    if (!duringRefill(request, response)) probes(request, response);
+    return true;
+  };
+  const stop = (): void => {
+    pilot.stop();
+    link.dialer.close();
+  };
+  return { peers, answersEarly, pilot, admission, removed: () => pilot.removed(), stop };
+}
+
+function makeAutopilot(run: MemberRun, { config, log }: ListenContext, link: PeerLink): Autopilot {
+  const options = {
+    ...config,
+    ...config.autopilot!,
+    ...run.host,
+    log,
+    sha1,
+    directory: join(config.dataDirectory, "member"),
+    walDirectory: walDirectoryOf(config),
+    peerUrls: config.advertisePeerUrls.map(({ text }) => text).toSorted(),
+    token: config.initialClusterToken,
+    mayFound: config.initialClusterState === "new",
+  };
+  return new Autopilot(options, { ask: link.ask, restart: run.restart, fail: run.fail });
+}
+
+const reportRoute =
+  (pilot: Autopilot): Interceptor =>
+  ({ url, method, headers }, response) => {
+    const callerUrls = String(headers["x-peerurls"] ?? "");
+    if (url !== reportPath || method !== "GET") {
+      pilot.heard(callerUrls);
+      return false;
+    }
+    response.setHeader("Content-Type", "application/json");
+    response.end(pilot.answer(String(headers["x-server-from"]), callerUrls));
+    return true;
+  };
+
+function waitingProbes(pilot: Autopilot, log: Log): RequestListener {
+  const registry = new MetricsRegistry();
+  addAutopilotMetrics(registry, () => pilot.status);
+  const reason = (): string => pilot.status.waits[0]?.what ?? "this member is starting";
+  return repairingHttp(metricsListener(registry, { ok: 0, failed: 0 }, log), reason);
+}

@@ -1,0 +1,99 @@
+// The rows of docs/autopilot.md, with real processes and one command line.
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { PutLoad } from "../e2e/put-load.ts";
+import { freePorts } from "../free-ports.ts";
+import { Fleet, quick } from "./fleet.ts";
+
+const valueOf = (fleet: Fleet, name: string): Promise<string> =>
+  fleet.ctl(name, "get", "key", "--print-value-only");
+
+test("three members found a cluster when all are there, refill a wiped one, and follow moves", async () => {
+  await using fleet = await Fleet.of("abc");
+  const [a, b, c] = fleet.all("abc");
+  fleet.start("ab", "abc");
+  await a!.waitsFor(/do not answer, and may have data/);
+  assert.equal((await a!.get("/livez")).status, 200);
+  assert.equal((await a!.get("/readyz")).status, 503);
+  fleet.start("c", "abc");
+  await fleet.settled("abc");
+  await fleet.ctl("a", "put", "key", "kept");
+
+  await a!.wipe();
+  // Its list names itself alone, and it must still not found a cluster.
+  fleet.start("a", "a");
+  await fleet.settled("abc");
+  assert.equal(await valueOf(fleet, "a"), "kept");
+  assert.deepEqual(fleet.changes("abc"), ["removed a", "added a", "promoted a"]);
+
+  for (const machine of [a, b, c]) await machine!.stop();
+  [a!.peerUrl, b!.peerUrl] = [b!.peerUrl, a!.peerUrl];
+  c!.peerUrl = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  fleet.start("cba");
+  await fleet.settled("abc");
+  assert.equal(await valueOf(fleet, "c"), "kept");
+});
+
+test("a cluster grows before its old members know, shrinks, and keeps the surplus out", async () => {
+  await using fleet = await Fleet.of("abc");
+  fleet.start("a");
+  await fleet.settled("a");
+  await using load = new PutLoad(() => fleet.endpoints("abc"), { writers: 2 });
+  fleet.start("bc", "abc");
+  await fleet.settled("abc");
+  await fleet.roll("a", "abc");
+  await fleet.roll("c", "c");
+  await fleet.settled("c");
+  await load.more(5);
+  await load.stop();
+  await load.check(fleet.at("c").endpoint);
+  assert.match(
+    fleet.changes("abc").slice(4).join(),
+    /^removed [ab],(transferred c,)?removed [ab]$/,
+  );
+
+  // Its supervisor starts a surplus member again, with the old list.
+  const b = fleet.at("b");
+  await b.waitsFor(/was taken off the list of c/);
+  assert.ok(existsSync(join(b.dataDirectory, "member/removed/snap/db")));
+  await b.stop();
+  fleet.start("b", "abc");
+  await b.waitsFor(/was taken off the list of c/);
+  await fleet.at("a").stop();
+  await fleet.roll("c", "bc");
+  await fleet.settled("bc");
+});
+
+test("with most disks lost nothing is founded, and the advised command brings all back", async () => {
+  await using fleet = await Fleet.of("abc");
+  fleet.start("abc");
+  await fleet.settled("abc");
+  await fleet.ctl("c", "put", "key", "kept");
+  await fleet.at("c").stop("SIGTERM");
+  for (const machine of fleet.all("ab")) await machine.wipe();
+  fleet.start("ab", "abc");
+  await fleet.at("a").waitsFor(/do not answer, and may have data/);
+  fleet.start("c", "abc");
+  for (const machine of fleet.all("abc")) {
+    await machine.waitsFor(/data directory of c, and start it once with --force-new-cluster/);
+    assert.equal((await machine.get("/livez")).status, 200);
+    assert.equal((await machine.get("/readyz")).status, 503);
+  }
+  await fleet.at("c").stop();
+  fleet.start("c", "abc", "--force-new-cluster");
+  await fleet.settled("abc");
+  assert.equal(await valueOf(fleet, "a"), "kept");
+});
+
+test("a spare replaces a dead voter, which returns as the spare", async () => {
+  const spare = ["--quorate-autopilot-voters=3", "--quorate-autopilot-dead-after=3s"];
+  await using fleet = await Fleet.of("abcd", [...quick, ...spare]);
+  fleet.start("abcd");
+  await fleet.settled("abc", "d");
+  await fleet.at("b").stop();
+  await fleet.settled("acd");
+  fleet.start("b", "abcd");
+  await fleet.settled("acd", "b");
+});
