@@ -1,5 +1,5 @@
-// Clients that give up while their writes are under way, and streams that are open when a member is
-// stopped: what they are told, that nothing of them stays behind, and that no write is done twice.
+// Clients cancel writes in flight, and members stop with open streams. The tests check the statuses, that
+// nothing leaks, and that no write is applied twice.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -33,7 +33,7 @@ const ok = 0;
 const deadlineExceeded = 4;
 const unavailable = 14;
 const cancel = 8;
-/** Less than a member gives its clients at a stop: ours 700 ms, etcd 7 s. */
+/** Shorter than the grace period of a stop: 700 ms in Quorate, 7 s in etcd. */
 const graceMs = 600;
 /** Calls of each kind. */
 const calls = 25;
@@ -42,7 +42,7 @@ const programSeconds = Number(process.env["QUORATE_RECONNECT_SECONDS"] ?? "4");
 const put = (key: string): Uint8Array =>
   encodePutRequest(makePutRequest({ key: text.encode(key), value: text.encode(key) }));
 
-/** Every key there is, with how often it was written. */
+/** Returns the version of every key. */
 async function versions(session: RawSession): Promise<Map<string, number>> {
   const read = await session.call("KV/Range", encodeRangeRequest(makeRangeRequest(everyKey))).ended;
   assert.equal(read.status, ok, read.message);
@@ -54,7 +54,7 @@ async function versions(session: RawSession): Promise<Map<string, number>> {
   );
 }
 
-/** Figures of a server's /metrics whose name begins so, by the whole name. */
+/** Returns the samples of /metrics whose name starts with `name`. */
 async function figures(endpoint: string, name: string): Promise<Map<string, number>> {
   const body = await (await fetch(`http://${endpoint}/metrics`)).text();
   const lines = body.split("\n").filter((line) => line.startsWith(name));
@@ -64,7 +64,7 @@ async function figures(endpoint: string, name: string): Promise<Map<string, numb
 const sum = (figures: Map<string, number>): number =>
   [...figures.values()].reduce((total, one) => total + one, 0);
 
-test("writes given up under way are done once or not at all, and leave nothing", async () => {
+test("cancelled writes are applied at most once, and leak nothing", async () => {
   const kind = targetKind();
   await using cluster = await TestCluster.start([kind, kind, kind], { flags: [steadyLeader] });
   const leader = await cluster.leader();
@@ -101,7 +101,7 @@ test("writes given up under way are done once or not at all, and leave nothing",
   for (const [key, { ended }] of patient) {
     const end = await ended;
     if (end.status === ok) acknowledged.add(key);
-    // Nobody knows what came of it, and these are words with which no client tries a write again.
+    // The outcome is unknown, and no client retries a write after this error.
     else assert.match(`${end.status} ${end.message}`, /^14 etcdserver: request timed out/);
   }
   await cluster.leader();
@@ -127,8 +127,7 @@ test("writes given up under way are done once or not at all, and leave nothing",
   session.close();
 });
 
-/** Stops a member under open streams and puts. False if its grace ended before the second GOAWAY. */
-async function checkStop(): Promise<boolean> {
+test("a stop sends two GOAWAYs, answers what is under way, then cuts off streams", async () => {
   await using server = await ServerProcess.start({ kind: targetKind() });
   const session = new RawSession(server.endpoint);
   const granted = await session.call(
@@ -150,14 +149,13 @@ async function checkStop(): Promise<boolean> {
   const streams = await Promise.all([watch.ended, keepAlive.ended]);
   const closedMs = await session.closed;
   assert.equal((await exiting).signal, "SIGTERM");
-  // The first lets what is on its way arrive; the second names the last request that is served.
+  // The first GOAWAY accepts requests in flight. The second names the last stream served.
   const [warning, last] = session.goAways;
-  if (last === undefined && closedMs - stoppedMs >= graceMs) return false;
   assert.deepEqual(warning, { code: 0, lastStream: 2 ** 31 - 1 });
   assert.equal(last?.code, 0);
   assert.ok(last.lastStream >= 2 * puts.length, `GOAWAY names ${last.lastStream}`);
   for (const end of ends) {
-    // Only what the grace did not suffice for is cut off, and left open.
+    // Only requests that outlast the grace period are cut off.
     const isCut = end.status === undefined && end.atMs - stoppedMs >= graceMs;
     assert.ok(end.status === ok || isCut, "a request that came before the stop is carried out");
     assert.ok(end.atMs <= closedMs);
@@ -175,12 +173,6 @@ async function checkStop(): Promise<boolean> {
   }
   for (const [key, version] of keys) assert.equal(version, 1, `${key} was written once`);
   reader.close();
-  return true;
-}
-
-test("a stop sends two GOAWAYs, answers what is under way, then cuts off streams", async () => {
-  // The second GOAWAY follows the answer to a ping, for which a stalled process comes too late.
-  await until("a stop with two GOAWAYs", async () => (await checkStop()) || undefined);
 });
 
 test("a program of clientv3 goes on through stops and kills, and nothing is done twice", async (t) => {
@@ -193,7 +185,7 @@ test("a program of clientv3 goes on through stops and kills, and nothing is done
   await writtenBeyond(cluster.members[0]!.endpoint, 1);
   for (let round = 0; !isOver; round++) {
     const leader = await cluster.leader();
-    // Leaders by turns stopped and killed, and every third time a follower is stopped.
+    // Alternately stop and kill the leader. Every third round stops a follower.
     const follower = cluster.members.find((one) => one !== leader)!;
     const member = round % 3 === 2 ? follower : leader;
     await pause(300);
@@ -210,7 +202,7 @@ test("a program of clientv3 goes on through stops and kills, and nothing is done
 
 test("that program finds a write that is lost and an event that nobody saw", async () => {
   for (const plant of ["lost", "unseen"]) {
-    // Keys of an earlier run would be a violation by themselves.
+    // Keys from an earlier run would count as a violation.
     await using server = await ServerProcess.start({ kind: targetKind() });
     const args = [`-endpoints=${server.endpoint}`, "-seconds=1", `-plant=${plant}`];
     const done = await run(peer("reconnects"), args);

@@ -1,6 +1,6 @@
-// One HTTP/2 connection of a server, without a socket: bytes in by `receive`, bytes out of `output`.
-// RFC 9113, with the limits of this module. It never waits, never throws for what a peer sends, and
-// calls the layer above only through the streams that layer makes.
+// The server's side of one HTTP/2 connection (RFC 9113), without a socket. Bytes come in through `receive`
+// and leave through `output`. It never blocks, never throws on a peer's input, and calls the layer above
+// only through that layer's streams.
 import { ConnectionError, type ErrorCode, errorCode } from "./error-code.ts";
 import { defaultFloodLimits, FloodGuard, type FloodLimits } from "./flood-guard.ts";
 import { setting } from "./frame.ts";
@@ -15,24 +15,24 @@ import { streamEvent, streamState } from "./stream-state.ts";
 import { StreamTable } from "./stream-table.ts";
 
 export interface ConnectionOptions {
-  /** Streams open at once; advertised, and refused above. */
+  /** The limit on open streams. It is advertised, and further streams are refused. */
   readonly maxConcurrentStreams: number;
   /** SETTINGS_MAX_HEADER_LIST_SIZE, and the limit of a compressed header block. */
   readonly headerListBytesMax: number;
   /** Time limit for the client's SETTINGS, for its first ack, and for finishing a header block. */
   readonly handshakeTimeoutMs: number;
-  /** Silence of a peer that owes the rest of a message. */
+  /** Time limit for a peer that stops sending in the middle of a message. */
   readonly bodyTimeoutMs: number;
   /** Time limit for a client that does not read an answer, its socket, or later SETTINGS. */
   readonly stallTimeoutMs: number;
   readonly keepalive: KeepalivePolicy;
   readonly receive: ReceiveLimits;
-  /** Shared by the connections of a server; a connection alone has one to itself. */
+  /** Shared by all connections of a server. By default a connection has its own. */
   readonly budget?: ReceiveBudget;
   readonly flood: FloodLimits;
 }
 
-/** No client is known to want more than this at once; without it a peer could make us hold any. */
+/** No known client opens more streams. Without a limit, a peer could use any amount of memory. */
 export const concurrentStreamsMax = 65_536;
 export const defaultConnectionOptions: ConnectionOptions = {
   maxConcurrentStreams: concurrentStreamsMax,
@@ -45,9 +45,9 @@ export const defaultConnectionOptions: ConnectionOptions = {
   flood: defaultFloodLimits,
 };
 
-/** What a connection asks of its owner. */
+/** What a connection needs from its owner. */
 export interface ConnectionHost {
-  /** A stream for a new request; its `onOpen` follows at once. */
+  /** Creates the stream for a new request. Its `onOpen` is called next. */
   openStream(
     connection: Http2Connection,
     id: number,
@@ -56,11 +56,11 @@ export interface ConnectionHost {
   ): Http2Stream;
   /** There is output to take, now or after `sender.pump()`. */
   wake(connection: Http2Connection): void;
-  /** There is output that may wait some milliseconds for more to go with. */
+  /** There is output that may wait a few milliseconds, to share a write. */
   wakeSoon(connection: Http2Connection): void;
 }
 
-/** RFC 9113 §6.8: a GOAWAY that names no stream lets requests under way still arrive. */
+/** RFC 9113 §6.8: a GOAWAY with the highest stream id still accepts the requests in flight. */
 const everyStream = 0x7fff_ffff;
 const drainPing = Uint8Array.of(1, 6, 1, 8, 0, 3, 3, 9);
 const keepalivePing = new Uint8Array(8);
@@ -131,17 +131,17 @@ export class Http2Connection {
     return this.#isClosed || this.failure !== undefined;
   }
 
-  /** The last stream is done, and the peer knows that no other will be served. */
+  /** Whether the last stream has ended, and the peer knows that no other will be served. */
   get isDrained(): boolean {
     return this.streams.size === 0 && this.#draining !== "no" && "lastStreamId" in this.#draining;
   }
 
-  /** From now on the peer may ping as it likes, up to a flood. */
+  /** Stops enforcing the keepalive policy. The flood guard still counts pings. */
   freePings(): void {
     this.#pings.areFree = true;
   }
 
-  /** Takes bytes[start, end) as they came from the peer; borrowed until the call returns. */
+  /** Parses bytes[start, end) from the peer. They are borrowed until the call returns. */
   receive(bytes: Uint8Array, start: number, end: number, nowMs: number): void {
     if (this.isFailed) return;
     this.nowMs = nowMs;
@@ -155,7 +155,7 @@ export class Http2Connection {
     }
   }
 
-  /** Time has passed: about once a second. Returns false when the socket should go at once. */
+  /** Checks the timeouts, about once a second. Returns false if the socket must be closed at once. */
   tick(nowMs: number): boolean {
     this.nowMs = nowMs;
     if (this.isFailed) return true;
@@ -184,8 +184,8 @@ export class Http2Connection {
   }
 
   /**
-   * Asks the peer to leave (RFC 9113 §6.8): first a GOAWAY that still lets requests arrive, and when
-   * the peer has seen it, one that names the last stream to be served.
+   * Starts a graceful shutdown (RFC 9113 §6.8). The first GOAWAY still accepts requests in flight. When
+   * the peer has seen it, a second one names the last stream to be served.
    */
   drain(): void {
     if (this.isFailed || this.#draining !== "no") return;
@@ -194,7 +194,13 @@ export class Http2Connection {
     this.sender.writePing(drainPing);
   }
 
-  /** The socket is gone, or will be at once: every stream ends. */
+  /** Sends the second GOAWAY of a drain now, if the peer has not yet confirmed the first. */
+  finishDrain(): void {
+    if (!this.isFailed && this.#draining !== "no" && "announcedMs" in this.#draining)
+      this.#drainNow();
+  }
+
+  /** Ends every stream, because the socket is closed or about to be. */
   close(): void {
     this.#isClosed = true;
     this.#receiver.headers.drop();
@@ -202,13 +208,13 @@ export class Http2Connection {
     this.windows.budget.leave(this.windows);
   }
 
-  // What follows is for this module.
+  // The methods below are internal to this module.
 
   wake(): void {
     this.#host.wake(this);
   }
 
-  /** Whether a stream that would open now may, and if not, how it is turned away. */
+  /** Says whether a new stream must be refused, and how. */
   refusalOf(streamId: number): "no" | "silently" | "busy" {
     const draining = this.#draining;
     if (draining !== "no" && "lastStreamId" in draining && streamId > draining.lastStreamId) {
@@ -229,7 +235,7 @@ export class Http2Connection {
     this.windows.onSettingsAck();
   }
 
-  /** Whether the ack was one we wait for. */
+  /** Handles a PING ack. Returns whether we were waiting for it. */
   onPingAck(data: Uint8Array, start: number): boolean {
     const isOf = (ping: Uint8Array): boolean => ping.every((byte, at) => data[start + at] === byte);
     if (this.#draining !== "no" && "announcedMs" in this.#draining && isOf(drainPing)) {
@@ -271,7 +277,7 @@ export class Http2Connection {
   #onLocalEnd(stream: Http2Stream): void {
     stream.moveTo(streamEvent.sendEnd);
     if (stream.state === streamState.closed) this.remove(stream, false);
-    // Like grpc-go: the rest of the request is not wanted (RFC 9113 §8.1).
+    // Like grpc-go, tell the client to stop sending the request (RFC 9113 §8.1).
     else this.resetStream(stream, errorCode.noError);
   }
 
@@ -291,7 +297,7 @@ export class Http2Connection {
     if (nowMs - this.#sweptMs < Math.min(streamSweepMs, bodyTimeoutMs, stallTimeoutMs)) return;
     this.#sweptMs = nowMs;
     for (const stream of this.streams.all()) {
-      // A client that waits for window is not silent by its own fault.
+      // Time spent waiting for flow control does not count as the client's silence.
       if (stream.waitsForGrant || stream.receiveWindow <= 0) stream.receivedMs = nowMs;
       const isSilent = stream.awaitsBody && nowMs - stream.receivedMs > bodyTimeoutMs;
       const waits = stream.finishing && stream.queuedBytes > 0;

@@ -83,7 +83,14 @@ export class Http2Server {
     this.#isDraining = true;
     for (const socket of this.#sockets) socket.connection.drain();
     if (this.#sockets.size === 0) return Promise.resolve();
-    const cancel = this.#clock.after(graceMs, () => this.close());
+    const cancel = this.#clock.after(graceMs, () => {
+      // The last stream id tells a slow client which of its requests it may safely repeat.
+      for (const socket of this.#sockets) {
+        socket.connection.finishDrain();
+        socket.flush();
+      }
+      this.close();
+    });
     return new Promise((resolve) => {
       this.#whenEmpty.push(() => {
         cancel();

@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import * as grpc from "@grpc/grpc-js";
+import { frameType } from "../../../src/io/http2/frame.ts";
+import { RawClient } from "./raw-client.ts";
 import { GrpcServer, type MethodHandler, type ServerCall } from "../../../src/io/grpc/index.ts";
 import { gunzip, Mux } from "../../../src/io/http/index.ts";
 import { nodeClock } from "../../../src/io/host/node/index.ts";
@@ -248,7 +250,7 @@ test("the deadline ends a call on both sides", async () => {
   seen.at(-1)!.reply(Buffer.from("too late, and harmless"));
 });
 
-test("a cancelled call is told so once, and answering it is harmless", async () => {
+test("a cancelled call is notified once, and answering it is harmless", async () => {
   const before = cancelled.length;
   const call = client.makeUnaryRequest(
     "/test.Echo/Remember",
@@ -333,8 +335,8 @@ test("server-streaming methods take one request: grpc-go's cardinality violation
 
 test("a drained server finishes its calls, and the client goes elsewhere", async () => {
   const other = new GrpcServer({ methods, maxReceiveBytes, clock: nodeClock });
-  const door = new Mux({ onHttp2: (stream, peer, first) => other.accept(stream, peer, first) });
-  const address = await door.listen({ host: "127.0.0.1", port: 0 });
+  const mux = new Mux({ onHttp2: (stream, peer, first) => other.accept(stream, peer, first) });
+  const address = await mux.listen({ host: "127.0.0.1", port: 0 });
   const by = new grpc.Client(
     `127.0.0.1:${(address as { port: number }).port}`,
     grpc.credentials.createInsecure(),
@@ -343,7 +345,7 @@ test("a drained server finishes its calls, and the client goes elsewhere", async
   const calls = seen.length;
   const pending = unary("Remember", Buffer.from("2"), { by });
   await untilTrue("the call arrives", () => seen.length > calls);
-  door.stopAccepting();
+  mux.stopAccepting();
   const drained = other.drain(waitMsMax);
   await new Promise((resolve) => setTimeout(resolve, 30));
   seen.at(-1)!.reply(Buffer.from("done"));
@@ -351,5 +353,21 @@ test("a drained server finishes its calls, and the client goes elsewhere", async
   await drained;
   assert.equal(other.stats.openConnections, 0);
   by.close();
-  await door.close();
+  await mux.close();
+});
+
+test("a client that never answers the drain ping still learns the last stream", async () => {
+  const other = new GrpcServer({ methods, maxReceiveBytes, clock: nodeClock });
+  const mux = new Mux({ onHttp2: (stream, peer, first) => other.accept(stream, peer, first) });
+  const { port } = (await mux.listen({ host: "127.0.0.1", port: 0 })) as { port: number };
+  const raw = new RawClient(port);
+  await raw.until(() => raw.frames().length > 0);
+  await other.drain(1);
+  await raw.closed;
+  const goAways = raw.frames().filter(({ type }) => type === frameType.goAway);
+  assert.deepEqual(
+    goAways.map(({ payload }) => payload.readUInt32BE(0)),
+    [2 ** 31 - 1, 0],
+  );
+  await mux.close();
 });
