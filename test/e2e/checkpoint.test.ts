@@ -1,10 +1,10 @@
-// The checkpoint of the index beside the database: believed by the next start as far as it is right.
+// The next start uses the index checkpoint, but only as far as it matches the database.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
+import { untilTrue } from "../until.ts";
 import { peer } from "../peers/peers.ts";
 import { etcdctl } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
@@ -25,14 +25,14 @@ async function hashOf(server: ServerProcess): Promise<number> {
   return answer.HashKV.hash;
 }
 
-/** Starts it; whether the index came from the checkpoint. */
+/** Starts the server, and returns whether it loaded the index from the checkpoint. */
 async function begins(server: ServerProcess, kind: "etcd" | "quorate"): Promise<boolean> {
   const from = server.log.length;
   await server.handOver(kind);
   return believed.test(server.log.slice(from));
 }
 
-test("a start takes the index from a sound checkpoint of this database, and from no other", async () => {
+test("a start uses only an intact index checkpoint of this database", async () => {
   await using server = await ServerProcess.start({
     kind: "quorate",
     flags: ["--log-level=debug"],
@@ -45,7 +45,7 @@ test("a start takes the index from a sound checkpoint of this database, and from
   const hash = await hashOf(server);
   assert.ok(!existsSync(file));
   await server.end("SIGTERM");
-  // 210 revisions are few, but the first checkpoint of so many keys is worth it.
+  // The first checkpoint is written even after only 210 revisions, because there are many keys.
   assert.ok(existsSync(file));
   await inspectDatabase(databaseOf(server.dataDirectory));
 
@@ -68,7 +68,7 @@ test("a start takes the index from a sound checkpoint of this database, and from
   assert.equal(await begins(server, "quorate"), true, "made anew at the stop");
   await server.end("SIGTERM");
 
-  // The records are not read by such a start; their pages are, before the first commit.
+  // A start from the checkpoint reads no records, but their pages are checked before the first commit.
   const database = readFileSync(databaseOf(server.dataDirectory));
   const damaged = Buffer.from(database);
   for (
@@ -79,13 +79,10 @@ test("a start takes the index from a sound checkpoint of this database, and from
     damaged[at + 40]! ^= 1;
   }
   writeFileSync(databaseOf(server.dataDirectory), damaged);
-  await server.restart().catch(() => {});
-  const end = performance.now() + 60_000;
-  while (!/checksum mismatch/.test(server.log)) {
-    assert.ok(performance.now() < end, "damage is found by itself");
-    await pause(50);
-  }
-  await server.end("SIGKILL").catch(() => {});
+  // The damage is found in the background, before or after the server is ready.
+  await server.restart().catch((error: Error) => assert.match(error.message, /ended with/));
+  await untilTrue("the damage is found", () => server.log.includes("checksum mismatch"));
+  await server.kill();
   writeFileSync(databaseOf(server.dataDirectory), database);
 
   await begins(server, "etcd");

@@ -1,5 +1,5 @@
-// Real processes with damaged files, beside Go's etcd and beside ours.
-//   QUORATE_REAL_REPAIRS=70   so many faults under a Go leader instead of two
+// Damages the files of real members, in clusters with etcd and with Quorate. QUORATE_REAL_REPAIRS=70 makes
+// 70 faults under a Go leader instead of two.
 import assert from "node:assert/strict";
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -31,7 +31,7 @@ const ask = (member: ServerProcess, ...args: string[]): Promise<string> =>
 const valueAt = (member: ServerProcess, key: string, ...flags: string[]): Promise<string> =>
   ask(member, "get", key, "--consistency=s", "--print-value-only", ...flags);
 
-/** Its first member is the one to damage, and has applied the marker. */
+/** Starts a cluster whose first member, the one to damage, has applied the marker. */
 async function filled(kinds: readonly Kind[], options: ClusterOptions): Promise<TestCluster> {
   const cluster = await TestCluster.start(kinds, options);
   for (let at = 0; at < 8; at++) await ask(cluster.members[0]!, "put", `key${at}`, marker);
@@ -185,7 +185,7 @@ async function afterAlarm(): Promise<void> {
   await using cluster = await filled(withGo, { flags: quick });
   const [member, sound] = cluster.members as [ServerProcess, ServerProcess];
   await member.end("SIGTERM");
-  // Without its checksums the member takes the changed value for good.
+  // Without its checksums the member accepts the changed value.
   flipBit(member.dataDirectory);
   rmSync(join(member.dataDirectory, "member/db.sum"));
   await member.restart("--corrupt-check-time=2s");
@@ -249,7 +249,7 @@ async function alone(): Promise<void> {
   await member.end("SIGTERM");
   damages["a log that ends early"](dataDirectory);
   const told = nextLine(member, "cannot repair");
-  await assert.rejects(member.restart());
+  await assert.rejects(member.restart(), /quorate ended with 1;/);
   const { lost, advice } = JSON.parse(await told) as { lost: string; advice: string };
   assert.match(lost, /writes after the last commit/);
   const command = /`etcdutl (.*) NEW`/.exec(advice)![1]!.split(" ");

@@ -1,4 +1,4 @@
-// What a broken or hostile peer meets, frame by frame. h2spec (test/integration/http2) asks the rest.
+// Tests the response to invalid and hostile frames. h2spec (test/integration/http2) covers the rest.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ErrorCode, errorCode } from "./error-code.ts";
@@ -109,12 +109,12 @@ test("connection errors end the connection with the code of the RFC", () => {
   }
 });
 
-test("the connection's window is held to while it is not refilled", () => {
+test("the connection's window is enforced while it is not refilled", () => {
   const receive = { connectionWindowBytes: 100_000, heldBytesHigh: 1000, grantBytesMax: 1 };
   const peer = new TestConnection({ receive });
   const client = new TestClient();
   peer.receive(client.preface, client.headers(1, false), client.headers(3, false));
-  // Our SETTINGS are not acknowledged, and more is held than is comfortable.
+  // Exceed the high-water mark while our SETTINGS are unacknowledged.
   peer.connection.windows.hold(peer.streams[0]!, 2000);
   let sent = 0;
   for (let at = 0; !peer.connection.isFailed && at < 200; at++, sent += 1000) {
@@ -272,7 +272,7 @@ test("floods of control frames end the connection; their answers stay small", ()
   }
 });
 
-test("pings as grpc-go counts them: three that nothing called for are too many", () => {
+test("as in grpc-go, three unprovoked pings are too many", () => {
   const strict = opened().peer;
   strict.receive(ping, ping, ping);
   assert.ok(!strict.connection.isFailed);
@@ -309,7 +309,7 @@ test("without a keepalive policy, pings that follow no traffic are still a flood
   assert.equal(goAway(peer), errorCode.enhanceYourCalm);
 });
 
-test("the ack of a ping that answers traffic may wait for company; at rest, or a second, it may not", () => {
+test("the ack of a ping after traffic may be delayed, but not that of an idle or second ping", () => {
   const { peer, client } = opened();
   const wakesOf = (act: () => void): [wakes: number, soon: number] => {
     const [wakes, soon] = [peer.wakes, peer.wakesSoon];
@@ -385,7 +385,7 @@ test("metadata past the limit fails its call alone, and all connections hold lit
   assert.equal(budget.longHeads, 0);
 });
 
-test("spaces at the ends of a value are no part of it", () => {
+test("leading and trailing spaces are stripped from a value", () => {
   const { peer, client } = opened();
   peer.receive(client.headers(1, true, [...goodRequest, ["x", " \ta b\t "], ["y", " "]]));
   const values = peer.streams[0]!.head.fields.slice(-2).map(({ value }) => value);
@@ -407,10 +407,10 @@ test("a header list past the limit resets its stream and keeps nothing", () => {
   assert.equal(peer.streams.at(-1)!.head.fields.at(-1)!.value, value);
 });
 
-test("tokens come back with time", () => {
+test("the token bucket refills over time", () => {
   const guard = new FloodGuard(defaultFloodLimits);
   for (let round = 0; round < 1000; round++) guard.onResetSent(0);
-  assert.throws(() => guard.onResetSent(0));
+  assert.throws(() => guard.onResetSent(0), /too many resets/);
   guard.onResetSent(100);
   for (let second = 1; second < 50; second++) {
     for (let round = 0; round < 99; round++) guard.onResetSent(1000 * second + 10 * round);
