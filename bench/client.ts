@@ -73,7 +73,7 @@ const clients: Readonly<Record<string, (endpoint: string) => Promise<Client>>> =
   },
 };
 
-/** What somebody writes by hand: the few fields of these messages, with protobufjs. */
+/** A minimal handwritten client on protobufjs, as a baseline. */
 function handwritten() {
   const { Root } = createRequire(import.meta.url)("protobufjs") as typeof protobufjs;
   const root = Root.fromJSON({

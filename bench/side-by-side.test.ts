@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chosen, tableLine } from "./side-by-side.ts";
 
-test("a line tells the medians, their ratio, and whether the goal is met", () => {
+test("a line shows the medians, their ratio, and whether the goal is met", () => {
   const samples = { etcd: [100, 300, 200], quorate: [50, 60, 70] };
   assert.equal(
     tableLine(["put", "p99"], samples, { atMost: 0.5 }),
@@ -23,7 +23,7 @@ test("a figure that only one server gives has no ratio, and a bound on the ratio
   assert.equal(tableLine(["storm"], samples, undefined), "| storm | – | 2,500 | – |  |");
 });
 
-test("a row that does not exist is refused with the names of those that do", () => {
+test("an unknown row is refused with the list of valid names", () => {
   const rows = [{ name: "put" }, { name: "get" }];
   assert.deepEqual(chosen(rows, "get"), [{ name: "get" }]);
   assert.deepEqual(chosen(rows, undefined), rows);

@@ -1,4 +1,4 @@
-// A real browser for the tests of pages.
+// Drives a real browser for the tests of web pages.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

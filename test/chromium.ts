@@ -1,4 +1,4 @@
-// Where this machine has its Chromium.
+// Finds Chromium on this machine.
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 

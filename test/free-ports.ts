@@ -1,6 +1,6 @@
-// Ports for servers that come and go. The kernel gives ports above a limit to outgoing connections: one of
-// those would be lost as soon as its server is down for a moment. So these lie below, and a UDP socket of the
-// same number, which no server needs, keeps other tests from choosing it until this process ends.
+// Finds ports that stay free while a server restarts. They lie below the kernel's ephemeral range, so no
+// outgoing connection takes them. A UDP socket with the same number reserves each against other tests
+// until this process ends.
 import { createSocket } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -19,7 +19,7 @@ function lowestOutgoing(): number {
   }
 }
 
-/** Whether the port is this process's from now on. */
+/** Reserves the port for this process. Returns false if another has it. */
 function reserve(port: number): Promise<boolean> {
   const socket = createSocket("udp4");
   return new Promise((resolve) => {
@@ -43,7 +43,7 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** `count` TCP ports that are free and stay so until a server of this test takes them. */
+/** Returns `count` free TCP ports that are reserved for this test. */
 export async function freePorts(count: number): Promise<number[]> {
   const width = lowestOutgoing() - lowest;
   const ports: number[] = [];

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { projectRoot } from "./project-root.ts";
 
-/** The tools' own dependencies are those of this day, so that no later release can fail a test. */
+/** Dependencies are resolved as of this day, so that no later release can fail a test. */
 const releasedBefore = "2026-12-20";
 
 /** Installs one version of a package unless it is there, and returns the package's folder. */

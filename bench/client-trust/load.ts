@@ -1,5 +1,4 @@
-// The side of `quorate/client` in bench/client-trust.ts. It has the flags and the output of
-// test/peers/clientload.
+// Runs `quorate/client` for bench/client-trust.ts, with the flags and output of test/peers/clientload.
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect, type Lease } from "../../src/client/index.ts";

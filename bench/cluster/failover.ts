@@ -1,14 +1,13 @@
-// How long three members do not write when their leader is killed, or falls silent while its connections
-// stay: ours and Go's in turn.
-// `node tools/run.mjs bench/cluster/failover.ts [rounds]`, or a row of `npm run bench -- cluster`;
-// needs the Go peers.
+// Measures how long three members accept no writes after their leader is killed or frozen, for Quorate and
+// etcd. Run `node tools/run.mjs bench/cluster/failover.ts [rounds]`, or a row of `npm run bench --
+// cluster`.
 import { setTimeout as pause } from "node:timers/promises";
 import { PutLoad } from "../../test/e2e/put-load.ts";
 import type { Kind, ServerProcess } from "../../test/e2e/server-process.ts";
 import { TestCluster } from "../../test/e2e/test-cluster.ts";
 import { median } from "../report.ts";
 
-/** Each with what brings it back. */
+/** The ways to lose a leader, each with its recovery. */
 const losses = {
   killed: async (leader: ServerProcess) => {
     await leader.kill();
@@ -42,7 +41,10 @@ async function gapOf(cluster: TestCluster, loss: Loss): Promise<number> {
   return load.longestGapMilliseconds;
 }
 
-/** The median of so many losses in one cluster, in milliseconds; prints them all. */
+/**
+ * Loses the leader `rounds` times in one cluster. Prints each gap, and returns the median in
+ * milliseconds.
+ */
 export async function failover(kind: Kind, loss: Loss, rounds: number): Promise<number> {
   await using cluster = await TestCluster.start([kind, kind, kind], { readyMilliseconds: 120_000 });
   const gaps: number[] = [];

@@ -1,4 +1,4 @@
-// How soon a follower knows of a write whose client has its answer: a read that asks nobody, sent at once.
+// Measures how soon a serializable read on a follower sees an acknowledged write.
 import {
   decodeRangeResponse,
   encodePutRequest,

@@ -3,7 +3,7 @@ import { type Kind, type ServerProcess, usageOf } from "../../test/e2e/server-pr
 import { TestCluster } from "../../test/e2e/test-cluster.ts";
 import { load } from "../load/benchmark.ts";
 
-/** Of the load, before it is measured: three members share what warms a single one up. */
+/** The warm-up's share of the load. It is large because three members split the requests. */
 const warmShare = 0.5;
 const readyMilliseconds = 120_000;
 
@@ -17,7 +17,7 @@ const loads = {
 export const cpuOf = (members: readonly ServerProcess[]): number =>
   members.reduce((sum, { pid }) => sum + usageOf(pid).cpuMilliseconds, 0);
 
-/** Loads members of a new cluster of this kind: all, the leader, or one that follows. */
+/** Loads a new cluster through all members, the leader, or a follower. */
 export async function loadRow(
   kind: Kind,
   what: keyof typeof loads,
@@ -41,7 +41,7 @@ export async function loadRow(
   };
 }
 
-/** One after another, as most programs write: what a single put of a few clients takes. */
+/** Measures put latency with a few sequential clients. */
 export async function latencyRow(kind: Kind, clients: number): Promise<Record<string, number>> {
   await using cluster = await TestCluster.start([kind, kind, kind], { readyMilliseconds });
   const leader = await cluster.leader();

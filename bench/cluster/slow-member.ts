@@ -1,7 +1,6 @@
-// Puts through the leader while a follower stands still, and while it is brought back by entries or by
-// the database: their p99 beside that of a quiet cluster. The question is what that costs the leader, so
-// whoever comes back gets of the shared processors only what the others leave. One that is started anew
-// takes what it needs: that is a figure of its own.
+// Measures the p99 of puts while a follower is frozen, and while it catches up by entries or by a
+// snapshot. The follower runs at the lowest priority, so that the figures show the cost to the leader. A
+// restarted follower runs at normal priority, and has its own figure.
 import { readdirSync } from "node:fs";
 import { setPriority } from "node:os";
 import type { Kind } from "../../test/e2e/server-process.ts";
@@ -9,7 +8,7 @@ import { TestCluster } from "../../test/e2e/test-cluster.ts";
 import { load } from "../load/benchmark.ts";
 
 const readyMilliseconds = 120_000;
-/** What a load well below the limit shows is what the follower costs, not what a full queue does. */
+/** A light load shows the follower's cost. A heavy one would show queueing. */
 const steady = ["--conns=10", "--clients=50", "put", "--rate=1000", "--key-size=8"];
 const measured = [...steady, "--val-size=256", "--total=5000"];
 /** What the follower misses: 80 MB in all. */
@@ -22,15 +21,15 @@ const missed = ["--conns=20", "--clients=100", "put", "--key-space-size=20000"].
 /** The p99 in milliseconds of puts through the leader. */
 interface Latencies {
   quiet: number;
-  /** Beside a follower that stands still. */
+  /** While a follower is frozen. */
   stopped: number;
-  /** While one that stood still is brought up to date. */
+  /** While the frozen follower catches up. */
   back: number;
-  /** While one that was away starts on the same machine, and is brought up to date. */
+  /** While a stopped follower restarts on the same machine and catches up. */
   restarted: number;
 }
 
-/** The least priority, for each of its threads: Linux has one for each. */
+/** Gives each thread of the process the lowest priority. Linux keeps one per thread. */
 function standBack(pid: number): void {
   for (const thread of readdirSync(`/proc/${pid}/task`)) setPriority(Number(thread), 19);
 }

@@ -1,4 +1,4 @@
-// How fast a database comes to a new member: from `member add` and the start of its process to service.
+// Measures the time from `member add` until the new member serves.
 import type { Kind } from "../../test/e2e/server-process.ts";
 import { TestCluster } from "../../test/e2e/test-cluster.ts";
 import { load } from "../load/benchmark.ts";
@@ -6,7 +6,7 @@ import { load } from "../load/benchmark.ts";
 const readyMilliseconds = 600_000;
 const valueBytes = 256 * 1024;
 
-/** The row of the bench: a learner of the same kind joins a member that holds so many MiB. */
+/** A learner joins a member that holds `mib` MiB. */
 export async function snapshotToNew(kind: Kind, mib: number): Promise<Record<string, number>> {
   const flags = ["--snapshot-count=100", "--snapshot-catchup-entries=10"];
   await using cluster = await TestCluster.start([kind], { flags, readyMilliseconds });

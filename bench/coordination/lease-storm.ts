@@ -1,4 +1,5 @@
-// Very many leases that end in one second, on ours alone: etcd revokes some hundred a second (issue 9360).
+// Expires very many leases in one second. Only Quorate runs this, because etcd revokes a few hundred a
+// second (etcd issue 9360).
 import { run } from "../../test/e2e/command.ts";
 import { ServerProcess } from "../../test/e2e/server-process.ts";
 import { peer } from "../../test/peers/peers.ts";

@@ -25,7 +25,7 @@ interface Load {
   readonly goals: Readonly<Record<string, Goal>>;
   /** With --small: watchers, keys or clients. */
   readonly small: number;
-  /** So many times as long as the others: until what is compiled by need is compiled. */
+  /** Multiplies the run's length, so that the JIT has time to warm up. */
   readonly lengths?: number;
   readonly pairsMin?: number;
 }
@@ -40,7 +40,7 @@ const loads: readonly Load[] = [
   {
     load: "churn",
     title: "1,000 puts/s to 1,000 watchers",
-    // Of the million that are asked for etcd carries nine tenths: how much is sustained says the next.
+    // etcd delivers only nine tenths of the million requested. The next row measures the sustained rate.
     goals: { p99: { atMost: 0.5 }, cpu: { atMost: 0.5 } },
     small: 50,
   },
@@ -71,7 +71,7 @@ const loads: readonly Load[] = [
     small: 20,
   },
   {
-    // grpc-go's client above takes more of two cores than either server.
+    // With grpc-go, the client would use more processor time than either server.
     load: "bare",
     title: "keepalive on long streams, frames by hand",
     goals: { rate: { atLeast: 3 } },

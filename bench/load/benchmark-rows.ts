@@ -5,7 +5,7 @@ import { peer } from "../../test/peers/peers.ts";
 import { load, type LoadReport } from "./benchmark.ts";
 import { costOf, type Goal, type Sample } from "./sample.ts";
 
-/** Under what a row's servers run, and how the load tool reaches them. Made anew for each run. */
+/** The servers' extra flags, and how the load tool connects. It is created for each run. */
 export interface Setting {
   /** More flags; `plainUrl` is where the server listens for clients without them. */
   readonly flags: (plainUrl: string) => readonly string[];
@@ -20,7 +20,7 @@ export interface Row {
   title: string;
   requests: number;
   goals: readonly Goal[];
-  /** Rows that say nothing about processors are run free only. */
+  /** Whether the row also runs pinned to one core. */
   pinned: boolean;
   /** Arguments of the load tool for so many requests. */
   args: (requests: number) => readonly string[];
@@ -28,16 +28,16 @@ export interface Row {
   prepare?: (server: ServerProcess, scale: number) => Promise<void>;
   /** etcd's benchmark unless another is named. */
   tool?: "gatewayload";
-  /** Requests before those that count; the same for both servers. */
+  /** Warm-up requests, the same number for both servers. */
   warmUp: number;
-  /** Whether the canned-answer server can play the row too. */
+  /** Whether the row also runs against the server with canned answers. */
   ceiling: boolean;
 }
 
 const cpuPerPut: Goal = { figure: "cpuMicroseconds", atMost: 0.3 };
 const cpuPerGet: Goal = { figure: "cpuMicroseconds", atMost: 0.2 };
 
-/** Of the load tool: puts of 8/256 B. */
+/** The load tool's arguments for puts with 8-byte keys and 256-byte values. */
 export const putArgs = (clients: number, connections: number, total: number): readonly string[] => [
   "put",
   `--clients=${clients}`,
@@ -45,12 +45,12 @@ export const putArgs = (clients: number, connections: number, total: number): re
   `--total=${total}`,
   "--key-size=8",
   "--val-size=256",
-  // One key, the tool's default, would measure nothing that anybody does.
+  // The tool's default of one key is unrealistic.
   "--key-space-size=100000",
   "--sequential-keys",
 ];
 
-/** Of the load tool: linearizable ranges of one of the keys that `fillForGet` wrote. */
+/** The load tool's arguments for linearizable gets of a key that `fillForGet` wrote. */
 export const getArgs = (clients: number, connections: number, total: number): readonly string[] => [
   "range",
   "bench/0000000500",

@@ -10,7 +10,7 @@ import { alternated, costOf, type Plan, type Sample, type Samples } from "./samp
 
 export type Mode = "free" | "pinned";
 
-/** One server on the first core and the load on the second, or both wherever they like. */
+/** Pins the server to the first core and the load to the second, or pins neither. */
 function wrappers(mode: Mode): { server: readonly string[]; tool: readonly string[] } {
   if (mode === "free") return { server: [], tool: [] };
   return { server: ["taskset", "-c", "0"], tool: ["taskset", "-c", "1"] };
@@ -25,10 +25,10 @@ async function sample(row: Row, mode: Mode, kind: Kind, scale: number): Promise<
     wrapper,
     parent: workFolder(),
     flagsAt: setting?.flags,
-    // On one core Go is given one, or its collector would plan for two.
+    // Tell Go that it has one core, or its collector plans for two.
     environment: mode === "pinned" && kind === "etcd" ? { GOMAXPROCS: "1" } : {},
   });
-  // Awaited here: the server is disposed of when this function is left.
+  // Await here, because the server is disposed of when this function returns.
   return await measure(row, server, { scale, wrapper: tool, setting });
 }
 

@@ -13,7 +13,7 @@ Latency distribution:
   99.9% in 0.006126796 secs.
 `;
 
-test("a report is read to its figures", () => {
+test("a report's figures are parsed", () => {
   assert.deepEqual(parseReport(report), {
     requestsPerSecond: 7781.08384358666,
     p50Milliseconds: 1.026774,

@@ -1,4 +1,4 @@
-// etcd's own `benchmark` tool, and what its report says.
+// Runs etcd's `benchmark` tool, and parses its report.
 import { run } from "../../test/e2e/command.ts";
 import { peer } from "../../test/peers/peers.ts";
 
@@ -60,7 +60,7 @@ export function parseReport(text: string): LoadReport {
   };
   return {
     requestsPerSecond: figure(/Requests\/sec:\s+([\d.e+-]+)/),
-    // Of few requests the tool does not give every quantile.
+    // With few requests, the tool omits some quantiles.
     p50Milliseconds: figure(/ 50% in ([\d.e+-]+) secs/, /Average:\s+([\d.e+-]+) secs/) * 1000,
     p99Milliseconds: figure(/ 99% in ([\d.e+-]+) secs/, /Slowest:\s+([\d.e+-]+) secs/) * 1000,
     p999Milliseconds: Number(/ 99\.9% in ([\d.e+-]+) secs/.exec(text)?.[1]) * 1000,

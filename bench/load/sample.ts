@@ -1,4 +1,4 @@
-// What one run of a load on one server gives, whichever tool made the load.
+// The result of one run on one server, for any load tool.
 import type { Kind, Usage } from "../../test/e2e/server-process.ts";
 import type { Goal as Bound } from "../side-by-side.ts";
 import type { LoadReport } from "./benchmark.ts";
@@ -6,10 +6,10 @@ import type { LoadReport } from "./benchmark.ts";
 export interface Cost {
   /** User and system time a request, of all threads of all members. */
   cpuMicroseconds: number;
-  /** Of the largest member. */
+  /** The resident memory of the largest member. */
   residentBytes: number;
   residentPeakBytes: number;
-  /** Bytes sent to the disk, a request. */
+  /** Bytes written to the disk per request. */
   writtenBytes: number;
 }
 

@@ -44,7 +44,7 @@ test("rows are chosen by name and by group, each once", () => {
   assert.throws(() => rowsNamed(["putt"]), /no row or group is named "putt"/);
 });
 
-test("each name means one thing, and each script exists", () => {
+test("names are unique, and each script exists", () => {
   const groups = new Set(rows.flatMap((row) => row.groups));
   const names = [...rows.map(({ name }) => name), ...groups, ...Object.keys(scripts)];
   assert.deepEqual([...new Set(names)], names);

@@ -19,7 +19,7 @@ const batchOperations = 10_000;
 const stepPages = 64;
 const microseconds = (): number => Number(hrtime.bigint()) / 1000;
 
-/** Of this process, user and system: what the clock says on a machine with nobody else on it. */
+/** This process's user and system time, which other programs do not affect. */
 const cpuMicroseconds = (): number => cpuUsage().user + cpuUsage().system;
 
 const lines: string[] = [];

@@ -1,8 +1,6 @@
-// What the gRPC engine alone costs: a server that knows one answer to KV.Put and KV.Range. Point
-// etcd's own load tool at it:
-//   node bench/parts/grpc-null.ts [--port 2379] [--seconds 60]
-//   benchmark --endpoints 127.0.0.1:2379 --conns 100 --clients 1000 put --total 300000
-// After each second with calls it prints calls and CPU microseconds (user and system) per call.
+// Measures the gRPC engine alone, with canned answers to KV.Put and KV.Range. Start `node
+// bench/parts/grpc-null.ts [--port 2379] [--seconds 60]`, and point etcd's `benchmark` at it. It prints
+// the calls and the processor time per call each second.
 import { createServer } from "node:net";
 import { parseArgs } from "node:util";
 import {

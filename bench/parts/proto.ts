@@ -167,7 +167,7 @@ for (const { name, type, bytes, ours } of cases) {
   console.log(`encode ${name.padEnd(25)}${encode.map(show).join("  ")}`);
 }
 
-// Into a frame that is there already, as the gRPC layer does.
+// Encode into an existing frame, as the gRPC layer does.
 const frame = Buffer.alloc(1024);
 const message = proto.decodeRangeResponse(range(1));
 const spliced = nanoseconds(() => {

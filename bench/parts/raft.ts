@@ -24,7 +24,7 @@ function measure(nodeCount: number, batch: number): void {
   console.log(`${nodeCount} nodes, ${batch} a turn: ${rate.toLocaleString("en")} proposals/s`);
 }
 
-/** Other work on the machine takes time from the clock, but not from this. */
+/** Processor time, which other programs do not affect. */
 function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1e6;
@@ -98,7 +98,7 @@ class Cluster {
     return this.#inboxes[at]!;
   }
 
-  /** What a host does once: takes in what came, then does what the Ready says. */
+  /** One turn of a host: steps the received messages, then handles the Ready. */
   #turn(at: number): boolean {
     const node = this.#nodes[at]!;
     const inbox = this.#inboxes[at]!;

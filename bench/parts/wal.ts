@@ -1,6 +1,5 @@
-// How long does a durable append take, and why do we do it the way we do it? One write and one sync
-// a round, every way in turn, so that what else the machine does meets all of them alike.
-//   node bench/parts/wal.ts [rounds] [bytes]      the numbers of docs/adr/0007-fsync-and-preallocation.md
+// Compares ways to make a durable append, for docs/adr/0007-fsync-and-preallocation.md. The ways
+// alternate, so that other load affects them alike. Run `node bench/parts/wal.ts [rounds] [bytes]`.
 import {
   closeSync,
   constants,
@@ -75,7 +74,7 @@ function waysOfOneThread(): Map<string, Append> {
   return ways;
 }
 
-/** A thread of its own that sleeps on a shared word and answers by waking or by a message. */
+/** A worker thread that waits on a shared word, and answers by a wake-up or by a message. */
 async function workerWay(answer: "wake" | "message"): Promise<[Append, () => Promise<number>]> {
   const words = new Int32Array(new SharedArrayBuffer(12));
   words[2] = segment(`worker ${answer}`, 65_536);

@@ -1,4 +1,4 @@
-// The scenarios of bench/stalls/main.ts that are about strangers at the door: passwords and TLS handshakes.
+// The login and TLS handshake scenarios of bench/stalls/main.ts.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "node:tls";
 import { encodeAuthenticateRequest, makeAuthenticateRequest } from "../../src/core/proto/index.ts";
@@ -41,7 +41,7 @@ export async function authentications(name: string): Promise<Stalls> {
   return stalls;
 }
 
-/** One that is refused or reset counts as tried: what is measured is the server's loop. */
+/** Refused and reset handshakes count too, because only the server's event loop is measured. */
 function handshake(port: number): Promise<void> {
   return new Promise((resolve) => {
     const options = { host: "127.0.0.1", port, rejectUnauthorized: false, ALPNProtocols: ["h2"] };
@@ -67,7 +67,7 @@ export async function handshakes(name: string): Promise<Stalls> {
       `--key-file=${issued.keyFile}`,
     ],
   });
-  // Awaited here: the server is disposed of when this function is left.
+  // Await here, because the server is disposed of when this function returns.
   return await metered(name, server, async () => {
     const under: Promise<void>[] = [];
     let dueMs = performance.now();
@@ -75,7 +75,7 @@ export async function handshakes(name: string): Promise<Stalls> {
       under.push(handshake(port));
       dueMs += 1000 / handshakesPerSecond;
       const aheadMs = dueMs - performance.now();
-      // Who is late does not catch up: that would be many at once, and this machine is the client, too.
+      // Do not catch up after a delay: the burst would load the machine that runs the server too.
       if (aheadMs < 0) dueMs -= aheadMs;
       if (aheadMs < 0 || aheadMs > 1) await pause(Math.max(aheadMs, 0));
     }

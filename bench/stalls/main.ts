@@ -58,7 +58,7 @@ const isWanted = (number: string): boolean => wanted?.includes(number) ?? true;
 const store = await Store.open({ keys, valueBytes: Number(options.value) });
 try {
   for (const [number, name, work] of store.scenarios()) {
-    // What fills the store is done in any case.
+    // The steps that fill the store always run.
     if (number !== "–" && !isWanted(number)) continue;
     tell(await store.run(number === "–" ? name : `${number}. ${name}`, work));
   }

@@ -1,7 +1,7 @@
-// What a server's own monitor says of its event loop, before and after some work.
+// Reads a server's event loop metrics before and after some work.
 import { type ServerProcess } from "../../test/e2e/server-process.ts";
 
-/** By the upper bound in seconds: how many looks of the monitor fell at or below it. */
+/** A cumulative histogram: the count of samples by upper bound in seconds. */
 type Counts = Map<number, number>;
 
 interface Look {
@@ -19,10 +19,10 @@ export interface Stalls {
   readonly name: string;
   readonly took: number;
   readonly cpu: number;
-  /** The longest that the loop was late. */
+  /** The longest event loop delay. */
   readonly stall: number;
   readonly stallP9999: number;
-  /** The most processor time between two looks: no piece of work took more. */
+  /** The most processor time between two samples, which bounds the longest task. */
   readonly piece: number;
   readonly majorPause: number;
   readonly heapBytes: number;
@@ -55,7 +55,7 @@ async function look(server: ServerProcess, url: string): Promise<Look> {
   };
 }
 
-/** The bound of the bucket, in milliseconds, below which this share of what was new lies. */
+/** Returns a quantile of the new samples, as its bucket's bound in milliseconds. */
 function quantile(before: Counts, after: Counts, share: number): number {
   const grown = [...after].map(
     ([bound, count]) => [bound, count - (before.get(bound) ?? 0)] as const,
@@ -79,7 +79,7 @@ function between(name: string, before: Look, after: Look): Stalls {
   };
 }
 
-/** Runs the work and tells how the server's event loop fared meanwhile. */
+/** Runs the work, and returns the server's event loop delays during it. */
 export async function metered(
   name: string,
   server: ServerProcess,
@@ -98,7 +98,7 @@ export async function sinceStart(name: string, server: ServerProcess): Promise<S
     busy: new Map(),
     majorPause: new Map(),
     heapBytes: 0,
-    // The first leader it heard of is no change.
+    // The first election does not count as a leader change.
     leaderChanges: 1,
     cpuMilliseconds: 0,
     atMs: performance.now(),

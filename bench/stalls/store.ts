@@ -39,7 +39,7 @@ const fillOps = 1000;
 const MiB = 1024 * 1024;
 const text = new TextEncoder();
 const everyKey = { key: text.encode("k/"), rangeEnd: text.encode("k0") };
-// The disk's time is not the question. A snapshot goes to whoever is a hundred entries behind.
+// Disk speed is not measured here. A member that lags by a hundred entries gets a snapshot.
 const flags = [
   "--unsafe-no-fsync",
   `--max-txn-ops=${fillOps}`,
@@ -128,8 +128,8 @@ export class Store {
   }
 
   /**
-   * A member that joins gets all of it as a snapshot, while others write: what that is to the leader,
-   * to the member that puts a million keys in place, and last, the deletion of all by one request.
+   * A new member receives the store as a snapshot under write load. Measures the leader, the new member,
+   * and finally the deletion of all keys by one request.
    */
   async sendSnapshot(): Promise<Stalls[]> {
     const [port = 0, peerPort = 0] = await freePorts(2);

@@ -31,7 +31,7 @@ const keys = Math.ceil((Number(options.megabytes) * 2 ** 20) / (valueBytes + 80)
 const waitMillisecondsMax = 600_000;
 mkdirSync(options.folder, { recursive: true });
 const work = mkdtempSync(join(options.folder, "storage-"));
-/** Where snapshots are saved: in memory if there is such a place, for a disk is as fast for everybody. */
+/** Snapshots are saved to memory if possible, so that the disk does not limit both servers alike. */
 const savedTo = statSync("/dev/shm", { throwIfNoEntry: false }) === undefined ? work : "/dev/shm";
 const rate = 1000;
 const quietSeconds = 10;
@@ -53,7 +53,7 @@ const start = (kind: Kind): Promise<ServerProcess> =>
 async function fill(server: ServerProcess, count: number): Promise<void> {
   const args = [`-count=${count}`, `-value-size=${valueBytes}`, `-endpoint=${server.endpoint}`];
   const done = await run(peer("preload"), args, { waitMillisecondsMax });
-  // It counts what is there in the end, and keys that were there before surprise it.
+  // Its final count of keys fails if the store was not empty.
   if (done.code !== 0 && !/^\d+ keys where \d+ were put/.test(done.stdout))
     throw new Error(`preload: ${done.stdout}${done.stderr}`);
 }
@@ -65,7 +65,7 @@ async function ctl(server: ServerProcess, ...args: string[]): Promise<string> {
   return done.stdout;
 }
 
-/** So many puts a second, far below what either server can do: what one waits is the server's pauses. */
+/** Puts at a low fixed rate, so that their latency shows the server's pauses. */
 async function steadyPuts(
   server: ServerProcess,
   seconds: number,
@@ -115,7 +115,7 @@ async function delays(server: ServerProcess): Promise<Map<number, number>> {
   return new Map([...found].map(([, le, count]) => [Number(le) * 1000, Number(count)]));
 }
 
-/** Waits until the server has compacted: its file has free room. */
+/** Waits until the compaction has freed pages. */
 async function compacted(server: ServerProcess): Promise<void> {
   const [status] = JSON.parse(await ctl(server, "endpoint", "status", "-w", "json"));
   await ctl(server, "compact", String(status.Status.header.revision), "--physical");
@@ -124,7 +124,7 @@ async function compacted(server: ServerProcess): Promise<void> {
 
 async function defragmentation(server: ServerProcess): Promise<void> {
   const { kind } = server;
-  // A third of the file is in the past of keys, here and there.
+  // Make a third of the file old revisions, spread over all keys.
   await fill(server, Math.ceil(keys / 3));
   await compacted(server);
   const quiet = await steadyPuts(server, quietSeconds);
@@ -157,7 +157,7 @@ function deviceBytes(): number {
 
 const onDisk = (): Promise<unknown> => run("sync", ["-f", work]);
 
-/** Waits until the server writes nothing more: commits, the index beside the file. */
+/** Waits until the server has stopped writing commits and its index checkpoint. */
 async function settled(server: ServerProcess): Promise<void> {
   for (let quiet = 0, last = -1; quiet < 8; quiet++) {
     const { writtenBytes } = server.usage();

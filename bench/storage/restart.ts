@@ -52,12 +52,12 @@ async function restarted(server: ServerProcess): Promise<number> {
 interface Start {
   /** From exec to the ready line. */
   readonly milliseconds: number;
-  /** Until then, of all threads. */
+  /** The processor time of all threads until the ready line. */
   readonly cpuMilliseconds: number;
   readonly residentMegabytes: number;
 }
 
-// By then nothing of the start is left to do.
+// The background work of a start is over by then.
 const idleMs = 1000;
 
 async function emptyStart(kind: Kind): Promise<Start> {

@@ -1,5 +1,4 @@
-// One real member that is attacked over and over, a client that uses it meanwhile, and what both must
-// look like after each attack.
+// A real member under attack, a normal client that uses it meanwhile, and the checks after each attack.
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { Client, credentials } from "@grpc/grpc-js";
@@ -7,22 +6,22 @@ import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 
 const MiB = 1024 * 1024;
-/** What any attack may leave in the process. */
+/** The most memory growth that may remain after an attack. */
 const growthMax = 64 * MiB;
-/** What it may take while it lasts, with what the collector has not looked at yet. */
+/** The most memory growth during an attack, including uncollected garbage. */
 const growthMeanwhileMax = 96 * MiB;
-/** Below this the bystander is well whatever it had before: test machines are busy. */
+/** A p99 below this always passes, because test machines are busy. */
 const latencyFloorMs = 250;
 const attemptsMax = 4;
 const settleMs = 15_000;
 const hasSchedstat = existsSync("/proc/self/schedstat");
 
-/** What one attack does, and what it is told. */
+/** One attack, and the response that it must get. */
 export interface Attack {
-  /** What the member may hold for it, because honest clients could ask the same. */
+  /** Extra memory that the member may use, because honest clients could ask for the same. */
   readonly heldBytes?: number;
   readonly id: string;
-  /** What came back, in a few words. */
+  /** Runs the attack, and returns a short description of the response. */
   readonly run: (arena: Arena) => Promise<string>;
   readonly answer: RegExp;
 }
@@ -30,7 +29,7 @@ export interface Attack {
 export interface Arena {
   readonly clientPort: number;
   readonly peerPort: number;
-  /** For clients too, with a certificate of its own making. */
+  /** A client port with TLS and a self-signed certificate. */
   readonly tlsPort: number;
 }
 
@@ -57,7 +56,7 @@ export class AttackedMember implements Arena {
     this.#bystander = new Client(server.endpoint, credentials.createInsecure());
   }
 
-  /** Starts the member and learns what its client has when nobody attacks. */
+  /** Starts the member, and measures the client's baseline latency. */
   static async start(): Promise<AttackedMember> {
     const [client, peer, tls] = (await freePorts(3)) as [number, number, number];
     const initialCluster = `default=http://127.0.0.1:${peer}`;
@@ -80,8 +79,8 @@ export class AttackedMember implements Arena {
   }
 
   /**
-   * Runs the attack beside the client; throws unless its answer and every bound hold. A client that
-   * waited too long may have waited for another program: the attack has to do it again and again.
+   * Runs the attack beside the client, and checks its response and every bound. Other programs can delay
+   * the client too, so latency fails only if it is high in every attempt.
    */
   async withstand(attack: Attack): Promise<void> {
     const { id } = attack;
@@ -145,14 +144,14 @@ export class AttackedMember implements Arena {
     return Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1] ?? 0) * 1024;
   }
 
-  /** A put and a linearizable get; how long the slower of the two took. */
+  /** Makes a put and a linearizable get. Returns the longer of the two latencies. */
   async #use(): Promise<number> {
     const put = await this.#call("/etcdserverpb.KV/Put", Buffer.from("0a0162120176", "hex"));
     const get = await this.#call("/etcdserverpb.KV/Range", Buffer.from("0a0162", "hex"));
     return Math.max(put, get);
   }
 
-  /** A clock that stands while the member or this process waits for a core that others occupy. */
+  /** A clock that excludes the time that the member or this process waits for a core. */
   #ownTimeMs(): number {
     return performance.now() - waitedForCoreMs(this.#pid) - waitedForCoreMs(process.pid);
   }

@@ -1,5 +1,5 @@
-// Attacks from outside on a real member: it answers as it should, lives on in one term, gives memory
-// back, and its other client hardly notices.
+// Attacks a real member. It must answer correctly, keep its term, release its memory, and keep serving
+// another client.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { AttackedMember } from "./attacked-member.ts";
@@ -23,7 +23,7 @@ const attacks = [
   ...tlsAttacks,
 ];
 
-test("there are 120 attacks and more, each of another name", () => {
+test("there are at least 120 attacks, with unique names", () => {
   assert.equal(new Set(attacks.map(({ id }) => id)).size, attacks.length);
   assert.ok(attacks.length >= 120, `${attacks.length}`);
 });

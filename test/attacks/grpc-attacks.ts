@@ -1,4 +1,4 @@
-// What a call may carry that no client of etcd sends.
+// Malformed and hostile gRPC calls.
 import { connect, type IncomingHttpHeaders } from "node:http2";
 import { gzipSync } from "node:zlib";
 import { envelope } from "../integration/http2/raw-client.ts";
@@ -13,7 +13,7 @@ const waitMsMax = 15_000;
 interface Call {
   readonly path?: string;
   readonly fields?: Readonly<Record<string, string | string[]>>;
-  /** Made beforehand: making it would be felt by the bystander, who lives in this process too. */
+  /** Built in advance, because the normal client runs in this process and would be delayed. */
   readonly body: Uint8Array;
 }
 

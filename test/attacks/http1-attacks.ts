@@ -1,4 +1,4 @@
-// Text on the client port and on the peer port.
+// Malformed HTTP/1 requests to the client port and the peer port.
 import { connect } from "node:net";
 import type { Attack, Arena } from "./attacked-member.ts";
 

@@ -13,7 +13,7 @@ type Make = (client: RawClient, at: number) => Uint8Array;
 
 const lastPing = frame(frameType.ping, 0, 0, Buffer.from("the last"));
 
-/** GOAWAY, a reset, the answer to a last PING, or the end, whichever tells the most. */
+/** Describes the server's reaction: GOAWAY, a reset, the ack of a final PING, or a close. */
 async function told(client: RawClient): Promise<string> {
   let isClosed = false;
   void client.closed.then(() => (isClosed = true));
@@ -275,7 +275,7 @@ const floods: readonly Attack[] = [
       : frame(frameType.headers, isLast, 2 * at + 1, Buffer.alloc(16_000, 0xbe)),
   ),
   flood("frames of no known type", () => frame(0xf0, 0, 0)),
-  // They ignore their windows, so each is closed when it holds what one connection may.
+  // They ignore flow control, so each is closed at the per-connection memory limit.
   flood(
     "messages without end",
     ({ client }, at) => {

@@ -1,4 +1,4 @@
-// Much of what is allowed one by one: connections, streams, calls given up, answers nobody takes.
+// Floods of legal things: connections, streams, cancelled calls and unread responses.
 import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { frameType, setting } from "../../src/io/http2/frame.ts";
@@ -19,7 +19,7 @@ const lastPing = frame(frameType.ping, 0, 0, Buffer.from("the last"));
 const isPingAnswered = (client: RawClient): boolean =>
   client.frames().some(({ type, flags }) => type === frameType.ping && flags === 1);
 
-/** Opens that many connections which say `text` and no more, and drops them once all are open. */
+/** Opens `count` connections that send only `text`, and closes them once all are open. */
 function silent(id: string, count: number, port: keyof Arena, text: string): Attack {
   return {
     id: `much: ${id}`,
@@ -44,7 +44,7 @@ function opened(port: number, text: string): Promise<Socket> {
   });
 }
 
-/** Streams of one connection, `make` for each, and then a PING that must be answered. */
+/** Opens streams on one connection with `make`, then sends a PING that must be answered. */
 function streams(
   id: string,
   count: number,
@@ -77,7 +77,7 @@ const askWatch = ({ client }: RawClient, id: number): Uint8Array[] => [
   client.data(id, envelope(Buffer.from("0a030a0162", "hex")), false),
 ];
 
-/** Streams reset as soon as they are opened; then nothing of them is left. */
+/** Opens and resets streams at once, then checks that nothing has leaked. */
 function givenUp(id: string, connections: number, ask: typeof askRange): Attack {
   return {
     id: `much: ${id}`,
@@ -101,7 +101,7 @@ function givenUp(id: string, connections: number, ask: typeof askRange): Attack 
   };
 }
 
-/** Watchers, watch streams and calls that have not ended, once they are none or some time is over. */
+/** Waits a while for watchers, watch streams and calls to end. Returns how many remain. */
 async function whatIsLeft(port: number): Promise<string> {
   const deadline = Date.now() + waitMsMax;
   for (;;) {
@@ -121,7 +121,7 @@ async function whatIsLeft(port: number): Promise<string> {
   }
 }
 
-/** A put of 1 MiB beside them: how it ended. */
+/** Makes a put of 1 MiB, and returns its outcome. */
 function largePut(port: number): Promise<string> {
   const value = Buffer.concat([Buffer.from("0a016212808040", "hex"), Buffer.alloc(MiB)]);
   return new Promise((resolve) => {
@@ -138,7 +138,7 @@ function largePut(port: number): Promise<string> {
   });
 }
 
-/** Clients that keep to their windows and use all of them, for messages that they never end. */
+/** Clients that obey flow control, and fill their windows with messages that never end. */
 async function unfinished(port: number, connections: number, streamsEach: number): Promise<string> {
   const part = Buffer.alloc(128 * 1024);
   envelope("", 0, 2_000_000).copy(part);

@@ -1,4 +1,4 @@
-// What a stranger may do before a handshake is done, and beside it.
+// Attacks on the TLS handshake.
 import { connect as connectTcp, type Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import type { Arena, Attack } from "./attacked-member.ts";
@@ -7,7 +7,7 @@ import type { Arena, Attack } from "./attacked-member.ts";
 const halfHello = Buffer.from([22, 3, 1, 2, 0, 1, 0, 1, 252, 3, 3]);
 const waitMsMax = 30_000;
 
-/** A handshake and a request over it, from an address nobody else comes from. */
+/** Makes a TLS request from a source address that nobody else uses. */
 function secureGet(port: number, localAddress = "127.0.0.9"): Promise<string> {
   return new Promise((resolve) => {
     const options = { host: "127.0.0.1", port, localAddress, rejectUnauthorized: false };
@@ -45,7 +45,7 @@ const whileStalled = (id: string, count: number, bytes: Uint8Array): Attack => (
   },
 });
 
-/** How a client's handshake with these bytes in its place ends. */
+/** An attack that sends these bytes instead of a ClientHello. */
 const sends = (id: string, answer: RegExp, bytes: Uint8Array): Attack => ({
   id: `TLS: ${id}`,
   answer,

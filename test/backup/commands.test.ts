@@ -170,7 +170,7 @@ test("a restored cluster with the old id and other writes begins a timeline of i
   );
 });
 
-test("damage is named, and a restore goes around it where it can", async () => {
+test("damage is reported, and a restore works around it where it can", async () => {
   await using site = new Site();
   await using server = await goEtcd();
   await using etcd = clientOf(server);

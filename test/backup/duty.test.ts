@@ -1,4 +1,4 @@
-// The backup as a duty of a cluster of ours.
+// Tests the backups that the leader of a Quorate cluster takes.
 import assert from "node:assert/strict";
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ const dutyIn = (folder: string): string[] => [
   `--quorate-backup-snapshot-schedule-cron=${rarely}`,
 ];
 
-/** An election may take a request along, or carry it out unseen. */
+/** An election may lose a request, or apply it without an answer. */
 const retryCtl = ({ endpoint }: ServerProcess, command: string): Promise<string> =>
   until(command, async () => {
     const { code, stdout, stderr } = await etcdctl(endpoint, [
@@ -53,7 +53,7 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
   for (const member of others) await member.kill();
 
   const initialCluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");
-  // Two leaders that both find the place empty each begin a timeline.
+  // Two leaders that both find the store empty each begin a timeline.
   const moment = [`--timeline=${(await site.list()).at(-1)!.timeline}`, `--at=${Number(hash[1])}`];
   const restore = ["restore", `--initial-cluster=${initialCluster}`, ...moment];
   await site.run(...restore, "--name=m0,m1", `--data-dir=${site.home}`);
@@ -62,7 +62,7 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
     rmSync(dataDirectory, { recursive: true });
     renameSync(join(site.home, `${name}.etcd`), dataDirectory);
   }
-  // Go's etcd does not know the flags of the duty.
+  // Go's etcd does not know the backup flags.
   flags.length = 1;
   await Promise.all(members.map((member, at) => member.handOver(at === 0 ? "quorate" : "etcd")));
   for (const member of members) assert.deepEqual(await hashOf(member), hash);

@@ -1,4 +1,4 @@
-// A real S3 server, versitygw, on the loopback, behind a proxy that can spoil requests.
+// Runs the S3 server versitygw on the loopback, behind a proxy that can inject faults.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -56,7 +56,7 @@ export async function startGateway() {
   const gateway = {
     /** The folder that holds the bucket's objects. */
     bucket,
-    /** Of versitygw itself, without TLS. */
+    /** The address of versitygw itself, without TLS. */
     direct: `127.0.0.1:${port}`,
     fault: (_request: string): Fault | undefined => undefined,
     variables: {

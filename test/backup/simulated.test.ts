@@ -1,4 +1,5 @@
-// Backups and restores in the simulator. QUORATE_BACKUP_SEEDS asks for more seeds, of 50 restores each.
+// Backups and restores in the simulator. QUORATE_BACKUP_SEEDS sets the number of seeds, with 50 restores
+// each.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type BackupCounts, runBackupSeed } from "../../sim/backup/faulty-run.ts";
@@ -10,7 +11,7 @@ import { Process } from "../../sim/loop.ts";
 import { usableTimelines } from "../../src/backup/index.ts";
 
 const seeds = Number(process.env["QUORATE_BACKUP_SEEDS"] ?? 4);
-/** One step in so many is interrupted. */
+/** Every `stride`th step is interrupted. */
 const stride = process.env["QUORATE_BACKUP_STEPS"] === "all" ? 1 : 5;
 
 const named = <Result>(name: string, run: Promise<Result>): Promise<Result> =>

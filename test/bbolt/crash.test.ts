@@ -1,5 +1,5 @@
-// Every state a power cut can leave during commits: a prefix of what was done, with any part of
-// what was not yet synced. Each must open, be sound, and hold the state before or after.
+// Enumerates the states that a power cut can leave during a commit: everything synced, plus any subset of
+// the unsynced writes. Each must open, pass the check, and hold the old state or the new one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
@@ -49,7 +49,7 @@ class RecordingDisk extends ManualDisk {
 }
 
 interface Epoch {
-  /** What the file surely holds when the epoch begins. */
+  /** The durable content at the start of the epoch. */
   readonly base: SparseBytes;
   /** Writes and truncations that no sync has covered yet. */
   readonly unsynced: Effect[];
@@ -69,7 +69,7 @@ function sectors(effects: readonly Effect[]): Effect[] {
   });
 }
 
-/** All subsets when they are few, else a sample that holds the extremes. */
+/** Yields all subsets if there are few, or else a sample that includes the extremes. */
 function* subsets(random: RandomSource, items: number, most: number): Generator<Uint8Array> {
   const all = 2 ** items;
   if (all <= most) {
@@ -102,7 +102,7 @@ function checkState(file: SparseBytes, epoch: Epoch, what: string): void {
     }
   });
   assert.ok(isAllowed, `${what}: neither the old nor the new state`);
-  // What was left over must not stand in the way of the next commit.
+  // Leftover pages must not break the next commit.
   const batch = new Batch();
   batch.createBucket("after");
   batch.put("after", Buffer.from("crash"), Buffer.alloc(3000));
@@ -124,7 +124,7 @@ function enumerate(random: RandomSource, epoch: Epoch, what: string): number {
     if (piece.kind !== "write") continue;
     const file = epoch.base.clone();
     for (const whole of pieces.slice(0, at)) apply(file, whole);
-    // Not every disk writes a sector whole.
+    // Not every disk writes a sector atomically.
     const cut = 1 + random.below(80);
     apply(file, { kind: "write", position: piece.position, bytes: piece.bytes.subarray(0, cut) });
     checkState(file, epoch, `${what} sector ${at} torn at ${cut}`);

@@ -32,7 +32,7 @@ function soundFile(random: RandomSource): Uint8Array {
   return bytes;
 }
 
-/** One fault of a disk, as a flipped bit, a zeroed sector, a page from another place. */
+/** Injects one disk fault, such as a flipped bit, a zeroed sector or a misplaced page. */
 function damage(random: RandomSource, bytes: Uint8Array): void {
   const kind = random.below(4);
   const at = random.below(bytes.length);
@@ -44,7 +44,7 @@ function damage(random: RandomSource, bytes: Uint8Array): void {
   else for (let byte = 0; byte < 16; byte++) bytes[page + random.below(40)] = random.below(256);
 }
 
-/** Everything a caller may do with a file; the errors it may meet are the two kinds. */
+/** Runs every operation on the file. Only the two kinds of corruption errors may be thrown. */
 function useAll(bytes: Uint8Array): "sound" | "found" | "unseen" {
   const disk = new ManualDisk();
   disk.setContent(path, bytes);
@@ -76,7 +76,7 @@ function useAll(bytes: Uint8Array): "sound" | "found" | "unseen" {
   return result;
 }
 
-test("a damaged file gives data or an error with the place, and never anything else", () => {
+test("a damaged file gives data or an error with its offset, and never anything else", () => {
   const seed = Number(process.env["SEED"] ?? 5);
   const random = seededRandom(seed);
   const sound = soundFile(random);

@@ -1,4 +1,4 @@
-// Bytes as etcd keeps them in the bucket `key`: a revision as key, a KeyValue message as value.
+// Encodes records as etcd stores them in the bucket `key`: the revision as key, and a KeyValue as value.
 
 export function revisionKey(main: number, sub = 0, isTombstone = false): Buffer {
   const key = Buffer.alloc(isTombstone ? 18 : 17);

@@ -1,4 +1,4 @@
-// The store on a database file, handed to and fro between Go's etcd and us.
+// Passes a database file back and forth between Go's etcd and our store.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -64,7 +64,7 @@ function hashOf(store: Store): KeyHash {
 
 const goHash = (path: string): KeyHash => JSON.parse(run("etcdutl", "hashkv", path, "-w", "json"));
 
-/** etcdutl prints the whole file's hash over all keys, those too that a member leaves out. */
+/** etcdutl hashes all keys of the file, including those that a member's hash skips. */
 function statusHash(backend: Backend): number {
   const hash = new BackendHash(backend, new Map());
   for (;;) {

@@ -8,7 +8,7 @@ import { type Model, modelOf, readModel } from "./model.ts";
 const path = "db";
 const bucketNames = ["alarm", "key", "lease", "meta"];
 
-/** Random changes to a batch and to the model alike. */
+/** Applies the same random changes to a batch and to the model. */
 function change(random: RandomSource, batch: Batch, model: Model, operations: number): void {
   const keyRange = 1 + random.below(random.below(4) === 0 ? 40 : 4000);
   for (let operation = 0; operation < operations; operation++) {
@@ -83,7 +83,7 @@ function runHistory(seed: number, pageBytes: number): void {
   for (const { reader, expected } of pinned) assert.deepEqual(readModel(reader), expected);
 }
 
-test("after any history the file is sound and holds what a map would", () => {
+test("after any history the file passes its check and matches the model", () => {
   const base = Number(process.env["SEED"] ?? 1);
   for (let seed = base; seed < base + Number(process.env["SEEDS"] ?? 12); seed++) {
     runHistory(seed, [1024, 4096, 16384][seed % 3]!);

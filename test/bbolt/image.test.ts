@@ -1,4 +1,4 @@
-// The copy of the file that a snapshot is: no damaged page is handed on, and none is suspected wrongly.
+// Tests the snapshot copy of the database. It must pass on no damaged page, and refuse no intact one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
@@ -36,7 +36,7 @@ function written(random: RandomSource): ManualDisk {
   return disk;
 }
 
-/** The rest of an image, in pieces of any size. */
+/** Reads the rest of an image in pieces of random size. */
 function restOf(image: FileImage, random: RandomSource): Buffer {
   const pieces: Buffer[] = [];
   for (;;) {
@@ -47,7 +47,7 @@ function restOf(image: FileImage, random: RandomSource): Buffer {
   }
 }
 
-/** What a copy holds, read without sums, as whoever gets it would. */
+/** Reads a copy without checksums, as its receiver would. */
 function modelOfCopy(bytes: Buffer): Model {
   const disk = new ManualDisk();
   disk.setContent(path, bytes);
@@ -56,7 +56,7 @@ function modelOfCopy(bytes: Buffer): Model {
   return readModel(database.view);
 }
 
-test("of a thousand single faults in the file none gets into a copy: it is found or harmless", () => {
+test("none of a thousand single faults gets into a copy undetected", () => {
   const seed = Number(process.env["SEED"] ?? 21);
   const random = seededRandom(seed);
   const sound = written(random);

@@ -7,11 +7,11 @@ export function modelOf(model: Model): Model {
   return new Map([...model].map(([name, bucket]) => [name, new Map(bucket)]));
 }
 
-/** Everything in a view, read by its cursor, checked against its scan. */
+/** Reads a whole view with its cursor, and checks the result against its scan. */
 export function readModel(view: View): Model {
   const model: Model = new Map();
   for (const name of view.bucketNames()) {
-    // A damaged file may hold a key twice, so the elements are compared, not what they amount to.
+    // A damaged file may hold a key twice, so compare lists of elements and not maps.
     const elements: [key: string, value: string][] = [];
     const cursor = view.cursor(view.bucket(name)!);
     for (let more = cursor.first(); more; more = cursor.next()) {

@@ -1,4 +1,4 @@
-// Files between us and the Go programs, both ways.
+// Go's tools read our database files, and we read theirs.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, statSync } from "node:fs";
@@ -28,7 +28,7 @@ function run(program: string, ...words: string[]): string {
 
 const goCheck = (path: string): string => run("bbolt", "check", path).trim();
 
-/** A file such as etcd has after puts, deletes and a compaction, made by us in several commits. */
+/** Writes, in several commits, a file like etcd's after puts, deletes and a compaction. */
 function writeEtcdFile(path: string): Map<string, string> {
   const database = Database.open({ disk: nodeDisk, path });
   const random = seededRandom(11);
@@ -39,14 +39,14 @@ function writeEtcdFile(path: string): Map<string, string> {
     for (const name of etcdBuckets) batch.createBucket(name);
     for (let put = 0; put < 700; put++) {
       const key = revisionKey(++revision);
-      // The longest get a leaf of their own, as bbolt would not give them.
+      // We give the longest values a leaf of their own, which bbolt does not.
       const isLong = put === 300 && commit < 3;
       const length = isLong ? 90_000 : put % 100 === 0 ? 20_000 : random.below(300);
       const value = keyValue(`k${put}`, Buffer.alloc(length, 97 + (put % 26)), revision);
       batch.put("key", key, value);
       expected.set(key.toString("hex"), value.toString("hex"));
     }
-    // What a compaction takes away lies anywhere in the file.
+    // A compaction removes records from all over the file.
     for (const old of expected.keys()) {
       if (commit % 3 !== 2 || random.below(3) !== 0) continue;
       batch.delete("key", Buffer.from(old, "hex"));

@@ -1,5 +1,5 @@
-// The whole backend on the simulated disk: a power loss before every operation of the disk, from the
-// making of the file on, through commits and defragmentations, and what that loss may leave.
+// Runs the backend on the simulated disk through creation, commits and defragmentations. Before each disk
+// operation it checks the states that a power loss could leave.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type DiskHost, diskHost } from "../../sim/disk/disk-host.ts";
@@ -20,7 +20,7 @@ function open(host: DiskHost): FileBackend {
 
 /** What the backend must hold after entry `index`: revisions written and not removed. */
 interface History {
-  /** By entry: the revisions that exist after it. */
+  /** The revisions that exist after each entry. */
   readonly revisions: Set<number>[];
   /** The last entry that is known to be durable. */
   acknowledged: number;
@@ -58,7 +58,7 @@ function lookAtStates(
   return states;
 }
 
-/** One member's life: entries that put and remove, commits as they fall, two defragmentations. */
+/** A member's workload: entries that put and remove, random commits, and two defragmentations. */
 class Life {
   readonly #random: RandomSource;
   readonly #host: DiskHost;
@@ -138,7 +138,7 @@ function runLife(seed: number): number {
   return states;
 }
 
-test("no power loss in a backend's life costs an acknowledged entry or half of one", () => {
+test("no power loss loses an acknowledged entry or leaves half of one", () => {
   const base = Number(process.env["SEED"] ?? 1);
   let states = 0;
   for (let seed = base; seed < base + Number(process.env["SEEDS"] ?? 4); seed++) {

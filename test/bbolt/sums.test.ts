@@ -1,4 +1,4 @@
-// The sidecar of page checksums: what it finds, and that it never cries wolf.
+// Tests the file of page checksums: it must find damage, and raise no false alarm.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
@@ -41,7 +41,7 @@ function written(random: RandomSource): ManualDisk {
   return disk;
 }
 
-/** What reading everything gives: the model, or the refusal. */
+/** Reads everything. Returns the contents, or the error. */
 function readAll(disk: Disk): Model | Error {
   try {
     const database = open(disk);
@@ -70,7 +70,7 @@ function damage(random: RandomSource, disk: ManualDisk, size: number): void {
 
 const metaPagesOf = (disk: ManualDisk): Uint8Array => disk.contentOf(path).slice(0, 2 * pageBytes);
 
-test("of a thousand single faults in the file none changes what is read: it is found or harmless", () => {
+test("none of a thousand single faults changes a read undetected", () => {
   const seed = Number(process.env["SEED"] ?? 11);
   const random = seededRandom(seed);
   const sound = written(random);
@@ -92,7 +92,7 @@ test("of a thousand single faults in the file none changes what is read: it is f
   assert.ok(found > 300, `${found} of 1000 found`);
 });
 
-test("a damaged, cut or missing sidecar is not believed, and no sound page is refused", () => {
+test("a damaged, truncated or missing checksum file is ignored, and no intact page is refused", () => {
   const seed = Number(process.env["SEED"] ?? 12);
   const random = seededRandom(seed);
   const sound = written(random);
@@ -107,7 +107,7 @@ test("a damaged, cut or missing sidecar is not believed, and no sound page is re
   }
 });
 
-test("sums of another state of the file are forgotten: one that commits without them leaves no stamp", () => {
+test("checksums are discarded after a commit that did not update them", () => {
   const random = seededRandom(13);
   const disk = written(random);
   const other = Database.open({ disk, path, cacheBytesMax: 0 });
@@ -117,7 +117,7 @@ test("sums of another state of the file are forgotten: one that commits without 
   const database = open(disk);
   assert.equal(database.hasTrustedSums, false);
   assert.deepEqual(readModel(database.view), expected);
-  // What was read is known from the next commit on.
+  // Pages that were read get their checksums with the next commit.
   database.commitNow(batchOf(random, 1));
   database.close();
   const again = open(disk);
@@ -125,7 +125,7 @@ test("sums of another state of the file are forgotten: one that commits without 
   again.close();
 });
 
-test("an older copy of the file that was put back is believed, and goes on", () => {
+test("an older copy of the file that was put back opens and accepts commits", () => {
   const seed = Number(process.env["SEED"] ?? 15);
   const random = seededRandom(seed);
   for (let round = 0; round < 20; round++) {

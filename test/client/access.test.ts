@@ -33,7 +33,7 @@ for (const kind of kinds) {
       await assert.rejects(ada.put("other", "1"), isPermissionDenied);
       await assert.rejects(take(ada.watch("other"), 1), isPermissionDenied);
       await pause(2500);
-      // The old token is no good any more, neither for the put nor for the new stream.
+      // The old token is now invalid, both for the put and for the new stream.
       cable.cut();
       await ada.put("ada/2", "2", { idempotent: true });
       assert.deepEqual(
@@ -57,7 +57,7 @@ for (const kind of kinds) {
       assert.equal(await open.auth.isEnabled(), false);
     });
 
-    test("a server must prove who it is, unless that does not matter", async () => {
+    test("the server's certificate is verified, unless that is turned off", async () => {
       const flagsAt = (url: string): string[] => {
         const secure = url.replace("http:", "https:");
         return [

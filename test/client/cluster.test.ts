@@ -1,4 +1,4 @@
-// Three members, of which one after another dies, the leader among them.
+// The client runs while three members die one after another, including the leader.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -10,7 +10,7 @@ import { untilTrue } from "../until.ts";
 
 for (const kind of kinds) {
   describe(kind, () => {
-    test("no event, lease, lock or office is lost with a member", async () => {
+    test("no event, lease, lock or leadership is lost with a member", async () => {
       await using cluster = await TestCluster.start([kind, kind, kind]);
       await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: waitMsMax });
       const space = etcd.namespace("load/");
@@ -23,7 +23,7 @@ for (const kind of kinds) {
       let written = 0;
       let isOver = false;
       const load = async (): Promise<void> => {
-        // A put that may have been made is made again: history tells how often it was.
+        // A put with an unknown outcome is retried. The history shows how often it was applied.
         for (; !isOver; written++) {
           await space.put(String(written % 7), String(written), { idempotent: true });
           await pause(5);

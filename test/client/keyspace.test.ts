@@ -1,4 +1,4 @@
-// Typed entries: their keys, their values, and what is none.
+// Tests typed keyspaces: their keys, their values, and entries that do not match.
 import assert from "node:assert/strict";
 import { Code, json, type StandardSchema, text } from "../../src/client/index.ts";
 import { testsOnEachServer, take } from "./servers.ts";
@@ -38,7 +38,7 @@ onEach("entries are found by any of their parameters", async (stage) => {
   assert.ok(!(await services.delete({ env: "test", name: "api" })));
 });
 
-onEach("a watch tells entries, and passes over keys that are none", async (stage) => {
+onEach("a watch yields entries, and skips keys that do not match", async (stage) => {
   const etcd = stage.connect();
   const entries = etcd.keyspace("/w/{a}/{b}", text);
   const { revision } = await etcd.put("/w/other", "x");

@@ -12,7 +12,7 @@ const ttlSeconds = 6;
 
 const onEach = testsOnEachServer();
 
-onEach("a lease lives on beyond its time, until its block ends", async (stage) => {
+onEach("a lease is kept alive beyond its TTL, until its block ends", async (stage) => {
   const etcd = stage.connect();
   const key = "lease/kept";
   {
@@ -99,7 +99,7 @@ onEach("cut connections cost nobody a lock, a leadership or a turn in the queue"
   assert.equal((await etcd.election("cut").leader())?.text, "far");
 });
 
-onEach("etcdctl and we keep each other out", async (stage) => {
+onEach("our locks and etcdctl's exclude each other", async (stage) => {
   const etcd = stage.connect();
   let lock: Lock | undefined = await etcd.lock("lock/both");
   const args = ["lock", "lock/both", "echo", "in"];
@@ -129,7 +129,7 @@ onEach("an election has one leader; observers hear of each", async (stage) => {
   assert.equal(leadership.lost.aborted, false);
 });
 
-onEach("a semaphore lets so many in and no more", async (stage) => {
+onEach("a semaphore admits only its limit of holders", async (stage) => {
   const semaphore = stage.connect().semaphore("slots", 3);
   let [inside, most] = [0, 0];
   const work = async (): Promise<void> => {

@@ -1,11 +1,11 @@
-// A lock has one holder, and the loser is told, however the lock ends.
+// A lock has one holder, and a holder that loses it is notified.
 import assert from "node:assert/strict";
 import { Code, isLeaseNotFound, op, when } from "../../src/client/index.ts";
 import { untilTrue } from "../until.ts";
 import { aborted, Cable, testsOnEachServer } from "./servers.ts";
 
 const onEach = testsOnEachServer();
-/** So long that no renewal can be what tells the holder. */
+/** So long that the holder cannot learn of the loss from a renewal. */
 const ttlSeconds = 3600;
 
 onEach("two callers that share a lease exclude each other", async (stage) => {

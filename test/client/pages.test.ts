@@ -1,5 +1,5 @@
-// Every example in TypeScript of the client's pages does what the page says, against a server of ours. An
-// example may use the `etcd` of the first one, and whatever was imported before it.
+// Runs each TypeScript example of the client's pages, and compares its output with the page. An example
+// may use the first one's `etcd`, and earlier imports.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,12 +12,12 @@ import { projectRoot } from "../project-root.ts";
 const example = /^```ts\n([\s\S]*?)^```$(?:\n\n```text\n([\s\S]*?)^```$)?/gm;
 const importLine = /^import .* from "[^"]+";\n/gm;
 
-/** One program of all examples; a line of its own stands before what each prints. */
+/** Joins all examples into one program, which prints a marker line before each. */
 function programOf(examples: readonly string[], endpoint: string): string {
   const imports = new Set(examples.flatMap((code) => code.match(importLine) ?? []));
   const blocks = examples.map((code, at) => {
     const body = code.replaceAll(importLine, "");
-    // The first one's client is for all.
+    // All examples share the first one's client.
     return `console.log("example ${at}");\n${at === 0 ? body : `{\n${body}}\n`}`;
   });
   return [...imports, ...blocks]

@@ -1,5 +1,5 @@
-// What the client's tests run against: Go's etcd and ours, alone and in clusters, with connections that
-// can be cut.
+// Servers for the client's tests: etcd and Quorate, alone and in clusters, with connections that can be
+// cut.
 import { after, test } from "node:test";
 import { once } from "node:events";
 import {
@@ -23,7 +23,10 @@ export interface Stage {
 
 type Body = (stage: Stage) => Promise<void>;
 
-/** Gives a `test` whose tests run on one server of each kind; a file's tests share them. */
+/**
+ * Returns a `test` function that runs each test on etcd and on Quorate. The tests of a file share the
+ * servers.
+ */
 export function testsOnEachServer(): (name: string, body: Body) => void {
   const servers = new Map<Kind, Promise<ServerProcess>>();
   const started = (kind: Kind): Promise<ServerProcess> => {
@@ -49,7 +52,7 @@ export function testsOnEachServer(): (name: string, body: Body) => void {
   };
 }
 
-/** A way to a server that can be cut, or fall silent. */
+/** A TCP proxy in front of a server. It can cut or blackhole its connections. */
 export class Cable implements AsyncDisposable {
   readonly endpoint: string;
   readonly #server: Server;
@@ -94,17 +97,17 @@ export class Cable implements AsyncDisposable {
     return cable;
   }
 
-  /** Connections that stand are lost; new ones are made. */
+  /** Closes the open connections. New ones work. */
   cut(): void {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Takes everything and gives nothing, like a machine that has lost its power. */
+  /** Drops all traffic, like a machine that has lost its power. */
   silence(): void {
     this.#isSilent = true;
   }
 
-  /** The connections that stand go silent for good, as behind a NAT. New ones work. */
+  /** Blackholes the open connections, like a NAT that has dropped them. New ones work. */
   forget(): void {
     for (const socket of this.#sockets) this.#forgotten.add(socket);
   }

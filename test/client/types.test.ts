@@ -1,4 +1,4 @@
-// What the compiler must know: `npm run types` fails when a line below that is marked as wrong is not.
+// Compile-time tests. `npm run types` fails if a line that is marked as an error compiles.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect, json, op, type Pair, type StandardSchema, when } from "../../src/client/index.ts";
@@ -12,7 +12,7 @@ type Same<A, B> =
   (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
 const same = <A, B>(isSame: Same<A, B>): boolean => isSame;
 
-/** A validator as libraries make them. */
+/** A minimal Standard Schema validator. */
 const port: StandardSchema<{ port: string }, Service> = {
   "~standard": {
     version: 1,
@@ -40,14 +40,14 @@ export async function compiled(): Promise<void> {
   // @ts-expect-error: a transaction is no promise; commit() gives one.
   // oxlint-disable-next-line typescript/await-thenable
   await etcd.txn().then(op.get("a"));
-  // @ts-expect-error: a condition is no operation.
+  // @ts-expect-error: a condition is not an operation.
   etcd.txn().then(when.absent("a"));
 
   const plain = await etcd.put("a", "1");
   same<typeof plain.written, true>(true);
   const guarded = await etcd.put("a", "1", { ifAbsent: true });
   same<typeof guarded.written, boolean>(true);
-  // @ts-expect-error: nobody knows what is there before `written` was looked at.
+  // @ts-expect-error: `current` exists only after `written` was checked.
   void guarded.current;
   // @ts-expect-error: a value is text or bytes.
   await etcd.put("a", 1);
@@ -76,7 +76,7 @@ export async function compiled(): Promise<void> {
   if (entry !== undefined) same<typeof entry.value, Service>(true);
 }
 
-test("a transaction that is awaited by mistake says so to those without a compiler, too", async () => {
+test("awaiting an uncommitted transaction throws at run time too", async () => {
   const etcd = connect("127.0.0.1:1");
   const awaited = (async (): Promise<unknown> => await (etcd.txn() as unknown))();
   await assert.rejects(awaited, /await its commit\(\)/);

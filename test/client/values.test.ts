@@ -1,4 +1,4 @@
-// Keys and values: what programs do most of the time.
+// Tests the everyday calls on keys and values.
 import assert from "node:assert/strict";
 import { Code, EtcdError, isCompacted, op, when } from "../../src/client/index.ts";
 import { testsOnEachServer } from "./servers.ts";
@@ -21,7 +21,7 @@ onEach("a pair comes back as text and as bytes, with its revisions", async (stag
   assert.equal((await etcd.get("pair", { revision }))?.text, "grüße");
 });
 
-onEach("bytes that are no text are never decoded silently", async (stage) => {
+onEach("invalid UTF-8 is never decoded silently", async (stage) => {
   const etcd = stage.connect();
   const key = Uint8Array.of(0xff, 0, 1);
   await etcd.put(key, Uint8Array.of(0xc3, 0x28));
@@ -33,7 +33,7 @@ onEach("bytes that are no text are never decoded silently", async (stage) => {
   assert.equal((await etcd.get("mark"))?.text, "\uFEFFa");
 });
 
-onEach("a listing of many pages is true of one revision", async (stage) => {
+onEach("all pages of a listing come from one revision", async (stage) => {
   const etcd = stage.connect().namespace("pages/");
   const names = Array.from({ length: 1300 }, (_, at) => String(at).padStart(5, "0"));
   for (let at = 0; at < names.length; at += 100) {
@@ -45,7 +45,7 @@ onEach("a listing of many pages is true of one revision", async (stage) => {
   }
   const keys: string[] = [];
   for await (const { key } of etcd.list({ prefix: "" })) {
-    // Behind the first page, where a later read would find it.
+    // Put a key beyond the first page, where a later read would find it.
     if (keys.push(key) === 1) await etcd.put("99999", "late");
   }
   assert.deepEqual(keys, names);
@@ -70,13 +70,13 @@ onEach("a guarded write happens, or says what is there instead", async (stage) =
   const read = await etcd.get("guard");
   assert.equal((await etcd.put("guard", "3", { ifUnchanged: read })).written, true);
   assert.equal((await etcd.put("guard", "4", { ifUnchanged: read })).written, false);
-  // What was not there when it was read must not be there now.
+  // A key that was absent when it was read must still be absent.
   assert.equal((await etcd.put("guard", "5", { ifUnchanged: undefined })).written, false);
   const before = await etcd.put("guard", "6", { previous: true });
   assert.equal(before.previous?.text, "3");
 });
 
-onEach("updates of many at once lose none", async (stage) => {
+onEach("concurrent updates lose no change", async (stage) => {
   const etcd = stage.connect();
   const add = (): Promise<unknown> =>
     etcd.update("sum", (before) => String(Number(before?.text ?? 0) + 1));
@@ -135,21 +135,24 @@ onEach("a namespace sees its own keys only, under their short names", async (sta
   await assert.rejects(app.put("", "v"), { message: "etcdserver: key is not provided" });
 });
 
-onEach("errors have the server's code and words, and guards know them", async (stage) => {
-  const etcd = stage.connect();
-  const { revision } = await etcd.put("old", "1");
-  await etcd.put("old", "2");
-  await etcd.compact(revision + 1);
-  const error: unknown = await etcd.get("old", { revision }).catch((why: unknown) => why);
-  assert.ok(error instanceof EtcdError && isCompacted(error));
-  assert.deepEqual(
-    [error.code, error.message, error.isRetryable],
-    [Code.OutOfRange, "etcdserver: mvcc: required revision has been compacted", false],
-  );
-  assert.match(error.stack ?? "", /values\.test\.ts/);
-});
+onEach(
+  "errors have the server's code and message, and the type guards recognize them",
+  async (stage) => {
+    const etcd = stage.connect();
+    const { revision } = await etcd.put("old", "1");
+    await etcd.put("old", "2");
+    await etcd.compact(revision + 1);
+    const error: unknown = await etcd.get("old", { revision }).catch((why: unknown) => why);
+    assert.ok(error instanceof EtcdError && isCompacted(error));
+    assert.deepEqual(
+      [error.code, error.message, error.isRetryable],
+      [Code.OutOfRange, "etcdserver: mvcc: required revision has been compacted", false],
+    );
+    assert.match(error.stack ?? "", /values\.test\.ts/);
+  },
+);
 
-onEach("transfers that cross each other neither lose nor make anything", async (stage) => {
+onEach("concurrent transfers preserve the total", async (stage) => {
   const etcd = stage.connect().namespace("bank/");
   for (const name of ["a", "b", "c"]) await etcd.put(name, "100");
   const move = (from: string, to: string): Promise<void> =>

@@ -1,4 +1,4 @@
-// Watches: nothing is missed, nothing comes twice, whatever happens below them.
+// A watch must deliver every event exactly once, whatever happens to its connection.
 import assert from "node:assert/strict";
 import { isCompacted } from "../../src/client/index.ts";
 import { Cable, testsOnEachServer, take } from "./servers.ts";
@@ -67,12 +67,12 @@ onEach(
   },
 );
 
-onEach("a reader that takes its time loses nothing, and holds little", async (stage) => {
+onEach("a slow reader loses nothing, and buffers little", async (stage) => {
   const etcd = stage.connect().namespace("slow/");
   await using watch = etcd.watch({ prefix: "" });
   await watch.ready;
   const value = "x".repeat(500_000);
-  // More than a watch holds for somebody who does not read.
+  // More events than a watch buffers for a slow reader.
   for (let at = 0; at < 20; at++) await etcd.put(String(at), value);
   const keys = (await take(watch, 20)).map(({ key }) => key);
   assert.deepEqual(

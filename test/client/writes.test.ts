@@ -1,4 +1,4 @@
-// Writes are applied once or say that nobody knows, and their results are plain data.
+// A write is applied once or reports an unknown outcome, and its result is plain data.
 import assert from "node:assert/strict";
 import { Code, isOutcomeUnknown, op, type Pair } from "../../src/client/index.ts";
 import { untilTrue } from "../until.ts";

@@ -1,5 +1,5 @@
-// Every method as every kind of user, over many forms of ranges, asked of real etcd and of us at once.
-// QUORATE_SEED repeats a run; QUORATE_FORMS sets how many forms the methods with other options get.
+// Calls every method as every kind of user, over many range shapes, on etcd and on Quorate. QUORATE_SEED
+// repeats a run. QUORATE_FORMS sets the number of range shapes for the methods with other options.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";

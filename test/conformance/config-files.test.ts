@@ -1,5 +1,5 @@
-// Configuration files in the spellings of many people, read by etcd and by us: the same configuration, or a
-// refusal of both.
+// etcd and Quorate read configuration files in many spellings. Both must get the same configuration, or
+// both must refuse.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -14,18 +14,18 @@ import { peer } from "../peers/peers.ts";
 import { configSamples } from "./config-samples.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
-/** What the first line of a member says of its configuration, or why there is none. */
+/** The configuration that a member logs at its start, or its refusal. */
 type Reading = { readonly fields: Fields } | { readonly refusal: string };
 
 const startLine = "starting an etcd server";
-/** etcd says false here, whatever the gate of that name says. */
+/** etcd logs false here, whatever the feature gate is set to. */
 const gateField = "initial-corrupt-check";
 const ofTheProgram =
   /^(level|ts|caller|msg|git-sha|go-|max-cpu|quorate|etcd-version|local-address)/;
 const compared = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([name]) => !ofTheProgram.test(name)));
 
-/** etcd is ended as soon as it has said what it read. */
+/** Starts etcd, and kills it once it has logged its configuration. */
 function theirs(path: string, directory: string): Promise<Reading> {
   const child = spawn(peer("etcd"), ["--config-file", path], {
     cwd: directory,
@@ -67,7 +67,7 @@ async function ours(path: string): Promise<Reading> {
 
 function difference(their: Reading, our: Reading): string | undefined {
   if ("refusal" in their && "refusal" in our) {
-    // In a line of the log the words stand in quotes.
+    // The log quotes the message as JSON.
     const words = JSON.stringify(our.refusal).slice(1, -1);
     const isSame = their.refusal.includes(words) || their.refusal.includes(our.refusal);
     return isSame || isSyntax(our.refusal) ? undefined : `${their.refusal}\n${our.refusal}`;

@@ -1,4 +1,4 @@
-// Configuration files as people write and save them. Each begins a member that listens on free ports.
+// Sample configuration files. Each one starts a member on free ports.
 
 const places = {
   "listen-client-urls": "http://127.0.0.1:0",
@@ -10,9 +10,9 @@ const head = Object.entries(places)
   .map(([name, value]) => `${name}: ${value}\n`)
   .join("");
 
-/** Lines behind those that every file has. */
+/** Each entry is appended to the common lines. */
 const lines: readonly string[] = [
-  // Words that look like something else.
+  // Strings that look like other types.
   "initial-cluster-token: 2024-05-01",
   "initial-cluster-token: 2024-05-01T10:00:00Z",
   "initial-cluster-token: 2024-05-01 10:00:00.5",
@@ -113,7 +113,7 @@ const lines: readonly string[] = [
   "client-transport-security: ''",
   "client-transport-security:\n  client-cert-auth: yes",
   "client-transport-security: { client-cert-auth: 'true' }",
-  // Habits.
+  // Common mistakes and styles.
   "Name: a",
   "NAME: a\nname: b",
   "name: a\nname: b",
@@ -149,7 +149,7 @@ const lines: readonly string[] = [
   "a: &a [*a]",
   "~: 1",
   "5: 1\nyes: 2\n1.5: 3",
-  // The end.
+  // Document ends.
   "name: a\n---",
   "name: a\n---\n",
   "name: a\n---\nname: b",
@@ -191,7 +191,7 @@ const utf8 = (text: string): Buffer => Buffer.from(text);
 const swapped = (text: string): Buffer => Buffer.from(text, "utf16le").swap16();
 const umlaut = `${head}initial-cluster-token: Prüf-Umgebung\n`;
 
-/** The same words in the bytes of several programs. */
+/** The same text in several encodings. */
 const saved: readonly Uint8Array[] = [
   utf8(`\uFEFF${umlaut}`),
   Buffer.from(`\uFEFF${umlaut}`, "utf16le"),

@@ -1,4 +1,5 @@
-// Locks, elections and Go's clientv3/concurrency: the same program on real etcd and on ours says the same.
+// Runs the same program of locks, elections and clientv3/concurrency on etcd and on Quorate, and compares
+// its output.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";

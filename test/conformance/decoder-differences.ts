@@ -1,5 +1,4 @@
-// Where a decoder of ours takes what etcd's refuses, or the other way, on purpose; docs/compatibility.md
-// gives the reasons.
+// Inputs on which our decoders differ from etcd's on purpose. docs/compatibility.md gives the reasons.
 import type { Case } from "./decoders.ts";
 
 /** Whether a difference is one of those on the list. */
@@ -12,22 +11,23 @@ type Judge = (text: string, ours: string, theirs: string, one: Case) => boolean;
 const isStricter = (ours: string, theirs: string): boolean => ours === "-" && theirs === "+";
 
 const known: Readonly<Record<string, Judge>> = {
-  // Of a union that comes several times only the last counts; those before it are not looked into. No
-  // client sends such: entries come from members, and responses from servers.
+  // If a oneof occurs several times, we decode only the last. No client can send these messages: entries
+  // come from members, and responses from servers.
   "proto-internal": (_text, ours, theirs) => ours === "+" && theirs === "-",
   "proto-kv": (_text, ours, theirs, { target }) =>
     ours === "+" && theirs === "-" && /(ResponseOp|TxnResponse)$/.test(target),
-  // What claims more entries than a message may hold is refused at once; etcd takes memory and waits.
+  // We refuse an impossible entry count at once. etcd allocates memory and waits.
   "peer-msgapp": (_text, ours, theirs) => ours === "-" && theirs === "~",
-  // RFC 7541 4.2: the size of the table changes at the beginning of a block. x/net forgives it behind
-  // fields while the table is empty.
+  // RFC 7541 §4.2 allows a table size update only at the start of a block. x/net also accepts it later
+  // while the table is empty.
   hpack: (_text, ours, theirs) => isStricter(ours, theirs),
-  // Another parser: more forgiving with line ends and names of anchors, less with the columns of lists.
+  // Our parser is more lenient about line ends and anchor names, and stricter about the indentation of
+  // lists.
   yaml: (text, ours) => ours === "+" || /\[[^\]]*\n[^\]]*\]/.test(text),
-  // A token of a negative revision: Go makes some unsigned number of it.
+  // Go converts a token's negative revision to an unsigned number.
   jwt: (text, ours, theirs) =>
     isStricter(ours, theirs) &&
     /"revision":-/.test(Buffer.from(text.split(".")[1] ?? "", "base64url").toString()),
-  // No cluster at all: etcd says so later.
+  // etcd refuses an empty cluster later.
   cluster: (text, ours, theirs) => isStricter(ours, theirs) && /^,*$/.test(text),
 };

@@ -1,5 +1,5 @@
-// Inputs of the fuzz targets shown to etcd's own decoders and to ours: both take them or both do not.
-// QUORATE_SEED repeats a run, QUORATE_INPUTS sets how many of each (500).
+// Feeds the fuzz targets' inputs to etcd's decoders and to ours. Both must accept an input, or both refuse
+// it. QUORATE_SEED repeats a run, and QUORATE_INPUTS sets the inputs per decoder (500).
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

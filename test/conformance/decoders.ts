@@ -1,5 +1,5 @@
-// The inputs that etcd's decoders and ours are both shown, and what ours say of them: + taken, - refused,
-// ~ cut short. Inputs are those of the fuzz targets, well formed ones among them.
+// Generates the inputs for the comparison of decoders, with our verdict on each: + accepted, - refused, ~
+// truncated. They come from the fuzz targets, and include valid ones.
 import { createHmac } from "node:crypto";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { decoded, groupInput, messageGroups } from "../../src/core/proto/messages.fuzz.ts";
@@ -29,7 +29,7 @@ import { UsageError } from "../../src/server/config/flags.ts";
 import { fuzzGatewayJson, gatewayInput } from "../../src/server/gateway/from-json.fuzz.ts";
 
 export interface Case {
-  /** As the peer `decoders` knows it. */
+  /** The decoder's name in the Go program `decoders`. */
   readonly target: string;
   readonly bytes: Uint8Array;
   readonly ours: string;
@@ -40,7 +40,7 @@ type MakeCase = (seed: number) => Case | Promise<Case>;
 const bytesOf = (text: string): Uint8Array => Buffer.from(text, "latin1");
 const taken = (isTaken: boolean): string => (isTaken ? "+" : "-");
 
-/** Whether `read` reads; false for an error of one of these kinds. */
+/** Returns false if `read` throws one of these error classes, and true if it succeeds. */
 function reads(
   read: () => unknown,
   ...errors: readonly (new (...of: never[]) => Error)[]
@@ -54,7 +54,7 @@ function reads(
   }
 }
 
-/** Whether a message is sound, and what its decoder leaves undecoded until it is used is, too. */
+/** Whether a message is valid, including the fields that we decode lazily. */
 function isWhole(descriptor: MessageDescriptor, bytes: Uint8Array): boolean {
   const message = decoded(descriptor, bytes) as Readonly<Record<string, unknown>> | undefined;
   if (message === undefined) return false;
@@ -63,7 +63,7 @@ function isWhole(descriptor: MessageDescriptor, bytes: Uint8Array): boolean {
     const inner = descriptors[field.type];
     const values = [valueOf(message, field)].flat();
     if (field.kind === "message") {
-      // What was decoded is written again to look at what is raw within it.
+      // Encode the message again, to reach its raw fields.
       return values.every(
         (value) => value === undefined || isWhole(inner!, inner!.encode(value as never)),
       );
@@ -134,7 +134,7 @@ const claims: readonly (readonly [name: string, values: readonly string[]])[] = 
   ["aud", ['"a"', "[]", "[1]", "1", "null"]],
 ];
 
-/** A token signed by the key, whose claims or head are odd. */
+/** Returns a correctly signed token with unusual claims or an unusual header. */
 function signedToken(random: RandomSource): string {
   const parts: string[] = [];
   for (const [at, [name, values]] of claims.entries()) {
@@ -175,11 +175,11 @@ const textCase =
     return { target, bytes: Buffer.from(text, encoding), ours: taken(isTaken(text)) };
   };
 
-/** No line end comes as far as a header's reader. */
+/** A header value never contains a line end. */
 const headerText = (seed: number): string => head.binaryInput(seed).replaceAll(/[\r\n]/g, "");
 
 async function yamlCase(seed: number): Promise<Case> {
-  // With a wrong list of URLs in its file etcd does not refuse: it ends the process.
+  // etcd exits the process on an invalid URL list in its file, instead of returning an error.
   const raw = config.yamlInput(seed).replaceAll(/^.*urls.*$/gim, "name: m2");
   // A file is UTF-8.
   const text = raw.replaceAll(/[\u0080-\u00ff]/g, "\u00e9");

@@ -1,4 +1,4 @@
-// Our catalogue of errors, beside the table in the source of etcd's API module.
+// Compares our error catalogue with the table in the source of etcd's API module.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

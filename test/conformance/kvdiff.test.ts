@@ -1,5 +1,5 @@
-// One made-up history, driven by Go's clientv3 into real etcd and into ours; every answer is compared.
-// QUORATE_SEED runs a given history again, QUORATE_CALLS sets its length, QUORATE_LEASES=0 leaves out leases.
+// Sends one random history to etcd and to Quorate through Go's clientv3, and compares every response.
+// QUORATE_SEED repeats a history, QUORATE_CALLS sets its length, and QUORATE_LEASES=0 leaves out leases.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";
@@ -23,7 +23,7 @@ async function compare(
   const endpoints = [`-a=${reference.endpoint}`, `-b=${subject.endpoint}`];
   let hasReferenceDied = false;
   void reference.exited.then(() => (hasReferenceDied = true));
-  // Awaited here: both servers are disposed of when this function is left.
+  // Await here, because both servers are disposed of when this function returns.
   const done = await run(peer("kvdiff"), [...endpoints, ...args], {
     waitMillisecondsMax: waitLimit,
   });
@@ -31,14 +31,14 @@ async function compare(
   return { code: done.code, stdout: done.stdout + log, hasReferenceDied };
 }
 
-/** What kvdiff says when one side is silent and ours is not. */
+/** kvdiff's output when etcd has stopped answering and Quorate has not. */
 const silence =
   /a server does not answer\n.*\n\s*a: (Unavailable|Unknown) .*\n\s*b: (?!Unavailable)/;
 const historiesMax = 6;
 
 test("every call of a long random history is answered as etcd answers it", async (t) => {
   const calls = Number(process.env["QUORATE_CALLS"] ?? 30_000);
-  // Slowness is not what is looked for: a very busy machine makes fewer than 100 calls a second.
+  // Allow for a very busy machine, which makes fewer than 100 calls a second.
   const seconds = Math.max(300, Math.ceil(calls / 60));
   const seed = seedOf(t);
   for (let history = 1; ; history++) {
@@ -53,7 +53,7 @@ test("every call of a long random history is answered as etcd answers it", async
       seconds * 1000 + waitMsMax,
     );
     t.diagnostic(done.stdout.trim().replaceAll("\n", "; ").slice(0, 4000));
-    // Of some requests real etcd dies, where ours answers (docs/testing.md): on with another history.
+    // Some requests crash etcd, while Quorate answers them. Continue with another history.
     const hasOnlyEtcdDied = done.hasReferenceDied && silence.test(done.stdout);
     if (done.code !== 0 && hasOnlyEtcdDied && history < historiesMax) continue;
     assert.equal(done.code, 0, done.stdout);

@@ -1,4 +1,4 @@
-// What people do in the editor. The steps run in order on one server.
+// Browser steps for the editor. They run in order on one server.
 import assert from "node:assert/strict";
 import type { StepContext } from "./keys.steps.ts";
 import { button, confirm, dialog, field, press, sees } from "./test-console.ts";

@@ -1,4 +1,4 @@
-// What people do with keys and their history. The steps run in order on one server.
+// Browser steps for keys and their history. They run in order on one server.
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
 import { type Etcd, op } from "../../src/client/index.ts";

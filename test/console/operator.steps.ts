@@ -1,4 +1,4 @@
-// What operators do. The steps run in order on one server, and the last one turns authentication on.
+// Browser steps for operators. They run in order on one server, and the last one enables authentication.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { connect, op } from "../../src/client/index.ts";

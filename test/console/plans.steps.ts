@@ -1,4 +1,4 @@
-// What people do with times, and with many keys at once. The steps run in order on one server.
+// Browser steps for times and for bulk changes. They run in order on one server.
 import assert from "node:assert/strict";
 import { op } from "../../src/client/index.ts";
 import type { StepContext } from "./keys.steps.ts";

@@ -82,8 +82,8 @@ export async function ask<Answer>(
 }
 
 /**
- * Runs `body` in a new tab, which must log no error. A failure names what the page showed. The tab has a
- * time zone of its own, as a browser has at the far end of a tunnel.
+ * Runs `body` in a new tab, which must log no error. A failure includes the page's text. The tab's time
+ * zone differs from the server's.
  */
 export async function inTab(
   browser: Browser,

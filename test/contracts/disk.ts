@@ -1,4 +1,4 @@
-// What every Disk must do, real or simulated. Both run exactly this.
+// The tests that every Disk must pass, real or simulated.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -13,7 +13,7 @@ export interface DiskUnderTest {
   readonly disk: Disk;
   /** An empty directory to work in. */
   readonly root: string;
-  /** Lets background work go on until it is over; a real disk needs nothing. */
+  /** Runs background work to its end. A real disk needs nothing. */
   settle(): void;
   dispose(): void;
 }
@@ -100,7 +100,7 @@ function contentContract(withDisk: WithDisk): void {
     file.close();
   });
 
-  withDisk("opening creates, empties and refuses as told", ({ disk, root }) => {
+  withDisk("open creates, truncates and refuses according to its options", ({ disk, root }) => {
     const path = `${root}/a`;
     assert.throws(() => disk.open(path), refusal("ENOENT"));
     disk.open(path, { create: true, mode: 0o640 }).close();
@@ -118,7 +118,7 @@ function contentContract(withDisk: WithDisk): void {
 }
 
 function nameContract(withDisk: WithDisk): void {
-  withDisk("directories are made with those above and listed in order", ({ disk, root }) => {
+  withDisk("mkdir creates parents, and readdir lists in order", ({ disk, root }) => {
     disk.mkdir(`${root}/x/y/z`);
     disk.mkdir(`${root}/x/y/z`);
     for (const name of ["b", "A", "a", "10", "9"])
@@ -143,7 +143,7 @@ function nameContract(withDisk: WithDisk): void {
     assert.deepEqual(disk.readdir(`${root}/moved`), ["inner"]);
   });
 
-  withDisk("unlink takes one file, rmtree takes all below", ({ disk, root }) => {
+  withDisk("unlink removes one file, and rmtree a whole tree", ({ disk, root }) => {
     disk.mkdir(`${root}/t/u`);
     writeWholeFile(disk, `${root}/t/u/f`, bytesOf("1"));
     assert.throws(() => disk.unlink(`${root}/t/u/none`), refusal("ENOENT"));
@@ -162,7 +162,7 @@ function nameContract(withDisk: WithDisk): void {
     file.close();
   });
 
-  withDisk("a refusal speaks with Go's words", ({ disk, root }) => {
+  withDisk("errors have Go's messages", ({ disk, root }) => {
     assert.throws(
       () => disk.open(`${root}/none`),
       (error) =>
@@ -211,7 +211,7 @@ function syncContract(withDisk: WithDisk): void {
     });
   });
 
-  withDisk("there is room to write", ({ disk, root }) => {
+  withDisk("free space is reported", ({ disk, root }) => {
     assert.ok(disk.freeBytes(root) > 0);
   });
 }

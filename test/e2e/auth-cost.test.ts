@@ -1,5 +1,5 @@
-// Nobody learns who there is: a login that fails costs the server the same, whoever was named. Counted in
-// processor time of the process, its threads included, which does not depend on who else is busy.
+// A failed login must cost the same whether or not the user exists, or timing would reveal user names. The
+// cost is the server's processor time, which other programs do not affect.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client, credentials } from "@grpc/grpc-js";
@@ -9,7 +9,7 @@ import { ServerProcess } from "./server-process.ts";
 const same = (bytes: Buffer): Buffer => bytes;
 const loginsEach = 10;
 
-/** AuthenticateRequest: name (1) and password (2), both short. */
+/** Sends an AuthenticateRequest with a short name and password. */
 function login(client: Client, name: string, password: string): Promise<string> {
   const field = (tag: number, text: string): number[] => [tag, text.length, ...Buffer.from(text)];
   const message = Buffer.from([...field(0x0a, name), ...field(0x12, password)]);
@@ -20,7 +20,7 @@ function login(client: Client, name: string, password: string): Promise<string> 
   });
 }
 
-test("a wrong password and an unknown user cost the server the same and are told the same", async () => {
+test("a wrong password and an unknown user cost the same and get the same error", async () => {
   await using server = await ServerProcess.start({ kind: "quorate", flags: ["--bcrypt-cost=10"] });
   for (const command of [
     "user add root:secret",
@@ -38,7 +38,7 @@ test("a wrong password and an unknown user cost the server the same and are told
   try {
     // The first logins also pay for starting and compiling.
     for (const name of ["alice", "mallory", "bob"]) await login(client, name, "wrong");
-    // In turns, so that what else the server does meanwhile falls on all.
+    // Alternate the users, so that background work affects all alike.
     for (let round = 0; round < loginsEach; round++) {
       for (const name of ["alice", "mallory", "bob"]) {
         const before = server.usage().cpuMilliseconds;

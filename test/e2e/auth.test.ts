@@ -1,5 +1,5 @@
-// Users, roles and tokens, as an operator sets them up with etcdctl; and one directory with auth on
-// between Go etcd and us.
+// Sets up users, roles and tokens with etcdctl, and passes a data directory with auth between etcd and
+// Quorate.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { generateKeyPairSync } from "node:crypto";
@@ -18,7 +18,7 @@ after(() => server.dispose());
 
 type Ctl = (...args: string[]) => Promise<string>;
 
-/** What etcdctl prints as this user, its last error line when it fails; nobody when empty. */
+/** Runs etcdctl as this user, or anonymously for "". Returns its output, or its last error line. */
 const as =
   (user: string, on?: ServerProcess): Ctl =>
   async (...args) => {
@@ -87,7 +87,7 @@ test("auth is set up, enabled, obeyed and disabled again", async () => {
   assert.equal(await nobody("get", "foo"), "foo\n1");
 });
 
-test("passwords and tokens stand neither in the log nor in any file", () => {
+test("passwords and tokens appear neither in the log nor in any file", () => {
   assert.doesNotMatch(server.log, /secret/);
   const wal = readFileSync(
     join(server.dataDirectory, "member/wal/0000000000000000-0000000000000000.wal"),
@@ -131,7 +131,7 @@ test("users made by etcd log in here, and those made here log in at etcd", async
   assert.match(await admin("auth", "status"), /AuthRevision: 13$/);
 });
 
-test("signed tokens are made and taken, and one that claims to need no signature is refused", async () => {
+test("JWTs are issued and accepted, and an unsigned one is refused", async () => {
   const home = mkdtempSync(join(tmpdir(), "quorate-jwt-"));
   try {
     const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -156,7 +156,7 @@ test("signed tokens are made and taken, and one that claims to need no signature
   }
 });
 
-/** How a peer port answers who wants a member promoted that is not there: 404 tells that he may ask. */
+/** Asks the peer port to promote an unknown member. A 404 means that the caller is authorized. */
 async function promotions(kind: Kind): Promise<string[]> {
   await using other = await ServerProcess.start({ kind, flags: [cheap] });
   await setUp(as("", other));
@@ -178,7 +178,7 @@ async function promotions(kind: Kind): Promise<string[]> {
   return told;
 }
 
-test("a peer port takes tokens bare and as a bearer's, as members hand them on", async () => {
+test("the peer port accepts forwarded tokens, with or without Bearer", async () => {
   const theirs = await promotions("etcd");
   assert.deepEqual(await promotions("quorate"), theirs);
   assert.deepEqual(

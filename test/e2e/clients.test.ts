@@ -1,5 +1,5 @@
-// A program that uses etcd through `etcd3`, the client of npm, as such programs do: it must see the same
-// of real etcd and of ours. What clients of Python, Rust and Java see: test/long/clients.
+// A program that uses npm's `etcd3` client must get the same results from etcd and from Quorate.
+// test/long/clients covers Python, Rust and Java.
 import assert from "node:assert/strict";
 import { type EventEmitter, once } from "node:events";
 import { test } from "node:test";
@@ -7,10 +7,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Etcd3, type IOptions, Range } from "etcd3";
 import { type Kind, ServerProcess } from "./server-process.ts";
 
-/** What was seen, by what was asked. */
+/** The results, by the name of their check. */
 type Seen = Record<string, unknown>;
 
-/** The words of a refusal, as the client's own classes tell them apart. */
+/** Returns the error's class and message, or "none". */
 async function refusal(asked: PromiseLike<unknown>): Promise<string> {
   try {
     await asked;
@@ -160,7 +160,7 @@ async function life(kind: Kind): Promise<Seen> {
   return JSON.parse(JSON.stringify(seen)) as Seen;
 }
 
-test("a program with npm's etcd3 sees of ours what it sees of etcd", async () => {
+test("a program with npm's etcd3 gets the same results from Quorate and etcd", async () => {
   const [theirs, ours] = await Promise.all([life("etcd"), life("quorate")]);
   for (const [asked, answer] of Object.entries(theirs)) {
     assert.deepEqual(ours[asked], answer, asked);

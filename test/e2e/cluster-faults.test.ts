@@ -1,5 +1,5 @@
-// Faults on members that run: processes stopped and killed, links cut, silent, or silent one way. Clients of
-// all members keep a history meanwhile that porcupine judges. QUORATE_LONG=1 makes it ten minutes.
+// Stops and kills members, and cuts or blackholes their links. Meanwhile clients record a history, which
+// porcupine checks. QUORATE_LONG=1 runs for ten minutes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -12,14 +12,14 @@ import { writtenBeyond } from "./progress.ts";
 
 const seconds = process.env["QUORATE_LONG"] === "1" ? 600 : 12;
 const outageMilliseconds = 1700;
-/** More than an election timeout's half, each way. */
+/** More than half an election timeout in each direction. */
 const lateMilliseconds = 600;
 
 class Scene {
   readonly cluster: TestCluster;
-  /** By a member's name: what others send to it, and what they read from it, goes through. */
+  /** The proxy in front of each member's peer port, by member name. */
   readonly proxies: ReadonlyMap<string, CuttingProxy>;
-  /** By a member's name: its id in hex. */
+  /** Each member's id in hex, by name. */
   readonly #ids = new Map<string, string>();
 
   constructor(cluster: TestCluster, proxies: ReadonlyMap<string, CuttingProxy>) {
@@ -31,7 +31,7 @@ class Scene {
     for (const { name, id } of await this.cluster.list()) this.#ids.set(name, id.toString(16));
   }
 
-  /** What `from` says to `to`, on streams that `to` opened and in posts of its own, is held back. */
+  /** Blackholes the traffic from `from` to `to`, both on streams and in POSTs. */
   silence(from: ServerProcess, to: ServerProcess): (() => void)[] {
     return [
       this.proxies.get(from.name)!.disturb({ from: this.#ids.get(to.name)!, holds: "answers" }),
@@ -39,7 +39,7 @@ class Scene {
     ];
   }
 
-  /** Everything between two members comes late. */
+  /** Delays all traffic between two members. */
   delay(one: ServerProcess, other: ServerProcess, lateMs: number): (() => void)[] {
     return [
       this.proxies.get(one.name)!.disturb({ from: this.#ids.get(other.name)!, lateMs }),
@@ -71,14 +71,14 @@ const faults: Readonly<Record<string, Fault>> = {
     await pause(300);
     await victim.restart();
   },
-  // It still reads what the others say, by the streams it opened itself.
+  // It still receives messages on the streams that it opened itself.
   "is not heard": async ({ proxies }, victim) =>
     during([proxies.get(victim.name)!.disturb({ holds: "all" })]),
   "hears nobody": async ({ proxies }, victim) => {
     const others = [...proxies].filter(([name]) => name !== victim.name);
     await during(others.map(([, proxy]) => proxy.disturb({ holds: "all" })));
   },
-  // The third hears both.
+  // The third member still reaches both.
   "and another hear each other no more": async (scene, victim) => {
     const other = scene.other(victim);
     await during([...scene.silence(victim, other), ...scene.silence(other, victim)]);
@@ -111,11 +111,11 @@ async function withFaults(kinds: readonly Kind[], note: (line: string) => void):
     await writtenBeyond(cluster.members[0]!.endpoint, 1);
     const endMs = performance.now() + (seconds - 2) * 1000;
     const names = Object.keys(faults);
-    // A short run does not come to all of them; the next begins elsewhere.
+    // A short run does not reach every fault, so start at a random one.
     const first = Math.floor(Math.random() * names.length);
     for (let turn = first; performance.now() < endMs; turn++) {
       const name = names[turn % names.length]!;
-      // The leader, and in every other round of all faults a follower.
+      // Targets the leader, and a follower in every second pass through the faults.
       const leader = await cluster.leader();
       const isLeader = Math.floor((turn - first) / names.length) % 2 === 0;
       const victim = isLeader ? leader : cluster.members.find((one) => one !== leader)!;

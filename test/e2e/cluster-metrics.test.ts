@@ -1,4 +1,4 @@
-// /metrics of the members of a cluster, ours and real etcd's: what goes between them is counted.
+// Checks the peer traffic metrics in clusters of Quorate and etcd members.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
@@ -39,12 +39,12 @@ async function samplesOf(server: ServerProcess): Promise<Map<string, number>> {
   );
 }
 
-/** Values of a metric by the member it is about. */
+/** Returns a metric's values by peer id. */
 function byPeer(samples: ReadonlyMap<string, number>, name: string): number[] {
   return [...samples].filter(([key]) => key.startsWith(`${name}{`)).map(([, value]) => value);
 }
 
-test("members count what goes between them, in the words of etcd", async () => {
+test("members count their peer traffic in etcd's metrics", async () => {
   const servers = await cluster(["quorate", "quorate", "etcd"]);
   try {
     const ours = servers[0]!;
@@ -57,7 +57,7 @@ test("members count what goes between them, in the words of etcd", async () => {
     for (const name of ["sent_bytes_total", "received_bytes_total"]) {
       await untilTrue(`${name} counts both peers`, async () => {
         const values = byPeer(await samplesOf(ours), `etcd_network_peer_${name}`);
-        // Real etcd counts the heartbeats of streams, which come from nobody, beside its members.
+        // etcd also counts link heartbeats, which have no sender.
         const theirs = byPeer(await samplesOf(servers[2]!), `etcd_network_peer_${name}`);
         return values.length === 2 && values.every((value) => value > 0) && theirs.length >= 2;
       });

@@ -1,4 +1,4 @@
-// Members of ours and real ones in one cluster. What takes long stands behind QUORATE_LONG=1.
+// Clusters with both Quorate and etcd members. QUORATE_LONG=1 adds the slow tests.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -7,7 +7,7 @@ import { type Kind, type ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 const isLong = process.env["QUORATE_LONG"] === "1";
-/** Late members need a snapshot; etcd's own check looks for differences all the time. */
+/** With these flags a late member needs a snapshot. */
 const flags = [
   "--snapshot-count=300",
   "--snapshot-catchup-entries=100",
@@ -43,7 +43,7 @@ async function finish(cluster: TestCluster, load: PutLoad): Promise<void> {
   }
 }
 
-/** Ends a member in order and has the other kind go on with its data. */
+/** Stops a member gracefully, and starts the other implementation on its data. */
 async function replace(cluster: TestCluster, member: ServerProcess, kind: Kind): Promise<void> {
   await member.end("SIGTERM");
   await member.handOver(kind);
@@ -118,7 +118,7 @@ test("etcd's corruption check finds nothing among members of both kinds", async 
   await finish(cluster, load);
 });
 
-/** Values of half a gigabyte in all, which only a snapshot brings to who comes late. */
+/** Writes half a gigabyte, which a late member can get only by snapshot. */
 async function fill(cluster: TestCluster): Promise<void> {
   const value = Buffer.alloc(1_000_000, "v").toString("base64");
   const [first] = cluster.members;

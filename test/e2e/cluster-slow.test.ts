@@ -1,5 +1,5 @@
-// A member that is slow, or was away: the others go on without it, and it is brought back by entries where
-// the leader still has them, else by the database.
+// The cluster continues without a slow or absent member. That member catches up from the leader's log, or
+// else from a snapshot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PutLoad } from "./put-load.ts";
@@ -12,7 +12,7 @@ interface Scene {
   readonly cluster: TestCluster;
   readonly leader: ServerProcess;
   readonly follower: ServerProcess;
-  /** Through the leader alone. */
+  /** Writes only through the leader. */
   readonly load: PutLoad;
 }
 
@@ -34,7 +34,7 @@ async function withLoad(
   for (const { endpoint } of cluster.members) await load.check(endpoint);
 }
 
-test("while a follower stands still the others write on; it catches up by entries", () =>
+test("the cluster writes while a follower is frozen, and it catches up from the log", () =>
   withLoad(100_000, async ({ leader, follower, load }) => {
     process.kill(follower.pid, "SIGSTOP");
     await load.more(200);

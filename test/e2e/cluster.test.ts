@@ -1,4 +1,4 @@
-// Clusters of our own members as real processes: founded, broken, grown, shrunk and handed over.
+// Starts, breaks, grows and shrinks clusters of Quorate processes.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
@@ -7,12 +7,12 @@ import { etcdctl } from "./command.ts";
 import { PutLoad } from "./put-load.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
-/** So few entries that a member who comes late needs a snapshot. */
+/** The log is so short that a late member needs a snapshot. */
 const flags = ["--snapshot-count=200", "--snapshot-catchup-entries=100", steadyLeader];
 const three = ["quorate", "quorate", "quorate"] as const;
 const hex = (id: bigint): string => id.toString(16);
 
-test("three members form a cluster, serve from each, and outlive the end of any", async () => {
+test("three members form a cluster, each serves, and any one can fail", async () => {
   await using cluster = await TestCluster.start(three, { flags: [steadyLeader] });
   for (const [at, member] of cluster.members.entries()) {
     await cluster.ask(member, "put", `from-${at}`, "written");
@@ -42,7 +42,7 @@ test("three members form a cluster, serve from each, and outlive the end of any"
   }
   const logs = cluster.members.map(({ log }) => log).join("");
   assert.match(logs, /lost the connections to the leader; campaigning early/);
-  // Leadership is handed over in order on SIGTERM.
+  // On SIGTERM the leader transfers its leadership.
   const leader = await cluster.leader();
   const term = (await cluster.statuses())![0]!.term;
   const exit = await leader.end("SIGTERM");
@@ -91,14 +91,14 @@ test("members are added, promoted, moved and removed; the late ones come by snap
     [false, false, false],
   );
 
-  // Promotion through a follower is the leader's to decide.
+  // A follower forwards the promotion to the leader.
   await cluster.moveLeader(voter);
   const again = await etcdctl(learner.endpoint, ["member", "promote", hex(learnerId)]);
   assert.match(again.stderr, /can only promote a learner member/);
   const moved = await etcdctl(learner.endpoint, ["move-leader", hex(learnerId)]);
   assert.match(moved.stderr, /no leader endpoint given/);
 
-  // The leader itself goes, and stops by itself.
+  // Remove the leader, which then exits.
   await load.stop();
   const ended = voter.exited;
   await cluster.remove(voterId);
@@ -111,7 +111,7 @@ test("members are added, promoted, moved and removed; the late ones come by snap
   assert.equal((await cluster.list()).length, 2);
   for (const member of cluster.members) await load.check(member.endpoint);
 
-  // One of two is lost for good: the other goes on alone, with all there was.
+  // One of two members is lost for good. The other continues alone with all data.
   await learner.kill();
   cluster.members.pop();
   const [first] = cluster.members;
@@ -128,7 +128,7 @@ test("members are added, promoted, moved and removed; the late ones come by snap
   assert.match(await cluster.ctl("get", "after"), /all/);
 });
 
-test("a member that lost its data joins anew under another id, and its old self is refused", async () => {
+test("a member that lost its data rejoins with a new id, and its old id is refused", async () => {
   await using cluster = await TestCluster.start(three, {
     flags: [...flags, "--strict-reconfig-check=false"],
   });

@@ -1,4 +1,4 @@
-// Running a foreign program to its end, bounded in time.
+// Runs an external program with a time limit.
 import { spawn } from "node:child_process";
 import { waitMsMax } from "../wait-limit.ts";
 import { peer } from "../peers/peers.ts";
@@ -19,7 +19,7 @@ export interface CommandOptions {
   onOutput?: (text: string) => void;
 }
 
-/** Runs a program and collects what it says. It is killed when it takes too long. */
+/** Runs a program and collects its output. It is killed at the time limit. */
 export function run(
   file: string,
   args: readonly string[],
@@ -48,13 +48,13 @@ export function run(
       const text = (parts: Buffer[]): string => Buffer.concat(parts).toString("utf8");
       resolve({ code, signal, stdout: text(out), stderr: text(err) });
     });
-    // A program that ends early closes its input; what it did not read is of no concern.
+    // Ignore EPIPE from a program that exits without reading its input.
     child.stdin.on("error", () => undefined);
     child.stdin.end(options.input ?? "");
   });
 }
 
-/** etcdctl's own five seconds are few on a busy machine. A test that wants fewer says so behind these. */
+/** etcdctl's default of five seconds is too short on a busy machine. Later flags override these. */
 const longTimeouts = ["--command-timeout=60s", "--dial-timeout=60s"];
 
 /** `etcdctl` against one endpoint. */

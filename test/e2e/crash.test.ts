@@ -14,7 +14,7 @@ const roundsInCi = 5;
 const loadMilliseconds = { least: 300, most: 1200 };
 const answerMilliseconds = 120_000;
 
-/** crashcheck at the other end of a pipe. */
+/** Drives the Go program `crashcheck` through a pipe. */
 class CrashCheck {
   readonly #child: ChildProcess;
   readonly #lines: Interface;
@@ -67,9 +67,9 @@ test("what was acknowledged before a kill -9 is there after the restart", async 
   }
 });
 
-test("the crash checker finds what is planted in its record", async () => {
+test("the crash checker finds faults that are planted in its record", async () => {
   for (const fault of ["lost", "changed", "twice", "back", "state"]) {
-    // Keys of an earlier round would be a violation by themselves.
+    // Keys from an earlier round would count as a violation.
     await using server = await ServerProcess.start({ kind: targetKind() });
     const check = new CrashCheck(server.endpoint, [`-plant=${fault}`]);
     try {
@@ -108,9 +108,9 @@ test("a concurrent history under kill -9 is linearizable", async (t) => {
   assert.equal(done.code, 0, done.stdout);
 });
 
-test("the linearizability checker finds what is planted in its history", async () => {
+test("the linearizability checker finds faults that are planted in its history", async () => {
   for (const fault of ["stale", "value", "revision"]) {
-    // The checker expects an empty store: keys of an earlier history would be a violation by themselves.
+    // The checker expects an empty store.
     await using server = await ServerProcess.start({ kind: targetKind() });
     const args = [
       `-endpoint=${server.endpoint}`,

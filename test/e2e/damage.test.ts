@@ -1,4 +1,4 @@
-// A bit that the disk changed: Go's etcd serves it; ours must find it before a client sees it.
+// Flips a bit in the database. etcd serves the wrong value, and Quorate must detect it first.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { flipBitOf } from "../healing/damage.ts";
@@ -24,7 +24,7 @@ test("a flipped bit in a stored value stops the start with file, offset and advi
   });
 });
 
-test("after etcd has written to the directory our checksums are made anew, nothing is refused", async () => {
+test("after etcd has written to the directory, our checksums are rebuilt without a refusal", async () => {
   await using server = await ServerProcess.start({ kind: "quorate" });
   for (const kind of ["etcd", "quorate", "etcd", "quorate"] as const) {
     const put = await etcdctl(server.endpoint, ["put", "turn", kind]);

@@ -1,4 +1,4 @@
-// What a server's data directory holds, and etcd's own tools over it.
+// Finds the files of a data directory, and inspects them with etcd's tools.
 import assert from "node:assert/strict";
 import { copyFileSync, globSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -41,8 +41,8 @@ export interface FileStatus {
 }
 
 /**
- * `bbolt check`, `etcdutl snapshot status` and `etcdutl hashkv` must find a database whole. The last one
- * gets a copy: it opens what it hashes for writing, and changes it.
+ * Checks a database with `bbolt check`, `etcdutl snapshot status` and `etcdutl hashkv`. The last gets a
+ * copy, because it modifies the file.
  */
 export async function inspectDatabase(
   file: string,

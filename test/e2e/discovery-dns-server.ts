@@ -1,5 +1,5 @@
-// In a network of its own: a name server that knows one service, and an etcd that is to find itself by it.
-// Prints which services were asked for and whom etcd found. Started by discovery-dns.test.ts.
+// Runs a name server and a member that uses --discovery-srv. Prints the services queried and the members
+// found. discovery-dns.test.ts runs this in a network namespace.
 import { spawn } from "node:child_process";
 import { member, serveNames } from "./name-server.ts";
 

@@ -1,5 +1,5 @@
-// --discovery-srv on a machine whose resolver has domains to search, as in Kubernetes: both servers ask for
-// the same names and find themselves.
+// Tests --discovery-srv with DNS search domains, as in Kubernetes. Both servers must query the same names
+// and find themselves.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { projectRoot } from "../project-root.ts";
 import { run } from "./command.ts";
 import { executable, type Kind } from "./server-process.ts";
 
-/** Networks and mounts of its own, and this resolv.conf in them. */
+/** Sets up a network and mount namespace with this resolv.conf. */
 const inNamespace = 'ip link set lo up && mount --bind "$1" /etc/resolv.conf && shift && exec "$@"';
 const alone = ["--mount", "--net", "--propagation=private", "sh", "-c", inNamespace, "sh"];
 

@@ -1,4 +1,4 @@
-// A cluster that forms by the v3 discovery service: ours and real etcd find each other there.
+// Quorate and etcd members form one cluster through the v3 discovery service.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { etcdctl } from "./command.ts";

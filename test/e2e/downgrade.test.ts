@@ -1,5 +1,5 @@
-// Downgrade of three members, validated, enabled and cancelled through each: what ours say and do is what
-// Go's say and do.
+// Validates, enables and cancels a downgrade through each of three members, and compares Quorate with
+// etcd.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until } from "../until.ts";
@@ -9,7 +9,7 @@ import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 const refusal = /etcdserver: [^"\n]*/;
 
-/** Has all members of the cluster speak this version. */
+/** Waits until all members report this cluster version. */
 async function speaks(cluster: TestCluster, version: string): Promise<void> {
   await until(`all speak ${version}`, async () => {
     const said = await Promise.all(
@@ -22,7 +22,7 @@ async function speaks(cluster: TestCluster, version: string): Promise<void> {
   });
 }
 
-/** The outcomes of a downgrade that is asked for in every way, and taken back. */
+/** Requests a downgrade in every way, cancels it, and returns the outcomes. */
 async function story(kind: Kind): Promise<string[]> {
   await using cluster = await TestCluster.start([kind, kind, kind], { flags: [steadyLeader] });
   const leader = await cluster.leader();
@@ -32,7 +32,7 @@ async function story(kind: Kind): Promise<string[]> {
     for (const { endpoint } of [follower, leader]) {
       const done = await etcdctl(endpoint, ["downgrade", ...args]);
       const words = refusal.exec(done.stderr)?.[0] ?? done.stdout.trim();
-      // The version rises again some seconds after the first one was taken back: before the second, or later.
+      // The version rises again a few seconds after the first cancel, before or after the second.
       const said = args[0] === "cancel" ? words.replace(/version 3\.\d$/, "version") : words;
       told.push(`${args.join(" ")}: ${done.code} ${said}`);
     }

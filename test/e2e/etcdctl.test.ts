@@ -39,7 +39,7 @@ async function getJson(...args: string[]): Promise<GetJson> {
   return JSON.parse(await ctl("get", ...args, "-w", "json"));
 }
 
-/** Runs an etcdctl that does not end by itself, as long as `use` looks at what it prints. */
+/** Runs a long-lived etcdctl until `use` has finished reading its output. */
 async function running(args: readonly string[], use: (heard: () => string) => Promise<void>) {
   const command = [
     `--endpoints=${server.endpoint}`,
@@ -93,7 +93,7 @@ test("three puts and gets keep create_revision and raise mod_revision and versio
 test("a watch prints the puts and deletes that come, with what was there before", async () => {
   await ctl("put", "watched/1", "old");
   await running(["watch", "watched/", "--prefix", "--prev-kv"], async (heard) => {
-    // etcdctl does not say when its watch stands, so the first key is put until it is heard.
+    // etcdctl does not report when its watch is established, so put the first key until it arrives.
     await until("the first key", async () => {
       await ctl("put", "watched/0", "first");
       return heard().includes("first") || undefined;
@@ -201,7 +201,7 @@ test("endpoint hashkv changes with the store", async () => {
 });
 
 test("check perf finds a server it can load", async () => {
-  // The whole check takes a minute; its first keys show that its clients are served.
+  // The whole check takes a minute. Its first keys prove that its clients are served.
   await running(["check", "perf", "--load=s"], async () => {
     await until("200 keys", async () => {
       const left = await getJson("--prefix", "/etcdctl-check-perf/", "--limit=1");
@@ -211,7 +211,7 @@ test("check perf finds a server it can load", async () => {
   await ctl("del", "--prefix", "/etcdctl-check-perf/");
 });
 
-test("compact takes the past away, once", async () => {
+test("compact removes old revisions, and cannot be repeated", async () => {
   await ctl("put", "compacted", "1");
   await ctl("put", "compacted", "2");
   const { header } = await getJson("compacted");
@@ -228,7 +228,7 @@ test("compact takes the past away, once", async () => {
   assert.match(watch.stderr, /required revision has been compacted/);
 });
 
-test("a value of any bytes survives the way there and back", async () => {
+test("a binary value survives a put and a get", async () => {
   const value = Uint8Array.from({ length: 4096 }, (_, at) => (at * 31) & 0xff);
   const put = await etcdctl(server.endpoint, ["put", "binary"], { input: value });
   assert.equal(put.code, 0, put.stderr);

@@ -1,5 +1,5 @@
-// That no flag is missing: the list of real etcd's own help, each with its default, its ETCD_ variable
-// and its key in a configuration file.
+// Checks that we have every flag in etcd's help, with its default, its ETCD_ variable and its key in a
+// configuration file.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,7 +18,7 @@ import { ended, isOurs, nowhere, ourVerdict, verdictOf } from "./flag-verdicts.t
 const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
 after(() => rmSync(folder, { recursive: true }));
 
-/** Two at a time, `work` on each. */
+/** Runs `work` on each item, two at a time. */
 async function onEach<Item>(
   items: Iterable<Item>,
   work: (item: Item) => Promise<void>,
@@ -32,7 +32,7 @@ async function onEach<Item>(
 
 const serverFlags = [...flagTable.values()].filter(({ name }) => !isOurs(name));
 
-/** Words of the help that are no value: what they mean is. */
+/** Defaults that the help describes in words, and their values. */
 const meant: Readonly<Record<string, string>> = {
   "${name}.etcd": "",
   "math.MaxUint32": "4294967295",
@@ -42,7 +42,7 @@ const meant: Readonly<Record<string, string>> = {
   "2h": "2h0m0s",
   "1m": "1m0s",
 };
-/** Empty flags whose effect the help names. */
+/** Flags that are empty by default, though the help shows their effective value. */
 const effects = new Set([
   "backend-bbolt-freelist-type: map",
   "initial-cluster: default=http://localhost:2380",
@@ -95,8 +95,8 @@ const right: Readonly<Record<string, string>> = {
   "v2-deprecation": "gone",
 };
 
-// --config-file takes the place of all others; ETCD_VERSION is no flag's. The two others are refused
-// later by etcd: when it compacts, and by a panic.
+// --config-file overrides all other flags, and ETCD_VERSION is not a flag's variable. etcd refuses the
+// other two later: one at a compaction, and one by a panic.
 const apart = new Set(["config-file", "version", "auto-compaction-retention", "log-level"]);
 
 test("each flag has its variable, which may not be set beside it", async () => {
@@ -144,7 +144,7 @@ test("each flag has the key and the type that etcd's configuration file has for 
     names.split(" ").map((name) => `${section}: { ${name}: WRONG }`),
   );
   const texts = [...keys.map((name) => `${name}: WRONG`), ...nested].flatMap((text) =>
-    // One of them is wrong for whatever type it has.
+    // At least one of these values is invalid for any type.
     ["{ a: 1 }", /suites|outputs|allowed/.test(text) ? "[[1]]" : "5"].map((value) =>
       text.replace("WRONG", value),
     ),

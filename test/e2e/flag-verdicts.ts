@@ -1,14 +1,14 @@
-// What real etcd and ours say to a command line: taken, or refused with which words and exit code.
+// Says whether etcd and Quorate accept a command line, or with which message and exit code they refuse it.
 import { spawn } from "node:child_process";
 import { configFrom, parseFlags, UsageError } from "../../src/server/embed/index.ts";
 
-/** `2 text` and `1 text` as refused with that exit code, or `taken`. */
+/** `taken`, or the exit code followed by the message. */
 export type Verdict = string;
 
-/** Ours has more flags than etcd, under its own prefix. */
+/** Quorate's own flags have a prefix. */
 export const isOurs = (name: string): boolean => name.startsWith("quorate-");
 
-/** An address for peers that no machine has: an etcd that takes its flags ends there. */
+/** No machine has this address, so an etcd that accepts its flags exits when it tries to listen. */
 export const nowhere = "--listen-peer-urls=http://192.0.2.77:2380";
 
 interface Ended {
@@ -65,7 +65,7 @@ export function ourVerdict(
     if (variable !== undefined && error.message.startsWith("conflicting")) {
       return `1 ${error.message.replaceAll(/ "[A-Za-z0-9_-]+"/g, "")} ${variable}`;
     }
-    // The nearest name is a line of our own.
+    // Drop our extra line that suggests the nearest flag name.
     return `${error.exitCode} ${error.message.split("\n", 1)[0]}`;
   }
 }

@@ -1,6 +1,5 @@
-// Every flag with values good and bad, in real etcd and in ours: what is taken, what is refused, how the
-// refusal is worded and with which exit code. An etcd that takes its flags then ends at a peer address
-// that no machine has, so nothing is served.
+// Gives valid and invalid values of every flag to etcd and to Quorate, and compares the messages and exit
+// codes. An etcd that accepts its flags fails to listen, so nothing is served.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +20,7 @@ const values: Readonly<Record<FlagKind, readonly string[]>> = {
   urls: ["", "http://127.0.0.1:1", "127.0.0.1:1", "ftp://127.0.0.1:1", "http://example.com:1"],
 };
 
-/** Values that only some flags tell apart. */
+/** Extra values for particular flags. */
 const more: Readonly<Record<string, readonly string[]>> = {
   "advertise-client-urls": ["http://a:1,https://b:2", "unix:///tmp/x", "http://:1", "http://a:1/p"],
   "auth-token": ["simple", "jwt"],
@@ -80,7 +79,7 @@ const together: readonly (readonly string[])[] = [
   ]),
 ];
 
-// Where we answer otherwise, and why.
+// The intended differences, with their reasons.
 const early = "refused at once; etcd finds out while it starts, and ends with the same words";
 const noPanic = "the same words and exit code 1, where etcd panics";
 const otherwise: Readonly<Record<string, string>> = {
@@ -93,7 +92,7 @@ const otherwise: Readonly<Record<string, string>> = {
   "--log-outputs=": "the default, as an empty list in a file; etcd opens a file without a name",
 };
 
-// What ends a process before it looks at anything else, or stands in every command line here.
+// Flags that end the process early, or that every command line here already has.
 const apart = new Set(["version", "config-file", "listen-peer-urls"]);
 
 function cases(): (readonly string[])[] {
@@ -106,7 +105,7 @@ function cases(): (readonly string[])[] {
   return found;
 }
 
-test("each flag is taken and refused as etcd takes and refuses it, in its words", async () => {
+test("each flag is accepted and refused as by etcd, with the same messages", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
   const queue = cases();
   const differences: string[] = [];
@@ -125,7 +124,7 @@ test("each flag is taken and refused as etcd takes and refuses it, in its words"
   assert.deepEqual(differences.toSorted(), []);
 });
 
-test("the process says what the table says", async () => {
+test("the real process gives the same verdicts as the flag parser", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
   for (const args of [
     ["--pre-vote=maybe"],

@@ -1,6 +1,6 @@
-// A disk without room: Go's etcd dies of it and stays dead. Ours answers reads, refuses writes with
-// NOSPACE, and goes on when there is room; one of several leaves writes to the others. Needs root, to mount
-// a small file system.
+// etcd exits on a full disk and cannot restart. Quorate serves reads, refuses writes with NOSPACE, and
+// recovers when space is freed. In a cluster the other members keep writing. Needs root, to mount a small
+// file system.
 import assert from "node:assert/strict";
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +15,7 @@ import { untilTrue } from "../until.ts";
 
 const sizeMegabytes = 200;
 
-/** A small tmpfs for the test, or undefined, with the reason told, where none can be mounted. */
+/** Mounts a small tmpfs. If that is impossible, skips the test and returns undefined. */
 async function smallDisk(t: TestContext): Promise<string | undefined> {
   const directory = mkdtempSync(join(tmpdir(), "quorate-full-"));
   const size = `size=${sizeMegabytes}m`;
@@ -30,7 +30,7 @@ async function smallDisk(t: TestContext): Promise<string | undefined> {
   return directory;
 }
 
-/** Takes all the room there is, also what the server gives back meanwhile. */
+/** Fills the disk, including any space that the server frees meanwhile. */
 function fill(directory: string): string {
   const path = join(directory, "ballast");
   const file = openSync(path, "w");
@@ -52,7 +52,7 @@ test("a full disk refuses writes with NOSPACE, answers reads, and recovers when 
     await using server = await ServerProcess.start({
       kind: "quorate",
       parent: disk,
-      // Not as a flag: etcd, at the end, would refuse it.
+      // Use a variable, because the etcd that runs last would refuse the flag.
       environment: { ETCD_QUORATE_DISARM_NOSPACE: "true" },
     });
     const put = (key: string): Promise<{ code: number | null; stderr: string }> =>
@@ -90,7 +90,7 @@ test("a full disk refuses writes with NOSPACE, answers reads, and recovers when 
   }
 });
 
-test("a leader whose disk is full makes way, and the other members take writes meanwhile", async (t) => {
+test("a leader whose disk is full steps down, and the other members keep writing", async (t) => {
   const disk = await smallDisk(t);
   if (disk === undefined) return;
   try {

@@ -1,6 +1,5 @@
-// Who may ask the gateway, and how, beside real etcd: origins and preflights, host names, handshakes of
-// WebSockets good and bad, and every path that etcd's schemas name. Whole answers are compared, head and
-// body.
+// Compares the gateway's access checks with etcd's: CORS, host names, WebSocket handshakes, and every path
+// in etcd's schemas. Headers and bodies must match.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
@@ -23,14 +22,14 @@ after(async () => {
   await Promise.all(Object.values(servers).map((server) => server.dispose()));
 });
 
-/** Status line, fields in order of their names without the date, and body. */
+/** The status line, the sorted headers without Date, and the body. */
 interface Answer {
   readonly status: string;
   readonly fields: readonly string[];
   readonly body: string;
 }
 
-/** A head alone, of an answer that has no end, or a head and a body of the length it tells. */
+/** Whether the response is complete. For an endless one, the headers suffice. */
 function isWhole(text: string): boolean {
   const headEnd = text.indexOf("\r\n\r\n");
   if (headEnd < 0) return false;
@@ -39,7 +38,7 @@ function isWhole(text: string): boolean {
   return length !== undefined && text.length >= headEnd + 4 + Number(length);
 }
 
-/** Sends these bytes and reads until the end, or, of an answer that has none, its head. */
+/** Sends raw bytes and reads the response. For an endless one, reads only the headers. */
 function ask(kind: Kind, request: string): Promise<Answer> {
   const [host, port] = servers[kind].endpoint.split(":");
   return new Promise((resolve, reject) => {
@@ -63,7 +62,7 @@ function ask(kind: Kind, request: string): Promise<Answer> {
   });
 }
 
-/** protobuf-go puts blanks into its JSON, in every build others. */
+/** protobuf-go inserts spaces into its JSON that vary by build. */
 function withoutBlanks(answer: Answer): Answer {
   if (!answer.fields.includes("content-type: application/json")) return answer;
   if (!answer.body.includes('"message"')) return answer;
@@ -71,10 +70,10 @@ function withoutBlanks(answer: Answer): Answer {
   return { ...answer, fields, body: JSON.stringify(JSON.parse(answer.body)) };
 }
 
-/** Names of fields may be written in any case. */
+/** Header names are case-insensitive. */
 const canonical = (field: string): string => field.replace(/^[^:]+/, (name) => name.toLowerCase());
 
-/** A connection that was to become a WebSocket is closed here when it does not, and kept by etcd. */
+/** After a failed WebSocket upgrade we close the connection, and etcd keeps it. */
 const withoutClose = (answer: Answer): Answer => ({
   ...answer,
   fields: answer.fields.filter((field) => field !== "connection: close"),
@@ -123,7 +122,7 @@ test("host names that are not listed are refused to the byte as etcd refuses the
       await same([`${method} ${path} HTTP/1.1`, `Host: ${name}`, close, length], body);
     }
   }
-  // Of a whole URL its own host counts.
+  // In an absolute URL, the URL's host counts.
   await same(["GET http://good.example.com/health HTTP/1.1", "Host: evil", close]);
   await same(["GET http://evil/health HTTP/1.1", host, close]);
 });
@@ -132,7 +131,7 @@ const upgrade = ["Connection: Upgrade", "Upgrade: websocket"];
 const version = "Sec-WebSocket-Version: 13";
 const key = "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==";
 
-test("handshakes of WebSockets are taken and refused as etcd takes and refuses them", async () => {
+test("WebSocket handshakes are accepted and refused as by etcd", async () => {
   const good = await same(["GET /v3/watch HTTP/1.1", host, ...upgrade, version, key]);
   assert.match(good.status, /^HTTP\/1.1 101 /);
   for (const more of [
@@ -168,7 +167,7 @@ test("a page of another origin gets no WebSocket, although etcd gives it one", a
   assert.match((await shake("Origin: http://good.example.com:2379")).status, /^HTTP\/1.1 101 /);
 });
 
-/** The annotations of etcd's schemas: `post: "/v3/kv/range"`, in the Go module of its API. */
+/** Returns the HTTP paths that the .proto files of etcd's API module declare. */
 function annotatedPaths(): string[] {
   const listed = spawnSync("go", ["list", "-m", "-f", "{{.Dir}}", "go.etcd.io/etcd/api/v3"], {
     cwd: join(projectRoot, "test/peers"),

@@ -1,4 +1,4 @@
-// A certificate's name is a user's for gRPC and nobody's for the gateway: beside real etcd.
+// As in etcd, a certificate's common name identifies a user for gRPC, but not for the gateway.
 import assert from "node:assert/strict";
 import { request } from "node:https";
 import { after, before, test } from "node:test";
@@ -22,7 +22,7 @@ interface Answer {
   readonly body: string;
 }
 
-/** A range by JSON, with the certificate of this client. */
+/** Sends a range request as JSON, with this client's certificate. */
 function range(port: number, client: string, path = "/v3/kv/range"): Promise<Answer> {
   const { cert, key } = certs.clients.get(client)!;
   // Without Accept real etcd takes the gateway's own certificate for the caller's.
@@ -40,7 +40,7 @@ function range(port: number, client: string, path = "/v3/kv/range"): Promise<Ans
   });
 }
 
-/** Asks for a WebSocket, with the certificate of this client: 101 when it is opened. */
+/** Requests a WebSocket with this client's certificate. Status 101 means that it opened. */
 function shake(port: number, client: string, path: string): Promise<Answer> {
   const { cert, key } = certs.clients.get(client)!;
   const headers = {
@@ -91,7 +91,7 @@ async function answersOf(kind: Kind): Promise<Answer[]> {
     assert.equal(code, 0, stderr);
   }
   for (const client of ["good", "nameless"]) answers.push(await range(port, client));
-  // The path of clients before 3.4, and one with an escape that needs none.
+  // The path used before etcd 3.4, and one with an unnecessary escape.
   for (const path of ["/v3beta/kv/range", "/%763/kv/range"]) {
     answers.push(await range(port, "good", path));
   }

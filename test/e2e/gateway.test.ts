@@ -1,4 +1,4 @@
-// The JSON gateway beside real etcd's: every route, malformed JSON, statuses and headers compared.
+// Compares the JSON gateway with etcd's: every route, malformed JSON, statuses and headers.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type ClientRequest, type IncomingMessage, request as httpRequest } from "node:http";
@@ -47,7 +47,7 @@ async function ask(kind: Kind, path: string, init: RequestInit = {}): Promise<An
   return { status: response.status, headers, body: await response.text() };
 }
 
-/** What differs from member to member, and between a Go and a TypeScript database. */
+/** Fields that differ between members, or between the two implementations' databases. */
 const ownFields = new Set([
   "cluster_id",
   "member_id",
@@ -71,7 +71,7 @@ function normal(text: string): unknown {
   return lines.map((line) => {
     const masked = (key: string, value: unknown): unknown => {
       if (ownFields.has(key)) return "own";
-      // protobuf-go puts hard and double blanks into its texts, in every build others.
+      // protobuf-go inserts non-breaking and double spaces that vary by build.
       return typeof value === "string" ? value.replaceAll(/[\u00a0 ]+/g, " ") : value;
     };
     try {
@@ -186,7 +186,7 @@ const bodies = [
   `{"é":1,"limit":"x","key":"YQ=="}`,
 ];
 
-test("JSON that is refused is refused in the same words, what is taken is taken alike", async () => {
+test("the same JSON is accepted, and refused with the same messages", async () => {
   for (const body of bodies) await same("/v3/kv/range", body);
   for (const body of [
     `{"compare":1}`,
@@ -212,7 +212,7 @@ test("JSON that is refused is refused in the same words, what is taken is taken 
   await same("/v3/kv/range", `{"key":"YQ==","unknown":${deep(20_000)}}`);
 });
 
-test("paths and methods that lead nowhere", async () => {
+test("unknown paths and methods get etcd's responses", async () => {
   for (const path of ["/v3/", "/v3/kv", "/v3/kv/range/", "/v3/nothing", "/v3/lock", "/v2/keys"]) {
     await same(path, "{}");
   }
@@ -266,7 +266,7 @@ test("leases, members and maintenance by JSON", async () => {
   await same("/v3/maintenance/defragment", "{}");
 });
 
-test("every route stands, and one whose service is not built is Unimplemented", async () => {
+test("every route exists, and one without a service is Unimplemented", async () => {
   const streams = new Set(["/v3/watch", "/v3/lease/keepalive", "/v3/maintenance/snapshot"]);
   for (const { path } of routes.values()) {
     if (streams.has(path) || path.startsWith("/v3/election") || path.startsWith("/v3/lock"))
@@ -351,7 +351,7 @@ test("a snapshot comes as lines whose blobs are the database and its sum", async
   assert.equal(Buffer.concat(blobs.slice(0, -1)).length % 4096, 0);
 });
 
-test("a WebSocket carries a watch both ways, and refuses what is no handshake", async () => {
+test("a WebSocket carries a watch both ways, and an invalid handshake is refused", async () => {
   const seen: Record<string, unknown[]> = {};
   for (const kind of ["etcd", "quorate"] as const) {
     const socket = new WebSocket(`ws://${servers[kind].endpoint}/v3/watch`);

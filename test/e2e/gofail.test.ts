@@ -1,4 +1,4 @@
-// gofail's failpoints in a running member: what a panic at each place leaves, etcd and we must open.
+// Panics a member at each gofail failpoint. Both etcd and Quorate must open the files that it leaves.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { etcdctl } from "./command.ts";
@@ -6,7 +6,7 @@ import { databaseOf, inspectDatabase } from "./directory.ts";
 import { freePorts, ServerProcess } from "./server-process.ts";
 import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 
-/** Places a lone member reaches by writes, by a compaction, by a defragmentation, by a snapshot. */
+/** The failpoints of a single member, and the operation that reaches each. */
 const places: readonly (readonly [name: string, reached: "put" | "compact" | "defrag"])[] = [
   ["raftBeforeSave", "put"],
   ["raftAfterSave", "put"],
@@ -40,7 +40,7 @@ const placesInCi = [
   "compactAfterCommitBatch",
   "defragBeforeRename",
 ];
-/** The server may die over any request. */
+/** The server may crash during any request. */
 const quick = ["--command-timeout=1500ms", "--dial-timeout=1s"];
 
 function isAlive(pid: number): boolean {
@@ -59,7 +59,7 @@ test("a panic at any failpoint ends the process, nothing acknowledged is lost, e
     flags: ["--snapshot-count=20"],
     environment: { GOFAIL_HTTP: address },
   });
-  // Before its first hundred milliseconds are over the database has its buckets, for etcdutl to read.
+  // etcdutl needs the buckets, which the database has within its first hundred milliseconds.
   await server.kill();
   await inspectDatabase(databaseOf(server.dataDirectory));
   await server.restart();
@@ -129,7 +129,7 @@ test("a watch whose responses are held up gets all events later, while others ar
   const rest = names.map(btoa);
   let text = "";
   for await (const piece of watch.body!.pipeThrough(new TextDecoderStream())) {
-    // Once the watch is there.
+    // Wait until the watch is established.
     if (text === "") for (const name of names) await put(server, name);
     text += piece;
     while (rest.length > 0 && text.includes(rest[0]!)) rest.shift();

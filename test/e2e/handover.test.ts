@@ -1,4 +1,5 @@
-// One data directory, served by etcd and by us in turns: each must find what the other left, and write on.
+// etcd and Quorate take turns on one data directory. Each must find the other's data, and continue
+// writing.
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import { test } from "node:test";
@@ -11,20 +12,20 @@ import { dump, hashOf, sameDump, write } from "./handover.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
 import { writtenBeyond } from "./progress.ts";
 
-/** Small, so that .snap files, cuts of the log and purges take part. */
+/** Small limits make snapshots, segment cuts and purges happen. */
 const filesMax = 2;
 const flags = ["--snapshot-count=1000", `--max-wals=${filesMax}`, `--max-snapshots=${filesMax}`];
 const operationsPerTurn = 3500;
-/** Our turns that a kill -9 under load interrupts. */
+/** Quorate's turns that are interrupted by kill -9 under load. */
 const turnsWithKill = [1, 5];
-/** After it etcd's tool defragments what we left. */
+/** After this turn, etcdutl defragments Quorate's database. */
 const turnWithDefragmentation = 3;
 /** More than a segment of the log, which is 64 MB. */
 const largeValues = 70;
 
 /**
- * The newest revision, the oldest above the compacted one, and some between. At the compacted one itself a
- * server answers with the hash that it took while compacting, until it ends (mvcc/hash.go).
+ * Returns the newest revision, the oldest above the compacted one, and some between. The compacted
+ * revision is left out, because its hash is cached only until a restart (mvcc/hash.go).
  */
 async function revisionsToCompare(endpoint: string): Promise<number[]> {
   const newest = hashOf((await dump(endpoint, [0]))[0]);
@@ -33,7 +34,7 @@ async function revisionsToCompare(endpoint: string): Promise<number[]> {
   return [0, 0.34, 0.9, 1].map((part) => from + Math.floor(span * part));
 }
 
-/** Ends the server in order and has etcd's tools look at the files; returns what it held. */
+/** Stops the server gracefully and checks its files with etcd's tools. Returns its dump. */
 async function stopAndInspect(server: ServerProcess, revisions: number[]): Promise<string[]> {
   const held = await dump(server.endpoint, revisions);
   const exit = await server.end("SIGTERM");
@@ -45,11 +46,11 @@ async function stopAndInspect(server: ServerProcess, revisions: number[]): Promi
   return held;
 }
 
-/** Has the server write until it is killed, starts it again, and looks for what was acknowledged. */
+/** Kills the server under load, restarts it, and checks that acknowledged writes are there. */
 async function killWhileWriting(server: ServerProcess, seed: number): Promise<number> {
   const revisions = await revisionsToCompare(server.endpoint);
   const before = await dump(server.endpoint, revisions);
-  // No compaction meanwhile: the revisions of before must stay readable.
+  // Do not compact, because the earlier revisions must stay readable.
   const writing = write(
     server.endpoint,
     "-operations=1000000",
@@ -74,7 +75,7 @@ async function killWhileWriting(server: ServerProcess, seed: number): Promise<nu
   return written.operations;
 }
 
-/** `etcdutl defrag` on what a stopped server of ours left; then ours goes on with it and stops again. */
+/** Runs `etcdutl defrag` on Quorate's database, then starts and stops Quorate on it. */
 async function defragmentOffline(server: ServerProcess, held: readonly string[]): Promise<void> {
   const file = databaseOf(server.dataDirectory);
   const { size } = statSync(file);
@@ -110,7 +111,7 @@ test("etcd and we take turns on one data directory, and each finds all that the 
     if (held !== undefined) {
       await server.handOver(kind);
       sameDump(await dump(server.endpoint, revisionsOf(held)), held, `turn ${turn}, ${kind}`);
-      // Both purge when they start; etcd some time later, beside other things.
+      // Both purge old files at their start, but etcd does it in the background.
       if (kind === "quorate") assertPurged(server.dataDirectory);
     }
     const large = turn < 2 ? largeValues : 0;

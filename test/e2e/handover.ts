@@ -1,9 +1,9 @@
-// The two uses of the peer program `handover`: write a history, print what a store holds.
+// Runs the Go program `handover`, which writes a history or dumps a store.
 import assert from "node:assert/strict";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
 
-/** What a history's writer was told. */
+/** The writer's summary of acknowledged operations. */
 export interface Written {
   operations: number;
   revision: number;
@@ -21,8 +21,8 @@ export async function write(endpoint: string, ...flags: string[]): Promise<Writt
 }
 
 /**
- * The whole store at some revisions (0 is the newest), line by line: HashKV, every key with all its
- * numbers and a digest of its value, then members and leases with their keys.
+ * Dumps the store at some revisions, where 0 is the newest. The lines hold HashKV, every key with its
+ * metadata and a digest of its value, and then members and leases.
  */
 export async function dump(endpoint: string, revisions: readonly number[]): Promise<string[]> {
   const args = [`-endpoint=${endpoint}`, `-dump=${revisions.join(",")}`];
@@ -31,7 +31,7 @@ export async function dump(endpoint: string, revisions: readonly number[]): Prom
   return done.stdout.trimEnd().split("\n");
 }
 
-/** The same dump, or the first line that differs. */
+/** Asserts that two dumps are equal, and reports the first line that differs. */
 export function sameDump(
   found: readonly string[],
   expected: readonly string[],

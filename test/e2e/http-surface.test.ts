@@ -1,5 +1,5 @@
-// What probes, load balancers and operators ask by plain HTTP, beside real etcd: which path answers on
-// which port, with what status, type and words.
+// Compares the plain HTTP endpoints with etcd's: which port serves each path, and its status, content type
+// and body.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -12,7 +12,7 @@ import { versionsDecided } from "./progress.ts";
 
 const kinds: readonly Kind[] = ["etcd", "quorate"];
 const servers = {} as Record<Kind, ServerProcess>;
-/** By kind: where --listen-client-http-urls and --listen-metrics-urls listen. */
+/** Each server's ports for --listen-client-http-urls and --listen-metrics-urls. */
 const httpPorts = {} as Record<Kind, number>;
 const metricsPorts = {} as Record<Kind, number>;
 
@@ -53,7 +53,7 @@ async function ask(base: string, path: string, method = "GET"): Promise<Answer> 
   return { status: response.status, type, body: await response.text() };
 }
 
-/** Checks run at once in etcd: their lines come in any order. */
+/** etcd runs its checks concurrently, so their lines come in any order. */
 const sorted = ({ body, ...rest }: Answer): Answer => ({
   ...rest,
   body: body.split("\n").toSorted().join("\n"),
@@ -105,7 +105,7 @@ test("the port for metrics answers metrics and probes, and nothing else", async 
   assert.deepEqual([ours!.status, ours!.type], [theirs!.status, theirs!.type]);
 });
 
-test("with a port for HTTP the client port speaks gRPC alone", async () => {
+test("with a separate HTTP port, the client port serves only gRPC", async () => {
   for (const path of ["/health", "/version", "/v3/kv/range"]) {
     for (const kind of kinds) {
       const url = `http://${servers[kind].endpoint}`;
@@ -138,7 +138,7 @@ test("/debug/vars has etcd's variables", async () => {
   assert.deepEqual([ours!.status, ours!.type], [theirs!.status, theirs!.type]);
 });
 
-/** Answered as etcd answers them, whatever they are asked by. */
+/** These paths must answer like etcd's for every method. */
 const paths = [
   ..."/ /debug /debug/ /debug/vars /debug/vars/ /debug/pprof /debug/pprof/nothing".split(" "),
   ..."/config/local/log /v2/keys /v2/stats/self /metrics /metrics/ /version /version/".split(" "),
@@ -148,10 +148,10 @@ const paths = [
   "/health?serializable=maybe",
   "/livez?allowlist=serializable_read",
 ];
-/** Of profiles those that a Node process has; the others are unknown. */
+/** The profiles that a Node process has. The others are not found. */
 const profiles = ["", "cmdline", "heap", "allocs", "symbol", "profile?seconds=1"];
 
-/** What is counted and measured is each server's own; protobuf-go's blanks come and go. */
+/** Removes measured values, and protobuf-go's varying spaces. */
 function shapeOf(path: string, { status, type, body }: Answer): Answer {
   // A cluster version may not be decided yet.
   const isOwn = /vars|metrics|pprof|version/.test(path) && status === 200;
@@ -195,7 +195,7 @@ test("the gateway's OpenAPI document is served as it is committed", async () => 
   assert.deepEqual(JSON.parse(body), JSON.parse(committed));
 });
 
-/** Status line, type, place and body of the answer to these lines. */
+/** Sends raw request lines. Returns the status line, content type, location and body. */
 async function answerToLines(port: number, ...lines: string[]): Promise<unknown[]> {
   const socket = connect(port, "127.0.0.1");
   socket.end([...lines, "Connection: close", "", ""].join("\r\n"));
@@ -207,7 +207,7 @@ async function answerToLines(port: number, ...lines: string[]): Promise<unknown[
   return [head.split("\r\n")[0], type, location, version ? "versions" : body.join("")];
 }
 
-test("targets in any form mean what they mean to etcd, on every port, and one Host", async () => {
+test("request targets in every form, and the Host header, are read as by etcd on every port", async () => {
   const requests: string[][] = [
     ["GET http://etcd.example/version HTTP/1.1", "Host: x"],
     ["GET HTTP://u:p@etcd.example/health?serializable=true HTTP/1.1", "Host: x"],
@@ -231,13 +231,13 @@ test("targets in any form mean what they mean to etcd, on every port, and one Ho
   const peerPort = Number(new URL(servers.quorate.peerUrl).port);
   const whole = await answerToLines(peerPort, "GET http://m1.example/members HTTP/1.1", "Host: x");
   assert.match(String(whole), /^HTTP\/1\.1 200 OK.*"peerURLs"/);
-  // etcd escapes twice, and so leads to nowhere.
+  // etcd escapes these twice, so its redirect leads nowhere.
   const foreign = ["GET /\\evil.example//a HTTP/1.1", "Host: x"];
   const [, , location] = await answerToLines(httpPorts.quorate, ...foreign);
   assert.equal(location, "/%5Cevil.example/a");
 });
 
-test("a malformed Host is refused in Go's words before anything is looked at", async () => {
+test("a malformed Host is refused first, with Go's message", async () => {
   const answerTo = (kind: Kind, host: string): Promise<unknown[]> =>
     answerToLines(httpPorts[kind], "GET /version HTTP/1.1", `Host: ${host}`);
   const hosts = ["a/b", "a b", "a@b", "a<b>", 'a"b', "a\\b", "a{b}", "\u00e9", "a?b", "a#b"];
@@ -268,7 +268,7 @@ test("/metrics is compressed for the same clients as by etcd", async () => {
         const headers = { "accept-encoding": encodings };
         const url = `http://127.0.0.1:${metricsPorts[kind]}/metrics`;
         const answer = await fetch(url, { headers });
-        // What was compressed comes back whole.
+        // A compressed response decompresses to the full text.
         assert.match(await answer.text(), /^etcd_server_has_leader 1$/m);
         return answer.headers.get("content-encoding");
       }),
@@ -277,7 +277,7 @@ test("/metrics is compressed for the same clients as by etcd", async () => {
   }
 });
 
-test("long header fields are read up to Go's limit, and a kept connection has no time told", async () => {
+test("long headers are read up to Go's limit, and no Keep-Alive timeout is announced", async () => {
   for (const length of [20_000, 900_000]) {
     const statuses = await Promise.all(
       kinds.map(async (kind) => {
@@ -298,7 +298,7 @@ test("long header fields are read up to Go's limit, and a kept connection has no
   }
 });
 
-test("secrets of flags and variables stand in no log, variable or profile", async () => {
+test("secrets in flags and variables appear in no log, variable or profile", async () => {
   const flags = ["--discovery-password", "hidden", "--discovery-user=ann:hidden", "--enable-pprof"];
   const environment = {
     ETCD_DISCOVERY_ENDPOINTS: "",

@@ -1,5 +1,5 @@
-// Plain requests over HTTP/2, which clients of TLS choose by themselves: the gateway, probes and metrics on
-// the client, HTTP and metrics ports, beside real etcd.
+// TLS clients often choose HTTP/2 for plain requests. Compares the gateway, probes and metrics over HTTP/2
+// with etcd's, on the client, HTTP and metrics ports.
 import assert from "node:assert/strict";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { get } from "node:https";
@@ -26,7 +26,7 @@ interface Ports {
   readonly clear: number;
 }
 
-/** With a port for HTTP alone the client port speaks gRPC alone. */
+/** With a separate HTTP port, the client port serves only gRPC. */
 async function start(
   kind: Kind,
   isSplit: boolean,
@@ -81,7 +81,7 @@ function ask(
  */
 const byChance = /^grpc-metadata-(access-control-|trailer$)/;
 
-/** Ids are each member's own, blanks in its JSON each build's; a version may not be decided yet. */
+/** Removes ids, the spaces that vary by build, and a version that may be undecided. */
 function comparable({ fields, body }: Answer): unknown {
   const { date: _date, "content-length": length, ...rest } = fields;
   const plain = body.replaceAll(/_id":"\d+"/g, "").replaceAll(/,\s+/g, ",");
@@ -155,7 +155,7 @@ test("one connection carries calls, large requests and answers, and a watch, sid
   let seen = "";
   while (!seen.includes("}}\n")) seen += String((await lines.next()).value);
   assert.ok(seen.includes(value), "the event is whole");
-  // Who gives a watch up ends it: it is counted no longer.
+  // Closing the request ends the watch, and the metric drops.
   watch.close();
   const isGone = async (): Promise<boolean> =>
     /^etcd_debugging_mvcc_watcher_total 0$/m.test((await ask(session, "/metrics")).body);
@@ -189,7 +189,7 @@ test("a client that offers both protocols gets HTTP/2, and one with HTTP/1.1 alo
   assert.equal(status, 200);
 });
 
-/** Sends pings while it may, and tells whether the server lets its client go for them. */
+/** Pings repeatedly, and reports whether the server disconnects the client for it. */
 async function ping(session: ClientHttp2Session, count: number): Promise<string> {
   const refusal = new Promise<string>((resolve) => {
     session.on("goaway", (code) => resolve(`goaway ${code}`));
@@ -206,7 +206,7 @@ async function ping(session: ClientHttp2Session, count: number): Promise<string>
   return told;
 }
 
-test("who pings often is let go in clear alone, as by etcd", async () => {
+test("as in etcd, frequent pings disconnect a client only without TLS", async () => {
   for (const kind of ["etcd", "quorate"] as const) {
     const { client, clear, member } = await start(kind, false);
     await using _member = member;

@@ -1,5 +1,5 @@
-// The static pod that kubeadm writes for etcd (phases/etcd/local.go of Kubernetes 1.34), with our executable
-// in the place of the image's: its flags, its probes, and the apiserver's way in.
+// Runs Quorate with the flags and probes of kubeadm's static pod (phases/etcd/local.go of Kubernetes
+// 1.34), and connects as the API server does.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import {
@@ -17,7 +17,7 @@ before(async () => {
 });
 after(() => folder[Symbol.dispose]());
 
-/** Of kubeadm now and of its older releases. */
+/** The probes of current and older kubeadm releases. */
 const probes = [
   "/livez",
   "/readyz",
@@ -62,7 +62,7 @@ test("a member starts with kubeadm's flags, answers its probes and serves the ap
   }
   const text = await (await fetch(`http://127.0.0.1:${metrics}/metrics`)).text();
   assert.match(text, /^etcd_server_has_leader 1$/m);
-  // As a pod that is started again: the check before serving finds nothing wrong.
+  // Restart, as a pod does. The initial corruption check must pass.
   await member.end("SIGTERM");
   await member.restart();
   const get = await etcdctl(own, [...tls, "get", "/registry/a", "--print-value-only"]);

@@ -1,5 +1,5 @@
-// A store whose JSON is longer than V8's longest string, read by JSON and by gRPC: every byte arrives, and a
-// client that sleeps in the midst of it holds little of the server's memory.
+// Reads a store whose JSON exceeds V8's longest string, by JSON and by gRPC. Every byte must arrive, and a
+// client that pauses must hold little server memory.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { request as post, type IncomingMessage } from "node:http";
@@ -21,11 +21,11 @@ import { ServerProcess, targetKind } from "./server-process.ts";
 
 const MiB = 1024 * 1024;
 const valueBytes = 1_000_000;
-/** `QUORATE_VALUES=100` for a shorter look: then the JSON is no longer than a string may be. */
+/** `QUORATE_VALUES=100` is quicker, but its JSON fits in a string. */
 const values = Number(env["QUORATE_VALUES"] ?? 420);
 const waitMsMax = 280_000;
 const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-/** Left alone, V8 may keep hundreds of megabytes of dead buffers, which would count as held. */
+/** Without forced collections, V8 may keep hundreds of megabytes of dead buffers. */
 const collecting = {
   NODE_OPTIONS: "--expose-gc --import=data:text/javascript,setInterval(()=>gc(),1000).unref()",
 };
@@ -54,7 +54,7 @@ const call = (method: string, request: Uint8Array): Promise<Uint8Array> =>
 
 const keyOf = (at: number): Buffer => Buffer.from(`key ${String(at).padStart(5, "0")}`);
 
-/** Bytes of all kinds, others for each key. */
+/** Returns a binary value that differs for each key. */
 function valueOf(at: number): Buffer {
   const value = Buffer.alloc(valueBytes);
   for (let from = 0; from < valueBytes; from += 4) value.writeInt32LE(from * (at + 1), from);
@@ -69,7 +69,7 @@ function askByJson(): Promise<IncomingMessage> {
   return promise;
 }
 
-/** What stands before, between and behind the keys, and the digest of each key's own JSON. */
+/** Computes the digest of the expected JSON from its head, its keys and its tail. */
 function expectedDigest(head: string, tail: string): string {
   const hash = createHash("sha256").update(head);
   for (let at = 0; at < values; at++) {

@@ -1,4 +1,4 @@
-// Leases by the official etcdctl: what they promise, and that they outlive the server that granted them.
+// Tests leases with Go's etcdctl, including across a restart.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { after, before, test } from "node:test";
@@ -8,7 +8,7 @@ import { etcdctl } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
 import { untilTrue } from "../until.ts";
 
-/** The shortest a server with etcd's usual election time-out grants. */
+/** The shortest TTL that a server with the default election timeout grants. */
 const shortestSeconds = 2;
 const notFound = /etcdserver: requested lease not found/;
 
@@ -77,7 +77,7 @@ async function grantWith(
   }
 }
 
-test("a lease is granted, listed, told with its keys, and revoked with them in one revision", async () => {
+test("a lease is granted, listed with its keys, and revoked with them in one revision", async () => {
   const id = await grant(600);
   assert.ok((await listed()).includes(id));
   await ctl(server, "put", `--lease=${id}`, "kept/1", "a");
@@ -86,7 +86,7 @@ test("a lease is granted, listed, told with its keys, and revoked with them in o
   const told = await lease(id);
   assert.deepEqual([told.granted, told.keys], [600, ["kept/1", "kept/2"]]);
   const held = JSON.parse(await ctl(server, "get", "kept/1", "-w", "json"));
-  // JSON numbers have not the 64 bits of a lease.
+  // A JSON number cannot hold a 64-bit lease id.
   const fields = await ctl(server, "get", "kept/1", "-w", "fields");
   assert.ok(fields.includes(`"Lease" : ${BigInt(`0x${id}`)}\n`), fields);
   assert.equal(await ctl(server, "lease", "revoke", id), `lease ${id} revoked\n`);
@@ -98,7 +98,7 @@ test("a lease is granted, listed, told with its keys, and revoked with them in o
   assert.equal(await ctl(server, "lease", "timetolive", id), `lease ${id} already expired\n`);
 });
 
-test("a lease nobody knows is refused, and a key may leave its lease", async () => {
+test("an unknown lease is refused, and a key can be detached from its lease", async () => {
   assert.match(await refused("put", "--lease=123abc", "stray", "x"), notFound);
   assert.equal(await ctl(server, "get", "stray"), "");
   const id = await grant(600);
@@ -120,7 +120,7 @@ test("a lease nobody knows is refused, and a key may leave its lease", async () 
   assert.equal(await ctl(server, "get", "staying"), "staying\n2\n");
 });
 
-test("a lease that runs out takes its keys in one revision, and a watcher sees it", async () => {
+test("an expired lease deletes its keys in one revision, and a watcher sees it", async () => {
   const args = [
     `--endpoints=${server.endpoint}`,
     "--dial-timeout=60s",
@@ -134,7 +134,7 @@ test("a lease that runs out takes its keys in one revision, and a watcher sees i
   let heard = "";
   watch.stdout.on("data", (chunk: Buffer) => (heard += chunk.toString("utf8")));
   try {
-    // etcdctl does not say when its watch stands.
+    // etcdctl does not report when its watch is established.
     await untilTrue("the watch stands", async () => {
       await ctl(server, "put", "short/0", "here");
       return heard.includes(btoa("here"));
@@ -179,8 +179,8 @@ async function keptAlive(seconds: number): Promise<string | undefined> {
   }
 }
 
-test("a lease kept alive outlives its time, and ends when nobody keeps it", async () => {
-  // A process that stalls rightly loses the shortest lease. A longer one then decides.
+test("a lease that is kept alive outlives its TTL, and expires when renewals stop", async () => {
+  // A stalled process can lose the shortest lease, so a longer one then decides.
   const id = (await keptAlive(shortestSeconds)) ?? (await keptAlive(20));
   assert.ok(id !== undefined, "the lease ran out while it was kept alive");
   await untilTrue("it ends", async () => (await ctl(server, "get", "alive")) === "");

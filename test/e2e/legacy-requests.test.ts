@@ -1,5 +1,5 @@
-// Logs of etcd 3.5 hold requests of its second API: its members' names and the cluster's version. They are
-// dropped by name; anything else that cannot be read ends the member, before it serves a state that lacks it.
+// Logs of etcd 3.5 hold v2 requests for member names and the cluster version, which we skip. Any other
+// unreadable entry must stop the member before it serves an incomplete state.
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ function legacyRequest(method: string, path: string): Uint8Array {
   return Uint8Array.from([8, 5, ...field(18, method), ...field(26, path), ...field(34, "{}")]);
 }
 
-/** Puts a committed entry behind the last of a log that nobody has open. */
+/** Appends a committed entry to a stopped member's log. */
 function appendTo(directory: string, data: Uint8Array): void {
   const options: WalOptions = { disk: nodeDisk, clock: nodeClock, directory, syncing: "inline" };
   const { wal, content } = openWal(options, newestSnapshotEntry(options)!);
@@ -37,7 +37,7 @@ const entries = {
   nonsense: text.encode("foo"),
 };
 
-/** What a member of this kind says of a log that ends with the entry; "serves" when it does. */
+/** Starts a member on a log that ends with the entry. Returns "serves", or its error. */
 async function verdict(kind: Kind, from: string, entry: Uint8Array): Promise<string> {
   try {
     await using server = await ServerProcess.start({

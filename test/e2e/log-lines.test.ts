@@ -1,5 +1,5 @@
-// The log of one life, in real etcd and in ours: level, logger, words and fields of every line. Operators
-// and suites search for these.
+// Compares the logs of etcd and Quorate over one scenario: the level, logger, message and fields of every
+// line. Operators and test suites search for these.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +27,7 @@ async function says(server: ServerProcess, ...words: readonly string[]): Promise
 
 const mismatch = "remotes server has mismatching etcd version";
 
-/** Starts, writes, compacts, changes the cluster, fills the quota, ends twice by signals. */
+/** Starts a member, writes, compacts, changes the cluster, fills the quota, and stops it twice. */
 async function life(kind: Kind): Promise<string> {
   await using server = await ServerProcess.start({ kind, flags });
   const run = (...args: readonly string[]): Promise<Finished> => etcdctl(server.endpoint, args);
@@ -38,7 +38,7 @@ async function life(kind: Kind): Promise<string> {
   await run("snapshot", "save", file);
   rmSync(file);
   await run("member", "add", "other", "--peer-urls=http://127.0.0.1:1", "--learner");
-  // Its version is asked for every few seconds, of a member that never starts.
+  // The version of a member that never starts is polled every few seconds.
   await says(server, "failed to reach the peer URL", "failed to get version");
   const { stdout } = await run("member", "list");
   const [id = ""] = stdout
@@ -53,12 +53,12 @@ async function life(kind: Kind): Promise<string> {
   await run("auth", "enable");
   await run("--user=root:root", "auth", "disable");
   for (const change of ["validate", "enable"]) await run("downgrade", change, "3.6");
-  // The version is decided every four seconds, and the members looked at every five.
+  // The version is decided every four seconds, and the members are checked every five.
   await says(server, "The server is ready to downgrade", mismatch);
   await run("downgrade", "cancel");
   await says(server, 'from":"3.6","to":"3.7');
-  // One that is too large by itself is refused at the door. Of several small ones etcd may let one pass, and
-  // says more then: its database grows between the door and the applier.
+  // A put that exceeds the quota by itself is refused before it is proposed. With several small ones, etcd
+  // may refuse one only in the applier, which logs more.
   const tooLarge = { input: "x".repeat(2 * quotaBytes) };
   assert.match((await etcdctl(server.endpoint, ["put", "big"], tooLarge)).stderr, /space exceeded/);
   await run("alarm", "disarm");
@@ -70,7 +70,7 @@ async function life(kind: Kind): Promise<string> {
   return server.log;
 }
 
-/** What a line is, without what differs from run to run. */
+/** Removes the parts of a line that differ from run to run. */
 function shapeOf(line: string): string {
   assert.ok(line.startsWith("{"), line);
   const { level, ts, caller, msg, logger, ...fields } = JSON.parse(line) as Record<string, string>;
@@ -82,8 +82,8 @@ function shapeOf(line: string): string {
 
 const shapes = (log: string): Set<string> => new Set(log.trimEnd().split("\n").map(shapeOf));
 
-// Lines that come when something took long, or a check met the member that never started: which may
-// happen in either.
+// Lines that depend on timing in both servers: slow operations, and checks of the member that never
+// started.
 const byChance = new RegExp(
   [
     String.raw`took too long|\| trace \||request stats|slow fdatasync|event loop|heartbeat|prober`,
@@ -94,7 +94,7 @@ const byChance = new RegExp(
   "i",
 );
 
-// What etcd says and we do not, and why.
+// Lines that only etcd logs, with the reason.
 const unsaid: readonly (readonly [line: RegExp, why: string])[] = [
   [/\| bbolt \|/, "bbolt's own logger"],
   [/restore consistentIndex|recovered vN backend/, "`opened backend db` and `kvstore restored`"],
@@ -108,7 +108,7 @@ const unsaid: readonly (readonly [line: RegExp, why: string])[] = [
   [/setting up serving from embedded etcd failed/, "an error that a clean stop is none of"],
 ];
 
-/** etcd says the first only of a proposal that others let pass, and of alarms nothing. */
+/** etcd logs the first only when its applier refuses a proposal, and logs nothing about alarms. */
 const ours = /message exceeded backend quota; raising alarm|alarm (raised|disarmed)/;
 
 test("both servers log the same lines for one scenario, except for known differences", async () => {

@@ -18,7 +18,7 @@ export class LoopDisk {
   readonly directory = join(this.#home, "disk");
   #isMounted = false;
 
-  /** Makes and mounts it; says why not where that cannot be done. */
+  /** Creates and mounts the file system. Returns the reason if that is impossible. */
   async make(): Promise<string | undefined> {
     mkdirSync(this.directory);
     writeFileSync(this.#image, "");

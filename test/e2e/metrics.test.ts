@@ -1,4 +1,4 @@
-// /metrics beside real etcd's: every name, kind and label, and what operators' alerts read.
+// Compares /metrics with etcd's: every name, type and label, and the metrics that alerts use.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -47,7 +47,7 @@ async function get(kind: Kind, path: string, init: RequestInit = {}): Promise<st
 
 interface Seen {
   readonly kind: string;
-  /** Every set of label names its samples bear. */
+  /** Each combination of label names among its samples. */
   readonly labels: Set<string>;
   readonly buckets: Set<string>;
 }
@@ -160,7 +160,10 @@ test("previous values of puts, deletions and watch events count as ranges, as in
   assert.deepEqual([await counted("quorate"), await counted("etcd")], [7, 7]);
 });
 
-/** What etcd's alerts and Grafana boards read (contrib/mixin; grafana.json of its documentation). */
+/**
+ * The metrics in etcd's alerts and Grafana dashboards (contrib/mixin, and grafana.json in its
+ * documentation).
+ */
 const readByOperators = `
   etcd_cluster_version etcd_server_version etcd_server_id
   etcd_server_has_leader etcd_server_is_leader etcd_server_leader_changes_seen_total
@@ -206,9 +209,9 @@ test("what etcd's alerts and dashboards read has values", async () => {
   assert.ok(samples.get("process_resident_memory_bytes")! > 1e6);
 });
 
-test("our own dashboard reads what there is", async () => {
+test("every metric in our dashboard exists", async () => {
   const { families } = read(await get("quorate", "/metrics"));
-  // Of those about other members a member alone has none to show.
+  // A single member has no samples about peers.
   const known = new Set([...families.keys(), ...etcdFamilies.map(({ name }) => name)]);
   const text = readFileSync(join(projectRoot, "docs/grafana/quorate.json"), "utf8");
   const { panels } = JSON.parse(text) as { panels: { targets?: { expr: string }[] }[] };
@@ -224,7 +227,7 @@ test("our own dashboard reads what there is", async () => {
   }
 });
 
-test("what has run shows in the event loop's and the collector's figures", async () => {
+test("the event loop and garbage collection metrics have values", async () => {
   const { samples } = read(await get("quorate", "/metrics"));
   assert.ok(samples.get("quorate_event_loop_delay_seconds_count")! > 0);
   assert.ok(samples.get("quorate_event_loop_active_seconds_total")! > 0);
@@ -232,7 +235,7 @@ test("what has run shows in the event loop's and the collector's figures", async
   assert.equal(kinds.length, 4);
 });
 
-test("OpenMetrics is spoken to whoever asks for it", async () => {
+test("OpenMetrics is served on request", async () => {
   const text = await get("quorate", "/metrics", {
     headers: { Accept: "application/openmetrics-text;version=1.0.0,*/*;q=0.1" },
   });

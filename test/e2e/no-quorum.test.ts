@@ -1,5 +1,5 @@
-// A member that has lost its quorum: what it tells clients is what etcd tells them, for by the words and
-// codes clients decide what they may ask again; and what was left open is done once or not at all.
+// Without a quorum, a member must return etcd's codes and messages, because clients decide by them what to
+// retry. A write with an unknown outcome is applied at most once.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { EtcdError } from "../../src/core/errors/index.ts";
@@ -36,7 +36,7 @@ import { TestCluster } from "./test-cluster.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
 
-/** Far below the 7 s after which a member gives up itself. */
+/** Far below the member's own request timeout of 7 s. */
 const shortMs = 500;
 const kv = "/etcdserverpb.KV/";
 const lease = "/etcdserverpb.Lease/";
@@ -152,7 +152,7 @@ async function versionOf(channel: GrpcChannel, name: string): Promise<number> {
   return found === undefined ? 0 : decodeKeyValue(found).version;
 }
 
-/** What the leader of three tells when both followers are gone, by what it is asked. */
+/** Returns the leader's response to each kind of request after both followers are gone. */
 async function withoutQuorum(kind: Kind): Promise<Record<string, string>> {
   await using cluster = await TestCluster.start([kind, kind, kind]);
   const leader = await cluster.leader();
@@ -188,7 +188,7 @@ async function withoutQuorum(kind: Kind): Promise<Record<string, string>> {
   }
 }
 
-test("without a quorum a member says what etcd says, and nothing left open is done twice", async () => {
+test("without a quorum a member gives etcd's errors, and no uncertain write is applied twice", async () => {
   const [theirs, ours] = await Promise.all([withoutQuorum("etcd"), withoutQuorum("quorate")]);
   assert.deepEqual(ours, theirs);
   assert.equal(ours["serializable read"], "OK");

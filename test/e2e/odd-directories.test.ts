@@ -1,4 +1,4 @@
-// Data directories that are not as etcd makes them: what both servers say of them, and what they refuse.
+// Compares the warnings and refusals of both servers for unusual data directories.
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { FileBackend } from "../../src/io/backend/index.ts";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
 
-/** Warnings of one life, without what differs from run to run. */
+/** Returns the warnings of one run, without their varying parts. */
 async function warningsOf(kind: Kind): Promise<string[]> {
   await using server = await ServerProcess.start({
     kind,
@@ -33,7 +33,7 @@ test("a directory that others may read and files that are not etcd's are warned 
   assert.deepEqual(ours, theirs);
 });
 
-/** As an etcd of that version leaves its database. */
+/** Sets the storage version, as an etcd of that version would. */
 async function markStorage(dataDirectory: string, version: string): Promise<void> {
   const path = join(dataDirectory, "member/snap/db");
   const onFailure = (error: Error): never => {

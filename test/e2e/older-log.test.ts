@@ -1,5 +1,5 @@
-// A log that is older than its database: a copy was put back, or volumes were saved a moment apart. Nobody
-// may be told of a write that is not kept.
+// A log can be older than its database after a partial restore, or after volumes were copied at different
+// moments. No write may then be acknowledged and lost.
 import assert from "node:assert/strict";
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { versionsDecided } from "./progress.ts";
 
 const three = ["quorate", "quorate", "quorate"] as const;
 
-/** Twenty writes more than the log knows of that is put back. */
+/** Copies the log, makes twenty writes, and puts the copy back. */
 async function setLogBack(
   cluster: TestCluster,
   member: ServerProcess,
@@ -39,7 +39,7 @@ async function refusal(member: ServerProcess, why: RegExp, ...flags: string[]): 
   return found.slice(1);
 }
 
-test("a member alone ends with both indexes, and --force-new-cluster in etcd's words", async () => {
+test("a single member exits with both indexes, and with etcd's message for --force-new-cluster", async () => {
   const forced: string[][] = [];
   for (const kind of ["etcd", "quorate"] as const satisfies readonly Kind[]) {
     await using cluster = await TestCluster.start([kind]);
@@ -59,8 +59,8 @@ test("a member alone ends with both indexes, and --force-new-cluster in etcd's w
 test("a former leader catches up from its successor, and keeps what it acknowledges", async () => {
   await using cluster = await TestCluster.start(three, { flags: [steadyLeader] });
   const member = cluster.members[1]!;
-  // A leader remembers what a follower had, and raft ends that one, as etcd's does: this one's successor has
-  // never heard of it.
+  // Raft panics on a follower that has lost entries which its leader remembers, as in etcd. A new leader
+  // has no such memory.
   await cluster.moveLeader(member);
   await setLogBack(cluster, member, () => member.kill());
   await member.restart();

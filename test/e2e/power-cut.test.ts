@@ -1,7 +1,6 @@
-// Power cuts under a real file system: ext4 on a loop device is shut down in the middle of a load, keeping
-// what was synced and losing what lay in the page cache; then it is mounted again and the member started.
-// Nothing acknowledged may be missing. Needs root and loop devices.
-//   QUORATE_POWER_CUTS=50   so many instead of a few
+// Simulates power cuts on a real file system. ext4 on a loop device is shut down under load, which loses
+// the page cache. After a remount and restart, no acknowledged write may be missing. Needs root and loop
+// devices. QUORATE_POWER_CUTS=50 makes more cuts.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -63,11 +62,11 @@ class Load {
   }
 }
 
-/** Loads the server for a while, cuts the power, and mounts again what is left. */
+/** Loads the server for a while, cuts the power, and remounts the file system. */
 async function cutUnderLoad(disk: LoopDisk, server: ServerProcess, load: Load): Promise<void> {
   const before = load.writtenCount;
   const loading = load.run(server.endpoint);
-  // The moment is what is random here; before that it must have written something.
+  // Cut at a random moment, but only after some writes.
   while (load.writtenCount < before + 100) await pause(5);
   await pause(Math.random() * 400);
   await disk.cutPower();

@@ -45,7 +45,7 @@ test("flags may be given with one dash, with a blank, and as ETCD_ variables", a
   assert.match(refused.stderr, /too many operations in txn request/);
 });
 
-test("signals that Go programs pass over change nothing, and open no port", async () => {
+test("signals that Go programs ignore change nothing, and open no port", async () => {
   await using server = await ServerProcess.start({ kind: targetKind() });
   const signals = ["SIGUSR1", "SIGUSR2", "SIGALRM", "SIGIO", "SIGXFSZ", "SIGPIPE"] as const;
   for (const signal of signals) {
@@ -73,7 +73,7 @@ test("SIGTERM and SIGINT stop it cleanly, and what was written is there again", 
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     assert.equal((await etcdctl(server.endpoint, ["put", signal, "kept"])).code, 0);
     const exit = await server.end(signal);
-    // Real etcd ends by its own signal after it has shut down; an exit with 0 says the same.
+    // etcd raises the signal again after shutting down. Exit code 0 is accepted too.
     assert.ok(exit.code === 0 || exit.signal === signal, JSON.stringify(exit));
     await server.restart();
     const got = await etcdctl(server.endpoint, ["get", signal]);
@@ -81,9 +81,9 @@ test("SIGTERM and SIGINT stop it cleanly, and what was written is there again", 
   }
 });
 
-test("the process started is the server itself, with no parent left above it", async () => {
+test("the started process is the server itself, without a wrapper", async () => {
   await using server = await ServerProcess.start({ kind: targetKind() });
-  // The listening socket belongs to the very process that was started.
+  // The listening socket belongs to the started process, not to a child.
   const port = Number(server.endpoint.split(":")[1]).toString(16).toUpperCase().padStart(4, "0");
   const listening = new RegExp(` 0100007F:${port} 00000000:0000 0A .*`);
   const inode = listening.exec(readFileSync("/proc/net/tcp", "utf8"))?.[0].trim().split(/\s+/)[8];
@@ -99,7 +99,7 @@ test("the process started is the server itself, with no parent left above it", a
 });
 
 test("a client that comes while a member still starts waits, and is not refused", async () => {
-  // A cluster that does not answer: the member that would join asks it before it can serve anybody.
+  // A joining member must query the cluster before it serves, and this cluster never answers.
   const silent = createServer().listen(0, "127.0.0.1");
   await once(silent, "listening");
   const { port } = silent.address() as AddressInfo;
@@ -120,7 +120,7 @@ test("a client that comes while a member still starts waits, and is not refused"
   await end;
 });
 
-test("every line of its log is JSON in zap's shape, and months are times like others", async () => {
+test("every log line is JSON in zap's format, also with durations of months", async () => {
   const times = [
     "corrupt-check-time",
     "compact-hash-check-time",
@@ -157,7 +157,7 @@ test("health and version answer over HTTP on the client port", async () => {
   assert.match(JSON.stringify(version), /"etcdcluster":"3\.7\.0"/);
 });
 
-test("a thousand clients at once are each served what is theirs", async (t) => {
+test("a thousand concurrent clients each get their own answers", async (t) => {
   await using server = await ServerProcess.start({ kind: targetKind() });
   const done = await run(
     peer("manyclients"),

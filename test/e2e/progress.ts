@@ -1,4 +1,4 @@
-// Waits for what a server or its load does some time after the start.
+// Waits for a server or its load to make progress after a start.
 import { until } from "../until.ts";
 import { etcdctl } from "./command.ts";
 

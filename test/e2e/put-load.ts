@@ -1,5 +1,4 @@
-// Writers that put one key after another through any member, over the JSON gateway, and remember what was
-// acknowledged: nothing of it may be missing afterwards.
+// Writers that put keys through any member's JSON gateway, and remember which were acknowledged.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { waitMsMax } from "../wait-limit.ts";
@@ -7,18 +6,18 @@ import { until } from "../until.ts";
 
 export interface LoadOptions {
   writers?: number;
-  /** Of each writer, behind every acknowledged write. */
+  /** Each writer's pause after an acknowledged write. */
   pauseMilliseconds?: number;
-  /** After so long a write is tried through another member. */
+  /** After this time a write is retried on another member. */
   attemptMilliseconds?: number;
-  /** By up to so much less, by chance: attempts that all fail at once would not begin again together. */
+  /** Random jitter that shortens an attempt, so that retries do not synchronize. */
   attemptSpreadMilliseconds?: number;
 }
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 export class PutLoad {
-  /** Keys acknowledged, and the longest that nothing was. */
+  /** The number of acknowledged keys, and the longest gap between two of them. */
   acknowledged = 0;
   longestGapMilliseconds = 0;
   readonly #endpoints: () => string[];
@@ -27,7 +26,7 @@ export class PutLoad {
   #lastAtMs = performance.now();
   #isStopping = false;
 
-  /** `endpoints` is asked for before each attempt. */
+  /** `endpoints` is called before each attempt. */
   constructor(endpoints: () => string[], options: LoadOptions = {}) {
     this.#endpoints = endpoints;
     for (let writer = 0; writer < (options.writers ?? 4); writer++) {
@@ -64,7 +63,7 @@ export class PutLoad {
     if (gap > this.longestGapMilliseconds) this.longestGapMilliseconds = gap;
   }
 
-  /** Waits until so many more are acknowledged. */
+  /** Waits until `count` more writes are acknowledged. */
   async more(count: number, waitMillisecondsMax = waitMsMax): Promise<void> {
     const goal = this.acknowledged + count;
     const endMs = performance.now() + waitMillisecondsMax;
@@ -83,7 +82,7 @@ export class PutLoad {
     await this.stop();
   }
 
-  /** Every key that was acknowledged is there, by a linearizable read through this member. */
+  /** Checks with a linearizable read on this member that every acknowledged key exists. */
   async check(endpoint: string): Promise<void> {
     for (const [writer, last] of this.#last.entries()) {
       const found = new Set(await keysBelow(endpoint, `load/${writer}/`));

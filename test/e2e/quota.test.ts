@@ -1,5 +1,5 @@
-// The space quota: a database that outgrew it takes no more puts until an operator disarms the alarm, in
-// etcd and in ours; ours disarms it itself, once there is room again, where a flag asks for it.
+// A database over its quota refuses puts until an operator disarms the alarm. With a flag, Quorate disarms
+// it itself once space is free.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -27,7 +27,7 @@ async function ctl(server: ServerProcess, ...args: string[]): Promise<string> {
   return done.stdout;
 }
 
-/** What a put of some bytes is refused with, or "". */
+/** Puts a value of `bytes` bytes. Returns the error message, or "". */
 async function put(server: ServerProcess, bytes: number): Promise<string> {
   const args = ["put", "key", "v".repeat(bytes), waitLimit];
   const { code, stderr } = await etcdctl(server.endpoint, args, { waitMillisecondsMax });
@@ -44,7 +44,7 @@ async function untilRefused(server: ServerProcess): Promise<void> {
   assert.fail("the quota refuses no put");
 }
 
-/** Compacts all but the last revision away and makes the file short. */
+/** Compacts all history and defragments. */
 async function makeRoom(server: ServerProcess): Promise<void> {
   const [got] = JSON.parse(await ctl(server, "endpoint", "status", "-w", "json"));
   await ctl(server, "compact", String(got.Status.header.revision), "--physical");
@@ -54,7 +54,7 @@ async function makeRoom(server: ServerProcess): Promise<void> {
 for (const { kind, environment } of cases) {
   const clears = Object.keys(environment).length > 0;
   const what = clears ? "is taken back by itself when the flag says so" : "waits for alarm disarm";
-  test(`${kind}: with room below the quota again the NOSPACE alarm ${what}`, async () => {
+  test(`${kind}: back below the quota, the NOSPACE alarm ${what}`, async () => {
     const flags = ["--quota-backend-bytes=2000000"];
     await using server = await ServerProcess.start({ kind, flags, environment });
     await untilRefused(server);
@@ -62,7 +62,7 @@ for (const { kind, environment } of cases) {
     assert.notEqual(await put(server, 1), "", "also what would have room is refused");
     await makeRoom(server);
     if (!clears) {
-      // Longer than ours takes where it clears.
+      // Longer than automatic disarming would take.
       if (kind === "quorate") await pause(5000);
       assert.match(await put(server, 1), /mvcc: database space exceeded/);
       assert.match(await ctl(server, "alarm", "disarm"), /alarm:NOSPACE/);

@@ -1,4 +1,4 @@
-// gRPC calls over a bare HTTP/2 session: what a client library would hide, a test can see here.
+// Makes gRPC calls on a bare HTTP/2 session, so that tests see what a client library would hide.
 import { type ClientHttp2Session, connect, constants } from "node:http2";
 
 /** How a call ended, as its client saw it. */
@@ -6,7 +6,7 @@ export interface End {
   /** grpc-status; undefined when the stream ended without one. */
   status: number | undefined;
   message: string;
-  /** Code of the RST_STREAM, of either side; 0 is none. */
+  /** The code of an RST_STREAM from either side, or 0. */
   reset: number;
   messages: Uint8Array[];
   atMs: number;
@@ -14,9 +14,9 @@ export interface End {
 
 export interface RawCall {
   readonly ended: Promise<End>;
-  /** Another request message on the stream. */
+  /** Sends another request message on the stream. */
   send(request: Uint8Array): void;
-  /** RST_STREAM with CANCEL, as a client that does not want the answer any more. */
+  /** Sends RST_STREAM with CANCEL. */
   cancel(): void;
 }
 
@@ -49,7 +49,7 @@ export class RawSession {
 
   constructor(endpoint: string) {
     this.#session = connect(`http://${endpoint}`);
-    // Each stream is told by itself.
+    // Each stream reports its own error.
     this.#session.on("error", () => {});
     this.#session.on("goaway", (code, lastStream) => {
       this.goAways.push({ code, lastStream: lastStream ?? -1 });
@@ -60,8 +60,8 @@ export class RawSession {
   }
 
   /**
-   * `method` as `KV/Put`, or its whole path; `timeout` as grpc-timeout has it. A stream stays open for
-   * more requests. What is not read fills the windows of its stream and of the session.
+   * Starts a call. `method` is `KV/Put` or a full path, and `timeout` is a grpc-timeout value. With
+   * `isStream` the request stays open. Without `isRead` the response fills the flow control windows.
    */
   call(
     method: string,

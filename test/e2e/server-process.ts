@@ -1,5 +1,5 @@
-// One running etcd, real or ours, as the tests and benches see it: a process with ports, a data
-// directory, a log, and figures read from /proc.
+// Runs etcd or Quorate as a process for tests and benchmarks, with its ports, data directory, log and
+// resource usage.
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,26 +18,26 @@ export interface ServerOptions {
   kind: Kind;
   /** Flags after those that name ports and the data directory. */
   flags?: readonly string[];
-  /** More of them, which may name where it listens for clients. */
+  /** Further flags that depend on the client URL. */
   flagsAt?: ((clientUrl: string) => readonly string[]) | undefined;
-  /** Where data directories are made; the machine's temporary directory unless told otherwise. */
+  /** The parent of the data directory. Default: the system's temporary directory. */
   parent?: string;
-  /** What stands before the server's command: `["taskset", "-c", "0"]`. */
+  /** A prefix for the server's command, such as `["taskset", "-c", "0"]`. */
   wrapper?: readonly string[];
   environment?: Readonly<Record<string, string>>;
   readyMilliseconds?: number;
-  /** Its place in a cluster of several; alone when undefined. */
+  /** Its name and ports in a cluster. By default it is a single member on free ports. */
   address?: MemberAddress;
-  /** Fills the data directory before the first start: a restored snapshot, say. */
+  /** Fills the data directory before the first start, for example from a snapshot. */
   prepare?: (server: ServerProcess) => Promise<void>;
 }
 
-/** Where a member of a cluster is found. */
+/** The name and addresses of a cluster member. */
 export interface MemberAddress {
   name: string;
-  /** For clients and for members. */
+  /** The client port and the peer port. */
   ports: readonly [number, number];
-  /** What it tells others of its peer port: a proxy, say. */
+  /** The peer URL that it advertises, such as that of a proxy. */
   advertisedPeerUrl?: string;
   initialCluster: string;
 }
@@ -61,7 +61,7 @@ const logCharactersMax = 4_000_000;
 /** The kernel counts processor time in hundredths of a second (USER_HZ). */
 const millisecondsPerTick = 10;
 
-/** The server that tests drive: ours, unless `QUORATE_TARGET=etcd` turns them on real etcd. */
+/** Returns the server under test: Quorate, or etcd with `QUORATE_TARGET=etcd`. */
 export function targetKind(): Kind {
   const target = process.env["QUORATE_TARGET"] ?? "quorate";
   if (target === "etcd" || target === "quorate") return target;
@@ -97,7 +97,7 @@ export class ServerProcess {
     this.peerUrl = `${scheme}://127.0.0.1:${ports[1]}`;
   }
 
-  /** Starts a member with a data directory of its own and returns when it says it is ready. */
+  /** Starts a member on a new data directory, and waits until it is ready. */
   static async start(options: ServerOptions): Promise<ServerProcess> {
     const home = mkdtempSync(join(options.parent ?? tmpdir(), "quorate-"));
     const ports = options.address?.ports ?? (await freePorts(2));
@@ -119,12 +119,12 @@ export class ServerProcess {
     return pid;
   }
 
-  /** All that this run and those before it wrote to stdout and stderr, up to some megabytes. */
+  /** The last few megabytes of stdout and stderr, across restarts. */
   get log(): string {
     return this.#log;
   }
 
-  /** How it ended, when it does: for one that is expected to end by itself. */
+  /** Resolves when the process exits. */
   get exited(): Promise<Exit> {
     if (this.#exited === undefined) throw new Error("it does not run");
     return this.#exited;
@@ -175,7 +175,7 @@ export class ServerProcess {
     await this.#ready(child);
   }
 
-  /** After its end: starts the other server, or the same, on its ports and data. */
+  /** Starts the given implementation on the ports and data of this stopped server. */
   async handOver(kind: Kind): Promise<void> {
     this.kind = kind;
     await this.restart();
@@ -229,7 +229,7 @@ export class ServerProcess {
     await this.end("SIGKILL");
   }
 
-  /** Ends it if it runs and removes its data directory. */
+  /** Kills the server if it runs, and removes its data directory. */
   async dispose(): Promise<void> {
     const child = this.#child;
     if (child !== undefined && child.exitCode === null && child.signalCode === null) {

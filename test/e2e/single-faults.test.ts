@@ -1,6 +1,6 @@
-// One fault of the disk somewhere in the directory of a stopped member, again and again: the next start
-// refuses, or whoever would read it ends the member, or it is of no consequence. No client sees it.
-//   QUORATE_SINGLE_FAULTS=1000   so many instead of a few; QUORATE_SEED repeats them
+// Damages one spot in a stopped member's directory, many times over. The member must refuse to start, stop
+// before serving the damage, or be unaffected. QUORATE_SINGLE_FAULTS=1000 makes more faults, and
+// QUORATE_SEED repeats them.
 import assert from "node:assert/strict";
 import { globSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,9 +15,9 @@ import { ServerProcess } from "./server-process.ts";
 const rounds = Number(process.env["QUORATE_SINGLE_FAULTS"] ?? 6);
 const sectorBytes = 512;
 const readyMilliseconds = 120_000;
-/** How far back in the past is compared. */
+/** The revisions to compare, counted back from the newest. */
 const pastRevisions = [0, 40, 300];
-/** So many that a checkpoint of the index is made at the stop; of these the present is compared. */
+/** Enough keys for an index checkpoint at the stop. Only their current values are compared. */
 const fillingKeys = 25_000;
 
 type Outcome = "refused at start" | "ended when read" | "of no consequence";
@@ -33,7 +33,7 @@ async function range(endpoint: string, to: string, revision = 0): Promise<string
   return JSON.stringify({ kvs, count });
 }
 
-/** Every key now, and the history's at some revisions; undefined where the member does not answer. */
+/** Reads all keys, and the history at some revisions. Returns undefined if the member does not answer. */
 async function held(endpoint: string, newest: number): Promise<(string | undefined)[]> {
   const all = [await range(endpoint, "\0")];
   for (const back of pastRevisions) all.push(await range(endpoint, "zz/", newest - back));
@@ -45,14 +45,14 @@ async function copied(from: string, to: string): Promise<void> {
   assert.equal(done.code, 0, done.stderr);
 }
 
-/** Where the last byte of a file is that is not zero: behind it lies room that was only reserved. */
+/** Returns the length of a file without its trailing zeros, which are only preallocated. */
 function usedBytes(bytes: Buffer): number {
   let end = bytes.length;
   while (end > 0 && bytes[end - 1] === 0) end--;
   return end;
 }
 
-/** A flipped bit, a sector of zeros, or a sector from elsewhere in the file; says what it did. */
+/** Flips a bit, zeroes a sector, or copies a sector from elsewhere in the file. Returns a description. */
 function damage(random: RandomSource, file: string): string {
   const bytes = readFileSync(file);
   const before = Buffer.from(bytes);
@@ -75,7 +75,7 @@ function damage(random: RandomSource, file: string): string {
   return `${kind} at ${at} of ${used}`;
 }
 
-/** What became of a start on the damaged directory. Throws when a client would see the damage. */
+/** Starts on the damaged directory and returns the outcome. Throws if a client would see the damage. */
 async function outcomeOf(
   server: ServerProcess,
   expected: readonly (string | undefined)[],
@@ -148,6 +148,6 @@ const lastWords = (server: ServerProcess): string =>
     .split("\n")
     .findLast((line) => /"level":"(error|fatal|panic)"/.test(line)) ?? "without a word";
 
-/** What sort of file it is: of segments and .snap files there are several. */
+/** Groups the log's segments, and the .snap files, under one name each. */
 const kindOf = (file: string): string =>
   /\.(wal|snap)$/.exec(file)?.[1] ?? file.slice(file.lastIndexOf("/") + 1);

@@ -1,4 +1,4 @@
-// What etcd says of requests that took long, beside real etcd: both are told that a nanosecond is long.
+// Compares the warnings about slow requests with etcd's. Both servers get a threshold of one nanosecond.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { etcdctl } from "./command.ts";
@@ -7,7 +7,7 @@ import { versionsDecided } from "./progress.ts";
 
 const flags = ["--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns"];
 
-/** The size of their answers, which are made later here, is not told. */
+/** We encode these responses later, so we do not log their size. */
 const sizeless = /lease_grant|compaction|auth_|cluster_/;
 
 type Line = Record<string, unknown>;
@@ -36,7 +36,7 @@ async function requests(server: ServerProcess): Promise<void> {
   await run(["user", "passwd", "ann", "--interactive=false"], "secret2\n");
 }
 
-/** The lines with these words; protobuf-go's spaces differ by build, and ids and times by run. */
+/** Returns the lines with this message, without ids, times and protobuf-go's varying spaces. */
 function linesOf(log: string, words: string, names: readonly string[]): unknown[] {
   const all = log.split("\n").filter((line) => line.includes(`"${words}"`));
   const text = (value: unknown): unknown =>
@@ -52,7 +52,7 @@ function linesOf(log: string, words: string, names: readonly string[]): unknown[
   });
 }
 
-/** The lines about what users do, who are named there; the revision is the log's own. */
+/** Returns the lines about authenticated requests, which name the user. */
 async function usersLines(kind: Kind): Promise<{ lines: unknown[]; log: string }> {
   await using server = await ServerProcess.start({ kind, flags });
   await versionsDecided(server.endpoint);
@@ -68,7 +68,7 @@ async function usersLines(kind: Kind): Promise<{ lines: unknown[]; log: string }
   return { lines, log: server.log };
 }
 
-test("a user is named in quotes, and no line tells a token or a password", async () => {
+test("a user is named in quotes, and no line contains a token or a password", async () => {
   const [theirs, ours] = await Promise.all([usersLines("etcd"), usersLines("quorate")]);
   assert.deepEqual(ours.lines, theirs.lines);
   assert.match(ours.lines.join("\n"), /username:"root".*put:/);
@@ -86,7 +86,7 @@ async function life(kind: Kind): Promise<{ stats: unknown[]; applied: unknown[] 
   const stats = ["level", "response type", ...sizes, "request content"];
   const applied = ["level", "expected-duration", "prefix", "request", "response"];
   const answers = linesOf(server.log, "request stats", ["response size"]).flat() as number[];
-  // The header's ids are of random length: the first answer is nothing but a header.
+  // Ids vary in length, so subtract the first response, which is only a header.
   const beyond = answers.map((size) => (size > 0 ? size - answers[0]! : size));
   return {
     stats: [linesOf(server.log, "request stats", stats), beyond].flat(),
@@ -96,7 +96,7 @@ async function life(kind: Kind): Promise<{ stats: unknown[]; applied: unknown[] 
   };
 }
 
-test("requests that took long are told with etcd's fields, counts and contents", async () => {
+test("slow requests are logged with etcd's fields, counts and contents", async () => {
   const [theirs, ours] = await Promise.all([life("etcd"), life("quorate")]);
   assert.deepEqual(ours.stats, theirs.stats);
   assert.deepEqual(ours.applied, theirs.applied);

@@ -1,4 +1,4 @@
-// Snapshots and defragmentation, with etcd's own tools on the other side.
+// Tests snapshots and defragmentation against etcd's own tools.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,7 +11,7 @@ import { databaseOf, etcdutl, inspectDatabase } from "./directory.ts";
 import { dump, hashOf, sameDump, write, type Written } from "./handover.ts";
 import { type Kind, ServerProcess, targetKind } from "./server-process.ts";
 
-/** The hash that a snapshot stream ends with: SHA-256 of all before it. */
+/** A snapshot stream ends with the SHA-256 of its content. */
 const suffixBytes = 32;
 const pageBytes = 512;
 
@@ -27,7 +27,7 @@ async function ctl(server: ServerProcess, ...args: string[]): Promise<string> {
   return done.stdout;
 }
 
-/** Saves a snapshot; the file must have etcd's shape and be whole in the eyes of its tools. */
+/** Saves a snapshot, and checks its format with etcd's tools. */
 async function save(server: ServerProcess, name: string): Promise<{ file: string; hash: number }> {
   const file = join(folder, name);
   await ctl(server, "snapshot", "save", file);
@@ -55,7 +55,7 @@ function restored(file: string, kind: Kind): Promise<ServerProcess> {
   });
 }
 
-/** Keys and leases; a restored cluster is another one, with other members. */
+/** Drops the members from a dump, because a restored cluster has new ones. */
 function withoutCluster(lines: readonly string[]): string[] {
   return lines.filter((line) => !/^(cluster|member) /.test(line));
 }
@@ -104,7 +104,7 @@ test("a snapshot taken under load is the store at one revision", async () => {
     await using copy = await restored(file, number % 2 === 0 ? "quorate" : "etcd");
     const found = await dump(copy.endpoint, [0]);
     const revision = newestOf(found);
-    // Leases are what they were then, so only keys are compared.
+    // Leases have no history, so only keys are compared.
     const keys = (lines: string[]): string[] => lines.filter((line) => /^(revision|\d)/.test(line));
     sameDump(keys(found), keys(await dump(server.endpoint, [revision])), `snapshot ${number}`);
     assert.equal(hashOf(found[0]).hash, hash);

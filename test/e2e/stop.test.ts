@@ -1,4 +1,4 @@
-// A stop in the middle of many writes: what a client is told of each is true, or leaves it open.
+// Stops a member during many writes. Each write's status must be true, or leave the outcome unknown.
 import assert from "node:assert/strict";
 import { type ClientHttp2Session, connect, constants } from "node:http2";
 import { after, before, test } from "node:test";
@@ -19,7 +19,7 @@ import { ServerProcess, targetKind } from "./server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
 const text = new TextEncoder();
-/** Puts under way at any time before the stop. */
+/** The number of puts in flight. */
 const width = 64;
 
 let server: ServerProcess;
@@ -29,8 +29,8 @@ before(async () => {
 after(() => server.dispose());
 
 /**
- * What gRPC clients take an outcome for. "not done" is sent again without asking anybody: the stream
- * was refused, or is above the last one that GOAWAY names (RFC 9113 §6.8, §8.7).
+ * How a gRPC client interprets an outcome. It retries "not done" transparently: the stream was refused,
+ * or lies above the last id in GOAWAY (RFC 9113 §6.8, §8.7).
  */
 type Told = "done" | "not done" | "open";
 
@@ -52,7 +52,7 @@ class Writer {
       this.#lastStream = lastStream ?? this.#lastStream;
     });
     this.#session.on("close", () => (this.#isOver = true));
-    // Each stream is told by itself.
+    // Each stream reports its own error.
     this.#session.on("error", () => {});
   }
 
@@ -60,7 +60,7 @@ class Writer {
     return [...this.told.values()].filter((told) => told === "done").length;
   }
 
-  /** Keeps as many puts under way as is the width, until the server says goodbye. */
+  /** Keeps `width` puts in flight until the server sends GOAWAY. */
   fill(): void {
     while (this.#underWay < width && !this.#isOver) this.#put(`${this.#prefix}${this.#next++}`);
     if (this.#underWay === 0) this.#settled();
@@ -102,7 +102,7 @@ class Writer {
     stream.end(frame);
   }
 
-  /** Waits until so many are done. */
+  /** Waits until `done` puts have succeeded. */
   async until(done: number): Promise<void> {
     const deadline = performance.now() + waitMsMax;
     while (this.done < done && performance.now() < deadline) {
@@ -112,7 +112,7 @@ class Writer {
   }
 }
 
-/** Every key there is, with how often it was written. */
+/** Returns the version of every key. */
 async function keysAt(endpoint: string): Promise<Map<string, number>> {
   const channel = new GrpcChannel({
     endpoints: [parseEndpoint(`http://${endpoint}`)],
@@ -134,7 +134,7 @@ async function keysAt(endpoint: string): Promise<Map<string, number>> {
   );
 }
 
-test("after a stop what was acknowledged is there, once, and what may be sent again is not", async (t) => {
+test("after a stop, acknowledged writes exist once, and retryable ones do not exist", async (t) => {
   for (let round = 0; round < 4; round++) {
     const writer = new Writer(server.endpoint, round);
     writer.fill();
@@ -155,7 +155,7 @@ test("after a stop what was acknowledged is there, once, and what may be sent ag
   }
 });
 
-test("a snapshot on its way at a stop ends whole, or with its connection and without a status", async () => {
+test("a snapshot in flight at a stop completes, or ends with its connection and no status", async () => {
   const writer = new RawSession(server.endpoint);
   const value = new Uint8Array(1 << 20);
   for (let at = 0; at < 4; at++) {
@@ -171,7 +171,7 @@ test("a snapshot on its way at a stop ends whole, or with its connection and wit
 
   const session = new RawSession(server.endpoint);
   const unread = session.call("Maintenance/Snapshot", snapshot, undefined, false, false);
-  // What it asks behind the snapshot is answered, so the snapshot has begun.
+  // A later request on the same connection is answered, so the snapshot has begun.
   const range = encodeRangeRequest(makeRangeRequest({ key: text.encode("none") }));
   assert.equal((await session.call("KV/Range", range).ended).status, 0);
   const exit = await server.end("SIGTERM");

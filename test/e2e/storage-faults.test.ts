@@ -1,7 +1,6 @@
-// strace plays the bad disk for a real process: killed at a storage system call, or told that a sync
-// failed. Nothing acknowledged may be missing afterwards, and no sync that failed is ever passed over.
-//   QUORATE_STORAGE_FAULTS=all       kills at each of the first 500 calls, fails each of the first 100 syncs
-//   QUORATE_STORAGE_FAULTS=301-400   those of them: parts may run beside each other
+// Uses strace to kill a member at a storage system call, or to fail a sync. No acknowledged write may be
+// lost, and no failed sync ignored. QUORATE_STORAGE_FAULTS=all kills at each of the first 500 calls and
+// fails each of the first 100 syncs. A range such as 301-400 runs a part of that.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -16,16 +15,16 @@ import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 const asked = process.env["QUORATE_STORAGE_FAULTS"];
 const [from = 1, to = Infinity] = asked === "all" ? [] : (asked?.split("-").map(Number) ?? []);
 const calls = "pwrite64,pwritev,fdatasync,fsync,rename,ftruncate,fallocate,unlink,mkdir";
-/** A sync of the database may fail while one of the log holds; the end takes that long at most. */
+/** The longest that a member may keep serving after a failed sync of its database. */
 const graceMilliseconds = 3000;
 
-/** Why there is no strace here. */
+/** Returns the reason if strace cannot be used. */
 function whyNot(): string | undefined {
   const tried = spawnSync("strace", ["-f", "-qq", "-e", "trace=none", "true"], { timeout: 20_000 });
   return tried.status === 0 ? undefined : `strace does not run: ${tried.error?.message ?? ""}`;
 }
 
-/** One member whose process is begun again and again on one directory. */
+/** A member that is restarted repeatedly on one directory. */
 class TracedMember {
   readonly #home = mkdtempSync(join(tmpdir(), "quorate-faults-"));
   readonly data = join(this.#home, "data");
@@ -35,19 +34,19 @@ class TracedMember {
   #log = "";
   acknowledged = 0;
   #tried = 0;
-  /** When the put began that was acknowledged last. */
+  /** When the last acknowledged put was sent. */
   lastBeganMs = 0;
 
   constructor(ports: readonly number[]) {
     this.#ports = ports;
   }
 
-  /** Begins it, with what strace is to do; true when it got ready. */
+  /** Starts it with an strace injection. Returns whether it became ready. */
   async begin(inject?: string): Promise<boolean> {
     const [client, peer] = this.#ports;
     const urls = { client: `http://127.0.0.1:${client}`, peer: `http://127.0.0.1:${peer}` };
     const trace = ["strace", "-D", "-f", "-qq", "-ttt", "-o", this.traceFile];
-    // The syncs of one thread are counted together, so all are made by one.
+    // strace counts calls per thread, so one thread must make all syncs.
     const args = [
       ...(inject === undefined ? [] : [...trace, "-e", `trace=${calls}`, "-e", inject]),
       executable("quorate"),
@@ -99,13 +98,13 @@ class TracedMember {
     }
   }
 
-  /** Puts ascending numbers until it ends, or so many were put. */
+  /** Puts ascending numbers until the member exits, or `puts` are done. */
   async load(puts: number): Promise<void> {
     for (let put = 0; put < puts && !this.isOver; put++) {
       const beganMs = Date.now();
       const value = Buffer.from(`${++this.#tried}`).toString("base64");
       if ((await this.#ask("put", { key: "aw==", value })) === undefined) {
-        // It ends, or the machine had no time for it: then the fault is still to come.
+        // The member is exiting, or the put timed out before the fault.
         await pause(20);
         continue;
       }
@@ -114,7 +113,7 @@ class TracedMember {
     }
   }
 
-  /** The number that is there; it must not be older than the one acknowledged last. */
+  /** Checks that the stored number is not older than the last acknowledged one. */
   async verify(): Promise<void> {
     const answer = await this.#ask("range", { key: "aw==" });
     assert.ok(answer !== undefined, `it answers; its log ends ${this.#log.slice(-2000)}`);
@@ -146,7 +145,7 @@ async function tracedMemberFor(t: TestContext): Promise<TracedMember | undefined
   return undefined;
 }
 
-/** All up to the last one, or those asked for; in CI the few. */
+/** Returns the calls to fail: `few` by default, or those that the variable selects. */
 const places = (few: readonly number[], last: number): readonly number[] =>
   asked === undefined
     ? few
@@ -157,7 +156,7 @@ test("killed at any storage system call, the next start has all that was acknowl
   if (traced === undefined) return;
   try {
     for (const when of places([1, 6, 11, 16, 26, 40, 90, 200], 500)) {
-      // Every fifth begins with nothing on disk.
+      // Every fifth run starts on an empty directory.
       if (when % 5 === 1) startAnew(traced);
       await traced.begin(`inject=${calls}:signal=KILL:when=${when}`);
       await traced.load(3 * when + 20);

@@ -1,23 +1,23 @@
-// Several members on the loopback, ours and real ones as the test wants, and etcdctl to talk to them.
+// Runs a cluster of Quorate and etcd members on the loopback, and queries it with etcdctl.
 import assert from "node:assert/strict";
 import { etcdctl, type Finished } from "./command.ts";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
 import { until } from "../until.ts";
 
 export interface ClusterOptions {
-  /** Of every member, or by kind. */
+  /** Flags for every member, or a function of the member's kind. */
   flags?: readonly string[] | ((kind: Kind) => readonly string[]);
-  /** More flags of each founder, which may name where it listens for clients. */
+  /** Further flags for each initial member that depend on its client URL. */
   flagsAt?: (clientUrl: string) => readonly string[];
-  /** Below which directory each member keeps its data, if not where the system keeps temporary files. */
+  /** The parent of each member's data directory. Default: the system's temporary directory. */
   parents?: readonly (string | undefined)[];
   /** How long a start may take. */
   readyMilliseconds?: number;
-  /** What a member tells others of its peer port, made of the port it listens on. */
+  /** Maps a member's peer URL to the one that it advertises. */
   advertise?: (name: string, peerUrl: string) => Promise<string>;
 }
 
-/** What a member says of itself. */
+/** The output of `etcdctl endpoint status` for one member. */
 export interface MemberStatus {
   endpoint: string;
   memberId: bigint;
@@ -38,7 +38,10 @@ export interface KnownMember {
 /** With this flag a process that stalls for some seconds causes no election. */
 export const steadyLeader = "--election-timeout=5000";
 
-/** Strict reconfiguration wants members connected for a while; a lost leader takes proposals along. */
+/**
+ * Transient errors: the strict reconfiguration check needs members to be connected for a while, and
+ * proposals are lost with a leader.
+ */
 const mayBeTriedAgain =
   /unhealthy cluster|not enough started|too many learner|for learner|timed out|deadline|leader|dropped/;
 const hex = (id: bigint): string => id.toString(16);
@@ -58,7 +61,7 @@ export class TestCluster {
     this.#options = options;
   }
 
-  /** Founds a cluster with a member of each of these kinds. */
+  /** Starts a cluster with one member for each entry of `kinds`. */
   static async start(kinds: readonly Kind[], options: ClusterOptions = {}): Promise<TestCluster> {
     const ports = await freePorts(2 * kinds.length);
     const addresses = await Promise.all(
@@ -121,12 +124,12 @@ export class TestCluster {
       const args = ["member", "add", name, `--peer-urls=${advertisedPeerUrl}`, ...learner];
       await this.leader();
       const done = await etcdctl(this.endpoints, args);
-      // An attempt that was given up may have been made all the same.
+      // An attempt that timed out may still have succeeded.
       if (done.code === 0 || done.stderr.includes("Peer URLs already exists")) return true;
       assert.match(done.stderr, mayBeTriedAgain);
       return undefined;
     });
-    // The newcomer ends if the member that it asks has not applied the change yet.
+    // The new member exits if the member that it asks has not applied the change yet.
     for (const { endpoint } of this.members) await listsPeer(endpoint, advertisedPeerUrl);
     const initialCluster = this.members.map((one) => `${one.name}=${one.advertisedPeerUrl}`);
     initialCluster.push(`${name}=${advertisedPeerUrl}`);
@@ -155,7 +158,7 @@ export class TestCluster {
     });
   }
 
-  /** Removes a member; the process is its owner's to end. */
+  /** Removes a member. The caller must stop its process. */
   async remove(id: bigint): Promise<void> {
     // A member that removes itself may stop before it answers.
     const others = (await until("statuses", () => this.statuses()))
@@ -181,7 +184,7 @@ export class TestCluster {
     }));
   }
 
-  /** What each of these members says; undefined when one does not answer. */
+  /** Returns the status of each member, or undefined if one does not answer. */
   async statuses(members = this.members): Promise<MemberStatus[] | undefined> {
     const endpoints = members.map(({ endpoint }) => endpoint).join(",");
     const done = await etcdctl(endpoints, ["endpoint", "status", "-w", "json"]);
@@ -203,7 +206,7 @@ export class TestCluster {
     return statuses[0]!.memberId;
   }
 
-  /** The member that all of these follow. */
+  /** Waits until these members agree on a leader, and returns it. */
   leader(among = this.members): Promise<ServerProcess> {
     return until("all follow one leader", async () => {
       const statuses = await this.statuses(among);
@@ -214,7 +217,7 @@ export class TestCluster {
     });
   }
 
-  /** Has `to` lead, by MoveLeader. */
+  /** Transfers the leadership to `to`. */
   async moveLeader(to: ServerProcess): Promise<void> {
     const id = await this.idOf(to);
     await until(`${to.name} leads`, async () => {
@@ -229,7 +232,7 @@ export class TestCluster {
     });
   }
 
-  /** All members hold the same: HashKV at one revision. Returns that revision. */
+  /** Asserts that all members have the same HashKV at one revision. Returns that revision. */
   async sameHash(members = this.members): Promise<number> {
     const statuses = await until("statuses", () => this.statuses(members));
     const revision = Math.max(...statuses.map((one) => one.revision));
@@ -253,7 +256,7 @@ export class TestCluster {
   }
 }
 
-/** Waits until a member lists this peer URL. A learner may refuse to tell. */
+/** Waits until a member lists this peer URL. A learner may refuse the request. */
 async function listsPeer(endpoint: string, url: string): Promise<void> {
   await until(`${endpoint} lists ${url}`, async () => {
     const { stdout, stderr } = await etcdctl(endpoint, ["member", "list", "--consistency=s"]);

@@ -1,4 +1,4 @@
-// `quorate test-server`, as a test of another language sees it: a command with an environment.
+// Tests `quorate test-server`, which runs a command with the server's address in its environment.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -42,7 +42,7 @@ test("a cluster loses a member and goes on", () => {
   assert.equal(code, 0);
 });
 
-test("what cannot be started says why", () => {
+test("a failed start reports its cause", () => {
   assert.deepEqual(testServer("--members", "none"), {
     code: 2,
     stdout: "",

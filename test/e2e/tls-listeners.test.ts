@@ -1,5 +1,5 @@
-// The three secure listeners of one running member, side by side with real etcd: what ALPN chooses, and
-// files that are exchanged without a restart.
+// Compares the three TLS listeners with etcd's: the protocol that ALPN selects, and replacing certificates
+// without a restart.
 import assert from "node:assert/strict";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
@@ -28,7 +28,7 @@ const paths: Record<Port, string> = {
   metrics: "/metrics",
 };
 
-/** A member whose files are its own, so that they can be exchanged. */
+/** Starts a member with its own copies of the certificate files, so that they can be replaced. */
 async function secureMember(kind: Kind, more: readonly string[] = []) {
   const [client = 0, peer = 0, metrics = 0] = await freePorts(3);
   const own = (name: string): string => `${folder.path}/${kind}-${name}`;
@@ -111,7 +111,10 @@ const offers: readonly (readonly string[] | undefined)[] = [
   ["spdy/3", "http/1.1"],
 ];
 
-/** etcd names no HTTP/1.1, and speaks HTTP/2 everywhere to whom offers it; we do not to other members. */
+/**
+ * etcd does not advertise HTTP/1.1, and accepts HTTP/2 on every port. We do not accept it on the peer
+ * port.
+ */
 function chosenBy(kind: Kind, port: Port, offered: readonly string[] | undefined): string {
   const served = "HTTP/1.1 200 OK";
   if (offered === undefined) return `none: ${served}`;
@@ -133,7 +136,7 @@ test("each listener chooses a protocol of those that are offered, or refuses", a
   }
 });
 
-test("a renewed certificate is shown, and a new CRL heeded, without a restart", async () => {
+test("a renewed certificate and a new CRL take effect without a restart", async () => {
   const renewed: Issued = await folder.issue(
     "renewed",
     { hosts: ["127.0.0.1", "localhost"], usages: ["serverAuth", "clientAuth"] },

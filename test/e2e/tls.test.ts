@@ -1,5 +1,5 @@
-// TLS from outside: etcdctl and curl's like against our process, and what a start is refused with,
-// beside real etcd.
+// Connects to Quorate over TLS with etcdctl and HTTP clients, and compares its refusals of bad settings
+// with etcd's.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { request } from "node:http";

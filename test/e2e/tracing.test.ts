@@ -1,4 +1,4 @@
-// Spans beside real etcd's: both send theirs to a collector here, by OTLP over gRPC.
+// Compares trace spans with etcd's. Both servers send OTLP over gRPC to a collector in this test.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
@@ -6,7 +6,7 @@ import protobuf from "protobufjs";
 import { type Kind, ServerProcess } from "./server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
-/** As much of OTLP as is looked at here. */
+/** The part of OTLP that this test reads. */
 const { root } = protobuf.parse(`
   syntax = "proto3";
   message Export { repeated ResourceSpans resource_spans = 1; }
@@ -145,7 +145,7 @@ test("requests are spans of etcd's names, with etcd's attributes, within their c
   assert.ok(!JSON.stringify(spans.get("quorate")).includes("secret"));
 });
 
-test("a client's own trace goes on in the server, a call not sampled is not sent", async () => {
+test("a client's trace continues in the server, and an unsampled call is not exported", async () => {
   const server = servers.quorate;
   await server.restart();
   const before = spans.get("quorate")!.length;
@@ -165,7 +165,7 @@ test("a client's own trace goes on in the server, a call not sampled is not sent
   }
 });
 
-test("a collector that is not there holds nobody up", async () => {
+test("an unreachable collector delays no request", async () => {
   const flags = [
     "--enable-distributed-tracing",
     "--distributed-tracing-address=127.0.0.1:1",

@@ -72,7 +72,7 @@ test("the log of a running member keeps out a server of the other kind", async (
   }
 });
 
-test("a server that can have no lock says why, and writes no database", async (t) => {
+test("a server that cannot lock its files says why, and writes no database", async (t) => {
   const home = mkdtempSync(join(tmpdir(), "quorate-writers-"));
   t.after(() => rmSync(home, { recursive: true }));
   const [client, peerUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);

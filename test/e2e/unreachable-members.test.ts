@@ -1,12 +1,12 @@
-// Members whose URL nobody can call, for it was mistyped or a template made it: they are listed as
-// unstarted, and everybody else goes on, as with etcd.
+// A member with an unreachable or mistyped URL is listed as unstarted, and the cluster keeps working, as
+// in etcd.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { etcdctl } from "./command.ts";
 import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
 import { parseExact, TestCluster } from "./test-cluster.ts";
 
-/** Go's parser takes them; a stricter one does not. */
+/** Go's URL parser accepts these, though stricter ones do not. */
 const urls = [
   "http://10.0.0.256:2380",
   "http://127.0.0.1:72380",
@@ -24,7 +24,7 @@ interface Changed {
   member: { ID: bigint; peerURLs: string[] };
 }
 
-/** Adds a learner at each, gives it another one, removes it; what etcdctl was told of its URLs. */
+/** Adds, updates and removes a learner with each URL. Returns the URLs that etcdctl printed. */
 async function addAll(kind: Kind, cluster: TestCluster): Promise<string[][]> {
   const told: string[][] = [];
   for (const url of urls) {
@@ -47,7 +47,7 @@ async function addAll(kind: Kind, cluster: TestCluster): Promise<string[][]> {
   return told;
 }
 
-test("a member at a URL that leads nowhere ends nobody, now or at the next start", async () => {
+test("a member with an unreachable URL crashes nobody, now or at the next start", async () => {
   const told: string[][][] = [];
   for (const kind of ["etcd", "quorate"] as const) {
     await using cluster = await TestCluster.start([kind], {
@@ -58,7 +58,7 @@ test("a member at a URL that leads nowhere ends nobody, now or at the next start
   assert.deepEqual(told[1], told[0]);
 });
 
-test("a founder at a URL that leads nowhere does not keep the others from founding", async () => {
+test("an initial member with an unreachable URL does not keep the cluster from forming", async () => {
   const ports = await freePorts(4);
   const addresses = [0, 1].map((at) => ({
     name: `m${at}`,

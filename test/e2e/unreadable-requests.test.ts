@@ -1,5 +1,5 @@
-// What no method can read, sent to each of them, while every call is slow enough for a line in the log:
-// its caller is told, as by real etcd, and nobody else notices.
+// Sends a malformed request to every method, with slow-request logging on. The caller must get etcd's
+// error, and the member must keep serving.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { serviceDescriptors } from "../../src/core/proto/index.ts";
@@ -7,7 +7,7 @@ import { etcdctl } from "./command.ts";
 import { type End, RawSession } from "./raw-call.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
 
-/** A field of 255 bytes that ends at once. */
+/** A field that declares 255 bytes and has none. */
 const unreadable = Uint8Array.of(0x0a, 0xff, 0x01);
 const everyCallIsSlow = ["--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns"];
 
@@ -30,7 +30,7 @@ async function endings(kind: Kind, flags: readonly string[]): Promise<Map<string
   return told;
 }
 
-/** protobuf-go's words begin differently by build. */
+/** The prefix of protobuf-go's messages varies by build. */
 const textOf = ({ status, message }: End): string => `${status} ${message.replace(/proto:.*/, "")}`;
 
 /** A transaction within a transaction, and so on. */

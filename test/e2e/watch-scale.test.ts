@@ -1,4 +1,4 @@
-// Many watchers, many streams, and clients that do not read: what is told, and what it costs.
+// Tests the events and the memory use with many watchers, many streams, and clients that do not read.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import {
@@ -28,7 +28,7 @@ const text = new TextEncoder();
 
 let server: ServerProcess;
 before(async () => {
-  // What is measured here has nothing to do with the disk.
+  // These tests do not depend on the disk.
   server = await ServerProcess.start({ kind: targetKind(), flags: ["--unsafe-no-fsync"] });
 });
 after(() => server.dispose());
@@ -47,7 +47,7 @@ async function put(channel: GrpcChannel, key: string, value: Uint8Array): Promis
   await callUnary(channel, { path: "/etcdserverpb.KV/Put", timeoutMs: waitMsMax }, request);
 }
 
-/** One Watch stream that counts what it is told. */
+/** A Watch stream that counts its events. */
 class Stream {
   readonly call: ClientCall;
   acknowledged = 0;
@@ -55,7 +55,7 @@ class Stream {
   readonly told: string[] = [];
   events = 0;
   progressRevision = 0;
-  /** Modification revisions went up by themselves alone. */
+  /** Whether the events' revisions have been consecutive. */
   inOrder = true;
   #last = 0;
   readonly #changed: () => void;
@@ -98,7 +98,7 @@ class Stream {
   }
 }
 
-/** Streams whose news can be waited for. */
+/** A group of streams whose events the test can wait for. */
 class Streams {
   readonly all: Stream[] = [];
   #wake: () => void = () => {};
@@ -129,7 +129,7 @@ class Streams {
   }
 }
 
-test("each of 1,000 streams on one connection is told of an event once", async () => {
+test("each of 1,000 streams on one connection gets an event once", async () => {
   const channel = channelTo(server.endpoint);
   const streams = new Streams();
   for (let at = 0; at < 1000; at++) streams.open(channel).watch("streams/one");
@@ -140,7 +140,7 @@ test("each of 1,000 streams on one connection is told of an event once", async (
   channel.close();
 });
 
-test("of 100,000 watchers on keys of their own each is told of its own, and they fit in memory", async () => {
+test("100,000 watchers on separate keys each get their own event, and fit in memory", async () => {
   const channel = channelTo(server.endpoint);
   const streams = new Streams();
   const before = server.usage().residentBytes;
@@ -151,7 +151,7 @@ test("of 100,000 watchers on keys of their own each is told of its own, and they
     for (let watcher = 0; watcher < perStream; watcher++) stream.watch(keyOf(at, watcher));
   }
   await streams.until("all acknowledged", () => streams.sum((one) => one.acknowledged) === count);
-  // Some 300 bytes a watcher, a key, and what it took to create them all at once.
+  // About 300 bytes for each watcher, plus its key and the garbage from creating it.
   assert.ok(server.usage().residentBytes - before < 256 * MiB);
   const asked: string[] = [];
   for (let at = 0; at < streams.all.length; at += 7) {
@@ -181,7 +181,7 @@ test("clients that stop reading hold bounded memory, delay no neighbour and miss
   const value = new Uint8Array(256 * 1024);
   const puts = 48;
   for (let at = 0; at < puts; at++) await put(channel, `slow/${at % 8}`, value);
-  // The neighbour on the same connection sees it all while the others take nothing.
+  // A stream on the same connection gets every event while the others are not read.
   await streams.until("the reader told", () => reading.events === puts);
   // 384 MiB were published to those who do not read; each may hold a megabyte and a response.
   const grown = server.usage().residentPeakBytes - before;

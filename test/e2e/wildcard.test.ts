@@ -1,5 +1,5 @@
-// Ports on every address of a machine, beside real etcd: who reaches them, how long their queue is, and how
-// soon a silent connection is asked. Each member has a network of its own, with nothing but a loopback.
+// Compares wildcard listeners with etcd's: the addresses that reach them, the backlog, and TCP keepalive.
+// Each member runs in a network namespace that has only a loopback.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -34,7 +34,7 @@ ss -tnoH state established 'sport = :2379' | grep -o 'keepalive,[0-9]*sec'
 ss -ltnH 'sport = :2379' | awk '{print "queue of " $3}'
 `;
 
-/** What the script says; with `isOldFashioned` the machine has no IPv6. */
+/** Returns the script's output. With `isOldFashioned`, IPv6 is disabled. */
 function visits(kind: Kind, isOldFashioned = false): string {
   const home = mkdtempSync(join(tmpdir(), "quorate-wildcard-"));
   const prepare = isOldFashioned ? "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6" : "";
@@ -45,7 +45,7 @@ function visits(kind: Kind, isOldFashioned = false): string {
       killSignal: "SIGKILL",
       env: { HOME: home, ETCD: executable(kind), PATH: process.env["PATH"] ?? "" },
     });
-    // The script took no longer than some seconds until it looked.
+    // Round the keepalive timer, which has run for a few seconds.
     return done.stdout.replace(/keepalive,(?:30|2\d)sec/, "asked after 30 s") + done.stderr;
   } finally {
     rmSync(home, { recursive: true, force: true });

@@ -1,4 +1,5 @@
-// Every fuzz target for half a second, from fresh seeds; QUORATE_FUZZ=5000000 runs so many inputs of each.
+// Runs every fuzz target for half a second with new seeds. QUORATE_FUZZ=5000000 sets the inputs per target
+// instead.
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +26,7 @@ test("every fuzz target beside a decoder is run", () => {
   const sources = globSync("src/**/*.fuzz.ts", { cwd: root });
   const known = targetsText();
   for (const file of sources) {
-    // What shapes inputs for another target.
+    // This file only generates inputs for another target.
     if (file.endsWith("wire-shapes.fuzz.ts")) continue;
     assert.ok(known.includes(`../../${file}`), `${file} is a target`);
   }

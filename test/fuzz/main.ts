@@ -1,7 +1,6 @@
-// Runs fuzz targets: node test/fuzz/main.ts [--target NAME,NAME] [--executions N] [--seconds N]
-// [--seed N] [--jobs N]. Each target has a process of its own and says one line: executions, seed,
-// seconds, the longest input, growth of the heap, how inputs ended. It fails when a target throws, is
-// silent for two minutes, or grows by 64 MiB.
+// Runs fuzz targets: node test/fuzz/main.ts [--target NAME,NAME] [--executions N] [--seconds N] [--seed N]
+// [--jobs N]. Each target runs in its own process and prints one line of statistics. A target fails if it
+// throws, hangs for two minutes, or grows by 64 MiB.
 import { spawn } from "node:child_process";
 import process from "node:process";
 import { parseArgs } from "node:util";
@@ -41,8 +40,7 @@ async function runHere(name: string): Promise<void> {
   const load = targets.get(name);
   if (load === undefined) throw new Error(`no target is called ${name}`);
   const target = await load();
-  // Most inputs end in an error, whose stack is a good part of the cost; with the seed a failure can
-  // be had again with it, by a short run.
+  // Most inputs end in an error, and stack traces are costly. A short run with the seed shows the stack.
   if (executionsMax > 20_000) Error.stackTraceLimit = 0;
   const started = performance.now();
   const endAt = started + 1000 * Number(values.seconds);
@@ -80,7 +78,7 @@ async function runHere(name: string): Promise<void> {
   if (growth > growthBytesMax) throw new Error(`${name} grew by ${growth} bytes`);
 }
 
-/** The end of one input; only what answers later is waited for. */
+/** Runs one input, and returns its outcome. Awaits only asynchronous targets. */
 function once(target: Target, at: number): string | Promise<string> {
   try {
     return target(at);
@@ -89,7 +87,7 @@ function once(target: Target, at: number): string | Promise<string> {
   }
 }
 
-/** What is held after a collection: the heap, and buffers outside it. */
+/** Returns the size of the heap and of external buffers after a collection. */
 function heldBytes(): number {
   setFlagsFromString("--expose-gc");
   (runInNewContext("gc") as () => void)();

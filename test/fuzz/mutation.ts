@@ -1,12 +1,13 @@
-// What a fuzzer does to bytes that were right.
+// Mutates valid inputs for the fuzzers.
 import type { RandomSource } from "../../src/base/index.ts";
 
-/** Numbers at which lengths and counters turn. */
+/** Boundary values of lengths and counters. */
 const edges = [0, 1, 2, 0x7f, 0x80, 0xff, 0x10, 0x20, 0x40, 0xfe];
 
 /**
- * `seed` with up to `changesMax` changes: bytes flipped, replaced (by one of `marks`, if given), cut off,
- * taken out, doubled, moved, or set to what lengths turn at. Never longer than twice the seed.
+ * Returns `seed` with up to `changesMax` mutations: bytes are flipped, replaced (by one of `marks`, if
+ * given), truncated, removed, duplicated, moved or set to boundary values. The result is at most twice
+ * as long.
  */
 export function mutate(
   random: RandomSource,
@@ -72,7 +73,7 @@ function spliced(
   return result;
 }
 
-/** The same for text, whose `marks` are what its grammar is made of. */
+/** Mutates text. `marks` are the special characters of its grammar. */
 export function mutateText(random: RandomSource, seed: string, marks: string): string {
   return Buffer.from(mutate(random, Buffer.from(seed), 4, Buffer.from(marks))).toString("latin1");
 }

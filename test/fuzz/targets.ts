@@ -1,5 +1,5 @@
-// Every fuzz target of the project, each from beside its decoder. A target makes an input of the seed and
-// says how it ended; it throws only when its decoder broke a promise.
+// Lists all fuzz targets. A target generates an input from a seed and returns the outcome. It throws only
+// on a bug.
 import { seededRandom } from "../../src/base/index.ts";
 
 export type Target = (seed: number) => string | Promise<string>;
@@ -26,7 +26,7 @@ async function group(name: string): Promise<Target> {
   return (seed) => fuzzGroup(messages, seed);
 }
 
-/** Loaded one by one: a run holds no more than the target's own code. */
+/** Loaded on demand, so that a run holds only its target's code. */
 const others: Readonly<Record<string, () => Promise<Target>>> = {
   "http2-frames": async () => {
     const { fuzzFrameReader } = await import("../../src/io/http2/frame-reader.fuzz.ts");

@@ -26,7 +26,7 @@ function overwrite(file: string, position: number, bytes: Uint8Array): void {
   closeSync(descriptor);
 }
 
-/** Flips a bit in every copy of a value. Copy-on-write leaves old copies beside the one in force. */
+/** Flips a bit in every copy of a value. Copy-on-write leaves old copies beside the current one. */
 export function flipBitOf(file: string, value: string): void {
   const bytes = readFileSync(file);
   assert.ok(bytes.includes(value), "the value is in the file");
@@ -38,7 +38,7 @@ export function flipBitOf(file: string, value: string): void {
 /** A stored value by which tests find a page that is in use. Eight fill a leaf of their own. */
 export const marker = "a value that the disk will damage".padEnd(200, ".");
 
-/** Each takes the data directory of a member that was stopped in order. */
+/** Each takes the data directory of a member that was stopped gracefully. */
 export const damages = {
   "a flipped bit in the database": (at) => flipBitOf(databaseOf(at), marker),
   "a log that ends early": (at) => truncateSync(lastLogFileOf(at), 100),

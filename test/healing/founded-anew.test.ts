@@ -1,4 +1,5 @@
-// Two of three members lose their volumes and found the cluster anew. The third has the only true copy.
+// Two of three members lose their volumes and bootstrap a new cluster. The third has the only copy of the
+// data.
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -39,7 +40,7 @@ for (const peers of ["quorate", "etcd"] as const) {
   });
 }
 
-test("a damaged member is not repaired from peers that were founded anew", async () => {
+test("a damaged member is not repaired from peers that bootstrapped a new cluster", async () => {
   await using cluster = await start("etcd");
   const survivor = await foundAnew(cluster);
   damages["a zeroed sector in the log"](survivor.dataDirectory);

@@ -1,6 +1,5 @@
-// Repairs in the simulator, which checks every answer and every event.
-//   QUORATE_REPAIRS=1000       so many single faults instead of a few
-//   QUORATE_REPAIR_STRIDE=1    a crash at every disk operation of a repair
+// Repairs in the simulator, which checks every response and event. QUORATE_REPAIRS=1000 makes more faults.
+// QUORATE_REPAIR_STRIDE=1 crashes at every disk operation of a repair.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Damage, type Fault, faultlessNetwork, type Plan } from "../../sim/plan.ts";

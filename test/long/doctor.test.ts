@@ -1,4 +1,4 @@
-// The slow part of the doctor's table of troubles.
+// The slow cases of the doctor's fault table.
 import { suite } from "node:test";
 import { testTroubles } from "../operations/troubles.ts";
 

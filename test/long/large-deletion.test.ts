@@ -1,4 +1,4 @@
-// One request deletes a million keys. Done in one step, that would keep a leader from its heartbeats.
+// One request deletes a million keys. In a single step, that would delay the leader's heartbeats.
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import { after, before, test } from "node:test";
@@ -24,7 +24,7 @@ import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/
 import { targetKind } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 
-/** `QUORATE_DELETED=100000` for a shorter look. */
+/** `QUORATE_DELETED=100000` makes a shorter run. */
 const keyCount = Number(env["QUORATE_DELETED"] ?? 1_000_000);
 const opsMax = 1000;
 const waitMsMax = 120_000;
@@ -34,7 +34,7 @@ const everyKey = { key: text.encode("k/"), rangeEnd: text.encode("k0") };
 let cluster: TestCluster;
 let channels: GrpcChannel[] = [];
 before(async () => {
-  // How fast the disk is, is not the question.
+  // Disk speed is not measured here.
   const flags = [`--max-txn-ops=${opsMax}`, "--unsafe-no-fsync"];
   cluster = await TestCluster.start([targetKind(), targetKind(), targetKind()], { flags });
   channels = cluster.members.map(
@@ -54,7 +54,7 @@ after(async () => {
 const call = (at: number, method: string, request: Uint8Array): Promise<Uint8Array> =>
   callUnary(channels[at]!, { path: `/etcdserverpb.${method}`, timeoutMs: waitMsMax }, request);
 
-/** That every member is in, under one leader. */
+/** Returns the term, which all members must share. */
 async function term(): Promise<number> {
   await cluster.leader();
   const terms = new Set((await cluster.statuses())!.map((status) => status.term));
@@ -72,7 +72,7 @@ async function fill(part: number, parts: number): Promise<void> {
   }
 }
 
-/** What a watch of every key on the second member is told; `whole` when all keys are deleted. */
+/** Watches all keys on the second member. `whole` resolves when all are deleted. */
 function watchDeletions(): { created: Promise<void>; whole: Promise<number[]>; end: () => void } {
   const [created, whole] = [Promise.withResolvers<void>(), Promise.withResolvers<number[]>()];
   const responses: number[] = [];
@@ -102,7 +102,7 @@ function watchDeletions(): { created: Promise<void>; whole: Promise<number[]>; e
   return { created: created.promise, whole: whole.promise, end: () => stream.cancel() };
 }
 
-/** Asks a member for its own state until `isOver`; every number of keys it was told. */
+/** Counts the keys with serializable reads until `isOver`. Returns every count seen. */
 async function countMeanwhile(isOver: () => boolean): Promise<Set<number>> {
   const request = makeRangeRequest({ ...everyKey, countOnly: true, serializable: true });
   const seen = new Set<number>();

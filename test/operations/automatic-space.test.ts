@@ -1,4 +1,4 @@
-// --quorate-recover-space.
+// Tests --quorate-recover-space on real members.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect, type Etcd } from "../../src/client/index.ts";

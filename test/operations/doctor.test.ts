@@ -30,7 +30,7 @@ void suite("doctor", { concurrency: 3 }, () => {
   testTroubles("quick");
 
   for (const kind of kinds) {
-    test(`it finds certificates that end and flags that bite, worst first (${kind})`, async () => {
+    test(`it finds expiring certificates and risky flags, worst first (${kind})`, async () => {
       const peerUrl = `https://127.0.0.1:${(await freePorts(1))[0]}`;
       const flagsAt = (url: string): string[] => [
         `--listen-client-urls=${url.replace("http", "https")}`,

@@ -47,7 +47,7 @@ test("history shows each version of a key, its deletion and its return", async (
   );
 });
 
-test("of a long value the part that differs is shown", async (etcd) => {
+test("for a long value, only the part that differs is shown", async (etcd) => {
   const long = (word: string): string => `${"ä".repeat(500)}=${word}${"ö".repeat(500)}`;
   const { revision } = await etcd.put("long", long("green"));
   await etcd.put("long", long("red"));

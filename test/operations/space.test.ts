@@ -32,7 +32,7 @@ async function assertRecovered(cluster: TestCluster, etcd: Etcd): Promise<void> 
   await cluster.sameHash();
 }
 
-/** Runs the steps before `at`. Then it abandons the run, and strikes while the next step is under way. */
+/** Runs the steps before `at`. Then it abandons the run, and injects the fault during the next step. */
 async function strikeDuring(
   cluster: TestCluster,
   at: number,

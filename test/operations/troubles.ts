@@ -1,4 +1,5 @@
-// A table of troubles, each made with real processes, and what `quorate doctor` must say about it.
+// A table of cluster faults, each made with real processes, and the findings that `quorate doctor` must
+// report.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -131,7 +132,7 @@ async function cutOff(site: Site, member: ServerProcess): Promise<void> {
     proxy.disturb({ holds: "all", ...(name !== member.name && { from }) });
 }
 
-/** Two members lose their volumes and found the cluster anew. The first member stays stopped. */
+/** Two members lose their volumes and bootstrap a new cluster. The first member stays stopped. */
 async function foundAnew(site: Site): Promise<void> {
   const [survivor, ...others] = site.members;
   for (let key = 0; key < 3; key++) await put(survivor, `old${key}`);

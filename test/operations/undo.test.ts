@@ -1,4 +1,4 @@
-// Taking changes back among leases, locks, busy keys and limits, on Go's etcd and on ours.
+// Tests undo with leases, locks, busy keys and limits, on etcd and on Quorate.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -59,7 +59,7 @@ test("writes that arrive together fill a prefix exactly, and others are not stop
   assert.equal(await usage(), "10 80,0 0");
 });
 
-test("either branch of a transaction counts, and a deletion beside a put makes room", async () => {
+test("either branch of a transaction counts, and a deletion beside a put frees space", async () => {
   const put = { request_put: { key: btoa("/few/99"), value: btoa("v") } };
   const remove = { request_delete_range: { key: btoa("/few/11") } };
   const other = { request_put: { key: btoa("/few/98") } };
@@ -71,7 +71,7 @@ test("either branch of a transaction counts, and a deletion beside a put makes r
   assert.match(await post("kv/txn", { success: [remove, put] }), /"succeeded":true/);
 });
 
-test("a full prefix may shrink, and the end of a lease makes room", async () => {
+test("a full prefix may shrink, and an expired lease frees space", async () => {
   await post("lease/grant", { ID: 7, TTL: 600 });
   await post("kv/put", { key: btoa("/small/a"), value: btoa("v".repeat(9000)), lease: 7 });
   await etcd.put("/small/b", "v".repeat(900));

@@ -1,4 +1,4 @@
-// Who calls a member, as the API, the command, the log and the metrics tell it.
+// Tests how the API, the command, the log and the metrics report a member's callers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { latin1FromBytes } from "../../src/base/index.ts";

@@ -1,4 +1,4 @@
-// The package is installed as people do it, and its programs run on the Nodes they have.
+// Installs the package with npm, and runs its programs on each supported Node.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import {
@@ -143,7 +143,7 @@ test("another user runs it from a tree that is read-only", (t) => {
   assert.equal(statSync(join(global, "bin/etcd")).isFile(), true);
 });
 
-test("the checkers of packages find nothing", () => {
+test("publint and attw find no problem", () => {
   const publint = join(npmTool("publint", "0.3.25"), "../.bin/publint");
   const attw = join(npmTool("@arethetypeswrong/cli", "0.18.5"), "../../.bin/attw");
   assert.match(run(publint, ["--strict", archive], { cwd: folder }), /All good!/);

@@ -1,4 +1,4 @@
-// The Nodes that people have, from the package registry, kept below .cache.
+// Downloads the supported Node versions from npm into .cache.
 import { join } from "node:path";
 import { npmTool } from "../npm-tool.ts";
 

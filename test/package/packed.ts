@@ -1,4 +1,4 @@
-// The package as `npm run release` makes it, and what the tests of it share.
+// Builds the npm package, and runs commands for its tests.
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { projectRoot } from "../project-root.ts";
 
 export const newFolder = (): string => mkdtempSync(join(tmpdir(), "quorate package "));
 
-/** Runs a command to its end and gives what it printed; throws with all of it when it fails. */
+/** Runs a command and returns its output. Throws with the output if it fails. */
 export function run(
   command: string,
   args: readonly string[],

@@ -1,4 +1,4 @@
-// Where the Go programs are that we are compared with. `node tools/setup.mjs --peers` builds them.
+// Finds the Go programs that the tests compare with. `node tools/setup.mjs --peers` builds them.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { projectRoot } from "../project-root.ts";

@@ -1,4 +1,4 @@
-// The scenarios about configurations: one step after another, each shown or refused.
+// Runs the configuration change scenarios. Each step prints the new configuration, or its error.
 import { type ChangeOutcome, Changer } from "../../src/core/raft/conf-change/changer.ts";
 import { progressStatusOf } from "../../src/core/raft/host/status.ts";
 import { ProgressTracker } from "../../src/core/raft/tracker/tracker.ts";

@@ -1,5 +1,5 @@
-// Our core and etcd's raft take the same steps; after each of them everything visible is compared:
-// the whole Ready, the status with every follower's progress, and what errors were given.
+// Our raft and etcd's take the same steps. After each one, the Ready, the status with every follower's
+// progress, and the errors are compared.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seedOf } from "../seed.ts";
@@ -8,7 +8,7 @@ import { checksumOf } from "./differential/diff-cluster.ts";
 import { GoSide } from "./differential/go-side.ts";
 import { type Episode, makeEpisode } from "./differential/schedule.ts";
 
-// QUORATE_SEED repeats a run; a seed makes the same episode whatever their number.
+// QUORATE_SEED repeats a run. An episode depends only on its seed.
 const firstSeed = seedOf();
 const stepsMin = Number(process.env["RAFTDIFF_STEPS"] ?? 200_000);
 const episodeSteps = 4000;
@@ -28,7 +28,7 @@ test("random steps lead our nodes and Go's through the same states", async (t) =
     const answers = await go.read(episode.commands.length);
     const at = answers.findIndex((answer, step) => answer !== checksumOf(episode.results[step]!));
     if (at >= 0) assert.fail(await describeDifference(program, episode, at));
-    // Messages thrown away are no steps of anybody.
+    // Dropped messages do not count as steps.
     steps += episode.commands.filter((command) => !command.startsWith("drop")).length;
     if (episode.results.at(-1) === "panic") stopped++;
   }
@@ -42,7 +42,7 @@ function begin(go: GoSide, seed: number): Episode {
   return episode;
 }
 
-/** Runs the episode again up to where it differs, with texts in the place of checksums. */
+/** Replays the episode up to the difference, with full texts instead of checksums. */
 async function describeDifference(
   program: string,
   { seed, commands, results }: Episode,

@@ -12,7 +12,7 @@ for (const [kind, folder, count] of [
   ["quorum", "quorum/testdata", 4],
   ["confchange", "confchange/testdata", 9],
 ] as const) {
-  test(`every ${kind} scenario of etcd's raft goes the same way here`, () => {
+  test(`every ${kind} scenario of etcd's raft gives the same output here`, () => {
     assert.equal(replayFolder(kind, join(raft, folder)), count);
   });
 }

@@ -1,5 +1,5 @@
-// The environment of the interaction scenarios: a few nodes, the messages between them, and the
-// commands that move them by hand. Each file is one environment.
+// The environment of one interaction scenario: a few nodes, their messages, and the commands that step
+// them.
 import { bytesFromLatin1, concatBytes, seededRandom } from "../../src/base/index.ts";
 import { ConfChangeTransition, MessageType } from "../../src/core/proto/index.ts";
 import {
@@ -28,7 +28,7 @@ interface Recipient {
   readonly isDropped: boolean;
 }
 
-/** What a command answers with instead of output. */
+/** An error that a command prints as its output. */
 class CommandError extends Error {}
 
 export class InteractionEnvironment {

@@ -48,7 +48,7 @@ test("a batch costs one append to each follower", () => {
   );
 });
 
-test("a proposal that the network brings twice becomes two entries, not one torn one", () => {
+test("a duplicated proposal becomes two intact entries", () => {
   const cluster = new SmallCluster(3);
   cluster.elect(1);
   cluster.node(2).propose(data, "mine");
@@ -134,7 +134,7 @@ test("without forwarding a follower drops what it is given", () => {
   });
 });
 
-test("a configuration change that may not be made comes back as the same, empty entry", () => {
+test("a forbidden configuration change is replaced in place by an empty entry", () => {
   const cluster = new SmallCluster(1);
   cluster.elect(1);
   const add = (nodeId: bigint) => ({
@@ -156,7 +156,7 @@ test("a configuration change that may not be made comes back as the same, empty 
   );
 });
 
-test("messages of a node to itself are refused from outside, answers of strangers too", () => {
+test("local messages from the network are refused, and so are responses from unknown nodes", () => {
   const cluster = new SmallCluster(2);
   const from = (id: bigint, type: MessageType): Message => ({
     ...newMessage(type, 1n),
@@ -218,7 +218,7 @@ test("what was applied before a restart is not given out again", () => {
   );
 });
 
-test("settings that cannot work are refused in etcd's words", () => {
+test("invalid settings are refused with etcd's messages", () => {
   const start = (settings: object) => (): RawNode =>
     new RawNode({ ...smallConfig(1n, new MemoryStorage()), applied: 0, ...settings });
   assert.throws(start({ id: 0n }), /cannot use none as id/);

@@ -51,7 +51,7 @@ function committed(
   return `${table(voters, acked)}${odd.join("")}${text}\n`;
 }
 
-/** A voter that is behind the committed index may be further behind without changing it. */
+/** Lowering the index of a voter below the committed index must not change it. */
 function loweredIndexes(
   voters: ReadonlySet<Id64>,
   acked: (id: Id64) => number | undefined,
@@ -79,7 +79,7 @@ function vote(voters: JointConfig, values: ReadonlyMap<Id64, string>, isJoint: b
   return `${odd ? "" : "differs when swapped\n"}${resultNames[result]}\n`;
 }
 
-/** A bar for each voter, the longer the more others it is ahead of. */
+/** Draws a bar for each voter, whose length is the number of voters behind it. */
 function table(voters: JointConfig, acked: (id: Id64) => number | undefined): string {
   const ids = [...new Set([...voters.incoming, ...voters.outgoing])];
   if (ids.length === 0) return "<empty majority quorum>";

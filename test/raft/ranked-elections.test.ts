@@ -1,4 +1,4 @@
-// The setting `rankedElections`: whose turn it is to campaign when a leader falls silent.
+// Tests `rankedElections`, which orders the candidates when a leader falls silent.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Config, MessageType } from "../../src/core/raft/index.ts";
@@ -6,7 +6,7 @@ import { SmallCluster } from "./small-cluster.ts";
 
 const settings: Partial<Config> = { preVote: true, checkQuorum: true, rankedElections: true };
 
-/** A cluster with a leader that everybody has just heard of. */
+/** Returns a cluster in which every node has just heard from the leader. */
 function led(count: number, lead: number, more: Partial<Config> = {}): SmallCluster {
   const cluster = new SmallCluster(count, { ...settings, ...more });
   cluster.elect(lead);
@@ -16,7 +16,7 @@ function led(count: number, lead: number, more: Partial<Config> = {}): SmallClus
   return cluster;
 }
 
-/** The leader falls silent: after how many ticks each of the others campaigns, all alone. */
+/** Returns the ticks after which each follower campaigns when the leader falls silent. */
 function turns(count: number, lead: number, electionTicks = 10): number[] {
   const cluster = led(count, lead, { electionTicks });
   cluster.isLost = () => true;
@@ -36,7 +36,7 @@ test("followers of a silent leader campaign in the order of their ids, soon afte
   assert.deepEqual(turns(5, 3), [11, 13, 15, 17]);
 });
 
-test("turns stay between one and two election timeouts, however many members or few ticks", () => {
+test("ranked timeouts stay between one and two election timeouts, for any size and tick count", () => {
   assert.deepEqual(turns(7, 1), [11, 12, 13, 14, 15, 16]);
   assert.deepEqual(turns(3, 1, 50), [51, 61]);
   assert.deepEqual(turns(3, 1, 5), [6, 7]);
@@ -44,7 +44,7 @@ test("turns stay between one and two election timeouts, however many members or 
   assert.deepEqual(turns(7, 7, 3), [4, 5, 5, 5, 5, 5]);
 });
 
-test("the first campaign is the only one, and its votes come though clocks tick apart", () => {
+test("the first campaign wins, even when the nodes tick at different moments", () => {
   const cluster = led(3, 1);
   cluster.isLost = ({ from, to }) => from === 1n || to === 1n;
   for (let ticks = 1; ticks <= 11; ticks++) {
@@ -56,7 +56,7 @@ test("the first campaign is the only one, and its votes come though clocks tick 
   assert.equal(cluster.node(3).lead, 2n);
 });
 
-test("where the first one's log is behind, the next follows within two ticks", () => {
+test("if the first candidate's log is behind, the next campaigns within two ticks", () => {
   const cluster = led(3, 1);
   cluster.isLost = ({ to }) => to === 2n;
   cluster.node(1).propose(new Uint8Array(1));
@@ -73,7 +73,7 @@ test("where the first one's log is behind, the next follows within two ticks", (
   assert.equal(cluster.node(3).role, "leader");
 });
 
-test("a leader that one follower alone does not hear goes on undisturbed", () => {
+test("a leader stays when only one follower cannot hear it", () => {
   const cluster = led(3, 1);
   cluster.isLost = ({ from, to }) => from === 1n && to === 2n;
   const { term } = cluster.node(1);
@@ -84,7 +84,7 @@ test("a leader that one follower alone does not hear goes on undisturbed", () =>
   assert.deepEqual([cluster.node(1).role, cluster.node(3).term], ["leader", term]);
 });
 
-test("after a campaign that failed it is chance that says when the next begins", () => {
+test("after a failed campaign, the next timeout is random", () => {
   const again = (seed: number): number => {
     const random = { below: (limit: number) => seed % limit, bits32: () => 0 };
     const cluster = led(3, 1, { random });
@@ -106,7 +106,7 @@ test("after a campaign that failed it is chance that says when the next begins",
   assert.deepEqual([0, 4, 9].map(again), [10, 14, 19]);
 });
 
-test("without pre-vote there are no turns: an early campaign would disturb a leader that lives", () => {
+test("without pre-vote timeouts are not ranked, since an early campaign would disrupt a leader", () => {
   const random = { below: () => 7, bits32: () => 0 };
   const cluster = led(3, 1, { random, preVote: false });
   const { term } = cluster.node(2);

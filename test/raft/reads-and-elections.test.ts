@@ -73,7 +73,7 @@ test("a lone voter answers a read at once", () => {
   assert.equal(cluster.node(1).ready().readStates.length, 1);
 });
 
-test("an echo confirms the reads before it and none that came after", () => {
+test("a heartbeat response confirms earlier reads and no later ones", () => {
   const queue = new ReadOnlyQueue();
   const voters = { incoming: new Set([1n, 2n, 3n]), outgoing: new Set<bigint>() };
   queue.add(readMessage(0n), 5);
@@ -86,7 +86,7 @@ test("an echo confirms the reads before it and none that came after", () => {
     queue.takeConfirmed(voters).map(({ index }) => index),
     [5],
   );
-  // A voter's echoes may arrive in any order; the highest counts.
+  // A voter's acknowledgements may arrive in any order. The highest counts.
   queue.acknowledge(2n, positionOf(2));
   queue.acknowledge(2n, positionOf(1));
   assert.deepEqual(
@@ -96,7 +96,7 @@ test("an echo confirms the reads before it and none that came after", () => {
   assert.equal(queue.heartbeatContext(), undefined);
 });
 
-test("an echo that is too short, or of a count never sent, confirms nothing", () => {
+test("a heartbeat response with a short or unknown context confirms nothing", () => {
   const queue = new ReadOnlyQueue();
   const voters = { incoming: new Set([1n]), outgoing: new Set<bigint>() };
   queue.add(readMessage(0n), 5);

@@ -1,4 +1,4 @@
-// Replays a scenario file and tells where it goes another way.
+// Replays a scenario file and reports where the output differs.
 import { parseDirectives, type Directive } from "./datadriven.ts";
 import { ConfChangeEnvironment } from "./conf-change-scenario.ts";
 import { InteractionEnvironment } from "./interaction.ts";
@@ -12,7 +12,7 @@ export interface Difference {
   readonly actual: string;
 }
 
-/** Upstream's log prose: the words are theirs, what happened shows in the lines around them. */
+/** Upstream's log lines are ignored, because the surrounding output shows what happened. */
 const logLine = /^ *(?:DEBUG|INFO|WARN|ERROR|FATAL) /;
 
 /** Runs every directive of a file in one environment. Returns how many, and all differences. */
@@ -59,6 +59,6 @@ function comparable(output: string): string {
   return text === "" ? "ok" : text;
 }
 
-/** The difference as a reader wants it. */
+/** Formats a difference for a failure message. */
 export const describeDifference = (file: string, { directive, expected, actual }: Difference) =>
   `${file}:${directive.line}: ${directive.command}\nexpected:\n${expected}\nactual:\n${actual}\n`;

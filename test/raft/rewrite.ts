@@ -1,6 +1,5 @@
-// Writes what happens now into scenario files, in place of what was expected:
-//   node test/raft/rewrite.ts FILE...
-// Read the difference before it is committed: it is the meaning of the change.
+// Rewrites the expected output of scenario files: node test/raft/rewrite.ts FILE... Review the diff before
+// you commit it.
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { actualOutputs, type ScenarioKind } from "./replay.ts";

@@ -1,5 +1,5 @@
-// One node of a scenario: raft, its storage, its work under way, and a state machine that appends
-// every entry's data to what it has, with a snapshot after each entry.
+// One node of a scenario. It has raft, a storage, pending work, and a state machine that concatenates the
+// entries' data and takes a snapshot after each.
 import { concatBytes } from "../../src/base/index.ts";
 import {
   asV2,
@@ -74,7 +74,7 @@ export class ScenarioNode {
     }
   }
 
-  /** The storage, except that a snapshot can be had of every applied entry. */
+  /** Wraps the storage so that it always offers the newest snapshot. */
   #withNewestSnapshot(): Storage {
     const { storage } = this;
     return {

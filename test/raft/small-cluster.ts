@@ -1,4 +1,4 @@
-// A few nodes in memory that hand each other every message at once, for tests of one rule each.
+// A few in-memory nodes with instant message delivery, for tests of single rules.
 import { emptyBytes, seededRandom } from "../../src/base/index.ts";
 import {
   asV2,
@@ -66,7 +66,7 @@ export class SmallCluster {
     }
   }
 
-  /** One Ready of one node; false when there is none. */
+  /** Processes one Ready of one node. Returns false if there is none. */
   work(id: number): boolean {
     const node = this.node(id);
     if (!node.hasReady()) return false;

@@ -8,7 +8,7 @@ const [first = 1, last = first] = (process.env["QUORATE_CLIENT_SEEDS"] ?? "3-6")
   .map(Number);
 
 for (let seed = first; seed <= last; seed++) {
-  test(`puts, watches, views and locks keep their promises under the faults of seed ${seed}`, async () => {
+  test(`puts, watches, views and locks keep their guarantees under the faults of seed ${seed}`, async () => {
     const { writes, locks } = await runClients(seed);
     assert.ok(writes > 0 && locks > 0);
   });

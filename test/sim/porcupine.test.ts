@@ -1,5 +1,5 @@
-// A second judge: histories of simulated clusters go to porcupine, which knows nothing of this program.
-// It and our oracle agree, on what is well and on what was spoiled.
+// Checks simulated histories with porcupine, an independent checker. It must agree with our oracle on
+// correct histories, and reject corrupted ones.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
 import { peer } from "../peers/peers.ts";
 
-/** PORCUPINE_SEEDS=50 judges more: hundreds, as --seeds runs them. */
+/** PORCUPINE_SEEDS=50 checks more. It uses the seeds that are multiples of 100. */
 const count = Number(process.env["PORCUPINE_SEEDS"] ?? 4);
 const folder = mkdtempSync(join(tmpdir(), "quorate-porcupine-"));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
@@ -21,7 +21,7 @@ function judge(file: string, plant?: string): { code: number | null; text: strin
   return { code: status, text: stdout };
 }
 
-test("porcupine explains what our oracle let pass, and not what was spoiled", (t) => {
+test("porcupine accepts the histories that our oracle accepts, and rejects corrupted ones", (t) => {
   let unanswered = 0;
   for (let seed = 100; seed <= 100 * count; seed += 100) {
     const { violation, history, counts } = runPlan(planFrom({ seed, seconds: 40 }));

@@ -11,11 +11,11 @@ import { assertSeedsHold } from "./simulate.ts";
 const firstSeed = Number(process.env["SIM_BYTES_FROM"] ?? 1);
 const seedCount = Number(process.env["SIM_BYTES_SEEDS"] ?? 4);
 
-test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} hold every promise over byte streams`, async () => {
+test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} pass over byte streams`, async () => {
   await assertSeedsHold(firstSeed, seedCount, "--transport", "rafthttp");
 });
 
-test("over byte streams the same seed is the same run to the last bit, kept as JSON, too", () => {
+test("over byte streams a seed gives the same run, also from its plan as JSON", () => {
   const plan = planFrom({ seed: 3, members: 3, seconds: 12, transport: "rafthttp" });
   const first = runPlan(plan);
   assert.equal(first.violation, undefined);

@@ -14,7 +14,7 @@ import { assertSeedsHold, simulate } from "./simulate.ts";
 const firstSeed = Number(process.env["SIM_FROM"] ?? 1);
 const seedCount = Number(process.env["SIM_SEEDS"] ?? 30);
 
-test("the same seed is the same run to the last bit, in this process and in another", async () => {
+test("a seed gives the same run, in this process and in another", async () => {
   for (const seed of [2, 3, 12]) {
     const plan = planFrom({ seed, seconds: 20 });
     const first = runPlan(plan);
@@ -29,7 +29,7 @@ test("the same seed is the same run to the last bit, in this process and in anot
   );
 });
 
-test("a plan that was kept as JSON is the run its seed was", () => {
+test("a plan saved as JSON gives the same run as its seed", () => {
   const plan = planFrom({ seed: 7, seconds: 15 });
   const kept = JSON.parse(JSON.stringify(plan)) as Plan;
   assert.equal(runPlan(kept).hash, runPlan(plan).hash);
@@ -63,6 +63,6 @@ for (const [name, seedsMax] of [
 }
 
 // This test uses two cores, so it comes last: by then it may be all that is left of the run.
-test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} hold every promise for 100 s each`, async () => {
+test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} violate no invariant in 100 s each`, async () => {
   await assertSeedsHold(firstSeed, seedCount);
 });

@@ -24,7 +24,7 @@ test("a skipped test is named with its reason, and fails the run under CI", () =
   assert.equal(reportOf(source, { CI: "true" }).status, 1);
 });
 
-test("a failure is printed with its place, its error and its seed", () => {
+test("a failure is printed with its location, its error and its seed", () => {
   const { stdout, status } = reportOf(
     `test("random", (t) => { t.diagnostic("QUORATE_SEED=7"); throw new Error("wrong"); });`,
   );

@@ -2,7 +2,7 @@
 // system for each larger one, which costs more than encoding does (docs/adr/0006). Sizes between the
 // two limits are therefore cut from slabs, as Node cuts its Buffers.
 
-/** Up to here V8 allocates on its heap. */
+/** V8 allocates arrays up to this size on its heap. */
 const heapBytesMax = 64;
 const cutBytesMax = 4096;
 const slabBytes = 65_536;

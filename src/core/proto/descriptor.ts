@@ -29,7 +29,7 @@ export interface FieldDescriptor {
   readonly repeated: boolean;
   /** The property of the oneof the field belongs to, or "". */
   readonly oneof: string;
-  /** The etcd version that brought it. */
+  /** The etcd version that introduced it. */
   readonly since: string;
 }
 
@@ -46,7 +46,7 @@ export interface EnumDescriptor {
   readonly fullName: string;
   readonly values: Readonly<Record<string, number>>;
   readonly since: string;
-  /** The versions of values younger than the enum. */
+  /** The versions of the values that were added after the enum. */
   readonly valuesSince: Readonly<Record<string, string>>;
 }
 

@@ -1,5 +1,5 @@
-// An InternalRaftRequest should carry one request. When it carries more, etcd runs the first of its
-// order of dispatch (server/etcdserver/apply/uber_applier.go) and so must every member.
+// An InternalRaftRequest should carry one request. If it carries more, etcd runs the first in its dispatch
+// order (server/etcdserver/apply/uber_applier.go), and every member must do the same.
 import { concatBytes } from "../../base/index.ts";
 import type { InternalRaftRequestRequest, InternalRaftRequestRequestCase } from "./messages.ts";
 
@@ -43,7 +43,7 @@ export function joinInternalRaftRequestRequest(
   value: Uint8Array,
 ): InternalRaftRequestRequest {
   if (found === undefined) return { case: next, value };
-  // Encoded messages merge by standing one behind the other.
+  // Concatenating encoded messages merges them.
   if (found.case === next) return { case: next, value: concatBytes([found.value, value]) };
   const first = dispatchOrder.indexOf(found.case) < dispatchOrder.indexOf(next);
   return first ? found : { case: next, value };

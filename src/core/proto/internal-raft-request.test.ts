@@ -18,7 +18,7 @@ import {
 
 const header = makeRequestHeader({ ID: 0x9eee_0192_8374_6501n });
 
-test("a client's request goes into the entry as it came, unknown fields and all", () => {
+test("a client's request goes into the entry unchanged, with its unknown fields", () => {
   const value = concatBytes([
     encodePutRequest(makePutRequest({ key: bytesFromHex("61"), value: bytesFromHex("62") })),
     bytesFromHex("f206020102"),
@@ -31,7 +31,7 @@ test("a client's request goes into the entry as it came, unknown fields and all"
   assert.equal(decodePutRequest(back.request!.value).key[0], 0x61);
 });
 
-test("the header stands where its field number puts it: behind put, before what is above 100", () => {
+test("the header is written in field number order: after put, before fields above 100", () => {
   const empty = new Uint8Array(0);
   const of = (request: "put" | "authEnable"): string =>
     hexOf(
@@ -46,7 +46,7 @@ test("the header stands where its field number puts it: behind put, before what 
   assert.equal(of("authEnable"), "a206020801" + "c23e00");
 });
 
-test("every kind of request travels under its own number", () => {
+test("every kind of request has its own field number", () => {
   const fields = messageDescriptors["etcdserverpb.InternalRaftRequest"]!.fields;
   for (const field of fields.filter(({ oneof }) => oneof === "request")) {
     const kind = field.property as Parameters<typeof internalRaftRequestNumber>[0];
@@ -57,7 +57,7 @@ test("every kind of request travels under its own number", () => {
   }
 });
 
-test("of two requests in one entry the first in etcd's order of dispatch counts", () => {
+test("of two requests in one entry, the first in etcd's dispatch order counts", () => {
   const range = "1a030a0161";
   const put = "22030a0162";
   const version = "a251070a05332e372e30";

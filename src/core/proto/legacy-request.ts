@@ -29,7 +29,7 @@ export function legacyRequestOf(bytes: Uint8Array): LegacyRequest | undefined {
   return { id, method, path };
 }
 
-/** Whether it is one of the two that could be in a log: a member's attributes or the cluster's version. */
+/** Whether it is one of the two kinds that a log can hold: member attributes or the cluster version. */
 export const isLegacyMetadata = ({ method, path }: LegacyRequest): boolean =>
   method === "PUT" &&
   (path.includes("/members/") ? path.endsWith("/attributes") : path.endsWith("/version"));

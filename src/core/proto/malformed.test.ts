@@ -10,7 +10,7 @@ const put = "etcdserverpb.PutRequest";
 const txn = "etcdserverpb.TxnRequest";
 const status = "etcdserverpb.StatusResponse";
 
-// What Go's protobuf says of the same bytes was asked of go.etcd.io/etcd/api v3.7.3.
+// The expected errors are those of go.etcd.io/etcd/api v3.7.3 for the same bytes.
 const refused: [what: string, message: string, hex: string][] = [
   ["a tag alone", put, "0a"],
   ["a tag cut short", put, "8a"],
@@ -69,7 +69,7 @@ test("malformed bytes are refused with MalformedError, where Go refuses them", (
   }
 });
 
-test("odd but lawful bytes are read, where Go reads them", () => {
+test("unusual but valid bytes are accepted, as in Go", () => {
   for (const [what, message, hex] of accepted) {
     assert.doesNotThrow(() => decode(message, hex), what);
   }

@@ -5,7 +5,7 @@ export class MalformedError extends Error {
   override readonly name: string = "MalformedError";
 }
 
-/** A message that contains itself deeper than is decoded here; Go may still decode it. */
+/** A recursive message that is nested deeper than we decode. Go may still decode it. */
 export class TooDeepError extends MalformedError {
   override readonly name = "TooDeepError";
 }

@@ -79,7 +79,7 @@ test("a message that was read back is the message that was written, in the same 
   });
 });
 
-test("two encodings one behind the other read as their merger, as the protobuf rules say", () => {
+test("two concatenated encodings decode as their merge", () => {
   for (const name of names) {
     // If an entry has two requests, we keep one, by etcd's order (dispatch-order.ts).
     if (name === "etcdserverpb.InternalRaftRequest") continue;
@@ -94,14 +94,14 @@ test("two encodings one behind the other read as their merger, as the protobuf r
   }
 });
 
-test("a message without fields decodes to what its maker makes", () => {
+test("an empty message decodes to the default values", () => {
   for (const name of names) {
     const { make, decode } = descriptorOf(name);
     assert.deepEqual(decode(new Uint8Array(0)), make(), name);
   }
 });
 
-test("a decoder reads its range alone", () => {
+test("a decoder never reads outside its range", () => {
   forEachMessage(2, (name, plain) => {
     const bytes = encodeOurs(name, plain);
     const decode = descriptorOf(name).decode as (

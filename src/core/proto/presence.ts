@@ -1,5 +1,5 @@
-// Which zero fields of a raft message etcd writes. In proto2 an absent scalar and an explicit zero
-// differ in bytes; every reader takes them for the same.
+// Says which zero fields of a raft message etcd writes. In proto2 an absent scalar and an explicit zero
+// have different bytes, though readers treat them alike.
 import type { Message } from "./messages.ts";
 
 const logTerm = 1 << 5;
@@ -8,9 +8,9 @@ const commit = 1 << 8;
 const rejectHint = 1 << 11;
 
 /**
- * The field numbers, as bits, that go onto the wire even when zero. Taken from the places where raft.go
- * of go.etcd.io/raft v3.7.0 fills a message; the link heartbeat of rafthttp is a MsgHeartbeat without a
- * sender, and carries its type alone.
+ * Returns a bit set of the field numbers that are written even when zero. It follows raft.go of
+ * go.etcd.io/raft v3.7.0. The link heartbeat of rafthttp is a MsgHeartbeat without a sender, and carries
+ * only its type.
  */
 export function forcedFields(message: Message): number {
   switch (message.type) {

@@ -1,4 +1,4 @@
-// A message for which we have no generated decoder.
+// Reads the fields of a message that has no generated decoder.
 import { id64Signed } from "../../base/index.ts";
 import { cursor, longTag, readBytes, readId64, skipField } from "./wire-read.ts";
 

@@ -1,13 +1,14 @@
-// The request id of a raft entry, read without decoding the entry: settling a proposal needs no more.
+// Reads the request id of a raft entry without decoding the entry. Completing a proposal needs only the
+// id.
 import { cursor, longTag, readLength, readLow48, skipField } from "./wire-read.ts";
 
 const idTag = 8;
 const headerTag = 802;
 
 /**
- * The lower 48 bits of an encoded InternalRaftRequest's id: the millisecond and count its member
- * stamped it with, exact as a number. 0 when it has none. The upper 16 bits tell the members apart
- * (etcd pkg/idutil/id.go). Throws MalformedError.
+ * Returns the lower 48 bits of an encoded InternalRaftRequest's id, or 0 if it has none. They hold a
+ * timestamp and a counter; the upper 16 bits identify the member (etcd pkg/idutil/id.go). Throws
+ * MalformedError.
  */
 export function requestIdLow48(bytes: Uint8Array): number {
   let legacy = 0;

@@ -23,7 +23,7 @@ import {
   encodeWalSnapshot,
 } from "./index.ts";
 
-/** Reads what Go etcd wrote and writes it again: the same bytes. */
+/** Decodes bytes that Go's etcd wrote, encodes them again, and expects the same bytes. */
 function same<T>(
   hex: string,
   decode: (bytes: Uint8Array) => T,
@@ -88,7 +88,7 @@ test("raft messages carry the zeroes that Go's carry", () => {
     encodeMessage,
   );
   same("0808", decodeMessage, encodeMessage);
-  // The rest is put together from the places in raft.go that fill a message.
+  // The remaining samples are derived from how raft.go fills its messages.
   same("08081002180120024000", decodeMessage, encodeMessage);
   same("08041002180120022800300050015800", decodeMessage, encodeMessage);
   same("08041002180120023005", decodeMessage, encodeMessage);

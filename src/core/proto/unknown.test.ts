@@ -6,7 +6,7 @@ import { bytesFromHex, concatBytes, seededRandom } from "../../base/index.ts";
 import { messageDescriptors, MalformedError } from "./index.ts";
 import { fuzzMessages, randomInput } from "./messages.fuzz.ts";
 
-// Field 2000 is nobody's: a varint, 64 bits, bytes, a group with a group inside, 32 bits.
+// The unknown field 2000, as a varint, 64 bits, bytes, nested groups and 32 bits.
 const strangers = [
   "807dffffffffffffffffff01",
   "817d0102030405060708",
@@ -15,7 +15,7 @@ const strangers = [
   "857d01020304",
 ].map(bytesFromHex);
 
-test("fields nobody knows are passed over, wherever they stand", () => {
+test("unknown fields are skipped at any position", () => {
   for (const { fullName, decode } of Object.values(messageDescriptors)) {
     const three = fc.tuple(plainArbitrary(fullName, 1), fc.nat(4), fc.nat(4));
     fc.assert(
@@ -29,7 +29,7 @@ test("fields nobody knows are passed over, wherever they stand", () => {
   }
 });
 
-test("a message cut short is malformed or a shorter message, and never anything else", () => {
+test("a truncated message is malformed or decodes as a shorter one", () => {
   for (const { fullName, decode } of Object.values(messageDescriptors)) {
     for (const plain of fc.sample(plainArbitrary(fullName, 2), { numRuns: 2, seed: 7 })) {
       const bytes = encodeOurs(fullName, plain);

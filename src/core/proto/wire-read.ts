@@ -15,7 +15,7 @@ const two32 = 4_294_967_296;
 const scratch32 = new Uint32Array(2);
 const scratch64 = new BigUint64Array(scratch32.buffer);
 scratch64[0] = 1n;
-/** Which half of the scratch is the lower one on this machine. */
+/** The index of the scratch's lower half, which depends on the machine's byte order. */
 const lowHalf = scratch32[0] === 1 ? 0 : 1;
 const highHalf = 1 - lowHalf;
 
@@ -43,7 +43,7 @@ function readVarint(bytes: Uint8Array, start: number, end: number): void {
     for (shift = 3; ; shift += 7) {
       if (at >= end) throw malformed();
       const byte = bytes[at++]!;
-      // The tenth byte has room for one bit only.
+      // The tenth byte holds only one bit.
       if (shift === 31 && byte > 1) throw malformed();
       value |= (byte & 127) << shift;
       if (byte < 128) break;
@@ -53,7 +53,7 @@ function readVarint(bytes: Uint8Array, start: number, end: number): void {
   cursor = at;
 }
 
-/** A field's tag; called where its first byte said that more follow. */
+/** Reads a field tag of more than one byte. */
 export function longTag(bytes: Uint8Array, at: number, end: number): number {
   readVarint(bytes, at, end);
   if (high !== 0) throw malformed();
@@ -90,7 +90,7 @@ export function readBool(bytes: Uint8Array, at: number, end: number): boolean {
   return (low | high) !== 0;
 }
 
-/** An int64 counter. One that a number cannot count exactly becomes ±Infinity. */
+/** Reads an int64 counter. Values outside the safe integer range become ±Infinity. */
 export function readInt64(bytes: Uint8Array, at: number, end: number): number {
   if (at < end) {
     const byte = bytes[at]!;
@@ -106,7 +106,7 @@ export function readInt64(bytes: Uint8Array, at: number, end: number): number {
   return value < 0 ? -Infinity : Infinity;
 }
 
-/** A uint64 counter. One that a number cannot count exactly becomes Infinity. */
+/** Reads a uint64 counter. Values outside the safe integer range become Infinity. */
 export function readUint64(bytes: Uint8Array, at: number, end: number): number {
   if (at < end) {
     const byte = bytes[at]!;
@@ -121,7 +121,7 @@ export function readUint64(bytes: Uint8Array, at: number, end: number): number {
   return Number.isSafeInteger(value) ? value : Infinity;
 }
 
-/** A 64-bit identity, unsigned. */
+/** Reads an unsigned 64-bit id. */
 export function readId64(bytes: Uint8Array, at: number, end: number): bigint {
   readVarint(bytes, at, end);
   scratch32[lowHalf] = low;
@@ -129,7 +129,7 @@ export function readId64(bytes: Uint8Array, at: number, end: number): bigint {
   return scratch64[0]!;
 }
 
-/** The lower 48 bits of a 64-bit identity, which a number holds exactly. */
+/** Reads the lower 48 bits of a 64-bit id, which fit in a number. */
 export function readLow48(bytes: Uint8Array, at: number, end: number): number {
   readVarint(bytes, at, end);
   return (high & 0xffff) * two32 + (low >>> 0);
@@ -213,10 +213,10 @@ function skipGroup(bytes: Uint8Array, start: number, end: number, number: number
   return at;
 }
 
-/** How deep messages that contain themselves may nest; Go allows 10,000 (docs/adr/0006). */
+/** The nesting limit for recursive messages. Go allows 10,000 (docs/adr/0006). */
 const nestingMax = 2500;
 
-/** One level further into a message that contains itself. */
+/** Returns the next nesting depth, or throws at the limit. */
 export function deeper(depth: number): number {
   if (depth >= nestingMax) throw tooDeep();
   return depth + 1;

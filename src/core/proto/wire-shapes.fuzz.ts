@@ -1,11 +1,11 @@
-// Bytes shaped by a message's own fields: most are messages, some are wrong in one place.
+// Generates bytes from a message's descriptor. Most are valid, and some have one error.
 import type { RandomSource } from "../../base/index.ts";
 import { type FieldDescriptor, type MessageDescriptor, messageDescriptors } from "./index.ts";
 
 const bytesMax = 512;
 const varints = [0, 1, 2, 3, 5, 24, 127, 128, 300, 16_384, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1];
 
-/** Writes fields of messages into one buffer that is used again. */
+/** Writes message fields into a reused buffer. */
 class ShapeWriter {
   readonly #random: RandomSource;
   readonly bytes = new Uint8Array(2 * bytesMax);
@@ -28,7 +28,7 @@ class ShapeWriter {
 
   #field(field: FieldDescriptor, depth: number): void {
     const random = this.#random;
-    // A field in a type of the wire that is not its own.
+    // Sometimes use the wrong wire type.
     if (random.below(40) === 0) return this.#wild(field.number);
     const { kind } = field;
     if (kind === "bytes" || kind === "string") return this.#delimited(field.number, kind);
@@ -58,7 +58,7 @@ class ShapeWriter {
     for (let at = 0; at < length; at++) this.bytes[this.length++] = random.below(limit);
   }
 
-  /** What `write` writes, with its length before it; the length is wrong now and then. */
+  /** Writes a length-delimited field, sometimes with a wrong length. */
   #nested(number: number, write: () => void): void {
     this.#varint((number << 3) | 2);
     const start = this.length;
@@ -81,7 +81,7 @@ class ShapeWriter {
     const random = this.#random;
     const chance = random.below(12);
     if (chance > 1) return this.#varint(varints[random.below(varints.length)]!);
-    // Nine or ten bytes: the ends of int64, negative numbers, what is too long.
+    // Varints of nine or ten bytes cover the int64 limits, negative numbers and overflows.
     const more = chance === 0 ? 9 : 7 + random.below(4);
     for (let at = 0; at < more; at++) this.bytes[this.length++] = 0x80 | random.below(128);
     this.bytes[this.length++] = random.below(random.below(4) === 0 ? 128 : 2);

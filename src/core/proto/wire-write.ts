@@ -1,5 +1,5 @@
-// Writing the protobuf wire format. A `size…` gives the exact number of bytes its `write…` takes;
-// a `write…` returns the position behind what it wrote.
+// Writes the protobuf wire format. Each `size…` returns the exact length of what its `write…` writes. Each
+// `write…` returns the next position.
 import { sizeUtf8, writeUint32, writeUtf8 } from "../../base/index.ts";
 
 const two32 = 4_294_967_296;
@@ -77,7 +77,7 @@ export function writeUint64(value: number, target: Uint8Array, at: number): numb
   return writeHalves(value >>> 0, Math.floor(value / two32), target, at);
 }
 
-/** A 64-bit identity: its lower 64 bits, unsigned. */
+/** The size of an unsigned 64-bit id. */
 export function sizeId64(value: bigint): number {
   scratch64[0] = value;
   return sizeHalves(scratch32[lowHalf]!, scratch32[highHalf]!);

@@ -25,7 +25,7 @@ import {
   writePutRequest,
 } from "./index.ts";
 
-test("counters of int64 that no number counts stand at infinity and go back to the limits", () => {
+test("int64 values beyond the safe range decode as infinity and encode as the limits", () => {
   const limits: [number, string][] = [
     [Infinity, "08ffffffffffffffff7f"],
     [-Infinity, "0880808080808080808001"],
@@ -43,13 +43,13 @@ test("counters of int64 that no number counts stand at infinity and go back to t
   assert.equal(past.revision, Infinity);
 });
 
-test("counters of uint64 that no number counts stand at infinity and go back to the limit", () => {
+test("uint64 values beyond the safe range decode as infinity and encode as the limit", () => {
   const hex = "20ffffffffffffffffff01";
   assert.equal(hexOf(encodeResponseHeader(makeResponseHeader({ raftTerm: Infinity }))), hex);
   assert.equal(decodeResponseHeader(bytesFromHex(hex)).raftTerm, Infinity);
 });
 
-test("an identity keeps all its bits, a negative lease as an unsigned number", () => {
+test("a 64-bit id keeps all its bits, and a negative lease becomes unsigned", () => {
   fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), (ID) => {
       assert.equal(decodeLeaseStatus(encodeLeaseStatus(makeLeaseStatus({ ID }))).ID, ID);

@@ -1,5 +1,5 @@
-// Any bytes at all: the connection goes on, or says GOAWAY and ends every stream; it never throws,
-// never holds more than its limits, and its streams hear of their end once.
+// Fuzzes the server with arbitrary bytes. The connection must continue or send GOAWAY, without throwing or
+// exceeding its limits. Each stream must end exactly once.
 import { assert, seededRandom } from "../../base/index.ts";
 import { FieldList } from "./field-list.ts";
 import { frameType } from "./frame.ts";
@@ -15,7 +15,7 @@ import {
 const head = new FieldList([[":status", "200"]]);
 const trailers = new FieldList([["grpc-status", "0"]]);
 
-/** Feeds `bytes` to a fresh connection that answers every request; throws on a broken promise. */
+/** Feeds `bytes` to a new connection that answers every request. Throws if an invariant is violated. */
 export function fuzzConnection(bytes: Uint8Array, cut: number): string {
   const peer = new TestConnection();
   for (let at = 0; at < bytes.length; at += cut) {
@@ -42,7 +42,7 @@ export function fuzzConnection(bytes: Uint8Array, cut: number): string {
   return connection.failure?.message ?? "alive";
 }
 
-/** A client's talk of so many requests, with up to three changes. */
+/** Returns the bytes of a client that sends some requests, with up to three mutations. */
 export function mutatedTalk(seed: number, requests = 15): Uint8Array {
   const random = seededRandom(seed);
   const client = new TestClient();

@@ -37,7 +37,7 @@ const goAwayCode = (peer: TestConnection): number | undefined =>
     .find(({ type }) => type === frameType.goAway)
     ?.payload.readUInt32BE(4);
 
-test("a request cut anywhere arrives as if it came at once", () => {
+test("a request that is split at any byte is parsed the same", () => {
   const client = new TestClient();
   const bytes = Buffer.concat([
     client.preface,
@@ -85,7 +85,7 @@ test("the same block decodes once and gives the same head", () => {
   assert.equal(peer.streams[4]!.head.path, third!.head.path);
 });
 
-test("an answer in one go is a head, one message and trailers that a decoder reads", () => {
+test("a complete response is written as headers, one message and trailers", () => {
   const { peer, client } = opened();
   const decoder = new HpackDecoder(4096);
   for (const id of [1, 3, 5]) {
@@ -104,7 +104,7 @@ test("an answer in one go is a head, one message and trailers that a decoder rea
   assert.equal(peer.connection.openStreams, 0);
 });
 
-test("an answer before the request is whole ends with a reset that is no error", () => {
+test("a response before the request is complete ends with a NO_ERROR reset", () => {
   const { peer, client } = opened();
   peer.receive(client.headers(1, false));
   peer.streams[0]!.respond(head, none, Buffer.from("x"), trailers);
@@ -166,7 +166,7 @@ test("whatever the windows are, a body arrives whole, in order, in frames that f
   }
 });
 
-test("small answers overtake large ones, and large ones share by turns", () => {
+test("small responses overtake large ones, and large ones alternate", () => {
   const { peer, client } = opened();
   peer.receive(
     settingsFrame([setting.initialWindowSize, 10_000_000]),
@@ -206,7 +206,7 @@ test("SETTINGS may make a window negative, and it must be filled before more is 
   assert.equal(one!.payload.length, 1);
 });
 
-test("a drained connection first warns, then names its last stream, and is done when that is", () => {
+test("a drain sends two GOAWAYs, and ends with the last stream", () => {
   const { peer, client } = opened();
   peer.receive(client.headers(1, true));
   peer.connection.drain();
@@ -223,7 +223,7 @@ test("a drained connection first warns, then names its last stream, and is done 
   assert.ok(peer.connection.isDrained);
 });
 
-test("acknowledgements of pings nobody sent are a flood like any other", () => {
+test("unsolicited PING acks count as a flood", () => {
   const { peer } = opened();
   const ack = frame(frameType.ping, frameFlag.ack, 0, new Uint8Array(8));
   for (let at = 0; at < 5_000; at++) peer.receive(ack);
@@ -238,7 +238,7 @@ test("a client that does not answer the drain ping is drained after five seconds
   assert.ok(peer.connection.tick(6_000) && peer.connection.isDrained);
 });
 
-test("streams above the limit are refused, and the table still follows", () => {
+test("streams above the limit are refused, and the HPACK table stays in sync", () => {
   const { peer, client } = opened({ maxConcurrentStreams: 2 });
   peer.receive(client.headers(1, true), client.headers(3, true));
   peer.receive(client.headers(5, true, [...goodRequest, ["x-added", "by the refused one"]]));
@@ -250,7 +250,7 @@ test("streams above the limit are refused, and the table still follows", () => {
   assert.equal(peer.streams.at(-1)!.head.fields.at(-1)!.value, "by the refused one");
 });
 
-test("a peer that says nothing, or not enough, in ten seconds is let go", () => {
+test("a peer that does not finish its preface in ten seconds is disconnected", () => {
   const silent = new TestConnection();
   assert.ok(silent.connection.tick(9_000) && !silent.connection.tick(10_001));
   const client = new TestClient();
@@ -265,7 +265,7 @@ test("a peer that says nothing, or not enough, in ten seconds is let go", () => 
   assert.equal(goAwayCode(unacked), errorCode.settingsTimeout);
 });
 
-test("a message that stops in the middle, and an answer nobody takes, are reset in time", () => {
+test("a stalled message and an unread response are reset after their timeouts", () => {
   const { peer, client } = opened({ bodyTimeoutMs: 30_000, stallTimeoutMs: 60_000 });
   peer.receive(client.headers(1, false), client.headers(3, true), client.headers(5, false));
   const [slow, stuck, idle] = peer.streams;
@@ -294,7 +294,7 @@ test("after two hours of silence we ping, and after twenty seconds more we close
   assert.ok(!peer.connection.tick(hours + 20_002));
 });
 
-test("what is written ends at a chunk's border or not, and reads back the same", () => {
+test("output reads back the same across chunk boundaries", () => {
   const { peer, client } = opened();
   peer.receive(settingsFrame([setting.initialWindowSize, 0x7fff_ffff]));
   peer.receive(frame(frameType.windowUpdate, 0, 0, uint32(0x7000_0000)));

@@ -18,9 +18,8 @@ export const errorCode = {
 export type ErrorCode = number;
 
 /**
- * The peer broke the protocol in a way that the whole connection does not survive (RFC 9113 §5.4.1):
- * it is answered with GOAWAY and closed. Thrown only while its bytes are parsed, caught by the
- * connection; no handler ever sees it.
+ * A connection error (RFC 9113 §5.4.1), which is answered with GOAWAY. The parser throws it and the
+ * connection catches it, so no handler sees it.
  */
 export class ConnectionError extends Error {
   override readonly name = "ConnectionError";

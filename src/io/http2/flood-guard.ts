@@ -95,7 +95,7 @@ export class FloodGuard {
     return true;
   }
 
-  /** Counts a frame that calls give no reason for. */
+  /** Counts a frame that no call accounts for. */
   onControlFrame(nowMs: number): void {
     if (!this.#controls.take(nowMs)) throw calm("too many control frames");
   }

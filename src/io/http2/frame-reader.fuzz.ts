@@ -1,4 +1,4 @@
-// Any bytes behind the preface are frames within the limit or a ConnectionError, however they are cut.
+// Fuzzes the frame reader. However the input is split, it must give the same frames or ConnectionError.
 import { mutate } from "../../../test/fuzz/mutation.ts";
 import { assert, seededRandom } from "../../base/index.ts";
 import { ConnectionError } from "./error-code.ts";
@@ -6,7 +6,7 @@ import { clientPreface, framePayloadBytesMax } from "./frame.ts";
 import { FrameReader } from "./frame-reader.ts";
 import { frame } from "./http2.fixture.ts";
 
-/** Frames in their order, and how reading ended; payloads by length and last byte. */
+/** Lists the frames and how reading ended. A payload is shown as its length and last byte. */
 function transcript(bytes: Uint8Array, pieceBytes: () => number): string {
   let text = "";
   const reader = new FrameReader({
@@ -21,7 +21,7 @@ function transcript(bytes: Uint8Array, pieceBytes: () => number): string {
   try {
     for (let at = 0; at < bytes.length;) {
       const end = Math.min(bytes.length, at + pieceBytes());
-      // What was read is borrowed: afterwards it may hold anything.
+      // The input is only borrowed, so it is overwritten after each read.
       const piece = new Uint8Array(bytes.subarray(at, end));
       reader.read(piece, 0, piece.length);
       piece.fill(0xee);
@@ -34,7 +34,7 @@ function transcript(bytes: Uint8Array, pieceBytes: () => number): string {
   }
 }
 
-/** How one input ended; throws only when a promise was broken. */
+/** Fuzzes one input and returns the outcome. Throws only on a bug. */
 export function fuzzFrameReader(seed: number): string {
   const random = seededRandom(seed);
   const parts: Uint8Array[] = [];

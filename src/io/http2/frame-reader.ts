@@ -1,5 +1,5 @@
-// Cuts the bytes of a connection into frames (RFC 9113 §3.4, §4.1). Whole frames are handed on where
-// they lie; only what a read cut in two is copied together.
+// Splits a connection's bytes into frames (RFC 9113 §3.4, §4.1). Only frames that span two reads are
+// copied.
 import { releaseBuffer, takeBuffer } from "../../base/index.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { clientPreface, frameHeaderBytes, framePayloadBytesMax, readUint31 } from "./frame.ts";
@@ -14,7 +14,7 @@ export interface FrameSink {
     start: number,
     end: number,
   ): void;
-  /** False once nothing more is wanted: the rest of the bytes is dropped. */
+  /** Once this is false, the remaining bytes are dropped. */
   readonly wantsFrames: boolean;
 }
 
@@ -22,7 +22,7 @@ export class FrameReader {
   readonly #sink: FrameSink;
   #prefaceTaken = 0;
   readonly #header = new Uint8Array(frameHeaderBytes);
-  // The frame that is not whole yet: its header, then header and payload together.
+  // The incomplete frame: first its header, then header and payload.
   #held: Uint8Array | undefined;
   #heldLength = 0;
 
@@ -35,7 +35,7 @@ export class FrameReader {
     return this.#prefaceTaken === clientPreface.length;
   }
 
-  /** Reads bytes[start, end). Throws ConnectionError when they are no frames. */
+  /** Reads bytes[start, end). Throws ConnectionError on an invalid frame. */
   read(bytes: Uint8Array, start: number, end: number): void {
     let at = this.prefaceDone ? start : this.#readPreface(bytes, start, end);
     if (this.#heldLength > 0) at = this.#readHeld(bytes, at, end);

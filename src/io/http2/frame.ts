@@ -1,5 +1,4 @@
-// Frames as bytes (RFC 9113 §4, §6): the fixed 9-byte header and the small frames we write.
-// Nothing here knows what a stream is.
+// The byte layout of frames (RFC 9113 §4, §6): the 9-byte header, and the small frames that we write.
 
 export const frameType = {
   data: 0,
@@ -26,10 +25,10 @@ export const setting = {
 } as const;
 
 export const frameHeaderBytes = 9;
-/** What we send and what we accept: nobody may send us more without our SETTINGS saying so. */
+/** The largest payload that we send or accept. It is the default of SETTINGS_MAX_FRAME_SIZE. */
 export const framePayloadBytesMax = 16_384;
 export const windowBytesMax = 0x7fff_ffff;
-/** RFC 9113 §6.9.2: before any SETTINGS, for streams and for the connection. */
+/** The initial window of streams and of the connection (RFC 9113 §6.9.2). */
 export const defaultWindowBytes = 65_535;
 
 const prefaceText = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";

@@ -32,7 +32,7 @@ export class HeadCache {
     return entry.head;
   }
 
-  /** Keeps the head; `generation` is the table's after decoding, which must not have moved it. */
+  /** Caches a head. `generation` is the dynamic table's, and decoding must not have changed it. */
   keep(block: Uint8Array, start: number, end: number, head: RequestHead): void {
     if (end - start > headCacheBlockBytesMax) return;
     if (this.#entries.size >= headCacheEntriesMax) this.#entries.clear();

@@ -1,5 +1,5 @@
-// Header blocks from HEADERS and CONTINUATION (RFC 9113 §6.2, §6.10, §4.3), with the limits that
-// keep a block from growing without end.
+// Assembles header blocks from HEADERS and CONTINUATION frames (RFC 9113 §6.2, §6.10, §4.3), and limits
+// their size.
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { frameFlag, framePayloadBytesMax, frameType, readUint31 } from "./frame.ts";
 import { HeadCache } from "./head-cache.ts";
@@ -8,10 +8,13 @@ import type { HeaderField } from "./hpack/header-field.ts";
 import { ReceiveBudget } from "./receive-budget.ts";
 import { checkRequestHead, RequestHead } from "./request-head.ts";
 
-/** Beside those that carry something: frames of a few bytes are how little is made to cost much. */
+/** CONTINUATION frames allowed beyond what the block's size needs. Tiny frames are a known flood. */
 export const continuationsMax = 8;
 const fullPartBytes = framePayloadBytesMax / 2;
-/** A longer block ends the connection; one above the list's limit is read, and its request refused. */
+/**
+ * A longer block ends the connection. One that only exceeds the header list limit is read, and its
+ * request refused.
+ */
 export const blockBytesMax = 1024 * 1024;
 const priorityBytes = 5;
 
@@ -33,10 +36,10 @@ export class HeaderReader {
   readonly #budget: ReceiveBudget;
   #parts: Uint8Array[] = [];
   #partsBytes = 0;
-  /** What the budget knows of them. */
+  /** The bytes charged to the budget for an oversized block. */
   #longBytes = 0;
   #first: HeaderSection | undefined;
-  /** When the section under way began; undefined when none is. */
+  /** When the current header block began. */
   openedMs = 0;
 
   constructor(listBytesMax: number, budget = new ReceiveBudget()) {
@@ -58,7 +61,7 @@ export class HeaderReader {
     }
   }
 
-  /** HEADERS payload[start, end): the section when it is whole. */
+  /** Reads a HEADERS payload. Returns the section if it is complete. */
   onHeaders(
     flags: number,
     streamId: number,
@@ -92,7 +95,7 @@ export class HeaderReader {
     return undefined;
   }
 
-  /** CONTINUATION of the section under way. */
+  /** Reads a CONTINUATION payload. Returns the section if it is complete. */
   onContinuation(
     flags: number,
     payload: Uint8Array,
@@ -107,7 +110,7 @@ export class HeaderReader {
     return { ...first, block, start: 0, end: block.length };
   }
 
-  /** Forgets the section under way. */
+  /** Discards the incomplete section. */
   drop(): void {
     this.#first = undefined;
     this.#parts = [];

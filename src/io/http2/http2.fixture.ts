@@ -1,4 +1,4 @@
-// For tests of this module: frames by hand, a connection without a socket, and reading what it wrote.
+// Test helpers: frame builders, and a connection without a socket.
 import { type ConnectionHost, type ConnectionOptions } from "./connection.ts";
 import { defaultConnectionOptions, Http2Connection } from "./connection.ts";
 import { clientPreface, frameFlag, frameType, readUint31, writeFrameHeader } from "./frame.ts";
@@ -64,7 +64,7 @@ export const goodRequest: readonly (readonly [string, string])[] = [
   ["te", "trailers"],
 ];
 
-/** The client's half: frames whose header blocks one encoder makes. */
+/** Builds a client's frames. All header blocks come from one encoder. */
 export class TestClient {
   readonly encoder = new HpackEncoder();
   readonly preface: Buffer = Buffer.concat([clientPreface, settingsFrame()]);
@@ -86,7 +86,7 @@ export class TestClient {
 
 export const settingsAck: Buffer = frame(frameType.settings, frameFlag.ack, 0);
 
-/** A stream that only remembers. */
+/** A stream that records its callbacks. */
 export class RecordingStream extends Http2Stream {
   readonly events: string[] = [];
   body = Buffer.alloc(0);
@@ -107,7 +107,7 @@ export class RecordingStream extends Http2Stream {
   }
 }
 
-/** A connection on a clock of its own; `written` empties what it has written. */
+/** A connection with a manual clock. `written` returns and clears its output. */
 export class TestConnection implements ConnectionHost {
   readonly streams: RecordingStream[] = [];
   readonly connection: Http2Connection;

@@ -1,10 +1,9 @@
-// Bytes on their way out. Small frames are written one after another into chunks from a shared pool;
-// large payloads join as they are, between two pieces of a chunk. A chunk is held only while a
-// connection has something to say.
+// Buffers outgoing bytes. Small frames are copied into pooled chunks, and large payloads are appended by
+// reference. An idle connection holds no chunk.
 
 import { frameHeaderBytes, framePayloadBytesMax } from "./frame.ts";
 
-/** Two of the largest frames: the largest answer goes out in one piece, and it is a good size for a write. */
+/** Holds two full frames, which is a good size for a write. */
 const chunkBytes = 2 * (framePayloadBytesMax + frameHeaderBytes);
 const pooledChunksMax = 256;
 const pool: Buffer[] = [];
@@ -12,7 +11,7 @@ const pool: Buffer[] = [];
 // Below this a copy into the chunk is cheaper than a segment of its own.
 const copyBytesMax = 2048;
 
-/** What one write takes: segments in order, and the chunks that are free again afterwards. */
+/** The segments of one write, and the chunks to recycle after it. */
 export interface Outgoing {
   readonly segments: readonly Uint8Array[];
   readonly chunks: readonly Buffer[];
@@ -32,7 +31,7 @@ export class OutputBuffer {
     return this.#closedBytes + this.at - this.#from;
   }
 
-  /** Makes room for `bytes` (at most a chunk) at `chunk[at]`. The caller writes and moves `at`. */
+  /** Reserves `bytes` (at most a chunk) at `chunk[at]`. The caller writes them and advances `at`. */
   reserve(bytes: number): void {
     if (this.at + bytes <= this.chunk.length) return;
     this.#cut();
@@ -55,7 +54,7 @@ export class OutputBuffer {
     this.#closedBytes += view.length;
   }
 
-  /** The chunk is free again once all that was appended so far is written. */
+  /** Takes over a chunk, and recycles it after the next write. */
   adopt(chunk: Buffer): void {
     this.#chunks.push(chunk);
   }
@@ -84,7 +83,7 @@ const emptyChunk = Buffer.alloc(0);
 
 export const takeChunk = (): Buffer => pool.pop() ?? Buffer.allocUnsafeSlow(chunkBytes);
 
-/** Gives back chunks whose bytes the kernel has. */
+/** Returns written chunks to the pool. */
 export function recycleChunks(chunks: readonly Buffer[]): void {
   for (const chunk of chunks) if (pool.length < pooledChunksMax) pool.push(chunk);
 }

@@ -1,5 +1,5 @@
-// Keepalive pings and their enforcement. The rules are grpc-go's (internal/transport/http2_server.go),
-// so that a client tuned against etcd meets the same answers.
+// Keepalive pings and their enforcement. The rules are grpc-go's (internal/transport/http2_server.go), so
+// a client that is tuned for etcd behaves the same here.
 import { ConnectionError, errorCode } from "./error-code.ts";
 
 export interface KeepalivePolicy {
@@ -38,7 +38,7 @@ export class Pings {
     this.#policy = policy;
   }
 
-  /** Judges a ping that has just been answered. */
+  /** Counts a strike if the ping came too early. */
   onPing(nowMs: number, openStreams: number): void {
     const { minTimeMs, permitWithoutStream } = this.#policy;
     const since = nowMs - this.#lastPingMs;
@@ -55,7 +55,7 @@ export class Pings {
     }
   }
 
-  /** What the silence since the last byte calls for. */
+  /** Decides whether to ping or close an idle connection. */
   afterSilence(nowMs: number, lastReadMs: number): "nothing" | "ping" | "close" {
     if (this.#sentAtMs !== undefined && lastReadMs > this.#sentAtMs) this.#sentAtMs = undefined;
     if (this.#sentAtMs !== undefined) {

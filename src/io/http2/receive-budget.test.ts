@@ -17,7 +17,7 @@ const limits: BudgetLimits = {
   looseBytesEver: 8192 * KiB,
 };
 
-/** A call that holds what has come until its message is whole. */
+/** A stream that buffers bytes until its message is complete. */
 class HoldingStream extends RecordingStream {
   missing = 0;
 
@@ -39,7 +39,7 @@ class HoldingConnection extends TestConnection {
   }
 }
 
-/** A client that sends what its windows let it. */
+/** A client that obeys flow control. */
 class Sender {
   readonly peer: HoldingConnection;
   readonly #client = new TestClient();
@@ -57,7 +57,7 @@ class Sender {
     return this.peer.connection.windows;
   }
 
-  /** A stream with a message of so many bytes. */
+  /** Opens a stream for a message of `bytes` bytes. */
   open(id: number, bytes: number): HoldingStream {
     this.peer.receive(this.#client.headers(id, false));
     this.#windows.set(id, this.#initial);
@@ -78,7 +78,7 @@ class Sender {
     }
   }
 
-  /** Reads what the server wrote; `acknowledges` its SETTINGS or not. */
+  /** Reads the server's output, and optionally acknowledges its SETTINGS. */
   listen(acknowledges = true): void {
     for (const { type, flags, streamId, payload } of this.peer.written()) {
       if (type === frameType.windowUpdate) {

@@ -47,13 +47,13 @@ export const defaultBudgetLimits: BudgetLimits = {
 /** Growth before scanning all connections again, after a scan that freed nothing. */
 const rescanBytes = MiB;
 
-/** What the budget asks of the windows of a connection. */
+/** What the budget needs from a connection's receive windows. */
 export interface BudgetUser {
-  /** What it holds of messages that were promised nothing. */
+  /** Buffered bytes of messages that have no grant. */
   readonly loose: number;
   /** How many of its granted messages were slow. */
   readonly slowMessages: number;
-  /** Ends its newest messages until it holds no more than this of them. */
+  /** Refuses its newest messages until `loose` is at most `looseBytesMax`. */
   giveUp(looseBytesMax: number): void;
   /** Called when this connection may be next for a grant. */
   grantNext(): void;
@@ -69,7 +69,7 @@ export class ReceiveBudget {
   granted = 0;
   overdue = 0;
   loose = 0;
-  /** Kept by the readers of headers. */
+  /** Bytes of oversized header blocks. The header readers maintain it. */
   longHeads = 0;
   /** While this returns true, nothing is granted. `resume` must follow. */
   isPaused: () => boolean = () => false;
@@ -100,7 +100,7 @@ export class ReceiveBudget {
     return this.#queue.size > 0;
   }
 
-  /** Takes `bytes` for a message of this connection, or puts the connection behind those who wait. */
+  /** Grants `bytes` for a message of this connection, or queues the connection. */
   grant(user: BudgetUser, bytes: number): boolean {
     const fits = this.granted === 0 || this.granted + bytes <= this.limits.grantedBytesMax;
     this.#queue.add(user);
@@ -163,12 +163,12 @@ export class ReceiveBudget {
       this.#isShort = false;
       user.grantNext();
       if (this.#isShort && this.#first() === user) return;
-      // Something of its own keeps it from being granted; it asks again when that changes.
+      // The connection's own limit blocks it. It asks again when that changes.
       if (!this.#isShort) this.#queue.delete(user);
     }
   }
 
-  /** Whose turn it is. */
+  /** Returns the connection that is next for a grant. */
   #first(): BudgetUser | undefined {
     let first: BudgetUser | undefined;
     for (const user of this.#queue) {

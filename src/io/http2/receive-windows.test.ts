@@ -13,7 +13,7 @@ const limits = {
 };
 const bound = limits.heldBytesHigh + limits.connectionWindowBytes + limits.grantBytesMax;
 
-/** A client that has one message of a size to send on each stream, and keeps to its windows. */
+/** A client that sends one message on each stream, and obeys flow control. */
 class Uploader {
   readonly peer = new TestConnection({ receive: limits });
   readonly client = new TestClient();
@@ -61,7 +61,7 @@ class Uploader {
     this.initialWindow = initialWindow;
   }
 
-  /** Sends up to `most` on the stream; the "handler" holds it until the message is whole. */
+  /** Sends up to `most` bytes. The handler buffers them until the message is complete. */
   push(id: number, most: number): boolean {
     const left = this.left.get(id)!;
     const bytes = Math.min(most, left, this.windows.get(id)!, this.connectionWindow, 16_384);
@@ -89,7 +89,7 @@ class Uploader {
   }
 }
 
-test("a large message is granted at once and flows without another word", () => {
+test("a large message is granted its whole window at once", () => {
   const uploader = new Uploader();
   uploader.open(1, 300 * KiB);
   uploader.push(1, 1000);

@@ -1,15 +1,10 @@
-// What the peer may send us (RFC 9113 §5.2): enough that a large request flows, never so much that
-// what one connection makes us hold has no bound, however many streams it opens.
-//
-// - Every stream starts with 64 KiB. A message that needs more is granted the rest, in order, while
-//   what is granted to messages not yet whole stays under `grantBytesMax` (one message always may).
-// - When the bytes held reach `heldBytesHigh`, SETTINGS take the initial window of every stream back
-//   to nothing, so that only granted messages flow; at half of that the windows are given back.
-//   A stream without a message under way waits for that.
-// - Until the peer has acknowledged those SETTINGS, the connection's window is not refilled.
-// One connection thus holds at most heldBytesHigh + connectionWindowBytes + the larger of
-// grantBytesMax and one message. ReceiveBudget limits all connections together. While it
-// is scarce, heldBytesHigh is less, and a grant waits until others have given theirs back.
+// Inbound flow control (RFC 9113 §5.2). Large requests flow freely, and a connection's memory stays
+// bounded however many streams it opens. Each stream starts with 64 KiB. Longer messages are granted the
+// rest in order, up to `grantBytesMax` in total; one message is always allowed. At `heldBytesHigh`,
+// SETTINGS set the initial window to zero, so that only granted messages flow. The connection's window is
+// not refilled until the peer acknowledges that. At half of the mark the windows reopen. A connection thus
+// buffers at most heldBytesHigh + connectionWindowBytes + the larger of grantBytesMax and one message.
+// ReceiveBudget limits all connections together.
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { defaultWindowBytes, setting } from "./frame.ts";
 import type { BudgetUser, ReceiveBudget } from "./receive-budget.ts";
@@ -32,10 +27,10 @@ export const defaultReceiveLimits: ReceiveLimits = {
 /** `wanted`: earlier SETTINGS are still unacknowledged. */
 type Pressure = "none" | "wanted" | "announced" | "applied" | "lifting";
 
-/** What the windows ask of their connection. */
+/** What the windows need from their connection. */
 export interface WindowsHost {
   readonly all: () => readonly Http2Stream[];
-  /** Ends the stream: its message may not continue. */
+  /** Resets a stream whose message may not continue. */
   readonly refuse: (stream: Http2Stream) => void;
 }
 
@@ -52,9 +47,9 @@ export class ReceiveWindows implements BudgetUser {
   #settingsUnacked = 0;
   /** The window of a newly opened stream. */
   initialStreamWindow = defaultWindowBytes;
-  /** Bytes received and held for the layer above, of all streams. */
+  /** Bytes of all streams that are buffered for the layer above. */
   held = 0;
-  /** What of that the budget knows as loose. */
+  /** The part of `held` that has no grant. */
   loose = 0;
   slowMessages = 0;
 
@@ -66,13 +61,13 @@ export class ReceiveWindows implements BudgetUser {
     budget.join(this);
   }
 
-  /** Widens the connection's window from what the RFC gives it. */
+  /** Raises the connection's window above the RFC's default. */
   open(): void {
     this.#settingsUnacked = 1;
     this.#refillConnection();
   }
 
-  /** DATA of `length` payload bytes has come, whatever becomes of it. */
+  /** Charges a DATA frame to the connection's window, even if it is dropped. */
   onConnectionData(length: number): void {
     if (length > this.#connectionWindow) {
       throw new ConnectionError(errorCode.flowControlError, "connection window exceeded");
@@ -81,14 +76,14 @@ export class ReceiveWindows implements BudgetUser {
     if (this.#connectionWindow * 2 <= this.#fullConnectionWindow) this.#refillConnection();
   }
 
-  /** The stream's share of that; false when it went past its window. */
+  /** Charges a DATA frame to its stream. Returns false if it exceeds the window. */
   onStreamData(stream: Http2Stream, length: number): boolean {
     if (length > stream.receiveWindow) return false;
     stream.receiveWindow -= length;
     return true;
   }
 
-  /** The layer above keeps `bytes` of what came. */
+  /** Counts `bytes` as buffered by the layer above. */
   hold(stream: Http2Stream, bytes: number): void {
     stream.retained += bytes;
     stream.needs = Math.max(0, stream.needs - bytes);
@@ -97,7 +92,7 @@ export class ReceiveWindows implements BudgetUser {
     if (this.#pressure === "none" && this.held >= this.#heldBytesHigh) this.#press();
   }
 
-  /** The layer above is done with `bytes` it kept. */
+  /** Counts `bytes` as no longer buffered. */
   release(stream: Http2Stream, bytes: number): void {
     stream.retained -= bytes;
     this.held -= bytes;
@@ -106,7 +101,7 @@ export class ReceiveWindows implements BudgetUser {
     this.#liftWhenEased();
   }
 
-  /** The message in arrival needs `bytes` more than what has come; 0 when it is whole. */
+  /** Notes that the current message needs `bytes` more, or 0 if it is complete. */
   expect(stream: Http2Stream, bytes: number): void {
     stream.needs = bytes;
     if (bytes === 0 && stream.granted > 0) {
@@ -116,7 +111,7 @@ export class ReceiveWindows implements BudgetUser {
     const lacks = bytes - stream.receiveWindow;
     if (lacks <= 0 || stream.waitsForGrant) return;
     if (stream.granted > 0) {
-      // Its message was granted whole; the initial window has been taken back since.
+      // The whole message was granted, but the initial window has shrunk since.
       this.#widen(stream, lacks);
     } else {
       stream.waitsForGrant = true;
@@ -125,7 +120,7 @@ export class ReceiveWindows implements BudgetUser {
     }
   }
 
-  /** Gives an open stream its window back after it was used; never while pressed. */
+  /** Refills an open stream's window, unless memory is under pressure. */
   refill(stream: Http2Stream): void {
     if (this.#pressure !== "none" && this.#pressure !== "lifting") return;
     const free = defaultWindowBytes - stream.retained;
@@ -135,7 +130,7 @@ export class ReceiveWindows implements BudgetUser {
     }
   }
 
-  /** The stream is gone with everything it held. */
+  /** Releases everything that a closed stream held. */
   forget(stream: Http2Stream): void {
     const { waitsForGrant } = stream;
     if (waitsForGrant) this.#stopWaiting(stream);
@@ -150,7 +145,7 @@ export class ReceiveWindows implements BudgetUser {
     if (freed) this.#liftWhenEased();
   }
 
-  /** About once a second: takes slow messages out of the way of those that wait. */
+  /** Takes the grants of slow messages away while others wait. Called about once a second. */
   sweepGrants(nowMs: number): void {
     const sweptMs = this.#sweptMs;
     this.#sweptMs = nowMs;
@@ -178,14 +173,14 @@ export class ReceiveWindows implements BudgetUser {
     }
   }
 
-  /** Grants what waits, in order, as far as it may. */
+  /** Grants waiting messages in order, as far as the limits allow. */
   grantNext(): void {
     for (const stream of this.#waiting) {
       const lacks = stream.needs - stream.receiveWindow;
       if (lacks > 0 && !stream.remoteEnded) {
         const { grantBytesMax, heldBytesHigh } = this.#limits;
         if (this.#granted > 0 && this.#granted + stream.needs > grantBytesMax) return;
-        // Messages under way never add up to this: what is held is whole and waits for its reader.
+        // Incomplete messages never reach this mark, so complete ones are waiting for their reader.
         if (this.held > heldBytesHigh + 2 * grantBytesMax) return;
         if (!this.budget.grant(this, stream.needs)) return;
         this.#granted += stream.needs;
@@ -270,8 +265,7 @@ export class ReceiveWindows implements BudgetUser {
     this.#pressure = "lifting";
     this.#announce(defaultWindowBytes);
     this.initialStreamWindow = defaultWindowBytes;
-    // The peer widens these windows when it reads the SETTINGS; counting from now on is the lenient
-    // side to be wrong on.
+    // The peer widens these windows when it reads the SETTINGS. Counting from now errs in its favour.
     for (const stream of this.#host.all()) {
       stream.receiveWindow += defaultWindowBytes;
       this.refill(stream);

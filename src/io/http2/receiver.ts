@@ -1,4 +1,4 @@
-// What each received frame means (RFC 9113 §6), and which streams it may touch.
+// Handles each received frame (RFC 9113 §6).
 import type { Http2Connection } from "./connection.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import type { FloodGuard } from "./flood-guard.ts";
@@ -12,7 +12,7 @@ import { readSettings } from "./settings.ts";
 import type { Http2Stream } from "./stream.ts";
 import { phaseOf, type ReceivedFrame, streamEvent, streamState, verdicts } from "./stream-state.ts";
 
-// A reset of an older stream, or of one we have begun to answer, is a client giving up.
+// Resetting an older stream, or one that we have begun to answer, is an ordinary cancellation.
 const youngStreamMs = 250;
 const resetsPing = Uint8Array.of(4, 4, 4, 8, 7, 0, 0, 0);
 
@@ -129,7 +129,7 @@ export class Receiver implements FrameSink {
     if (section === undefined) return;
     const id = section.streamId;
     if ((id & 1) === 1 && id > this.lastStreamId) return this.#onRequest(section);
-    // Whatever becomes of the section, the table has to follow it.
+    // Every header block must be decoded, to keep the HPACK table in sync.
     const fields = this.headers.fields(section);
     if ((id & 1) === 0) throw failure(protocolError, "an even stream id");
     const stream = this.#streamFor("headers", id);
@@ -162,7 +162,7 @@ export class Receiver implements FrameSink {
     }
   }
 
-  /** Resets a stream that never was one for the layer above. */
+  /** Resets a stream that the layer above has not seen. */
   #refuse(streamId: number, code: number): void {
     const connection = this.#connection;
     connection.streams.noteEnded(streamId, true);
@@ -276,11 +276,11 @@ export class Receiver implements FrameSink {
     this.#abort(stream, protocolError);
   }
 
-  /** The stream this frame is for; undefined when it was dealt with here. */
+  /** Returns the frame's stream, or undefined if the frame needs no more handling. */
   #streamFor(frame: ReceivedFrame, id: number): Http2Stream | undefined {
     const { streams, sender } = this.#connection;
     const stream = streams.get(id);
-    // An open stream takes every frame; the table below says so too.
+    // Fast path: an open stream accepts every frame.
     if (stream !== undefined && stream.state === streamState.open) return stream;
     const phase = stream === undefined ? this.#phaseOfId(id) : phaseOf(stream.state);
     const verdict = verdicts[phase][frame];

@@ -10,12 +10,9 @@ export class RequestHead {
   scheme = "";
   path = "";
   authority = "";
-  /** -1 when the request does not say. */
+  /** -1 if the request has no content-length. */
   contentLength = -1;
-  /**
-   * A slot for what the layer above makes of this head. Heads are shared by all requests of a
-   * connection whose blocks are the same bytes, so that is worked out once.
-   */
+  /** A cache slot for the layer above. Requests with identical header blocks share one head. */
   memo: unknown = undefined;
 
   constructor(fields: readonly HeaderField[], truncated: boolean) {
@@ -24,7 +21,7 @@ export class RequestHead {
   }
 }
 
-/** Fills the head from its fields; the reason when the request is malformed (RFC 9113 §8.1.1). */
+/** Fills the head from its fields. Returns the reason if the request is malformed (RFC 9113 §8.1.1). */
 export function checkRequestHead(head: RequestHead): string | undefined {
   let seen = 0;
   let regular = false;
@@ -48,7 +45,7 @@ export function checkRequestHead(head: RequestHead): string | undefined {
   return head.truncated ? undefined : missing(head, seen);
 }
 
-/** Checks a trailer section; the reason when it is malformed. */
+/** Returns the reason if a trailer section is malformed. */
 export function checkTrailers(fields: readonly HeaderField[]): string | undefined {
   for (const field of fields) {
     if (!field.wellFormed) return "a malformed trailer field";
@@ -95,7 +92,7 @@ function takeContentLength(head: RequestHead, value: string): string | undefined
   return undefined;
 }
 
-/** RFC 9113 §8.3.1; CONNECT (§8.5) has an authority only. */
+/** Checks the required pseudo-headers (RFC 9113 §8.3.1). CONNECT has only an authority (§8.5). */
 function missing(head: RequestHead, seen: number): string | undefined {
   const has = (kind: number): boolean => (seen & (1 << kind)) !== 0;
   if (!has(fieldKind.method)) return "no :method";

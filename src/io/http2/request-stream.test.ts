@@ -45,13 +45,13 @@ function serve() {
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 const piece = new Uint8Array(16_384);
 
-/** What these frames let the client send more of a stream. */
+/** Sums the WINDOW_UPDATEs for one stream. */
 const roomFor = (id: number, frames: readonly Frame[]): number =>
   frames
     .filter(({ type, streamId }) => type === frameType.windowUpdate && streamId === id)
     .reduce((sum, { payload }) => sum + payload.readUInt32BE(0), 0);
 
-test("a request is shown as Node shows it, and its answer ends the stream", async () => {
+test("a request looks like Node's IncomingMessage, and its response ends the stream", async () => {
   const { exchanges, receive, written, open, client, connection } = serve();
   receive(open(1, false, ["x", "1"], ["x", "2"], ["cookie", "a=1"], ["cookie", "b=2"]));
   const { request, response } = exchanges[0]!;
@@ -80,7 +80,7 @@ test("a request is shown as Node shows it, and its answer ends the stream", asyn
   assert.deepEqual([response.writableFinished, connection.openStreams], [true, 0]);
 });
 
-test("an answer goes on as its client takes it, and is given up when that leaves", async () => {
+test("a response follows the client's reading, and is aborted when the client leaves", async () => {
   const { exchanges, receive, written, open } = serve();
   receive(open(1, true));
   const { response } = exchanges[0]!;
@@ -104,7 +104,7 @@ test("an answer goes on as its client takes it, and is given up when that leaves
   assert.deepEqual([isClosed, response.writableFinished], [true, false]);
 });
 
-test("what a handler does not read is not asked for", async () => {
+test("no window is granted for a body that the handler does not read", async () => {
   const { exchanges, connection, receive, written, open, client } = serve();
   receive(open(1, false));
   const { request } = exchanges[0]!;
@@ -137,7 +137,7 @@ test("long bodies without a length take turns, and short ones pass", async () =>
   assert.ok(roomFor(last, written()) > 0, "its turn has come");
 });
 
-test("a body that tells its length is held until it is whole, within the limits of messages", async () => {
+test("a body with a content length is buffered whole, within the limits for messages", async () => {
   const { exchanges, connection, receive, open, client } = serve();
   const length = 10 * piece.length;
   receive(open(1, false, ["content-length", String(length)]));

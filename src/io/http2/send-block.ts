@@ -1,5 +1,5 @@
-// A message that waits for a window, kept as the DATA frames it will most likely leave in: a 9-byte
-// header before every 16 KiB, so that with windows open it goes to the socket without another copy.
+// A message that waits for flow control. It is stored as DATA frames, with a 9-byte header before every 16
+// KiB, so that it can usually go to the socket without another copy.
 import {
   frameFlag,
   frameHeaderBytes,
@@ -9,14 +9,14 @@ import {
 } from "./frame.ts";
 import { type OutputBuffer, takeChunk } from "./output-buffer.ts";
 
-/** Frames of up to two to a chunk; what is shorter than one frame has memory of its own. */
+/** A chunk holds up to two frames. A message shorter than one frame gets its own buffer. */
 const framesPerChunk = 2;
 
 export class SendBlock {
   readonly #chunks: Buffer[] = [];
   readonly #streamId: number;
   readonly #endsStream: boolean;
-  /** Bytes of the last chunk that are frames. */
+  /** The used length of the last chunk. */
   readonly #lastEnd: number;
   #index = 0;
   #at = 0;
@@ -84,7 +84,7 @@ export class SendBlock {
     return frames;
   }
 
-  /** Appends bytes of the chunk from `from` on, and goes to the next one at its end. */
+  /** Appends bytes of the current chunk, and moves to the next chunk at its end. */
   #pass(output: OutputBuffer, length: number, from: number): void {
     const { length: count } = this.#chunks;
     const bytes = this.#chunks[this.#index]!;
@@ -97,7 +97,7 @@ export class SendBlock {
     this.#at = 0;
   }
 
-  /** A frame of its own for part of a planned one. */
+  /** Writes part of a stored frame as a frame of its own. */
   #writePart(output: OutputBuffer, length: number): void {
     const isLastChunk = this.#index === this.#chunks.length - 1;
     const isLast = this.#endsStream && isLastChunk && this.#at + length === this.#lastEnd;

@@ -35,7 +35,7 @@ export function readSettings(payload: Uint8Array, start: number, end: number): P
         settings.initialWindowSize = value;
         break;
       case setting.maxFrameSize:
-        // We never send more than every peer must take, so the value only has to be legal.
+        // We never send frames above the default size, so the value only has to be valid.
         if (value < framePayloadBytesMax || value > 0xff_ffff) {
           throw new ConnectionError(errorCode.protocolError, "MAX_FRAME_SIZE out of range");
         }

@@ -1,11 +1,11 @@
-// An answer as handlers of Node's HTTP server write it, over a stream of HTTP/2.
+// Implements Node's ServerResponse on an HTTP/2 stream.
 import type { Duplex } from "node:stream";
 import { Writable } from "node:stream";
 import { errorCode } from "./error-code.ts";
 import type { FieldToSend } from "./hpack/encoder.ts";
 import type { Http2Stream } from "./stream.ts";
 
-/** What may wait for the client before a write is not done. */
+/** Above this many queued bytes, a write waits for the client. */
 const waitingBytesMax = 64 * 1024;
 const nothing = new Uint8Array(0);
 /** Connection-specific HTTP/1.1 fields (RFC 9113 §8.2.2). */
@@ -16,19 +16,19 @@ const connectionFields: ReadonlySet<string> = new Set([
   "transfer-encoding",
   "upgrade",
 ]);
-/** What differs from answer to answer: not worth a place in the client's table. */
+/** Headers that vary between responses, and so stay out of the dynamic table. */
 const varying: ReadonlySet<string> = new Set(["content-length", "date", "location"]);
 
 export class StreamResponse extends Writable {
   statusCode = 200;
-  /** HTTP/2 has none. */
+  /** HTTP/2 has no status message. */
   statusMessage = "";
   headersSent = false;
   readonly socket: Duplex;
   readonly #stream: Http2Stream;
   readonly #fields: [name: string, value: string][] = [];
   #whenSent: (() => void) | undefined;
-  /** The answer is whole, and waits to be sent. */
+  /** The response is complete, and waits to be sent. */
   #isLast = false;
 
   constructor(stream: Http2Stream, socket: Duplex) {
@@ -56,7 +56,7 @@ export class StreamResponse extends Writable {
     if (at >= 0) this.#fields.splice(at, 1);
   }
 
-  /** Names and values in turn, or by name. */
+  /** Takes headers as a flat list of names and values, or as an object. */
   writeHead(
     status: number,
     fields: readonly string[] | Readonly<Record<string, string | number>> = [],
@@ -93,7 +93,7 @@ export class StreamResponse extends Writable {
     return super.end(...(args as []));
   }
 
-  /** What waited for the client has left. */
+  /** Called when the queued bytes have been sent. */
   onSent(): void {
     const done = this.#whenSent;
     if (done === undefined || this.#stream.queuedBytes > (this.#isLast ? 0 : waitingBytesMax))
@@ -117,7 +117,7 @@ export class StreamResponse extends Writable {
     this.onSent();
   }
 
-  /** Given up before it was whole. */
+  /** Resets the stream if the response is incomplete. */
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
     if (!this.writableFinished) this.#stream.reset(errorCode.internalError);
     done(error);

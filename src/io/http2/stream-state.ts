@@ -1,4 +1,4 @@
-// The states of RFC 9113 §5.1 as a server meets them (nothing is ever pushed, so nothing reserved).
+// The stream states of RFC 9113 §5.1. We never push, so there are no reserved states.
 import { errorCode } from "./error-code.ts";
 
 export const streamState = {
@@ -42,7 +42,7 @@ const resetClosed: Verdict = { act: "reset", code: errorCode.streamClosed };
 const failClosed: Verdict = { act: "fail", code: errorCode.streamClosed };
 const failProtocol: Verdict = { act: "fail", code: errorCode.protocolError };
 
-/** Where a frame may arrive: live states, and what is left of a stream after its end. */
+/** The states in which a frame can find a stream, including the ways it may have closed. */
 export type StreamPhase =
   | "idle"
   | "open"
@@ -54,8 +54,8 @@ export type StreamPhase =
 export type ReceivedFrame = "data" | "headers" | "rstStream" | "windowUpdate";
 
 /**
- * RFC 9113 §5.1. HEADERS on an idle id open a stream; ids that were skipped became closed without
- * ever being used (§5.1.1), which is what "ended long ago" means for HEADERS.
+ * RFC 9113 §5.1. HEADERS on an idle id opens a stream. Skipped ids are closed implicitly (§5.1.1), and
+ * count as "ended long ago".
  */
 export const verdicts: Readonly<Record<StreamPhase, Readonly<Record<ReceivedFrame, Verdict>>>> = {
   idle: {
@@ -74,7 +74,8 @@ export const verdicts: Readonly<Record<StreamPhase, Readonly<Record<ReceivedFram
   },
   ended: { data: resetClosed, headers: failClosed, rstStream: ignore, windowUpdate: ignore },
   "ended long ago": {
-    // We may have reset it: grpc-js and tonic send END_STREAM apart, and the answer can overtake that.
+    // We may have reset it: grpc-js and tonic send END_STREAM separately, and the response can overtake
+    // it.
     data: ignore,
     headers: failProtocol,
     rstStream: ignore,

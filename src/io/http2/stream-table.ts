@@ -4,13 +4,13 @@ const slots = 256;
 const emptySlots: readonly undefined[] = Array.from({ length: slots }, () => undefined);
 
 /**
- * The live streams of one connection by id, and a memory of the ones that ended lately. Ids rise by
- * two and most streams are short, so a slot by the low bits finds nearly all of them without hashing.
+ * The open streams of one connection by id, and the recently closed ones. Ids rise by two and most
+ * streams are short, so an array indexed by the low bits finds nearly all of them without hashing.
  */
 export class StreamTable {
   #recent: (Http2Stream | undefined)[] = [];
   readonly #overflow = new Map<number, Http2Stream>();
-  // The id that ended last in each slot, doubled, and one more when we reset it.
+  // For each slot, twice the id that closed last, plus one if we reset it.
   #ended: Float64Array | undefined;
   size = 0;
 
@@ -21,7 +21,7 @@ export class StreamTable {
   }
 
   add(stream: Http2Stream): void {
-    // Idle connections are many; they hold no slots.
+    // Slots are allocated lazily, because idle connections are many.
     if (this.#recent.length === 0) this.#recent = [...emptySlots];
     const slot = (stream.id >>> 1) & (slots - 1);
     if (this.#recent[slot] === undefined) this.#recent[slot] = stream;
@@ -29,7 +29,7 @@ export class StreamTable {
     this.size++;
   }
 
-  /** `byReset`: we reset it, so that frames of the peer may still be under way. */
+  /** `byReset` means that we reset it, so the peer's frames may still be in flight. */
   remove(stream: Http2Stream, byReset: boolean): void {
     const slot = (stream.id >>> 1) & (slots - 1);
     if (this.#recent[slot] === stream) this.#recent[slot] = undefined;
@@ -52,7 +52,7 @@ export class StreamTable {
     return noted === 2 * id ? "yes" : "reset by us";
   }
 
-  /** A copy: the caller may remove streams while it walks. */
+  /** Returns a copy, so that the caller may remove streams while it iterates. */
   all(): Http2Stream[] {
     const live = this.#recent.filter((stream) => stream !== undefined);
     live.push(...this.#overflow.values());

@@ -13,8 +13,8 @@ import {
 } from "./stream-state.ts";
 
 /**
- * One request and its answer. The layer above extends it: what it receives comes through the
- * `on…` methods, what it sends goes through the others. After the end every send is a no-op.
+ * One request and its response. Subclasses receive through the `on…` methods and send through the
+ * others. After the stream has ended, sending does nothing.
  */
 export abstract class Http2Stream {
   readonly connection: Http2Connection;
@@ -23,7 +23,7 @@ export abstract class Http2Stream {
   readonly openedMs: number;
   state: number;
 
-  // Sending; kept by the Sender.
+  // The Sender maintains the fields for sending.
   sendWindow: number;
   headSent = false;
   firstBlock: SendBlock | undefined = undefined;
@@ -37,23 +37,23 @@ export abstract class Http2Stream {
   isReady = false;
   sentMs: number;
 
-  // Receiving; kept by ReceiveWindows.
+  // ReceiveWindows maintains the fields for receiving.
   receiveWindow: number;
-  /** What the message in arrival counts against the budget of grants, once it is granted. */
+  /** The bytes granted to the incoming message. */
   granted = 0;
   grantedMs = 0;
   silentTicks = 0;
   /** Its grant took too long, and counts against the reserve for slow clients instead. */
   isOverdue = false;
-  /** Bytes received that the layer above holds and has not used. */
+  /** Received bytes that the layer above has buffered. */
   retained = 0;
-  /** Bytes missing of the message in arrival. */
+  /** The missing bytes of the incoming message. */
   needs = 0;
   waitsForGrant = false;
   /** Body bytes so far, for content-length. */
   bodyBytes = 0;
   receivedMs: number;
-  /** Whether the peer owes us the rest of a message: silence then has a limit. */
+  /** Whether a message is incomplete, so that the body timeout applies. */
   awaitsBody = false;
 
   constructor(connection: Http2Connection, id: number, head: RequestHead, isEnd: boolean) {
@@ -72,9 +72,9 @@ export abstract class Http2Stream {
   abstract onOpen(isEnd: boolean): void;
   /** Body bytes[start, end), borrowed until the call returns. `isEnd`: the last ones. */
   abstract onBody(bytes: Uint8Array, start: number, end: number, isEnd: boolean): void;
-  /** The stream is gone before its answer was complete: reset by either side, or the connection. */
+  /** Called if the stream is reset, or the connection lost, before the response is complete. */
   abstract onAborted(cause: "reset" | "connection", code: ErrorCode): void;
-  /** Queued bytes have left; `queuedBytes` says what still waits. */
+  /** Called when queued bytes have been sent. `queuedBytes` has the remainder. */
   abstract onSent(): void;
 
   /** Our side is closed: nothing more can be sent. */

@@ -24,7 +24,7 @@ export function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[])
   };
 }
 
-/** Either flag takes the default of --initial-cluster away (etcdmain.configFromCmdLine). */
+/** Either flag clears the default of --initial-cluster (etcdmain.configFromCmdLine). */
 const isByDns = ({ domain, serviceName }: DnsConfig): boolean =>
   domain !== "" || serviceName !== "";
 

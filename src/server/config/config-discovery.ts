@@ -1,4 +1,4 @@
-// The flags of discovery: a cluster whose first members find each other through another etcd.
+// The discovery flags, with which a cluster's first members find each other through another etcd.
 import { parseDuration } from "../../base/index.ts";
 import type { FlagValues } from "./flags.ts";
 

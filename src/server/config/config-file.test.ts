@@ -22,7 +22,7 @@ test("a key without a value keeps the default, so etcd's sample file starts a me
   assert.equal(config.initialCluster, "default=http://localhost:2380");
 });
 
-test("a file says what flags say, in its own types and sections", async () => {
+test("a file gives the same configuration as flags, with its own types and sections", async () => {
   const config = await configOf(`
 name: m1
 data-dir: /data
@@ -82,7 +82,7 @@ test("JSON is YAML, and an empty file is etcd without flags", async () => {
   assert.equal((await configOf("listen-client-urls: http://127.0.0.1:1")).name, "default");
 });
 
-test("wrong types are refused in Go's words", async () => {
+test("wrong types are refused with Go's messages", async () => {
   const field = "Go struct field configYAML";
   const into = "error unmarshaling JSON: while decoding JSON: json: cannot unmarshal";
   for (const [yaml, message] of [
@@ -134,7 +134,7 @@ test("wrong types are refused in Go's words", async () => {
   });
 });
 
-test("with a file, flags and variables count no more and cannot conflict", () => {
+test("with a file, flags and variables are ignored and cannot conflict", () => {
   const values = parseFlags(["--config-file=f", "--name=a"], { ETCD_NAME: "b", ETCD_STRANGE: "c" });
   assert.equal(values.text.get("config-file"), "f");
   assert.deepEqual(values.unknownVariables, []);
@@ -179,7 +179,7 @@ test("the log's outputs and rotation are checked with etcd's texts", () => {
   assert.equal(logRotation?.fileBytesMax, 100 * 1024 * 1024);
 });
 
-test("a name like a number's exponent is a name, and 1e2 a whole number", async () => {
+test("a name that looks like an exponent stays text, and 1e2 is an integer", async () => {
   const config = await configOf("name: e1\nheartbeat-interval: 1e2\n");
   assert.equal(config.name, "e1");
   assert.equal(config.heartbeatMs, 100);

@@ -1,5 +1,5 @@
 import { errorText } from "../../base/index.ts";
-// The part of the configuration that is about the log (embed/config_logging.go).
+// The logging configuration (embed/config_logging.go).
 
 export interface LogRotation {
   /** A file is rotated before it exceeds this size. */

@@ -1,10 +1,10 @@
-// The part of the configuration that is about TLS, with the checks and texts of embed.Config.
+// The TLS configuration, with the checks and messages of embed.Config.
 import { noTls, type TlsInfo, type TlsVersion } from "../../io/http/index.ts";
 
 export interface SecurityConfig {
   readonly clientTls: TlsInfo;
   readonly peerTls: TlsInfo;
-  /** Make a certificate ourselves when none is given. */
+  /** Generates a self-signed certificate if none is given. */
   readonly clientAutoTls: boolean;
   readonly peerAutoTls: boolean;
   readonly selfSignedCertValidityYears: number;

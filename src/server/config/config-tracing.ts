@@ -3,7 +3,7 @@ import type { TracingOptions } from "../tracing/index.ts";
 
 const samplesMax = 1_000_000;
 
-/** --enable-distributed-tracing and what belongs to it; throws with etcd's text. */
+/** Reads --enable-distributed-tracing and its related flags. Throws with etcd's text. */
 export function readTracing(text: (name: string) => string): TracingOptions | undefined {
   if (text("enable-distributed-tracing") !== "true") return undefined;
   const samplesPerMillion = Number(text("distributed-tracing-sampling-rate"));

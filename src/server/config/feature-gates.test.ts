@@ -41,7 +41,7 @@ test("AllAlpha and AllBeta set every gate of their stage that is not named itsel
   assert.equal(on.includes("FastLeaseKeepAlive"), true);
 });
 
-test("what is no gate is refused in featuregate's words, bad values first", () => {
+test("unknown gates are refused with featuregate's messages, bad values first", () => {
   for (const [text, why] of [
     ["Nope=true", "unrecognized feature gate: Nope"],
     ["AllAlpha", "missing bool value for AllAlpha"],
@@ -58,7 +58,7 @@ test("what is no gate is refused in featuregate's words, bad values first", () =
   }
 });
 
-test("gates reach what they are for, also over several flags", () => {
+test("gates reach their settings, also from several flags", () => {
   const config = configOf("--feature-gates=AllAlpha=true", "--feature-gates=LeaseCheckpoint=1");
   assert.equal(config.stopsOnDefrag, true);
   assert.equal(config.checksInitially, true);

@@ -1,5 +1,6 @@
-// Command line and environment, read by Go's rules (package flag; etcd's pkg/flags): one dash or two,
-// `=value` or the next argument, a bare boolean is true; ETCD_NAME for --name; both at once is fatal.
+// Parses the command line and the environment by the rules of Go's package flag and etcd's pkg/flags. A
+// flag has one dash or two, and its value follows `=` or is the next argument. ETCD_NAME stands for
+// --name, and giving both is fatal.
 import { parseDuration } from "../../base/index.ts";
 import { type FlagSpec, flagTable } from "./flag-table.ts";
 import { retiredFlag } from "./retired-flags.ts";
@@ -52,7 +53,7 @@ export function parseFlags(
   const found = { text, given, unknownVariables, usedVariables, help: line.help, isFile: false };
   const file = line.values.get("config-file") || environment["ETCD_CONFIG_FILE"] || "";
   text.set("config-file", file);
-  // A configuration file takes the place of everything else: nothing there can conflict.
+  // A configuration file overrides flags and variables, so they cannot conflict.
   if (file !== "") return found;
   for (const [variable, value] of Object.entries(environment)) {
     if (value === undefined || !variable.startsWith("ETCD_") || isOurVariable(variable)) continue;
@@ -75,7 +76,7 @@ export function parseFlags(
   return found;
 }
 
-/** Variables that are no flag but mean something to the process itself. */
+/** Variables that the process reads itself, and that belong to no flag. */
 const isOurVariable = (name: string): boolean =>
   name === "ETCD_UNSUPPORTED_ARCH" || name === "ETCD_VERIFY";
 

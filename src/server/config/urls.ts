@@ -37,7 +37,7 @@ export function parseUrl(given: string): ListenUrl {
 export function checkBindUrls(urls: readonly ListenUrl[]): void {
   for (const { text, scheme, host } of urls) {
     if (scheme.startsWith("unix") || host === "localhost") continue;
-    // Go takes no zone here, as in `[fe80::1%25eth0]`.
+    // Go refuses an IPv6 zone here, as in `[fe80::1%25eth0]`.
     if (isIP(host) === 0 || host.includes("%"))
       throw new Error(`expected IP in URL for binding (${text})`);
   }

@@ -17,7 +17,7 @@ const heldBytesMax = 32 * 1024 * 1024;
 const sampledKeys = 64;
 /** Approximate size of a record without its value. */
 const keyOnlyBytes = 128;
-/** Up to so many single keys of a write are not looked up, unless many proposals wait. */
+/** Up to this many single keys of a write are not looked up, unless many proposals wait. */
 const uncheckedKeysMax = 4;
 const uncheckedProposalsMax = 64;
 
@@ -33,7 +33,7 @@ export function sortBytesOf(store: Store, { success, failure }: TxnRequest): num
 type Read = Pick<RangeRequest, "key" | "rangeEnd"> &
   Partial<Pick<RangeRequest, "limit" | "keysOnly">>;
 
-/** Bytes that the records of a range would take now, about. */
+/** Estimates the bytes of a range's records. */
 export function rangeBytes(store: Store, { key, rangeEnd, limit = 0, keysOnly }: Read): number {
   const end = rangeEndOf(rangeEnd);
   const found = end === "single" ? 1 : store.ranges.count(key, end, store.currentRevision);
@@ -69,7 +69,7 @@ function currentUpdateOf(
   return state.main === targetUnion.value ? put.value : undefined;
 }
 
-/** Bytes that the answer of a writing transaction would hold now, about. */
+/** Estimates the bytes of a writing transaction's response. */
 export function txnAnswerBytes({ store, member }: EtcdMember, txn: TxnRequest): number {
   const updated = currentUpdateOf(store, txn);
   if (updated !== undefined) return updated.value.length;

@@ -93,7 +93,7 @@ class OneCall {
 
 const hashOf = (password: string): string => `$${password.split("").toReversed().join("")}`;
 
-/** Hashes that are the password backwards; compared when the test says so. */
+/** A fake hasher that reverses the password. The test decides when a comparison completes. */
 class PlainPasswords {
   completesAtOnce = true;
   readonly asked: (() => void)[] = [];
@@ -193,7 +193,7 @@ beforeEach(() => {
 const range = (key: string, rangeEnd = ""): Uint8Array =>
   encodeRangeRequest(makeRangeRequest({ key: bytes(key), rangeEnd: bytes(rangeEnd) }));
 
-test("a token comes as token or authorization, bare or as a bearer's", () => {
+test("a token is accepted in token or authorization, with or without Bearer", () => {
   assert.match(aliceToken, /^[a-zA-Z]{16}\.\d+$/);
   for (const who of [
     { token: aliceToken },
@@ -222,7 +222,7 @@ test("a wrong password, a user that is not there and one without a password cost
   assert.deepEqual(passwords.verified, ["$ecila", undefined, undefined]);
 });
 
-test("a password that was changed while it was compared lets nobody in", () => {
+test("a login fails if the password changes during the comparison", () => {
   passwords.completesAtOnce = false;
   const request = makeAuthenticateRequest({ name: "alice", password: "alice" });
   const path = "/etcdserverpb.Auth/Authenticate";
@@ -274,9 +274,9 @@ test("a token of an entry far ahead is refused at once, of a near one after a se
   }
 });
 
-test("a token of an entry that is on its way is waited for, by streams too", () => {
+test("unary and streaming calls wait for the entry that their token names", () => {
   const { member } = test_.server;
-  // It names the entry before its own, which may be the last that is applied here.
+  // The token names the entry before its own, which may be the last one applied here.
   const token = `abcdefghijklmnop.${member.appliedIndex}`;
   const unary = begin(kv("Range"), range("r"), { token });
   const stream = begin(kv("RangeStream"), range("r"), { token });
@@ -300,7 +300,7 @@ test("a verified certificate's name is a user's, unless a token or the gateway s
   assert.equal(ask(kv("Compact"), noBytes, alice(), "root"), denied);
 });
 
-test("a certificate without a name makes a user without roles, who is somebody all the same", () => {
+test("a certificate without a name gives an authenticated user without roles", () => {
   const as = (path: string, request: Uint8Array = noBytes): string =>
     ask(path, request, nobody, "");
   const grant = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID: 9n, TTL: 60 }));
@@ -312,7 +312,7 @@ test("a certificate without a name makes a user without roles, who is somebody a
   assert.equal(as(kv("Compact")), empty);
 });
 
-test("a token of a revision that is still to come reads nothing, and writes as in etcd", () => {
+test("a token with a future auth revision cannot read, but can write as in etcd", () => {
   const { auth: store } = test_.server;
   const infoOf = store.tokens.infoOf.bind(store.tokens);
   store.tokens.infoOf = (token, revision) => infoOf(token, revision + 1);
@@ -330,7 +330,7 @@ test("a token of a revision that is still to come reads nothing, and writes as i
   assert.equal(ask(kv("Range"), range("w"), alice()), denied);
 });
 
-// The advisories -------------------------------------------------------------------------------------
+// Security advisories
 
 const leaseOf = (ID: bigint, ...keys: string[]): void => {
   const grant = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID, TTL: 60 }));
@@ -340,7 +340,7 @@ const leaseOf = (ID: bigint, ...keys: string[]): void => {
   }
 };
 
-test("CVE-2023-32082: the keys of a lease are shown to who may read all of them", () => {
+test("CVE-2023-32082: listing a lease's keys needs read permission for all of them", () => {
   leaseOf(7n, "r", "secret");
   const path = "/etcdserverpb.Lease/LeaseTimeToLive";
   const show = (keys: boolean): Uint8Array =>
@@ -354,7 +354,7 @@ test("CVE-2023-32082: the keys of a lease are shown to who may read all of them"
   assert.equal(ask(path, readable, alice()), "ok");
 });
 
-test("CVE-2026-33413: what is about the cluster or leases needs a user, or an administrator", () => {
+test("CVE-2026-33413: cluster and lease methods need a user or an administrator", () => {
   leaseOf(7n, "secret");
   const disarm = encodeAlarmRequest(makeAlarmRequest({ action: AlarmAction.DEACTIVATE }));
   const keep = encodeLeaseKeepAliveRequest(makeLeaseKeepAliveRequest({ ID: 7n }));
@@ -398,7 +398,7 @@ const txnPut = (fields: Partial<PutRequest>, depth: number): Uint8Array => {
   return encodeTxnRequest(nested(makeTxnRequest({ success }), depth));
 };
 
-test("CVE-2026-33343: what is nested in a transaction needs permission at every depth", () => {
+test("CVE-2026-33343: nested transactions are authorized at every depth", () => {
   for (const depth of [0, 1, 2, 8]) {
     assert.equal(ask(kv("Txn"), txnPut({ key: bytes("secret") }, depth), alice()), denied);
     assert.equal(ask(kv("Txn"), txnPut({ key: bytes("w") }, depth), alice()), "ok");
@@ -406,7 +406,7 @@ test("CVE-2026-33343: what is nested in a transaction needs permission at every 
   assert.equal(ask(kv("Range"), range("secret"), root()), "ok");
 });
 
-test("CVE-2026-44283: a put in a transaction may not show the past or join a lease of others", () => {
+test("CVE-2026-44283: a put in a transaction needs permission for prev_kv and for its lease", () => {
   leaseOf(7n, "secret");
   leaseOf(8n, "w");
   for (const depth of [0, 1]) {
@@ -419,7 +419,7 @@ test("CVE-2026-44283: a put in a transaction may not show the past or join a lea
   assert.equal(ask(kv("Put"), put({ key: bytes("w"), lease: 7n }), alice()), denied);
 });
 
-test("GHSA-xg4h: a watch of all keys from one on needs all of them", () => {
+test("GHSA-xg4h: an open-ended watch needs permission for the whole range", () => {
   const watch = (key: string, rangeEnd: Uint8Array, who: Who): string => {
     const create = makeWatchCreateRequest({ key: bytes(key), rangeEnd });
     const value = makeWatchRequest({ requestUnion: { case: "createRequest", value: create } });
@@ -437,7 +437,7 @@ test("GHSA-xg4h: a watch of all keys from one on needs all of them", () => {
   assert.match(watch("r", noBytes, { token: "x" }), /Unauthenticated.*invalid auth token/);
 });
 
-// What happens on the way ----------------------------------------------------------------------------
+// Changes while a request is in flight
 
 test("a write proposed before users changed is refused when it is applied after", () => {
   const { server, clock } = test_;
@@ -473,7 +473,7 @@ test("a lease that expires is revoked, whoever owns its keys", () => {
   assert.equal(test_.server.lessor.has(7n), false);
 });
 
-test("with auth off a token is not looked at", () => {
+test("with auth off, a token is ignored", () => {
   auth("AuthDisable", noBytes, root());
   for (const who of [nobody, alice(), { token: "nonsense" }]) {
     assert.equal(ask(kv("Put"), put({ key: bytes("secret") }), who), "ok");

@@ -13,7 +13,7 @@ import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import type { BackendDone, DurableBackend } from "../member/index.ts";
 import { services } from "./index.ts";
 
-/** A call that keeps what it is sent. */
+/** A call that records what it is sent. */
 class KeptCall {
   readonly messages: Uint8Array[] = [];
   readonly replies: Uint8Array[] = [];
@@ -66,7 +66,7 @@ function defragmenting(stopsOnDefrag: boolean) {
 
 const { SERVING, NOT_SERVING } = ServingStatus;
 
-test("with StopGRPCServiceOnDefrag who watches health has time to leave before it begins", () => {
+test("with StopGRPCServiceOnDefrag, health watchers get time to leave before a defragmentation", () => {
   for (const failure of [undefined, new Error("no room")]) {
     const { begun, clock, defragment, heard } = defragmenting(true);
     const call = defragment();
@@ -82,7 +82,7 @@ test("with StopGRPCServiceOnDefrag who watches health has time to leave before i
   }
 });
 
-test("without it a defragmentation begins at once and health knows nothing of it", () => {
+test("without that gate, a defragmentation begins at once and health stays SERVING", () => {
   const { begun, defragment, heard } = defragmenting(false);
   const call = defragment();
   begun[0]!(undefined);

@@ -48,7 +48,7 @@ interface Heard {
   reply: Uint8Array;
 }
 
-/** Makes a call by its short name and lets all that takes no time happen. */
+/** Makes a call by its short name, and runs the callbacks that are due. */
 function call(test: TestServer, path: string, request: Uint8Array = noBytes): Heard {
   const sha256 = () => createHash("sha256");
   const all = services(test.server, { maxTxnOps: 128, maxRequestBytes: 4096, sha256 });
@@ -78,7 +78,7 @@ const alone = (): TestServer => leadingServer({ serverVersion: "3.7.0" }, { sha1
 const adding = (urls: string[], isLearner = false): Uint8Array =>
   encodeMemberAddRequest(makeMemberAddRequest({ peerURLs: urls, isLearner }));
 
-test("a learner that is added is told of with its id, and no revision", () => {
+test("adding a learner returns its id and no revision", () => {
   const server = alone();
   const { status, reply } = call(
     server,
@@ -89,7 +89,7 @@ test("a learner that is added is told of with its id, and no revision", () => {
   const { header, member, members } = decodeMemberAddResponse(reply);
   assert.equal(header?.revision, 0);
   assert.equal(header?.memberId, testMemberId);
-  // Made of the sorted URLs and the second.
+  // A member id is a hash of the sorted URLs and the time in seconds.
   const digest = sha1(encodeUtf8("http://a:1http://b:2" + "1790000000"));
   assert.equal(member?.ID, new DataView(digest.buffer, digest.byteOffset).getBigUint64(0));
   assert.deepEqual(member?.peerURLs, ["http://a:1", "http://b:2"]);
@@ -97,10 +97,10 @@ test("a learner that is added is told of with its id, and no revision", () => {
   assert.equal(members.length, 2);
 });
 
-test("a second learner, a URL in use and URLs that are none are refused in etcd's words", () => {
+test("a second learner, a URL in use and invalid URLs are refused with etcd's messages", () => {
   const server = alone();
   call(server, "Cluster/MemberAdd", adding(["http://a:1"], true));
-  // The id is made of the second, too.
+  // The id depends on the time in seconds.
   server.clock.advance(1000);
   const refused = (request: Uint8Array): unknown =>
     call(server, "Cluster/MemberAdd", request).status;
@@ -123,7 +123,7 @@ test("a member that is not there cannot be changed, promoted or removed", () => 
   assert.deepEqual(status("Cluster/MemberRemove", encodeMemberRemoveRequest(remove)), absent);
 });
 
-test("the peer URLs of a member change, and only to URLs: etcd's members die of others", () => {
+test("peer URLs can be updated, and invalid ones that would crash etcd are refused", () => {
   const server = alone();
   const update = (peerURLs: string[]): Heard => {
     const request = makeMemberUpdateRequest({ ID: testMemberId, peerURLs });
@@ -207,7 +207,7 @@ test("a downgrade is prepared for one minor version below, once, and cancelled",
   assert.deepEqual(server.server.downgradeInfo(), { enabled: false, targetVersion: "" });
 });
 
-test("a learner answers its status, reads of its own state and a copy, and nothing else", () => {
+test("a learner serves only its status, serializable reads and snapshots", () => {
   const server = alone();
   const learners = [testMemberId];
   Object.defineProperty(server.server.member, "confState", {
@@ -227,7 +227,7 @@ test("a learner answers its status, reads of its own state and a copy, and nothi
   assert.deepEqual(call(server, "Cluster/MemberList").status, refusal);
 });
 
-test("streams that require a leader end after three looks without one, and not before", () => {
+test("streams that require a leader end after three checks without one, and not before", () => {
   const test = testServer({ electionMs: 1000 }, { peerIds: [testMemberId, 2n, 3n] });
   let ends = 0;
   const stop = monitorLeader(test.server, { endStreamsRequiringLeader: () => ends++ });

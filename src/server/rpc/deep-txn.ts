@@ -1,5 +1,5 @@
-// Transactions nested deeper than we decode. Go decodes 10,000 levels and then finds that they are too
-// many operations, since each level has at least one; beyond that it does not decode them either.
+// Handles transactions that are nested deeper than we decode. Go decodes up to 10,000 levels and then
+// reports too many operations. Beyond that it reports a decoding error.
 
 const goNestingMax = 10_000;
 const nestedTxnTag = 0x22;

@@ -33,7 +33,7 @@ export const downgrade = (context: RpcContext): MethodHandler =>
     }
   });
 
-/** Every action is answered with the version the cluster speaks now, without its patch. */
+/** Every action is answered with the cluster's major and minor version. */
 const replying =
   (context: RpcContext, call: ServerCall): Done =>
   (error) => {

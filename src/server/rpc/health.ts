@@ -28,7 +28,7 @@ export class HealthService {
     ];
   }
 
-  /** `reason`, for the log, is why it stops. */
+  /** Sets the status. `reason` is logged when serving stops. */
   setServing(serving: boolean, reason?: string): void {
     const status = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     if (status === this.#status) return;

@@ -1,4 +1,4 @@
-// quoratepb.History: when revisions were made. It names no key, so any user may ask.
+// quoratepb.History: the times of revisions. It reveals no key, so any user may call it.
 import {
   decodeRevisionAtRequest,
   decodeRevisionTimesRequest,

@@ -14,7 +14,7 @@ const bearer = "Bearer ";
 /** Metadata of a call that the JSON gateway makes for somebody else. */
 const gatewayMark = "grpcgateway-accept";
 
-/** The token a call shows: clients send `token`, the gateway and people `authorization`. */
+/** Returns the call's token. Clients send it as `token`, the gateway as `authorization`. */
 export function tokenOf({ metadata }: ServerCall): string | undefined {
   const token = metadata.get("token") ?? metadata.get("authorization");
   return token?.startsWith(bearer) === true ? token.slice(bearer.length) : token;
@@ -48,8 +48,8 @@ export function userNameOf(context: ServerContext, call: ServerCall): string | u
 }
 
 /**
- * With --client-cert-auth the common name of a verified certificate is a user's name. A certificate
- * without one makes a user anyway, of the empty name and without any role.
+ * With --client-cert-auth, the common name of a verified certificate is the user name. A certificate
+ * without one gives a user with an empty name and no role.
  */
 function certified(
   { server }: ServerContext,
@@ -60,7 +60,7 @@ function certified(
   const { revision } = auth;
   const fields = { "common-name": peer.commonName, "user-name": peer.commonName, revision };
   if (metadata.get(gatewayMark) !== undefined) {
-    // The certificate is the gateway's own, not that of whoever asked it (CVE-2018-16886).
+    // The certificate is the gateway's own, not its client's (CVE-2018-16886).
     log.warn("ignoring common name in gRPC-gateway proxy request", fields);
     return undefined;
   }
@@ -114,8 +114,8 @@ export function requireReadTxn(
 }
 
 /**
- * A signed token outlives a store that was restored from a backup, and then names a revision that is still
- * to come: reads refuse it as they do an old one (etcdserver.doSerialize), writes and watches do not.
+ * After a restore from a backup, a signed token can name a future auth revision. Reads refuse it like an
+ * old one (etcdserver.doSerialize). Writes and watches accept it.
  */
 function requireCurrent(auth: AuthStore, info: AuthInfo | undefined): void {
   if (info !== undefined && info.revision !== auth.revision) throw errors.authOldRevision();

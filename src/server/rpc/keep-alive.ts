@@ -13,10 +13,10 @@ import type { RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import { fail, headerOf, type ServerContext } from "./context.ts";
 import { requireUser } from "./identity.ts";
 
-/** Renewals of one stream under way. At this many no further request is taken. */
+/** The most renewals in flight on one stream. At the limit, the stream is not read. */
 const renewalsMax = 1000;
 
-/** A request in its turn; `answer` is there when it can be answered. */
+/** A queued request. `answer` is set when its renewal has completed. */
 interface Turn {
   answer: (() => void) | undefined;
 }
@@ -26,7 +26,7 @@ export class KeepAliveStream implements RequestSink {
   readonly #call: ServerCall;
   readonly #ended: () => void;
   #turns: Turn[] = [];
-  /** The client does not read the answers it has. */
+  /** Whether the client has stopped reading. */
   #isUnread = false;
 
   constructor(context: ServerContext, call: ServerCall, ended: () => void) {
@@ -59,7 +59,7 @@ export class KeepAliveStream implements RequestSink {
     return turn;
   }
 
-  /** An unknown or expired lease is answered with TTL 0, and the stream lives. */
+  /** An unknown or expired lease is answered with TTL 0, and the stream stays open. */
   #renew(turn: Turn, ID: Id64): void {
     // Made before the renewal: a client must not see that a lease lived at a later revision.
     const header = headerOf(this.#context);
@@ -107,7 +107,7 @@ export class KeepAliveStream implements RequestSink {
     this.#call.end(status);
   }
 
-  /** Gives every answer whose turn it is. */
+  /** Records an answer, and sends all that are ready in order. */
   #settle(turn: Turn, answer: () => void): void {
     turn.answer = answer;
     while (this.#turns[0]?.answer !== undefined && !this.#call.ended)

@@ -8,17 +8,17 @@ import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index
 import type { RpcContext } from "./context.ts";
 import { tokenOf } from "./identity.ts";
 
-/** Entries between what is applied here and what a token may name: as many as a member may lag. */
+/** How far a token's index may be ahead of the applied index. It equals the lag that a member tolerates. */
 const entriesAheadMax = 5000;
 const waitMsMax = 1000;
 const retryMs = 5;
 const waitingCallsMax = 1000;
 
-/** Each method, with the wait before it. */
+/** Wraps methods so that they wait for their token's entry. */
 export class LateTokens {
   readonly #context: RpcContext;
   #waiting = 0;
-  /** The token read last: requests come by the frame, many of one connection after the other. */
+  /** Caches the last token, because consecutive requests usually come from one connection. */
   #token: string | undefined;
   #index: number | undefined;
 
@@ -45,7 +45,7 @@ export class LateTokens {
 
   #openLater(handler: MethodHandler & { kind: "stream" }, call: ServerCall): RequestSink {
     let sink: RequestSink | undefined;
-    // A call between services has its one request with it and cannot be paused.
+    // An in-process call brings its request along, and cannot be paused.
     let first: Uint8Array | undefined;
     call.pause();
     this.#wait(call, () => {

@@ -1,8 +1,8 @@
-// Ends what requires a leader once there has been none for a while (monitorLeader of
-// api/v3rpc/interceptor.go): opening a stream again costs more than refusing a new one.
+// Ends the streams that require a leader after a while without one (monitorLeader in
+// api/v3rpc/interceptor.go). It waits because reopening a stream costs more than refusing a new one.
 import type { EtcdMember } from "../member/index.ts";
 
-/** Looks in a row, an election timeout apart. */
+/** Consecutive checks without a leader, one election timeout apart. */
 const looksMax = 3;
 
 export function monitorLeader(

@@ -1,5 +1,5 @@
-// What a learner answers (api/v3rpc/interceptor.go): its status, reads of its own state, and a copy of
-// its database. For everything else clients are to go to a voter.
+// A learner serves only its status, serializable reads and snapshots (api/v3rpc/interceptor.go). Other
+// requests must go to a voter.
 import { errors } from "../../core/errors/index.ts";
 import { decodeRangeRequest } from "../../core/proto/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";

@@ -84,7 +84,7 @@ const put = encodePutRequest(
   makePutRequest({ key: encodeUtf8("a"), value: encodeUtf8("b"), prevKv: true }),
 );
 
-test("a request that is no message is Internal, in grpc-go's words, for unary and streams alike", () => {
+test("a malformed request gives Internal with grpc-go's message, for unary calls and streams", () => {
   const test = leadingServer();
   const all = serving(test);
   const broken = Uint8Array.of(0x0a, 0x7f);
@@ -121,7 +121,7 @@ test("a put is answered when it is applied, with the header of that moment", () 
   );
 });
 
-test("a call that ended meanwhile is answered no more, and its entry is applied all the same", () => {
+test("a cancelled call gets no answer, and its entry is still applied", () => {
   const test = leadingServer();
   const one = call(serving(test), "/etcdserverpb.KV/Put", put);
   one.end({ code: Code.Canceled, message: "gone" });
@@ -143,7 +143,7 @@ test("an error etcd does not know is Unknown, with its text, and logged", () => 
   assert.equal(test.lines.at(-1)?.level, "error");
 });
 
-test("a request refused by its shape is never proposed", () => {
+test("an invalid request is never proposed", () => {
   const test = leadingServer();
   const before = test.server.member.committedIndex;
   const { status } = call(serving(test), "/etcdserverpb.KV/Put");
@@ -191,7 +191,7 @@ test("the whole server is healthy by the empty name; any other service is unknow
   assert.deepEqual(status, { code: Code.NotFound, message: "unknown service" });
 });
 
-test("who watches health hears every change once; an unknown service stays unknown and open", () => {
+test("a health watch gets every change once, and stays open for an unknown service", () => {
   const all = serving(leadingServer());
   const watching = call(all, "/grpc.health.v1.Health/Watch", healthOf(""));
   const unknown = call(all, "/grpc.health.v1.Health/Watch", healthOf("x"));
@@ -205,7 +205,7 @@ test("who watches health hears every change once; an unknown service stays unkno
   assert.equal(watching.messages.length, 3);
 });
 
-test("the list of services is the whole server alone", () => {
+test("the health list has only the overall service", () => {
   const all = serving(leadingServer());
   all.health.setServing(false);
   const { messages } = call(all, "/grpc.health.v1.Health/List");
@@ -216,7 +216,7 @@ test("the list of services is the whole server alone", () => {
 
 // Maintenance ----------------------------------------------------------------------------------------
 
-test("Status tells who leads, how far the log is, what is stored and what is wrong", () => {
+test("Status reports the leader, the log's indexes, the database size and errors", () => {
   const test = leadingServer({ quotaBackendBytes: 2 ** 31 });
   const { server } = test;
   server.alarms.raise(AlarmType.NOSPACE, 7n);

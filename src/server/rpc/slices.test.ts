@@ -1,5 +1,5 @@
-// No answer is made in one piece: what is read of the store, and given to the client, between two turns of
-// the event loop is counted, not timed.
+// Checks that no response is built in one piece. The tests count the bytes read and sent in each event
+// loop iteration, and measure no time.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
@@ -36,7 +36,7 @@ import { leadingServer, type TestServer } from "../member/member.fixture.ts";
 import { type Services, services } from "./index.ts";
 
 const MiB = 1024 * 1024;
-/** One turn may read so much, or send it: a megabyte, and the value that went over it. */
+/** The most that one turn may read or send: a megabyte, plus the value that crosses the limit. */
 const turnBytesMax = 2.2 * MiB;
 
 /** What was done in each turn of the event loop. */
@@ -128,7 +128,7 @@ class Turns {
     return concatBytes(parts);
   }
 
-  /** Watches every key; what it is sent, message by message, gathers in the list returned. */
+  /** Watches every key. Returns a list that collects the messages. */
   watch(more: Partial<WatchCreateRequest>): Uint8Array[] {
     const parts: Uint8Array[] = [];
     const handler = this.all.methods.get("/etcdserverpb.Watch/Watch")!;
@@ -381,7 +381,7 @@ test("a lagging watcher gains on thousands of puts in every turn", () => {
   }
 });
 
-test("what a transaction that writes reads, too, is read and sent in slices", () => {
+test("the reads of a writing transaction are sent in slices too", () => {
   const turns = new Turns();
   turns.put(60, MiB);
   const put = makePutRequest({
@@ -438,7 +438,7 @@ test("leases, and the keys of one, are listed in slices", () => {
   assert.ok(turns.mostSent <= MiB + 200_000);
 });
 
-test("an answer that is not read for a minute is given up, and lets the store go", (context) => {
+test("a response that is unread for a minute is aborted, and releases the store", (context) => {
   const { turns, call } = unread("Range", encodeRangeRequest(everything()));
   const { clock, server } = turns.test;
   const end = context.mock.method(call, "end", () => {});

@@ -17,7 +17,7 @@ const header = makeResponseHeader({
   raftTerm: 4,
 });
 
-/** Events whose bodies are `sizes` bytes of rubbish: a response does not look into them. */
+/** Returns events with arbitrary bodies of `sizes` bytes. A response does not parse them. */
 function runOf(sizes: readonly number[]): { run: EventRun; events: Uint8Array[] } {
   const events = sizes.map((size, at) => new Uint8Array(size).fill(at + 1));
   const frames = events.map((event) => encodeWatchResponse(makeWatchResponse({ events: [event] })));
@@ -44,7 +44,7 @@ test("for every id the bytes are those of the generated codec", () => {
   }
 });
 
-test("runs that take turns keep their own events", () => {
+test("interleaved runs keep their own events", () => {
   const runs = [runOf([10, 20]), runOf([300]), runOf([400_000])].map(({ run, events }) => ({
     events,
     responses: new RunResponses(run, encodeResponseHeader(header)),

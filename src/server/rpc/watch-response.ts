@@ -1,6 +1,6 @@
-// WatchResponse bytes on the hot path. Watchers that receive the same events differ in nothing but
-// their id, so the events are copied together once, and each watcher's id is written over the last
-// one's: io/grpc copies a message before `send` returns.
+// Encodes WatchResponses on the hot path. Responses with the same events differ only in the watch id, so
+// the events are joined once and the id is overwritten for each watcher. That is safe because io/grpc
+// copies a message before `send` returns.
 import { concatBytes, sizeCount, writeCount } from "../../base/index.ts";
 import { encodeWatchResponse, makeWatchResponse } from "../../core/proto/index.ts";
 import type { EventRun } from "../../core/mvcc/watch/index.ts";
@@ -9,7 +9,7 @@ const headerTag = 0x0a;
 const watchIdTag = 0x10;
 const fragmentField = Uint8Array.of(0x38, 0x01);
 const noBytes: Uint8Array = new Uint8Array(0);
-/** Events copied together, at least. */
+/** The least size of a piece of a long response. */
 const pieceBytes = 128 * 1024;
 // Ids past this are rare, and encoded the slow way.
 const smallIdMax = 0x0fffffff;
@@ -59,10 +59,10 @@ function writeParts(parts: readonly Uint8Array[], bytes: Uint8Array, start: numb
 
 /** Space before the events for the longest header and id. */
 const headBytesMax = 64;
-/** The events of the run that was sent last, behind `headBytesMax`. */
+/** The events of the last run sent, at offset `headBytesMax`. */
 const shared = { bytes: noBytes, owner: undefined as RunResponses | undefined };
 const sharedBytesMax = 320 * 1024;
-/** A run that other runs displaced from the shared buffer so often gets a buffer of its own. */
+/** A run gets its own buffer after being displaced from the shared one this often. */
 const joinsMax = 4;
 
 /** One run's responses, for every watcher that receives it. */
@@ -119,9 +119,8 @@ export class RunResponses {
   }
 
   /**
-   * The response in parts below `bytesMax`, or one event each where that is larger; all but the
-   * last say that more follows. A run of one event or below the limit stays whole (sendFragments in
-   * v3rpc/watch.go).
+   * Splits the response into fragments below `bytesMax`, with at least one event each. A single event is
+   * never split (sendFragments in v3rpc/watch.go).
    */
   fragments(watchId: number, bytesMax: number): Uint8Array[] {
     const { frames, byteLength } = this.#run;

@@ -141,7 +141,7 @@ test("a client's cancellation ends the stream as Canceled and takes its watchers
   assert.deepEqual(client.call.take(), []);
 });
 
-test("a request of no known kind is passed over; bytes that are no request end the stream", () => {
+test("a request of an unknown kind is ignored, and a malformed one ends the stream", () => {
   let unknown = 0;
   const { connect } = start({ onUnknownRequest: () => void unknown++ });
   const client = connect();
@@ -156,7 +156,7 @@ test("a request of no known kind is passed over; bytes that are no request end t
   );
 });
 
-test("filters keep their kinds away, and unknown filters are ignored", () => {
+test("filters drop their event types, and unknown filters are ignored", () => {
   const { world, connect } = start();
   const client = connect();
   client.create("a", { filters: [0, 77] });
@@ -218,7 +218,7 @@ test("a client that does not read holds a megabyte and a response, and loses not
   assert.equal(world.hub.counts.slowWatchers, 0);
 });
 
-test("when all streams together hold too much, each is held to the carrier's own mark", () => {
+test("above the total limit, each stream is held to the transport's high-water mark", () => {
   const { world, service, connect } = start();
   const client = connect();
   client.create("a");
@@ -230,7 +230,7 @@ test("when all streams together hold too much, each is held to the carrier's own
   assert.ok(client.call.bufferedBytes < 66 * 1024);
 });
 
-test("what streams wrote out in silence is not held against the others", () => {
+test("bytes that streams have drained do not count against the others", () => {
   const { world, service, connect } = start();
   const value = "x".repeat(1 << 20);
   const quiet = Array.from({ length: 300 }, connect);
@@ -287,7 +287,7 @@ test("streams that require a leader end when told there is none; others stay", (
   assert.equal(easy.call.ended, false);
 });
 
-test("whatever bytes come as a request, at most their own stream ends", (context) => {
+test("an arbitrary request ends at most its own stream", (context) => {
   const seed = seedOf(context);
   const random = seededRandom(seed);
   const { world, service, connect } = start();
@@ -313,7 +313,7 @@ test("whatever bytes come as a request, at most their own stream ends", (context
   assert.equal(service.heldBytes, 0);
 });
 
-test("a stream that a failpoint holds up sends all later, in order", () => {
+test("a stream that a failpoint delays sends everything later, in order", () => {
   const timers: (() => void)[] = [];
   const after = (ms: number, fn: () => void): void => {
     assert.equal(ms, 100);

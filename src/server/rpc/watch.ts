@@ -1,4 +1,4 @@
-// etcdserverpb.Watch: the one bidirectional stream, on the watch hub.
+// etcdserverpb.Watch: connects each bidirectional stream to the watch hub.
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import { WatchCall } from "./watch-call.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
@@ -16,7 +16,7 @@ const recountEvery = 64;
 export class WatchService {
   readonly options: WatchServiceOptions;
   readonly #calls = new Set<WatchCall>();
-  /** Bytes all streams hold unsent, as last seen. Kept by the calls. */
+  /** Unsent bytes of all streams. The calls maintain it. */
   heldBytes = 0;
   #asked = 0;
 
@@ -28,7 +28,7 @@ export class WatchService {
   get allowance(): number {
     const { heldBytesMax = heldBytesDefault } = this.options;
     if (this.heldBytes >= heldBytesMax && this.#asked++ % recountEvery === 0) {
-      // Streams that were written out since they last spoke are still counted as they were then.
+      // Recount, because streams may have drained since they last reported.
       for (const call of this.#calls) call.recount();
     }
     return this.heldBytes < heldBytesMax ? streamBytesMax : 0;
@@ -38,7 +38,7 @@ export class WatchService {
     return [["/etcdserverpb.Watch/Watch", { kind: "stream", open: (call) => this.#open(call) }]];
   }
 
-  /** Takes back what a call that ends held. */
+  /** Subtracts the bytes of a call that has ended. */
   release(call: WatchCall, heldBytes: number): void {
     this.heldBytes -= heldBytes;
     this.#calls.delete(call);

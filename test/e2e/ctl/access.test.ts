@@ -1,4 +1,4 @@
-// Users, roles and logins: what Go's etcdctl prints, ours prints.
+// Compares our etcdctl with Go's for users, roles and logins.
 import { after, before, test } from "node:test";
 import { inEveryFormat, onOneServer, Twin } from "./twin.ts";
 

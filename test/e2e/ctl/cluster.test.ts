@@ -1,4 +1,4 @@
-// Leases, members, endpoints, alarms and versions: what Go's etcdctl prints, ours prints.
+// Compares our etcdctl with Go's for leases, members, endpoints, alarms and versions.
 import { after, before, test } from "node:test";
 import { until } from "../../until.ts";
 import { inEveryFormat, onOneServer, Twin } from "./twin.ts";

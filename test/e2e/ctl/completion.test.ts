@@ -1,12 +1,11 @@
-// The script for bash, as bash runs it: words are cut at = and :, and only what follows the last cut
-// is replaced.
+// Runs the completion script in bash. Bash splits words at = and :, and replaces only the last part.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { projectRoot } from "../../project-root.ts";
 import { run } from "../command.ts";
 
-// `COMP_WORDS` is what readline makes of the line.
+// Splits the line into `COMP_WORDS` as readline does.
 const asReadline = `
 program=$1; shift
 source <("$program" completion bash)

@@ -1,4 +1,4 @@
-// What etcdctl trusts, and how it reads certificates and scripts as people save them.
+// Tests which certificates etcdctl trusts, and the file encodings that it reads.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Help texts, usage errors and shell completion: all that needs no server.
+// Tests help texts, usage errors and shell completion, which need no server.
 import { after, before, test } from "node:test";
 import { Twin } from "./twin.ts";
 
@@ -37,7 +37,7 @@ test("every command explains itself in the same words", () =>
     "version",
   ]));
 
-test("command lines that make no sense are refused in the same words", () =>
+test("invalid command lines are refused with the same messages", () =>
   twin.same([
     "foo",
     "gte a",

@@ -1,4 +1,4 @@
-// get, put, del and compaction: what Go's etcdctl prints, ours prints.
+// Compares our etcdctl with Go's for get, put, del and compaction.
 import { after, before, test } from "node:test";
 import { inEveryFormat, Twin } from "./twin.ts";
 

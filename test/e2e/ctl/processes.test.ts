@@ -1,4 +1,4 @@
-// Commands that go on until somebody ends them, or that run others: Go's etcdctl and ours as processes.
+// Compares our etcdctl with Go's for commands that run until interrupted, or that start other programs.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, statSync } from "node:fs";
@@ -26,7 +26,7 @@ after(async () => {
   await Promise.all([server.dispose(), other.dispose()]);
 });
 
-/** One etcdctl that runs; what it prints can be waited for. */
+/** A running etcdctl, whose output the test can wait for. */
 class Running {
   readonly #child;
   readonly ended: Promise<number | null>;
@@ -35,7 +35,7 @@ class Running {
   #onMore: () => void = () => {};
 
   constructor(program: string, words: readonly string[], input: string | undefined = "") {
-    // Given twice, the flag names both.
+    // A repeated --endpoints flag adds to the list.
     const isNamed = words[0]?.startsWith("--endpoints") === true;
     const endpoints = isNamed ? [] : [`--endpoints=${server.endpoint}`];
     const child = spawn(program, [...endpoints, ...timeoutFlags, ...words]);
@@ -77,7 +77,7 @@ async function ctl(program: string, ...words: string[]): Promise<string> {
   return `${running.out}${text}${status}`;
 }
 
-/** The same for both programs, with keys that each has for itself. */
+/** Runs `work` with both programs, each on its own keys, and compares the results. */
 async function alike(work: (program: string, name: string) => Promise<unknown>): Promise<void> {
   const [theirs, own] = programs();
   const plain = (result: unknown): unknown =>
@@ -93,7 +93,7 @@ test("a lock is held while a command runs, whose status becomes etcdctl's", () =
     await ctl(program, "get", `${name}/`, "--prefix", "--keys-only"),
   ]));
 
-test("a lock goes to whoever waits for it when its owner is told to end", () =>
+test("a lock passes to the waiter when its owner gets a signal", () =>
   alike(async (program, name) => {
     const first = new Running(program, ["lock", "--ttl=60", name]);
     await first.prints(/\n\n/);
@@ -102,7 +102,7 @@ test("a lock goes to whoever waits for it when its owner is told to end", () =>
     return [status, await second.ended, second.out];
   }));
 
-test("a leader resigns when it is told to end, and observers see each", () =>
+test("a leader resigns on a signal, and observers see each leader", () =>
   alike(async (program, name) => {
     const first = new Running(program, ["elect", name, "one"]);
     await first.prints(/one\n/);
@@ -126,12 +126,12 @@ test("a watch runs a command for each event, and ends with it when it fails", ()
     return await ctl(program, "watch", name, rev, "--prev-kv", "--", "sh", "-c", end);
   }));
 
-test("watches are begun line by line", () =>
+test("an interactive watch reads its commands line by line", () =>
   alike(async (program, name) => {
     await ctl(program, "put", name, "1");
     const watch = new Running(program, ["watch", "-i"], `watch ${name} --rev 1\n`);
     await watch.prints(/1\n/);
-    // A server tells of its progress only when it has told everything else.
+    // A server sends a progress notification only after all pending events.
     const asking = setInterval(() => watch.type("progress\n"), 100).unref();
     await watch.prints(/progress notify: \d+\n/);
     clearInterval(asking);
@@ -140,14 +140,14 @@ test("watches are begun line by line", () =>
     return [status, watch.out.replaceAll(/progress notify: \d+\n/g, ""), watch.err];
   }));
 
-test("a snapshot is saved for its owner alone", () =>
+test("a saved snapshot is readable only by its owner", () =>
   alike(async (program, name) => {
     const path = join(directory, name);
     const said = await ctl(program, "snapshot", "save", path);
     return [said.replace(path, name), (statSync(path).mode & 0o777).toString(8)];
   }));
 
-test("a mirror has what was there and what comes, below another prefix", () =>
+test("make-mirror copies existing and new keys below another prefix", () =>
   alike(async (program, name) => {
     await ctl(program, "put", `${name}/a`, "1");
     const target = [`--prefix=${name}/`, `--dest-prefix=copy-${name}/`, other.endpoint];

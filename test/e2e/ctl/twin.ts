@@ -1,6 +1,5 @@
-// Go's etcdctl and ours with the same command lines, each against a server of its own. Both servers are
-// Go's etcd, alone in a cluster, with the same identities and the same history; what may differ is
-// taken out: ports, times, ids of leases, and where a log line comes from.
+// Runs the same command lines with Go's etcdctl and ours, each against its own Go etcd with the same ids
+// and history. Ports, times, lease ids and log callers are removed before the comparison.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { isDeepStrictEqual } from "node:util";
@@ -10,14 +9,14 @@ import { peer } from "../../peers/peers.ts";
 import { type Kind, ServerProcess } from "../server-process.ts";
 import { timeoutFlags } from "./timeout-flags.ts";
 
-/** Words between blanks; '' stands for an empty one, $NAME for what `keep` has kept. */
+/** Arguments separated by spaces. '' is an empty argument, and $NAME is a value saved by `keep`. */
 export type Line = string | LineWith;
 export interface LineWith {
   readonly line: string;
-  /** Standard input; empty without it. */
+  /** Standard input. Default: empty. */
   readonly input?: string;
   readonly environment?: Readonly<Record<string, string>>;
-  /** Lines that only ours prints. */
+  /** Also compares the hints that only our etcdctl prints. */
   readonly keepsHints?: boolean;
   readonly sharesServer?: boolean;
   /** Keeps what the pattern's group finds in the output, for later lines. */
@@ -103,14 +102,14 @@ class Side {
   }
 }
 
-/** Go's tool calls `stty` also where there is no terminal, which then complains. */
+/** Go's etcdctl runs `stty` even without a terminal, and `stty` then prints an error. */
 const withoutHints = (text: string): string =>
   text
     .split("\n")
     .filter((line) => !line.startsWith("hint: ") && !line.startsWith("stty: "))
     .join("\n");
 
-/** Of a log line what it says, not when and where. */
+/** Removes the time and the caller from a log line. */
 function plainLog(line: string): string {
   if (!line.startsWith('{"level"')) return line;
   const {
@@ -129,7 +128,7 @@ interface Given {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** In this process: a start from the sources takes longer than most commands. */
+/** Runs our etcdctl in this process, because starting it takes longer than most commands. */
 async function runInside(argv: readonly string[], { input, environment }: Given): Promise<Outcome> {
   const out: Uint8Array[] = [];
   let err = "";
@@ -161,7 +160,7 @@ function runTheirs(argv: readonly string[], { input, environment }: Given): Prom
   });
 }
 
-/** Nobody calls it; the ids of cluster and member are made of it. */
+/** The cluster and member ids are derived from this URL. Nothing connects to it. */
 const commonPeerUrl = "http://127.0.0.1:2380";
 
 export class Twin implements AsyncDisposable {
@@ -188,7 +187,7 @@ export class Twin implements AsyncDisposable {
     return new Twin(new Side(theirs, false), new Side(ours, true));
   }
 
-  /** Both say the same on both outputs and end with the same status. */
+  /** Asserts that both tools have the same stdout, stderr and exit code. */
   async same(lines: readonly Line[]): Promise<void> {
     const differences: string[] = [];
     for (const line of lines) {
@@ -222,7 +221,7 @@ export class Twin implements AsyncDisposable {
   }
 }
 
-/** Each line in every format, also with identities and octets in hexadecimal. */
+/** Repeats each line in every output format, also with --hex. */
 export const inEveryFormat = (lines: readonly string[]): string[] =>
   lines.flatMap((line) =>
     [

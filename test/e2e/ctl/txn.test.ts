@@ -1,4 +1,4 @@
-// Transactions from standard input, and the environment: what Go's etcdctl prints, ours prints.
+// Compares our etcdctl with Go's for transactions from standard input, and for environment variables.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type LineWith, Twin } from "./twin.ts";
@@ -42,7 +42,7 @@ test("invalid lines are refused alike", () =>
     "txn x",
   ]));
 
-test("variables stand for flags, warn and conflict alike", () =>
+test("environment variables set flags, warn and conflict alike", () =>
   twin.same([
     { line: "get a", environment: { ETCDCTL_API: "3" } },
     { line: "get a", environment: { ETCDCTL_WRITE_OUT: "json", ETCDCTL_HEX: "true" } },
@@ -53,7 +53,7 @@ test("variables stand for flags, warn and conflict alike", () =>
     { line: "version", environment: { ETCDCTL_API: "3" } },
   ]));
 
-test("scripts are read as they are saved: with a mark, other line ends, or none at the end", async () => {
+test("scripts may have a byte order mark, other line ends, or no final one", async () => {
   const script = 'mod("a") > "0"\n\nput saved 1\n\nput never 1\n\n';
   const spellings = [
     script,

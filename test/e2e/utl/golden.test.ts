@@ -1,4 +1,4 @@
-// Our etcdutl beside Go's: the same calls on the same files, in two folders that are alike.
+// Compares our etcdutl with Go's. Each runs the same commands on its own copy of the files.
 import assert from "node:assert/strict";
 import {
   cpSync,
@@ -44,7 +44,7 @@ after(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** In this process: a start for each call would take most of the time. */
+/** Runs our etcdutl in this process, because starting it would take most of the time. */
 async function ours(argv: readonly string[]): Promise<Answer> {
   let [out, err] = ["", ""];
   process.chdir(join(folder, "ours"));
@@ -61,10 +61,10 @@ async function theirs(argv: readonly string[]): Promise<Answer> {
   return { code: done.code, out: done.stdout, err: done.stderr };
 }
 
-/** What went wrong, without the log and the help text behind it. */
+/** Returns the error message, without the log and the help text. */
 const errorOf = ({ err }: Answer): string => /^Error: .*$/m.exec(err)?.[0] ?? "";
 
-/** Level, message and fields of log lines, but for what only Go's database says. */
+/** Returns the level, message and fields of log lines, except those of Go's bbolt. */
 const logOf = ({ err }: Answer): string[] =>
   err
     .split("\n")
@@ -84,7 +84,7 @@ for (const file of ["etcd.db", "quorate.db", "etcd/member/snap/db", "quorate/mem
   test(`status and hashes of ${file} are the same in every format`, async () => {
     for (const format of ["simple", "json", "fields", "table", "protobuf", "yaml"]) {
       await same(`snapshot status ${file} -w ${format}`);
-      // Go's tool writes to what it hashes.
+      // Go's etcdutl modifies the file that it hashes.
       cpSync(join(folder, "ours", file), join(folder, "go/hashed"));
       cpSync(join(folder, "ours", file), join(folder, "ours/hashed"));
       await same(`hashkv hashed --write-out=${format}`);
@@ -190,7 +190,7 @@ test("a migrated database is the same, step by step, and so is what the log says
       const argv = `migrate --data-dir ${kind} --target-version ${target}`.split(" ");
       const [expected, found] = [await theirs(argv), await ours(argv)];
       assert.deepEqual([found.code, errorOf(found)], [expected.code, errorOf(expected)]);
-      // Go tells of another major version twice.
+      // Go's etcdutl logs a change of the major version twice.
       if (target !== "4.0") assert.deepEqual(logOf(found), logOf(expected));
       const status = `snapshot status ${kind}/member/snap/db -w json`.split(" ");
       const [left, right] = [await theirs(status), await ours(status)];

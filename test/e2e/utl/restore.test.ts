@@ -1,4 +1,4 @@
-// Directories that our etcdutl restored, in the hands of both servers.
+// Starts both servers on directories that our etcdutl restored.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -98,7 +98,7 @@ test("members of both kinds, restored by both tools, are one cluster", async () 
 });
 
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-/** Every moment has its test in src/offline/restore; here are two of them, with a real kill. */
+/** src/offline/restore tests an interruption at every step. These two use a real kill. */
 const kills: readonly [moment: string, kind: Kind, hasCome: (dataDirectory: string) => boolean][] =
   [
     [

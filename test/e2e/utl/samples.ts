@@ -1,4 +1,4 @@
-// Databases of both servers, alive and saved, for both tools to look at.
+// Creates data directories and snapshots of both servers, for the etcdutl tests.
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
-// A server under attack: its memory has a bound, the attacker gets the right answer, and others go on
-// being served. Each bound stands in docs/limits.md.
+// Under attack, a server must bound its memory, answer the attacker correctly, and keep serving others.
+// docs/limits.md lists the bounds.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:net";
@@ -57,7 +57,7 @@ async function untilConnections(count: number): Promise<void> {
   }
 }
 
-/** Runs the attack with a good client beside it, and weighs the server. */
+/** Runs the attack beside a normal client, and measures the server's memory. */
 async function under(attack: () => Promise<void>, bytesMax = floodBytesMax): Promise<void> {
   const first = await server.report();
   let isOver = false;
@@ -84,7 +84,7 @@ async function under(attack: () => Promise<void>, bytesMax = floodBytesMax): Pro
 const reset = (id: number): Buffer => frame(frameType.rstStream, 0, id, uint32(8));
 const ping = frame(frameType.ping, 0, 0, new Uint8Array(8));
 
-/** What a kernel's buffers take before the server's goodbye is heard is far less. */
+/** Far more than the kernel buffers before the client notices the GOAWAY. */
 const framesMax = 2_000_000;
 
 type Make = (client: RawClient, at: number) => Uint8Array;
@@ -162,7 +162,7 @@ const floods: readonly (readonly [name: string, code: number, make: Make])[] = [
     ({ client }, at) => {
       const fields = requestTo("/test.Echo/Unary", ["bomb", "b".repeat(3900)]);
       if (at === 0) return client.headers(1, true, fields);
-      // 16,000 references to a field of 4 KiB: 64 MB when somebody writes them out.
+      // 16,000 references to a field of 4 KiB expand to 64 MB.
       return frame(
         frameType.headers,
         frameFlag.endHeaders | frameFlag.endStream,
@@ -184,7 +184,7 @@ for (const [name, code, make] of floods) {
           assert.ok(sent < framesMax, "the server hung up");
           await client.closed;
           const said = client.goAwayCode();
-          // A reset by the kernel may overtake the GOAWAY of a server we are still talking at.
+          // A TCP reset may overtake the GOAWAY while we are still sending.
           assert.ok(said === code || said === undefined, `GOAWAY ${said}`);
         }),
       );
@@ -204,10 +204,10 @@ function askForMany(client: RawClient, count: number): void {
   }
 }
 
-// What waits is a copy of what a handler made, and the allocator keeps both for a while.
+// Queued bytes are a copy of the handler's, and the allocator keeps both for a while.
 const waitingRssMax = 2 * waitingAnswerBytesMax + floodBytesMax;
 
-test("answers that nobody takes are held up to a limit, and come when they are wanted", async (t) => {
+test("unread responses are buffered up to a limit, and arrive when they are read", async (t) => {
   // A busy machine needs longer than the short stall time to take them all.
   await stop().then(() => start(waitMsMax));
   t.after(() => stop().then(() => start()));
@@ -227,7 +227,7 @@ test("answers that nobody takes are held up to a limit, and come when they are w
   await untilConnections(1);
 });
 
-test("an answer that nobody takes for the stall time is dropped", async () => {
+test("a response that is unread for the stall timeout is dropped", async () => {
   const client = new RawClient(server.port, [[setting.initialWindowSize, 0]]);
   askForMany(client, 1);
   await client.until(() => client.resetCodes().includes(errorCode.enhanceYourCalm));
@@ -237,7 +237,7 @@ test("an answer that nobody takes for the stall time is dropped", async () => {
   await untilConnections(1);
 });
 
-test("a peer that reads nothing holds so much and no more, and is let go", async () => {
+test("a peer that reads nothing uses bounded memory, and is disconnected", async () => {
   await under(async () => {
     const client = new RawClient(server.port, [[setting.initialWindowSize, 0x7fff_ffff]]);
     client.socket.pause();
@@ -262,7 +262,7 @@ test("messages that never end are held up to 20 MiB a connection", async () => {
         ),
       );
     }
-    // It minds no window, so the server hangs up once what it may hold is held.
+    // It ignores flow control, so the server disconnects it at the memory limit.
     await client.closed;
     assert.equal(client.goAwayCode(), errorCode.flowControlError);
   });
@@ -286,7 +286,7 @@ test("messages of every size meet grpc-go's limit", async () => {
   await untilConnections(1);
 });
 
-test("silent and half-open peers are let go in every phase", async () => {
+test("silent and half-open peers are disconnected in every phase", async () => {
   const silent = Array.from({ length: 200 }, () => connect(server.port, "127.0.0.1"));
   const halfway = Array.from({ length: 50 }, () => connect(server.port, "127.0.0.1"));
   for (const socket of halfway) socket.write("PRI * HTTP/2.0\r\n");

@@ -1,5 +1,5 @@
-// Calls that are wrong in one way each, said byte for byte the same to real etcd and to us: HTTP
-// status, content type, grpc-status, grpc-message and how the stream ends must be alike.
+// Sends the same invalid calls to etcd and to Quorate. The HTTP status, content type, grpc-status,
+// grpc-message and the end of the stream must match.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
@@ -108,7 +108,7 @@ const cases: Readonly<Record<string, Wrong>> = {
   },
 };
 
-/** What a client learns: the fields of all header blocks, and the reset that may follow. */
+/** Returns the fields of all header blocks, and the reset that may follow. */
 async function answerOf(
   port: number,
   { fields, body = good, open = false }: Wrong,
@@ -131,8 +131,7 @@ async function answerOf(
   for (const { type, payload, streamId } of client.frames()) {
     if (streamId !== 1) continue;
     const code = type === frameType.rstStream ? payload.readUInt32BE(0) : 0;
-    // Go answers from another goroutine: whether the request's end was seen first is chance, and so
-    // is the NO_ERROR that follows when it was not.
+    // Go answers from another goroutine, so whether a NO_ERROR reset follows depends on timing.
     if (code !== 0) told.push(`reset ${code}`);
     if (type !== frameType.headers) continue;
     for (const { name, value } of decoder.decode(payload, 0, payload.length)) {

@@ -1,5 +1,5 @@
-// A gRPC server in a process of its own, so that its memory can be weighed while it is attacked.
-// Run as a program it is that server; `startGrpcProcess` starts one and talks to it.
+// A gRPC server in its own process, so that its memory can be measured under attack. `startGrpcProcess`
+// runs this file as that program.
 import { fork } from "node:child_process";
 import type { AddressInfo } from "node:net";
 import { fileURLToPath } from "node:url";

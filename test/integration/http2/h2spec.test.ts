@@ -1,5 +1,4 @@
-// All cases of h2spec (generic, http2, hpack). When one cannot pass, the exception goes in the list
-// below with the clause that allows it; the list is empty.
+// Runs all cases of h2spec (generic, http2, hpack), without exceptions.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { test } from "node:test";

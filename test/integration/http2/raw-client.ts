@@ -1,4 +1,4 @@
-// A client that says exactly what it is told: frames over a socket, and what came back.
+// A client that sends raw HTTP/2 frames, and records the replies.
 import { connect, type Socket } from "node:net";
 import { frameType } from "../../../src/io/http2/frame.ts";
 import {
@@ -17,7 +17,7 @@ export class RawClient {
   readonly #received: Uint8Array[] = [];
   readonly closed: Promise<void>;
 
-  /** Connects and says the preface with these SETTINGS, acknowledging the server's. */
+  /** Connects, sends the preface with these SETTINGS, and acknowledges the server's. */
   constructor(port: number, settings: readonly (readonly [number, number])[] = []) {
     this.socket = connect(port, "127.0.0.1");
     this.socket.setNoDelay(true);

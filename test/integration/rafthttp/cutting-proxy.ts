@@ -1,14 +1,14 @@
-// Stands between two members and does to their connections what networks do.
+// A proxy between two members that cuts, delays and blackholes their connections.
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 
-/** What happens to connections as long as it lasts. */
+/** A network fault. */
 export interface Disturbance {
-  /** Only those that this member opened, by its id in hex; all if none is named. */
+  /** Affects only connections opened by the member with this hex id. Default: all. */
   readonly from?: string;
-  /** Nothing passes, and nothing is closed: neither way, or not what is asked, or not what is answered. */
+  /** The direction that is blackholed. Connections stay open. */
   readonly holds?: "all" | "requests" | "answers";
-  /** Whatever passes comes so much later. */
+  /** The added delay. */
   readonly lateMs?: number;
 }
 
@@ -40,7 +40,7 @@ export class CuttingProxy {
     });
   }
 
-  /** Begins a disturbance; what this returns ends it, and what was held back then goes on. */
+  /** Starts a fault. The returned function ends it, and releases the held bytes. */
   disturb(disturbance: Disturbance): () => void {
     this.#disturbances.add(disturbance);
     this.#settle();
@@ -50,7 +50,7 @@ export class CuttingProxy {
     };
   }
 
-  /** Breaks all that is open. */
+  /** Closes all open connections. */
   cutAll(): void {
     for (const { near, far } of this.#open) {
       this.cuts++;
@@ -80,7 +80,7 @@ export class CuttingProxy {
     link.settle(this.#disturbances);
     let left = this.budget();
     near.on("data", (chunk: Buffer) => {
-      // Who calls stands in the first lines; before them nothing is known to be disturbed.
+      // The first lines name the caller. Before them, no fault can be matched.
       if (link.learn(chunk)) link.settle(this.#disturbances);
       if (near.isPaused()) near.unshift(chunk);
       else link.pass("far", () => link.far.write(chunk));
@@ -91,7 +91,7 @@ export class CuttingProxy {
         link.pass("near", () => near.write(chunk));
         return;
       }
-      // The connection ends after any byte, with or without a word.
+      // Cut the connection at an arbitrary byte, with a FIN or a reset.
       this.cuts++;
       near.write(chunk.subarray(0, left), () => {
         if (left % 2 === 0) near.resetAndDestroy();
@@ -101,13 +101,13 @@ export class CuttingProxy {
   }
 }
 
-/** One connection, in its two halves. */
+/** One proxied connection, with its two sockets. */
 class Link {
   readonly near: Socket;
   readonly far: Socket;
   #from: string | undefined;
   #lateMs = 0;
-  /** What is late goes in its order. */
+  /** Keeps delayed chunks in order. */
   readonly #last: Record<"near" | "far", Promise<unknown> | undefined> = {
     near: undefined,
     far: undefined,
@@ -128,7 +128,7 @@ class Link {
     }
   }
 
-  /** Whether it is known now, and was not before, who called. */
+  /** Returns true if this chunk reveals the caller. */
   learn(chunk: Buffer): boolean {
     if (this.#from !== undefined) return false;
     this.#from = /^x-server-from: *([0-9a-f]+)/im.exec(chunk.toString("latin1"))?.[1] ?? "";

@@ -50,7 +50,7 @@ class AnswerCount {
 const home = mkdtempSync(join(tmpdir(), "quorate-mixed-"));
 const answers = new AnswerCount();
 
-/** Members m1 and m2 are Go's, m3 is ours. The tests below are the story of this one cluster. */
+/** Members m1 and m2 are Go's, and m3 is ours. The tests below share this cluster, in order. */
 class MixedCluster {
   readonly founders: readonly Founder[];
   readonly ids: readonly bigint[];
@@ -133,7 +133,7 @@ test("two Go members stream to ours and elect with it", async () => {
   assert.ok(Math.abs(c.node.transport.roundTrip(idA)!.clockDriftMs) < 5_000);
 });
 
-test("what Go refuses we refuse, with its status, headers and words", async () => {
+test("we refuse what Go refuses, with its status, headers and message", async () => {
   const clusterHex = id64Hex(clusterIdOf(ids));
   const targets = [idA, idC].map((id, at) => ({
     url: cluster.founders[at * 2]!.url,
@@ -154,7 +154,7 @@ test("with one Go member killed, our acknowledgements make the majority", async 
   await untilTrue("it is in our log", () => isOurs("second-key"));
 });
 
-test("behind what the Go leader keeps in its log, we are given its database", async () => {
+test("when we lag behind the Go leader's log, we receive its database", async () => {
   if (cluster.c.raft.lead === idC) {
     cluster.c.raft.transferLeader(idA);
     await untilTrue("the Go member leads", () => cluster.c.raft.lead === idA);
@@ -194,7 +194,7 @@ test("a Go member behind our log takes the database from us, and what follows it
   });
 });
 
-test("Go takes our posts where there are no streams, and has no complaint of us", async () => {
+test("Go accepts our POSTs when there are no streams, and logs no error", async () => {
   const { c } = cluster;
   const posts = answers.of("POST /raft 204");
   const { transport } = c.node;

@@ -1,4 +1,4 @@
-// One member of a mixed cluster that is etcd itself.
+// Runs a Go etcd as a member of a mixed cluster.
 import { type ChildProcess, spawn } from "node:child_process";
 import { peer } from "../../peers/peers.ts";
 import { etcdctl as runEtcdctl } from "../../e2e/command.ts";
@@ -65,7 +65,7 @@ export class GoMember {
   }
 }
 
-/** Runs etcdctl; its output, or an error that says what it said. */
+/** Runs etcdctl. Returns its output, or throws with it. */
 export async function etcdctl(endpoint: string, ...words: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await runEtcdctl(endpoint, words);
   if (code !== 0) throw new Error(`etcdctl ${words.join(" ")}: ${stdout}${stderr}`);

@@ -42,7 +42,7 @@ export interface MemberOptions {
   readonly port: number;
   readonly token: string;
   readonly founders: readonly Founder[];
-  /** False for one that comes back with nothing: it learns everything from others. */
+  /** False for a member that rejoins with an empty log. */
   readonly isNew: boolean;
   readonly log: Log;
   readonly dialer: (inner: PeerDialer) => PeerDialer;
@@ -171,7 +171,7 @@ export class RaftMember implements RaftPort {
     else this.committed.push(Buffer.from(entry.data).toString("latin1"));
   }
 
-  /** The database that belongs to a snapshot of ours is the one we were given with it. */
+  /** Our snapshots are sent with the database that we received with them. */
   #send(messages: readonly Message[]): void {
     const { transport } = this.node;
     transport.send(messages.filter(({ type }) => type !== MessageType.MsgSnap));
@@ -192,7 +192,7 @@ export class RaftMember implements RaftPort {
   }
 }
 
-/** What the leader asks for to settle the cluster's version. */
+/** Answers the leader's request for our version. */
 function answerVersion(request: PeerRequest, response: PeerResponse): void {
   const isVersion = request.path === "/version";
   response.head(isVersion ? 200 : 404, { "Content-Type": "application/json" });

@@ -1,4 +1,4 @@
-// Requests that a member refuses or answers shortly, and what it says: to be asked of Go and of us.
+// Invalid peer requests, and the responses that both etcd and Quorate must give.
 import { request } from "node:http";
 import { encodeMessage } from "../../../src/core/proto/index.ts";
 import { MessageType, newMessage } from "../../../src/core/raft/index.ts";
@@ -110,7 +110,7 @@ export const cases: readonly Case[] = [
   { what: "nothing below", ...get, path: "/raft/" },
 ];
 
-/** For a member of the cluster that asks someone for a stream he does not mean. */
+/** The error for a stream request that is addressed to another member. */
 export const mismatch = (memberHex: string): Case => ({
   what: "a stream from someone else",
   method: "GET",
@@ -118,7 +118,7 @@ export const mismatch = (memberHex: string): Case => ({
   headers: but({ "X-Raft-To": "99" }),
 });
 
-/** Status, the header fields that are etcd's, and the body, of which the end may be lost. */
+/** Returns the status, etcd's headers and the body, whose end may be cut off. */
 export function answerOf(target: Target, one: Case): Promise<string> {
   return new Promise((resolve, reject) => {
     const { method, path, body } = one;
@@ -129,13 +129,13 @@ export function answerOf(target: Target, one: Case): Promise<string> {
       const version = response.headers["x-server-version"] === undefined ? "no" : "a";
       let said = "";
       const done = (): void => {
-        // Go's protobuf library puts one kind of space or the other into its errors, by chance.
+        // Go's protobuf library varies the kind of space in its errors.
         const text = said.replaceAll("\u00a0", " ");
         resolve([response.statusCode, ...fields, `${version} version`, text].join(" | "));
       };
       response.on("data", (chunk: Buffer) => {
         said += chunk.toString("utf8");
-        // Go breaks this answer off, five seconds later.
+        // Go aborts this response after five seconds.
         if (response.statusCode === 500) done();
       });
       response.on("end", done);

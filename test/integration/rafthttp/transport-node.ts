@@ -1,4 +1,4 @@
-// One transport on a port of the loopback, with whatever member a test puts behind it.
+// Runs one transport on a loopback port, in front of a member that the test supplies.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -27,7 +27,7 @@ export interface NodeOptions {
   readonly raft: RaftPort;
   /** 0 takes a free one. */
   readonly port?: number;
-  /** What others are told; the port's own URL unless told otherwise. */
+  /** The advertised URLs. Default: the port's own. */
   readonly urls?: readonly string[];
   readonly log?: Log;
   readonly limits?: Partial<TransportLimits>;
@@ -104,7 +104,7 @@ export class TransportNode {
   }
 }
 
-/** A member that keeps what it is given, for tests that look at it. */
+/** A fake raft that records what it receives. */
 export class RecordingRaft implements RaftPort {
   readonly messages: Message[] = [];
   readonly unreachable: bigint[] = [];
@@ -112,7 +112,7 @@ export class RecordingRaft implements RaftPort {
   readonly removed = new Set<bigint>();
   lost = 0;
   isLocalRemoved = false;
-  /** What `process` says; undefined settles at once. */
+  /** The error that `process` reports. If undefined, it succeeds at once. */
   refusal: Error | undefined;
 
   process(message: Message, settled: Settled): void {

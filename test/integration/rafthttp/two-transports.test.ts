@@ -19,7 +19,7 @@ import { untilTrue } from "../../until.ts";
 
 const limits: Partial<TransportLimits> = { dialIntervalMs: 5, readTimeoutMs: 600 };
 
-/** Member 1 sends, member 2 receives; a proxy stands before either. */
+/** Member 1 sends and member 2 receives. Each is behind a proxy. */
 class Pair {
   readonly raftA = new RecordingRaft();
   readonly raftB = new RecordingRaft();
@@ -80,7 +80,7 @@ class Pair {
   }
 }
 
-/** The number is the index; what an append carries follows from it. */
+/** Returns a message whose index is `number`, and whose content is derived from it. */
 function numbered(number: number, size: number): RaftMessage {
   const type = number % 3 === 0 ? MessageType.MsgVote : MessageType.MsgApp;
   const message = newMessage(type, 2n);
@@ -104,7 +104,7 @@ function checkWhole(message: Message): void {
   );
 }
 
-test("connections cut after any byte lose messages, but neither double, mix nor spoil them", async () => {
+test("connections cut at any byte lose messages, but never duplicate, reorder or corrupt them", async () => {
   const seed = 7;
   const random = seededRandom(seed);
   const pair = await Pair.start();
@@ -274,7 +274,7 @@ test("a removed member learns of it from the first stream it asks for", async ()
   }
 });
 
-test("who is not in our cluster may introduce himself and is answered by post", async () => {
+test("an unknown member can introduce itself, and is answered by POST", async () => {
   const pair = await Pair.start();
   try {
     pair.b.transport.addPeer(1n, [pair.a.url]);

@@ -1,14 +1,14 @@
-// Who may come in where: one row for each way to configure a port, with everybody who tries.
+// The TLS access table: one row for each port configuration, with the clients that try it.
 import type { SecureVersion } from "node:tls";
 import type { TestCertificates } from "./test-certificates.ts";
 
-/** How a client that is let in or not would connect. */
+/** How a client connects. */
 export interface Client {
-  /** A name of the cast. */
+  /** The name of one of the test certificates. */
   readonly as: string;
   readonly minVersion?: SecureVersion;
   readonly maxVersion?: SecureVersion;
-  /** OpenSSL's names. */
+  /** Cipher suites, by OpenSSL's names. */
   readonly ciphers?: string;
   readonly alpn?: readonly string[];
 }
@@ -30,7 +30,7 @@ const tls13 = { minVersion: "TLSv1.3" } as const;
 const tls11 = { minVersion: "TLSv1.1", maxVersion: "TLSv1.1", ciphers: "ALL@SECLEVEL=0" } as const;
 const only = (ciphers: string): Client => ({ as: "good", ...tls12, ciphers });
 
-/** Verified chains in, whatever their names say. */
+/** Any verified chain is accepted, whatever its names. */
 const trusted = [
   "good",
   "rsa",

@@ -1,4 +1,4 @@
-// Our own calls to other members: whom they believe, and how they show who they are.
+// Tests our outgoing peer connections: which certificates they trust, and which they present.
 import assert from "node:assert/strict";
 import { renameSync, writeFileSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
@@ -35,7 +35,7 @@ const infoOf = (issued: Issued, more: Partial<TlsInfo> = {}): TlsInfo => ({
 interface Port {
   readonly port: number;
   readonly rejections: Rejection[];
-  /** Called with the words of each. */
+  /** Called with the message of each rejection. */
   readonly onRejected: ((why: string) => void)[];
 }
 
@@ -60,7 +60,7 @@ async function listen(
   return { port: typeof address === "object" ? address.port : 0, rejections, onRejected };
 }
 
-/** "" when the call was answered, else why not. */
+/** Returns "" if the call was answered, or else the error. */
 function dial(port: number, info: TlsInfo, host = "127.0.0.1"): Promise<string> {
   const client = new PeerClient({ dialTimeoutMs: 10_000, tls: clientTls(info, silentLog) });
   return new Promise((resolve) => {
@@ -82,7 +82,7 @@ function dial(port: number, info: TlsInfo, host = "127.0.0.1"): Promise<string> 
   });
 }
 
-test("a member believes servers by CA, name and list, as etcd's transport does", async (context) => {
+test("a member verifies servers by CA, name and CRL, as etcd's transport does", async (context) => {
   const { ca, otherCa, server, clients } = certs;
   const trust = { trustedCaFile: ca.certFile };
   const good = clients.get("good")!;
@@ -143,7 +143,7 @@ test("a member believes servers by CA, name and list, as etcd's transport does",
   }
 });
 
-test("a member that refuses the one it calls says so, by the alert that Go's sends", async (context) => {
+test("a member that rejects a server sends the same TLS alert as Go", async (context) => {
   const { ca, otherCa, server, clients } = certs;
   for (const [bearer, info] of [
     [clients.get("good")!, { trustedCaFile: ca.certFile, allowedCommonNames: ["server"] }],
@@ -184,7 +184,7 @@ test("a member shows its client certificate, or else its server's", async (conte
   ]);
 });
 
-test("rejections are told in Go's words", async (context) => {
+test("rejections have Go's messages", async (context) => {
   const { ca, server, clients } = certs;
   const auth = { trustedCaFile: ca.certFile, clientCertAuth: true };
   const files = { crlFile: certs.files["crl"]! };
@@ -239,7 +239,7 @@ test("renewed files count at the next handshake, damaged ones never", async (con
   let handshakes = 0;
   for (let round = 0; round < 30; round++) {
     const now = both[round % 2]!;
-    // First the certificate without its key, then half a file, then what it should be.
+    // Write the certificate without its key, then half a file, and then both correctly.
     writeFileSync(certFile, now.cert.slice(0, 100));
     await shown();
     writeFileSync(`${certFile}.new`, now.cert);
@@ -267,7 +267,7 @@ test("handshakes that stall are ended, and nobody waits for them", async (contex
   await Promise.all(ends);
 });
 
-test("a certificate with a common name is refused to whom speaks for others", () => {
+test("a certificate with a common name is refused on the gateway", () => {
   const { server, clients } = certs;
   requireEmptyCommonName(infoOf(server));
   const alice = clients.get("alice")!;

@@ -1,4 +1,4 @@
-// Everybody tries every port: ours in this process, and real etcd with the same files and flags.
+// Every client tries every port, on our in-process listener and on etcd with the same files and flags.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +20,7 @@ before(async () => {
 });
 after(() => folder[Symbol.dispose]());
 
-/** All of them, "accepted" or "refused", by what they are. */
+/** "accepted" or "refused", by the description of each client. */
 type Verdicts = Map<string, string>;
 
 async function everybody(port: number, one: PortCase): Promise<Verdicts> {
@@ -76,7 +76,7 @@ async function etcdVerdicts(client: PortCase, peer: PortCase): Promise<Verdicts[
   const data = mkdtempSync(join(tmpdir(), "quorate-tls-etcd-"));
   const clientUrls = `https://127.0.0.1:${clientPort},http://127.0.0.1:${plain}`;
   const peerUrl = `https://127.0.0.1:${peerPort}`;
-  // Given last, these win over the ports the harness chose.
+  // These come last, so they override the ports that the harness chose.
   const flags = [
     `--listen-client-urls=${clientUrls}`,
     `--advertise-client-urls=${clientUrls}`,
@@ -95,7 +95,7 @@ async function etcdVerdicts(client: PortCase, peer: PortCase): Promise<Verdicts[
   }
 }
 
-test("every port lets in whom it should and nobody else", async (context) => {
+test("every port accepts exactly the clients that it should", async (context) => {
   const cases = { client: 0, peer: 0, metrics: 0 };
   for (const one of portCases(certs)) {
     cases[one.port] += one.accepts.length + one.refuses.length;
@@ -105,12 +105,12 @@ test("every port lets in whom it should and nobody else", async (context) => {
   assert.ok(cases.client >= 120 && cases.peer >= 80 && cases.metrics >= 40, "none was lost");
 });
 
-test("real etcd lets in and refuses the same", async () => {
+test("etcd accepts and refuses the same clients", async () => {
   const all = portCases(certs);
   const clients = all.filter(({ port, etcdDies }) => port !== "peer" && etcdDies !== true);
   const peers = all.filter(({ port }) => port === "peer");
   const plainPeers = peers.filter(isPlain);
-  // Two cases share a start; what a flag of both sides says must not disturb the other.
+  // Two cases share one start, so their flags must not affect each other.
   for (const [at, client] of clients.entries()) {
     const peer = plainPeers[at % plainPeers.length]!;
     const [first, second] = await etcdVerdicts(client, peer);
@@ -124,5 +124,5 @@ test("real etcd lets in and refuses the same", async () => {
   }
 });
 
-/** It has no flag that counts for every port. */
+/** Whether the case has no flag that applies to every port. */
 const isPlain = ({ flags }: PortCase): boolean => flags.every((flag) => !/tls-|cipher/.test(flag));

@@ -1,5 +1,5 @@
-// A client that keeps its TLS session, as every HTTP client does, is judged anew at each connection: ours
-// beside real etcd, on the client, peer and metrics port.
+// A client that resumes its TLS session must be verified again on each connection. Compares Quorate with
+// etcd on the client, peer and metrics ports.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
@@ -12,7 +12,7 @@ after(() => folder[Symbol.dispose]());
 
 interface Visit {
   readonly answer: string;
-  /** What the next connection may begin with. */
+  /** The session to resume on the next connection. */
   readonly session: Buffer | undefined;
   readonly isReused: boolean;
 }
@@ -109,7 +109,7 @@ async function visits(kind: Kind): Promise<string[]> {
   return told;
 }
 
-test("who was let in is refused once the issuer of its certificate is revoked", async () => {
+test("a resumed session is refused once its certificate's issuer is revoked", async () => {
   const theirs = await visits("etcd");
   assert.deepEqual(await visits("quorate"), theirs);
   assert.equal(theirs.filter((line) => line.endsWith("HTTP/1.1 200")).length, 12);

@@ -1,4 +1,4 @@
-// Certificates of old installations: RSA keys of 1,024 bits everywhere, as Go takes them.
+// Old installations have 1,024-bit RSA keys, which Go accepts.
 import assert from "node:assert/strict";
 import { get } from "node:https";
 import { after, test } from "node:test";

@@ -1,4 +1,4 @@
-// Who is who in the table of cases: authorities, servers, clients and files of a run.
+// Creates the CAs and the server and client certificates for the TLS cases.
 import type { CertificateFolder, Issued } from "./certificates.ts";
 
 export interface TestCertificates {
@@ -9,7 +9,7 @@ export interface TestCertificates {
   readonly rsaServer: Issued;
   readonly intermediate: Issued;
   readonly files: Readonly<Record<string, string>>;
-  /** By name; `nobody` shows no certificate. */
+  /** Client certificates by name. `nobody` has none. */
   readonly clients: ReadonlyMap<string, Issued | undefined>;
 }
 

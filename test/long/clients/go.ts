@@ -1,4 +1,4 @@
-// Suites in Go that look for an etcd that runs already: CoreDNS' plugin, Go kit's registry of services.
+// Go test suites that use a running etcd: CoreDNS's plugin and Go kit's service registry.
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Kind } from "../../e2e/server-process.ts";
@@ -6,11 +6,11 @@ import { done, memberAtFixedPort, type Outcomes, outcomes, program, type Suite }
 
 const verdictLine = /^ *--- (?<word>PASS|FAIL|SKIP): (?<name>\S+)/gm;
 
-/** Runs Go in a module that it may complete as it goes. */
+/** Runs Go with permission to update the module's go.mod. */
 const go = (folder: string, ...args: string[]): Promise<string> =>
   done("go", args, { directory: folder, environment: { GOFLAGS: "-mod=mod" } });
 
-/** A module of its own that requires one package and what the package's tests want. */
+/** Creates a module that requires one package and the dependencies of its tests. */
 async function require(folder: string, wanted: string): Promise<void> {
   if (existsSync(join(folder, "go.sum"))) return;
   writeFileSync(join(folder, "go.mod"), "module others\n\ngo 1.26.0\n");
@@ -25,7 +25,7 @@ interface GoPackage {
   tags: string;
 }
 
-/** A package whose tests are run where they lie, in the module cache. */
+/** A suite that runs a package's tests from the module cache. */
 function packageSuite({ name, module, path, version, tags }: GoPackage): Suite {
   return {
     language: "go",

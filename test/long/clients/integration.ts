@@ -1,7 +1,6 @@
-// etcd's integration tests (go.etcd.io/etcd/tests/v3, integration), those of its client and those of its
-// server that speak over the wire. They make their servers in their own process: the package that does so is
-// exchanged for ours (`integration/`), which starts processes of any executable. What reaches into a server's
-// memory is skipped by it, with a word.
+// Runs those of etcd's integration tests (go.etcd.io/etcd/tests/v3) that use the network. They normally
+// start servers in process. Our package `integration/` replaces that framework and starts any executable.
+// It skips tests that access a server's memory, and says why.
 import { chmodSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { instrumentedEtcd } from "../etcd-suites/instrumented-etcd.ts";
@@ -20,7 +19,7 @@ const imports: readonly (readonly [theirs: string, ours: string])[] = [
   ['"go.etcd.io/gofail/runtime"', `"others/${framework}/gofail"`],
 ];
 
-/** Its module, go.etcd.io/etcd/cache/v3, cannot be had from the registry at this version. */
+/** The registry does not have its module, go.etcd.io/etcd/cache/v3, at this version. */
 const leftOut = "integration/cache_test.go";
 
 /** Packages of tests, by the last word of a suite's name. */
@@ -38,7 +37,7 @@ const parts: Readonly<Record<string, string>> = {
 
 const withoutQuorum = "a process serves clients only when it has found a leader";
 const holdsAll = "its failpoint holds up every call, those of the package in between too";
-/** Tests that cannot end well with processes of any kind. */
+/** Tests that cannot pass against a separate process. */
 const notForProcesses: ReadonlyMap<string, string> = new Map([
   ["TestBalancerUnderServerStopInflightSerializableGetOnRestart", withoutQuorum],
   ["TestConcurrentMoveLeader", holdsAll],
@@ -65,7 +64,7 @@ const chosen: ReadonlyMap<string, string> = new Map([
 const go = (folder: string, ...args: string[]): Promise<string> =>
   done("go", args, { directory: folder, environment: { GOFLAGS: "-mod=mod" } });
 
-/** Lays their folders as they are, with our package in the place of theirs. */
+/** Copies their sources, and replaces their framework with ours. */
 function stage(sources: string, folder: string): void {
   for (const name of ["integration", "fixtures", framework]) {
     const target = join(folder, name);
@@ -94,7 +93,7 @@ async function fetch(folder: string, path: string): Promise<void> {
   await go(folder, "test", "-c", "-o", join(folder, "suite"), `./${path}`);
 }
 
-/** Each test in a process of its own: one that panics takes no other along. */
+/** Runs each test in its own process, so that a panic fails only that test. */
 async function run(kind: Kind, folder: string, path: string): Promise<Outcomes> {
   const suite = join(folder, "suite");
   const directory = join(folder, path);

@@ -1,5 +1,4 @@
-// A program of ours over jetcd, Maven Central's client of etcd: its own tests are not published. What it
-// says of its life is compared line by line.
+// Runs our own program on jetcd, whose tests are not published. Its output is compared line by line.
 import { spawn } from "node:child_process";
 import { globSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +11,7 @@ import { done, type Outcomes, type Suite } from "./suite.ts";
 const program = join(import.meta.dirname, "jetcd");
 const minutesMax = 10;
 
-/** What is said, a line `what: seen` each; other lines go to `told`, which answers each with a line. */
+/** Collects the lines of the form `what: seen`. Other lines are commands for the callback. */
 async function life(
   folder: string,
   args: readonly string[],
@@ -107,7 +106,7 @@ export const javaSuite: Suite = {
     const seen = new Map<string, string>();
     for (const each of [alone, overTls, inCluster]) {
       for (const [what, line] of await each(kind, folder)) {
-        // A thing said twice is two things.
+        // Give a repeated name a suffix.
         let name = what;
         for (let time = 2; seen.has(name); time++) name = `${what} ${time}`;
         seen.set(name, line);

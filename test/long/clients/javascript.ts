@@ -1,5 +1,5 @@
-// The suite of npm's @hkube/etcd, the store of a Kubernetes scheduler, over npm's etcd3, whose own suite is
-// not in its package; a program of ours over etcd3 is test/e2e/clients.test.ts.
+// Runs the suite of npm's @hkube/etcd, which uses npm's etcd3. etcd3 does not ship its own suite;
+// test/e2e/clients.test.ts covers it.
 import { join } from "node:path";
 import { done, memberAtFixedPort, outcomes, program, type Suite } from "./suite.ts";
 

@@ -1,4 +1,4 @@
-// A suite of somebody else: how it is fetched, and how it is run beside a member or a cluster.
+// Describes how a third-party test suite is fetched, and how it runs against a member or a cluster.
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type CommandOptions, type Finished, run } from "../../e2e/command.ts";
@@ -6,16 +6,16 @@ import { freePorts, type Kind, ServerProcess } from "../../e2e/server-process.ts
 import { peersFolder } from "../../peers/peers.ts";
 import { projectRoot } from "../../project-root.ts";
 
-/** What became of each test, by its name: `pass`, or else its own word for it. */
+/** Each test's outcome by name: `pass`, or the suite's own word. */
 export type Outcomes = ReadonlyMap<string, string>;
 
 export interface Suite {
   readonly language: "go" | "java" | "javascript" | "python" | "rust";
   /** The package and its version. */
   readonly name: string;
-  /** Whether each outcome is a line it says, which is right when both say the same. */
+  /** Whether the outcomes are output lines, which pass if both servers give the same. */
   readonly isTranscript?: true;
-  /** Tests that end differently for a choice of ours, with the choice (docs/compatibility.md). */
+  /** Tests whose outcome differs on purpose, with the reason (docs/compatibility.md). */
   readonly chosen?: ReadonlyMap<string, string>;
   /** Programs without which it cannot run. */
   readonly tools: readonly string[];
@@ -26,7 +26,7 @@ export interface Suite {
 }
 
 const minutesMax = 30;
-/** Where most suites expect etcd, and nowhere else. */
+/** Most suites have this port hard-coded. */
 const fixedPort = 2379;
 
 /** A folder beneath the cache that this suite has for itself. */
@@ -73,7 +73,10 @@ export async function memberAtFixedPort(
   return ServerProcess.start({ kind, flags, address });
 }
 
-/** Verdicts of a text, by a pattern whose groups are `name` and `word`; `passes` are words for a pass. */
+/**
+ * Parses test outcomes with a pattern that has the groups `name` and `word`. `passes` are the words for
+ * a pass.
+ */
 export function outcomes(text: string, pattern: RegExp, passes: readonly string[]): Outcomes {
   const found = new Map<string, string>();
   for (const { groups } of text.matchAll(pattern)) {

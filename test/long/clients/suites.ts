@@ -1,9 +1,7 @@
-// Suites and programs of others, in five languages, run beside real etcd and beside ours and compared
-// test by test.
-//   node tools/run.mjs test/long/clients/suites.ts [LANGUAGE or part of a name…]
-// Fetches their packages with pip, cargo, mvn, npm and go, at pinned versions, into `.cache/clients`; wants
-// port 2379 for itself; takes a quarter of an hour and more: not part of `npm test`. A language whose tools
-// are not here is reported as skipped.
+// Runs third-party suites in five languages on etcd and on Quorate, and compares them test by test: node
+// tools/run.mjs test/long/clients/suites.ts [LANGUAGE or part of a name…]. It fetches pinned packages into
+// `.cache/clients`, needs port 2379, and takes over a quarter of an hour. A language whose tools are
+// missing is reported as skipped.
 import { spawnSync } from "node:child_process";
 import { goSuites } from "./go.ts";
 import { integrationSuites } from "./integration.ts";

@@ -1,6 +1,5 @@
-// Real etcd with gofail's failpoints compiled in: the published server with its markers made code, as its
-// own `make gofail-enable` does. Clusters of mixed versions of the robustness suite want one of the release
-// before; one of our own release shows what Go etcd makes of the suite on this machine.
+// Builds Go's etcd with gofail's failpoints, as its `make gofail-enable` does. The robustness suite needs
+// the previous release for mixed clusters, and the current one as a baseline on this machine.
 import { spawnSync } from "node:child_process";
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -27,7 +26,7 @@ export function instrumentedEtcd(release: "ours" | "before"): `/${string}` {
 function build(sources: string, home: string, program: string): void {
   const server = join(home, "server");
   cpSync(sources, server, { recursive: true });
-  // The module cache is read-only, and so would be what is copied from it.
+  // Copies from the module cache are read-only.
   spawnSync("chmod", ["-R", "u+w", server]);
   const isMarked = (file: string): boolean =>
     readFileSync(join(server, file), "utf8").includes("// gofail:");

@@ -1,5 +1,5 @@
-// The scenarios of etcd's robustness suite: writers, watchers and compactions under a fault, then all that
-// any client saw is held against a model (linearizable, watches W1-W9, hashes of all members, their logs).
+// The scenarios of etcd's robustness suite. Each runs writers, watchers and compactions under a fault, and
+// then checks linearizability, the watch guarantees, and the members' hashes and logs.
 const trafficProfiles = [
   "EtcdHighTraffic",
   "EtcdTrafficDeleteLeases",
@@ -7,7 +7,7 @@ const trafficProfiles = [
   "KubernetesLowTraffic",
 ];
 
-/** Each takes one of the faults at random that fit a cluster of this size. */
+/** Each picks a random fault that suits the cluster's size. */
 const exploratory = ["ClusterOfSize1", "ClusterOfSize3"].flatMap((size) =>
   trafficProfiles.map((profile) => `TestRobustnessExploratory/${profile}/${size}`),
 );

@@ -1,7 +1,6 @@
-// etcd's own black-box suites (packages e2e, common and robustness of go.etcd.io/etcd/tests/v3), compiled
-// once, and run test by test against an etcd executable. Each test runs alone, in namespaces of its own:
-// their ports are fixed, some leave a process or a data directory behind, and the next would stumble over
-// it. That needs root.
+// Compiles etcd's black-box suites (e2e, common and robustness of go.etcd.io/etcd/tests/v3), and runs them
+// against an etcd executable. Each test runs in its own namespaces, because they use fixed ports and some
+// leave processes behind. That needs root.
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -41,8 +40,8 @@ export interface TestResult {
   /** Subtests that failed. */
   readonly failedParts: readonly string[];
   /**
-   * Why robustness came to no judgement: too few requests a second, or its model took too long to
-   * explain them ("too slow"), or the fault could not be made.
+   * Why robustness gave no verdict: the request rate was too low or the check timed out ("too slow"), or
+   * the fault could not be injected.
    */
   readonly unjudged: "too slow" | "no fault" | undefined;
   readonly seconds: number;
@@ -59,11 +58,11 @@ export interface SuiteOptions {
   readonly logFile: string;
   /** A test that takes longer has failed. */
   readonly minutes: number;
-  /** An etcd of the release before, for clusters of mixed versions; else real etcd, "" for none. */
+  /** An etcd of the previous release, for mixed clusters. Default: Go's etcd. "" means none. */
   readonly lastRelease?: string;
 }
 
-/** Processes and a loopback of its own, with a second address and no way out; all end with the first. */
+/** New process and network namespaces, with a second loopback address. All processes end with the first. */
 const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--", "sh", "-c"];
 const inNamespace =
   'ip link set lo up && ip addr add 192.0.2.1/32 dev lo && cd "$1" && shift && exec "$@" 2>&1';
@@ -111,12 +110,12 @@ export class Suite {
     this.#log = createWriteStream(options.logFile, { flags: "a" });
   }
 
-  /** The folder as the tests expect it: they are started in their package, beside their fixtures. */
+  /** Lays out the sources, because the tests expect to run beside their fixtures. */
   #stage(sources: string): void {
     const home = this.#home;
     for (const folder of [this.#options.name, "fixtures"]) {
       cpSync(join(sources, folder), join(home, folder), { recursive: true });
-      // The module cache is read-only, and so would be what is copied from it.
+      // Copies from the module cache are read-only.
       spawnSync("chmod", ["-R", "u+w", join(home, folder)]);
     }
     const example = join(goModule(benchmarkFolder, "go.etcd.io/etcd/v3"), "etcd.conf.yml.sample");
@@ -140,7 +139,7 @@ export class Suite {
     return list.stdout.split("\n").filter((line) => line.startsWith("Test"));
   }
 
-  /** Runs one test, or a part of one by its names with slashes; what it says goes into the log. */
+  /** Runs one test, or a subtest by its path. Its output goes into the log. */
   async run(test: string): Promise<TestResult> {
     const folder = join(this.#home, this.#options.name);
     const args = [
@@ -154,7 +153,7 @@ export class Suite {
       `-bin-dir=${this.#bin}`,
       `-bin-last-release=${this.#last}`,
     ];
-    // What robustness keeps of a run, beside the log; only of one that failed.
+    // The robustness suite's report. It is kept only after a failure.
     const results = mkdtempSync(`${this.#options.logFile}.results-`);
     const since = performance.now();
     const child = spawn("unshare", [...alone, inNamespace, "sh", folder, ...args], {
@@ -186,7 +185,7 @@ export class Suite {
       if (line.includes("Validating linearizable operations")) isValidating = true;
       if (line.includes("Linearization")) isValidating = false;
       if (isValidating && line.startsWith("panic: test timed out")) unjudged ??= "too slow";
-      // A history that is wrong is a finding, however slow the machine was.
+      // An illegal history is a failure, however slow the machine was.
       isWrong ||= /Linearization illegal|(Watch|Serializable) validation failed/.test(line);
       const [, found, name] = verdictLine.exec(line) ?? [];
       if (name === test) verdict = found as Verdict;
@@ -226,7 +225,7 @@ export function goModule(folder: string, name: string): string {
   return JSON.parse(go(["mod", "download", "-json", name], folder)).Dir;
 }
 
-/** Where a program made from this Go module is kept: under another name when the module changes. */
+/** Returns the cached program built from this Go module. Its name changes with the module. */
 export function built(folder: string, name: string, make: (program: string) => void): string {
   const hash = createHash("sha256");
   for (const file of ["go.mod", "go.sum"]) hash.update(readFileSync(join(folder, file)));
@@ -235,7 +234,7 @@ export function built(folder: string, name: string, make: (program: string) => v
   const program = join(kept, `${name}-${hash.digest("hex").slice(0, 12)}.test`);
   if (!existsSync(program)) {
     console.error(`compiling ${name} of etcd (a minute the first time)`);
-    // Under its name only when it is whole: a build that was interrupted is begun again.
+    // Rename only when complete, so that an interrupted build is repeated.
     make(`${program}.new`);
     renameSync(`${program}.new`, program);
   }

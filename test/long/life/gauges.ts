@@ -1,4 +1,4 @@
-// What a member holds, by name: memory, files, and what it keeps for clients.
+// Gauges of what a member holds: memory, files, and state for clients.
 import { globSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "../../../src/client/index.ts";
@@ -6,9 +6,9 @@ import type { ServerProcess } from "../../e2e/server-process.ts";
 import { waitMsMax } from "../../wait-limit.ts";
 
 interface Gauge {
-  /** Less is chance. */
+  /** Growth below this is noise. */
   readonly chance: number;
-  /** Nothing of it is left once all clients have gone. */
+  /** Whether it must be zero once all clients have gone. */
   readonly goesWithClients: boolean;
 }
 

@@ -1,4 +1,4 @@
-// Whether a figure grows for as long as it is looked at. What warms up at the beginning does not count.
+// Detects a gauge that keeps growing. Growth during the warm-up does not count.
 import { median } from "../../../bench/report.ts";
 
 export interface Growth {
@@ -16,6 +16,6 @@ export function growthOf(readings: readonly number[]): Growth | undefined {
   };
 }
 
-/** Grown by a third, and by more than chance gives. */
+/** Whether it has grown by a third, and by more than its noise. */
 export const isGrowing = ({ before, after }: Growth, chance: number): boolean =>
   after > before * 1.33 && after - before > chance;

@@ -1,4 +1,5 @@
-// A minute of `npm run life`: long enough for each to have its turn, and for what clients leave behind.
+// Runs `npm run life` for a minute. That is enough for every task to run, and to find leaks of client
+// state.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { growthOf, isGrowing } from "./growth.ts";
@@ -6,7 +7,7 @@ import { workloads } from "./workloads.ts";
 import { spend } from "./life.ts";
 import { tasks } from "./operator.ts";
 
-test("a figure grows when it goes on growing after the beginning", () => {
+test("only growth after the warm-up counts", () => {
   const grows = (values: number[]): boolean => isGrowing(growthOf(values)!, 10);
   const line = (next: (at: number) => number): number[] =>
     Array.from({ length: 40 }, (_, at) => next(at));
@@ -16,7 +17,7 @@ test("a figure grows when it goes on growing after the beginning", () => {
   assert.equal(growthOf([1, 2, 3]), undefined);
 });
 
-test("clients of every habit and a busy operator leave nothing behind", async (context) => {
+test("varied clients and a busy operator leak nothing", async (context) => {
   const { done } = await spend(60_000, (line) => context.diagnostic(line));
   for (const [name, count] of done) context.diagnostic(`${name}: ${count} times`);
   for (const name of [...Object.keys(workloads), "is killed", ...Object.keys(tasks)]) {

@@ -1,4 +1,4 @@
-// The daily work of a cluster, and what grows by it.
+// A soak test: runs a cluster's daily work, and finds what grows.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "../../../src/client/index.ts";
 import { steadyLeader, TestCluster } from "../../e2e/test-cluster.ts";
@@ -11,9 +11,9 @@ import { waitMsMax } from "../../wait-limit.ts";
 import { until } from "../../until.ts";
 
 export interface Life {
-  /** How often each client and the operator did their things. */
+  /** How often each workload and each operator task succeeded. */
   readonly done: ReadonlyMap<string, number>;
-  /** By member and gauge: from what to what. */
+  /** One line for each growing gauge of a member, with its values. */
   readonly growing: readonly string[];
 }
 
@@ -21,7 +21,7 @@ const three = ["quorate", "quorate", "quorate"] as const;
 const flags = ["--snapshot-count=2000", "--snapshot-catchup-entries=500", steadyLeader];
 const readings = 60;
 
-/** Lives for so long, then waits until nothing is left of clients that have gone. */
+/** Runs for `ms`, then waits until the state of all departed clients is gone. */
 export async function spend(ms: number, tell: (line: string) => void): Promise<Life> {
   using certificates = await makeCertificates();
   const { flagsAt, caFile } = certificates;
@@ -40,7 +40,7 @@ export async function spend(ms: number, tell: (line: string) => void): Promise<L
   const endMs = performance.now() + ms;
   while (performance.now() < endMs && !over.signal.aborted) {
     await pause(ms / readings);
-    // One that is being restarted says nothing.
+    // A member that is restarting does not answer.
     const told = await Promise.all(members.map((one) => read(one).catch(() => undefined)));
     for (const [at, values] of told.entries()) {
       for (const [name, value] of Object.entries(values ?? {})) {
@@ -64,7 +64,7 @@ export async function spend(ms: number, tell: (line: string) => void): Promise<L
   return { done: new Map([...clients, ...operator]), growing };
 }
 
-/** Watches end with their connections, leases and their keys by their time. */
+/** Watches end with their connections. Leases and their keys expire. */
 async function leftAlone(cluster: TestCluster, endpoints: readonly string[]): Promise<void> {
   await using etcd = connect({ endpoints, timeoutMs: waitMsMax });
   await until("no lease is left, nor a key of one", async () => {

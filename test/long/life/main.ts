@@ -1,5 +1,5 @@
-// npm run life -- --minutes 30: three members live with clients of every habit and a busy operator.
-// Prints what was done and each figure, names those that grow, and exits with 1 when there are any.
+// npm run life -- --minutes 30: runs three members with varied clients and a busy operator. Prints the
+// gauges, and exits with 1 if any of them grows.
 import { parseArgs } from "node:util";
 import { spend } from "./life.ts";
 

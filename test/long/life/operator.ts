@@ -7,7 +7,7 @@ import { waitMsMax } from "../../wait-limit.ts";
 
 type Task = (cluster: TestCluster, round: number, certificates: Certificates) => Promise<void>;
 
-/** All but the first member are restarted, whose memory is looked at. */
+/** The first member is never restarted, so that its memory can be observed. */
 const restarted = (cluster: TestCluster, round: number): TestCluster["members"][number] =>
   cluster.members[1 + (round % (cluster.members.length - 1))]!;
 
@@ -44,7 +44,7 @@ export const tasks: Readonly<Record<string, Task>> = {
 
 const pauseMs = 2_000;
 
-/** Every task in its turn, once at least, until the signal; how often each was done. */
+/** Runs the tasks in turn until the signal, each at least once. Returns their counts. */
 export async function operate(
   cluster: TestCluster,
   certificates: Certificates,

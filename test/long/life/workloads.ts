@@ -1,4 +1,4 @@
-// Clients as they are: each does its thing again and again, through breaks and restarts.
+// Client workloads. Each repeats through connection losses and restarts.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect, type ConnectOptions, type Etcd } from "../../../src/client/index.ts";
 
@@ -7,7 +7,7 @@ type Round = (etcd: Etcd, round: number) => Promise<unknown>;
 const keys = 200;
 const ttlSeconds = 5;
 
-/** Each by its name, with a client of its own. */
+/** The workloads by name. Each has its own client. */
 export const workloads: Readonly<Record<string, Round>> = {
   writes: (etcd, round) => etcd.put(`config/${round % keys}`, "x".repeat(500)),
   "writes and deletes": async (etcd, round) => {
@@ -43,7 +43,7 @@ async function dies(options: ConnectOptions, round: number): Promise<void> {
 
 const pauseMs = 20;
 
-/** All of them side by side until the signal; how often each succeeded. */
+/** Runs all workloads concurrently until the signal. Returns how often each succeeded. */
 export async function live(
   options: ConnectOptions,
   signal: AbortSignal,
@@ -55,14 +55,14 @@ export async function live(
         await run(round);
         done.set(name, (done.get(name) ?? 0) + 1);
       } catch {
-        // A member is restarted, or all of them are busy: programs try again.
+        // A member is restarting or overloaded, so try again.
       }
       await pause(pauseMs);
     }
   };
   const client = async (name: string, round: Round): Promise<void> => {
     const etcd = connect(options);
-    // The last round may wait for what does not come any more.
+    // Closing the client ends a last round that would wait for ever.
     const leave = (): void => etcd.close();
     signal.addEventListener("abort", leave);
     await repeat(name, (at) => round(etcd, at));

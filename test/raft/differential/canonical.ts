@@ -1,5 +1,4 @@
-// Everything that can be seen of a node, as text: the same text as test/peers/raftdiff/writer.go
-// makes of a Go node.
+// Prints a node's observable state, exactly as test/peers/raftdiff/writer.go does for a Go node.
 import { hexOf, type Id64 } from "../../../src/base/index.ts";
 import {
   type ConfState,

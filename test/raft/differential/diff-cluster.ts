@@ -1,5 +1,4 @@
-// The nodes of one episode and the messages between them, moved by the same command lines that the
-// Go side is given.
+// The nodes and messages of one episode, driven by the same command lines as the Go side.
 import { bytesFromLatin1, crc32c, InvariantError } from "../../../src/base/index.ts";
 import { type Config, MemoryStorage, type Message, noLimit } from "../../../src/core/raft/index.ts";
 import { refusalText, statusText } from "./canonical.ts";
@@ -17,7 +16,7 @@ export class DiffCluster {
     for (const message of messages) this.messages.set(this.#next++, message);
   };
 
-  /** Carries out one command. Both sides stop where a node contradicts itself, as "panic". */
+  /** Runs one command. A failed assertion gives "panic", as on the Go side. */
   run(line: string): string {
     const [command = "", target = "", ...words] = line.split(" ");
     try {
@@ -53,7 +52,7 @@ export class DiffCluster {
     }
   }
 
-  /** Makes a node of its storage, which a restart keeps. */
+  /** Starts a node on its storage, which survives restarts. */
   #start(id: bigint, options: ReadonlyMap<string, string>): string {
     let storage = this.#storages.get(id);
     if (storage === undefined) this.#storages.set(id, (storage = new MemoryStorage()));
@@ -116,6 +115,6 @@ function configOf(
   };
 }
 
-/** The text as the Go side answers it. */
+/** Returns the checksum that the Go side sends for a text. */
 export const checksumOf = (text: string): string =>
   crc32c(0, bytesFromLatin1(text)).toString(16).padStart(8, "0");

@@ -1,5 +1,5 @@
-// One node of an episode, as test/peers/raftdiff/node.go has it: raft, its storage, its work under
-// way, and a state machine that is a checksum of what it applied.
+// One node of an episode, like test/peers/raftdiff/node.go. It has raft, a storage, pending work, and a
+// state machine that checksums what it applies.
 import { bytesFromHex, crc32c, emptyBytes } from "../../../src/base/index.ts";
 import { MessageType } from "../../../src/core/proto/index.ts";
 import {
@@ -28,7 +28,7 @@ export class DiffNode {
   readonly isAsync: boolean;
   appendWork: Message[] = [];
   applyWork: Message[] = [];
-  /** What its own threads have to tell it, in order. */
+  /** Responses from its append and apply threads, in order. */
   local: Message[] = [];
   /** A Ready was taken and not yet advanced. */
   mustAdvance = false;
@@ -45,7 +45,7 @@ export class DiffNode {
     this.raw = new RawNode({ ...config, storage, applied: this.applied });
   }
 
-  /** Carries out a command and returns what there was to see. */
+  /** Runs a command and returns its observable output. */
   do(send: Send, command: string, words: readonly string[]): string {
     const [first = ""] = words;
     const { raw } = this;

@@ -1,4 +1,4 @@
-// The Go program on the other side of the pipe.
+// Drives the Go program `raftdiff` through a pipe.
 import { type ChildProcess, spawn } from "node:child_process";
 
 export class GoSide {

@@ -1,5 +1,5 @@
-// A random episode: which command comes next. All chance comes from the seed, and every decision is
-// written down as a command line, so that both sides go the same way.
+// Generates a random episode from a seed. Each decision is recorded as a command line, so that both sides
+// take the same path.
 import { hexOf, type RandomSource, seededRandom } from "../../../src/base/index.ts";
 import {
   ConfChangeTransition,
@@ -105,7 +105,7 @@ class Schedule {
     if (this.#isBusy && this.#chance(0.03)) this.#rarely(id, node);
   }
 
-  /** Those with something to hand out come first. */
+  /** Nodes that have a Ready come first. */
   #busyNodes(id: bigint, node: DiffNode): [bigint, DiffNode][] {
     const busy = [...this.#cluster.nodes].filter(([, each]) => each.raw.hasReady());
     return busy.length > 0 ? busy : [[id, node]];
@@ -122,7 +122,7 @@ class Schedule {
     const isCut = this.#cutOff.has(from) !== this.#cutOff.has(to);
     if (isCut || (this.#isLossy && this.#chance(0.08))) return this.#do(`drop ${key}`);
     if (!nodes.has(to)) this.#do(`node ${to} ${this.#options.get(to)!}`);
-    // A snapshot moves the configuration at once; what was to be applied before it comes first.
+    // A snapshot changes the configuration at once, so pending entries are applied first.
     const target = nodes.get(to);
     if (type === MessageType.MsgSnap && target !== undefined && target.applyWork.length > 0) {
       return this.#hostWork(to, target);
@@ -131,7 +131,7 @@ class Schedule {
     this.#do(`${again ? "redeliver" : "deliver"} ${key}`);
   }
 
-  /** What the host of a node has to do: its disk, its state machine, its Ready. */
+  /** Picks host work for a node: saving, applying, or taking a Ready. */
   #hostWork(id: bigint, node: DiffNode): void {
     const work: string[] = [];
     if (node.mustAdvance) work.push("advance");
@@ -148,7 +148,7 @@ class Schedule {
     this.#do(`propose ${id} ${words.join(" ")}`);
   }
 
-  /** What happens now and then. */
+  /** Picks a rare event. */
   #rarely(id: bigint, node: DiffNode): void {
     const peer = this.#pick(memberIds);
     const actions: (() => void)[] = [
@@ -162,7 +162,7 @@ class Schedule {
       () => this.#do(`unreachable ${id} ${peer}`),
       () => this.#do(`snapshotted ${id} ${peer} ${1 + this.#random.below(2)}`),
       () => {
-        // What is in a snapshot must be known as committed after a restart.
+        // After a restart, the commit index must cover the snapshot.
         if (node.appendWork.length === 0) this.#do(`snapshot ${id}`);
       },
       () => this.#compact(id, node),
@@ -174,7 +174,7 @@ class Schedule {
     this.#pick(actions)();
   }
 
-  /** Only what is both applied and in a snapshot may go. */
+  /** Only entries that are applied and in a snapshot may be compacted. */
   #compact(id: bigint, { raw, storage }: DiffNode): void {
     const last = Math.min(raw.applied, snapshotIndex(storage.snapshot()));
     const first = storage.firstIndex();
@@ -184,7 +184,7 @@ class Schedule {
   #change(id: bigint, node: DiffNode): void {
     const context = new Uint8Array(this.#random.below(3));
     const count = this.#chance(0.4) ? 1 : this.#random.below(4);
-    // Nobody may take the last vote away: a change that cannot be applied stops all nodes.
+    // Never remove the last voter, because a change that cannot be applied stops all nodes.
     const mayRemove = node.raw.status().config.incoming.size > count;
     const changes = Array.from({ length: count }, () => ({
       type: mayRemove ? this.#random.below(4) : ConfChangeType.ConfChangeAddNode,
@@ -194,7 +194,8 @@ class Schedule {
       const data = encodeConfChange({ ...changes[0]!, context, id: 0n });
       return this.#do(`change ${id} 1 x${hexOf(data)}`);
     }
-    // Raft takes any empty change for one that leaves, but only this transition makes it one.
+    // Raft treats any empty change as leaving the joint configuration, which is valid only with this
+    // transition.
     const transition =
       count === 0
         ? ConfChangeTransition.ConfChangeTransitionAuto
@@ -202,7 +203,7 @@ class Schedule {
     this.#do(`change ${id} 2 x${hexOf(encodeConfChangeV2({ transition, changes, context }))}`);
   }
 
-  /** Cuts some members off from the others, or ends that. */
+  /** Starts or heals a partition. */
   #cut(): void {
     this.#cutOff = new Set(this.#chance(0.5) ? [] : memberIds.filter(() => this.#chance(0.4)));
   }

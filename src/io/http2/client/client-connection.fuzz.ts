@@ -1,5 +1,5 @@
-// Any bytes at all from a server: the connection goes on, or is left; it never throws, and every stream
-// hears of its end once.
+// Fuzzes the client with arbitrary bytes from a server. The connection must continue or close without
+// throwing, and each stream must end exactly once.
 import { assert, seededRandom } from "../../../base/index.ts";
 import { frame, settingsFrame, TestClient } from "../http2.fixture.ts";
 import { ClientConnection, ClientStream, RequestFields } from "./index.ts";
@@ -29,7 +29,7 @@ class CountingStream extends ClientStream {
 
 const requests = 8;
 
-/** A server's talk: an answer to each request, with changes here and there. */
+/** Returns a response to each request, with a few mutations. */
 function mutatedAnswers(seed: number): Uint8Array {
   const random = seededRandom(seed);
   const server = new TestClient();
@@ -50,7 +50,7 @@ function mutatedAnswers(seed: number): Uint8Array {
   return bytes;
 }
 
-/** Throws on a broken promise. */
+/** Throws if an invariant is violated. */
 export function fuzzClientConnection(seed: number): string {
   const random = seededRandom(seed);
   const connection = new ClientConnection({ wake: () => {}, onOpen: () => {}, onLeave: () => {} });

@@ -11,7 +11,7 @@ const nothing = new Uint8Array(0);
 const concurrentStreams = 3;
 const initialWindow = 4;
 
-/** A stream that only remembers. */
+/** A stream that records its callbacks. */
 class RecordingStream extends ClientStream {
   readonly events: string[] = [];
 
@@ -36,7 +36,7 @@ class RecordingStream extends ClientStream {
   }
 }
 
-/** A connection whose server the test plays. */
+/** A client connection whose server is scripted by the test. */
 class Played {
   readonly left: string[] = [];
   readonly connection = new ClientConnection({
@@ -56,7 +56,7 @@ class Played {
     return frames.every((bytes) => this.connection.receive(bytes, bytes.length));
   }
 
-  /** Type, flags, stream and length of each frame that left since. */
+  /** Returns the type, flags, stream and length of each frame written since the last call. */
   written(): string[] {
     const bytes = Buffer.concat(this.connection.take()?.segments ?? []);
     return readFrames(bytes).map((one) =>
@@ -87,7 +87,7 @@ test("an answer comes as fields, body and end, and its stream is forgotten", () 
   assert.deepEqual(played.left, ["open"]);
 });
 
-test("no more streams are open than the server takes; the others wait for their turn", () => {
+test("streams above the server's concurrency limit wait", () => {
   const played = new Played([concurrentStreams, 1]);
   const [first, second] = [played.open("a"), played.open("b")];
   assert.deepEqual(played.written(), ["1 4 1 1", "0 1 1 1"]);
@@ -97,7 +97,7 @@ test("no more streams are open than the server takes; the others wait for their 
   assert.deepEqual(second.events, ["sent"]);
 });
 
-test("what does not fit into a window leaves when the window opens", () => {
+test("data that exceeds a window is sent when the window opens", () => {
   const played = new Played([initialWindow, 3]);
   const stream = played.open("hello");
   assert.deepEqual(played.written(), ["1 4 1 1", "0 0 1 3"]);
@@ -107,7 +107,7 @@ test("what does not fit into a window leaves when the window opens", () => {
   assert.deepEqual(stream.events, ["sent"]);
 });
 
-test("a stream that is paused gives no window back before it goes on", () => {
+test("a paused stream sends no WINDOW_UPDATE until it resumes", () => {
   const played = new Played();
   const stream = played.open("");
   played.written();
@@ -144,7 +144,7 @@ test("GOAWAY names the streams that the server has not begun; those before go on
   assert.equal(first.events.at(-1), "end");
 });
 
-test("a lost connection tells which requests never left", () => {
+test("a lost connection reports which requests were never sent", () => {
   const played = new Played([concurrentStreams, 2]);
   const first = played.open("a");
   played.written();
@@ -155,7 +155,7 @@ test("a lost connection tells which requests never left", () => {
   assert.deepEqual(third.events, [`reset ${errorCode.refusedStream} unseen`]);
 });
 
-test("a stream that was given up hears nothing more", () => {
+test("a cancelled stream gets no more callbacks", () => {
   const played = new Played();
   const stream = played.open("a");
   played.written();
@@ -174,7 +174,7 @@ test("an answer that ends before the request does ends both", () => {
   assert.deepEqual(played.written(), [`${frameType.rstStream} 0 1 4`]);
 });
 
-test("pings are answered, long heads are cut", () => {
+test("pings are acknowledged, and long header blocks are split", () => {
   const played = new Played();
   played.receive(frame(frameType.ping, 0, 0, Buffer.alloc(8, 7)));
   assert.deepEqual(played.written(), [`${frameType.ping} ${frameFlag.ack} 0 8`]);
@@ -185,7 +185,7 @@ test("pings are answered, long heads are cut", () => {
   assert.deepEqual(frames, ["1 0 1", "9 4 1"]);
 });
 
-test("a server that breaks the protocol is left, and every call is told", () => {
+test("a protocol error by the server closes the connection and fails every call", () => {
   const breaches: readonly (readonly [what: string, bytes: Buffer])[] = [
     ["an idle stream", frame(frameType.data, 0, 5, [1])],
     ["a stream of its own", frame(frameType.data, 0, 2, [1])],
@@ -208,7 +208,7 @@ test("a server that breaks the protocol is left, and every call is told", () => 
   assert.equal(early.receive(ping, ping.length), false);
 });
 
-test("a thousand mutated servers break no promise", () => {
+test("a thousand mutated server outputs violate no invariant", () => {
   const outcomes = new Set<string>();
   for (let seed = 1; seed <= 1000; seed++) outcomes.add(fuzzClientConnection(seed));
   assert.deepEqual([...outcomes].toSorted(), ["good", "left"]);

@@ -14,15 +14,15 @@ import { type RequestFields, RequestSender } from "./request-sender.ts";
 const streamWindowBytes = 1 << 20;
 const connectionWindowBytes = 16 << 20;
 const headerListBytesMax = 64 * 1024;
-/** Ids are used once; with the last of them the connection has had its time. */
+/** Stream ids are never reused, so the connection is retired after this one. */
 const lastId = 0x7fff_ffff;
 
 const { protocolError, frameSizeError, flowControlError } = errorCode;
 
 export interface ClientConnectionEvents {
-  /** There is something to `take`. */
+  /** Called when `take` has bytes to return. */
   wake(): void;
-  /** The server speaks HTTP/2. */
+  /** Called when the server's SETTINGS have arrived. */
   onOpen(): void;
   /** No further stream can be opened; `reason` is the server's. Called once. */
   onLeave(reason: string): void;
@@ -46,7 +46,7 @@ export class ClientConnection implements FrameSink {
   #opening: Opening[] = [];
   #streamsMax = Infinity;
   #nextId = 1;
-  /** Streams below it have left, at least in part. */
+  /** Streams with a lower id have been written to the socket, at least in part. */
   #takenId = 1;
   #uncredited = 0;
   #isOpen = false;
@@ -66,12 +66,12 @@ export class ClientConnection implements FrameSink {
     return !this.#isLeaving;
   }
 
-  /** Streams that are not over. */
+  /** The number of unfinished streams. */
   get streams(): number {
     return this.#streams.size + this.#opening.length;
   }
 
-  /** Sends the head of a request; `last` as RequestSender.headers has it. */
+  /** Sends the headers of a request. See RequestSender.headers for `last`. */
   open(stream: ClientStream, fields: RequestFields, last?: LastField): void {
     if (this.#streams.size >= this.#streamsMax || this.#opening.length > 0) {
       stream.early = [];
@@ -99,7 +99,7 @@ export class ClientConnection implements FrameSink {
     this.#reset(stream, errorCode.cancel);
   }
 
-  /** Whether the server may send more of this answer. */
+  /** Pauses or resumes flow control for this response. */
   setPaused(stream: ClientStream, isPaused: boolean): void {
     stream.isPaused = isPaused;
     if (!isPaused && !stream.isOver && stream.id !== 0) this.#credit(stream);
@@ -110,7 +110,7 @@ export class ClientConnection implements FrameSink {
     this.#events.wake();
   }
 
-  /** Takes no further streams. */
+  /** Stops opening new streams. */
   leave(reason: string): void {
     if (this.#isLeaving) return;
     this.#isLeaving = true;
@@ -123,7 +123,10 @@ export class ClientConnection implements FrameSink {
     }
   }
 
-  /** bytes[0, length), borrowed. False: the server broke the protocol, and must be left. */
+  /**
+   * Parses the borrowed bytes[0, length). Returns false after a protocol error; the caller must then
+   * close.
+   */
   receive(bytes: Uint8Array, length: number): boolean {
     try {
       this.#frames.read(bytes, 0, length);
@@ -145,7 +148,7 @@ export class ClientConnection implements FrameSink {
     return sender.output.take();
   }
 
-  /** The connection is gone. */
+  /** Fails all streams, because the socket has closed. */
   close(reason: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -219,7 +222,7 @@ export class ClientConnection implements FrameSink {
     this.#events.wake();
   }
 
-  /** Streams that waited for others to end. */
+  /** Opens the streams that waited for the concurrency limit. */
   #beginMore(): void {
     while (this.#opening.length > 0 && this.#streams.size < this.#streamsMax) {
       this.#begin(this.#opening.shift()!);
@@ -284,7 +287,7 @@ export class ClientConnection implements FrameSink {
 
   #onSection(section: HeaderSection | undefined): void {
     if (section === undefined) return;
-    // Whatever becomes of the section, the table has to follow it.
+    // Every header block must be decoded, to keep the HPACK table in sync.
     const fields = this.#headers.fields(section);
     const stream = this.#streams.get(section.streamId);
     if (stream === undefined) return this.#checkKnown(section.streamId);
@@ -293,13 +296,13 @@ export class ClientConnection implements FrameSink {
   }
 
   #ended(stream: ClientStream): void {
-    // RFC 9113 §8.1: whoever has the whole answer need not send the rest of the request.
+    // RFC 9113 §8.1: once the response is complete, the rest of the request need not be sent.
     if (stream.isSendEnded && stream.blocks === undefined) this.#forget(stream);
     else this.#reset(stream, errorCode.noError);
     stream.onEnd();
   }
 
-  /** Frames may still come for a stream that we gave up, but not for one that never was. */
+  /** Frames may still arrive for a stream that we cancelled, but not for one that was never opened. */
   #checkKnown(id: number): void {
     if (id === 0 || (id & 1) === 0 || id >= this.#nextId) {
       throw new ConnectionError(protocolError, `a frame on stream ${id}, which is idle`);

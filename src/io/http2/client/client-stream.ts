@@ -9,38 +9,38 @@ export interface EarlyBody {
 }
 
 /**
- * One request and its answer. The layer above extends it: what it receives comes through the `on…`
- * methods, what it sends goes through the connection.
+ * One request and its response. Subclasses receive through the `on…` methods, and send through the
+ * connection.
  */
 export abstract class ClientStream {
-  /** 0 until the server may be asked. */
+  /** 0 until the stream is opened. */
   id = 0;
   isOver = false;
 
-  // Sending; kept by the connection.
+  // The connection maintains the fields for sending.
   sendWindow = 0;
-  /** Set while a server takes no more streams. */
+  /** Body bytes that are buffered while the server's concurrency limit is reached. */
   early: EarlyBody[] | undefined = undefined;
   blocks: SendBlock[] | undefined = undefined;
-  /** END_STREAM has left, or waits in `blocks`. */
+  /** END_STREAM has been sent, or is queued in `blocks`. */
   isSendEnded = false;
 
-  // Receiving.
+  // The connection also maintains the fields for receiving.
   receiveWindow = 0;
   /** Bytes received but not yet returned as window. */
   uncredited = 0;
   isPaused = false;
 
-  /** A header section; the second one, or one that `isEnd`, is the last. */
+  /** Called with the headers, and again with the trailers. With `isEnd`, no more follow. */
   abstract onFields(fields: readonly HeaderField[], isEnd: boolean): void;
-  /** bytes[start, end), borrowed until it returns. */
+  /** Called with body bytes[start, end), which are borrowed until it returns. */
   abstract onBody(bytes: Uint8Array, start: number, end: number): void;
-  /** Everything that had to wait has left. */
+  /** Called when all queued bytes have been sent. */
   abstract onSent(): void;
-  /** The answer is whole. */
+  /** Called when the response is complete. */
   abstract onEnd(): void;
-  /** The server gave the stream up; `isUnseen`: before it began. */
+  /** Called when the server resets the stream. With `isUnseen`, it has not processed the request. */
   abstract onReset(code: number, isUnseen: boolean): void;
-  /** The connection ended; `isUnseen`: before the request left. */
+  /** Called when the connection ends. With `isUnseen`, the request was never sent. */
   abstract onLost(reason: string, isUnseen: boolean): void;
 }

@@ -1,4 +1,4 @@
-// What leaves a client: requests at once as far as windows allow, the rest when there is room.
+// Writes a client's frames. Requests go out at once as far as flow control allows, and the rest is queued.
 import {
   clientPreface,
   defaultWindowBytes,
@@ -17,12 +17,12 @@ import { SendBlock } from "../send-block.ts";
 import type { PeerSettings } from "../settings.ts";
 import type { ClientStream } from "./client-stream.ts";
 
-/** Output made ahead of the socket; what is more stays with its stream. */
+/** The high-water mark of the output buffer. Further payload stays queued in its stream. */
 const outputBytesHigh = 256 * 1024;
-/** What one stream may send before the next has its turn. */
+/** The bytes that one stream may send before the next one's turn. */
 const turnBytes = 2 * framePayloadBytesMax;
 
-/** Fields that one connection sends again and again: it keeps here the block that it made of them. */
+/** Header fields that a connection sends repeatedly, with their cached HPACK block. */
 export class RequestFields {
   readonly fields: readonly FieldToSend[];
   block: Uint8Array | undefined = undefined;
@@ -36,13 +36,13 @@ export class RequestFields {
 export class RequestSender {
   readonly output = new OutputBuffer();
   readonly #encoder = new HpackEncoder();
-  /** What new streams may send. */
+  /** The initial send window of new streams. */
   #streamWindow = defaultWindowBytes;
   #window = defaultWindowBytes;
-  /** Streams with something to send, in turn. */
+  /** Streams with queued data, in round-robin order. */
   #waiting = new Set<ClientStream>();
 
-  /** The first bytes of a connection. */
+  /** Writes the connection preface and our SETTINGS. */
   greet(windows: { readonly stream: number; readonly connection: number }): void {
     this.output.append(clientPreface);
     const settings = [
@@ -59,7 +59,7 @@ export class RequestSender {
     this.control(frameType.windowUpdate, 0, windows.connection - defaultWindowBytes);
   }
 
-  /** A frame whose payload is one number. */
+  /** Writes a frame whose payload is one number. */
   control(type: number, streamId: number, value: number): void {
     const at = this.#frame(4, type, 0, streamId);
     writeUint32(this.output.chunk, at, value);
@@ -94,7 +94,7 @@ export class RequestSender {
     if (last !== undefined) writeField(chunk, from + block.length, last);
   }
 
-  /** Copies what it is given. */
+  /** Sends or queues a copy of the bytes. */
   body(stream: ClientStream, prefix: Uint8Array, payload: Uint8Array, isEnd: boolean): void {
     const size = prefix.length + payload.length;
     const isFree = stream.blocks === undefined && this.output.bytes < outputBytesHigh;
@@ -117,12 +117,12 @@ export class RequestSender {
     this.#window -= size;
   }
 
-  /** Whether `pump` could move anything now. */
+  /** Whether `pump` could write anything now. */
   get hasReady(): boolean {
     return this.#waiting.size > 0 && this.#window > 0;
   }
 
-  /** Moves what waits, as far as windows and the socket allow. */
+  /** Writes queued data, as far as flow control and the output buffer allow. */
   pump(): void {
     if (this.#waiting.size === 0) return;
     for (const stream of this.#waiting) {
@@ -156,7 +156,7 @@ export class RequestSender {
     stream.early = undefined;
   }
 
-  /** False: the window grew beyond what RFC 9113 §6.9.1 allows. */
+  /** Applies a WINDOW_UPDATE. Returns false if the window overflows (RFC 9113 §6.9.1). */
   widen(stream: ClientStream | undefined, bytes: number): boolean {
     if (stream === undefined) {
       this.#window += bytes;
@@ -175,7 +175,7 @@ export class RequestSender {
     for (const stream of streams) this.widen(stream, change);
   }
 
-  /** Returns where the payload goes. */
+  /** Writes a frame header, and returns the payload's offset. */
   #frame(length: number, type: number, flags: number, streamId: number): number {
     const { output } = this;
     output.reserve(frameHeaderBytes + length);
@@ -191,7 +191,7 @@ export class RequestSender {
       return fields.block;
     }
     const block = encoder.encode(fields.fields);
-    // A block that added to the table would add again.
+    // A block that inserts into the dynamic table cannot be reused.
     const isLasting = generation === encoder.generation && !announces;
     fields.block = isLasting ? block : undefined;
     fields.generation = generation;
@@ -209,7 +209,7 @@ export class RequestSender {
   }
 }
 
-/** RFC 7541 §6.2.2: a literal that goes into no table, so that it may follow any block. */
+/** Writes a literal without indexing (RFC 7541 §6.2.2), which may follow any block. */
 function writeField(
   target: Uint8Array,
   start: number,

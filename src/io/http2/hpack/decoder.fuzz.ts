@@ -1,4 +1,4 @@
-// Any bytes at all are fields or a COMPRESSION_ERROR, within bounds of time and memory.
+// Fuzzes the HPACK decoder. Any input must give fields or a COMPRESSION_ERROR, in bounded time and memory.
 import { assert, seededRandom } from "../../../base/index.ts";
 import { ConnectionError } from "../error-code.ts";
 import { HpackDecoder } from "./decoder.ts";
@@ -7,7 +7,7 @@ import type { HeaderField } from "./header-field.ts";
 
 const listBytesMax = 8192;
 
-/** Feeds `bytes` to one decoder as blocks; throws only when the decoder broke a promise. */
+/** Feeds `bytes` to one decoder as blocks. Throws only on a bug. */
 export function fuzzHpackDecoder(bytes: Uint8Array): string {
   const decoder = new HpackDecoder(listBytesMax);
   let at = 0;
@@ -28,11 +28,11 @@ export function fuzzHpackDecoder(bytes: Uint8Array): string {
   return "fields";
 }
 
-// Nothing is put into their tables, so that one pair serves for all inputs.
+// Their dynamic tables stay empty, so one pair serves all inputs.
 const survivor = new HpackEncoder();
 const survived = new HpackDecoder(2 * listBytesMax);
 
-/** Fields come out of their own encoding unchanged. */
+/** Checks that the fields survive encoding and decoding. */
 function assertSurvives(fields: readonly HeaderField[]): void {
   const sent = fields.map(({ name, value }) => ({ name, value, repeats: false }));
   const block = survivor.encode(sent);
@@ -43,7 +43,7 @@ function assertSurvives(fields: readonly HeaderField[]): void {
   }
 }
 
-/** Blocks of a real encoder, with up to three changes. */
+/** Returns blocks of a real encoder, with up to three mutations. */
 export function mutatedBlocks(seed: number): Uint8Array {
   const random = seededRandom(seed);
   const encoder = new HpackEncoder();

@@ -1,12 +1,12 @@
-// Header blocks to fields (RFC 7541). The whole block is always read, also past the list limit,
-// because the dynamic table must follow the peer's.
+// Decodes header blocks (RFC 7541). A block is read to its end even past the list limit, to keep the
+// dynamic table in sync.
 import { ConnectionError, errorCode } from "../error-code.ts";
 import { HeaderField } from "./header-field.ts";
 import { decodeHuffman } from "./huffman.ts";
 import { latin1Text } from "./latin1.ts";
 import { defaultTableBytes, HeaderTable } from "./table.ts";
 
-/** Past this many times its limit a list is not a mistake: a byte of a block may stand for 4 KiB. */
+/** A list this many times over the limit is an HPACK bomb. One byte of a block can expand to 4 KiB. */
 const bombFactor = 16;
 
 export class HpackDecoder {
@@ -23,7 +23,7 @@ export class HpackDecoder {
     this.#listBytesMax = listBytesMax;
   }
 
-  /** Changes whenever the meaning of an indexed field may have. */
+  /** Changes whenever an index may refer to another field. */
   get generation(): number {
     return this.#table.generation;
   }
@@ -76,7 +76,7 @@ export class HpackDecoder {
     return new HeaderField(name, this.#string(block));
   }
 
-  /** RFC 7541 §5.1, up to 2^28: more is meant as an attack. */
+  /** Reads an integer (RFC 7541 §5.1). No honest peer sends one above 2^28. */
   #integer(block: Uint8Array, mask: number): number {
     if (this.#at >= this.#end) throw malformed("the block ends early");
     let value = block[this.#at++]! & mask;

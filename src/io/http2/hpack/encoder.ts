@@ -1,10 +1,10 @@
-// Fields to header blocks (RFC 7541). What repeats in every answer goes into the dynamic table once
-// a connection and is one byte from then on; what varies is never put there.
+// Encodes header blocks (RFC 7541). Fields that repeat in every response go into the dynamic table, and
+// then take one byte. Others are never indexed.
 import { encodeHuffman, huffmanLength } from "./huffman.ts";
 import { defaultTableBytes, HeaderTable } from "./table.ts";
 import { HeaderField } from "./header-field.ts";
 
-/** One field to send. `repeats`: worth a place in the peer's table. Characters are octets. */
+/** One field to send, with one character per octet. With `repeats`, it goes into the dynamic table. */
 export interface FieldToSend {
   readonly name: string;
   readonly value: string;
@@ -19,7 +19,7 @@ export class HpackEncoder {
   #bytes: Uint8Array = new Uint8Array(256);
   #length = 0;
 
-  /** Blocks made under one generation from repeating fields only may be sent again as they are. */
+  /** A block of only repeating fields can be reused as long as this number stays the same. */
   get generation(): number {
     return this.#table.generation;
   }
@@ -38,7 +38,7 @@ export class HpackEncoder {
     this.#table.resize(capacity);
   }
 
-  /** The block for these fields, of its own memory. */
+  /** Encodes the fields into a new buffer. */
   encode(fields: readonly FieldToSend[]): Uint8Array {
     this.#length = 0;
     if (this.#smallestAnnounced !== undefined) {

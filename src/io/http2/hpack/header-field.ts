@@ -31,7 +31,7 @@ const kindByName = new Map<string, number>([
   ["upgrade", fieldKind.connectionSpecific],
 ]);
 
-/** RFC 7541 §4.1: what a field counts against a table or a list beside its octets. */
+/** The overhead of a field in the size of a table or header list (RFC 7541 §4.1). */
 const fieldOverheadBytes = 32;
 
 export class HeaderField {

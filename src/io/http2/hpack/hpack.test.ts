@@ -20,7 +20,7 @@ test("the Huffman code has the values that RFC 7541 C.4 prints", () => {
   assert.equal(decodeHuffman(coded, 0, coded.length), "www.example.com");
 });
 
-test("every octet survives the Huffman code in any company", () => {
+test("every octet survives the Huffman code next to any other", () => {
   const seed = 11;
   const random = seededRandom(seed);
   for (let round = 0; round < 2000; round++) {
@@ -114,7 +114,7 @@ test("a decoder follows an encoder through additions, evictions and table sizes"
   }
 });
 
-test("what repeats is one byte from the second time on", () => {
+test("a repeated field takes one byte from the second time on", () => {
   const encoder = new HpackEncoder();
   const status = [{ name: "grpc-status", value: "0", repeats: true }];
   assert.ok(encoder.encode(status).length > 5);

@@ -1,5 +1,4 @@
-// The Huffman code of RFC 7541 Appendix B. The code is canonical: within one length, codes rise with
-// the symbol, so the table of lengths is the whole of it.
+// The Huffman code of RFC 7541 Appendix B. It is canonical, so the code lengths define it.
 import { assert } from "../../../base/index.ts";
 import { latin1Text } from "./latin1.ts";
 
@@ -26,10 +25,9 @@ const endOfString = 256;
 const endOfStringBits = 30;
 
 const codes = new Uint32Array(257);
-// A walk through the code tree four bits at a time: entry [node * 16 + nibble] holds the next node in
-// its low 9 bits, a symbol in bits 9..16, and two marks. Entries are made when they are first needed,
-// for all of them are a tenth of a small program's start; none is 0, as nothing leads to the root without
-// a symbol.
+// The decoder reads four bits at a time. Entry [node * 16 + nibble] holds the next node in its low 9 bits,
+// a symbol in bits 9..16, and two flags. Entries are computed on first use, because building all takes a
+// tenth of a small program's start. A computed entry is never 0.
 const emits = 1 << 17;
 const fails = 1 << 18;
 const steps = new Int32Array(256 * 16);
@@ -81,7 +79,7 @@ function build(): void {
   }
 }
 
-/** Entry `at`, made now. */
+/** Computes and stores entry `at`. */
 function makeStep(at: number): number {
   return (steps[at] = walk(nodes[0]!, nodes[at >>> 4]!, at & 15));
 }

@@ -1,5 +1,5 @@
-// Octets as text, one character each. Node has this as a native method that its types leave out;
-// it is several times faster than `toString("latin1")` on the short strings of header fields.
+// Decodes one character per byte. Node's types omit this native method. On short strings it is several
+// times faster than `toString("latin1")`.
 interface Latin1Slicer {
   latin1Slice(this: Uint8Array, start: number, end: number): string;
 }

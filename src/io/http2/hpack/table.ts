@@ -1,4 +1,4 @@
-// The two tables of RFC 7541 §2.3: 61 fields everybody knows, and those this connection has added.
+// The static table of 61 fields, and a connection's dynamic table (RFC 7541 §2.3).
 import { assert } from "../../../base/index.ts";
 import { HeaderField } from "./header-field.ts";
 
@@ -30,7 +30,7 @@ for (const [at, field] of staticFields.entries()) {
   if (!staticNameIndexes.has(field.name)) staticNameIndexes.set(field.name, at + 1);
 }
 
-/** What RFC 9113 §6.5.2 gives both sides until SETTINGS say otherwise. */
+/** The initial table size of both sides (RFC 9113 §6.5.2). */
 export const defaultTableBytes = 4096;
 
 // The most fields that fit, at 32 bytes each.
@@ -38,21 +38,21 @@ const slots = defaultTableBytes >>> 5;
 const emptyRing: readonly undefined[] = Array.from({ length: slots }, () => undefined);
 
 export class HeaderTable {
-  /** Bytes the table may hold now; never above what was agreed. */
+  /** The current capacity. It never exceeds the size in SETTINGS. */
   #capacity = defaultTableBytes;
   #size = 0;
   // A ring: the newest field is at #newest, older ones behind it.
   readonly #ring: (HeaderField | undefined)[] = [...emptyRing];
   #newest = -1;
   #count = 0;
-  /** Counts changes: what was read or written under one generation holds while it lasts. */
+  /** Counts changes. A cached block is valid while this stays the same. */
   generation = 0;
 
   get capacity(): number {
     return this.#capacity;
   }
 
-  /** At most the default: neither side may ask for more. */
+  /** Sets the capacity, which is at most the default size. */
   resize(capacity: number): void {
     assert(capacity <= defaultTableBytes, "a table is never larger than the default");
     this.#capacity = capacity;
@@ -60,7 +60,7 @@ export class HeaderTable {
     this.#evictTo(capacity);
   }
 
-  /** By the index space of RFC 7541 §2.3.3: static fields first, then the newest. */
+  /** Looks up an index (RFC 7541 §2.3.3): static fields come first, then dynamic ones from the newest. */
   get(index: number): HeaderField | undefined {
     if (index <= staticCount) return staticFields[index - 1];
     const age = index - staticCount - 1;
@@ -80,7 +80,7 @@ export class HeaderTable {
     this.#count++;
   }
 
-  /** The index of this very field, or 0. */
+  /** Returns the index of the field with this name and value, or 0. */
   indexOf(name: string, value: string): number {
     const known = staticIndexes.get(`${name}\0${value}`);
     if (known !== undefined) return known;

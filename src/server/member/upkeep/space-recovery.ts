@@ -1,5 +1,5 @@
-// --quorate-recover-space: a member gives free pages back to the disk. Under NOSPACE it first forgets as much
-// history as it needs. space-watch.ts then disarms the alarm.
+// Implements --quorate-recover-space, which defragments a member automatically. Under NOSPACE it first
+// compacts as much history as necessary. space-watch.ts then disarms the alarm.
 import {
   AlarmType,
   encodeCompactionRequest,
@@ -10,7 +10,7 @@ import type { MemberState } from "../member-state.ts";
 import { defragmentedFields, defragmentingFields } from "../../../io/backend/index.ts";
 
 const intervalMs = 500;
-/** History is forgotten until the data takes no more than this share of the quota. */
+/** History is compacted until the data takes at most this share of the quota. */
 const goalShare = 0.7;
 /** Under NOSPACE, a file with this share of free pages is defragmented. */
 const freeShareMin = 0.05;
@@ -29,7 +29,7 @@ class SpaceRecovery {
   readonly #server: MemberState;
   readonly #keepRevisions: number;
   #isBusy = false;
-  /** The compaction that the size in use is known to show. */
+  /** The last compaction that `inUseBytes` is known to reflect. */
   #measuredRevision: number | undefined;
   /** After a defragmentation without gain, the next waits until `untilMs` or for `freeBytes`. */
   #pause = { untilMs: 0, freeBytes: 0 };
@@ -51,7 +51,10 @@ class SpaceRecovery {
     else this.#tidy();
   }
 
-  /** The size in use shows a compaction after two commits: one frees its pages, the next releases them. */
+  /**
+   * The size in use reflects a compaction after two commits: one frees its pages, and the next releases
+   * them.
+   */
   #measure(): void {
     const { backend, store } = this.#server;
     const { durable } = backend;

@@ -7,7 +7,7 @@ import type { Methods } from "./inner-call.ts";
 import { runScript, type Script } from "./script.ts";
 import type { Caller } from "./steps.ts";
 
-/** The member's other services, and the member. */
+/** The member and its other services. */
 export interface ConcurrencyContext extends RpcContext {
   readonly methods: Methods;
   readonly leaderStreams: LeaderStreams;
@@ -20,15 +20,15 @@ export const callerOf = ({ methods, server }: ConcurrencyContext, call: ServerCa
 });
 
 /**
- * etcd's client inside the server gives an error of etcd a type that gRPC does not know, so its code
- * is lost on the way out: Unknown, with the text. An error that is not etcd's keeps its code.
+ * etcd's in-process client loses the gRPC code of an etcd error, so callers see Unknown with the text.
+ * Other errors keep their code.
  */
 export const outward = (error: unknown): unknown =>
   error instanceof EtcdError && errorByMessage(error.message) !== undefined
     ? new EtcdError(Code.Unknown, error.message)
     : error;
 
-/** A unary method that is a script; its result is the response message. */
+/** Makes a unary method from a script that returns the response. */
 export const scripted = <Request>(
   context: ConcurrencyContext,
   decode: (bytes: Uint8Array) => Request,

@@ -39,7 +39,7 @@ const hasLeader = {
   get: (name: string) => (name === "hasleader" ? "true" : undefined),
 };
 
-/** A client's call; it may go away, and it may stop reading. */
+/** A fake call whose client can cancel or stop reading. */
 class Call {
   readonly path: string;
   readonly metadata;
@@ -162,7 +162,7 @@ test("a lock goes to the sessions in the order in which they asked", () => {
   assert.equal(world.test.server.hub.counts.watchers, 0, "nobody is watched for any more");
 });
 
-test("who goes away while he waits leaves the queue, and his watch ends", () => {
+test("a cancelled waiter leaves the queue, and its watch ends", () => {
   const world = new World();
   world.grant(1n, 2n, 3n);
   const [, second, third] = [1n, 2n, 3n].map((lease) => world.call(lockPath, lockRequest(lease)));
@@ -175,7 +175,7 @@ test("who goes away while he waits leaves the queue, and his watch ends", () => 
   assert.deepEqual(second!.messages, []);
 });
 
-test("who goes away while his entry into the queue is under way leaves it again", () => {
+test("a call that is cancelled while it joins the queue leaves it again", () => {
   const world = new World();
   world.grant(1n, 2n);
   const first = world.begin(lockPath, lockRequest(1n));
@@ -189,7 +189,7 @@ test("who goes away while his entry into the queue is under way leaves it again"
   assert.deepEqual(world.keys(), ["q/1"]);
 });
 
-test("a session that holds the lock keeps it when it asks once more and goes away", () => {
+test("a session keeps its lock when a second Lock call of it is cancelled", () => {
   const world = new World();
   world.grant(1n);
   world.call(lockPath, lockRequest(1n));
@@ -209,7 +209,7 @@ test("a lock is not granted to a session whose lease is gone when its turn comes
   assert.deepEqual(second.status, expired);
 });
 
-test("a lock is not granted to a call whose key another call has put anew", () => {
+test("a lock is not granted to a call whose key another call has recreated", () => {
   const world = new World();
   world.grant(1n, 2n, 3n);
   world.call(lockPath, lockRequest(1n));
@@ -224,7 +224,7 @@ test("a lock is not granted to a call whose key another call has put anew", () =
   assert.equal(late.status?.code, Code.OK);
 });
 
-test("an expired candidate is not called elected, and one that goes away leaves", () => {
+test("an expired candidate is not reported as elected, and a cancelled one leaves the queue", () => {
   const world = new World();
   world.grant(1n, 2n, 3n);
   const calls = [1n, 2n, 3n].map((lease) => world.call(campaignPath, campaignRequest(lease)));
@@ -266,7 +266,7 @@ test("an observer that reads slowly is sent no more until it reads, and misses n
   assert.equal(world.test.server.hub.counts.watchers, 0);
 });
 
-test("an observer hears of the first leader there ever is, and of the next when he resigns", () => {
+test("an observer sees the first leader, and the next one after a resignation", () => {
   const world = new World();
   world.grant(1n, 2n);
   const request = encodeLeaderRequest(makeLeaderRequest({ name: encodeUtf8("e") }));
@@ -282,7 +282,7 @@ test("an observer hears of the first leader there ever is, and of the next when 
   assert.deepEqual(keys, ["e/1", "e/2"]);
 });
 
-test("an observer who requires a leader is told that there is none, and others stay", () => {
+test("without a leader, only observers that require one get an error", () => {
   const world = new World();
   const request = encodeLeaderRequest(makeLeaderRequest({ name: encodeUtf8("e") }));
   const [cut, patient] = [hasLeader, noMetadata].map((metadata) =>
@@ -296,7 +296,7 @@ test("an observer who requires a leader is told that there is none, and others s
   assert.equal(world.test.server.hub.counts.watchers, 1);
 });
 
-test("errors of etcd lose their code, as they do in etcd, and what names no leader is refused", () => {
+test("etcd errors lose their code as in etcd, and a request without a leader key is refused", () => {
   const world = new World();
   const unknownLease = "etcdserver: requested lease not found";
   assert.deepEqual(world.call(lockPath, lockRequest(9n)).status, {

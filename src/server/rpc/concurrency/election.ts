@@ -82,8 +82,8 @@ function* campaign(caller: Caller, request: CampaignRequest): Script<Uint8Array>
 }
 
 /**
- * Waits until all who came before are gone. The candidate may be gone, too, if its lease expired
- * meanwhile; etcd calls it elected anyway.
+ * Waits until all earlier candidates are gone. Like etcd, it reports success even if this candidate's
+ * lease has expired meanwhile.
  */
 function* untilElected(caller: Caller, prefix: Uint8Array, candidacy: Candidacy): Script<void> {
   const { key, revision, isNew } = candidacy;
@@ -98,7 +98,7 @@ function* untilElected(caller: Caller, prefix: Uint8Array, candidacy: Candidacy)
   }
 }
 
-/** The caller does not wait for the outcome any more. */
+/** Whether the caller has stopped waiting. */
 const isGone = (error: unknown): boolean =>
   error === errors.contextCanceled() || error === errors.contextDeadlineExceeded();
 

@@ -1,6 +1,5 @@
-// A call that one service makes to another of the same member for a client: without a socket, with the
-// client's metadata, so that permissions, quota and limits are those the client itself would meet
-// (etcd's v3client over its in-process adapters).
+// Lets one service call another on a client's behalf, without a socket. The call carries the client's
+// metadata, so the same permissions, quota and limits apply (as in etcd's v3client).
 import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
 import { ownBytes } from "../../../base/index.ts";
 import {

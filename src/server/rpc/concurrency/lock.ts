@@ -49,7 +49,7 @@ interface QueueEntry {
   readonly key: Uint8Array;
   /** When its key was created. */
   readonly revision: number;
-  /** Whether this very call created it. */
+  /** Whether this call created the key. */
   readonly isNew: boolean;
   /** The header of the answer, if the key was the oldest already. */
   readonly heldSince: ResponseHeader | undefined;

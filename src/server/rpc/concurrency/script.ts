@@ -3,22 +3,22 @@
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 
-/** Gives up what is waited for. Undefined: it cannot be, its answer will come. */
+/** Cancels a step. Undefined if the step cannot be cancelled and will complete. */
 export type GiveUp = (() => void) | undefined;
 
 export interface Step {
-  /** Begins it; `done` is called once, unless it was given up. */
+  /** Starts the step. `done` is called once, unless the step is cancelled. */
   readonly begin: (done: (answer: Uint8Array | EtcdError) => void) => GiveUp;
-  /** Done although the caller is gone: it puts away what an earlier step left. */
+  /** Runs even after the caller has left, because it undoes an earlier step. */
   readonly isCleanUp?: boolean;
 }
 
 export type Script<Result> = Generator<Step, Result, Uint8Array>;
 
 /**
- * Runs a script for a call. When the caller is gone, the step under way is given up or, where that is
- * impossible, waited for; then `contextCanceled` is thrown into the script, which may clean up.
- * `finish` is called once, with the result or the error the script ended with.
+ * Runs a script for a call. If the caller leaves, the current step is cancelled or awaited, and
+ * `contextCanceled` is thrown into the script so that it can clean up. `finish` is called once, with the
+ * result or the error.
  */
 export function runScript<Result>(
   call: ServerCall,
@@ -39,7 +39,7 @@ class ScriptRun<Result> {
   #isTold = false;
   #giveUp: GiveUp;
   #isDone = false;
-  /** Answers to earlier steps than this one are of no interest any more. */
+  /** Results of earlier steps are ignored. */
   #stepNumber = 0;
 
   constructor(
@@ -94,7 +94,7 @@ class ScriptRun<Result> {
     return undefined;
   }
 
-  /** The answer, when it came at once. */
+  /** Starts a step, and returns its result if it completes synchronously. */
   #begin(step: Step): Uint8Array | EtcdError | undefined {
     const number = ++this.#stepNumber;
     let isBeginning = true;

@@ -1,4 +1,4 @@
-// What locks and elections ask of the member's KV, Lease and Watch services, as steps of a script.
+// The KV, Lease and Watch calls that locks and elections make, as script steps.
 import {
   bytesFromLatin1,
   concatBytes,
@@ -46,11 +46,11 @@ import type { InProcessCall, ServerCall } from "../../../io/grpc/index.ts";
 import { callStream, callUnary, innerCall, type Methods } from "./inner-call.ts";
 import type { Script, Step } from "./script.ts";
 
-/** Where the steps of one call go. */
+/** The client's call, and the services that its steps use. */
 export interface Caller {
   readonly methods: Methods;
   readonly call: ServerCall;
-  /** Runs something when the callback under way has returned: a watch may not be answered within. */
+  /** Runs `fn` after the current callback. A watch callback must not call the member. */
   readonly soon: (fn: () => void) => void;
 }
 
@@ -77,7 +77,7 @@ const unary = (
 export const sessionKey = (prefix: Uint8Array, lease: Id64): Uint8Array =>
   concatBytes([prefix, bytesFromLatin1(id64Signed(lease).toString(16))]);
 
-/** `name/`, under which all sessions of a name stand. */
+/** Returns `name/`, the prefix of all session keys of a name. */
 export const prefixOf = (name: Uint8Array): Uint8Array => concatBytes([name, bytesFromLatin1("/")]);
 
 /** The first key that no longer begins with `name/`. */
@@ -119,7 +119,7 @@ const createdAt = (key: Uint8Array, revision: number): Compare =>
     targetUnion: { case: "createRevision", value: revision },
   });
 
-/** What a range inside a transaction found first. */
+/** Returns the first key of a range inside a transaction. */
 export function foundIn(response: TxnResponse, at: number): KeyValue | undefined {
   const op = response.responses[at]?.response;
   const bytes = op?.case === "responseRange" ? op.value.kvs[0] : undefined;
@@ -163,7 +163,7 @@ export function* orWithdraw<Result>(
   }
 }
 
-/** Throws, as every step does, when the caller went away while the step before was under way. */
+/** Throws if the caller left during the previous step. */
 export function* stillAsked(): Script<void> {
   yield {
     begin: (done) => {
@@ -186,7 +186,7 @@ export function* deleteKey(caller: Caller, key: Uint8Array): Script<ResponseHead
   return decodeDeleteRangeResponse(answer).header;
 }
 
-/** Seconds of the lease that a call without one is given (concurrency.defaultSessionTTL). */
+/** The TTL in seconds for a call without a lease (concurrency.defaultSessionTTL). */
 const sessionTtl = 60;
 
 /** A session's lease: the caller's, or a new one of 60 seconds that the caller must keep alive. */
@@ -242,8 +242,8 @@ export function refusalOf(response: WatchResponse): EtcdError | undefined {
 }
 
 /**
- * Watches for a call. `onResponse` must not ask anything of the member before it has returned; it
- * returns false when the client reads too slowly.
+ * Opens a watch for a call. `onResponse` must not call the member. It returns false if the client reads
+ * too slowly.
  */
 export function openWatch(
   caller: Caller,

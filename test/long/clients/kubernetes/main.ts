@@ -1,8 +1,6 @@
-// Kubernetes' own API server on real etcd and on ours.
-//   node tools/run.mjs test/long/clients/kubernetes/main.ts
-// One life on each must read the same; then three Go members are handed over to ours and back, one after
-// the other on their own directories, while programs go on. Wants Go and openssl, and builds
-// kube-apiserver first, which takes a quarter of an hour: not part of `npm test`.
+// Runs kube-apiserver on etcd and on Quorate: node tools/run.mjs test/long/clients/kubernetes/main.ts. One
+// scenario must give the same results on both. Then three Go members are replaced by Quorate and back,
+// under load. Needs Go and openssl. Building kube-apiserver takes a quarter of an hour.
 import assert from "node:assert/strict";
 import { type Kind, ServerProcess } from "../../../e2e/server-process.ts";
 import { TestCluster } from "../../../e2e/test-cluster.ts";
@@ -19,7 +17,7 @@ async function alone(kind: Kind): Promise<object> {
   return seen;
 }
 
-/** Creates objects one after another until told to end; says which were acknowledged. */
+/** Creates objects until it is stopped. Returns those that were acknowledged. */
 function creator(api: ApiServer, path: string): () => Promise<{ names: string[]; failed: number }> {
   const names: string[] = [];
   let [isOver, failed] = [false, 0];

@@ -1,7 +1,7 @@
-// What programs do to a Kubernetes API server, chosen for what it asks of etcd.
+// A scenario of Kubernetes API calls, chosen to exercise etcd.
 import type { ApiServer, KubeObject } from "./api-server.ts";
 
-/** What was seen, by what was asked. */
+/** The results, by the name of their check. */
 export type Seen = Record<string, unknown>;
 
 const maps = "/api/v1/namespaces/story/configmaps";
@@ -60,7 +60,7 @@ async function lists(api: ApiServer, seen: Seen): Promise<void> {
   seen["by label"] = (await api.call("GET", labels)).object.items?.length;
 }
 
-/** Ten that count with optimistic updates: nothing may be counted twice or lost. */
+/** Ten clients increment a counter with optimistic updates. No increment may be lost or doubled. */
 async function counter(api: ApiServer, seen: Seen): Promise<void> {
   await api.call("POST", maps, configMap("counter", { n: "0" }));
   await crowd(200, 10, async () => {
@@ -90,7 +90,7 @@ async function otherKinds(api: ApiServer, seen: Seen): Promise<void> {
   seen["thing"] = (await api.call("POST", things, thing)).object.size;
 }
 
-/** A life from an empty etcd to an emptied namespace. */
+/** Runs from an empty etcd to a deleted namespace. */
 export async function scenario(api: ApiServer): Promise<{ seen: Seen; createsPerSecond: number }> {
   const seen: Seen = {};
   const namespaces = (await api.call("GET", "/api/v1/namespaces")).object.items ?? [];

@@ -1,9 +1,7 @@
-// Patroni, which keeps a leader among PostgreSQL servers by a key with a lease, over real etcd and over ours.
-//   node tools/run.mjs test/long/clients/patroni/main.ts
-// Two nodes find a leader; it is killed and the other takes over; the lost one comes back as a replica and is
-// made the leader again by a switchover; then each of three etcd members is killed in turn, and the leader
-// must stay. What a watch of Patroni's keys saw must be of the same kinds on both. Wants Python and
-// PostgreSQL, and unshare for root: not part of `npm test`.
+// Runs Patroni, which elects a PostgreSQL leader by a leased key, on etcd and on Quorate: node
+// tools/run.mjs test/long/clients/patroni/main.ts. The leader is killed, returns as a replica, and leads
+// again after a switchover. Then each etcd member is killed in turn, and the leader must stay. A watch
+// must see the same kinds of events on both. Needs Python, PostgreSQL and, for root, unshare.
 import assert from "node:assert/strict";
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
@@ -30,7 +28,7 @@ async function programs(): Promise<Programs> {
   return { patroni: join(folder, "bin/patroni"), postgresFolder };
 }
 
-/** Changes of Patroni's keys, told by etcdctl: what happened to which key, and with a lease or not. */
+/** Records the changes of Patroni's keys with `etcdctl watch`. */
 class KeyLog {
   readonly kinds = new Set<string>();
   /** Values of the leader's key, one after another; "" when it is gone. */

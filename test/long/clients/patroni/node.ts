@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "../../../e2e/server-process.ts";
 
-/** PostgreSQL does not run as root: in a namespace where root is called otherwise it does. */
+/** PostgreSQL refuses to run as root, so a user namespace maps root to another id. */
 const notAsRoot = ["unshare", "--user", "--map-user=1000", "--map-group=1000"];
 const isRoot = process.getuid?.() === 0;
 
@@ -95,13 +95,13 @@ export class PatroniNode {
     this.#child = child;
   }
 
-  /** What it says of itself; undefined when it does not answer. */
+  /** Returns the node's status, or undefined if it does not answer. */
   async status(): Promise<NodeStatus | undefined> {
     const answer = await this.#ask("GET", "/patroni").catch(() => undefined);
     return (await answer?.json().catch(() => undefined)) as NodeStatus | undefined;
   }
 
-  /** Has another node lead. Returns what is said of it. */
+  /** Switches the leader to `candidate`. Returns Patroni's response. */
   async switchover(candidate: PatroniNode): Promise<number> {
     const wanted = { leader: this.name, candidate: candidate.name };
     return (await this.#ask("POST", "/switchover", wanted)).status;
@@ -122,7 +122,7 @@ export class PatroniNode {
       try {
         process.kill(pid, "SIGKILL");
       } catch {
-        // It ended by itself.
+        // It has already exited.
       }
     }
   }
