@@ -1,7 +1,9 @@
-// The process that floods: flooder.ts FLOOD ENDPOINT.
+// The process that floods: flooder.ts FLOOD ENDPOINT. It tells its parent what it has got so far.
 import { floods } from "./kinds.ts";
+import { outcomes } from "./loops.ts";
 
 const [name = "", endpoint = ""] = process.argv.slice(2);
 process.on("disconnect", () => process.exit());
-process.send!("flooding");
-await floods[name]!(endpoint);
+setInterval(() => process.send!(outcomes), 100);
+process.send!(outcomes);
+await floods[name]!.run(endpoint);

@@ -1,100 +1,120 @@
 // Measures a quiet client beside each flood, on a member of its own on loopback.
-// node tools/run.mjs bench/floods/main.ts [--seconds=10] [--pods=20000] [--server=quorate] [FLOOD ...]
-import { fork } from "node:child_process";
-import { randomBytes } from "node:crypto";
-import { once } from "node:events";
-import { setTimeout as sleep } from "node:timers/promises";
+// node tools/run.mjs bench/floods/main.ts [--only=FLOOD,...|all|cost] [--server=quorate] [--seconds=6]
+//   [--pods=20000] [--nice=10] [--baseline=ETCD]
+// With --baseline, the bin/etcd of another build of ours, it also compares the processor time of a get.
+import { execFileSync } from "node:child_process";
+import { cpSync, globSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import {
-  encodeLeaseGrantRequest,
-  encodeLeaseKeepAliveRequest,
-} from "../../src/core/proto/index.ts";
 import { type Kind, ServerProcess } from "../../test/e2e/server-process.ts";
-import { Connection, MiB, times } from "../../test/overload/connection.ts";
-import { floods, podBytes, podPrefix } from "./kinds.ts";
+import { MiB } from "../../test/overload/connection.ts";
+import { costRows } from "./cost.ts";
+import { FloodProcess } from "./flood-process.ts";
+import { floods, mainFloods, storePods } from "./kinds.ts";
+import { QuietClient } from "./quiet-client.ts";
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
+const { values } = parseArgs({
   options: {
-    seconds: { type: "string", default: "10" },
-    pods: { type: "string", default: "20000" },
+    only: { type: "string" },
     server: { type: "string", multiple: true, default: ["etcd", "quorate"] },
+    seconds: { type: "string", default: "6" },
+    pods: { type: "string", default: "20000" },
+    nice: { type: "string", default: "10" },
+    baseline: { type: "string" },
   },
 });
-const durationMs = 1000 * Number(values.seconds);
-const pauseMs = 50;
-/** A run ends early here, so that a server without a bound does not take the machine's memory. */
-const residentBytesMax = 3072 * MiB;
-const lease = { ID: 1n, TTL: 5 };
+const floodMs = 1000 * Number(values.seconds);
+const warmMs = 500;
+const sampleMs = 20;
+/** A run ends here, so that a server without a bound does not take the machine's memory. */
+const memoryBytesMax = 8192 * MiB;
+const flags = [`--quota-backend-bytes=${8192 * MiB}`];
 
-/** Writes and renews a lease twenty times a second. Returns the p99 of the writes, and how many failed. */
-async function quietClient(quiet: Connection, isOver: () => boolean) {
-  const waits: number[] = [];
-  let failures = 0;
-  const value = randomBytes(100);
-  while (!isOver()) {
-    const startedMs = performance.now();
-    if ((await quiet.put("/registry/leases/quiet", value)).code !== 0) failures++;
-    waits.push(performance.now() - startedMs);
-    void quiet.call("Lease/LeaseKeepAlive", encodeLeaseKeepAliveRequest(lease));
-    await sleep(pauseMs);
-  }
-  return { p99: waits.toSorted((a, b) => a - b)[Math.floor(0.99 * waits.length)]!, failures };
+/** Resident memory without mapped files, because Go's etcd maps its database. */
+function memoryOf({ pid }: ServerProcess): number {
+  return 1024 * Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]);
 }
 
-async function measure(kind: Kind, flood: string): Promise<(string | number)[]> {
-  await using member = await ServerProcess.start({ kind });
-  using quiet = new Connection(member.endpoint);
-  for (let first = 0; first < Number(values.pods); first += 100) {
-    const keyOf = (at: number): string => `${podPrefix}${Math.floor(at / 1000)}/${at}`;
-    await Promise.all(times(100, (at) => quiet.put(keyOf(first + at), randomBytes(podBytes))));
-  }
-  await quiet.call("Lease/LeaseGrant", encodeLeaseGrantRequest(lease));
-  const aloneUntilMs = performance.now() + durationMs;
-  const alone = await quietClient(quiet, () => performance.now() > aloneUntilMs);
-  const idleBytes = member.usage().residentBytes;
-  const logStart = member.log.length;
-  const flooder = fork(new URL("flooder.ts", import.meta.url), [flood, member.endpoint]);
-  await once(flooder, "message");
+function after(ms: number): () => boolean {
+  const endMs = performance.now() + ms;
+  return () => performance.now() > endMs;
+}
+
+async function measure(kind: Kind, data: string, name: string): Promise<(string | number)[]> {
+  const prepare = async ({ dataDirectory }: ServerProcess): Promise<void> => {
+    cpSync(data, dataDirectory, { recursive: true });
+    // The kernel must not write the copy while the member syncs.
+    execFileSync("sync", globSync(`${dataDirectory}/member/*/*`));
+  };
+  await using member = await ServerProcess.start({ kind, flags, prepare });
+  using quiet = await QuietClient.start(member.endpoint);
+  await quiet.measure(after(warmMs));
+  const alone = await quiet.measure(after(floodMs / 3));
+  const idleBytes = memoryOf(member);
+  let peakBytes = idleBytes;
+  let named = "never";
+  using flood = await FloodProcess.start(name, member.endpoint, Number(values.nice));
   const startedMs = performance.now();
-  let [peakBytes, namedMs] = [idleBytes, Infinity];
+  const isCut = (): boolean => peakBytes > memoryBytesMax;
   const sampler = setInterval(() => {
-    peakBytes = Math.max(peakBytes, member.usage().residentBytes);
-    if (peakBytes > residentBytesMax) flooder.kill("SIGKILL");
-    if (member.log.includes("heaviest client", logStart)) {
-      namedMs = Math.min(namedMs, performance.now() - startedMs);
+    peakBytes = Math.max(peakBytes, memoryOf(member));
+    if (isCut()) {
+      clearInterval(sampler);
+      process.kill(member.pid, "SIGKILL");
     }
-  }, pauseMs);
-  const beside = await quietClient(quiet, () => performance.now() > startedMs + durationMs);
+    if (named !== "never" || kind === "etcd") return;
+    const method = /heaviest client.*"method":"(\w*)"/.exec(member.log)?.[1];
+    if (method === undefined) return;
+    const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
+    named = floods[name]!.method.test(method) ? seconds : `wrongly, as ${method}`;
+  }, sampleMs);
+  const isOver = after(floodMs);
+  const beside = await quiet.measure(() => isOver() || isCut());
   clearInterval(sampler);
-  if (flooder.exitCode !== null) throw new Error(`the flood ${flood} ended by itself`);
-  flooder.kill("SIGKILL");
-  const revoked = await quiet.call("Lease/LeaseRevoke", encodeLeaseKeepAliveRequest(lease));
+  if (!isCut()) flood.assertRunning();
+  flood[Symbol.dispose]();
+  const { answered, failed, lastError } = flood.outcomes;
   return [
-    alone.p99.toFixed(1),
-    beside.p99.toFixed(1),
+    alone.p99Ms.toFixed(1),
+    beside.p50Ms.toFixed(1),
+    beside.p99Ms.toFixed(1),
+    isCut() ? "unknown" : (beside.p99Ms / alone.p99Ms).toFixed(1),
     beside.failures,
-    revoked.code === 0 ? "kept" : "lost",
-    `${Math.round((peakBytes - idleBytes) / MiB)}${peakBytes > residentBytesMax ? ", cut short" : ""}`,
-    namedMs === Infinity ? "never" : (namedMs / 1000).toFixed(1),
+    await quiet.lockState(),
+    isCut() ? "ended above 8 GiB" : Math.round((peakBytes - idleBytes) / MiB),
+    named,
+    failed === 0 ? answered : `${answered}; ${failed} failed: ${lastError}`,
   ];
 }
 
-const unknown = positionals.find((name) => !Object.hasOwn(floods, name));
-if (unknown !== undefined)
-  throw new Error(`${unknown} is none of ${Object.keys(floods).join(", ")}`);
-const columns = [
-  "p99 alone, ms",
-  "p99 beside, ms",
-  "failures",
-  "lease",
-  "MiB above idle",
-  "named, s",
-];
 const printRow = (cells: readonly unknown[]): void => console.log(`| ${cells.join(" | ")} |`);
-printRow(["flood", "server", ...columns]);
-printRow(times(2 + columns.length, () => "---"));
-for (const flood of positionals.length > 0 ? positionals : Object.keys(floods)) {
-  for (const kind of values.server)
-    printRow([flood, kind, ...(await measure(kind as Kind, flood))]);
+
+function printHead(columns: readonly string[]): void {
+  console.log();
+  printRow(columns);
+  printRow(columns.map(() => "---"));
+}
+
+const { only, baseline } = values;
+const asked = only === "all" ? Object.keys(floods) : (only?.split(",") ?? Object.keys(mainFloods));
+const names = asked.filter((name) => name !== "cost");
+const unknown = names.find((name) => !Object.hasOwn(floods, name));
+if (unknown !== undefined) {
+  throw new Error(`${unknown} is none of cost, ${Object.keys(floods).join(", ")}`);
+}
+if (asked.includes("cost") && baseline === undefined) throw new Error("cost needs --baseline");
+
+for (const kind of names.length > 0 ? (values.server as Kind[]) : []) {
+  await using loaded = await ServerProcess.start({ kind, flags });
+  await storePods(loaded.endpoint, Number(values.pods));
+  await loaded.end("SIGTERM");
+  const latencies = ["p99 alone, ms", "p50 beside", "p99 beside", "multiple", "failed calls"];
+  const rest = ["lease and lock", "MiB above idle", "named after, s", "flood's answers"];
+  printHead([`flood on ${kind}`, ...latencies, ...rest]);
+  for (const name of names) printRow([name, ...(await measure(kind, loaded.dataDirectory, name))]);
+}
+if (baseline !== undefined) {
+  printHead(["load", "µs a get", "in the baseline", "cost"]);
+  for (const row of await costRows(baseline)) printRow(row);
+} else if (only === undefined) {
+  console.log("\nThe cost without a flood was not measured. It needs --baseline.");
 }

@@ -55,6 +55,13 @@ export class Connection {
     return answerOf(this.open(path, request));
   }
 
+  /** Creates so many watchers on one stream, and reads it to its end. */
+  watch(request: Uint8Array, count: number): Promise<Answer> {
+    const stream = this.open("Watch/Watch", request, { isLast: false });
+    for (let at = 1; at < count; at++) stream.write(envelope(request));
+    return answerOf(stream);
+  }
+
   put(key: string, value: Uint8Array): Promise<Answer> {
     return this.call("KV/Put", encodePutRequest(makePutRequest({ key: encodeUtf8(key), value })));
   }
