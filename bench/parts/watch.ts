@@ -14,6 +14,7 @@ import {
 } from "../../src/core/proto/index.ts";
 import type { RequestSink, ServerCall } from "../../src/io/grpc/index.ts";
 import { ReadPace } from "../../src/server/rpc/read-pace.ts";
+import { TimeSlices } from "../../src/server/rpc/time-slices.ts";
 import { WatchService } from "../../src/server/rpc/watch.ts";
 
 setFlagsFromString("--expose-gc");
@@ -62,7 +63,7 @@ class Bench {
     checkPermission: () => undefined,
     leaderStreams: { add: () => {}, remove: () => {} },
     fragmentBytesMax: 2 * 1024 * 1024,
-    pace: new ReadPace({ nowMs: () => performance.now(), later: setImmediate }),
+    pace: new ReadPace(new TimeSlices({ nowMs: () => performance.now(), later: setImmediate })),
   });
 
   open(): RequestSink {

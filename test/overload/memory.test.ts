@@ -1,6 +1,7 @@
 // Each flood here asks for many times the budget at once. The member's peak memory must stay near its budget.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
+import { request as httpRequest } from "node:http";
 import { after, before, test } from "node:test";
 import { encodeUtf8 } from "../../src/base/index.ts";
 import {
@@ -140,6 +141,54 @@ test("uploads on many connections wait for window, and none is refused", async (
   // Reads of long keys, because the log and the database would hold written values.
   const request = encodeRangeRequest(makeRangeRequest({ key: randomBytes(MiB) }));
   const answers = clients.flatMap((client) => times(8, () => client.call("KV/Range", request)));
-  // Each upload leaves two buffers as garbage, so the peak here would only measure the collector.
   assertWhole(await Promise.all(answers), 1);
+  assertBounded(t);
+});
+
+const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
+const longRange = JSON.stringify({ key: base64(randomBytes(MiB)) });
+
+test("JSON uploads on many connections wait unread, and none is refused", async (t) => {
+  const body = Buffer.from(longRange);
+  const post = (at: number): Promise<number | undefined> =>
+    new Promise((resolve, reject) => {
+      // Every other one has no declared length.
+      const headers = at % 2 === 0 ? {} : { "transfer-encoding": "chunked" };
+      const options = { method: "POST", agent: false, headers };
+      httpRequest(`http://${member.endpoint}/v3/kv/range`, options, (response) =>
+        resolve(response.resume().statusCode),
+      )
+        .on("error", reject)
+        .end(body);
+    });
+  assert.deepEqual(new Set(await Promise.all(times(200, post))), new Set([200]));
+  assertBounded(t);
+});
+
+test("uploads over WebSockets wait too", async (t) => {
+  const send = (): Promise<string> =>
+    new Promise((resolve, reject) => {
+      const socket = new WebSocket(`ws://${member.endpoint}/v3/kv/range`);
+      socket.addEventListener("open", () => socket.send(longRange));
+      socket.addEventListener("message", ({ data }) => resolve(String(data)));
+      socket.addEventListener("close", () => reject(new Error("closed without an answer")));
+    });
+  for (const answer of await Promise.all(times(40, send))) assert.match(answer, /^{"header"/);
+  assertBounded(t);
+});
+
+test("a long value that 400 connections do not read is made for only some", async (t) => {
+  const request = encodeRangeRequest(makeRangeRequest({ key: encodeUtf8("large") }));
+  const clients = times(400, () => new Connection(member.endpoint));
+  t.after(() => clients.forEach((client) => client[Symbol.dispose]()));
+  const started = 'grpc_server_started_total{grpc_method="Range"';
+  const before = await metric(started);
+  const answers = clients.map((client) => client.open("KV/Range", request).pause());
+  await untilTrue("all have asked", async () => (await metric(started)) === before + 400);
+  await assertServed();
+  assertBounded(t);
+  const last = answers.pop()!;
+  for (const client of clients.slice(0, -1)) client[Symbol.dispose]();
+  const { code, bytes } = await answerOf(last.resume());
+  assert.deepEqual([code, bytes > MiB], [0, true]);
 });

@@ -1,11 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Backlog, BacklogPool } from "./backlog.ts";
+import type { CallUsage } from "./method.ts";
 
 function poolOf(bytesMax: number): { pool: BacklogPool; round: () => void } {
   const due: (() => void)[] = [];
   const round = (): void => due.splice(0).forEach((run) => run());
-  return { pool: new BacklogPool(bytesMax, { later: (run) => void due.push(run) }), round };
+  const later = (run: () => void): void => void due.push(run);
+  // A second passes with each round.
+  const after = (_ms: number, run: () => void) => (later(run), () => {});
+  return { pool: new BacklogPool(bytesMax, { later, after }), round };
 }
 
 test("over the limit, only connections with more than an equal share are full", () => {
@@ -52,4 +56,37 @@ test("many waiters resume over several rounds, and uploads are told of the relie
   assert.deepEqual([resumed, reliefs], [64, 1]);
   round();
   assert.equal(resumed, 100);
+});
+
+test("an exhausted pool holds back all but light calls, until those that read nothing are evicted", () => {
+  const { pool, round } = poolOf(100);
+  const evicted: string[] = [];
+  const holderOf = (name: string, bytes: number) => {
+    const backlog = new Backlog(pool);
+    const evict = (): void => {
+      evicted.push(name);
+      backlog.countUnread(call, bytes, 0);
+    };
+    const call = { usage: undefined, evict };
+    backlog.countUnread(call, 0, bytes);
+    return () => backlog.countUnread(call, bytes, --bytes);
+  };
+  const read = holderOf("slow", 90);
+  holderOf("stalled", 300);
+  const idle = new Backlog(pool);
+  const callOf = (goesFirst: boolean, unreadBytes = 2 ** 30) => ({
+    usage: { goesFirst, group: { unreadBytes } } as CallUsage,
+    evict: () => {},
+  });
+  assert.deepEqual([idle.holdsBack(callOf(true)), idle.holdsBack(callOf(false))], [false, true]);
+  assert.equal(idle.holdsBack(callOf(false, 0)), false, "a heavy client that reads");
+  for (let second = 0; second < 10; second++) round();
+  assert.deepEqual(evicted, [], "nobody waits yet");
+  let resumed = 0;
+  idle.wait({}, () => resumed++);
+  for (let second = 0; second < 10; second++) {
+    read();
+    round();
+  }
+  assert.deepEqual([evicted, resumed, pool.bytes], [["stalled"], 1, 80]);
 });

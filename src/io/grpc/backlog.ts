@@ -1,8 +1,26 @@
 // Counts bytes that the server holds for its connections, and makes the largest holders wait.
 import type { Clock } from "../host/index.ts";
+import type { CallUsage } from "./method.ts";
 
 /** Waiting calls of one connection that continue in one round of the event loop. */
 const resumedPerRound = 64;
+/** Each connection may take one message beyond its share. At this multiple of the limit, that ends too. */
+const exhaustedFactor = 3;
+const readerBytesMax = 1024 * 1024;
+/** While calls wait for an exhausted pool, a call that reads nothing for this long loses its bytes. */
+const stalledSecondsMax = 5;
+
+/** A call whose client may leave bytes unread. */
+export interface Holder {
+  readonly usage: CallUsage | undefined;
+  /** Drops the unread bytes and breaks the call off. */
+  evict(): void;
+}
+
+/** Unread bytes of unary answers, and of streams. */
+export type UnreadPools = Readonly<Record<"answers" | "streams", BacklogPool>>;
+
+type PoolClock = Pick<Clock, "later" | "after">;
 
 /** One kind of bytes, summed over all connections. */
 export class BacklogPool {
@@ -14,17 +32,69 @@ export class BacklogPool {
   overflows = 0;
   /** Called after the sum has fallen back to the limit. */
   onRelieved: (() => void) | undefined;
-  readonly #clock: Pick<Clock, "later">;
+  readonly #clock: PoolClock;
   readonly #waiting = new Set<Backlog>();
+  /** Calls that wait while the pool is exhausted, in order of arrival. */
+  readonly #starved = new Map<object, () => void>();
+  /** Seconds for which each call with unread bytes has read nothing while others were starved. */
+  readonly #stalls = new Map<Holder, number>();
   #isDue = false;
+  #isCheckDue = false;
 
-  constructor(bytesMax: number, clock: Pick<Clock, "later">) {
+  constructor(bytesMax: number, clock: PoolClock) {
     this.bytesMax = bytesMax;
     this.#clock = clock;
   }
 
   get isOverLimit(): boolean {
     return this.bytes > this.bytesMax;
+  }
+
+  /** A stream should now stop at its first unread message, so that many fit. */
+  get isScarce(): boolean {
+    return 2 * this.bytes > this.bytesMax;
+  }
+
+  get isExhausted(): boolean {
+    return this.bytes > exhaustedFactor * this.bytesMax;
+  }
+
+  noteUnread(call: Holder, before: number, now: number): void {
+    if (now === 0) this.#stalls.delete(call);
+    else if (before === 0 || now < before) this.#stalls.set(call, 0);
+  }
+
+  waitForRoom(call: object, resume: () => void): void {
+    this.#starved.set(call, resume);
+    this.#checkLater();
+  }
+
+  cancel(call: object): void {
+    this.#starved.delete(call);
+  }
+
+  #checkLater(): void {
+    if (this.#isCheckDue) return;
+    this.#isCheckDue = true;
+    this.#clock.after(1000, () => {
+      this.#isCheckDue = false;
+      if (this.#starved.size === 0) return;
+      this.#checkLater();
+      for (const [call, seconds] of this.#stalls) {
+        if (seconds + 1 < stalledSecondsMax) this.#stalls.set(call, seconds + 1);
+        else if (this.isOverLimit) call.evict();
+      }
+    });
+  }
+
+  #resumeStarved(): void {
+    let left = resumedPerRound;
+    for (const [call, resume] of this.#starved) {
+      if (this.isExhausted) return;
+      if (left-- === 0) return this.#resumeLater();
+      this.#starved.delete(call);
+      resume();
+    }
   }
 
   add(bytes: number): void {
@@ -45,6 +115,7 @@ export class BacklogPool {
     this.#clock.later(() => {
       this.#isDue = false;
       if (!this.isOverLimit) this.onRelieved?.();
+      this.#resumeStarved();
       for (const backlog of Array.from(this.#waiting)) {
         backlog.resume();
         if (!backlog.hasWaiters) this.#waiting.delete(backlog);
@@ -87,14 +158,33 @@ export class Backlog {
     this.pool.add(bytes);
   }
 
+  /** Records that a call's unread bytes have changed. */
+  countUnread(call: Holder, before: number, now: number): void {
+    this.add(now - before);
+    this.pool.noteUnread(call, before, now);
+    if (call.usage !== undefined) call.usage.unreadBytes += now - before;
+  }
+
+  /** Whether nothing more should be made for this call. */
+  holdsBack({ usage }: Holder): boolean {
+    const { pool } = this;
+    if (this.isFull) return true;
+    if (!pool.isExhausted || usage?.goesFirst === true) return false;
+    // Clients that read their answers have as much room again.
+    const reads = usage !== undefined && usage.group.unreadBytes < readerBytesMax;
+    return !reads || pool.bytes > 2 * exhaustedFactor * pool.bytesMax;
+  }
+
   /** Calls `resume` once the backlog is not full, in order of arrival. A call waits for one thing. */
   wait(call: object, resume: () => void): void {
+    if (!this.mustWait && this.pool.isExhausted) return this.pool.waitForRoom(call, resume);
     (this.#waiters ??= new Map()).set(call, resume);
     this.pool.enqueue(this);
   }
 
   cancel(call: object): void {
     this.#waiters?.delete(call);
+    this.pool.cancel(call);
   }
 
   resume(): void {

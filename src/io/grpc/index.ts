@@ -2,6 +2,7 @@
 // calls. Behaviour and texts match grpc-go, which etcd's clients expect. A handler sees only whole
 // messages, and gets no callback after its call ends. Slow clients cause back-pressure. This module knows
 // no service and never compresses answers.
+export { Backlog, BacklogPool, type UnreadPools } from "./backlog.ts";
 export type { CallCounts, CallStats, Gunzip, SlowCalls } from "./call-host.ts";
 export { unknownMethod as unknownMethodStatus } from "./call-head.ts";
 export { InProcessCall } from "./in-process-call.ts";

@@ -114,3 +114,10 @@ export class MessageReader {
 
 export const lengthAt = (bytes: Uint8Array, at: number): number =>
   ((bytes[at + 1]! << 24) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 8) | bytes[at + 4]!) >>> 0;
+
+export function writeLength(prefix: Uint8Array, length: number): void {
+  prefix[1] = length >>> 24;
+  prefix[2] = length >>> 16;
+  prefix[3] = length >>> 8;
+  prefix[4] = length;
+}

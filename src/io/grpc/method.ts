@@ -18,8 +18,6 @@ export interface CallUsage {
   sentBytes: number;
   /** Time spent reading the store. */
   readMs: number;
-  /** Time spent waiting for admission. */
-  waitMs: number;
   /** Bytes that wait for the client now. */
   unreadBytes: number;
   /** Calls that wait for admission now. */
@@ -27,6 +25,10 @@ export interface CallUsage {
   watchers: number;
   /** The client has cost little lately, compared with others. */
   readonly isLight: boolean;
+  /** It still costs little at this moment, so its calls pass those that wait. */
+  readonly goesFirst: boolean;
+  /** The same object for the accounts of a client's like calls on other connections. */
+  readonly group: { readonly unreadBytes: number };
 }
 
 export interface ServerCall {
@@ -53,12 +55,16 @@ export interface ServerCall {
   send(message: Uint8Array): boolean;
   /** Message bytes that wait for the client. */
   readonly bufferedBytes: number;
-  /** True while the connection has more than its share of unread bytes. Nothing more should be made. */
+  /** True while too much is unread, on this connection or on all. Nothing more should be made. */
   readonly isBacklogged?: boolean;
   /** Calls `resume` once the connection is not backlogged, unless the call ends first. */
   afterBacklog?(resume: () => void): void;
   /** Drops what is unsent and resets the stream. Clients see ResourceExhausted. */
   abort?(): void;
+  /** Whether `keptRequest` works, which saves a handler that waits its own copy. */
+  readonly keepsRequest?: boolean;
+  /** The request of a unary call, valid until the call ends. */
+  keptRequest?(): Uint8Array;
   /** Set where traffic is accounted. */
   usage?: CallUsage | undefined;
   /** Ends the call after what was sent; a status alone when nothing was. */

@@ -63,7 +63,8 @@ class Conversation {
 }
 
 function connectionState(): object {
-  const backlog = (): Backlog => new Backlog(new BacklogPool(Infinity, { later: () => {} }));
+  const backlog = (): Backlog =>
+    new Backlog(new BacklogPool(Infinity, { after: () => () => {}, later: () => {} }));
   return { answers: backlog(), streams: backlog(), requests: backlog() };
 }
 

@@ -2,12 +2,14 @@
 import { emptyBytes, InvariantError, ownBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import {
+  type ErrorCode,
   errorCode,
   FieldList,
   type Http2Connection,
   Http2Stream,
   type RequestHead,
 } from "../http2/index.ts";
+import { AnswerEnds } from "./answer-ends.ts";
 import type { Backlog } from "./backlog.ts";
 import { type CallHead, readCallHead } from "./call-head.ts";
 import {
@@ -20,7 +22,13 @@ import type { Deadlined } from "./deadline-wheel.ts";
 import { quoted } from "./go-text.ts";
 import { decompress } from "./decompress.ts";
 import type { Piece } from "./kept-requests.ts";
-import { lengthAt, MessageReader, type MessageSink, prefixBytes } from "./message-reader.ts";
+import {
+  lengthAt,
+  MessageReader,
+  type MessageSink,
+  prefixBytes,
+  writeLength,
+} from "./message-reader.ts";
 import type { Metadata } from "./metadata.ts";
 import type { CallUsage, CancelReason, Peer, RequestSink, ServerCall } from "./method.ts";
 import { okTrailers, type Status, trailersOf, trailersOnly } from "./status.ts";
@@ -32,15 +40,6 @@ export const sendBufferBytesHigh = 1024 * 1024;
 const countedRequestBytes = 2048;
 /** A longer request needed a grant of window, and has waited for that. */
 const grantedRequestBytes = 65_535;
-
-/** Bytes kept from each end of an answer that is sent in parts. */
-const loggedBytes = 64;
-
-interface AnswerParts {
-  readonly total: number;
-  readonly head: Uint8Array;
-  tail: Uint8Array;
-}
 
 /** Timeouts below it are compared with the clock once more before a call begins. */
 const shortTimeoutMs = 20;
@@ -83,7 +82,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   #kept: Piece | undefined = undefined;
   #keptAt = 0;
   /** State of an answer that is sent in parts. */
-  #parts: AnswerParts | undefined = undefined;
+  #parts: AnswerEnds | undefined = undefined;
 
   constructor(
     host: CallHost,
@@ -117,7 +116,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   }
 
   get isBacklogged(): boolean {
-    return this.#backlog.isFull;
+    return this.#backlog.holdsBack(this);
   }
 
   get #backlog(): Backlog {
@@ -129,10 +128,24 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   }
 
   abort(): void {
-    if (this.ended) return;
+    if (!this.ended) this.evict(errorCode.enhanceYourCalm);
+  }
+
+  /** Clients see Internal, after which they resume a watch. */
+  evict(code: ErrorCode = errorCode.internalError): void {
+    const { ended } = this;
     this.#countEnd(Code.ResourceExhausted);
-    this.reset(errorCode.enhanceYourCalm);
-    this.onAborted("reset");
+    this.reset(code);
+    if (ended) this.#countUnread();
+    else this.onAborted("reset");
+  }
+
+  get keepsRequest(): boolean {
+    return this.#kept !== undefined;
+  }
+
+  keptRequest(): Uint8Array {
+    return this.#kept!.bytes.subarray(this.#keptAt, this.#keptAt + this.#requestBytes);
   }
 
   get isDone(): boolean {
@@ -173,10 +186,10 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     if (total !== undefined) {
       this.#countSent(total);
       this.#endPending();
-      this.#parts = { total, head: ownBytes(part.subarray(0, loggedBytes)), tail: emptyBytes };
+      this.#parts = new AnswerEnds(part, total);
       if (!this.headSent) this.sendHead(this.#call.replyHead, false);
     }
-    if (this.#parts !== undefined) this.#parts.tail = ownBytes(part.subarray(-loggedBytes));
+    this.#parts?.add(part);
     this.sendBody(total === undefined ? emptyBytes : prefix, part, false);
     return this.#isBelowMark();
   }
@@ -333,10 +346,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     if (this.usage !== undefined) this.usage.sentBytes += length;
     const { counts } = this.#call;
     if (counts !== undefined) counts.sent++;
-    prefix[1] = length >>> 24;
-    prefix[2] = length >>> 16;
-    prefix[3] = length >>> 8;
-    prefix[4] = length;
+    writeLength(prefix, length);
   }
 
   #keep(message: Uint8Array): void {
@@ -355,7 +365,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     if (slowCalls === undefined || requestBytes < 0) return;
     const tookMs = this.#host.nowMs() - this.openedMs;
     if (tookMs >= slowCalls.thresholdMs) {
-      const request = this.#kept?.bytes.subarray(this.#keptAt, this.#keptAt + requestBytes);
+      const request = this.#kept && this.keptRequest();
       const stats = { tookMs, requestBytes, responseBytes, request, response };
       reportSlowCall(slowCalls, this, stats);
     }
@@ -366,18 +376,15 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   #isBelowMark(): boolean {
     this.#countUnread();
     if (this.queuedBytes === 0) return !this.#wantsDrain;
-    // When streams hold much, each stops at its first unread message, so that many fit in the pool.
     const { pool } = this.#backlog;
-    const isScarce = pool === this.shared.streams.pool && 2 * pool.bytes > pool.bytesMax;
+    const isScarce = pool === this.shared.streams.pool && pool.isScarce;
     if (isScarce || this.queuedBytes > sendBufferBytesHigh) this.#wantsDrain = true;
     return !this.#wantsDrain;
   }
 
   #countUnread(): void {
-    const change = this.queuedBytes - this.#unreadBytes;
-    if (change === 0) return;
-    this.#backlog.add(change);
-    if (this.usage !== undefined) this.usage.unreadBytes += change;
+    if (this.queuedBytes === this.#unreadBytes) return;
+    this.#backlog.countUnread(this, this.#unreadBytes, this.queuedBytes);
     this.#unreadBytes = this.queuedBytes;
   }
 
@@ -444,11 +451,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   }
 
   #deliver(message: Uint8Array): void {
-    try {
-      this.#sink!.message(message);
-    } catch (error) {
-      this.#onFault(error);
-    }
+    this.#guarded(() => this.#sink!.message(message));
   }
 
   #onBodyEnd(): void {

@@ -11,7 +11,7 @@ import {
   type RequestListener,
   requestStreams,
 } from "../http2/index.ts";
-import { Backlog, BacklogPool } from "./backlog.ts";
+import { Backlog, BacklogPool, type UnreadPools } from "./backlog.ts";
 import type { CallCounts, CallHost, ConnectionState, Gunzip, SlowCalls } from "./call-host.ts";
 import { DeadlineWheel } from "./deadline-wheel.ts";
 import { KeptRequests } from "./kept-requests.ts";
@@ -133,6 +133,11 @@ export class GrpcServer {
   /** Grows whenever pending requests exceed their limit, so that uploads wait. */
   get uploadPauses(): number {
     return this.#pools.requests.overflows;
+  }
+
+  /** Calls over other protocols count their unread bytes here too. */
+  get unreadPools(): UnreadPools {
+    return this.#pools;
   }
 
   get stats(): GrpcStats {

@@ -22,6 +22,8 @@ export interface FrameSink {
 }
 
 const controlBytesMax = 125;
+/** More fragments are joined, because each takes a hundred bytes beside its content. */
+const fragmentsMax = 4096;
 
 /** Parses a client's frames, and delivers each message when its last fragment has arrived. */
 export class FrameReader {
@@ -38,6 +40,10 @@ export class FrameReader {
     this.#bytesMax = bytesMax;
   }
 
+  get heldBytes(): number {
+    return this.#held.length + this.#pieceBytes + this.#fragmentBytes;
+  }
+
   /** Throws WebSocketError. */
   push(chunk: Uint8Array): void {
     this.#pieces.push(Buffer.from(chunk));
@@ -46,7 +52,10 @@ export class FrameReader {
     this.#held = Buffer.concat([this.#held, ...this.#pieces]);
     this.#pieces = [];
     this.#pieceBytes = 0;
+    const taken = this.#held.length;
     while (this.#takeFrame());
+    // A view of the rest would keep the whole of a long frame.
+    if (2 * this.#held.length < taken) this.#held = Buffer.from(this.#held);
   }
 
   // The chunks of an incomplete frame.
@@ -94,7 +103,8 @@ export class FrameReader {
     if (code > opcode.binary || (code === opcode.continuation) !== this.#isInMessage) {
       throw new WebSocketError(closeCode.protocol, "a data frame out of order");
     }
-    this.#fragments.push(content);
+    if (content.length > 0) this.#fragments.push(content);
+    if (this.#fragments.length > fragmentsMax) this.#fragments = [Buffer.concat(this.#fragments)];
     this.#fragmentBytes += content.length;
     this.#isInMessage = !isLast;
     if (!isLast) return;

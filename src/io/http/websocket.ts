@@ -16,6 +16,8 @@ export interface WebSocketOptions {
 
 export interface WebSocketEvents {
   message(bytes: Uint8Array): void;
+  /** After each read: the bytes of a message that is not whole yet. */
+  partial?(bytes: number): void;
   drain(): void;
   /** Called once, whichever side closes. */
   close(): void;
@@ -25,6 +27,7 @@ export class WebSocketConnection {
   readonly #stream: Duplex;
   #isOver = false;
   #isInMessage = false;
+  #unansweredPing: Uint8Array | undefined;
   #events: WebSocketEvents | undefined;
 
   constructor(stream: Duplex) {
@@ -62,7 +65,7 @@ export class WebSocketConnection {
     const frames = new FrameReader(
       {
         message: (bytes) => events.message(bytes),
-        ping: (bytes) => this.#write(frame(opcode.pong, bytes)),
+        ping: (bytes) => this.#answerPing(bytes),
         close: (code) => this.close(code),
       },
       messageBytesMax,
@@ -71,6 +74,7 @@ export class WebSocketConnection {
       if (this.#isOver) return;
       try {
         frames.push(chunk);
+        if (!this.#isOver) events.partial?.(frames.heldBytes);
       } catch (error) {
         if (!(error instanceof WebSocketError)) throw error;
         this.close(error.code);
@@ -79,7 +83,10 @@ export class WebSocketConnection {
     stream.on("error", () => stream.destroy());
     stream.on("close", () => this.#end());
     stream.on("end", () => stream.destroy());
-    stream.on("drain", () => events.drain());
+    stream.on("drain", () => {
+      if (this.#unansweredPing !== undefined) this.#answerPing(this.#unansweredPing);
+      events.drain();
+    });
     if (first.length > 0) push(first);
     stream.on("data", push);
   }
@@ -118,6 +125,12 @@ export class WebSocketConnection {
   destroy(): void {
     this.#end();
     this.#stream.destroy();
+  }
+
+  /** A client that does not read gets only its last ping answered (RFC 6455 §5.5.3). */
+  #answerPing(bytes: Uint8Array): void {
+    this.#unansweredPing = this.#stream.writableNeedDrain ? bytes : undefined;
+    if (this.#unansweredPing === undefined) this.#write(frame(opcode.pong, bytes));
   }
 
   #write(bytes: Uint8Array): void {

@@ -5,17 +5,18 @@ import { beginReading, copiesOnWrite, writeAtOnce } from "../socket/index.ts";
 import { type ConnectionHost, type ConnectionOptions, Http2Connection } from "./connection.ts";
 import { type Outgoing, recycleChunks } from "./output-buffer.ts";
 import type { RequestHead } from "./request-head.ts";
-import { outputBytesHigh } from "./sender.ts";
 import type { Http2Stream } from "./stream.ts";
 
-/** Answers that wait behind a blocked socket above which we stop reading requests. */
-const blockedBytesMax = 4 * outputBytesHigh;
+/** With this multiple of the sender's limit behind a blocked socket, we stop reading requests. */
+const blockedFactor = 4;
 /** After a GOAWAY the peer has this long to read it before the socket goes. */
 const lingerMs = 1_000;
 
 /** What a socket asks of the server that owns it. */
 export interface SocketOwner {
   readonly nowMs: () => number;
+  /** Bytes of all its unfinished writes. */
+  readonly blocked: { bytes: number };
   readonly options: ConnectionOptions;
   readonly openStream: ConnectionHost["openStream"];
   /** Calls `flush` once this round's work is done. */
@@ -45,6 +46,7 @@ export class ConnectionSocket implements ConnectionHost {
   constructor(owner: SocketOwner, duplex: Duplex, streamOwner: unknown, first?: Uint8Array) {
     this.#owner = owner;
     this.connection = new Http2Connection(this, owner.options, owner.nowMs());
+    this.connection.sender.blocked = owner.blocked;
     this.connection.owner = streamOwner;
     this.#duplex = beginReading(duplex, (bytes, length) => this.#onBytes(bytes, length));
     this.#recycles = copiesOnWrite(this.#duplex);
@@ -127,15 +129,21 @@ export class ConnectionSocket implements ConnectionHost {
       duplex.write(segments[last], this.#onWritten);
       duplex.uncork();
     }
-    if (this.#recycles && duplex.writableLength === 0) recycleChunks(outgoing.chunks);
-    else this.#blocked = { outgoing, sinceMs: this.connection.nowMs };
+    if (this.#recycles && duplex.writableLength === 0) return recycleChunks(outgoing.chunks);
+    this.#blocked = { outgoing, sinceMs: this.connection.nowMs };
+    this.#owner.blocked.bytes += outgoing.bytes;
+  }
+
+  #unblock(): void {
+    this.#owner.blocked.bytes -= this.#blocked?.outgoing.bytes ?? 0;
+    this.#blocked = undefined;
   }
 
   #written(): void {
     this.#writesDone++;
     if (this.#blocked === undefined || this.#writesDone < this.#writesIssued) return;
     if (this.#recycles) recycleChunks(this.#blocked.outgoing.chunks);
-    this.#blocked = undefined;
+    this.#unblock();
     if (this.#isClosed) return;
     if (this.#isPaused) {
       this.#isPaused = false;
@@ -145,7 +153,8 @@ export class ConnectionSocket implements ConnectionHost {
   }
 
   #throttle(): void {
-    if (this.#isPaused || this.connection.sender.output.bytes < blockedBytesMax) return;
+    const { output, outputBytesMax } = this.connection.sender;
+    if (this.#isPaused || output.bytes < blockedFactor * outputBytesMax) return;
     this.#isPaused = true;
     this.#duplex.pause();
   }
@@ -170,6 +179,7 @@ export class ConnectionSocket implements ConnectionHost {
   #onClose(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#unblock();
     this.connection.close();
     this.#owner.onClosed(this);
   }

@@ -83,6 +83,8 @@ class RequestStream extends Http2Stream {
   /** Length of a body that is buffered whole; otherwise undefined. */
   readonly #length: number | undefined;
   #isOpenBody = false;
+  /** The handler paused the request before its body was granted. */
+  #isHeldBack = false;
   readonly #request: StreamRequest;
   readonly #response: StreamResponse;
 
@@ -113,6 +115,21 @@ class RequestStream extends Http2Stream {
     else if (this.#length !== undefined) this.awaitsBody = true;
     const request = this.#request as unknown as IncomingMessage;
     this.#requests.listener(request, this.#response as unknown as ServerResponse);
+    if (!this.awaitsBody || !this.#request.isPaused()) return;
+    this.#isHeldBack = true;
+    this.awaitsBody = false;
+    this.#request.once("resume", () => {
+      this.#isHeldBack = false;
+      if (this.#request.complete || this.#request.destroyed) return;
+      this.awaitsBody = true;
+      this.receivedMs = this.connection.nowMs;
+      this.#expectRest();
+    });
+  }
+
+  #expectRest(): void {
+    if (this.#length === undefined || this.#isHeldBack) return;
+    this.connection.windows.expect(this, this.#length - this.bodyBytes);
   }
 
   onBody(bytes: Uint8Array, start: number, end: number, isEnd: boolean): void {
@@ -120,7 +137,7 @@ class RequestStream extends Http2Stream {
     if (end > start) {
       const { windows } = this.connection;
       windows.hold(this, end - start);
-      if (this.#length !== undefined) windows.expect(this, this.#length - this.bodyBytes);
+      this.#expectRest();
       this.#request.push(Uint8Array.prototype.slice.call(bytes, start, end));
       // A handler that listens has had it by now.
       this.#taken(this.#request.readableLength);

@@ -21,7 +21,10 @@ import { SendBlock } from "./send-block.ts";
 import type { Http2Stream } from "./stream.ts";
 
 /** Frames waiting for the socket above which payloads stay with their streams. */
-export const outputBytesHigh = 256 * 1024;
+const outputBytesHigh = 256 * 1024;
+/** The same while the blocked writes of all connections exceed `blockedBytesHigh`. */
+const outputBytesLow = 16 * 1024;
+const blockedBytesHigh = 16 * 1024 * 1024;
 /** What one stream may send before the next has its turn. */
 const turnBytes = 2 * framePayloadBytesMax;
 
@@ -52,6 +55,8 @@ export class Sender {
   headerListBytesMax = Infinity;
   /** Payload bytes of all streams that wait. */
   queuedBytes = 0;
+  /** Bytes of unfinished writes. The connections of a server share one count. */
+  blocked = { bytes: 0 };
   readonly #encoder = new HpackEncoder();
   readonly #events: SenderEvents;
   readonly #pings: Pings;
@@ -69,6 +74,11 @@ export class Sender {
   /** Whether `pump` could move anything now. */
   get hasReady(): boolean {
     return this.window > 0 && this.#readyAt < this.#ready.length;
+  }
+
+  /** Output above which payloads stay with their streams, where the layer above counts them. */
+  get outputBytesMax(): number {
+    return this.blocked.bytes > blockedBytesHigh ? outputBytesLow : outputBytesHigh;
   }
 
   limitHeaderTable(bytes: number): void {
@@ -168,9 +178,9 @@ export class Sender {
     this.#events.wake();
   }
 
-  /** Writes queued payloads, stream by stream in turns, until windows or `outputBytesHigh` end it. */
+  /** Writes queued payloads, stream by stream in turns, until windows or `outputBytesMax` end it. */
   pump(): void {
-    while (this.hasReady && this.output.bytes < outputBytesHigh) {
+    while (this.hasReady && this.output.bytes < this.outputBytesMax) {
       const stream = this.#ready[this.#readyAt]!;
       this.#readyAt++;
       stream.isReady = false;
@@ -271,7 +281,7 @@ export class Sender {
       size <= this.window &&
       size <= framePayloadBytesMax &&
       stream.firstBlock === undefined &&
-      this.output.bytes < outputBytesHigh
+      this.output.bytes < this.outputBytesMax
     );
   }
 

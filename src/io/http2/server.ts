@@ -47,6 +47,7 @@ export class Http2Server {
     this.#clock = clock;
     this.#owner = {
       openStream,
+      blocked: { bytes: 0 },
       options: { ...options, budget: options.budget ?? new ReceiveBudget() },
       nowMs: () => clock.nowMs(),
       enqueue: (socket) => {

@@ -47,12 +47,12 @@ export function clientHttpOf({ access, gateway, others }: ClientHttpDeps): Clien
       const { method = "", url = "" } = request;
       // Nearly every request for the gateway has a path that needs no normalizing.
       if (gateway?.hasPath(url) === true) {
-        return gateway.serve(method, url, new HttpExchange(request, response, fields));
+        return serveInOrder(gateway, { method, path: url, fields }, request, response);
       }
       const path = pathOf(request);
       const clean = cleanPath(path);
       if (gateway !== undefined && clean === path && path.startsWith("/v3/")) {
-        return gateway.serve(method, path, new HttpExchange(request, response, fields));
+        return serveInOrder(gateway, { method, path, fields }, request, response);
       }
       setFields(response, fields);
       if (gateway === undefined) return others(request, response);
@@ -78,6 +78,31 @@ export function clientHttpOf({ access, gateway, others }: ClientHttpDeps): Clien
       serveWebSocket(gateway!, pathOf(request), request, stream, first);
     },
   };
+}
+
+/** Requests that one connection may send ahead of an answer. One more closes it. */
+const pipelinedMax = 1024;
+const pipelinedCounts = new WeakMap<object, number>();
+
+/** As in Go, a pipelined request begins when the answer before it has left. */
+function serveInOrder(
+  gateway: Gateway,
+  { method, path, fields }: { method: string; path: string; fields: readonly string[] },
+  request: IncomingMessage,
+  response: ServerResponse,
+): void {
+  const serve = (): void =>
+    gateway.serve(method, path, new HttpExchange(request, response, fields));
+  if (response.socket !== null) return serve();
+  const { socket } = request;
+  const ahead = pipelinedCounts.get(socket) ?? 0;
+  if (ahead >= pipelinedMax) return void socket.destroy();
+  pipelinedCounts.set(socket, ahead + 1);
+  response.once("socket", () => {
+    pipelinedCounts.set(socket, pipelinedCounts.get(socket)! - 1);
+    // Node is still assigning the socket.
+    queueMicrotask(serve);
+  });
 }
 
 /** The gateway's description; etcd ships one in its source tree and serves none. */

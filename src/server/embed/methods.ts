@@ -32,6 +32,7 @@ export async function openMethods(
     ...audit,
     ...options,
     memory,
+    slices: traffic.slices,
     quotas: traffic.quotas,
     watcherUsage: (call, key) => traffic.watcherFlow(call, key),
   });

@@ -56,11 +56,12 @@ export function servingOf(deps: ServingDeps): Serving {
   const health = new HealthCounts();
   const httpOptions = { health, metrics: metrics.listener, variables: metrics.variables };
   const grpc = makeGrpc(deps, intercept);
-  deps.traffic.uploadPauses = () => grpc.uploadPauses;
+  const gateway = makeGateway(deps, intercept, grpc);
+  deps.traffic.uploadPauses = () => grpc.uploadPauses + gateway.uploadPauses;
   metrics.feed(server, () => grpc.stats, health);
   return {
     grpc,
-    http: makeHttp(deps, intercept, httpOptions),
+    http: makeHttp(deps, gateway, httpOptions),
     metricsHttp: metricsHttp(server, httpOptions),
   };
 }
@@ -109,12 +110,14 @@ function makeGrpc(
   });
 }
 
-function makeHttp(
-  { config, log, server, methods, metrics }: ServingDeps,
+function makeGateway(
+  { config, log, methods, metrics, memory }: ServingDeps,
   intercept: Intercept,
-  options: HttpOptions,
-): ClientHttp {
-  const gateway = new Gateway({
+  { unreadPools }: GrpcServer,
+): Gateway {
+  return new Gateway({
+    unreadPools,
+    uploadBytesMax: memory.jsonRequests,
     methods,
     counts: metrics.methods,
     maxReceiveBytes: config.maxRequestBytes + grpcOverheadBytes,
@@ -122,6 +125,13 @@ function makeHttp(
     intercept,
     onFault: faultLogger(log),
   });
+}
+
+function makeHttp(
+  { config, log, server }: ServingDeps,
+  gateway: Gateway,
+  options: HttpOptions,
+): ClientHttp {
   return clientHttpOf({
     access: new AccessController({
       corsOrigins: config.cors,

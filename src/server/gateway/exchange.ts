@@ -3,6 +3,8 @@ import type { Headers } from "./header-metadata.ts";
 
 export interface BodyEvents {
   bytes(chunk: Uint8Array): void;
+  /** The transport holds so many bytes of a chunk that is not whole yet. */
+  partial(bytes: number): void;
   end(): void;
 }
 
@@ -31,6 +33,8 @@ export interface Exchange {
   finish(): void;
   /** Aborts the answer so that the client sees it is incomplete. */
   abort(): void;
+  /** Calls `done` when a whole answer has left, or its client has. Absent where it leaves at once. */
+  whenSent?(done: () => void): void;
   /** Bytes that wait for the client. */
   readonly waitingBytes: number;
   onDrain: (() => void) | undefined;

@@ -1,6 +1,8 @@
 // One call by JSON: what a method's handler sees is the same as of a gRPC call.
 import { Code } from "../../core/errors/index.ts";
 import {
+  Backlog,
+  type BacklogPool,
   type CallUsage,
   type CancelReason,
   type Metadata,
@@ -25,6 +27,17 @@ const answeredFields = [...jsonType, "Grpc-Metadata-Content-Type", "application/
 
 /** JSON of one part of an answer, about. */
 const partBytesExpected = 384 * 1024;
+/** With this much unread, every transport reports when it has drained. Less is not counted. */
+const drainedFromBytes = 65 * 1024;
+/** A shorter whole answer is not counted as unread. */
+const countedAnswerBytes = 4096;
+
+interface CallOptions {
+  readonly clock: Clock;
+  readonly deadlineMs: number | undefined;
+  /** Where its unread bytes count. */
+  readonly pool?: BacklogPool | undefined;
+}
 
 export class GatewayCall implements ServerCall {
   readonly path: string;
@@ -39,11 +52,17 @@ export class GatewayCall implements ServerCall {
   /** Ends the wait for the deadline. */
   cancelDeadline: Cancel | undefined = undefined;
   onPause: ((paused: boolean) => void) | undefined = undefined;
+  /** Called once, however the call ends. */
+  onEnd: (() => void) | undefined = undefined;
   readonly #exchange: Exchange;
   readonly #route: Route;
   readonly #counts: MethodCounts | undefined;
   readonly #clock: Clock;
   readonly #startedMs: number;
+  readonly #backlog: Backlog | undefined;
+  #unreadBytes = 0;
+  /** The answer is whole, and is ended once it has been read. */
+  #isFinishing = false;
   #hasBegun = false;
   #wantsDrain = false;
   /** Writes a message that comes in parts. */
@@ -55,16 +74,17 @@ export class GatewayCall implements ServerCall {
     route: Route,
     exchange: Exchange,
     counts: MethodCounts | undefined,
-    times: { readonly clock: Clock; readonly deadlineMs: number | undefined },
+    options: CallOptions,
   ) {
     this.path = route.method;
     this.#route = route;
     this.#exchange = exchange;
     this.#counts = counts;
     this.metadata = new HeaderMetadata(exchange.headers);
-    this.deadlineMs = times.deadlineMs;
-    this.#clock = times.clock;
-    this.#startedMs = times.clock.nowMs();
+    this.deadlineMs = options.deadlineMs;
+    this.#clock = options.clock;
+    this.#backlog = options.pool && new Backlog(options.pool);
+    this.#startedMs = options.clock.nowMs();
     // No common name: etcd's gateway calls by a connection of its own, without a certificate.
     this.peer = { address: exchange.remoteAddress, commonName: undefined };
     if (counts !== undefined) counts.started++;
@@ -76,12 +96,32 @@ export class GatewayCall implements ServerCall {
     return this.#exchange.waitingBytes;
   }
 
+  get isBacklogged(): boolean {
+    return this.#backlog?.holdsBack(this) === true;
+  }
+
+  afterBacklog(resume: () => void): void {
+    if (!this.ended) this.#backlog!.wait(this, resume);
+  }
+
+  abort(): void {
+    if (!this.ended) this.evict();
+  }
+
+  evict(): void {
+    this.#exchange.abort();
+    this.#abort("reset");
+  }
+
   reply(message: Uint8Array): void {
     if (this.ended) return;
     const json = toJson(this.#route.response, message);
     this.#countSent(message.length);
     this.#finish(Code.OK);
     this.#exchange.answer(200, answeredFields, json);
+    if (json.length < countedAnswerBytes || this.#exchange.whenSent === undefined) return;
+    this.#countUnread(json.length);
+    this.#exchange.whenSent(() => this.#countUnread(0));
   }
 
   send(message: Uint8Array): boolean {
@@ -115,9 +155,9 @@ export class GatewayCall implements ServerCall {
     if (this.ended) return;
     this.#finish(status.code);
     const { requestStream, responseStream } = this.#route;
-    if (this.#partsLeft > 0) this.#exchange.abort();
+    if (this.#partsLeft > 0) this.evict();
     else if (requestStream || responseStream) this.#endStream(status);
-    else if (this.#hasBegun) this.#exchange.finish();
+    else if (this.#hasBegun) this.#finishWhenRead();
     else this.#exchange.answer(httpStatusOf(status.code), errorFields(status), statusJson(status));
   }
 
@@ -150,8 +190,24 @@ export class GatewayCall implements ServerCall {
 
   /** Once false, false until `onDrain`. */
   #isBelowMark(): boolean {
-    if (this.#exchange.waitingBytes > sendBufferBytesHigh) this.#wantsDrain = true;
+    const { waitingBytes } = this.#exchange;
+    if (waitingBytes < drainedFromBytes) return !this.#wantsDrain;
+    this.#countUnread(waitingBytes);
+    const isScarce = this.#backlog?.pool.isScarce === true;
+    if (isScarce || waitingBytes > sendBufferBytesHigh) this.#wantsDrain = true;
     return !this.#wantsDrain;
+  }
+
+  #countUnread(bytes: number): void {
+    if (this.#backlog === undefined || bytes === this.#unreadBytes) return;
+    this.#backlog.countUnread(this, this.#unreadBytes, bytes);
+    this.#unreadBytes = bytes;
+  }
+
+  /** A finished exchange would not report when its bytes have left. */
+  #finishWhenRead(): void {
+    this.#isFinishing = this.#unreadBytes > 0;
+    if (!this.#isFinishing) this.#exchange.finish();
   }
 
   #endStream(status: Status): void {
@@ -162,16 +218,19 @@ export class GatewayCall implements ServerCall {
       if (!this.#hasBegun) this.#exchange.begin(httpStatusOf(status.code), jsonType);
       this.#exchange.line(line);
     }
-    this.#exchange.finish();
+    this.#finishWhenRead();
   }
 
   #drained(): void {
+    this.#countUnread(0);
+    if (this.#isFinishing) this.#finishWhenRead();
     if (!this.#wantsDrain || this.ended) return;
     this.#wantsDrain = false;
     this.onDrain?.();
   }
 
   #abort(reason: CancelReason): void {
+    this.#countUnread(0);
     if (this.ended) return;
     this.#finish(Code.Canceled);
     this.onCancel?.(reason);
@@ -180,6 +239,8 @@ export class GatewayCall implements ServerCall {
   #finish(code: number): void {
     this.ended = true;
     this.cancelDeadline?.();
+    this.#backlog?.cancel(this);
+    this.onEnd?.();
     this.#counts?.end(code);
     this.#counts?.seconds?.observe((this.#clock.nowMs() - this.#startedMs) / 1000);
   }

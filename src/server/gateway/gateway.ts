@@ -10,6 +10,7 @@ import {
   type ServerCall,
   type Status,
   unknownMethodStatus,
+  type UnreadPools,
 } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { Body } from "./body.ts";
@@ -20,6 +21,7 @@ import { httpStatusOf, statusJson } from "./http-status.ts";
 import { JsonError } from "./json-error.ts";
 import { JsonValues } from "./json-values.ts";
 import { type Route, servedRoutes } from "./routes.ts";
+import { freeUploadBytes, Upload, type UploadHost, Uploads } from "./uploads.ts";
 
 export interface GatewayOptions {
   /** The methods gRPC serves, by path; what is not here is Unimplemented. */
@@ -28,6 +30,10 @@ export interface GatewayOptions {
   /** The largest request message; etcd: --max-request-bytes and 512 KiB more. */
   readonly maxReceiveBytes: number;
   readonly clock: Clock;
+  /** Bytes of long requests that may be read or wait for their answers. Further ones wait unread. */
+  readonly uploadBytesMax?: number;
+  /** Where answers count that clients have not read. */
+  readonly unreadPools?: UnreadPools;
   /** Asked before the handler of every call, as gRPC's. */
   readonly intercept?: (call: ServerCall) => Status | undefined;
   /** A handler threw something; the call has failed with Internal. */
@@ -40,6 +46,8 @@ const bodyOverheadBytes = 64 * 1024;
 const longRequestBytes = 1024 * 1024;
 /** What base64 makes of three octets. */
 const base64Growth = 4 / 3;
+const uploadBytesDefault = 16 * 1024 * 1024;
+const tooSlow = { code: Code.ResourceExhausted, message: "the request was not sent in time" };
 
 export class Gateway {
   readonly #options: GatewayOptions;
@@ -47,10 +55,20 @@ export class Gateway {
   readonly bodyBytesMax: number;
   /** Long requests that are taken apart, each a step at a time. */
   readonly #waiting: (() => void)[] = [];
+  readonly #uploadHost: UploadHost;
 
   constructor(options: GatewayOptions) {
+    const uploads = new Uploads(options.uploadBytesMax ?? uploadBytesDefault, options.clock);
+    this.#uploadHost = { uploads, later: (step) => this.#later(step) };
     this.#options = options;
     this.bodyBytesMax = Math.ceil(options.maxReceiveBytes * base64Growth) + bodyOverheadBytes;
+  }
+
+  /** Grows whenever an upload has to wait. */
+  get uploadPauses(): number {
+    const { uploads } = this.#uploadHost;
+    if (uploads.isAwaited) uploads.pauses++;
+    return uploads.pauses;
   }
 
   /** Whether a method has this path. */
@@ -72,23 +90,35 @@ export class Gateway {
     if (handler?.kind === "stream" && handler.requests !== "one") {
       return this.#serveStream(route, exchange, timeout, handler);
     }
-    this.#readWhole(exchange, (body) => {
-      const serve = (request: Uint8Array): void =>
-        this.#serveOne(route, exchange, timeout, handler, request);
-      this.#takeApart(exchange, () => fromJsonInSteps(route.request, body.firstValue()), serve);
+    this.#readWhole(exchange, (body, upload) => {
+      const serve = (request: Uint8Array): void => {
+        const call = this.#open(route, exchange, timeout);
+        // A lock or a stream may stay open for days.
+        const isShortLived = !route.responseStream && route.method.startsWith("/etcdserverpb.");
+        if (!isShortLived) upload?.release();
+        else if (upload !== undefined) call.onEnd = () => upload.release();
+        this.#serveOne(route, call, handler, request);
+      };
+      this.#takeApart(
+        exchange,
+        upload,
+        () => fromJsonInSteps(route.request, body.firstValue()),
+        serve,
+      );
     });
   }
 
   /** Parses a request's JSON. Long requests continue in later turns, one per turn. */
   #takeApart(
     exchange: Exchange,
+    upload: Upload | undefined,
     begin: () => Iterator<void, Uint8Array>,
     serve: (request: Uint8Array) => void,
   ): void {
     let steps: Iterator<void, Uint8Array> | undefined;
     let isGone = false;
     const goOn = (): void => {
-      if (isGone) return;
+      if (isGone) return upload?.release();
       let request: Uint8Array;
       try {
         steps ??= begin();
@@ -100,6 +130,7 @@ export class Gateway {
         request = value;
       } catch (error) {
         if (!(error instanceof JsonError)) throw error;
+        upload?.release();
         return refuse(exchange, Code.InvalidArgument, error.message);
       }
       serve(request);
@@ -121,13 +152,11 @@ export class Gateway {
   /** A method that takes one request. */
   #serveOne(
     route: Route,
-    exchange: Exchange,
-    timeoutMs: number | undefined,
+    call: GatewayCall,
     handler: MethodHandler | undefined,
     request: Uint8Array,
   ): void {
     const { clock, methods, maxReceiveBytes } = this.#options;
-    const call = this.#open(route, exchange, timeoutMs);
     if (handler === undefined) return call.end(unknownMethodStatus(route.method, methods));
     if (request.length > maxReceiveBytes) {
       return call.end(tooLarge(request.length, maxReceiveBytes));
@@ -167,18 +196,35 @@ export class Gateway {
       request: (json) => this.#requestOf(route, call, json),
       guarded: (act) => this.#guarded(call, act),
     });
+    const upload = new Upload(this.#uploadHost, exchange, () => {
+      const { onCancel } = call;
+      call.end(tooSlow);
+      onCancel?.("reset");
+    });
+    let partialBytes = 0;
+    const account = (): void => {
+      if (call.ended || values.heldBytes + partialBytes <= freeUploadBytes) return upload.release();
+      upload.reserve(this.bodyBytesMax);
+      upload.progress();
+    };
+    call.onEnd = () => upload.release();
     call.onPause = (paused) => {
+      upload.holdBack(paused);
       requests.setPaused(paused);
-      if (paused) exchange.pause();
-      else exchange.resume();
     };
     exchange.read({
       bytes: (chunk) => {
+        if (call.ended) return;
         values.push(chunk);
         requests.deliver();
         if (values.heldBytes > this.bodyBytesMax) {
           call.end(tooLarge(values.heldBytes, this.#options.maxReceiveBytes));
         }
+        account();
+      },
+      partial: (bytes) => {
+        partialBytes = bytes;
+        account();
       },
       end: () => requests.end(),
     });
@@ -197,37 +243,61 @@ export class Gateway {
   }
 
   #open(route: Route, exchange: Exchange, timeoutMs: number | undefined): GatewayCall {
-    const { clock, counts } = this.#options;
+    const { clock, counts, unreadPools } = this.#options;
     const deadlineMs = timeoutMs === undefined ? undefined : clock.nowMs() + timeoutMs;
-    const call = new GatewayCall(route, exchange, counts?.get(route.method), { clock, deadlineMs });
+    const pool = route.responseStream ? unreadPools?.streams : unreadPools?.answers;
+    const call = new GatewayCall(route, exchange, counts?.get(route.method), {
+      clock,
+      deadlineMs,
+      pool,
+    });
     if (timeoutMs !== undefined) call.cancelDeadline = clock.after(timeoutMs, () => call.expire());
     return call;
   }
 
   /** Reads a body to its end, or refuses it as soon as it is too long. */
-  #readWhole(exchange: Exchange, done: (body: Body) => void): void {
+  #readWhole(exchange: Exchange, done: (body: Body, upload: Upload | undefined) => void): void {
     const expected = Math.min(Number(exchange.headers["content-length"] ?? 0), this.bodyBytesMax);
-    const body = new Body(expected > 0 ? expected : 0);
-    let isOver = false;
+    let body: Body | undefined = new Body(expected > 0 ? expected : 0);
+    let upload: Upload | undefined;
+    const giveUp = (status?: Status): void => {
+      body = undefined;
+      upload?.release();
+      if (status !== undefined) refuse(exchange, status.code, status.message);
+    };
+    const account = (heldBytes: number): void => {
+      if (body === undefined || heldBytes <= freeUploadBytes) return upload?.progress();
+      upload ??= new Upload(this.#uploadHost, exchange, () => giveUp(tooSlow));
+      exchange.onGone = giveUp;
+      upload.progress();
+      upload.reserve(expected > 0 ? expected : this.bodyBytesMax);
+    };
     const finish = (): void => {
-      if (isOver) return;
-      isOver = true;
-      done(body);
+      const whole = body;
+      if (whole === undefined) return;
+      body = undefined;
+      upload?.complete();
+      done(whole, upload);
     };
     exchange.read({
       bytes: (chunk) => {
-        if (isOver) return;
+        if (body === undefined) return;
         const length = body.length + chunk.length;
         if (length > this.bodyBytesMax) {
-          isOver = true;
-          const { code, message } = tooLarge(length, this.#options.maxReceiveBytes);
-          return refuse(exchange, code, message);
+          return giveUp(tooLarge(length, this.#options.maxReceiveBytes));
         }
         body.push(chunk);
         if (exchange.isEndless && chunk.length > 1) finish();
+        else account(length);
+      },
+      partial: (bytes) => {
+        // Nobody reads a second message.
+        if (body === undefined && bytes > freeUploadBytes) exchange.pause();
+        account(bytes);
       },
       end: finish,
     });
+    account(expected);
   }
 
   #timeoutMs(exchange: Exchange): number | undefined | "invalid" {

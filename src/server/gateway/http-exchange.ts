@@ -37,6 +37,11 @@ export class HttpExchange implements Exchange {
     request.on("end", () => events.end());
   }
 
+  whenSent(done: () => void): void {
+    if (this.#response.destroyed) done();
+    else this.#response.once("close", done);
+  }
+
   pause(): void {
     this.#request.pause();
   }

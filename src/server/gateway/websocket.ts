@@ -69,6 +69,7 @@ class WebSocketExchange implements Exchange {
         this.#events?.bytes(bytes);
         this.#events?.bytes(newline);
       },
+      partial: (bytes: number) => this.#events?.partial(bytes),
       drain: () => this.onDrain?.(),
       close: () => {
         this.#events?.end();

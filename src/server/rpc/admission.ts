@@ -1,6 +1,7 @@
 // Decides when a large answer may be made. A few are made at a time, so that they finish; the others
 // wait and hold nothing. Clients take turns, and one that asks little goes first.
 import type { ServerCall } from "../../io/grpc/index.ts";
+import type { RoundClock } from "./time-slices.ts";
 
 const MiB = 1024 * 1024;
 /** Reads that scan the store at once. Light clients may add as many again. */
@@ -21,12 +22,13 @@ export interface AnswerNeeds {
 
 interface Waiter extends AnswerNeeds {
   readonly call: ServerCall;
-  readonly sinceMs: number;
   readonly start: (permit: Permit) => void;
 }
 
 interface Client {
   readonly key: unknown;
+  /** Connections of one client that ask alike share a group. */
+  readonly group: unknown;
   readonly waiters: Set<Waiter>;
   admitted: number;
 }
@@ -51,13 +53,15 @@ export class Admission {
   /** True if a client that has no answer under way waits for memory. */
   isShort = false;
   readonly #bytesMax: number;
-  readonly #clock: { nowMs(): number; later(fn: () => void): void };
+  readonly #clock: RoundClock;
   /** Clients with permits or waiters. The one admitted last is last. */
   readonly #clients = new Map<unknown, Client>();
+  /** Answers under way, by group. */
+  readonly #groups = new Map<unknown, number>();
   #scans = 0;
   #isDue = false;
 
-  constructor(bytesMax: number, clock: { nowMs(): number; later(fn: () => void): void }) {
+  constructor(bytesMax: number, clock: RoundClock) {
     this.#bytesMax = bytesMax;
     this.#clock = clock;
   }
@@ -65,9 +69,14 @@ export class Admission {
   /** Calls `start` now or when the call's turn has come, unless it is cancelled first. */
   admit(call: ServerCall, needs: AnswerNeeds, start: (permit: Permit) => void): void {
     const key = call.usage ?? call.peer.address;
-    const client = this.#clients.get(key) ?? { key, waiters: new Set(), admitted: 0 };
+    const client = this.#clients.get(key) ?? {
+      key,
+      group: call.usage?.group ?? key,
+      waiters: new Set(),
+      admitted: 0,
+    };
     this.#clients.set(key, client);
-    const waiter = { ...needs, call, start, sinceMs: this.#clock.nowMs() };
+    const waiter = { ...needs, call, start };
     if (this.waiting === 0 && this.#obstacle(client, waiter) === undefined) {
       return this.#start(client, waiter);
     }
@@ -84,7 +93,7 @@ export class Admission {
 
   #obstacle(client: Client, waiter: Waiter): "turn" | "memory" | undefined {
     if (client.admitted >= answersPerClientMax) return "turn";
-    const light = isLight(client, waiter);
+    const light = this.#isLight(client, waiter);
     if (waiter.kind === "read" && this.#scans >= (light ? 2 : 1) * scansMax) return "turn";
     // An answer that needs more than the whole budget runs alone.
     if (this.reservedBytes === 0) return undefined;
@@ -111,7 +120,7 @@ export class Admission {
   #admitOne(light: boolean): boolean {
     for (const client of this.#clients.values()) {
       const [waiter] = client.waiters;
-      if (waiter === undefined || isLight(client, waiter) !== light) continue;
+      if (waiter === undefined || this.#isLight(client, waiter) !== light) continue;
       const obstacle = this.#obstacle(client, waiter);
       if (obstacle === "memory") this.isShort = true;
       // Smaller answers of heavy clients must not overtake a large one for ever.
@@ -132,13 +141,23 @@ export class Admission {
     this.waiting--;
     const { call } = waiter;
     call.onCancel = undefined;
-    if (call.usage === undefined) return;
-    call.usage.waitingCalls--;
-    call.usage.waitMs += this.#clock.nowMs() - waiter.sinceMs;
+    if (call.usage !== undefined) call.usage.waitingCalls--;
   }
 
   #forgetIfIdle(client: Client): void {
     if (client.admitted === 0 && client.waiters.size === 0) this.#clients.delete(client.key);
+  }
+
+  #isLight({ admitted, group }: Client, { call: { usage } }: Waiter): boolean {
+    if (admitted > 0 || usage?.isLight === false) return false;
+    return (this.#groups.get(group) ?? 0) <= answersPerClientMax;
+  }
+
+  #countAdmitted(client: Client, change: number): void {
+    client.admitted += change;
+    const count = (this.#groups.get(client.group) ?? 0) + change;
+    if (count === 0) this.#groups.delete(client.group);
+    else this.#groups.set(client.group, count);
   }
 
   #start(client: Client, { kind, bytes, start }: Waiter): void {
@@ -154,7 +173,7 @@ export class Admission {
       reserve(Math.min(reserved, total));
       this.#admitLater();
     };
-    client.admitted++;
+    this.#countAdmitted(client, 1);
     if (isScanning) this.#scans++;
     reserve(baseBytes + bytes);
     const spare = Math.max(0, Math.floor(this.#freeBytes / 3));
@@ -170,13 +189,10 @@ export class Admission {
       },
       release: () => {
         if (reserved === 0) return;
-        client.admitted--;
+        this.#countAdmitted(client, -1);
         this.#forgetIfIdle(client);
         shrinkTo(0);
       },
     });
   }
 }
-
-const isLight = (client: Client, { call }: Waiter): boolean =>
-  client.admitted === 0 && call.usage?.isLight !== false;

@@ -22,6 +22,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import type { Settled } from "../member/index.ts";
+import { CallTurns } from "./call-turns.ts";
 import { fail, type RpcContext, unary } from "./context.ts";
 import { identify } from "./identity.ts";
 import { replying } from "./large-answer.ts";
@@ -50,8 +51,12 @@ const rows: readonly Row[] = [
   ["RoleRevokePermission", "authRoleRevokePermission", decodeAuthRoleRevokePermissionRequest],
 ];
 
+/** Further logins wait. A few more than bcrypt has threads, because each also waits for the log. */
+const loginsMax = 8;
+
 export function authMethods(context: RpcContext): [string, MethodHandler][] {
   const { member, authenticator } = context.server;
+  const logins = new CallTurns(loginsMax);
   const methods = rows.map(([method, kind, decode]): [string, MethodHandler] => [
     `/etcdserverpb.Auth/${method}`,
     unary(context, decode, (call, _request, bytes) => {
@@ -63,7 +68,12 @@ export function authMethods(context: RpcContext): [string, MethodHandler][] {
     [
       "/etcdserverpb.Auth/Authenticate",
       unary(context, decodeAuthenticateRequest, (call, request) => {
-        authenticator.authenticate(request, settling(context, call));
+        logins.take(call, request.name, (endTurn) =>
+          authenticator.authenticate(request, (outcome) => {
+            settling(context, call)(outcome);
+            endTurn();
+          }),
+        );
       }),
     ],
     [

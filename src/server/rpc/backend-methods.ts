@@ -132,7 +132,12 @@ class SnapshotCall {
     };
   }
 
+  /** All snapshots share the time of large reads. */
   run(): void {
+    this.#context.pace.later(() => this.#sliceOrFail(), this.#call);
+  }
+
+  #sliceOrFail(): void {
     try {
       this.#slice();
     } catch (error) {
@@ -145,6 +150,7 @@ class SnapshotCall {
     const blobs = this.#pauseMs > 0 ? 1 : blobsPerSlice;
     for (let sent = 0; sent < blobs; sent++) {
       if (this.#call.ended) return this.#copy.close();
+      if (this.#call.isBacklogged === true) return this.#call.afterBacklog!(() => this.run());
       if (this.#copy.prefetch(() => this.run())) return;
       const blob = this.#copy.next(blobBytes);
       if (blob.length === 0) return this.#finish();
@@ -160,7 +166,7 @@ class SnapshotCall {
     this.#call.onDrain = undefined;
     const { clock } = this.#context.server;
     this.#pauseMs = this.#pace.pauseMs();
-    if (this.#pauseMs === 0) clock.later(() => this.run());
+    if (this.#pauseMs === 0) this.run();
     else clock.after(this.#pauseMs, () => this.run());
   }
 

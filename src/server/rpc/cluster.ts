@@ -76,7 +76,9 @@ const list = (context: RpcContext): MethodHandler =>
     const { server } = context;
     const answer = (): void => {
       requireUser(context, call);
-      replyInSteps(context, call, memberFields(server.cluster.members().map(messageOf)), 0);
+      replyInSteps(context, call, memberFields(server.cluster.members().map(messageOf)), {
+        revision: 0,
+      });
     };
     if (!linearizable) return answer();
     server.member.readIndex((error) => {

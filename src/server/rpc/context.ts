@@ -12,12 +12,14 @@ import type { EtcdMember } from "../member/index.ts";
 import { Admission } from "./admission.ts";
 import { memoryBudget } from "./memory-budget.ts";
 import { ReadPace } from "./read-pace.ts";
+import { TimeSlices } from "./time-slices.ts";
 
 export interface ServerContext {
   readonly server: EtcdMember;
 }
 
 export interface RpcContext extends ServerContext {
+  readonly slices: TimeSlices;
   /** Schedules large reads and answers. */
   readonly pace: ReadPace;
   /** Reads of one key take turns here, but only after long values have filled a round. */
@@ -26,11 +28,16 @@ export interface RpcContext extends ServerContext {
   readonly admission: Admission;
 }
 
-export const contextOf = (server: EtcdMember, memory = memoryBudget()): RpcContext => ({
+export const contextOf = (
+  server: EtcdMember,
+  memory = memoryBudget(),
+  slices = new TimeSlices(server.clock),
+): RpcContext => ({
   server,
+  slices,
   admission: new Admission(memory.largeAnswers, server.clock),
-  pace: new ReadPace(server.clock),
-  keyPace: new ReadPace(server.clock),
+  pace: new ReadPace(slices),
+  keyPace: new ReadPace(slices),
 });
 
 /** Header with the current revision, as most responses carry. */

@@ -8,6 +8,7 @@ import { backendMethods } from "./backend-methods.ts";
 import { clusterMethods } from "./cluster.ts";
 import { electionMethods, lockMethods } from "./concurrency/index.ts";
 import { contextOf, headerOf } from "./context.ts";
+import { EventPace } from "./event-pace.ts";
 import { HealthService } from "./health.ts";
 import { historyMethods } from "./history.ts";
 import { watchRefusal } from "./identity.ts";
@@ -18,6 +19,7 @@ import { leaseMethods } from "./lease.ts";
 import { LearnerGate } from "./learner-gate.ts";
 import { maintenanceMethods } from "./maintenance.ts";
 import type { MemoryBudget } from "./memory-budget.ts";
+import type { TimeSlices } from "./time-slices.ts";
 import { WatchService } from "./watch.ts";
 import type { WatchFailpoints, WatchServiceOptions } from "./watch-options.ts";
 
@@ -25,6 +27,7 @@ export { fail, headerOf } from "./context.ts";
 export { ownPeer, requireAdmin, tokenOf, userNameOf } from "./identity.ts";
 export { budgetBytesFor, type MemoryBudget, memoryBudget } from "./memory-budget.ts";
 export { monitorLeader } from "./leader-monitor.ts";
+export { TimeSlices } from "./time-slices.ts";
 export type { WatchFailpoints } from "./watch-options.ts";
 export { requiresLeader } from "./leader-streams.ts";
 
@@ -45,6 +48,7 @@ export interface ServiceOptions extends KvOptions {
   readonly stopsOnDefrag?: boolean;
   readonly sha256: () => Digest;
   readonly memory?: MemoryBudget;
+  readonly slices?: TimeSlices;
   readonly watcherUsage?: WatchServiceOptions["usageOf"];
   readonly watchFailpoints?: WatchFailpoints | undefined;
   /** The times of revisions, where the member records them. */
@@ -58,7 +62,7 @@ export const grpcOverheadBytes = 512 * 1024;
 
 /** Every method this member answers, by its path. What is not here is Unimplemented. */
 export function services(server: EtcdMember, options: ServiceOptions): Services {
-  const context = contextOf(server, options.memory);
+  const context = contextOf(server, options.memory, options.slices);
   const health = new HealthService(context);
   const leaderStreams = new LeaderStreams();
   const watch = new WatchService({
@@ -70,6 +74,7 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     fragmentBytesMax: options.maxRequestBytes + grpcOverheadBytes,
     failpoints: options.watchFailpoints,
     pace: context.pace,
+    eventPace: new EventPace(context.slices),
     usageOf: options.watcherUsage,
     heldBytesMax: options.memory && options.memory.unreadStreams / 2,
     countRanges: (count) => (server.store.counts.ranges += count),

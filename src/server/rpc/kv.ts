@@ -38,7 +38,6 @@ import type { LargeAnswer as AnswerSize, Settled } from "../member/index.ts";
 import { fail, type RpcContext, serverStream, unary } from "./context.ts";
 import { identify, requireAdmin, requireRange, requireReadTxn } from "./identity.ts";
 import { replying, replyLarge, replyWhenMade, wholeBytesMax } from "./large-answer.ts";
-import { roundMs } from "./read-pace.ts";
 
 export interface KvOptions {
   readonly maxTxnOps: number;
@@ -85,8 +84,8 @@ function whenReadable(
     }
   };
   const go = (): void => {
-    if (pace !== undefined) pace.run(() => measured(context, call, attempt), call);
-    else if (context.keyPace.isFull) context.keyPace.later(attempt, call);
+    if (pace !== undefined) pace.run(attempt, call);
+    else if (context.keyPace.isFull) context.keyPace.run(attempt, call);
     else attempt();
   };
   if (isSerializable) return context.server.member.current.read(go);
@@ -94,15 +93,6 @@ function whenReadable(
     if (error === undefined) go();
     else fail(context, call, error);
   });
-}
-
-/** Adds the time of a read to its client's account. */
-function measured({ server }: RpcContext, { usage }: ServerCall, read: () => void): void {
-  if (usage === undefined) return read();
-  const [beforeMs, startedMs] = [usage.readMs, server.clock.nowMs()];
-  read();
-  // This includes a first step that has added its own time.
-  usage.readMs = beforeMs + server.clock.nowMs() - startedMs;
 }
 
 const range =
@@ -213,10 +203,8 @@ function readInSteps(
   const { headerRevision: revision, body } = sliced;
   body.heldBytesMax = permit.heldBytesMax;
   replyWhenMade(context, call, { revision, body, permit, close: () => sliced.close() }, () => {
-    const startedMs = clock.nowMs();
-    const isWhole = sliced.step(() => clock.nowMs() > startedMs + roundMs);
-    if (call.usage !== undefined) call.usage.readMs += clock.nowMs() - startedMs;
-    if (!isWhole) return false;
+    const endMs = clock.nowMs() + context.slices.sliceMs;
+    if (!sliced.step(() => clock.nowMs() > endMs)) return false;
     if (hasChanged(auth, authRevision)) {
       report(errors.authOldRevision());
       throw errors.authOldRevision();
@@ -237,11 +225,17 @@ function rangeStream(context: RpcContext, options: KvOptions): MethodHandler {
   return serverStream(context, (call, bytes) => {
     const request = ownRange(decodeRangeRequest(bytes));
     checkRangeStreamRequest(request);
-    whenReadable(context, call, request.serializable, () => {
-      requireRange(context, call, request.key, request.rangeEnd);
-      const stream = new RangeStream(context.server.store, request, options.maxRequestBytes);
-      sendChunks(context, call, stream, context.server.auth.revision);
-    });
+    whenReadable(
+      context,
+      call,
+      request.serializable,
+      () => {
+        requireRange(context, call, request.key, request.rangeEnd);
+        const stream = new RangeStream(context.server.store, request, options.maxRequestBytes);
+        sendChunks(context, call, stream, context.server.auth.revision);
+      },
+      context.pace,
+    );
   });
 }
 
@@ -253,19 +247,17 @@ function sendChunks(
   authRevision: number,
 ): void {
   const { auth } = context.server;
-  const resume = (): void =>
-    context.pace.run(() => sendChunks(context, call, stream, authRevision));
+  const next = (): void => sendChunks(context, call, stream, authRevision);
+  const resume = (): void => context.pace.run(next, call);
   call.onDrain = undefined;
   try {
-    while (!call.ended) {
-      if (hasChanged(auth, authRevision)) throw errors.authOldRevision();
-      if (call.isBacklogged === true) return call.afterBacklog!(resume);
-      const chunk = stream.next();
-      if (chunk === undefined) return call.end({ code: 0, message: "" });
-      if (call.send(encodeStreamChunk(chunk, context.server.header))) continue;
-      call.onDrain = resume;
-      return;
-    }
+    if (call.ended) return;
+    if (hasChanged(auth, authRevision)) throw errors.authOldRevision();
+    if (call.isBacklogged === true) return call.afterBacklog!(resume);
+    const chunk = stream.next();
+    if (chunk === undefined) return call.end({ code: 0, message: "" });
+    if (call.send(encodeStreamChunk(chunk, context.server.header))) context.pace.later(next, call);
+    else call.onDrain = resume;
   } catch (error) {
     fail(context, call, error);
   }

@@ -28,7 +28,6 @@ export interface LargeAnswer extends PiecedResponse {
 const partBytes = 128 * 1024;
 /** What one turn makes of an answer, at most. */
 const turnBytes = 1024 * 1024;
-const turnMs = 2;
 /** An answer no longer is given to the client whole. */
 export const wholeBytesMax = 256 * 1024;
 /** An answer that is being sent is checked this often, for a stalled client or a waiting compaction. */
@@ -62,7 +61,7 @@ export function replyWhenMade(
   try {
     if (call.ended) discard(answer);
     else if (step()) replyLarge(context, call, answer);
-    else context.pace.later(() => replyWhenMade(context, call, answer, step));
+    else context.pace.resume(() => replyWhenMade(context, call, answer, step), call);
   } catch (error) {
     discard(answer);
     fail(context, call, error);
@@ -137,8 +136,12 @@ class AnswerInParts {
   #sendParts(): void {
     const call = this.#call;
     call.onDrain = undefined;
-    const { pace, server } = this.#context;
-    const endMs = server.clock.nowMs() + turnMs;
+    const { pace, server, slices } = this.#context;
+    // Its end stays unread after the permit is released, so it begins only if there is room for that.
+    if (this.#sent === 0 && this.#answer.permit !== undefined && call.isBacklogged === true) {
+      return call.afterBacklog!(() => this.resume());
+    }
+    const endMs = server.clock.nowMs() + slices.sliceMs;
     const end = this.#sent + turnBytes;
     do {
       if (this.#isOver || call.ended) return this.#close();
@@ -174,8 +177,10 @@ class AnswerInParts {
     this.#cancelCheck = this.#context.server.clock.after(checkMs, () => {
       this.#checkLater(store);
       const taken = this.#sent - this.#call.bufferedBytes;
-      this.#stalledChecks = taken > this.#takenBefore ? 0 : this.#stalledChecks + 1;
-      this.#takenBefore = taken;
+      // One that has not begun waits for other clients.
+      const isStalled = this.#sent > 0 && taken <= this.#takenBefore;
+      this.#stalledChecks = isStalled ? this.#stalledChecks + 1 : 0;
+      if (this.#sent > 0) this.#takenBefore = taken;
       const isAwaited = this.#answer.permit !== undefined && this.#context.admission.isShort;
       if (this.#stalledChecks >= (isAwaited ? 1 : checksMax)) return this.#abort();
       // Unread parts block compaction, and a replaced database is closed after a minute.
@@ -219,6 +224,7 @@ class AnswerInParts {
 export const replying =
   (context: RpcContext, call: ServerCall, permit?: Permit) =>
   (outcome: Settled): void => {
+    context.slices.onSettled?.();
     if (permit !== undefined && (call.ended || !isPiecedOutcome(outcome))) permit.release();
     if (call.ended) return;
     if (outcome instanceof EtcdError) return call.end(outcome);

@@ -19,10 +19,11 @@ import {
 } from "../../core/proto/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { LeaseTime, EtcdMember } from "../member/index.ts";
+import type { Permit } from "./admission.ts";
 import { fail, type RpcContext, unary } from "./context.ts";
 import { requireUser } from "./identity.ts";
 import { KeepAliveStream } from "./keep-alive.ts";
-import { replyInSteps } from "./list-answer.ts";
+import { replyInSteps, whenListable } from "./list-answer.ts";
 import type { LeaderStreams } from "./leader-streams.ts";
 import { replying } from "./large-answer.ts";
 
@@ -79,24 +80,40 @@ const timeToLive = (context: RpcContext): MethodHandler =>
     const info = requireUser(context, call);
     const { revision } = auth;
     if (wantsKeys && auth.isEnabled) checkLeaseRead(server, info, ID);
-    const onTime = (time: LeaseTime | undefined | EtcdError): void => {
-      if (time instanceof EtcdError) return fail(context, call, time);
+    const onTime = (time: LeaseTime | undefined | EtcdError, permit?: Permit): void => {
+      const refuse = (error: unknown): void => {
+        permit?.release();
+        fail(context, call, error);
+      };
+      if (time instanceof EtcdError) return refuse(time);
       // The keys and the caller's permissions may have changed since the check.
       if (wantsKeys && auth.isEnabled) {
-        if (auth.revision !== revision) return fail(context, call, errors.authOldRevision());
+        if (auth.revision !== revision) return refuse(errors.authOldRevision());
         try {
           checkLeaseRead(server, info, ID);
         } catch (refusal) {
-          return fail(context, call, refusal);
+          return refuse(refusal);
         }
       }
       const fields =
         time === undefined ? { TTL: -1 } : { TTL: time.ttl, grantedTTL: time.grantedTtl };
-      replyInSteps(context, call, timeFields({ ID, ...fields }, time?.keys ?? []));
+      replyInSteps(context, call, timeFields({ ID, ...fields }, time?.keys ?? []), { permit });
     };
-    server.leases.timeToLive(ID, { wantsKeys }, onTime, () => call.ended);
+    const items = wantsKeys ? server.lessor.keyCount(ID) : 0;
+    whenListable(context, call, { items, itemBytes: leaseKeyBytes }, (permit) => {
+      if (permit !== undefined) call.onCancel = () => permit.release();
+      server.leases.timeToLive(
+        ID,
+        { wantsKeys },
+        (time) => onTime(time, permit),
+        () => call.ended,
+      );
+    });
   });
 
+/** The memory that listing one key of a lease, or one lease, takes, about. */
+const leaseKeyBytes = 128;
+const leaseIdBytes = 32;
 /** Keys written in one step. */
 const stepKeys = 1024;
 
@@ -122,7 +139,9 @@ const leases = (context: RpcContext): MethodHandler =>
   unary(context, decodeLeaseLeasesRequest, (call) => {
     const { server } = context;
     const info = server.auth.isEnabled ? requireUser(context, call) : undefined;
-    replyInSteps(context, call, leaseFields(server, info));
+    whenListable(context, call, { items: server.lessor.size, itemBytes: leaseIdBytes }, (permit) =>
+      replyInSteps(context, call, leaseFields(server, info), { permit }),
+    );
   });
 
 /** The fields of a LeaseLeasesResponse after its header. @throws permissionDenied */

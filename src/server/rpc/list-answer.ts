@@ -1,11 +1,26 @@
 import { PiecedWriter } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
+import type { Permit } from "./admission.ts";
 import { fail, type RpcContext } from "./context.ts";
 import { replyLarge, replyWhenMade } from "./large-answer.ts";
 
 /** Bytes of a list encoded in one turn. */
 const turnBytes = 256 * 1024;
 const turnSteps = 4;
+
+/** A list of more items is admitted before any of it is made. */
+const shortItemsMax = 1024;
+
+/** Calls `begin` now for a short list, and at its turn for a long one. `begin` must release the permit. */
+export function whenListable(
+  context: RpcContext,
+  call: ServerCall,
+  size: { readonly items: number; readonly itemBytes: number },
+  begin: (permit?: Permit) => void,
+): void {
+  if (size.items <= shortItemsMax) return begin();
+  context.admission.admit(call, { kind: "read", bytes: size.items * size.itemBytes }, begin);
+}
 
 /**
  * Answers with a message that is made step by step: each gives some of the fields behind the header. What
@@ -15,7 +30,10 @@ export function replyInSteps(
   context: RpcContext,
   call: ServerCall,
   steps: Iterator<Uint8Array, void>,
-  revision = context.server.store.currentRevision,
+  {
+    revision = context.server.store.currentRevision,
+    permit,
+  }: { revision?: number; permit?: Permit | undefined } = {},
 ): void {
   const body = new PiecedWriter();
   const answer = { revision, body, close: () => {} };
@@ -28,12 +46,16 @@ export function replyInSteps(
     }
     return false;
   };
+  const resume = (admitted: Permit): void =>
+    context.pace.resume(
+      () => replyWhenMade(context, call, { ...answer, permit: admitted }, step),
+      call,
+    );
+  if (permit !== undefined) return resume(permit);
   try {
     if (step()) return replyLarge(context, call, answer);
   } catch (error) {
     return fail(context, call, error);
   }
-  context.admission.admit(call, { kind: "read", bytes: 0 }, (permit) =>
-    context.pace.later(() => replyWhenMade(context, call, { ...answer, permit }, step)),
-  );
+  context.admission.admit(call, { kind: "read", bytes: 0 }, resume);
 }

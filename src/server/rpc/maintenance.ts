@@ -18,18 +18,25 @@ import {
   makeMoveLeaderResponse,
   makeStatusResponse,
 } from "../../core/proto/index.ts";
-import type { MethodHandler } from "../../io/grpc/index.ts";
+import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import { hashAt, hashBackend } from "../member/index.ts";
+import { CallTurns } from "./call-turns.ts";
 import { fail, headerOf, type RpcContext, unary } from "./context.ts";
 import { downgrade } from "./downgrade.ts";
 import { requireAdmin, requireUser } from "./identity.ts";
 import { replying } from "./large-answer.ts";
 
-export const maintenanceMethods = (context: RpcContext): [string, MethodHandler][] => [
+/** Further hashes wait, so that these finish. */
+const hashesMax = 2;
+
+export const maintenanceMethods = (
+  context: RpcContext,
+  hashes = new CallTurns(hashesMax),
+): [string, MethodHandler][] => [
   ["/etcdserverpb.Maintenance/Status", status(context)],
   ["/etcdserverpb.Maintenance/Alarm", alarm(context)],
-  ["/etcdserverpb.Maintenance/Hash", hash(context)],
-  ["/etcdserverpb.Maintenance/HashKV", hashKv(context)],
+  ["/etcdserverpb.Maintenance/Hash", hash(context, hashes)],
+  ["/etcdserverpb.Maintenance/HashKV", hashKv(context, hashes)],
   ["/etcdserverpb.Maintenance/MoveLeader", moveLeader(context)],
   ["/etcdserverpb.Maintenance/Downgrade", downgrade(context)],
 ];
@@ -74,7 +81,29 @@ const moveLeader = (context: RpcContext): MethodHandler =>
     });
   });
 
-const hash = (context: RpcContext): MethodHandler =>
+/** Runs a hash at its turn, in steps that share the time of large reads. */
+function hashInTurn<Hash>(
+  { pace, slices }: RpcContext,
+  { hashes, call }: { readonly hashes: CallTurns; readonly call: ServerCall },
+  answer: (hash: Hash) => void,
+  run: (done: (hash: Hash) => void, caller: Parameters<typeof hashBackend>[2]) => void,
+): void {
+  hashes.take(call, "", (endTurn) => {
+    call.onCancel = endTurn;
+    const done = (hash: Hash): void => {
+      answer(hash);
+      endTurn();
+    };
+    run(done, {
+      get ended() {
+        return call.ended;
+      },
+      pace: (step) => pace.resume(() => step(1000 * slices.sliceMs), call),
+    });
+  });
+}
+
+const hash = (context: RpcContext, hashes: CallTurns): MethodHandler =>
   unary(context, decodeHashRequest, (call) => {
     requireAdmin(context, call);
     const { server } = context;
@@ -84,10 +113,12 @@ const hash = (context: RpcContext): MethodHandler =>
       server.member.meters.hashSeconds.observe((server.clock.nowMs() - startMs) / 1000);
       call.reply(encodeHashResponse(makeHashResponse({ header: headerOf(context), hash: sum })));
     };
-    hashBackend(server, answer, call);
+    hashInTurn(context, { hashes, call }, answer, (done, caller) =>
+      hashBackend(server, done, caller),
+    );
   });
 
-const hashKv = (context: RpcContext): MethodHandler =>
+const hashKv = (context: RpcContext, hashes: CallTurns): MethodHandler =>
   unary(context, decodeHashKVRequest, (call, { revision }) => {
     requireAdmin(context, call);
     const { server } = context;
@@ -103,5 +134,7 @@ const hashKv = (context: RpcContext): MethodHandler =>
       });
       call.reply(encodeHashKVResponse(response));
     };
-    hashAt(server, revision, answer, call);
+    hashInTurn(context, { hashes, call }, answer, (done, caller) =>
+      hashAt(server, revision, done, caller),
+    );
   });

@@ -14,6 +14,8 @@ export interface MemoryBudget {
   readonly pendingRequests: number;
   /** Requests that have begun to arrive. */
   readonly partialRequests: number;
+  /** Long JSON requests, from their first bytes to their answers. Slow ones may take as much again. */
+  readonly jsonRequests: number;
 }
 
 /** A quarter of the memory that the process may use, within fixed bounds. */
@@ -24,10 +26,11 @@ export const budgetBytesFor = (memoryLimitBytes: number): number =>
 export function memoryBudget(bytes = budgetBytesDefault): MemoryBudget {
   const tenth = Math.floor(bytes / 10);
   return {
-    largeAnswers: 4 * tenth,
+    largeAnswers: 3.5 * tenth,
     unreadAnswers: tenth,
     unreadStreams: tenth,
     pendingRequests: tenth,
     partialRequests: 3 * tenth,
+    jsonRequests: tenth / 2,
   };
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ReadPace } from "./read-pace.ts";
+import { TimeSlices } from "./time-slices.ts";
 
 /** A clock that reads move, and rounds that the test begins. */
 class Rounds {
@@ -32,7 +33,7 @@ function paced(): { rounds: Rounds; pace: ReadPace; done: string[]; read: Readin
       then?.();
     };
   };
-  return { rounds, pace: new ReadPace(rounds), done, read };
+  return { rounds, pace: new ReadPace(new TimeSlices(rounds)), done, read };
 }
 
 type Reading = (name: string, ms: number, then?: () => void) => () => void;

@@ -30,6 +30,7 @@ import { type Services, services } from "./index.ts";
 
 class OneCall {
   readonly path: string;
+  readonly peer = { address: "client:1", commonName: undefined };
   readonly metadata = { get: (): string | undefined => undefined };
   ended = false;
   status: { code: number; message: string } | undefined;

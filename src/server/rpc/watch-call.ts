@@ -49,6 +49,9 @@ export class WatchCall implements WatchSink {
   #long: Iterator<ResponsePiece, void> | undefined;
   /** How much of the service's allowance this stream was last seen to use. */
   #heldBytes = 0;
+  readonly #resume = (): void => {
+    if (!this.#closed) this.#drained();
+  };
 
   constructor(service: WatchOwner, call: ServerCall) {
     this.#service = service;
@@ -63,7 +66,12 @@ export class WatchCall implements WatchSink {
     if (!this.#full && this.call.isBacklogged === true) {
       // The watchers catch up from history when their connection has been read.
       this.#full = true;
-      this.call.afterBacklog!(() => this.#drained());
+      this.call.afterBacklog!(this.#resume);
+    }
+    const { eventPace } = this.#service.options;
+    if (eventPace?.isFull === true && !this.#full && this.call.usage?.goesFirst === false) {
+      this.#full = true;
+      eventPace.wait(this.#resume);
     }
     return !this.#full && !this.#closed;
   }
@@ -100,6 +108,7 @@ export class WatchCall implements WatchSink {
     const { failpoints } = this.#service.options;
     failpoints?.reach("beforeSendWatchResponse", (ms) => this.#hold(failpoints, ms));
     if (run.previousReads > 0) this.#service.options.countRanges?.(run.previousReads);
+    this.#service.options.eventPace?.spend(run.byteLength);
     this.#accounts?.countEvents(watchId, run.byteLength);
     const { carried } = run;
     let responses: RunResponses;
@@ -149,6 +158,7 @@ export class WatchCall implements WatchSink {
     this.call.onDrain = undefined;
     this.call.onCancel = undefined;
     this.#service.release(this, this.#heldBytes);
+    this.#service.options.eventPace?.cancel(this.#resume);
     this.#watchers.close();
     this.#accounts?.clear();
     if (!this.call.ended) this.call.end({ code: status.code, message: status.message });

@@ -2,6 +2,7 @@
 import type { ResponseHeader } from "../../core/proto/index.ts";
 import type { CallUsage, ServerCall } from "../../io/grpc/index.ts";
 import type { WatchHub } from "../../core/mvcc/watch/index.ts";
+import type { EventPace } from "./event-pace.ts";
 import type { ReadPace } from "./read-pace.ts";
 import type { LeaderStreams } from "./leader-streams.ts";
 
@@ -35,6 +36,8 @@ export interface WatchServiceOptions {
   readonly heldBytesMax?: number | undefined;
   /** Long responses take turns here. */
   readonly pace: ReadPace;
+  /** Limits the events of heavy watchers under contention. */
+  readonly eventPace?: EventPace;
   /** etcd counts each previous value of an event in etcd_mvcc_range_total. */
   readonly countRanges?: (count: number) => void;
   /** The account under which a watcher of this key counts. */

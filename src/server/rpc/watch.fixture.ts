@@ -16,6 +16,7 @@ import {
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { WatchHub } from "../../core/mvcc/watch/index.ts";
 import { ReadPace } from "./read-pace.ts";
+import { TimeSlices } from "./time-slices.ts";
 import { WatchService } from "./watch.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
 
@@ -99,7 +100,7 @@ export function serve(
     checkPermission: () => undefined,
     leaderStreams: { add: () => {}, remove: () => {} },
     fragmentBytesMax: 2 * 1024 * 1024,
-    pace: new ReadPace({ nowMs: () => 0, later: (fn) => fn() }),
+    pace: new ReadPace(new TimeSlices({ nowMs: () => 0, later: (fn) => fn() })),
     ...more,
   });
   return { service, connect: (metadata = new Map()) => connect(service, metadata) };

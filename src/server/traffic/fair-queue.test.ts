@@ -1,20 +1,38 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { emptyBytes } from "../../base/index.ts";
+import type { ServerCall } from "../../io/grpc/index.ts";
 import { FairQueue } from "./fair-queue.ts";
 import { Client, Flow } from "./flow.ts";
+import { WriteWindow } from "./write-window.ts";
 
 class Rounds {
   readonly #due: (() => void)[] = [];
-  readonly queue = new FairQueue({ nowMs: () => 0, later: (run) => void this.#due.push(run) });
+  /** Calls that have begun and are not answered. */
+  pending: { ended: boolean }[] = [];
+  readonly queue: FairQueue;
   readonly served = new Map<Flow, number>();
 
-  ask(flow: Flow, count: number, costMs: number, call = { ended: false }): void {
-    const run = (): void => void this.served.set(flow, this.servedOf(flow) + 1);
-    for (let at = 0; at < count; at++) {
-      if (this.queue.admits(costMs)) run();
-      else this.queue.enqueue(flow, call, costMs, run);
-    }
+  constructor({ hasWindow = false } = {}) {
+    const later = (run: () => void): void => void this.#due.push(run);
+    const window = hasWindow ? new WriteWindow(() => this.pending.length) : undefined;
+    this.queue = new FairQueue({ nowMs: () => 0, later, after: () => () => {} }, window);
+  }
+
+  ask(
+    flow: Flow,
+    count: number,
+    costMs: number,
+    call = { ended: false },
+    request = emptyBytes,
+  ): void {
+    const handle = (): void => {
+      this.served.set(flow, this.servedOf(flow) + 1);
+      this.pending.push(call);
+    };
+    flow.costOf = () => costMs;
+    for (let at = 0; at < count; at++)
+      this.queue.begin(flow, call as ServerCall, { handle }, request);
   }
 
   servedOf(flow: Flow): number {
@@ -26,7 +44,11 @@ class Rounds {
   }
 }
 
-const flowOf = (client = new Client("", "", 0)): Flow => new Flow(client, "", "Put", emptyBytes);
+function flowOf(client = new Client("", "", 0), { isLight = false } = {}): Flow {
+  const flow = new Flow(client, "", "Put", emptyBytes);
+  flow.group.isLight = isLight;
+  return flow;
+}
 
 test("a storm under one prefix does not delay another prefix of the same client beyond one round", () => {
   const rounds = new Rounds();
@@ -36,7 +58,7 @@ test("a storm under one prefix does not delay another prefix of the same client 
   rounds.pass(5);
   rounds.ask(leases, 10, 1 / 64);
   rounds.pass(1);
-  assert.deepEqual([rounds.servedOf(leases), rounds.servedOf(events)], [10, 7 * 128 - 10]);
+  assert.deepEqual([rounds.servedOf(leases), rounds.servedOf(events)], [10, 7 * 64 - 10]);
 });
 
 test("clients get equal cost, however many connections they use and whatever their calls cost", () => {
@@ -47,11 +69,10 @@ test("clients get equal cost, however many connections they use and whatever the
   rounds.ask(cheap, 20_000, 0.01);
   rounds.ask(costly, 1000, 1);
   for (const flow of connections) rounds.ask(flow, 1000, 0.01);
-  rounds.pass(100);
+  rounds.pass(200);
   const wideMs = connections.reduce((sum, flow) => sum + rounds.servedOf(flow) * 0.01, 0);
   const costs = [rounds.servedOf(cheap) * 0.01, rounds.servedOf(costly), wideMs];
-  // Each of the 20 connections may be ahead by its turn of a quarter of a millisecond.
-  assert.ok(Math.max(...costs) - Math.min(...costs) <= 20 * 0.25, String(costs));
+  assert.ok(Math.max(...costs) - Math.min(...costs) <= 1.5, String(costs));
 });
 
 test("a connection's small calls run together, so that their answers share a write", () => {
@@ -69,6 +90,37 @@ test("cancelled calls are dropped at no cost, and an empty queue admits at once 
   rounds.ask(flow, 1000, 1, call);
   call.ended = true;
   rounds.pass(1);
-  assert.deepEqual([rounds.servedOf(flow), rounds.queue.size, flow.client.waitingFlows], [2, 0, 0]);
-  assert.ok(rounds.queue.admits(1));
+  assert.deepEqual([rounds.servedOf(flow), rounds.queue.size], [1, 0]);
+  rounds.ask(flow, 1, 1);
+  assert.equal(rounds.servedOf(flow), 2);
+});
+
+test("light calls pass the queue, up to a round's cost and until their flow has cost much", () => {
+  const rounds = new Rounds();
+  const light = flowOf(undefined, { isLight: true });
+  rounds.ask(flowOf(), 1000, 1);
+  rounds.ask(light, 100, 1 / 64);
+  assert.equal(rounds.servedOf(light), 64);
+  rounds.pass(10);
+  light.readMs += 10;
+  rounds.ask(light, 1, 1 / 64);
+  assert.equal(rounds.servedOf(light), 100);
+});
+
+test("heavy writes wait while many proposals or bytes are pending, and a light one does not", () => {
+  for (const [bytes, pendingMax] of [
+    [10, 256],
+    [256 * 1024, 4],
+  ] as const) {
+    const rounds = new Rounds({ hasWindow: true });
+    const [heavy, light] = [flowOf(), flowOf(undefined, { isLight: true })];
+    rounds.ask(heavy, 3 * pendingMax, 1 / 64, undefined, new Uint8Array(bytes));
+    rounds.pass(20);
+    rounds.ask(light, 1, 1 / 64);
+    assert.deepEqual([rounds.servedOf(heavy), rounds.servedOf(light)], [pendingMax, 1]);
+    rounds.pending = [];
+    rounds.queue.wake();
+    rounds.pass(20);
+    assert.equal(rounds.servedOf(heavy), 2 * pendingMax);
+  }
 });

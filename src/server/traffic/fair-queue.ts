@@ -1,111 +1,201 @@
-// Start-time fair queueing of calls. Each round of the event loop begins a few milliseconds of work.
+// Start-time fair queueing of calls. Each round of the event loop begins about a millisecond of work.
 // When more arrives, clients get equal shares of cost, and a client's flows share its part equally.
-import { MinHeap } from "../../base/index.ts";
+import { MinHeap, ownBytes } from "../../base/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import type { Flow } from "./flow.ts";
+import type { Client, Flow } from "./flow.ts";
+import type { WriteWindow } from "./write-window.ts";
 
-const roundCostMs = 2;
+const roundCostMs = 1;
 /** A flow keeps its turn for this much cost, so that the answers to small calls share a socket write. */
-const quantumMs = 0.25;
+const quantumMs = 0.5;
 /** Further calls are not queued, so that the queue refuses nothing and still has a bound. */
 const queuedCallsMax = 65_536;
+/** A full window is checked this often, because the member's own proposals do not call `wake`. */
+const recheckMs = 10;
+
+interface Handler {
+  handle(call: ServerCall, request: Uint8Array): void;
+}
 
 interface QueuedCall {
-  readonly call: Pick<ServerCall, "ended">;
+  readonly call: ServerCall;
+  readonly handler: Handler;
+  /** Undefined if the call keeps its request. */
+  readonly request: Uint8Array | undefined;
   readonly costMs: number;
   readonly sinceMs: number;
-  readonly run: () => void;
   next: QueuedCall | undefined;
 }
 
-interface FlowQueue {
-  readonly flow: Flow;
+/** Takes turns with others by `tag`, the virtual time at which its calls so far are paid for. */
+interface Tagged {
+  tag: number;
   /** Breaks ties between tags, in order of arrival. */
   readonly number: number;
-  first: QueuedCall;
+}
+
+const isEarlier = (a: Tagged, b: Tagged): boolean => (a.tag - b.tag || a.number - b.number) < 0;
+
+interface ClientQueue extends Tagged {
+  readonly client: Client;
+  readonly flows: MinHeap<FlowQueue>;
+  /** The tag of the flow that it ran last. */
+  virtualMs: number;
+}
+
+interface FlowQueue extends Tagged {
+  readonly flow: Flow;
+  first: QueuedCall | undefined;
   last: QueuedCall;
 }
 
 export class FairQueue {
-  /** Whether some clients ask much more than others. Among equals, a queue would only cost time. */
-  isContended = false;
   size = 0;
-  readonly #clock: Pick<Clock, "nowMs" | "later">;
+  readonly #clock: Pick<Clock, "nowMs" | "later" | "after">;
+  readonly #window: WriteWindow | undefined;
   readonly #queues = new Map<Flow, FlowQueue>();
-  readonly #heap = new MinHeap<FlowQueue>(
-    (a, b) => (a.flow.finishTag - b.flow.finishTag || a.number - b.number) < 0,
-  );
+  readonly #clients = new Map<Client, ClientQueue>();
+  readonly #heap = new MinHeap<ClientQueue>(isEarlier);
   #numbers = 0;
   #virtualMs = 0;
   /** Spans rounds until it reaches the limit, so that a light load schedules nothing. */
   #spentMs = 0;
-  #isRoundFull = false;
+  /** Cost of the calls that went first, since the round was full. */
+  #firstMs = 0;
+  #state: "open" | "roundIsDue" | "windowIsFull" = "open";
+  /** When the queue last closed or ran. Calls that arrive within a round share one reading of the clock. */
+  #closedMs = 0;
+  #isRecheckDue = false;
 
-  constructor(clock: Pick<Clock, "nowMs" | "later">) {
+  /** With a `window`, calls also wait while that is full. */
+  constructor(clock: Pick<Clock, "nowMs" | "later" | "after">, window?: WriteWindow) {
     this.#clock = clock;
+    this.#window = window;
   }
 
-  /** Returns true, and counts the call, if it may begin now. Otherwise `enqueue` must follow. */
-  admits(costMs: number): boolean {
-    if (this.#isRoundFull) return this.size >= queuedCallsMax;
-    this.#spentMs += costMs;
-    if (this.#spentMs >= roundCostMs) this.#endRound();
-    return true;
+  /** Hands the call to its handler now, or at its turn. `request` is borrowed. */
+  begin(flow: Flow, call: ServerCall, handler: Handler, request: Uint8Array): void {
+    const costMs = flow.costOf(request.length);
+    if (this.#state === "open" && this.#window?.isFull === true) this.#waitForWindow();
+    if (this.#state === "open") {
+      this.#spentMs += costMs;
+      if (this.#spentMs >= roundCostMs) this.#askForRound();
+    } else if (
+      flow.goesFirst &&
+      this.#firstMs < roundCostMs &&
+      this.#queues.get(flow)?.first === undefined
+    ) {
+      this.#firstMs += costMs;
+    } else if (this.size < queuedCallsMax) {
+      const own = call.keepsRequest === true ? undefined : ownBytes(request);
+      const sinceMs = this.#state === "roundIsDue" ? this.#closedMs : this.#clock.nowMs();
+      return this.#enqueue(flow, { call, handler, request: own, costMs, sinceMs, next: undefined });
+    }
+    this.#run(call, handler, request);
   }
 
-  enqueue(flow: Flow, call: QueuedCall["call"], costMs: number, run: () => void): void {
-    const queued = { call, costMs, run, sinceMs: this.#clock.nowMs(), next: undefined };
+  /** To be called when the window may have room. */
+  wake(): void {
+    if (this.#state === "windowIsFull") this.#askForRound();
+  }
+
+  #run(call: ServerCall, handler: Handler, request: Uint8Array): void {
+    this.#window?.add(call, request.length);
+    handler.handle(call, request);
+  }
+
+  #enqueue(flow: Flow, queued: QueuedCall): void {
     this.size++;
     const known = this.#queues.get(flow);
     if (known !== undefined) {
-      known.last.next = queued;
+      if (known.first === undefined) known.first = queued;
+      else known.last.next = queued;
       known.last = queued;
       return;
     }
-    const queue = { flow, number: this.#numbers++, first: queued, last: queued };
-    flow.finishTag = Math.max(flow.finishTag, this.#virtualMs);
-    flow.client.waitingFlows++;
+    const { client } = flow;
+    const number = this.#numbers++;
+    let parent = this.#clients.get(client);
+    if (parent === undefined) {
+      const flows = new MinHeap<FlowQueue>(isEarlier);
+      parent = { client, flows, tag: this.#virtualMs, number, virtualMs: 0 };
+      this.#clients.set(client, parent);
+      this.#heap.push(parent);
+    }
+    const queue = { flow, tag: parent.virtualMs, number, first: queued, last: queued };
     this.#queues.set(flow, queue);
-    this.#heap.push(queue);
+    parent.flows.push(queue);
   }
 
-  #endRound(): void {
-    this.#isRoundFull = true;
+  #askForRound(): void {
+    this.#state = "roundIsDue";
+    this.#closedMs = this.#clock.nowMs();
     this.#clock.later(() => this.#runRound());
+  }
+
+  #waitForWindow(): void {
+    this.#state = "windowIsFull";
+    if (this.#isRecheckDue) return;
+    this.#isRecheckDue = true;
+    this.#clock.after(recheckMs, () => {
+      this.#isRecheckDue = false;
+      this.wake();
+    });
+  }
+
+  get #mayRun(): boolean {
+    return this.#spentMs < roundCostMs && this.#window?.isFull !== true;
   }
 
   #runRound(): void {
     const nowMs = this.#clock.nowMs();
     this.#spentMs = 0;
-    while (this.size > 0 && this.#spentMs < roundCostMs) this.#runNext(nowMs);
-    if (this.#spentMs >= roundCostMs) this.#endRound();
-    else this.#isRoundFull = false;
+    this.#firstMs = 0;
+    while (this.size > 0 && this.#mayRun) this.#runNext(nowMs);
+    if (this.#spentMs >= roundCostMs) this.#askForRound();
+    else if (this.size > 0) this.#waitForWindow();
+    else this.#open();
   }
 
-  /** Runs one quantum of the flow whose turn it is. */
+  /**
+   * Runs one quantum of the flow whose turn it is. A queue that has run empty keeps its place until its
+   * next turn, so that a client with one costly call at a time pays for it.
+   */
   #runNext(nowMs: number): void {
-    const queue = this.#heap.pop()!;
-    const { flow } = queue;
-    const endMs = Math.min(this.#spentMs + quantumMs, roundCostMs);
-    this.#virtualMs = flow.finishTag;
-    for (;;) {
-      const { first } = queue;
-      const costMs = first.call.ended ? 0 : first.costMs;
-      this.size--;
-      this.#spentMs += costMs;
-      flow.finishTag += costMs * flow.client.waitingFlows;
-      flow.waitMs += nowMs - first.sinceMs;
-      const isTurnOver = first.next === undefined || this.#spentMs >= endMs;
-      if (first.next === undefined) {
-        flow.client.waitingFlows--;
-        this.#queues.delete(flow);
-      } else {
-        queue.first = first.next;
-        if (isTurnOver) this.#heap.push(queue);
-      }
-      if (!first.call.ended) first.run();
-      if (isTurnOver) return;
+    const parent = this.#heap.pop()!;
+    this.#virtualMs = parent.tag;
+    const queue = parent.flows.pop();
+    if (queue === undefined) return void this.#clients.delete(parent.client);
+    parent.virtualMs = queue.tag;
+    if (queue.first === undefined) this.#queues.delete(queue.flow);
+    else {
+      const costMs = this.#runQuantum(queue, nowMs);
+      queue.tag += costMs;
+      parent.tag += costMs;
+      parent.flows.push(queue);
     }
+    this.#heap.push(parent);
+  }
+
+  #runQuantum(queue: FlowQueue, nowMs: number): number {
+    const startMs = this.#spentMs;
+    do {
+      const { call, handler, request, sinceMs, costMs, next } = queue.first!;
+      queue.first = next;
+      this.size--;
+      queue.flow.waitMs += nowMs - sinceMs;
+      if (call.ended) continue;
+      this.#spentMs += costMs;
+      this.#run(call, handler, request ?? call.keptRequest!());
+    } while (queue.first !== undefined && this.#spentMs - startMs < quantumMs && this.#mayRun);
+    return this.#spentMs - startMs;
+  }
+
+  #open(): void {
+    this.#state = "open";
+    this.#queues.clear();
+    this.#clients.clear();
+    while (this.#heap.pop() !== undefined);
   }
 }

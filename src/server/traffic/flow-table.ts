@@ -1,8 +1,8 @@
 // Finds the flow of each call. Clients choose addresses and keys, so every dimension has a limit,
 // beyond which calls are counted more coarsely.
-import { bytesFromLatin1, emptyBytes } from "../../base/index.ts";
+import { bytesFromLatin1, emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import { Client, Flow } from "./flow.ts";
+import { Client, Flow, FlowGroup } from "./flow.ts";
 import { keySpan } from "./request-key.ts";
 
 export const connectionsMax = 4096;
@@ -45,9 +45,12 @@ const hostOf = (address: string): string => address.replace(/:[\d*]+$/, "");
 
 export class FlowTable {
   readonly flows = new Set<Flow>();
+  /** Calls so far from an address that was not in the table. */
+  newConnections = 0;
   readonly #identities: Identities;
   readonly #connections = new Map<string, Connection>();
   readonly #clients = new Map<string, Client>();
+  readonly #groups = new Map<string, FlowGroup>();
   #clientIds = 0;
   /** Calls come in runs from one connection. */
   #last: Connection | undefined;
@@ -86,25 +89,21 @@ export class FlowTable {
       )
         continue;
       const prefix = start === end ? emptyBytes : new Uint8Array(bytes.subarray(start, end));
-      return this.#add(connection, hash, new Flow(client, connection.address, method.name, prefix));
+      return this.#add(connection, hash, client, method, prefix);
     }
     const hash = ~hashOf(seed, bytes, 0, 0);
-    const prefix = (): Uint8Array => bytesFromLatin1(others);
-    return (
-      flows.get(hash) ??
-      this.#add(connection, hash, new Flow(client, connection.address, method.name, prefix()))
-    );
+    return flows.get(hash) ?? this.#add(connection, hash, client, method, bytesFromLatin1(others));
   }
 
   /** Advances the window of each flow, and forgets idle flows, connections and clients. */
   advanceWindow(): void {
     this.#last = undefined;
-    const used = new Set<Client | undefined>();
+    const used = new Set<Client | FlowGroup | undefined>();
     for (const connection of this.#connections.values()) {
       connection.last = undefined;
       for (const [hash, flow] of connection.flows) {
         if (flow.advanceWindow()) {
-          used.add(flow.client);
+          used.add(flow.client).add(flow.group);
           continue;
         }
         connection.flows.delete(hash);
@@ -114,9 +113,20 @@ export class FlowTable {
       else used.add(connection.client);
     }
     for (const [key, client] of this.#clients) if (!used.has(client)) this.#clients.delete(key);
+    for (const [key, group] of this.#groups) if (!used.has(group)) this.#groups.delete(key);
   }
 
-  #add(connection: Connection, hash: number, flow: Flow): Flow {
+  #add(
+    connection: Connection,
+    hash: number,
+    client: Client,
+    method: Method,
+    prefix: Uint8Array,
+  ): Flow {
+    const key = `${client.id} ${method.id} ${latin1FromBytes(prefix)}`;
+    const group = this.#groups.get(key) ?? new FlowGroup();
+    this.#groups.set(key, group);
+    const flow = new Flow(client, connection.address, method.name, prefix, group);
     connection.flows.set(hash, flow);
     this.flows.add(flow);
     return flow;
@@ -124,6 +134,7 @@ export class FlowTable {
 
   #connect(exact: string): Connection {
     const connections = this.#connections;
+    this.newConnections++;
     let address = connections.size < connectionsMax ? exact : `${hostOf(exact)}:${others}`;
     if (!connections.has(address) && connections.size >= connectionsMax + hostsMax)
       address = others;

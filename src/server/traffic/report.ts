@@ -9,6 +9,8 @@ export type Dimension = (typeof dimensions)[number];
 
 /** Ranks a client that reads nothing: 10 MB unread count like a second of processor time. */
 const unreadBytesPerUs = 10;
+/** Ranks a client whose work runs on other threads: a hundred waiting calls count like a busy core. */
+const waitUsPerUs = 100;
 
 /** @throws InvalidArgument for a name that is no dimension */
 export function dimensionsOf(names: readonly string[]): readonly Dimension[] {
@@ -18,7 +20,8 @@ export function dimensionsOf(names: readonly string[]): readonly Dimension[] {
   throw new EtcdError(Code.InvalidArgument, `quorate: traffic can be grouped by ${known}`);
 }
 
-const weightOf = (row: TrafficRow): number => row.cpuUs + row.unreadBytes / unreadBytesPerUs;
+const weightOf = (row: TrafficRow): number =>
+  row.cpuUs + row.unreadBytes / unreadBytesPerUs + row.waitUs / waitUsPerUs;
 
 /**
  * Returns one row for each combination of the dimensions, heaviest first. A row's address is that of its

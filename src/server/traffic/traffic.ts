@@ -1,4 +1,3 @@
-import { ownBytes } from "../../base/index.ts";
 import {
   decodeTrafficRequest,
   encodeTrafficResponse,
@@ -6,9 +5,9 @@ import {
 } from "../../core/proto/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { fail, headerOf, requireAdmin, tokenOf, userNameOf } from "../rpc/index.ts";
+import { fail, headerOf, requireAdmin, TimeSlices, tokenOf, userNameOf } from "../rpc/index.ts";
 import { FairQueue } from "./fair-queue.ts";
-import { costMsOf, type Flow, requestCostMs } from "./flow.ts";
+import { costMsOf, type Flow } from "./flow.ts";
 import { FlowTable, type Method } from "./flow-table.ts";
 import type { Limits } from "./limits.ts";
 import { OverloadMonitor } from "./overload-monitor.ts";
@@ -16,6 +15,7 @@ import { PrefixQuotas } from "./prefix-quotas.ts";
 import { type Dimension, dimensionsOf, heaviestOf, rowsOf } from "./report.ts";
 import { findKey, type KeyPaths, keyPathsByMethod, keySpan } from "./request-key.ts";
 import { UserRates } from "./user-rates.ts";
+import { WriteWindow } from "./write-window.ts";
 
 /** `Traffic.tick` is to be called this often. */
 export const trafficTickMs = 500;
@@ -30,9 +30,22 @@ const lightMs = 10;
 const idleTicksMax = 4;
 /** Processor time beyond this multiple of the calls' cost went to other work. */
 const cpuPerCostMax = 20;
+/** Accepting and closing a connection. It shows that a busy member is busy with clients. */
+const msPerConnection = 0.1;
 
-/** Only these wait for their share or count against a rate. Leases, health and the rest go first. */
-const sharedMethods: ReadonlySet<string> = new Set(["Range", "Put", "DeleteRange", "Txn"]);
+/** Only these count against a user's rate. */
+const ratedMethods: ReadonlySet<string> = new Set(["Range", "Put", "DeleteRange", "Txn"]);
+/** Only these wait for their share. Renewals, health checks and the rest go first. */
+const queueByMethod: Readonly<Record<string, "reads" | "writes">> = {
+  Range: "reads",
+  LeaseTimeToLive: "reads",
+  LeaseLeases: "reads",
+  Put: "writes",
+  DeleteRange: "writes",
+  Txn: "writes",
+  LeaseGrant: "writes",
+  LeaseRevoke: "writes",
+};
 
 export interface TrafficDeps {
   readonly server: EtcdMember;
@@ -49,18 +62,20 @@ interface Mark {
   readonly cpuMs: number;
   readonly activeMs: number;
   readonly uploadPauses: number;
+  readonly connections: number;
 }
 
 /** Accounts for the calls of a member's clients, and decides when each begins. */
 export class Traffic {
   readonly quotas: PrefixQuotas;
+  readonly slices: TimeSlices;
   /** Time that calls have waited, in all. */
   waitMs = 0;
-  /** The gRPC server's count, once there is one. */
+  /** The servers' count, once they exist. */
   uploadPauses = (): number => 0;
   readonly #deps: TrafficDeps;
   readonly #table: FlowTable;
-  readonly #queue: FairQueue;
+  readonly #queues: Readonly<Record<"reads" | "writes", FairQueue>>;
   readonly #monitor: OverloadMonitor;
   readonly #methods = new Map<string, Method>();
   #rates: UserRates | undefined;
@@ -75,7 +90,16 @@ export class Traffic {
       tokenOf: (call) => (server.auth.isEnabled ? tokenOf(call) : undefined),
       userOf: (call) => userNameOf(deps, call),
     });
-    this.#queue = new FairQueue(server.clock);
+    const slices = new TimeSlices(server.clock);
+    const clock = {
+      nowMs: () => slices.nowMs(),
+      later: (run: () => void) => slices.later(run),
+      after: (ms: number, run: () => void) => server.clock.after(ms, run),
+    };
+    const window = new WriteWindow(() => server.member.pendingProposals);
+    this.#queues = { reads: new FairQueue(clock), writes: new FairQueue(clock, window) };
+    slices.onSettled = () => this.#queues.writes.wake();
+    this.slices = slices;
     this.#monitor = new OverloadMonitor(server.log);
     this.quotas = new PrefixQuotas(server);
     this.#atTick = this.#mark();
@@ -126,9 +150,10 @@ export class Traffic {
   tick(): void {
     const [before, now] = [this.#atTick, this.#mark()];
     this.#atTick = now;
-    const { costMs, waitMs, unreadBytes, waitingCalls } = this.#tickFlows();
-    this.waitMs += waitMs;
     const elapsedMs = now.nowMs - before.nowMs;
+    const { costMs: callsMs, waitMs, unreadBytes, waitingCalls } = this.#tickFlows(elapsedMs);
+    const costMs = callsMs + msPerConnection * (now.connections - before.connections);
+    this.waitMs += waitMs;
     const isBacklogged =
       unreadBytes >= this.#deps.unreadBytesMax ||
       waitingCalls > 1 ||
@@ -143,30 +168,42 @@ export class Traffic {
   }
 
   /** Updates each flow's recent cost, and finds which are light. */
-  #tickFlows(): Record<"costMs" | "waitMs" | "unreadBytes" | "waitingCalls", number> {
+  #tickFlows(
+    elapsedMs: number,
+  ): Record<"costMs" | "waitMs" | "unreadBytes" | "waitingCalls", number> {
     const { flows } = this.#table;
     const sums = { costMs: 0, waitMs: 0, unreadBytes: 0, waitingCalls: 0 };
-    let [flowMsMax, clientMsMax] = [0, 0];
-    for (const { client } of flows) client.recentMs = 0;
+    let [flowMsMax, groupMsMax, clientMsMax] = [0, 0, 0];
+    for (const { client, group } of flows) {
+      client.recentMs = 0;
+      group.recentMs = 0;
+      group.spentMs = 0;
+    }
     for (const flow of flows) {
+      flow.waitMs += flow.waitingCalls * elapsedMs;
       const { costMs, waitMs } = flow.tick();
       sums.costMs += costMs;
       sums.waitMs += waitMs;
       sums.unreadBytes += flow.unreadBytes;
       sums.waitingCalls += flow.waitingCalls;
       flow.client.recentMs += flow.recentMs;
+      flow.group.recentMs += flow.recentMs;
+      groupMsMax = Math.max(groupMsMax, flow.group.recentMs);
       flowMsMax = Math.max(flowMsMax, flow.recentMs);
       clientMsMax = Math.max(clientMsMax, flow.client.recentMs);
     }
+    // A calm member is ready for a flood, which the next tick would see too late.
+    const isCalm = clientMsMax < lightFactor * lightMs;
     let hasLight = false;
     for (const flow of flows) {
-      const isOutweighed =
-        flow.recentMs * lightFactor <= flowMsMax ||
-        flow.client.recentMs * lightFactor <= clientMsMax;
-      flow.isLight = isOutweighed || flow.client.recentMs < lightMs;
-      hasLight ||= isOutweighed && flow.idleTicks <= idleTicksMax;
+      const { client, group } = flow;
+      const isSmall = client.recentMs < lightMs || client.recentMs * lightFactor <= clientMsMax;
+      group.isLight = isSmall || group.recentMs * lightFactor <= groupMsMax;
+      flow.isOutweighed = flow.recentMs * lightFactor <= flowMsMax;
+      flow.isLight = group.isLight || flow.isOutweighed;
+      hasLight ||= (isCalm || flow.isLight) && flow.idleTicks <= idleTicksMax;
     }
-    this.#queue.isContended = hasLight && clientMsMax >= lightFactor * lightMs;
+    this.slices.isContended = hasLight;
     return sums;
   }
 
@@ -179,24 +216,23 @@ export class Traffic {
   #count(call: ServerCall, method: Method, paths: KeyPaths, request: Uint8Array): Flow {
     findKey(request, paths);
     const flow = this.#table.flowOf(call, method, request);
-    flow.calls++;
-    flow.receivedBytes += request.length;
+    flow.countRequest(request.length);
     return flow;
   }
 
   #unary(method: Method, handler: MethodHandler & { kind: "unary" }): MethodHandler {
     const paths = keyPathsByMethod[method.name] ?? [];
-    const isShared = sharedMethods.has(method.name);
-    const queue = this.#queue;
+    const isRated = ratedMethods.has(method.name);
+    const kind = queueByMethod[method.name];
+    const queue = kind && this.#queues[kind];
+    const { slices } = this;
     const handle = (call: ServerCall, request: Uint8Array): void => {
       const flow = this.#count(call, method, paths, request);
       call.usage = flow;
-      if (isShared && this.#rates !== undefined && this.#isOverRate(call, flow)) return;
-      if (!isShared || !(queue.isContended || queue.size > 0)) return handler.handle(call, request);
-      const costMs = Math.max(flow.callMs, requestCostMs(request.length));
-      if (queue.admits(costMs)) return handler.handle(call, request);
-      const own = ownBytes(request);
-      queue.enqueue(flow, call, costMs, () => handler.handle(call, own));
+      if (isRated && this.#rates !== undefined && this.#isOverRate(call, flow)) return;
+      if (queue !== undefined && (slices.isContended || queue.size > 0)) {
+        queue.begin(flow, call, handler, request);
+      } else handler.handle(call, request);
     };
     return { kind: "unary", handle };
   }
@@ -260,6 +296,12 @@ export class Traffic {
   #mark(): Mark {
     const { server, cpuMs, activeMs } = this.#deps;
     const uploadPauses = this.uploadPauses();
-    return { nowMs: server.clock.nowMs(), cpuMs: cpuMs(), activeMs: activeMs(), uploadPauses };
+    return {
+      nowMs: server.clock.nowMs(),
+      cpuMs: cpuMs(),
+      activeMs: activeMs(),
+      uploadPauses,
+      connections: this.#table.newConnections,
+    };
   }
 }

@@ -20,6 +20,8 @@ type Done<Hash> = (hash: Hash | Error) => void;
 /** A hash ends without an answer once its caller has `ended`. */
 interface Caller {
   readonly ended: boolean;
+  /** Lets the caller decide when each step runs, and for how many µs. */
+  pace?(step: (budget: number) => void): void;
 }
 
 interface Job<Hash> {
@@ -48,12 +50,15 @@ function run<Hash>(state: Hashed, begin: () => Job<Hash>, done: Done<Hash>, call
   const job = orError(begin);
   if (job instanceof Error) return done(job);
   const prefetcher = backend.durable.prefetcher();
-  const resume = (): void => clock.later(() => prefetcher.whenLoaded(job.position, step));
-  const step = (): void => {
+  const resume = (): void => {
+    if (caller?.pace === undefined) clock.later(() => prefetcher.whenLoaded(job.position, step));
+    else prefetcher.whenLoaded(job.position, () => caller.pace!(step));
+  };
+  const step = (budget = stepBudget): void => {
     if (caller?.ended === true) return job.cancel?.();
     // A database that a snapshot has replaced is closed soon, so the hash starts over on the new one.
     if (state.backend !== backend) return run(state, begin, done, caller);
-    const hash = state.member.isStopped ? errors.stopped() : orError(() => job.step(stepBudget));
+    const hash = state.member.isStopped ? errors.stopped() : orError(() => job.step(budget));
     if (hash === undefined) return resume();
     job.cancel?.();
     done(hash);

@@ -1,0 +1,19 @@
+import { emptyBytes, ownBytes } from "../../base/index.ts";
+
+const keptBytes = 64;
+
+/** What the log of slow calls needs of an answer that is sent in parts. */
+export class AnswerEnds {
+  readonly total: number;
+  readonly head: Uint8Array;
+  tail: Uint8Array = emptyBytes;
+
+  constructor(firstPart: Uint8Array, total: number) {
+    this.total = total;
+    this.head = ownBytes(firstPart.subarray(0, keptBytes));
+  }
+
+  add(part: Uint8Array): void {
+    this.tail = ownBytes(part.subarray(-keptBytes));
+  }
+}
