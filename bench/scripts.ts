@@ -17,6 +17,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
     "kubernetes/main.ts",
     "the most Kubernetes nodes held, and the cost of a pod update",
   ],
+  large: ["large/main.ts", "starts, cold reads and copies of a database of many gigabytes"],
   mvcc: ["parts/mvcc.ts", "the key-value store alone"],
   playground: ["playground.ts", "how much faster than real time five members run in Chromium"],
   proto: ["parts/proto.ts", "the protobuf codec alone"],
