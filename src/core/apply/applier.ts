@@ -2,6 +2,7 @@
 // (etcdserver/apply/uber_applier.go).
 import { assert, type Id64, zeroId } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
+import { ReadAttempts, whenLoaded } from "../mvcc/index.ts";
 import {
   type ConfChange,
   type ConfState,
@@ -53,6 +54,7 @@ import {
 } from "./lease.ts";
 import { publishChanges, type Machine } from "./machine.ts";
 import { applyPut } from "./put.ts";
+import { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";
 import { applyTxn, largeTxn } from "./txn.ts";
 
 export interface EntryOutcome {
@@ -79,11 +81,17 @@ interface Unfinished extends Omit<EntryOutcome, "outcome"> {
   readonly term: number;
 }
 
+/** A request needs records that are not loaded. Nothing has changed. */
+const cold = Symbol("cold");
+
 export class Applier {
   readonly #machine: Machine;
   readonly #leases: LeaseLookup;
   #consistentIndex: number;
   #unfinished: Unfinished | undefined;
+  /** Applies the entry whose records were cold. */
+  #retry: (() => EntryOutcome | undefined) | undefined;
+  readonly #attempts = new ReadAttempts();
 
   constructor(machine: Machine) {
     this.#machine = machine;
@@ -108,7 +116,7 @@ export class Applier {
 
   /**
    * Applies a normal entry, unless the backend already holds its effects. Returns undefined for a large
-   * change, which `step` must finish before anything else is applied.
+   * change or one that reads cold records. `step` must finish it before anything else is applied.
    */
   apply(index: number, term: number, data: Uint8Array): EntryOutcome | undefined {
     try {
@@ -126,6 +134,10 @@ export class Applier {
     const requestId = request.header?.ID ?? request.ID;
     if (!this.#isNew(index)) return { requestId, outcome: undefined };
     const outcome = this.#run(request.request, request.header);
+    if (outcome === cold) {
+      this.#retry = () => this.apply(index, term, data);
+      return undefined;
+    }
     const kind = request.request?.case;
     if (outcome instanceof LargeChange) {
       this.#unfinished = { change: outcome, requestId, kind, index, term };
@@ -148,6 +160,9 @@ export class Applier {
 
   /** Continues the entry that `apply` began, for a few milliseconds. Returns its outcome at the end. */
   step(): EntryOutcome | undefined {
+    const retry = this.#retry;
+    this.#retry = undefined;
+    if (retry !== undefined) return retry();
     assert(this.#unfinished !== undefined, "only what was begun goes on");
     const { change, requestId, kind, index, term } = this.#unfinished;
     const outcome = change.step();
@@ -203,7 +218,7 @@ export class Applier {
   #run(
     request: InternalRaftRequestRequest | undefined,
     header: RequestHeader | undefined,
-  ): Outcome | LargeChange {
+  ): Outcome | LargeChange | typeof cold {
     if (request === undefined) throw new Error("not implemented apply");
     const refused = refusedBy(this.#machine.alarms, request);
     if (refused !== undefined) return refused;
@@ -220,7 +235,7 @@ export class Applier {
   #dispatch(
     { case: kind, value }: InternalRaftRequestRequest,
     info: AuthInfo | undefined,
-  ): Outcome | LargeChange {
+  ): Outcome | LargeChange | typeof cold {
     const machine = this.#machine;
     const { isEnabled: isGuarded } = machine.auth;
     // oxlint-disable-next-line switch-exhaustiveness-check -- the compiler holds the rest to applyAuth
@@ -228,6 +243,7 @@ export class Applier {
       case "put": {
         const put = decodePutRequest(value);
         if (isGuarded) checkPutAuth(machine, info, put);
+        if (this.#isCold({ case: "requestPut", value: put })) return cold;
         return this.#withinQuota(putCost(put.key, put.value), () =>
           this.#changed(applyPut(machine.store, put, this.#leases)),
         );
@@ -235,6 +251,7 @@ export class Applier {
       case "deleteRange": {
         const request = decodeDeleteRangeRequest(value);
         if (isGuarded) checkDeleteRangeAuth(machine, info, request);
+        if (this.#isCold({ case: "requestDeleteRange", value: request })) return cold;
         const large = largeDeletion(machine, request);
         if (large !== undefined) return new LargeChange(machine, large);
         return this.#changed(applyDeleteRange(machine.store, request));
@@ -242,6 +259,7 @@ export class Applier {
       case "txn": {
         const txn = decodeTxnRequest(value);
         if (isGuarded) checkTxnAuth(machine, info, txn);
+        if (this.#isCold({ case: "requestTxn", value: txn })) return cold;
         const large = largeTxn(machine, txn, this.#leases);
         if (large !== undefined) return new LargeChange(machine, large);
         return this.#withinQuota(putBytes(txn), () =>
@@ -280,6 +298,18 @@ export class Applier {
       default:
         return this.#auth(kind, value, info);
     }
+  }
+
+  #isCold(operation: Operation): boolean {
+    const { store } = this.#machine;
+    if (!mayReadRecords(operation) || store.loader === undefined) return false;
+    const read = (): void => readRecordsOf(store, operation);
+    return !this.#attempts.run(store, read, ({ add }) => visitRecordsRead(store, operation, add));
+  }
+
+  /** Calls `go` when `step` can go on: at once, unless the last step met a cold record. */
+  whenLoaded(go: () => void): void {
+    whenLoaded(this.#machine.store, go);
   }
 
   #auth(kind: AuthRequestCase, value: Uint8Array, info: AuthInfo | undefined): Response {

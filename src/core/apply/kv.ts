@@ -4,6 +4,7 @@ export type { KvOutcome, LeaseLookup } from "./kv-outcome.ts";
 export { type AppliedCompaction, applyCompaction } from "./compact.ts";
 export { applyDeleteRange } from "./delete-range.ts";
 export { applyPut } from "./put.ts";
+export { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";
 export { readRange, readShortRange } from "./range.ts";
 export {
   checkDeleteRangeRequest,

@@ -4,8 +4,12 @@ import {
   keyAfter,
   type PiecedWriter,
   type RangeEnd,
+  ReadAttempts,
   type Store,
+  visitRecordsOf,
+  type WantedRecords,
 } from "../mvcc/index.ts";
+import { makeRangeRequest } from "../proto/index.ts";
 import { stepBytes } from "./large-change.ts";
 
 /** Relative cost of a key whose record is read, at worst from a page of its own. */
@@ -31,16 +35,31 @@ export function previousValues(
     ...store.momentToRead(),
     end: end === "single" ? keyAfter(key) : end && ownBytes(end),
   };
+  const attempts = new ReadAttempts();
+  const wantFrom = (from: Uint8Array) => (wanted: WantedRecords) => {
+    const request = makeRangeRequest({ key: from, rangeEnd: range.end ?? Uint8Array.of(0) });
+    visitRecordsOf(store, request, wanted.add, range);
+  };
   function* stepsFrom(first: Uint8Array): Generator<void, void> {
     for (let from = first; ; yield) {
       const isLate = body.isFull;
       const writer = isLate ? new ByteWriter(stepBytes + reserveBytes) : body.writerFor(reserved);
-      const next = ranges.writeRecordsAt({ ...range, from }, tag, writer, most);
+      const { length } = writer;
+      let next: Uint8Array | undefined;
+      const read = (): void => {
+        next = ranges.writeRecordsAt({ ...range, from }, tag, writer, most);
+      };
+      if (!attempts.run(store, read, wantFrom(from))) {
+        if (isLate) writer.release();
+        else writer.truncate(length);
+        continue;
+      }
       if (isLate) {
         const part = { ...range, from, end: next ?? range.end };
         body.addLate({
           length: writer.length,
           write: (late) => ranges.writeRecordsAt(part, tag, late),
+          want: wantFrom(from),
         });
         writer.release();
       }

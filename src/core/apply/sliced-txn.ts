@@ -35,7 +35,7 @@ export class SlicedTxn {
     return this.#ranges.flatMap(({ counts }) => counts);
   }
 
-  /** Reads on, until a limit is reached or `isLate` says so. Returns true when the answer is whole. */
+  /** Reads on, up to a limit or a cold record, or until `isLate`. Returns true when the answer is whole. */
   step(isLate?: () => boolean): boolean {
     if (this.#isClosed) return true;
     let bytesLeft = stepBytesMax;

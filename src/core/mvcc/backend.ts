@@ -2,6 +2,9 @@
 
 import { emptyBytes } from "../../base/index.ts";
 import type { BucketName } from "./buckets.ts";
+import type { RecordLoader } from "./cold-reads.ts";
+
+export type { ScanPosition } from "./cold-reads.ts";
 
 /** Reads small buckets as a whole or by key. Bucket `key` is better read through `records`. */
 export interface BackendReader {
@@ -25,6 +28,8 @@ export interface Backend extends BackendReader {
   delete(bucket: BucketName, key: Uint8Array): void;
   /** Bucket `key`, by revision. */
   readonly records: RecordBucket;
+  /** Undefined if no read of the records waits for a disk. */
+  readonly loader?: RecordLoader | undefined;
   /**
    * Set by the store while a revision is partly written. The backend must not commit or be copied
    * meanwhile.
@@ -49,12 +54,6 @@ export interface RecordBucket {
   cursor(): RecordCursor;
   /** Returns a cursor that copies nothing. Its record is valid only until the next read by any cursor. */
   borrowingCursor(): RecordCursor;
-}
-
-/** The revision at which a scan of the records continues. */
-export interface ScanPosition {
-  readonly main: number;
-  readonly sub: number;
 }
 
 /** A batch of consecutive records: each one's revision and its offsets in `buffer`. */

@@ -11,6 +11,7 @@ export {
   RecordRun,
   type ScanPosition,
 } from "./backend.ts";
+export { ReadAttempts, type RecordLoader, WantedRecords, whenLoaded } from "./cold-reads.ts";
 export { BackendHash, type HashIgnores, memberHashIgnores } from "./hash/backend-hash.ts";
 export { ByteWriter, headroomBytes } from "./record/byte-writer.ts";
 export { type LatePiece, PiecedWriter } from "./record/pieced-writer.ts";
@@ -37,6 +38,7 @@ export {
   SlicedRange,
   SlicedSort,
   visitedKeysMax,
+  visitRecordsOf,
 } from "./range/index.ts";
 export { IndexRestore } from "./restore.ts";
 export type { KeyValueHash } from "./hash/revision-hash.ts";

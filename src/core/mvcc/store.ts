@@ -3,6 +3,7 @@
 import { assert, type Id64, ownBytes } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import type { Backend, RecordCursor, ScanPosition } from "./backend.ts";
+import type { RecordLoader } from "./cold-reads.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 import { type Compaction, Compactor } from "./compaction/compactor.ts";
 import { RecordSums, type StoredRecord } from "./hash/record-sums.ts";
@@ -64,6 +65,10 @@ export class Store {
   /** Reads below it fail; -1 when nothing was ever compacted. */
   get compactedRevision(): number {
     return this.#compacted;
+  }
+
+  get loader(): RecordLoader | undefined {
+    return this.backend.loader;
   }
 
   /** Keys that exist now. */

@@ -14,6 +14,7 @@ import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
+import { FileRecordLoader } from "./record-loader.ts";
 import { RecordPrefetcher } from "./record-prefetcher.ts";
 import { fillOf, packedFillOf } from "./schema.ts";
 import { BackendSnapshot } from "./snapshot.ts";
@@ -54,6 +55,7 @@ export class FileBackend implements Backend {
   readonly #options: BackendOptions;
   readonly #database: Database;
   readonly #buffer: ReadBuffer;
+  readonly #loader: FileRecordLoader;
   readonly #batchIntervalMs: number;
   readonly #batchLimit: number;
   readonly #stepPages: number;
@@ -91,6 +93,7 @@ export class FileBackend implements Backend {
     this.#listingWait = new PrefetchWait(database, options.wake);
     const { view } = database;
     this.#buffer = { active: new Batch(), committing: undefined, view, epoch: 0 };
+    this.#loader = new FileRecordLoader(database, this.#buffer);
     this.records = new FileRecords(this.#buffer, {
       putSlice: (key, bytes, start, end) =>
         this.#buffer.active.putSlice("key", key, bytes, start, end),
@@ -118,6 +121,9 @@ export class FileBackend implements Backend {
     return new FileBackend(options, database);
   }
 
+  get loader(): FileRecordLoader | undefined {
+    return this.#database.prefetches ? this.#loader : undefined;
+  }
   get path(): string {
     return this.#options.path;
   }
@@ -212,8 +218,6 @@ export class FileBackend implements Backend {
     if (this.#database.stage === "broken" || this.#damage !== undefined) return false;
     const isListing = this.#listFreePages();
     if (this.#damage !== undefined) return false;
-    // A commit that falls behind the writes cannot afford to wait a round for each branch.
-    if (this.#isBehind()) return this.#step(undefined) || isListing;
     const wait = this.#commitWait;
     return (!wait.isWaiting && this.#step(wait.prefetch) && !wait.isWaiting) || isListing;
   }

@@ -18,8 +18,8 @@ export class PrefetchWait {
     return this.#wake !== undefined && this.#database.prefetches ? this.#start : undefined;
   }
 
-  readonly #start: Prefetch = (ids) => {
-    this.isWaiting = this.#database.prefetch(ids, () => {
+  readonly #start: Prefetch = (request) => {
+    this.isWaiting = this.#database.prefetch(request, () => {
       this.isWaiting = false;
       this.#wake?.();
     });

@@ -2,50 +2,23 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualDisk } from "../../../test/manual-disk.ts";
+import { SystemCache } from "../../../test/system-cache.ts";
+import { ReadAttempts, whenLoaded } from "../../core/mvcc/index.ts";
 import type { DiskFile, OpenOptions } from "../host/index.ts";
 import { FileBackend } from "./backend.ts";
 
-const pageBytes = 4096;
-
-/** Counts the pages that `readInto` has to wait for. */
 class ColdDisk extends ManualDisk {
-  readonly #loaded = new Set<number>();
   readonly #prefetches: (() => void)[] = [];
-  coldPages = 0;
+  readonly cache = new SystemCache((prefetch) => this.#prefetches.push(prefetch));
 
   override open(path: string, options?: OpenOptions): DiskFile {
-    const file = super.open(path, options);
-    const readInto = file.readInto.bind(file);
-    return Object.assign(file, {
-      readInto: (target, start, length, position) => {
-        this.coldPages += this.#load(position, length);
-        return readInto(target, start, length, position);
-      },
-      prefetch: (extents, done) =>
-        void this.#prefetches.push(() => {
-          for (const { position, length } of extents) this.#load(position, length);
-          done();
-        }),
-    } satisfies Partial<DiskFile>);
-  }
-
-  dropCache(): void {
-    this.#loaded.clear();
-    this.coldPages = 0;
+    return this.cache.attach(super.open(path, options));
   }
 
   override settle(): boolean {
     const prefetch = this.#prefetches.shift();
     prefetch?.();
     return prefetch !== undefined || super.settle();
-  }
-
-  #load(position: number, length: number): number {
-    const before = this.#loaded.size;
-    for (let id = Math.floor(position / pageBytes); id * pageBytes < position + length; id++) {
-      this.#loaded.add(id);
-    }
-    return this.#loaded.size - before;
   }
 }
 
@@ -66,13 +39,13 @@ function coldBackend(recordBytes: number) {
   commit();
   backend.close();
   backend = open();
-  disk.dropCache();
+  disk.cache.drop();
   return { disk, backend, count, commit };
 }
 
-/** The file has 6,000 pages. Only those on the way down to the first leaf are read unannounced. */
-function assertWarm(disk: ColdDisk, branches = 0): void {
-  assert.ok(disk.coldPages <= 20 + branches, `${disk.coldPages} pages were read from the disk`);
+/** The file has 6,000 pages. Only the root bucket's are read unannounced. */
+function assertWarm({ cache: { waitedPages } }: ColdDisk, branches = 0): void {
+  assert.ok(waitedPages <= 2 + branches, `${waitedPages} pages were read from the disk`);
 }
 
 for (const recordBytes of [900, 20_000, 300_000]) {
@@ -94,31 +67,49 @@ for (const recordBytes of [900, 20_000, 300_000]) {
   });
 }
 
-test("the search for free pages, and a commit of deletions, find their pages loaded", () => {
-  const { disk, backend, count, commit } = coldBackend(900);
+for (const recordBytes of [900, 10_000]) {
+  test(`the search for free pages, and deletions of ${recordBytes} bytes, find their pages loaded`, () => {
+    const { disk, backend, count, commit } = coldBackend(recordBytes);
+    commit();
+    assertWarm(disk);
+    disk.cache.drop();
+    for (let main = 1; main <= count; main += 3) backend.records.remove(main, 0, false);
+    commit();
+    // The last leaf of a branch may absorb the first one of the next.
+    assertWarm(disk, 60);
+    assert.equal(backend.records.cursor().seek(4, 0), false);
+    assert.deepEqual(backend.check(), []);
+  });
+}
+
+test("a commit whose pages are in the system's cache prefetches nothing", () => {
+  const { disk, backend, count, commit } = coldBackend(10_000);
   commit();
-  assertWarm(disk);
-  disk.dropCache();
   for (let main = 1; main <= count; main += 3) backend.records.remove(main, 0, false);
+  const before = disk.cache.prefetchedPages;
   commit();
-  // The last leaf of a branch may absorb the first one of the next.
-  assertWarm(disk, 60);
-  assert.equal(backend.records.cursor().seek(4, 0), false);
-  assert.deepEqual(backend.check(), []);
+  assert.equal(disk.cache.prefetchedPages, before);
 });
 
-test("a commit that falls behind the writes does not wait for a prefetch", () => {
-  const { disk, backend, count, commit } = coldBackend(900);
-  commit();
-  for (let main = 1; main <= count; main += 3) backend.records.remove(main, 0, false);
-  backend.commit(assert.ifError);
-  while (backend.maybeCommit(0));
-  disk.dropCache();
-  backend.put("lease", Uint8Array.of(1), new Uint8Array(3_000_000));
-  while (backend.maybeCommit(0));
-  assert.ok(disk.coldPages > 5000);
-  commit();
-  assert.deepEqual(backend.check(), []);
+test("a read whose pages are dropped as fast as they are loaded still ends", () => {
+  const { disk, backend } = coldBackend(10_000);
+  const [attempts, cursor] = [new ReadAttempts(), backend.records.cursor()];
+  let misses = 0;
+  for (
+    ;
+    !attempts.run(
+      backend,
+      () => assert.ok(cursor.seek(1000, 0)),
+      () => {},
+    );
+    misses++
+  ) {
+    whenLoaded(backend, () => disk.cache.drop());
+    while (disk.settle());
+  }
+  assert.equal(misses, 8);
+  assert.equal(cursor.end - cursor.start, 10_000);
+  assert.equal(backend.openReaders, 0);
 });
 
 test("a stop right after the start does not wait until the whole file is read", () => {
@@ -140,7 +131,7 @@ test("a copy of the file finds its bytes loaded", () => {
   let copied = 0;
   backend.snapshot((copy) => {
     if (copy instanceof Error) throw copy;
-    disk.dropCache();
+    disk.cache.drop();
     const step = (): void => {
       while (copy.remaining > 0 && !copy.prefetch(step)) copied += copy.next(128 * 1024).length;
     };

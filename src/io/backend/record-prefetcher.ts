@@ -1,6 +1,6 @@
 import { revisionKeyLength, type ScanPosition, writeRevisionKey } from "../../core/mvcc/index.ts";
-import { CorruptFileError, type Database, type ReadTransaction } from "../bbolt/index.ts";
-import { DiskError } from "../host/index.ts";
+import type { Database, PageRequest, ReadTransaction } from "../bbolt/index.ts";
+import { loadPages } from "./load-pages.ts";
 
 /** Sorts behind every revision. */
 const behindAll = Uint8Array.of(0xff);
@@ -23,33 +23,19 @@ export class RecordPrefetcher {
     writeRevisionKey(next.main, next.sub, false, key, 0);
     if (Buffer.compare(key, this.#from) < 0) return go();
     this.#from = Buffer.compare(key, this.#end) > 0 ? key : this.#end;
-    const reader = this.#database.beginRead();
-    this.#load(this.#pages(reader), () => {
-      reader.close();
-      this.whenLoaded(next, go);
-    });
+    loadPages(
+      this.#database,
+      (reader) => this.#pages(reader),
+      () => this.whenLoaded(next, go),
+    );
   }
 
-  *#pages(reader: ReadTransaction): Generator<number[], void> {
+  *#pages(reader: ReadTransaction): Generator<PageRequest, void> {
     const from = this.#from;
     this.#end = behindAll;
     const bucket = from === behindAll ? undefined : reader.bucket("key");
     const end = bucket && (yield* reader.pagesAhead(bucket, from));
     // The keys of a damaged file may be out of order.
     if (end !== undefined && Buffer.compare(end, from) > 0) this.#end = end;
-  }
-
-  #load(pages: Generator<number[], void>, done: () => void): void {
-    try {
-      while (this.#database.prefetches) {
-        const { value: ids } = pages.next();
-        if (ids === undefined) break;
-        if (this.#database.prefetch(ids, () => this.#load(pages, done))) return;
-      }
-    } catch (error) {
-      // The scan meets the same page, and reports it.
-      if (!(error instanceof CorruptFileError || error instanceof DiskError)) throw error;
-    }
-    done();
   }
 }

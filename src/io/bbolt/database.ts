@@ -9,6 +9,7 @@ import { type Meta, noFreelist } from "./format/meta.ts";
 import { addUnreachablePages, freelistFromFile } from "./free-pages.ts";
 import { createDatabaseFile, readMeta, readStamp } from "./open.ts";
 import { Freelist } from "./pages/freelist.ts";
+import { PageLoader, type PageRequest } from "./pages/page-loader.ts";
 import { PageSums } from "./pages/page-sums.ts";
 import { Pager } from "./pages/pager.ts";
 import { ReadTransaction, WriteTransaction } from "./transaction.ts";
@@ -43,6 +44,7 @@ export class Database {
   readonly #disk: DiskFile;
   readonly #lock: DiskLock | undefined;
   readonly #pager: Pager;
+  readonly #loader: PageLoader;
   readonly #sums: PageSums | undefined;
   #hasTrustedSums = false;
   readonly #options: DatabaseOptions;
@@ -72,6 +74,7 @@ export class Database {
     const { onDamage } = options;
     const pagerOptions = { cacheBytesMax, sums: this.#sums, onDamage };
     this.#pager = new Pager(file, options.path, meta.pageBytes, pagerOptions);
+    this.#loader = new PageLoader(this.#pager, () => this.prefetches);
     this.#view = new View(this.#pager, meta);
     this.#previousHighWater = meta.highWater;
     const needed = meta.highWater * meta.pageBytes;
@@ -166,9 +169,15 @@ export class Database {
     return this.#pager.prefetches && this.#stage !== "broken";
   }
 
-  /** See `Pager.prefetch`. */
-  prefetch(ids: readonly number[], done: () => void): boolean {
-    return this.#pager.prefetch(ids, done);
+  /** See `PageLoader.load`. */
+  prefetch(request: PageRequest, done: () => void): boolean {
+    return this.#loader.load(request, done);
+  }
+
+  /** See `Pager.withoutWaiting`. What it returns has the missing bytes loaded. */
+  withoutWaiting(read: () => void): ((done: () => void) => void) | undefined {
+    const missed = this.#pager.withoutWaiting(read);
+    return missed && ((done) => (this.prefetches ? this.#disk.prefetch!([missed], done) : done()));
   }
 
   /** Pins the last committed state until it is closed. */

@@ -14,6 +14,7 @@ export { wordSum } from "./pages/page-sum.ts";
 export { compareKeyAt } from "./format/inode.ts";
 export type { Meta } from "./format/meta.ts";
 export type { Page } from "./format/page.ts";
+export type { PageRequest } from "./pages/page-loader.ts";
 export type { FileImage } from "./image.ts";
 export type { ReadTransaction, WriteTransaction } from "./transaction.ts";
 export type { Cursor } from "./tree/cursor.ts";

@@ -1,9 +1,10 @@
 import { bucketElement, type Page } from "./format/page.ts";
 import type { Bucket } from "./format/bucket.ts";
 import type { Meta } from "./format/meta.ts";
+import type { PageRequest } from "./pages/page-loader.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Cursor, leafFor, positionOf } from "./tree/cursor.ts";
-import { pagesAhead } from "./tree/scan-ahead.ts";
+import { pagesAhead, pagesOfKeys } from "./tree/scan-ahead.ts";
 import { bucketAt, walkTree } from "./tree/walk.ts";
 import { leafLowerBound } from "./format/inode.ts";
 import type { Work } from "./tree/work.ts";
@@ -99,8 +100,17 @@ export class View {
   }
 
   /** See `pagesAhead`. The view must stay valid until it returns. */
-  pagesAhead(bucket: Bucket, from: Uint8Array): Generator<number[], Uint8Array | undefined> {
+  pagesAhead(bucket: Bucket, from: Uint8Array): Generator<PageRequest, Uint8Array | undefined> {
     return pagesAhead(this.#pager, bucket, from);
+  }
+
+  /** See `pagesOfKeys`. The view must stay valid until it returns. */
+  pagesOfKeys(
+    bucket: Bucket,
+    keys: readonly Uint8Array[],
+    pagesMax: number,
+  ): Generator<PageRequest, void> {
+    return pagesOfKeys(this.#pager, bucket, keys, pagesMax);
   }
 
   scan(bucket: Bucket, options: ScanOptions, visit: ElementVisitor): void {

@@ -71,6 +71,13 @@ export interface DiskFile {
   /** Fills target[targetStart, +length) from `position`; returns the bytes read, fewer at the end. */
   readInto(target: Uint8Array, targetStart: number, length: number, position: number): number;
   /**
+   * Like `readInto`, but returns undefined instead of waiting for the disk. The target's bytes are then
+   * undefined too. A disk has both this call and `prefetch`, or neither.
+   */
+  readonly readCached?:
+    | ((...read: Parameters<DiskFile["readInto"]>) => number | undefined)
+    | undefined;
+  /**
    * Has the system load these bytes, off the calling thread, so that `readInto` need not wait for the
    * disk. Errors are left for that read to find. A disk in memory has no such call.
    */

@@ -74,6 +74,7 @@ export class Fence {
     return {
       path: file.path,
       readInto: (target, start, length, position) => file.readInto(target, start, length, position),
+      readCached: file.readCached?.bind(file),
       prefetch:
         file.prefetch && ((extents, done) => file.prefetch!(extents, this.#guarded<void>(done))),
       write: (bytes, position) => file.write(bytes, position),

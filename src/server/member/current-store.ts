@@ -1,5 +1,5 @@
 // Forwards the watch hub's reads to the current store, which a snapshot may replace.
-import type { Store } from "../../core/mvcc/index.ts";
+import type { RecordLoader, Store } from "../../core/mvcc/index.ts";
 import type { StoreEvent, WatchSource } from "../../core/mvcc/watch/index.ts";
 
 export class CurrentStore implements WatchSource {
@@ -7,6 +7,10 @@ export class CurrentStore implements WatchSource {
 
   constructor(store: () => Store) {
     this.#store = store;
+  }
+
+  get loader(): RecordLoader | undefined {
+    return this.#store().loader;
   }
 
   get currentRevision(): number {

@@ -18,7 +18,14 @@ import {
   readShortTxn,
   SlicedTxn,
 } from "../../core/apply/index.ts";
-import { PiecedWriter, RangeStream, SlicedRange, SlicedSort } from "../../core/mvcc/index.ts";
+import {
+  PiecedWriter,
+  RangeStream,
+  ReadAttempts,
+  SlicedRange,
+  SlicedSort,
+  whenLoaded,
+} from "../../core/mvcc/index.ts";
 import {
   decodeCompactionRequest,
   decodeDeleteRangeRequest,
@@ -33,6 +40,7 @@ import {
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import type { Permit } from "./admission.ts";
 import { rangeBytes, sortBytesOf, txnAnswerBytes } from "./answer-size.ts";
+import { attemptRead, cold, unaryWrite } from "./cold-reads.ts";
 import { isDecodedByGo } from "./deep-txn.ts";
 import type { LargeAnswer as AnswerSize, Settled } from "../member/index.ts";
 import { fail, type RpcContext, serverStream, unary } from "./context.ts";
@@ -64,13 +72,13 @@ export function kvMethods(context: RpcContext, options: KvOptions): [string, Met
 
 /**
  * Runs `read` when this member's state is fresh enough for the request, and, when it may read much, at
- * its turn.
+ * its turn. After `cold` it is run again, once its records are loaded.
  */
 function whenReadable(
   context: RpcContext,
   call: ServerCall,
   isSerializable: boolean,
-  read: () => void,
+  read: () => typeof cold | void,
   pace?: RpcContext["pace"],
 ): void {
   const attempt = (): void => {
@@ -78,7 +86,7 @@ function whenReadable(
     // Reads that became readable together must not all be answered to a client that reads none.
     if (call.isBacklogged === true) return call.afterBacklog!(go);
     try {
-      read();
+      if (read() === cold) whenLoaded(context.server.store, go);
     } catch (error) {
       fail(context, call, error);
     }
@@ -102,17 +110,25 @@ const range =
     const { server, pace, keyPace } = context;
     const isOne = borrowed.rangeEnd.length === 0;
     const mayWait = keyPace.isFull || call.isBacklogged === true;
-    const isNow = borrowed.serializable && isOne && server.member.current.isNow && !mayWait;
+    let isNow = borrowed.serializable && isOne && server.member.current.isNow && !mayWait;
     const request = isNow ? borrowed : ownRange(borrowed);
     const startedMs = server.clock.nowMs();
-    const read = (): void => {
+    const attempts = new ReadAttempts();
+    const read = (): typeof cold | void => {
       requireRange(context, call, request.key, request.rangeEnd);
       const readFromMs = isNow ? startedMs : server.clock.nowMs();
       const times = { startedMs, readFromMs };
       try {
         const { store } = server;
         const { ranges } = store.counts;
-        const short = readShortRange(store, request, wholeBytesMax);
+        const short = attemptRead(context, attempts, { case: "requestRange", value: request }, () =>
+          readShortRange(store, request, wholeBytesMax),
+        );
+        if (short === cold) {
+          if (isNow) ownRange(request);
+          isNow = false;
+          return cold;
+        }
         if (short !== undefined) {
           reportRange(server, request, short, times);
           const isLongValue = isOne && (short.body?.length ?? 0) > shortValueBytesMax;
@@ -254,7 +270,8 @@ function sendChunks(
     if (call.ended) return;
     if (hasChanged(auth, authRevision)) throw errors.authOldRevision();
     if (call.isBacklogged === true) return call.afterBacklog!(resume);
-    const chunk = stream.next();
+    const chunk = stream.nextLoaded();
+    if (chunk === "cold") return stream.whenLoaded(resume);
     if (chunk === undefined) return call.end({ code: 0, message: "" });
     if (call.send(encodeStreamChunk(chunk, context.server.header))) context.pace.later(next, call);
     else call.onDrain = resume;
@@ -280,19 +297,23 @@ function withinQuotas(
 }
 
 const put = (context: RpcContext, options: KvOptions): MethodHandler =>
-  unary(context, decodePutRequest, (call, request, bytes) => {
+  unaryWrite(context, decodePutRequest, (call, request, bytes, load) => {
     checkPutRequest(request);
     const info = identify(context, call);
+    if (load({ case: "requestPut", value: request }, () => {}) === cold) return;
     const settle = withinQuotas(options, request, replying(context, call));
     context.server.writes.put(request, bytes, settle, info);
   });
 
 const deleteRange = (context: RpcContext): MethodHandler =>
-  unary(context, decodeDeleteRangeRequest, (call, request, bytes) => {
+  unaryWrite(context, decodeDeleteRangeRequest, (call, request, bytes, load) => {
     checkDeleteRangeRequest(request);
     const info = identify(context, call);
     const { store, member } = context.server;
-    const answerBytes = request.prevKv ? rangeBytes(store, request) : 0;
+    const answerBytes = load({ case: "requestDeleteRange", value: request }, () =>
+      request.prevKv ? rangeBytes(store, request) : 0,
+    );
+    if (answerBytes === cold) return;
     if (answerBytes <= wholeBytesMax) {
       return member.propose("deleteRange", bytes, replying(context, call), info);
     }
@@ -331,11 +352,14 @@ function decodeTxn(bytes: Uint8Array): TxnRequest {
 
 function txn(context: RpcContext, options: KvOptions): MethodHandler {
   const { server, pace } = context;
-  return unary(context, decodeTxn, (call, request, bytes) => {
+  return unaryWrite(context, decodeTxn, (call, request, bytes, load) => {
     checkTxnRequest(request, options.maxTxnOps);
     if (!isReadOnlyTxn(request)) {
       const info = identify(context, call);
-      const answerBytes = txnAnswerBytes(server, request);
+      const answerBytes = load({ case: "requestTxn", value: request }, () =>
+        txnAnswerBytes(server, request),
+      );
+      if (answerBytes === cold) return;
       if (answerBytes <= wholeBytesMax) {
         const settle = withinQuotas(options, request, replying(context, call));
         return server.writes.txn(request, bytes, settle, info);
@@ -351,12 +375,16 @@ function txn(context: RpcContext, options: KvOptions): MethodHandler {
     const startedMs = server.clock.nowMs();
     const report = (outcome: ReadOutcome): void =>
       server.member.meters.readTxn(own, outcome, server.clock.nowMs() - startedMs);
-    const read = (): void => {
+    const attempts = new ReadAttempts();
+    const read = (): typeof cold | void => {
       requireReadTxn(context, call, own);
       try {
         const { store } = server;
         const { ranges } = store.counts;
-        const short = readShortTxn(store, own, wholeBytesMax);
+        const short = attemptRead(context, attempts, { case: "requestTxn", value: own }, () =>
+          readShortTxn(store, own, wholeBytesMax),
+        );
+        if (short === cold) return cold;
         if (short !== undefined) {
           report(short);
           return replyShort(context, call, short);

@@ -10,7 +10,7 @@ import {
   sizePieces,
 } from "../../core/apply/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
-import { PiecedWriter, type Store } from "../../core/mvcc/index.ts";
+import { PiecedWriter, ReadAttempts, type Store, whenLoaded } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Settled } from "../member/index.ts";
 import type { Permit } from "./admission.ts";
@@ -57,11 +57,14 @@ export function replyWhenMade(
   call: ServerCall,
   answer: LargeAnswer,
   step: () => boolean,
+  store = context.server.store,
 ): void {
+  const next = (): void =>
+    context.pace.resume(() => replyWhenMade(context, call, answer, step, store), call);
   try {
     if (call.ended) discard(answer);
     else if (step()) replyLarge(context, call, answer);
-    else context.pace.resume(() => replyWhenMade(context, call, answer, step), call);
+    else whenLoaded(store, next);
   } catch (error) {
     discard(answer);
     fail(context, call, error);
@@ -96,6 +99,8 @@ class AnswerInParts {
   readonly #answer: LargeAnswer;
   readonly #total: number;
   readonly #pieceAt: AnswerSource["pieceAt"];
+  readonly #store: Store;
+  readonly #attempts = new ReadAttempts();
   #cancelCheck: (() => void) | undefined;
   /** Bytes that the client had taken at the last check. Its first window proves nothing. */
   #takenBefore = turnBytes;
@@ -114,6 +119,7 @@ class AnswerInParts {
     this.#answer = answer;
     this.#total = total;
     this.#pieceAt = pieceAt;
+    this.#store = context.server.store;
     call.onCancel = () => this.#close();
     this.#checkLater(context.server.store);
   }
@@ -145,6 +151,9 @@ class AnswerInParts {
     const end = this.#sent + turnBytes;
     do {
       if (this.#isOver || call.ended) return this.#close();
+      if (this.#sentOfPiece === 0 && !this.#makePiece(this.#at)) {
+        return whenLoaded(this.#store, () => pace.run(() => this.resume()));
+      }
       const takesMore = this.#sendPart();
       if (this.#sent === this.#total) {
         this.#close();
@@ -156,6 +165,13 @@ class AnswerInParts {
       return;
     } while (this.#sent < end && server.clock.nowMs() <= endMs);
     pace.later(() => this.resume());
+  }
+
+  /** Writes a piece if it is late. Returns false if one of its records is cold. */
+  #makePiece(at: number): boolean {
+    const { body } = this.#answer;
+    const write = (): unknown => body.piece(at);
+    return this.#attempts.run(this.#store, write, (wanted) => body.want(at, wanted));
   }
 
   #sendPart(): boolean {
@@ -208,8 +224,10 @@ class AnswerInParts {
     if (this.#isOver) return;
     const { body } = this.#answer;
     if (body.isHeld) return this.#answer.close();
-    this.#orFail(() => body.piece(Math.max(from, this.#at)));
-    this.#context.pace.later(() => this.#hold(from + 1));
+    this.#orFail(() => {
+      const next = this.#makePiece(Math.max(from, this.#at)) ? from + 1 : from;
+      whenLoaded(this.#store, () => this.#context.pace.later(() => this.#hold(next)));
+    });
   }
 
   #close(): void {

@@ -5,3 +5,4 @@ export { type RangeChunk, RangeStream } from "./range-stream.ts";
 export { SlicedRange } from "./sliced-range.ts";
 export { SlicedSort } from "./sliced-sort.ts";
 export { hasRevisionFilters, isDefaultOrdering, visitedKeysMax } from "./range-options.ts";
+export { visitRecordsOf } from "./range-records.ts";

@@ -1,8 +1,10 @@
 import { sizeCount } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
+import { ReadAttempts, whenLoaded } from "../cold-reads.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { keyAfter, rangeEndOf } from "../key.ts";
 import type { Store } from "../store.ts";
+import { visitRecordsOf } from "./range-records.ts";
 import type { RangeWriter } from "./range-writer.ts";
 
 /** One message of a stream: the body of its RangeResponse, and what the last one's header says. */
@@ -30,6 +32,7 @@ export class RangeStream {
   readonly #request: RangeRequest;
   readonly #total: number;
   readonly #chunkBytesTarget: number;
+  readonly #attempts = new ReadAttempts();
   #sent = 0;
   #headerRevision = 0;
   #done = false;
@@ -52,6 +55,22 @@ export class RangeStream {
     if (this.#done) return undefined;
     if (this.#headerRevision === 0) this.#pin();
     return this.#request.countOnly ? this.#countChunk() : this.#keyChunk();
+  }
+
+  /** Like `next`, but does not wait for the disk. After "cold", call it again from `whenLoaded`. */
+  nextLoaded(): RangeChunk | "cold" | undefined {
+    const store = this.#store;
+    const { ranges } = store.counts;
+    let chunk: RangeChunk | "cold" | undefined = "cold";
+    const read = (): unknown => (chunk = this.next());
+    if (!this.#attempts.run(store, read, ({ add }) => visitRecordsOf(store, this.#request, add))) {
+      store.counts.ranges = ranges;
+    }
+    return chunk;
+  }
+
+  whenLoaded(go: () => void): void {
+    whenLoaded(this.#store, go);
   }
 
   #pin(): void {

@@ -174,6 +174,12 @@ export class RangeWriter {
     writer.bytesField(tag, buffer, start, end);
   }
 
+  /** Reads a record that the index names, and returns its length. */
+  readLength(main: number, sub: number): number {
+    this.#seek({ main, sub });
+    return this.#record.end - this.#record.start;
+  }
+
   /** How long the records of a range are, as it is now, or of its first keys: no further than asked. */
   recordBytes(
     key: Uint8Array,

@@ -26,6 +26,8 @@ const fieldHeadBytes = 4;
 const denseMax = 2;
 /** Between revisions this near, passing over records is quicker than a search. */
 const nearMax = 32;
+/** Longer records share a page with few others, so passing over them reads pages for nothing. */
+const passedBytesMax = 2048;
 /** Between revisions this near, a step is quicker than a search. */
 const stepsMax = 2;
 
@@ -191,18 +193,22 @@ export class RecordGather {
     const cursor = this.#cursor;
     for (let at = 0; at < count;) {
       this.#seek(this.#sorted[at]!, false);
+      let before: number;
+      // A run without a wanted record ends the passing, because revisions may have thousands of records.
       do {
+        before = at;
         cursor.takeRun(this.#run);
         at = this.#holdFromRun(at, count);
         if (this.#longBytes > heldBytesMax) return false;
-      } while (at < count && this.#isNear(this.#sorted[at]!) && cursor.next());
+      } while (at > before && at < count && this.#isNear(this.#sorted[at]!) && cursor.next());
     }
     return true;
   }
 
   /** Whether the record of a slot lies shortly behind the run. */
   #isNear(slot: number): boolean {
-    const { mains, count } = this.#run;
+    const { mains, count, starts, ends } = this.#run;
+    if (ends[0]! - starts[0]! > passedBytesMax) return false;
     const distance = this.#mains[slot]! - mains[count - 1]!;
     return distance >= 0 && distance <= nearMax;
   }

@@ -48,6 +48,12 @@ export class RunMerger {
     this.#push({ items, number: this.#runs++, valueHead, at: 0, next: items.at(0) });
   }
 
+  /** Reads the value that `take` will read, if any. That is the moment to find it cold. */
+  readNextValue(): void {
+    const run = this.#isByValue ? this.#heap.peek() : undefined;
+    if (run !== undefined && run.at + 1 < run.items.length) this.#valueOf(run.items.at(run.at + 1));
+  }
+
   /** Takes the first of all items. */
   take(): RangeItem | undefined {
     const run = this.#heap.pop();

@@ -1,11 +1,13 @@
 import { ownBytes } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
+import { ReadAttempts, type WantedRecords } from "../cold-reads.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter, pieceBytes } from "../record/pieced-writer.ts";
 import { keyAfter, rangeEndOf } from "../key.ts";
 import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
-import { rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
+import { visitRecordsOf } from "./range-records.ts";
+import { rangeEndBytes, type RangeOutcome, writeRangeEnd } from "./range-writer.ts";
 import { SlicedSort } from "./sliced-sort.ts";
 import { isSorted, visitedKeysMax } from "./range-options.ts";
 
@@ -32,6 +34,7 @@ export class SlicedRange {
   readonly #request: RangeRequest;
   readonly #moment: Moment;
   readonly #count: number;
+  readonly #attempts = new ReadAttempts();
   #left: number;
   #written = 0;
   #isRead = false;
@@ -78,13 +81,15 @@ export class SlicedRange {
     return [this.#written];
   }
 
-  /** Reads on, until a limit is reached or `isLate` says so. Returns true when the answer is whole. */
+  /** Reads on, up to a limit or a cold record, or until `isLate`. Returns true when the answer is whole. */
   step(isLate?: () => boolean): boolean {
     let keysLeft = stepKeysMax;
     let bytesLeft = stepBytesMax;
     while (!this.#isRead && !this.#isClosed && keysLeft > 0 && bytesLeft > 0) {
       const before = this.body.length;
-      keysLeft -= this.#readSome(Math.min(keysLeft, partKeysMax), Math.min(bytesLeft, pieceBytes));
+      const keys = this.#readSome(Math.min(keysLeft, partKeysMax), Math.min(bytesLeft, pieceBytes));
+      if (keys === undefined) break;
+      keysLeft -= keys;
       bytesLeft -= this.body.length - before;
       if (isLate?.() === true) break;
     }
@@ -98,23 +103,21 @@ export class SlicedRange {
     this.#store.unpin();
   }
 
-  /** Reads up to either limit, and returns the number of keys. */
-  #readSome(keysMax: number, bytesMax: number): number {
+  /** Reads up to either limit, and returns the number of keys; undefined if a record is cold. */
+  #readSome(keysMax: number, bytesMax: number): number | undefined {
     const { body } = this;
-    const { ranges } = this.#store;
     const request = this.#request;
     const limit = Math.min(keysMax, this.#keysIn(bytesMax), this.#left);
     const isHeld = !body.isFull;
     const bytes = this.#bytesOf(limit);
     const writer = isHeld ? body.writerFor(bytes) : new ByteWriter(bytes);
     request.limit = limit;
-    const { written, more, lastKey } = ranges.write(
-      request,
-      writer,
-      true,
-      this.#moment,
-      writer.length + bytesMax,
-    );
+    const outcome = this.#write(writer, bytesMax);
+    if (outcome === undefined) {
+      if (!isHeld) writer.release();
+      return undefined;
+    }
+    const { written, more, lastKey } = outcome;
     const nextKey = more ? keyAfter(lastKey) : lastKey;
     if (!isHeld) {
       this.#addLate(makeRangeRequest({ ...request, limit: written }), writer);
@@ -131,12 +134,28 @@ export class SlicedRange {
     return written;
   }
 
+  /** Writes nothing, and returns undefined, if a record is cold. */
+  #write(writer: ByteWriter, bytesMax: number): RangeOutcome | undefined {
+    const { length } = writer;
+    const [store, request, moment] = [this.#store, this.#request, this.#moment];
+    let outcome: RangeOutcome | undefined;
+    const read = (): void => {
+      outcome = store.ranges.write(request, writer, true, moment, length + bytesMax);
+    };
+    const want = ({ add }: WantedRecords): void =>
+      visitRecordsOf(store, { ...request, limit: this.#left }, add, moment);
+    if (!this.#attempts.run(store, read, want)) writer.truncate(length);
+    return outcome;
+  }
+
   /** Only its length is needed until it is sent. */
   #addLate(request: RangeRequest, first: ByteWriter): void {
     const { ranges } = this.#store;
     const write = (writer: ByteWriter): unknown =>
       ranges.write(request, writer, true, this.#moment);
-    this.body.addLate({ length: first.length, write });
+    const want = ({ add }: WantedRecords): void =>
+      visitRecordsOf(this.#store, request, add, this.#moment);
+    this.body.addLate({ length: first.length, write, want });
     first.release();
   }
 

@@ -1,11 +1,13 @@
 import { assert } from "../../../base/index.ts";
 import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
+import { ReadAttempts, type WantedRecords } from "../cold-reads.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter } from "../record/pieced-writer.ts";
 import { rangeEndOf } from "../key.ts";
 import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
-import { rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
+import { visitRecordsOf } from "./range-records.ts";
+import { type GatheredItems, rangeEndBytes, writeRangeEnd } from "./range-writer.ts";
 import { ItemList, listedItemBytes } from "./item-list.ts";
 import { RunMerger } from "./run-merger.ts";
 import { type RangeItem, sortItems } from "./sorted-range.ts";
@@ -18,6 +20,8 @@ const mergedItemsMax = 4096;
 const stepBytesMax = 1024 * 1024;
 /** The time is checked after so many. */
 const timedItems = 128;
+/** Items taken from the merger before they are written, so that their records can be loaded together. */
+const aheadItems = 128;
 /** Approximate size of one item. */
 const itemBytes = 1024;
 
@@ -41,6 +45,9 @@ export class SlicedSort {
   /** The first items of all runs, while they are being picked. */
   #kept: ItemList | undefined;
   #next: Uint8Array | undefined;
+  readonly #attempts = new ReadAttempts();
+  /** The next items to be written, last first. */
+  #ahead: RangeItem[] = [];
   #gathered = 0;
   #written = 0;
   #isRead = false;
@@ -90,6 +97,7 @@ export class SlicedSort {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#merger.clear();
+    this.#ahead = [];
     this.#store.unpin();
   }
 
@@ -97,16 +105,17 @@ export class SlicedSort {
   #gather(from: Uint8Array): void {
     const request = this.#request;
     const wanted = sortedItemsMax(request) - this.#gathered;
-    const { items, found, next } = this.#store.ranges.gather(
-      request,
-      { from, end: this.#end, ...this.#moment },
-      {
-        keys: lookedAtMax,
-        items: Math.min(runItemsMax, wanted),
-        bytes: stepBytesMax,
-        isCutSorted: true,
-      },
+    const range = { from, end: this.#end, ...this.#moment };
+    const most = { keys: lookedAtMax, items: Math.min(runItemsMax, wanted), bytes: stepBytesMax };
+    let gathered: GatheredItems | undefined;
+    const read = (): void => {
+      gathered = this.#store.ranges.gather(request, range, { ...most, isCutSorted: true });
+    };
+    this.#attempts.run(this.#store, read, ({ add }) =>
+      visitRecordsOf(this.#store, { ...request, key: from }, add, this.#moment),
     );
+    if (gathered === undefined) return;
+    const { items, found, next } = gathered;
     sortItems(items, request.sortTarget, request.sortOrder === SortOrder.DESCEND);
     this.#gathered += found;
     const { limit } = request;
@@ -123,10 +132,12 @@ export class SlicedSort {
     const bytesEnd = body.length + stepBytesMax;
     for (let left = mergedItemsMax; left > 0 && !this.#isRead; left--) {
       if (body.length + (late?.length ?? 0) >= bytesEnd) break;
-      const item = this.#nextItem();
+      if (this.#ahead.length === 0 && !this.#takeAhead(isLate)) break;
+      const item = this.#ahead.at(-1);
       if (item === undefined) this.#isRead = true;
       else {
-        this.#store.ranges.writeItem(this.#request, item, late ?? body.writerFor(itemBytes));
+        if (!this.#write(item, late ?? body.writerFor(itemBytes))) break;
+        this.#ahead.pop();
         this.#written++;
         if (late !== undefined) items.push(item);
       }
@@ -140,6 +151,7 @@ export class SlicedSort {
   #prune(kept: ItemList, isLate: (() => boolean) | undefined): void {
     const { limit } = this.#request;
     for (let left = mergedItemsMax; left > 0 && kept.length < limit; left--) {
+      if (!this.#canTake()) return;
       kept.push(this.#merger.take()!);
       if (this.#isTimed(kept.length) && isLate?.() === true) break;
     }
@@ -154,10 +166,34 @@ export class SlicedSort {
     return count % timedItems === 0 || this.#request.sortTarget === SortTarget.VALUE;
   }
 
-  #nextItem(): RangeItem | undefined {
+  /** Fills `#ahead`, which stays empty at the end. Returns false if a cold value let it take nothing. */
+  #takeAhead(isLate: (() => boolean) | undefined): boolean {
     const { limit } = this.#request;
-    return limit > 0 && this.#written === limit ? undefined : this.#merger.take();
+    const left = Math.min(this.#merger.size, limit > 0 ? limit - this.#written : Infinity);
+    const items: RangeItem[] = [];
+    while (items.length < Math.min(left, aheadItems) && this.#canTake()) {
+      items.push(this.#merger.take()!);
+      if (this.#isTimed(items.length) && isLate?.() === true) break;
+    }
+    this.#ahead = items.toReversed();
+    return items.length > 0 || left === 0;
   }
+
+  #canTake(): boolean {
+    return this.#attempts.run(this.#store, this.#readNextValue, () => {});
+  }
+
+  readonly #readNextValue = (): void => this.#merger.readNextValue();
+
+  /** Returns false, with nothing written, if the record is cold. */
+  #write(item: RangeItem, writer: ByteWriter): boolean {
+    const write = (): void => this.#store.ranges.writeItem(this.#request, item, writer);
+    return this.#attempts.run(this.#store, write, this.#wantAhead);
+  }
+
+  readonly #wantAhead = ({ add }: WantedRecords): void => {
+    for (const { main, sub } of this.#ahead.toReversed()) add(main, sub);
+  };
 
   /** Only its length is needed until it is sent. */
   #addLate(items: ItemList, first: ByteWriter): void {
@@ -167,7 +203,10 @@ export class SlicedSort {
         this.#store.ranges.writeItem(this.#request, items.at(at), writer);
       }
     };
-    this.body.addLate({ length: first.length, write });
+    const want = ({ add }: WantedRecords): void => {
+      for (let at = 0; at < items.length && add(items.at(at).main, items.at(at).sub);) at++;
+    };
+    this.body.addLate({ length: first.length, write, want });
     first.release();
   }
 

@@ -1,4 +1,5 @@
 import { assert } from "../../../base/index.ts";
+import type { WantedRecords } from "../cold-reads.ts";
 import { ByteWriter } from "./byte-writer.ts";
 
 /** Target size of a piece. Only a single large write makes one longer. */
@@ -13,6 +14,8 @@ export interface LatePiece {
   readonly length: number;
   /** Writes the same bytes as the first time. */
   write(writer: ByteWriter): void;
+  /** Names the records that `write` reads. */
+  want?(wanted: WantedRecords): void;
 }
 
 /**
@@ -77,6 +80,12 @@ export class PiecedWriter {
     this.#pieces[at] = writer;
     this.#lateBytes -= piece.length;
     return writer;
+  }
+
+  /** Names the records that `piece` would read. */
+  want(at: number, wanted: WantedRecords): void {
+    const piece = this.#pieces[at]!;
+    if (!(piece instanceof ByteWriter)) piece.want?.(wanted);
   }
 
   /** Returns a writer with space for about `bytes`. Call it again before each write. */

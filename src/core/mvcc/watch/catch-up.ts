@@ -2,6 +2,7 @@
 // for all its watchers. etcd instead rereads all history every 100 ms, under the store's lock
 // (syncWatchers in watchable_store.go).
 import { assert } from "../../../base/index.ts";
+import { ReadAttempts, type WantedRecords, whenLoaded } from "../cold-reads.ts";
 import type { StoreEvent } from "../store-event.ts";
 import type { WatchCounts } from "./counts.ts";
 import { Fanout } from "./fanout.ts";
@@ -20,6 +21,8 @@ const assignRoundsMax = 8;
 // A watcher that changes its list costs as much as this many records read.
 const moveUnits = 4;
 const sliceBytesMax = 1024 * 1024;
+// Bytes of records read, watched or not.
+const sliceReadBytesMax = 2 * 1024 * 1024;
 // Changes gathered, each counted for every group it matches.
 const slicePendingMax = 4000;
 // A slice may exceed its limit by this factor to finish a revision. A larger revision takes several
@@ -34,12 +37,16 @@ interface Sweep {
   readonly watchers: WatcherIndex;
   /** Events read but not yet delivered. */
   readonly fanout: Fanout;
+  readonly attempts: ReadAttempts;
+  /** Whether it waits for records from the disk. */
+  isLoading: boolean;
 }
 
 export class CatchUp {
   readonly #source: WatchSource;
   readonly #counts: WatchCounts;
   readonly #synced: WatcherIndex;
+  readonly #wake: () => void;
   readonly #sweeps: Sweep[] = [];
   /** Fanouts of finished sweeps, kept for reuse. */
   readonly #spare: Fanout[] = [];
@@ -54,12 +61,15 @@ export class CatchUp {
   #sweep: Sweep | undefined;
   #records = 0;
   #recordsMax = 0;
+  #readBytes = 0;
   #lastRevision = 0;
   /** Where in a revision the slice ends; 0 when between two. */
   #endSub = 0;
   readonly #visit = (event: StoreEvent): boolean => this.#read(event);
 
-  constructor(source: WatchSource, counts: WatchCounts, synced: WatcherIndex) {
+  /** `wake` is called when a sweep that waited for the disk can go on. */
+  constructor(source: WatchSource, counts: WatchCounts, synced: WatcherIndex, wake: () => void) {
+    this.#wake = wake;
     this.#source = source;
     this.#counts = counts;
     this.#synced = synced;
@@ -67,7 +77,11 @@ export class CatchUp {
 
   /** Whether `run` has something to do now. */
   get active(): boolean {
-    return this.#sweeps.length > 0 || this.#entering.size > 0;
+    return this.#canSweep || this.#entering.size > 0;
+  }
+
+  get #canSweep(): boolean {
+    return this.#sweeps.length > 0 && this.#sweeps.some(({ isLoading }) => !isLoading);
   }
 
   /**
@@ -95,9 +109,10 @@ export class CatchUp {
     // count keeps endless arrivals from delaying the start.
     if (this.#entering.size > 0 && ++this.#assignRounds < assignRoundsMax) return true;
     this.#assignRounds = 0;
-    while (left > 0 && this.#sweeps.length > 0) {
+    while (left > 0 && this.#canSweep) {
       this.#turn = (this.#turn + 1) % this.#sweeps.length;
       const sweep = this.#sweeps[this.#turn]!;
+      if (sweep.isLoading) continue;
       left -= this.#advance(sweep, left);
       if (sweep.watchers.size === 0) this.#close(sweep);
     }
@@ -133,7 +148,8 @@ export class CatchUp {
     const near = head - from <= nearRevisions;
     if (this.#sweeps.length < (near ? sweepsMax : sweepsMax - 1)) {
       const fanout = this.#spare.pop() ?? new Fanout(this.#source, this.#counts);
-      const sweep = { position: from, sub: 0, watchers: new WatcherIndex(), fanout };
+      const [watchers, attempts] = [new WatcherIndex(), new ReadAttempts()];
+      const sweep = { position: from, sub: 0, watchers, fanout, attempts, isLoading: false };
       this.#sweeps.push(sweep);
       return this.#attach(sweep, watcher);
     }
@@ -172,31 +188,73 @@ export class CatchUp {
   #slice(sweep: Sweep, head: number, budget: number): number {
     this.#sweep = sweep;
     this.#records = 0;
+    this.#readBytes = 0;
     this.#lastRevision = sweep.sub > 0 ? sweep.position : 0;
     this.#endSub = 0;
     const records = Math.max(1, Math.min(budget, sliceRecordsMax));
     this.#recordsMax = overrun * records;
-    const end = this.#source.eventsBetween(sweep.position, head, records, this.#visit, sweep.sub);
-    assert(end > sweep.position || this.#endSub > sweep.sub, "a slice reads something");
-    sweep.position = end;
-    sweep.sub = this.#endSub;
-    return this.#records + (sweep.sub > 0 ? 0 : sweep.fanout.deliver(end - 1));
+    const { position, sub } = sweep;
+    const read = (): void => {
+      const end = this.#source.eventsBetween(position, head, records, this.#visit, sub);
+      assert(end > position || this.#endSub > sub, "a slice reads something");
+      sweep.position = end;
+      sweep.sub = this.#endSub;
+    };
+    const isRead = sweep.attempts.run(this.#source, read, (wanted) => this.#want(sweep, wanted));
+    if (!isRead) this.#load(sweep);
+    return this.#records + (sweep.sub > 0 ? 0 : sweep.fanout.deliver(sweep.position - 1));
+  }
+
+  /** Names the history that follows, and the previous values of as much of it as is loaded. */
+  #want({ position, sub, watchers }: Sweep, wanted: WantedRecords): void {
+    wanted.scanFrom = { main: position, sub };
+    let bytes = 0;
+    const visit = (event: StoreEvent): boolean => {
+      bytes += event.kv.length;
+      const isWanted = !event.created && watchers.wantsPrevious(event.key);
+      if (
+        isWanted &&
+        event.previousMain > 0 &&
+        !wanted.add(event.previousMain, event.previousSub)
+      ) {
+        return false;
+      }
+      return bytes < sliceReadBytesMax;
+    };
+    this.#source.eventsBetween(position, this.#source.currentRevision, sliceRecordsMax, visit, sub);
+  }
+
+  #load(sweep: Sweep): void {
+    // A sweep that got somewhere is not starving.
+    if (this.#records > 0) sweep.attempts.progressed();
+    sweep.isLoading = true;
+    whenLoaded(this.#source, () => {
+      sweep.isLoading = false;
+      this.#wake();
+    });
   }
 
   #read(event: StoreEvent): boolean {
     const revision = event.mainRevision;
-    const { fanout, watchers } = this.#sweep!;
+    const sweep = this.#sweep!;
+    const { fanout, watchers } = sweep;
     if (revision !== this.#lastRevision) {
       const { pendingBytes, pendingCount } = fanout;
       if (pendingBytes >= sliceBytesMax || pendingCount >= slicePendingMax) return false;
+      if (this.#readBytes >= sliceReadBytesMax) return false;
       assert(revision > this.#lastRevision, "history is read in order");
       this.#lastRevision = revision;
     } else if (this.#records >= this.#recordsMax) {
       this.#endSub = event.subRevision;
       return false;
     }
-    this.#records++;
+    // A cold record may end the slice before or after this event.
+    sweep.position = revision;
+    sweep.sub = event.subRevision;
     fanout.gather(event, watchers);
+    sweep.sub++;
+    this.#records++;
+    this.#readBytes += event.kv.length;
     return true;
   }
 

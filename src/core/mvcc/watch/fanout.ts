@@ -44,6 +44,8 @@ export class Fanout {
   /** Copies what it needs: the event's bytes may be reused once this returns. */
   gather(event: StoreEvent, index: WatcherIndex): void {
     const found = this.#found;
+    // A cold previous value may have ended the last call halfway.
+    if (found.length > 0) found.length = 0;
     index.match(event.key, found);
     if (found.length === 0) return;
     const encoded = this.#encode(event, found);
@@ -51,6 +53,11 @@ export class Fanout {
     this.#count += found.length;
     found.length = 0;
     this.#bytes += (encoded.withPrevious ?? encoded.plain)!.length;
+  }
+
+  /** Reads the previous value that `gather` would read. */
+  readPrevious(event: StoreEvent, index: WatcherIndex): void {
+    if (!event.created && index.wantsPrevious(event.key)) this.#previousOf(event);
   }
 
   /** Forgets what was gathered. */

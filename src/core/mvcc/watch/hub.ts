@@ -57,7 +57,7 @@ export class WatchHub {
     this.#onWork = options.onWork;
     this.#revision = options.source.currentRevision;
     this.#live = new Fanout(options.source, this.counts);
-    this.#catchUp = new CatchUp(options.source, this.counts, this.#synced);
+    this.#catchUp = new CatchUp(options.source, this.counts, this.#synced, () => this.#onWork?.(0));
     this.#host = this.#makeHost();
   }
 
@@ -85,9 +85,28 @@ export class WatchHub {
     this.#revision = revision;
     if (this.#catchUp.active) this.#extraBudget += budgetPerEvent * events.length;
     if (this.#synced.size === 0) return;
-    for (const event of events) this.#live.gather(event, this.#synced);
+    if (!this.#gather(events)) {
+      // The writer does not wait for a cold previous value. The watchers read it from history.
+      this.flush();
+      const watchers = events.flatMap(({ key }) => this.#synced.takeMatching(key));
+      return this.#sendBehind(watchers, revision);
+    }
     const { pendingBytes, pendingCount } = this.#live;
     if (pendingBytes > pendingBytesMax || pendingCount > pendingCountMax) this.flush();
+  }
+
+  /** Returns false, with nothing gathered, if a watcher needs a previous value that is cold. */
+  #gather(events: readonly StoreEvent[]): boolean {
+    const [live, synced, { loader }] = [this.#live, this.#synced, this.#source];
+    const [first] = events;
+    if (events.length === 1 && loader !== undefined) {
+      return loader.isLoaded(() => live.gather(first!, synced));
+    }
+    // Half a revision could not be taken back, so all previous values are read first.
+    const read = (): void => events.forEach((event) => live.readPrevious(event, synced));
+    if (loader?.isLoaded(read) === false) return false;
+    for (const event of events) live.gather(event, synced);
+    return true;
   }
 
   /**

@@ -1,7 +1,10 @@
 // The read-only interface of the store that the watch hub uses.
+import type { RecordLoader } from "../cold-reads.ts";
 import type { StoreEvent } from "../store-event.ts";
 
 export interface WatchSource {
+  /** Undefined if no read waits for a disk. */
+  readonly loader?: RecordLoader | undefined;
   /** The newest main revision. */
   readonly currentRevision: number;
   /** The revision of the last compaction; history is whole from this revision on. */

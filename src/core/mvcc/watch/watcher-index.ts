@@ -49,6 +49,24 @@ export class WatcherIndex {
     if (this.#ranges.size > 0) this.#ranges.stab(text, found);
   }
 
+  /** Whether a watcher of this key has asked for previous values. */
+  wantsPrevious(key: Uint8Array): boolean {
+    return this.#groupsOf(key).some(({ previousCount }) => previousCount > 0);
+  }
+
+  /** Removes the watchers of a key. */
+  takeMatching(key: Uint8Array): Watcher[] {
+    const taken: Watcher[] = [];
+    for (const group of this.#groupsOf(key)) this.#takeFrom(group, Infinity, taken);
+    return taken;
+  }
+
+  #groupsOf(key: Uint8Array): WatcherGroup[] {
+    const groups: WatcherGroup[] = [];
+    this.match(key, groups);
+    return groups;
+  }
+
   /** Removes up to `max` watchers and returns them. */
   take(max: number): Watcher[] {
     const taken: Watcher[] = [];

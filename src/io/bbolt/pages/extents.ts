@@ -1,7 +1,7 @@
 import type { Extent } from "../../host/index.ts";
 
 /** A gap of up to this many pages is loaded too. It is often the overflow of the page before. */
-export const gapPagesMax = 16;
+const gapPagesMax = 16;
 
 /** The parts of a file that hold these pages, in the file's order. */
 export function extentsOf(ids: readonly number[], pageBytes: number): Extent[] {

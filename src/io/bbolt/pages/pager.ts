@@ -1,8 +1,7 @@
 import { CorruptFileError } from "../errors.ts";
 import { isLone } from "../format/lone.ts";
 import { headerBytes, Page, pageProblem } from "../format/page.ts";
-import { type DiskFile, isDiskError, type Synced } from "../../host/index.ts";
-import { extentsOf } from "./extents.ts";
+import { type DiskFile, type Extent, isDiskError, type Synced } from "../../host/index.ts";
 import { PageCache } from "./page-cache.ts";
 import type { PageSums } from "./page-sums.ts";
 import { PageWriter } from "./page-writer.ts";
@@ -16,8 +15,8 @@ const growBytes = 16 * 1024 * 1024;
 
 /** A new file is 16 MiB long. One that has never grown is not worth a thread for prefetching. */
 const prefetchedFileBytesMin = 2 * growBytes;
-/** Fewer pages are read where they are needed. */
-const prefetchedPagesMin = 4;
+/** Ends a read of `withoutWaiting`. One error serves all, because a stack is slow to capture. */
+const wouldWait = new Error("the read would wait for the disk");
 
 export interface PagerOptions {
   readonly cacheBytesMax: number;
@@ -37,6 +36,8 @@ export class Pager {
   readonly #sums: PageSums | undefined;
   readonly #onDamage: PagerOptions["onDamage"];
   #fileBytes: number;
+  #mayWait = true;
+  #missed: Extent | undefined;
 
   constructor(file: DiskFile, name: string, pageBytes: number, options: PagerOptions) {
     this.file = file;
@@ -52,6 +53,10 @@ export class Pager {
 
   get cachedBytes(): number {
     return this.#cache.bytes;
+  }
+  /** False within `withoutWaiting`. */
+  get mayWait(): boolean {
+    return this.#mayWait;
   }
   get fileBytes(): number {
     return this.#fileBytes;
@@ -78,21 +83,27 @@ export class Pager {
     return this.#cache.has(id);
   }
 
-  /** Whether `prefetch` can have anything to do. */
+  /** Whether pages are worth loading off this thread. */
   get prefetches(): boolean {
-    return this.file.prefetch !== undefined && this.#fileBytes >= prefetchedFileBytesMin;
+    return this.file.readCached !== undefined && this.#fileBytes >= prefetchedFileBytesMin;
   }
 
   /**
-   * Has the system load pages off this thread. Returns false, and never calls `done`, if that is not
-   * worth a wait.
+   * Runs `read` until it needs bytes that are not in the system's cache, and returns where they are.
+   * Cursors that were moving then must not be used again.
    */
-  prefetch(ids: readonly number[], done: () => void): boolean {
-    if (!this.prefetches) return false;
-    const missing = ids.filter((id) => !this.#cache.has(id));
-    if (missing.length < prefetchedPagesMin) return false;
-    this.file.prefetch!(extentsOf(missing, this.pageBytes), done);
-    return true;
+  withoutWaiting(read: () => void): Extent | undefined {
+    const before = this.#mayWait;
+    this.#mayWait = false;
+    try {
+      read();
+      return undefined;
+    } catch (error) {
+      if (error !== wouldWait) throw error;
+      return this.#missed;
+    } finally {
+      this.#mayWait = before;
+    }
   }
 
   /** The number of pages that a page claims to have with its overflow. Nothing is checked. */
@@ -184,16 +195,24 @@ export class Pager {
   #readWhole(page: Page, id: number, from: number): void {
     const length = page.length - from;
     const position = id * this.pageBytes + from;
-    const got = this.read(page.bytes, page.start + from, length, position);
+    let got = 0;
+    try {
+      got = this.read(page.bytes, page.start + from, length, position);
+    } finally {
+      if (got !== length) this.#cache.forget(id);
+    }
     if (got === length) return;
-    this.#cache.forget(id);
     throw this.damaged(id, `page ${id}: the file ends after ${got} of ${length} bytes`);
   }
 
   /** Like the file's `readInto`, but a sector that the disk cannot read is reported as damage. */
   read(target: Uint8Array, start: number, length: number, position: number): number {
     try {
-      return this.file.readInto(target, start, length, position);
+      if (this.#mayWait) return this.file.readInto(target, start, length, position);
+      const got = this.file.readCached!(target, start, length, position);
+      if (got !== undefined) return got;
+      this.#missed = { position, length };
+      throw wouldWait;
     } catch (error) {
       const id = Math.floor(position / this.pageBytes);
       if (isDiskError(error, "EIO")) this.damaged(id, `page ${id}: input/output error`);

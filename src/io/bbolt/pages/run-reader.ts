@@ -80,7 +80,12 @@ export class RunReader {
     }
     const { pageBytes } = this.#pager;
     const length = (last - first + 1) * pageBytes;
-    const got = this.#pager.read(this.#bytes, 0, length, first * pageBytes);
+    let got = 0;
+    const read = (bytes: number): unknown =>
+      (got = this.#pager.read(this.#bytes, 0, bytes, first * pageBytes));
+    // A reader that must not wait is not stopped by pages that it may never need.
+    if (this.#pager.mayWait) read(length);
+    else if (this.#pager.withoutWaiting(() => read(length)) !== undefined) read(pageBytes);
     this.#first = first;
     this.#count = Math.floor(got / pageBytes);
     if (this.#count === 0) {

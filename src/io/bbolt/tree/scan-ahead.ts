@@ -1,17 +1,16 @@
-// Finds the pages that a scan will read next, so that they can be loaded while other work goes on.
+// Finds the pages that a scan or some lookups will read, so that they can be loaded beside other work.
 import { ownBytes } from "../../../base/index.ts";
 import type { Bucket } from "../format/bucket.ts";
 import { childFor } from "../format/inode.ts";
-import { gapPagesMax } from "../pages/extents.ts";
+import type { Page } from "../format/page.ts";
+import type { PageRequest } from "../pages/page-loader.ts";
 import type { Pager } from "../pages/pager.ts";
-import { heightOf } from "./walk.ts";
+import { pathTo } from "./walk.ts";
 
 /** Pages loaded ahead of a scan at a time. A step of a scan reads about half as many. */
 const aheadPages = 1024;
 /** Enough to lead to so many leaves. */
 const aheadBranches = 32;
-/** A damaged page may claim any length. */
-const spanPagesMax = 16 * aheadPages;
 
 /** A page, and where its branch names it. */
 interface Child {
@@ -28,43 +27,58 @@ export function* pagesAhead(
   pager: Pager,
   bucket: Bucket,
   from: Uint8Array,
-): Generator<number[], Uint8Array | undefined> {
+): Generator<PageRequest, Uint8Array | undefined> {
   if (bucket.inline !== undefined) return undefined;
   let ids = [bucket.root];
   let row: Child[] = [];
   let end: Child | undefined;
-  for (let height = heightOf(pager, bucket.root, from); height > 0; height--) {
+  for (let height = yield* pathTo(pager, bucket.root, from); height > 0; height--) {
     const countMax = height === 1 ? aheadPages : aheadBranches;
     row = childrenFrom(pager, ids, from, countMax + 1);
     if (row.length > countMax) end = row.pop();
     ids = row.map(({ id }) => id);
-    yield ids;
+    yield height === 1 ? { ids, pagesMax: aheadPages } : { ids, spanMax: 1 };
   }
-  // Only the first page of a long leaf says how many follow it.
-  const overflow: number[] = [];
   let pages = 0;
-  for (let at = 0; at < row.length; at++) {
+  for (const child of row) {
     if (pages >= aheadPages) {
-      end = row[at];
+      end = child;
       break;
     }
-    const id = ids[at]!;
-    const distance = pager.isCached(id) ? 1 : (ids[at + 1] ?? 0) - id;
-    const isLoaded = distance > 0 && distance <= gapPagesMax;
-    const span = isLoaded ? distance : Math.min(pager.spanOf(id), spanPagesMax);
-    for (let more = 1; more < span && !isLoaded; more++) overflow.push(id + more);
-    pages += span;
+    pages += pager.isCached(child.id) ? pager.page(child.id).overflow + 1 : pager.spanOf(child.id);
   }
-  yield overflow;
   return end && ownBytes(pager.page(end.parent).key(end.position));
+}
+
+/** Like `pagesAhead`, for the leaves of these keys. The last keys are left out after `pagesMax` pages. */
+export function* pagesOfKeys(
+  pager: Pager,
+  bucket: Bucket,
+  keys: readonly Uint8Array[],
+  pagesMax: number,
+): Generator<PageRequest, void> {
+  if (bucket.inline !== undefined || keys.length === 0) return;
+  let pageOfKey = keys.map(() => bucket.root);
+  for (let height = yield* pathTo(pager, bucket.root, keys[0]); height > 0; height--) {
+    pageOfKey = pageOfKey.map((id, at) => {
+      const page = branchAt(pager, id);
+      return page.child(childFor(page, keys[at]!));
+    });
+    const ids = [...new Set(pageOfKey)];
+    yield height === 1 ? { ids, pagesMax } : { ids, spanMax: 1 };
+  }
+}
+
+function branchAt(pager: Pager, id: number): Page {
+  const page = pager.page(id);
+  if (!page.isLeaf) return page;
+  throw pager.corrupt(id, `page ${id}: not at the depth of its neighbours`);
 }
 
 function childrenFrom(pager: Pager, ids: number[], from: Uint8Array, countMax: number): Child[] {
   const children: Child[] = [];
   for (const parent of ids) {
-    const page = pager.page(parent);
-    if (page.isLeaf)
-      throw pager.corrupt(parent, `page ${parent}: not at the depth of its neighbours`);
+    const page = branchAt(pager, parent);
     for (let position = childFor(page, from); position < page.count; position++) {
       if (children.push({ id: page.child(position), parent, position }) === countMax)
         return children;

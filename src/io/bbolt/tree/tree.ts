@@ -9,7 +9,7 @@ import { Level } from "./level.ts";
 import { writeLone } from "./lone.ts";
 import { deleted, Operations } from "./operations.ts";
 import { cut } from "./split.ts";
-import { childrenOf, heightOf } from "./walk.ts";
+import { childrenOf, loadedHeightOf, sharedLeafPagesMax } from "./walk.ts";
 import type { Work } from "./work.ts";
 
 /** What a tree needs of the transaction that rewrites it. */
@@ -34,11 +34,18 @@ export interface TreeOptions {
 const noOperations = new Operations();
 const noElements = Page.ofLength(headerBytes);
 
-/** The children that operations [from, to) may change, and the neighbour that the last may absorb. */
+/** The children that operations [from, to) change, each with the neighbour that it may absorb. */
 function childrenFor(branch: Page, operations: Operations, from: number, to: number): number[] {
-  if (from === to) return [];
-  const end = Math.min(branch.count, childFor(branch, operations.key(to - 1)) + 2);
-  return childrenOf(branch, childFor(branch, operations.key(from)), end);
+  const ids: number[] = [];
+  for (let next = from, end = 0; next < to;) {
+    const child = childFor(branch, operations.key(next));
+    const start = Math.max(child, end);
+    end = Math.min(branch.count, child + 2);
+    ids.push(...childrenOf(branch, start, end));
+    if (child + 1 === branch.count) break;
+    next = Math.max(next + 1, operations.lowerBound(branch.key(child + 1), next));
+  }
+  return ids;
 }
 
 /**
@@ -85,7 +92,7 @@ export class TreeUpdate {
     } else {
       // The way to the first change is read anyway.
       const first = this.#operations.count > 0 ? this.#operations.key(0) : undefined;
-      const height = heightOf(this.#pager, bucket.root, first);
+      const height = yield* loadedHeightOf(this.#pager, bucket.root, first, this.#work);
       yield* this.#merge(bucket.root, height, 0, this.#operations.count, 0, this.#touch.count);
     }
     return yield* this.#finish();
@@ -139,7 +146,10 @@ export class TreeUpdate {
     touchTo: number,
   ): Generator<void, void> {
     const { count } = page;
-    if (this.#work.prefetch?.(childrenFor(page, this.#operations, from, to)) === true) yield;
+    const changed = { ids: childrenFor(page, this.#operations, from, to) };
+    if (this.#work.prefetch?.({ ...changed, spanMax: sharedLeafPagesMax }) === true) yield;
+    const touched = { ids: childrenFor(page, this.#touch, touchFrom, touchTo) };
+    if (this.#work.prefetch?.(touched) === true) yield;
     let next = from;
     let nextTouch = touchFrom;
     for (let child = 0; child < count;) {

@@ -2,12 +2,16 @@
 import { type Bucket, decodeBucket } from "../format/bucket.ts";
 import { childFor } from "../format/inode.ts";
 import { bucketElement, type Page } from "../format/page.ts";
+import type { PageRequest } from "../pages/page-loader.ts";
 import type { Pager } from "../pages/pager.ts";
 import { RunReader } from "../pages/run-reader.ts";
 import type { Work } from "./work.ts";
 
 /** No valid tree is higher, because each level at least doubles the number of pages. */
 export const heightMax = 48;
+
+/** A longer leaf of ours has one element, and a commit reads only its first page. */
+export const sharedLeafPagesMax = 64;
 
 export interface WalkOptions {
   /** Pages that hold only keys below this one are skipped. */
@@ -54,7 +58,7 @@ export function* walkTree(
       rows.push({ ids: childrenOf(page, isLeftEdge ? childFor(page, options.from!) : 0), at: 0 });
     }
     work.left -= page.overflow + 1;
-    const mustWait = !page.isLeaf && work.prefetch?.(rows.at(-1)!.ids) === true;
+    const mustWait = !page.isLeaf && work.prefetch?.(rows.at(-1)!) === true;
     if (mustWait || work.left <= 0) yield;
   }
 }
@@ -67,12 +71,41 @@ export function childrenOf(page: Page, from = 0, to = page.count): number[] {
 
 /** The number of branches on the way from `root` to the leaf of `key`, or to the first leaf. */
 export function heightOf(pager: Pager, root: number, key?: Uint8Array): number {
-  let height = 0;
-  for (let page = pager.pageOrHead(root); !page.isLeaf; height++) {
-    if (height > heightMax) throw pager.corrupt(root, `page ${root}: a tree without end`);
-    page = pager.pageOrHead(page.child(key === undefined ? 0 : childFor(page, key)));
+  const path = pathTo(pager, root, key);
+  for (;;) {
+    const step = path.next();
+    if (step.done === true) return step.value;
   }
-  return height;
+}
+
+/** Like `heightOf`, but yields each page before it reads it. */
+export function* pathTo(
+  pager: Pager,
+  root: number,
+  key: Uint8Array | undefined,
+): Generator<PageRequest, number> {
+  for (let id = root, height = 0; height <= heightMax; height++) {
+    yield { ids: [id], spanMax: sharedLeafPagesMax };
+    const page = pager.pageOrHead(id);
+    if (page.isLeaf) return height;
+    id = page.child(key === undefined ? 0 : childFor(page, key));
+  }
+  throw pager.corrupt(root, `page ${root}: a tree without end`);
+}
+
+/** Like `heightOf`, but yields while a page on the way is being loaded. */
+export function* loadedHeightOf(
+  pager: Pager,
+  root: number,
+  key: Uint8Array | undefined,
+  work: Work,
+): Generator<void, number> {
+  const path = pathTo(pager, root, key);
+  for (;;) {
+    const step = path.next();
+    if (step.done === true) return step.value;
+    if (work.prefetch?.(step.value) === true) yield;
+  }
 }
 
 /** Walks the tree at `root` and, recursively, the trees of its buckets. */

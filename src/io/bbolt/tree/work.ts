@@ -1,7 +1,8 @@
 // The budget of one step of a commit or a walk.
+import type { PageRequest } from "../pages/page-loader.ts";
 
 /** Starts to load pages in the background. Returns true if the step should end and wait for them. */
-export type Prefetch = (ids: readonly number[]) => boolean;
+export type Prefetch = (request: PageRequest) => boolean;
 
 export interface Work {
   /** The number of pages that may still be touched before yielding to the caller. */

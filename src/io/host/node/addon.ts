@@ -10,6 +10,14 @@ export interface Addon {
   // Only on Linux.
   lockRecords(descriptor: number): number;
   sendDatagram(address: Buffer, message: Buffer): number;
+  readCached(
+    descriptor: number,
+    target: Uint8Array,
+    start: number,
+    length: number,
+    position: number,
+  ): number;
+  willNeed(descriptor: number, position: number, length: number): number;
   // Only on Windows.
   createMutex(name: Buffer): number;
   closeHandle(handle: number): number;
@@ -19,6 +27,12 @@ let loaded: Addon | Error | undefined;
 
 /** Returns an error if there is no binary for this machine, or if Node may not load it. */
 export const loadAddon = (): Addon | Error => (loaded ??= open());
+
+/** Returns undefined on other systems, and where the addon does not load. */
+export function linuxAddon(): Addon | undefined {
+  const addon = process.platform === "linux" ? loadAddon() : undefined;
+  return addon instanceof Error ? undefined : addon;
+}
 
 function open(): Addon | Error {
   const module = { exports: {} };

@@ -10,9 +10,12 @@ import {
 } from "node:fs";
 import { assert } from "../../../base/index.ts";
 import type { DiskFile, Extent, Synced } from "../disk.ts";
+import { errorCodeOf, linuxAddon } from "./addon.ts";
 import { closeFile } from "./background-close.ts";
+import { nodeClock } from "./node-clock.ts";
 import { asDiskError } from "./node-error.ts";
 import { prefetch } from "./prefetch.ts";
+import { SlowReads } from "./slow-reads.ts";
 
 /** One descriptor. It is closed only when no background call uses it any more. */
 export class NodeDiskFile implements DiskFile {
@@ -20,6 +23,8 @@ export class NodeDiskFile implements DiskFile {
   #descriptor: number;
   #background = 0;
   #closing = false;
+  /** Set once the system or the file system has proved unable to read without waiting. */
+  #slowReads: SlowReads | undefined;
 
   constructor(path: string, descriptor: number) {
     this.path = path;
@@ -41,10 +46,47 @@ export class NodeDiskFile implements DiskFile {
     return read;
   }
 
+  readCached(
+    target: Uint8Array,
+    start: number,
+    length: number,
+    position: number,
+  ): number | undefined {
+    const addon = this.#slowReads === undefined ? linuxAddon() : undefined;
+    if (addon === undefined) return this.#readUnlessSlow(target, start, length, position);
+    for (let read = 0; read < length;) {
+      const rest = length - read;
+      const count = addon.readCached(this.#open(), target, start + read, rest, position + read);
+      // Linux 5.9 and 5.10 may report the end of the file too early.
+      if (count === 0) return this.readInto(target, start, length, position);
+      if (count > 0) read += count;
+      else if (errorCodeOf(count) === "EAGAIN") return undefined;
+      else return this.#readUnlessSlow(target, start, length, position);
+    }
+    return length;
+  }
+
+  #readUnlessSlow(
+    target: Uint8Array,
+    start: number,
+    length: number,
+    position: number,
+  ): number | undefined {
+    const slowReads = (this.#slowReads ??= new SlowReads());
+    const startMs = nodeClock.nowMs();
+    if (slowReads.isCold({ position, length }, startMs)) return undefined;
+    const read = this.readInto(target, start, length, position);
+    slowReads.read(length, startMs, nodeClock.nowMs());
+    return read;
+  }
+
   prefetch(extents: readonly Extent[], done: () => void): void {
     const descriptor = this.#open();
     this.#background++;
-    prefetch({ descriptor, extents }, () => this.#finish(undefined, done));
+    prefetch({ descriptor, extents }, () => {
+      for (const extent of extents) this.#slowReads?.prefetched(extent);
+      this.#finish(undefined, done);
+    });
   }
 
   write(bytes: Uint8Array, position: number): void {

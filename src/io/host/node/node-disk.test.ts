@@ -69,6 +69,23 @@ test("a prefetch answers once, also beyond the file's end and after a close", as
   }
 });
 
+test("a read that must not wait gives the file's bytes once they are prefetched", async () => {
+  const root = temporary();
+  try {
+    const file = nodeDisk.open(join(root, "a"), { create: true });
+    const position = 2 ** 32 + 4000;
+    file.write(new Uint8Array(200).fill(7), position);
+    await new Promise<void>((resolve) => file.prefetch!([{ position, length: 300 }], resolve));
+    const target = new Uint8Array(400);
+    assert.equal(file.readCached!(target, 50, 300, position), 200);
+    assert.deepEqual(target, new Uint8Array(400).fill(7, 50, 250));
+    assert.throws(() => file.readCached!(target, 399, 2, position));
+    file.close();
+  } finally {
+    rmSync(root, { recursive: true, force: true });
+  }
+});
+
 test("large files are unlinked at once and closed in the background", async () => {
   const root = temporary();
   const path = (name: string): string => join(root, name);

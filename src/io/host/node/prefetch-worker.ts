@@ -1,7 +1,8 @@
-// The thread of prefetch.ts. It reads and drops the bytes, because Node has no `posix_fadvise`.
+// The thread of prefetch.ts. It reads and drops the bytes, because only a read waits until they are loaded.
 import { readSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
 import type { Extent } from "../disk.ts";
+import { linuxAddon } from "./addon.ts";
 import type { PrefetchTask } from "./prefetch.ts";
 
 const scratch = new Uint8Array(256 * 1024);
@@ -15,6 +16,9 @@ function load(descriptor: number, { position, length }: Extent): void {
 
 parentPort?.on("message", ({ descriptor, extents }: PrefetchTask) => {
   try {
+    // The disk then works on all of them at once.
+    for (const { position, length } of extents)
+      linuxAddon()?.willNeed(descriptor, position, length);
     for (const extent of extents) load(descriptor, extent);
   } catch {
     // The read that needs these bytes reports the error.

@@ -83,6 +83,11 @@ export class AppliedEntries {
     return this.#resume();
   }
 
+  /** See `Applier.whenLoaded`. */
+  whenLoaded(go: () => void): void {
+    this.#deps.applier.whenLoaded(go);
+  }
+
   #resume(): boolean {
     while (this.#at < this.#entries.length) {
       const entry = this.#entries[this.#at]!;

@@ -63,9 +63,12 @@ export class ApplyThread {
       if (next === undefined) return this.#runIdleTask();
       isApplied = entries.apply(next.entries);
     }
-    this.#dueMs = pauseMs === 0 ? 0 : clock.nowMs() + pauseMs;
-    if (pauseMs === 0) wake();
-    else clock.after(pauseMs, wake);
+    this.#dueMs = Infinity;
+    entries.whenLoaded(() => {
+      this.#dueMs = pauseMs === 0 ? 0 : clock.nowMs() + pauseMs;
+      if (pauseMs === 0) wake();
+      else clock.after(pauseMs, wake);
+    });
   }
 
   /** All entries of the message are applied. */

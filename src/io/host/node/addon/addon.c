@@ -91,6 +91,14 @@ __declspec(dllexport) napi_value napi_register_module_v1(napi_env env, napi_valu
 
 enum { LOCK_SH = 1, LOCK_EX = 2, LOCK_NB = 4, F_RDLCK = 0, F_OFD_SETLK = 37 };
 enum { AF_UNIX = 1, SOCK_DGRAM = 2, SOCK_CLOEXEC = 02000000, MSG_DONTWAIT = 0x40 };
+enum { RWF_NOWAIT = 8, POSIX_FADV_WILLNEED = 3, EINVAL = 22 };
+// Older C libraries have no wrapper for preadv2.
+#ifdef __aarch64__
+enum { SYS_preadv2 = 286 };
+#else
+enum { SYS_preadv2 = 327 };
+#endif
+struct iovec { char *base; size_t length; };
 struct flock { short type, whence; long start, length; int pid; };
 
 int *__errno_location(void);
@@ -99,6 +107,9 @@ int fcntl(int, int, ...);
 int socket(int, int, int);
 long sendto(int, const void *, size_t, int, const void *, unsigned);
 int close(int);
+long syscall(long, ...);
+int posix_fadvise(int, long, long, int);
+int napi_get_value_int64(napi_env, napi_value, long *);
 
 static int error_of(long status) { return status < 0 ? *__errno_location() : 0; }
 
@@ -128,9 +139,44 @@ static napi_value send_datagram(napi_env env, napi_callback_info call) {
   return result(env, error);
 }
 
+static long long_of(napi_env env, napi_value number) {
+  long value = -1;
+  napi_get_value_int64(env, number, &value);
+  return value;
+}
+
+// readCached(descriptor, target, start, length, position) returns how many bytes it read. It fails with
+// EAGAIN if the first of them is not in the page cache.
+static napi_value read_cached(napi_env env, napi_callback_info call) {
+  size_t count = 5, size = 0;
+  napi_value values[5], done = 0;
+  void *target = 0;
+  napi_get_cb_info(env, call, &count, values, 0, 0);
+  napi_get_buffer_info(env, values[1], &target, &size);
+  size_t start = long_of(env, values[2]), length = long_of(env, values[3]);
+  long position = long_of(env, values[4]);
+  if (start > size || length > size - start || position < 0) return result(env, EINVAL);
+  struct iovec into = {(char *)target + start, length};
+  long read = syscall(SYS_preadv2, long_of(env, values[0]), &into, 1L, position, 0L, (long)RWF_NOWAIT);
+  if (read < 0) return result(env, error_of(read));
+  napi_create_int32(env, (int)read, &done);
+  return done;
+}
+
+// willNeed(descriptor, position, length) starts to read into the page cache, and does not wait for it.
+static napi_value will_need(napi_env env, napi_callback_info call) {
+  size_t count = 3;
+  napi_value values[3];
+  napi_get_cb_info(env, call, &count, values, 0, 0);
+  long position = long_of(env, values[1]), length = long_of(env, values[2]);
+  return result(env, posix_fadvise(long_of(env, values[0]), position, length, POSIX_FADV_WILLNEED));
+}
+
 napi_value napi_register_module_v1(napi_env env, napi_value exports) {
   define(env, exports, "lockFile", lock_file);
   define(env, exports, "lockRecords", lock_records);
+  define(env, exports, "readCached", read_cached);
+  define(env, exports, "willNeed", will_need);
   define(env, exports, "sendDatagram", send_datagram);
   return exports;
 }

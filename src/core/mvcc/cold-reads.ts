@@ -1,0 +1,73 @@
+// Reads of records that may have to come from the disk (docs/adr/0031-prefetch.md). Such a read is given
+// up at the first cold page. Its driver has the pages loaded, and runs it again.
+
+/** The revision of a record, such as the one at which a scan continues. */
+export interface ScanPosition {
+  readonly main: number;
+  readonly sub: number;
+}
+
+/** Records loaded after a read's first miss. Its next three misses each multiply that by four. */
+const firstRecords = 256;
+/** After so many misses in a row a read waits for the disk itself, so that it ends under any pressure. */
+const missesMax = 8;
+
+/** The records that a read will need when it runs again. They are only a hint. */
+export class WantedRecords {
+  readonly revisions: ScanPosition[] = [];
+  /** Where a scan in the order of revisions goes on. */
+  scanFrom: ScanPosition | undefined;
+  readonly #countMax: number;
+
+  constructor(misses: number) {
+    this.#countMax = firstRecords << (2 * Math.min(misses, 3));
+  }
+
+  /** Returns false when there are enough. */
+  readonly add = (main: number, sub: number): boolean =>
+    this.revisions.push({ main, sub }) < this.#countMax;
+}
+
+export interface RecordLoader {
+  /**
+   * Runs `read`. At a record that is not in memory, `read` is ended by an exception, `want` is asked what
+   * else to load, and the result is false. `want` may read records too, and is ended likewise.
+   */
+  attempt(read: () => void, want: (wanted: WantedRecords) => void, misses: number): boolean;
+  /** Like `attempt`, for a read that is not run again. Nothing is loaded for it. */
+  isLoaded(read: () => void): boolean;
+  /** Loads what the last attempt lacked, then calls `go`. If nothing was lacking, that is at once. */
+  whenLoaded(go: () => void): void;
+}
+
+interface RecordSource {
+  /** Undefined if no read waits for a disk. */
+  readonly loader?: RecordLoader | undefined;
+}
+
+/** See `RecordLoader.whenLoaded`. A driver calls it right after a step that did not finish its job. */
+export function whenLoaded({ loader }: RecordSource, go: () => void): void {
+  if (loader === undefined) go();
+  else loader.whenLoaded(go);
+}
+
+/** The attempts of one job. A driver that never calls `whenLoaded` still gets the right result. */
+export class ReadAttempts {
+  #misses = 0;
+
+  /** See `RecordLoader.attempt`. `read` must leave nothing half done at any record that it reads. */
+  run({ loader }: RecordSource, read: () => void, want: (wanted: WantedRecords) => void): boolean {
+    if (loader === undefined || this.#misses >= missesMax) read();
+    else if (!loader.attempt(read, want, this.#misses)) {
+      this.#misses++;
+      return false;
+    }
+    this.#misses = 0;
+    return true;
+  }
+
+  /** The last miss left part of the job done, so it does not count. */
+  progressed(): void {
+    this.#misses = 0;
+  }
+}
