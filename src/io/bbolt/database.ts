@@ -187,7 +187,8 @@ export class Database {
     reader.count++;
     this.#readers.set(txid, reader);
     const isSeen = (id: number): boolean => this.#isSeenBy(txid, id);
-    return new ReadTransaction(this.#pager, this.meta, isSeen, () => {
+    const isListed = (): boolean => this.hasListedFreePages;
+    return new ReadTransaction(this.#pager, this.meta, { isSeen, isListed }, () => {
       if (--reader.count > 0) return;
       this.#readers.delete(txid);
       this.#freelist.readerEnded();

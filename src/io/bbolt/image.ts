@@ -5,6 +5,15 @@ import type { Pager } from "./pages/pager.ts";
 const readAheadPages = 64;
 const prefetchBytes = 4 * 1024 * 1024;
 const prefetchedBytesMin = 1024 * 1024;
+/** More pages than this are not put off. */
+const suspectsMax = 1024 * 1024;
+
+/** Tells which pages belong to a transaction. Free or newer pages may hold anything. */
+export interface SeenPages {
+  /** Reads the rest of the file at once, unless `isListed`. */
+  isSeen(id: number): boolean;
+  isListed(): boolean;
+}
 
 /**
  * Streams the file as one transaction sees it (bbolt/tx.go, `WriteTo`). Both meta pages are
@@ -14,7 +23,9 @@ const prefetchedBytesMin = 1024 * 1024;
 export class FileImage {
   readonly size: number;
   readonly #pager: Pager;
-  readonly #isSeen: (id: number) => boolean;
+  readonly #seen: SeenPages;
+  /** Pages with a wrong checksum that may turn out to be free. They are judged before the last bytes. */
+  readonly #suspects: number[] = [];
   readonly #metas: Buffer;
   readonly #ahead: Buffer;
   readonly #aheadWords: Uint32Array;
@@ -23,11 +34,10 @@ export class FileImage {
   #position = 0;
   #prefetchedTo = 0;
 
-  /** `isSeen` tells whether a page belongs to the transaction. Free or newer pages may hold anything. */
-  constructor(pager: Pager, meta: Meta, isSeen: (id: number) => boolean) {
+  constructor(pager: Pager, meta: Meta, seen: SeenPages) {
     const { pageBytes } = pager;
     this.#pager = pager;
-    this.#isSeen = isSeen;
+    this.#seen = seen;
     this.size = meta.highWater * pageBytes;
     this.#metas = Buffer.alloc(2 * pageBytes);
     const [first, second] = [this.#metas.subarray(0, pageBytes), this.#metas.subarray(pageBytes)];
@@ -91,7 +101,12 @@ export class FileImage {
     this.#aheadEnd = this.#position + length;
     if (first === 0) this.#metas.copy(this.#ahead);
     for (let id = Math.max(first, 2); id < first + length / pageBytes; id++) {
-      this.#pager.checkCopy(id, this.#aheadWords, (id - first) * pageBytes, this.#isSeen);
+      const start = (id - first) * pageBytes;
+      if (!this.#pager.matchesSum(id, this.#aheadWords, start)) this.#suspects.push(id);
     }
+    const isDue = this.#aheadEnd === this.size || this.#suspects.length > suspectsMax;
+    if (!isDue && !this.#seen.isListed()) return;
+    const damaged = this.#suspects.splice(0).find((id) => this.#seen.isSeen(id));
+    if (damaged !== undefined) throw this.#pager.mismatch(damaged);
   }
 }

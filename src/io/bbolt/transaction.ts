@@ -2,7 +2,7 @@ import { assert } from "../../base/index.ts";
 import { Batch } from "./batch.ts";
 import type { CommitOptions } from "./commit.ts";
 import type { Meta } from "./format/meta.ts";
-import { FileImage } from "./image.ts";
+import { FileImage, type SeenPages } from "./image.ts";
 import type { Pager } from "./pages/pager.ts";
 import { deleted } from "./tree/operations.ts";
 import { View } from "./view.ts";
@@ -19,21 +19,21 @@ interface Committer {
  */
 export class ReadTransaction extends View {
   readonly #pager: Pager;
-  readonly #isSeen: (id: number) => boolean;
+  readonly #seen: SeenPages;
   readonly #end: () => void;
   #isOpen = true;
 
-  constructor(pager: Pager, meta: Meta, isSeen: (id: number) => boolean, end: () => void) {
+  constructor(pager: Pager, meta: Meta, seen: SeenPages, end: () => void) {
     super(pager, meta);
     this.#pager = pager;
-    this.#isSeen = isSeen;
+    this.#seen = seen;
     this.#end = end;
   }
 
   /** A consistent copy of the file, to be read while this is open. */
   image(): FileImage {
     assert(this.#isOpen, "an image is read from an open transaction");
-    return new FileImage(this.#pager, this.meta, this.#isSeen);
+    return new FileImage(this.#pager, this.meta, this.#seen);
   }
 
   /** Closing twice is harmless. */

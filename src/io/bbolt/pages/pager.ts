@@ -226,14 +226,14 @@ export class Pager {
     if (got < length) target.fill(0, start + got, start + length);
   }
 
-  /**
-   * Verifies a copy of one page, at byte `start` of `words`. A mismatch throws CorruptFileError only if
-   * `isSeen`.
-   */
-  checkCopy(id: number, words: Uint32Array, start: number, isSeen: (id: number) => boolean): void {
-    const sums = this.#sums;
-    if (sums === undefined || sums.checkWords(id, words, start, 1) < 0 || !isSeen(id)) return;
-    throw this.damaged(id, `page ${id}: checksum mismatch: ${adviceOnDamage}`);
+  /** Verifies a copy of one page, at byte `start` of `words`. A page without a checksum matches. */
+  matchesSum(id: number, words: Uint32Array, start: number): boolean {
+    return this.#sums === undefined || this.#sums.checkWords(id, words, start, 1) < 0;
+  }
+
+  /** Like `damaged`, for a page that does not match its checksum. */
+  mismatch(id: number): CorruptFileError {
+    return this.damaged(id, `page ${id}: checksum mismatch: ${adviceOnDamage}`);
   }
 
   /** Records the checksum of a newly built page, and caches it if it has no overflow. */

@@ -69,16 +69,10 @@ export function childrenOf(page: Page, from = 0, to = page.count): number[] {
   return ids;
 }
 
-/** The number of branches on the way from `root` to the leaf of `key`, or to the first leaf. */
-export function heightOf(pager: Pager, root: number, key?: Uint8Array): number {
-  const path = pathTo(pager, root, key);
-  for (;;) {
-    const step = path.next();
-    if (step.done === true) return step.value;
-  }
-}
-
-/** Like `heightOf`, but yields each page before it reads it. */
+/**
+ * Returns the number of branches on the way from `root` to the leaf of `key`, or to the first leaf. Yields
+ * each page before it reads it.
+ */
 export function* pathTo(
   pager: Pager,
   root: number,
@@ -93,7 +87,7 @@ export function* pathTo(
   throw pager.corrupt(root, `page ${root}: a tree without end`);
 }
 
-/** Like `heightOf`, but yields while a page on the way is being loaded. */
+/** Like `pathTo`, but yields only while a page on the way is being loaded. */
 export function* loadedHeightOf(
   pager: Pager,
   root: number,
