@@ -17,7 +17,12 @@ const skimmedSegmentsMax = 4;
 export interface WalStart {
   readonly index: number;
   readonly term: number;
+  /** Committed entries up to this index are not needed. They are dropped if the entries take much memory. */
+  readonly appliedIndex?: number;
 }
+
+/** Entries are kept up to this size, so that a follower that is a little behind needs no snapshot. */
+const keptBytesMax = 32 * 1024 * 1024;
 
 /** What a log holds after its start. */
 export interface WalContent {
@@ -26,10 +31,12 @@ export interface WalContent {
   /** The last one saved; entries beyond its commit may still be overwritten. */
   readonly hardState: HardState;
   /**
-   * Ascending by one from start.index + 1; what a later term overwrote is gone. Their data may be
+   * Ascending by one from `base`; what a later term overwrote is gone. Their data may be
    * kept: it views pieces of 1 MiB that are never reused.
    */
   readonly entries: Entry[];
+  /** The entry before the first of `entries`: the start, or the last one that was dropped. */
+  readonly base: WalStart;
   /** Index of the last entry record, also of one at or before the start. */
   readonly lastIndex: number;
   /** Whether a record of the starting snapshot was there. */
@@ -51,17 +58,25 @@ export function readRecords(decoder: RecordDecoder, start: WalStart, lenient: bo
   let hardState = emptyHardState;
   let lastIndex = 0;
   let snapshotFound = false;
+  let base = start;
+  let keptBytes = 0;
   const entries: Entry[] = [];
   while (nextOrEnd(decoder, lenient)) {
     switch (decoder.type) {
       case RecordType.entry: {
         const entry = readEntry(decoder);
         lastIndex = entry.index;
-        keepEntry(entries, entry, start);
+        keepEntry(entries, entry, base);
+        if (entry.index > base.index) keptBytes += entry.data.length;
         break;
       }
       case RecordType.hardState:
         hardState = readHardState(decoder);
+        if (keptBytes <= keptBytesMax) break;
+        for (const { index, term, data } of takeApplied(entries, hardState, start.appliedIndex)) {
+          base = { index, term };
+          keptBytes -= data.length;
+        }
         break;
       case RecordType.metadata:
         metadata = sameMetadata(metadata, decoder.payload());
@@ -76,7 +91,13 @@ export function readRecords(decoder: RecordDecoder, start: WalStart, lenient: bo
         throw walErrors.unexpectedBlock(decoder.type);
     }
   }
-  return { metadata, hardState, entries, lastIndex, snapshotFound };
+  return { metadata, hardState, entries, base, lastIndex, snapshotFound };
+}
+
+/** Removes and returns the entries that are both applied and committed. */
+function takeApplied(entries: Entry[], { commit }: HardState, appliedIndex = 0): Entry[] {
+  const first = entries[0]?.index ?? Infinity;
+  return entries.splice(0, Math.max(0, Math.min(appliedIndex, commit) - first + 1));
 }
 
 function nextOrEnd(decoder: RecordDecoder, lenient: boolean): boolean {

@@ -34,6 +34,8 @@ export interface WalTail {
  * the log: every `done` that waits and every later one gets that error, and no sync is tried again.
  */
 export class Wal {
+  /** The size of the entries saved since the log was opened. */
+  savedBytes = 0;
   readonly #options: WalOptions;
   readonly #segmentBytes: number;
   readonly #lock: DiskLock;
@@ -89,7 +91,10 @@ export class Wal {
     if (this.#refused(done)) return;
     const writer = this.#writer;
     const previous = this.#hardState;
-    for (const entry of entries) writer.encoder.appendEntry(entry);
+    for (const entry of entries) {
+      writer.encoder.appendEntry(entry);
+      this.savedBytes += entry.data.length;
+    }
     if (entries.length > 0) this.#lastIndex = entries[entries.length - 1]!.index;
     let mustSync = entries.length > 0;
     if (state !== undefined) {

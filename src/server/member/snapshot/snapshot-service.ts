@@ -40,6 +40,7 @@ export class SnapshotService {
 
   start(): void {
     this.#files?.start();
+    if (this.#deps.booted.needsSnapshot === true) this.force();
   }
 
   stop(): void {

@@ -164,3 +164,14 @@ test("a stop leaves a snapshot that is being made where it is: the log is closed
     if (stopAfter === steps.length) break;
   }
 });
+
+test("a snapshot is made when the log has grown by 128 MiB, however few its entries", () => {
+  const { disk, snapshots, commits, wal } = host();
+  wal.savedBytes += 128 * 1024 * 1024 + 1;
+  snapshots.applied(3);
+  assert.equal(commits.length, 1);
+  commits[0]!(undefined);
+  disk.settle();
+  snapshots.applied(4);
+  assert.equal(commits.length, 1);
+});

@@ -40,12 +40,15 @@ export interface SnapshotDeps {
   readonly maxSnapshotFiles: number;
 }
 
+/** A start reads the log since the last snapshot, so its size counts as well as its entries. */
+const logBytesMax = 128 * 1024 * 1024;
 const purgeIntervalMs = 30_000;
 const fullDiskRetryMs = 10_000;
 
 export class Snapshots {
   readonly #deps: SnapshotDeps;
   #lastIndex: number;
+  #lastLogBytes = 0;
   #isMaking = false;
   #isForced = false;
   #receivedIndex = 0;
@@ -81,7 +84,9 @@ export class Snapshots {
 
   /** Makes one when enough has been applied since the last. */
   applied(index: number): void {
-    const isDue = this.#isForced || index - this.#lastIndex > this.#deps.snapshotCount;
+    const { savedBytes } = this.#deps.wal;
+    const isLong = savedBytes - this.#lastLogBytes > logBytesMax;
+    const isDue = this.#isForced || isLong || index - this.#lastIndex > this.#deps.snapshotCount;
     if (this.#isMaking || !isDue || index === this.#lastIndex || this.#isStopped) return;
     this.#isMaking = true;
     this.#deps.log.info("triggering snapshot", {
@@ -92,6 +97,7 @@ export class Snapshots {
       "snapshot-forced": this.#isForced,
     });
     this.#isForced = false;
+    this.#lastLogBytes = savedBytes;
     const confState = this.#deps.confState();
     const data = encodeV2Store(this.#deps.membership());
     // Read the term now, because the entry may have left the log when the commit ends.

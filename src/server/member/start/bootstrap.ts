@@ -71,6 +71,8 @@ export interface Booted {
   readonly remotes?: readonly Member[];
   /** Where the log begins: entries up to it are in the backend. */
   readonly snapshotIndex: number;
+  /** Whether the log on disk begins much earlier, so that the next start should not read it again. */
+  readonly needsSnapshot?: boolean;
 }
 
 /** Opens or makes the log; throws with the reason when this directory or these flags will not do. */
@@ -154,7 +156,13 @@ function restart(options: BootstrapOptions, walOptions: WalOptions): Booted {
     throw new DamageError("log", `the log in ${options.walDirectory} has no beginning: ${why}`);
   }
   const consistentIndex = options.recoverDatabase?.(base.index) ?? 0;
-  const { wal, content } = openOrRepairWal(walOptions, { index: base.index, term: base.term });
+  const { wal, content } = openOrRepairWal(walOptions, {
+    index: base.index,
+    term: base.term,
+    // A new cluster is forced from all of the log's changes of members.
+    appliedIndex: options.forceNewCluster === true ? 0 : consistentIndex,
+  });
+  const { index, term } = content.base;
   assert(content.metadata !== undefined, "a log begins with its metadata");
   const { nodeID: id, clusterID: clusterId } = decodeMetadata(content.metadata);
   if (base.index === 0 && isEmptyHardState(content.hardState)) {
@@ -162,11 +170,12 @@ function restart(options: BootstrapOptions, walOptions: WalOptions): Booted {
     if (founded !== undefined) return founded;
   }
   const storage = new MemoryStorage();
-  if (base.index > 0) {
+  if (index > 0) {
+    // If entries were dropped, the members in the database replace this configuration (ADR 0017).
     const confState = base.confState ?? makeConfState();
     storage.applySnapshot({
       data: new Uint8Array(0),
-      metadata: { confState, index: base.index, term: base.term },
+      metadata: { confState, index, term },
     });
   }
   const fields = { "cluster-id": id64Hex(clusterId), "local-member-id": id64Hex(id) };
@@ -197,7 +206,8 @@ function restart(options: BootstrapOptions, walOptions: WalOptions): Booted {
     wal,
     storage,
     peers: [],
-    snapshotIndex: base.index,
+    snapshotIndex: index,
+    needsSnapshot: index > base.index,
   };
 }
 
