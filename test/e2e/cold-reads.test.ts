@@ -128,7 +128,11 @@ test("a cold key holds up nobody, and loads little more than itself", async () =
 });
 
 /** Calls a method over HTTP/2, and returns the keys in its answer. `onAnswer` runs when that begins. */
-async function keysFrom(method: string, limit: number, onAnswer = (): void => {}): Promise<string[]> {
+async function keysFrom(
+  method: string,
+  limit: number,
+  onAnswer = (): void => {},
+): Promise<string[]> {
   const range = { key: Buffer.from("pods/"), rangeEnd: Buffer.from("pods0"), limit };
   const request = encodeRangeRequest(makeRangeRequest(range));
   const session = connectHttp2(url!);
@@ -151,7 +155,10 @@ test("a cold list holds up nobody, also when the cache is dropped while it is se
     cache.drop();
     cache.waitedPages = waitedPages;
   };
-  assert.deepEqual(await whileOthersGoOn(() => keysFrom("Range", 0, dropAgain)), written.toSorted());
+  assert.deepEqual(
+    await whileOthersGoOn(() => keysFrom("Range", 0, dropAgain)),
+    written.toSorted(),
+  );
   assert.ok(cache.prefetchedPages > 100, "the end of the list was loaded again");
 });
 

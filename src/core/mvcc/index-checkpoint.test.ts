@@ -11,11 +11,13 @@ function dumpOf({ index, compactedRevision, currentRevision, keyCount }: Store):
   const { keys, superseded, tombstones } = index;
   const state = new KeyState();
   const lines = [`${currentRevision} ${compactedRevision} ${keyCount} ${index.size}`];
+  // A key that was made again keeps its compacted tombstone until that creation is compacted too.
+  const isGone = (ref: number): boolean => keys.isDead(ref) && keys.main(ref) < compactedRevision;
   const cursor = index.cursor();
   cursor.start(new Uint8Array(0), undefined);
   for (let entry = cursor.next(); entry !== 0; entry = cursor.next()) {
     const revisions: string[] = [];
-    for (let ref = entry; ref !== 0;) {
+    for (let ref = entry; ref !== 0 && (ref === entry || !isGone(ref));) {
       keys.get(ref, state);
       const { main, sub, createRevision, version, live, leased } = state;
       // Compaction keeps only a deleted key's tombstone, so only its revision is compared.
@@ -27,7 +29,9 @@ function dumpOf({ index, compactedRevision, currentRevision, keyCount }: Store):
   }
   for (const queue of [superseded, tombstones]) {
     const mains: number[] = [];
-    for (let at = 0; at < queue.size; at++) mains.push(queue.mainAt(at));
+    for (let at = 0; at < queue.size; at++) {
+      if (queue === tombstones || !isGone(queue.refAt(at))) mains.push(queue.mainAt(at));
+    }
     lines.push(mains.join(" "));
   }
   return lines;
@@ -79,8 +83,11 @@ class Load {
 }
 
 /** Makes a checkpoint while the load goes on. */
-function checkpointOf(store: Store, load: () => void): IndexCheckpoint {
-  const job = CheckpointJob.begin(store);
+function checkpointOf(
+  store: Store,
+  load: () => void,
+  job = CheckpointJob.begin(store),
+): IndexCheckpoint {
   assert.ok(job !== undefined);
   const blocks: Uint8Array[] = [];
   for (;;) {
@@ -113,6 +120,11 @@ for (const keys of [1, 40, 700, 4000]) {
         puts();
         const checkpoint = checkpointOf(stores[0]!, puts);
         for (let step = 0; step < random.below(100); step++) puts();
+        const target = checkpoint.revision - random.below(30);
+        for (const store of round > 0 && target > stores[0]!.compactedRevision ? stores : []) {
+          store.compact(target);
+          while (!store.compactStep(1000));
+        }
         stores = [new Store(backends[0], checkpoint), new Store(backends[1])];
         assert.equal(stores[0]!.checkpointRevision, checkpoint.revision);
         assert.deepEqual(dumpOf(stores[0]!), dumpOf(stores[1]!));
@@ -127,7 +139,7 @@ for (const keys of [1, 40, 700, 4000]) {
   });
 }
 
-test("a checkpoint is not believed after a compaction, or without its newest record", () => {
+test("a checkpoint is not believed after a compaction beyond it, or without its newest record", () => {
   const backend = testBackend();
   const store = new Store(backend);
   const put = (key: string): void => {
@@ -138,13 +150,31 @@ test("a checkpoint is not believed after a compaction, or without its newest rec
   for (let key = 0; key < 10; key++) put(`${key % 3}`);
   const checkpoint = checkpointOf(store, () => {});
   assert.equal(new Store(backend, checkpoint).checkpointRevision, 11);
-  store.compact(5);
+  put("0");
+  store.compact(12);
   assert.equal(CheckpointJob.begin(store), undefined);
+  assert.equal(new Store(backend, checkpoint).checkpointRevision, 0);
   while (!store.compactStep(100));
   const again = new Store(backend, checkpoint);
   assert.equal(again.checkpointRevision, 0);
   assert.deepEqual(dumpOf(again), dumpOf(new Store(backend)));
   const late = checkpointOf(store, () => {});
-  backend.records.remove(11, 0, false);
+  backend.records.remove(12, 0, false);
   assert.equal(new Store(backend, late).checkpointRevision, 0);
+});
+
+test("a checkpoint made before a compaction's first step holds wherever that is interrupted", () => {
+  for (let steps = 0, isDone = false; !isDone; steps += 3) {
+    const backend = testBackend();
+    const store = new Store(backend);
+    const load = new Load(seededRandom(5), 20);
+    for (let step = 0; step < 80; step++) load.step([store]);
+    store.compact(store.currentRevision);
+    const checkpoint = checkpointOf(store, () => {}, CheckpointJob.beforeCompaction(store));
+    for (let step = 0; step < steps; step++) isDone = store.compactStep(10);
+    const restored = new Store(backend, checkpoint);
+    assert.equal(restored.checkpointRevision, checkpoint.revision);
+    while (!restored.compactStep(1000));
+    assert.deepEqual(dumpOf(restored), dumpOf(new Store(backend)));
+  }
 });

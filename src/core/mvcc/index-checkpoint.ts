@@ -2,7 +2,7 @@
 // backend.
 import { assert } from "../../base/index.ts";
 import type { Backend } from "./backend.ts";
-import { finishedCompaction } from "./compaction/compact-marks.ts";
+import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 import type { Store } from "./store.ts";
 import { IndexImageWriter } from "./tree/index.ts";
 
@@ -16,12 +16,15 @@ export interface IndexCheckpoint {
 
 /**
  * Whether the checkpoint matches the backend: its newest record survived any power loss, and no
- * compaction has finished since.
+ * compaction has gone beyond it. That would have removed tombstones of keys that it takes to be alive.
  */
 export function isOfBackend(checkpoint: IndexCheckpoint, backend: Backend): boolean {
   const { revision, compacted, blocks } = checkpoint;
   if (blocks.length === 0 || revision < compacted) return false;
-  if (finishedCompaction(backend) !== compacted) return false;
+  const finished = finishedCompaction(backend);
+  if (finished < compacted || Math.max(finished, scheduledCompaction(backend)) > revision) {
+    return false;
+  }
   const cursor = backend.records.cursor();
   return cursor.seekFrom(revision, 0) && cursor.main === revision;
 }
@@ -36,13 +39,21 @@ export class CheckpointJob {
 
   /** Returns undefined during a compaction, when the index is partly updated. */
   static begin(store: Store): CheckpointJob | undefined {
-    return store.pendingCompactions > 0 ? undefined : new CheckpointJob(store);
+    return store.pendingCompactions > 0
+      ? undefined
+      : new CheckpointJob(store, store.compactedRevision);
   }
 
-  private constructor(store: Store) {
+  /** Like `begin`, for the moment when a compaction was accepted and has taken no step. */
+  static beforeCompaction(store: Store): CheckpointJob | undefined {
+    if (store.pendingCompactions > 1) return undefined;
+    return new CheckpointJob(store, finishedCompaction(store.backend));
+  }
+
+  private constructor(store: Store, compacted: number) {
     this.#store = store;
     this.revision = store.currentRevision;
-    this.compacted = store.compactedRevision;
+    this.compacted = compacted;
     this.#writer = new IndexImageWriter(store.index, this.revision, this.compacted);
     store.pin();
   }

@@ -298,7 +298,10 @@ export class Store {
   #restoreIndex(checkpoint: IndexCheckpoint | undefined): number {
     const known =
       checkpoint !== undefined && isOfBackend(checkpoint, this.backend) ? checkpoint : undefined;
-    if (known !== undefined) this.index.restoreImage(known.blocks);
+    if (known !== undefined) {
+      this.index.restoreImage(known.blocks);
+      this.index.dropCompacted(finishedCompaction(this.backend));
+    }
     this.checkpointRevision = known?.revision ?? 0;
     const rest = new IndexRestore(this.backend, this.index, known?.revision);
     rest.step(Infinity);

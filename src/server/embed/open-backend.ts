@@ -47,7 +47,7 @@ export class OpenedBackend {
     this.#file = file;
     // Another program has written to the database, or made it: the stored index may not match it.
     if (!file.isKnown) this.#indexFile.remove();
-    this.#host = { ...this.#hostOf(file), checkpoints: this.#indexFile };
+    this.#host = this.#hostOf(file);
   }
 
   get host(): BackendHost {
@@ -103,6 +103,7 @@ export class OpenedBackend {
       isDiskFull: fullnessOf(file, path, { disk: this.#disk, clock: this.#clock }),
       openReaders: () => file.openReaders,
       durable: file,
+      checkpoints: this.#indexFile,
     };
   }
 }

@@ -20,7 +20,7 @@ export class ClusterDuties {
   readonly versions: VersionMonitor;
   readonly corruption: CorruptionDuty;
   readonly lostLeader: LostLeader;
-  readonly #checkpoints: Checkpoints;
+  readonly checkpoints: Checkpoints;
   readonly #advance: ElectionAdvance;
   readonly #hungDisk: HungDisk;
   readonly #state: MemberState;
@@ -60,7 +60,7 @@ export class ClusterDuties {
       serverVersion,
       downgrade: () => state.downgradeInfo(),
     });
-    this.#checkpoints = new Checkpoints(state);
+    this.checkpoints = new Checkpoints(state);
     this.corruption = new CorruptionDuty(state, options, ask);
     this.#advance = new ElectionAdvance({
       ...shared,
@@ -77,14 +77,14 @@ export class ClusterDuties {
     this.versions.start();
     this.versions.startDowngradeCheck();
     this.corruption.start();
-    this.#checkpoints.start();
+    this.checkpoints.start();
     this.#hungDisk.start();
   }
 
   stop(): void {
     this.versions.stop();
     this.corruption.stop();
-    this.#checkpoints.stop();
+    this.checkpoints.stop();
     this.#hungDisk.stop();
     this.#advance.stop();
     this.lostLeader.stop();

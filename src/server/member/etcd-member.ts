@@ -233,7 +233,10 @@ export class EtcdMember implements MemberState {
           if (member === undefined && id === this.memberId) this.#removed();
         },
         clusterVersionChanged: (version, previous) => this.#versionChanged(version, previous),
-        compactionAccepted: () => this.compactions.run(),
+        compactionAccepted: () => {
+          this.duties.checkpoints.compactionAccepted();
+          this.compactions.run();
+        },
         legacyDropped: (request) => this.log.info("dropping legacy v2 WAL request", { request }),
       },
     };

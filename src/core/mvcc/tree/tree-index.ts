@@ -146,6 +146,17 @@ export class TreeIndex {
     this.#live = load.live;
   }
 
+  /** Forgets the revisions whose records a finished compaction at `revision` has deleted. */
+  dropCompacted(revision: number): void {
+    const { superseded, tombstones } = this;
+    for (; superseded.headMain() <= revision; superseded.dropHead()) {
+      this.keys.releaseNode(superseded.refAt(0));
+    }
+    for (; tombstones.headMain() < revision; tombstones.dropHead()) {
+      this.forget(tombstones.refAt(0), tombstones.mainAt(0), tombstones.subAt(0));
+    }
+  }
+
   /** A tombstone found in the backend. */
   restoreTombstone(key: Uint8Array, main: number, sub: number): void {
     const state = this.#scratch;
