@@ -1,7 +1,7 @@
 // Sends the database to a member that is too far behind for log entries (etcdserver's snapshot_merge.go
 // and sendMergedSnap). Raft's message gets the index of the copy that goes with it.
 import { formatDuration, id64Hex } from "../../../base/index.ts";
-import type { Message } from "../../../core/raft/index.ts";
+import { type Message, snapshotIndex } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
 import type { OutgoingSnapshot, SnapshotSource } from "../../../io/rafthttp/index.ts";
 import type { BackendCopy, DurableBackend } from "../backend-host.ts";
@@ -23,6 +23,10 @@ export interface SnapshotSendingDeps {
 const waitingMax = 16;
 // How long the log is kept after a snapshot was sent, so that its receiver can catch up.
 const releaseDelayMs = 30_000;
+// The receiver first reads the whole database for its keys. That delay begins when it has, or when it
+// would have at this many bytes for each check.
+const installCheckMs = 1000;
+const installedBytesPerCheck = 20_000_000;
 
 export class SnapshotSending {
   readonly #deps: SnapshotSendingDeps;
@@ -59,6 +63,16 @@ export class SnapshotSending {
     this.#deps.member().request((raft) => raft.reportSnapshot(to, "failed"));
   }
 
+  #whenInstalled(message: Message, checksLeft: number, done: () => void): void {
+    if (checksLeft === 0) return done();
+    const { member, clock } = this.#deps;
+    member().request((raft) => {
+      const match = raft.status().progress.get(message.to)?.match ?? Infinity;
+      if (match >= snapshotIndex(message.snapshot!)) return done();
+      clock.after(installCheckMs, () => this.#whenInstalled(message, checksLeft - 1, done));
+    });
+  }
+
   #merge(message: Message, copy: BackendCopy, committed: CommittedState): void {
     const { clock, log, send } = this.#deps;
     const { index, term, confState } = committed;
@@ -80,7 +94,8 @@ export class SnapshotSending {
         log.warn("failed to send database snapshot to writer", { ...fields, error });
         return;
       }
-      clock.after(releaseDelayMs, release);
+      const checks = Math.floor(copy.size / installedBytesPerCheck);
+      this.#whenInstalled(message, checks, () => clock.after(releaseDelayMs, release));
       log.info("sent database snapshot to writer", { bytes: copy.size });
       const took = formatDuration(clock.nowMs() - startMs);
       log.info("sent merged snapshot", { ...fields, took });
