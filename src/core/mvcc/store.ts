@@ -16,7 +16,7 @@ import { IndexRestore } from "./restore.ts";
 import { firstRevision, type Moment, neverCompacted } from "./revision.ts";
 import { HashStorage, type KeyValueHash, RevisionHash } from "./hash/revision-hash.ts";
 import type { StoreEvent } from "./store-event.ts";
-import { KeyState, type TreeCursor, TreeIndex } from "./tree/index.ts";
+import { KeyState, orderOf, type TreeCursor, TreeIndex } from "./tree/index.ts";
 import { WriteScratch, WriteTx } from "./write-tx.ts";
 
 export class Store {
@@ -284,9 +284,15 @@ export class Store {
     const { keys } = this.index;
     const cursor = this.index.cursor();
     cursor.start(leastKey, undefined);
+    const leased: number[] = [];
     for (let entry = cursor.nextLive(); entry !== 0; entry = cursor.nextLive()) {
       keys.get(entry, this.#state);
-      if (!this.#state.leased) continue;
+      if (this.#state.leased) leased.push(entry);
+    }
+    // In the order of revisions, each page is read once, and mostly in the file's order.
+    for (const at of orderOf(leased.map((entry) => keys.main(entry)))) {
+      const entry = leased[at]!;
+      keys.get(entry, this.#state);
       const record = this.readRecord(this.#state.main, this.#state.sub);
       assert(record !== undefined, "an indexed record is in the backend");
       this.#view.read(record, 0, record.length);
