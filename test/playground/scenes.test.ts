@@ -167,3 +167,22 @@ test("a watch that resumes at another member gets every change once and in order
     ["2 queued", "3 running", "4 done", "5 deleted", "6 queued again"],
   );
 });
+
+test("a renewed lease outlives its TTL, and then ends through the log on every member", () => {
+  const { at } = play("lease");
+  const attached = at("A key is attached to a lease");
+  assert.deepEqual(attached.answers, ["OK, 3 s to live", "OK, revision 2"]);
+  assert.ok(hasEntry("grant lease 7")(attached.leader));
+  const renewed = at("Renewals keep it alive");
+  assert.deepEqual(renewed.answers.slice(2), [
+    ...Array(4).fill("3 s to live"),
+    "alive (version 1, revision 2)",
+  ]);
+  assert.equal(renewed.leader.lastIndex, attached.leader.lastIndex);
+  const expired = at("The renewals stop");
+  assert.deepEqual(expired.members.filter(hasEntry("revoke lease 7")), [expired.leader]);
+  assert.deepEqual(expired.members.map(values), Array(3).fill("alive"));
+  for (const { versions } of at("Every member deletes the key").members) {
+    assert.deepEqual(versions.at(-1), { key: "worker", value: undefined, revision: 3, version: 0 });
+  }
+});

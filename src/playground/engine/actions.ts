@@ -6,7 +6,9 @@ export type Fault = (typeof faults)[number];
 
 /** A revision of 0 means "now", as in etcd's API. */
 export type Call =
-  | { readonly kind: "put"; readonly key: string; readonly value: string }
+  | { readonly kind: "put"; readonly key: string; readonly value: string; readonly lease?: number }
+  | { readonly kind: "grant"; readonly lease: number; readonly ttlSeconds: number }
+  | { readonly kind: "renew"; readonly lease: number }
   | { readonly kind: "delete"; readonly key: string }
   | { readonly kind: "compact"; readonly revision: number }
   | {

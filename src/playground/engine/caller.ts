@@ -1,11 +1,15 @@
-// The client's puts, gets, deletes and compactions, with their answers in words.
+// The client's puts, gets, deletes, compactions and lease calls, with their answers in words.
 import { encodeUtf8 } from "../../base/index.ts";
 import {
   decodeDeleteRangeResponse,
+  decodeLeaseGrantResponse,
+  decodeLeaseKeepAliveResponse,
   decodePutResponse,
   decodeRangeResponse,
   makeCompactionRequest,
   makeDeleteRangeRequest,
+  makeLeaseGrantRequest,
+  makeLeaseKeepAliveRequest,
   makePutRequest,
   makeRangeRequest,
 } from "../../core/proto/index.ts";
@@ -63,12 +67,31 @@ interface Form {
 
 function formOf(call: Call): Form {
   const key = encodeUtf8("key" in call ? call.key : "");
+  const lease = BigInt("lease" in call ? call.lease : 0);
   switch (call.kind) {
     case "put":
       return {
-        text: `put ${call.key} = ${call.value}`,
-        request: { kind: "put", value: makePutRequest({ key, value: encodeUtf8(call.value) }) },
+        text: `put ${call.key} = ${call.value}${lease === 0n ? "" : ` with lease ${lease}`}`,
+        request: {
+          kind: "put",
+          value: makePutRequest({ key, value: encodeUtf8(call.value), lease }),
+        },
         answerText: (bytes) => `OK, revision ${decodePutResponse(bytes).header!.revision}`,
+      };
+    case "grant":
+      return {
+        text: `grant lease ${lease}`,
+        request: {
+          kind: "grant",
+          value: makeLeaseGrantRequest({ ID: lease, TTL: call.ttlSeconds }),
+        },
+        answerText: (bytes) => `OK, ${decodeLeaseGrantResponse(bytes).TTL} s to live`,
+      };
+    case "renew":
+      return {
+        text: `renew lease ${lease}`,
+        request: { kind: "renew", value: makeLeaseKeepAliveRequest({ ID: lease }) },
+        answerText: (bytes) => `${decodeLeaseKeepAliveResponse(bytes).TTL} s to live`,
       };
     case "delete":
       return {

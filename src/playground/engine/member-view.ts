@@ -6,6 +6,8 @@ import {
   decodeDeleteRangeRequest,
   decodeInternalRaftRequest,
   decodeKeyValue,
+  decodeLeaseGrantRequest,
+  decodeLeaseRevokeRequest,
   decodePutRequest,
 } from "../../core/proto/index.ts";
 import {
@@ -108,6 +110,12 @@ function describe(entry: Entry): Pick<LogEntry, "label" | "text"> {
       label: "compact",
       text: `compact at revision ${decodeCompactionRequest(request.value).revision}`,
     };
+  }
+  if (request?.case === "leaseGrant") {
+    return { label: "grant", text: `grant lease ${decodeLeaseGrantRequest(request.value).ID}` };
+  }
+  if (request?.case === "leaseRevoke") {
+    return { label: "revoke", text: `revoke lease ${decodeLeaseRevokeRequest(request.value).ID}` };
   }
   return { label: "", text: "a member's name and URLs, or the cluster's version" };
 }

@@ -26,9 +26,12 @@ const oneOf =
 const text: Check = (value) => typeof value === "string" && value.length <= textLengthMax;
 const flag = oneOf([true, false]);
 const count = within(0, Number.MAX_SAFE_INTEGER);
+const leaseId = within(1, Number.MAX_SAFE_INTEGER);
 
 const actionFields: Record<Action["kind"], Record<string, Check>> = {
-  put: { key: text, value: text },
+  put: { key: text, value: text, lease: (value) => value === undefined || leaseId(value) },
+  grant: { lease: leaseId, ttlSeconds: within(1, runMsMax / 1000) },
+  renew: { lease: leaseId },
   get: { key: text, revision: count, serializable: flag },
   delete: { key: text },
   compact: { revision: count },

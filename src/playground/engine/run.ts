@@ -127,6 +127,8 @@ export class Run {
       case "get":
       case "delete":
       case "compact":
+      case "grant":
+      case "renew":
         return this.#caller.call(member, action);
       case "watch":
         return this.#watcher.watch(member, action);
