@@ -13,6 +13,7 @@ Loads Go's etcd and Quorate in turn. The default is the groups h2load and benchm
 ${entry("--pairs N", "alternated pairs of runs (5)")}
 ${entry("--scale N", "makes each run N times as long (1)")}
 ${entry("--quick", "one short pair, to see that a row works")}
+${entry("--charts", "draws the rows into docs/images")}
 ${entry("--against etcd", "etcd on both sides, to see the noise")}
 ${entry("--mode pinned", "one core each for the server and for etcd's benchmark")}
 

@@ -2,7 +2,13 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 import { join } from "node:path";
+import type { Kind } from "../test/e2e/server-process.ts";
 import { projectRoot } from "../test/project-root.ts";
+
+/** The samples of one row, as a bench saves them. */
+export type RowResult = { readonly row: string; readonly title?: string } & Readonly<
+  Record<Kind, readonly object[]>
+>;
 
 /** Where servers keep their data: on the project's disk, since the temporary directory may be in memory. */
 export function workFolder(): string {

@@ -5,6 +5,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   backup: ["backup.ts", "puts beside a backup, its lag, and a restore"],
   bbolt: ["parts/bbolt.ts", "the database file alone"],
   beside: ["stalls/beside.ts", "small reads beside large answers"],
+  charts: ["charts.ts", "no measurement: draws a JSON file of bench/results into docs/images"],
   client: ["client.ts", "clients for Node"],
   cluster: ["cluster/main.ts", "three members: puts, a slow member, a snapshot, failover"],
   console: ["console.ts", "the console's size, first view and tree of a million keys"],

@@ -1,7 +1,7 @@
 // Rows of named figures, taken on etcd and on ours by turns, and their table of medians with the goals.
 import type { Kind } from "../test/e2e/server-process.ts";
 import { median } from "./report.ts";
-import { machineText, minuteNow, writeResults } from "./results.ts";
+import { machineText, minuteNow, type RowResult, writeResults } from "./results.ts";
 
 export type Figures = Readonly<Record<string, number>>;
 
@@ -104,7 +104,7 @@ export async function sideBySide({
   pairs,
   about,
   writesResults,
-}: Bench): Promise<void> {
+}: Bench): Promise<RowResult[]> {
   const date = minuteNow();
   const text: string[] = [];
   const say = (line: string): void => {
@@ -116,14 +116,19 @@ export async function sideBySide({
   const longer = rows.filter(({ pairsMin = 1 }) => pairsMin > pairs);
   for (const { name: row, pairsMin } of longer) say(`Of ${row}: ${pairsMin} pairs.\n`);
   say(tableHead("load", "figure"));
-  const results: unknown[] = [];
+  const results: RowResult[] = [];
   for (const row of rows) {
     const { samples, failed } = await taken(row, Math.max(pairs, row.pairsMin ?? 1));
     if (failed.length > 0) process.exitCode = 1;
-    results.push({ row: row.name, ...samples });
+    results.push({
+      row: row.name,
+      ...(row.title !== undefined && { title: row.title }),
+      ...samples,
+    });
     for (const line of [...lines(row, samples), ...failed]) say(line);
   }
   if (writesResults) writeResults(`${date}-${name}`, text.join("\n"), { date, results });
+  return results;
 }
 
 /** The rows that were asked for; an error names those there are. */

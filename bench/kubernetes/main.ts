@@ -1,8 +1,9 @@
 // The writes of a modelled Kubernetes cluster, through clientv3 over mutual TLS (docs/performance.md).
 //
-//   npm run bench -- kubernetes [--only ROW,…] [--pairs N] [--seconds N] [--pods N] [--small]
+//   npm run bench -- kubernetes [--only ROW,…] [--pairs N] [--seconds N] [--pods N] [--small] [--charts]
 import { parseArgs } from "node:util";
 import type { Kind } from "../../test/e2e/server-process.ts";
+import { writeCharts } from "../charts.ts";
 import { chosen, type Figures, type Row, sideBySide } from "../side-by-side.ts";
 import { type Outcome, runLoad } from "./run.ts";
 import { mostNodes } from "./search.ts";
@@ -14,6 +15,7 @@ const { values: options } = parseArgs({
     seconds: { type: "string", default: "20" },
     pods: { type: "string", default: "20000" },
     small: { type: "boolean", default: false },
+    charts: { type: "boolean", default: false },
   },
 });
 
@@ -22,6 +24,9 @@ function positive(flag: "pairs" | "seconds" | "pods"): number {
   if (Number.isInteger(value) && value > 0) return value;
   throw new Error(`--${flag} takes a positive whole number, not "${options[flag]}"`);
 }
+
+if (options.charts && options.small)
+  throw new Error("--small gives no result that --charts could draw");
 
 const p99MsMax = 100;
 /** A server whose watchers are further behind at the end does not hold the load. */
@@ -105,7 +110,7 @@ const rows: readonly Row[] = [
   }),
 ];
 
-await sideBySide({
+const results = await sideBySide({
   name: "kubernetes",
   rows: chosen(rows, options.only),
   pairs: options.small ? 1 : positive("pairs"),
@@ -116,3 +121,4 @@ await sideBySide({
   ],
   writesResults: !options.small,
 });
+if (options.charts) writeCharts(results);

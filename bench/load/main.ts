@@ -2,8 +2,9 @@
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { writeCharts } from "../charts.ts";
 import { median } from "../report.ts";
-import { machineText, minuteNow, workFolder, writeResults } from "../results.ts";
+import { machineText, minuteNow, type RowResult, workFolder, writeResults } from "../results.ts";
 import { requireH2load } from "./h2load.ts";
 import { rowsNamed } from "./rows.ts";
 import type { Plan } from "./sample.ts";
@@ -11,6 +12,7 @@ import { legend, tableHead, tableLine } from "./table.ts";
 
 const flags = {
   quick: { type: "boolean", default: false },
+  charts: { type: "boolean", default: false },
   only: { type: "string" },
   mode: { type: "string", default: "free" },
   pairs: { type: "string", default: "5" },
@@ -61,14 +63,17 @@ export async function loadBench(args: string[]): Promise<void> {
     scale: values.quick ? 0.05 : positive("scale", values.scale),
     subject: values.against === "etcd" ? "etcd" : "quorate",
   };
+  if (values.charts && (values.quick || plan.subject === "etcd")) {
+    throw new Error("--quick and --against etcd give no result that --charts could draw");
+  }
   const date = minuteNow();
   const lines = heading(date, plan);
   console.log(lines.join("\n"));
-  const results: unknown[] = [];
+  const results: RowResult[] = [];
   for (const row of rows) {
     try {
       const samples = await row.compare(plan);
-      results.push({ row: row.name, ...samples });
+      results.push({ row: row.name, title: row.title, ...samples });
       lines.push(tableLine(row, samples));
     } catch (error) {
       process.exitCode = 1;
@@ -78,4 +83,5 @@ export async function loadBench(args: string[]): Promise<void> {
   }
   if (values.quick) return;
   writeResults(date, lines.join("\n"), { date, machine: machineText(), ...plan, results });
+  if (values.charts) writeCharts(results);
 }
