@@ -1,5 +1,5 @@
 // Installs whatever is missing: packages, the pinned Node and, with --peers, the Go programs that
-// tests compare against. It runs on the system's Node, which may be older.
+// tests compare against. --site installs the manual's tools. It runs on the system's Node, which may be older.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -70,6 +70,13 @@ await whenChanged(
   ["runtime/node_modules"],
   [["runtime", ...npmCi]],
 );
+
+if (process.argv.includes("--site")) {
+  const steps = [["site", ...npmInstall]];
+  await whenChanged("site", ["site/package-lock.json"], ["site/node_modules"], steps);
+  // The manual is made from the sources. Tests may be running from dist/, so it stays as it is.
+  process.exit(0);
+}
 
 // `npm start` uses the shell's `exec`, so that npm's signals reach the server. Windows's shell has none.
 if (process.platform === "win32")

@@ -81,6 +81,15 @@ const unsaid = new Set([
   "config-file",
 ]);
 
+/** The key that sets a flag in a file, with dots between its sections. Undefined if there is none. */
+export function fileKeyOf(flag: string): string | undefined {
+  for (const [path, section] of Object.entries(sections)) {
+    const key = Object.keys(section).find((name) => section[name]![0] === flag);
+    if (key !== undefined) return `${path}.${key}`;
+  }
+  return unsaid.has(flag) ? undefined : flag;
+}
+
 const configJsonKeys = new Set([
   "listen-peer-urls",
   "listen-client-urls",

@@ -1,7 +1,7 @@
 // Flags that etcd 3.7 has removed, and their replacements.
 import { flagTable } from "./flag-table.ts";
 
-const successors: Readonly<Record<string, string>> = {
+export const successors: Readonly<Record<string, string>> = {
   "experimental-stop-grpc-service-on-defrag": "feature-gates=StopGRPCServiceOnDefrag=true",
   "experimental-initial-corrupt-check": "feature-gates=InitialCorruptCheck=true",
   "experimental-compact-hash-check-enabled": "feature-gates=CompactHashCheck=true",

@@ -1,0 +1,88 @@
+// The reference says what the code does.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { parseFeatureGates } from "../../src/server/config/feature-gates.ts";
+import { flagTable } from "../../src/server/config/index.ts";
+import { root } from "../../tools/manual/site-tools.ts";
+import {
+  flagDescriptions,
+  gateDescriptions,
+  ignoredFlags,
+} from "../../tools/reference/flag-descriptions.ts";
+import { regenerate } from "../../tools/reference/markdown.ts";
+import { referencePages } from "../../tools/reference/pages.ts";
+
+const read = (path: string): string => readFileSync(join(root, path), "utf8");
+const pages = await referencePages();
+
+/** The distinct matches of a pattern in the product's source. */
+const namedInSource = (folders: string, pattern: RegExp): string[] => [
+  ...new Set(
+    globSync(`src/${folders}/**/*.ts`, { cwd: root })
+      .filter((file) => !/\.(test|fuzz|fixture)\.ts$/.test(file))
+      .flatMap((file) => read(file).match(pattern) ?? []),
+  ),
+];
+
+test("the generated pages are up to date", () => {
+  const stale = Object.keys(pages).filter((name) => read(`docs/reference/${name}`) !== pages[name]);
+  assert.deepEqual(stale, [], `${stale.join(", ")} in docs/reference: run \`${regenerate}\``);
+});
+
+test("each description belongs to a flag, and each feature gate has one", () => {
+  const described = [...Object.keys(flagDescriptions), ...ignoredFlags];
+  assert.deepEqual(
+    described.filter((name) => !flagTable.has(name)),
+    [],
+  );
+  assert.deepEqual(Object.keys(gateDescriptions), Object.keys(parseFeatureGates("")));
+});
+
+test("each metric that the server's source names is on a page", () => {
+  const names = namedInSource("{server,backup}", /(?<=["`])quorate_\w+/g);
+  assert.ok(names.includes("quorate_alarms"));
+  const missing = names.filter((name) => !pages["metrics.md"]!.includes(`\`${name}`));
+  assert.deepEqual(missing, [], "turn their feature on in tools/reference/metrics.ts");
+});
+
+test("each variable that the source names is on a page", () => {
+  /** The launcher passes these to the program that it starts. */
+  const internal = ["QUORATE_SIGNALS_IGNORED", "QUORATE_EXTRA_CA_CERTS"];
+  const names = namedInSource("*", /\b(?:AWS|ETCD|GOFAIL|QUORATE|SSL_CERT|XDG)_[A-Z_0-9]+\b/g);
+  assert.ok(names.includes("AWS_REGION"));
+  const listed = [read("docs/reference/variables.md"), pages["flags.md"], ...internal].join();
+  const missing = names.filter((name) => !listed.includes(name));
+  assert.deepEqual(missing, [], "add them to docs/reference/variables.md");
+});
+
+/** What the examples in doc comments take for granted. */
+const givens = `import { createWriteStream } from "node:fs";
+import { pipeline } from "node:stream/promises";
+import { connect, type Election, type Etcd, json, type Lock, op, type Pair, type View, when } from "CLIENT";
+import { startTestCluster, startTestEtcd, type TestCluster, type TestEtcd } from "TESTING";
+import { startServer } from "SERVER";
+declare const etcd: Etcd, lock: Lock, election: Election, pair: Pair, view: View;
+declare const server: TestEtcd, cluster: TestCluster, t: import("node:test").TestContext;
+declare const runJob: (options: { signal: AbortSignal }) => Promise<void>;
+const services = etcd.keyspace("/svc/{env}/{name}", json<{ port: number }>());`
+  .replace("CLIENT", "../../src/client/index.ts")
+  .replace("TESTING", "../../src/testing/index.ts")
+  .replace("SERVER", "../../src/index.ts");
+
+test("the API's examples, which are fragments and cannot run, have the right types", (t) => {
+  const examples = new Set(Object.values(pages).join("").match(/(?<=# Example\n\n```ts\n)[^]*?(?=```)/g));
+  assert.ok(examples.size > 30);
+  const folder = mkdtempSync(join(root, ".cache/examples-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const blocks = [...examples].map((code) => `{\n${code.replaceAll(/^import .*\n/gm, "")}}`);
+  writeFileSync(join(folder, "examples.ts"), [givens, ...blocks].join("\n"));
+  const compilerOptions = { noUnusedLocals: false, skipLibCheck: true };
+  const tsconfig = { extends: "../../tsconfig.json", compilerOptions, include: ["examples.ts"] };
+  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(tsconfig));
+  const compiler = join(root, "node_modules/typescript/bin/tsc");
+  const done = spawnSync(process.execPath, [compiler, "-p", folder, "--pretty"], { encoding: "utf8" });
+  assert.equal(done.status, 0, done.stdout);
+});

@@ -1,0 +1,157 @@
+// The pages of the package's three entry points. TypeDoc reads the declarations that the package ships.
+import { execFileSync } from "node:child_process";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { headingsOf } from "../manual/markdown.ts";
+import { installSiteTools, root } from "../manual/site-tools.ts";
+import { page } from "./markdown.ts";
+
+const entryPoints = [
+  {
+    name: "quorate",
+    file: "index",
+    target: "api-server.md",
+    guide: "[Embed the server](../embedding.md)",
+  },
+  {
+    name: "quorate/client",
+    file: "client/index",
+    target: "api-client.md",
+    guide: "[Client](../client.md)",
+  },
+  {
+    name: "quorate/testing",
+    file: "testing/index",
+    target: "api-testing.md",
+    guide: "[Test your program](../test-your-program.md)",
+  },
+];
+
+const typedocOptions = {
+  plugin: ["typedoc-plugin-markdown"],
+  router: "module",
+  readme: "none",
+  logLevel: "Error",
+  disableSources: true,
+  skipErrorChecking: true,
+  excludeExternals: true,
+  excludePrivate: true,
+  excludeProtected: true,
+  sort: ["kind", "alphabetical"],
+  groupOrder: ["Functions", "Classes", "Variables", "Interfaces", "Type Aliases", "*"],
+  hidePageHeader: true,
+  hideBreadcrumbs: true,
+  hidePageTitle: true,
+  useCodeBlocks: true,
+  expandObjects: true,
+  expandParameters: true,
+  parametersFormat: "table",
+  interfacePropertiesFormat: "table",
+  classPropertiesFormat: "table",
+  typeAliasPropertiesFormat: "table",
+  typeDeclarationFormat: "table",
+  propertyMembersFormat: "table",
+  tableColumnSettings: {
+    hideInherited: true,
+    hideModifiers: true,
+    hideOverrides: true,
+    hideSources: true,
+  },
+};
+
+const node = (...args: string[]): void =>
+  void execFileSync(process.execPath, args, { cwd: root, stdio: ["ignore", 2, 2] });
+
+/** Runs TypeDoc, and leaves its pages in `FOLDER/pages`. */
+async function writeTypedoc(folder: string): Promise<void> {
+  const { writeDeclarations } = (await import(
+    new URL("../package/declarations.mjs", import.meta.url).href
+  )) as { writeDeclarations: (from: string, entries: string[], to: string) => void };
+  writeDeclarations(
+    root,
+    entryPoints.map(({ file }) => `src/${file}.ts`),
+    folder,
+  );
+  // TypeDoc would drop the type of `@throws {Type}`.
+  for (const file of globSync(join(folder, "types/**/*.d.ts"))) {
+    writeFileSync(
+      file,
+      readFileSync(file, "utf8").replaceAll(/@throws \{(\w+)\}/g, "@throws `$1`:"),
+    );
+  }
+  const files = entryPoints.map(({ file }) => join(folder, "types", `${file}.d.ts`));
+  const compilerOptions = { target: "esnext", module: "preserve", strict: true, types: ["node"] };
+  const tsconfig = join(folder, "tsconfig.json");
+  writeFileSync(tsconfig, JSON.stringify({ compilerOptions, files }));
+  const options = { ...typedocOptions, entryPoints: files, tsconfig, out: join(folder, "pages") };
+  writeFileSync(join(folder, "typedoc.json"), JSON.stringify(options));
+  node("site/node_modules/typedoc/bin/typedoc", "--options", join(folder, "typedoc.json"));
+}
+
+/** A section of parameters or of a result, if it only repeats the signature. */
+const bareSections = [
+  /^#+ (?:Type )?Parameters\n\n\|(?!.*Description)(?:.+\n)+\n?/,
+  /^#+ Returns\n\n(?:.+\n)+(?=\n#|(?![^]))\n?/,
+];
+
+/** Replaces such sections by one line with their links, which a signature cannot have. */
+function withoutRepetitions(text: string): string {
+  const run = new RegExp(`(?:${bareSections.map(({ source }) => source).join("|")})+`, "gm");
+  return text
+    .replaceAll(/^(\*\*\*|#+ Inherited from\n\n.+)\n\n/gm, "")
+    .replaceAll(run, (sections) => {
+      const links = new Set(sections.match(/\[`\w+`\]\([^)]+\)/g));
+      const kept = [...links].filter((link) => !link.includes("#type-parameter"));
+      return kept.length === 0 ? "" : `See ${kept.join(", ")}.\n\n`;
+    });
+}
+
+/** TypeDoc numbers repeated anchors in its own order, so `Watch` would lead to the method `watch`. */
+function withTypeAnchors(pages: Record<string, string>): Record<string, string> {
+  const anchors = new Map(
+    Object.entries(pages).flatMap(([file, text]) =>
+      headingsOf(text)
+        .filter(({ level }) => level === 3)
+        .map(({ title, anchor }) => [`${file} ${title.replaceAll(/[~()]/g, "")}`, anchor] as const),
+    ),
+  );
+  const link = /\[(`?)(\w+)\1\]\(([\w.-]*)#[^)]+\)/g;
+  return Object.fromEntries(
+    Object.entries(pages).map(([file, text]) => [
+      file,
+      text.replaceAll(link, (whole, quote: string, name: string, target: string) => {
+        const anchor = anchors.get(`${target || file} ${name}`);
+        return anchor === undefined ? whole : `[${quote}${name}${quote}](${target}#${anchor})`;
+      }),
+    ]),
+  );
+}
+
+export async function apiPages(): Promise<Record<string, string>> {
+  installSiteTools();
+  // Below the root, the declarations find Node's types.
+  const folder = mkdtempSync(join(root, ".declarations-"));
+  try {
+    await writeTypedoc(folder);
+    const moduleOf = (file: string): string => `${file.replace("/index", "")}.md`;
+    return withTypeAnchors(
+      Object.fromEntries(
+        entryPoints.map(({ name, file, target, guide }) => {
+          let text = readFileSync(join(folder, "pages", moduleOf(file)), "utf8");
+          for (const other of entryPoints)
+            text = text.replaceAll(`](${moduleOf(other.file)}`, `](${other.target}`);
+          return [
+            target,
+            page(
+              `API of \`${name}\``,
+              `${guide} shows how to use this entry point.`,
+              withoutRepetitions(text).trim(),
+            ),
+          ];
+        }),
+      ),
+    );
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

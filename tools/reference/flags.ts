@@ -1,0 +1,126 @@
+// The page of the server's flags.
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { variableOf } from "../../src/ctl/command-line/index.ts";
+import { fileKeyOf } from "../../src/server/config/config-file.ts";
+import {
+  type GateName,
+  gateStage,
+  parseFeatureGates,
+} from "../../src/server/config/feature-gates.ts";
+import {
+  flagGroups,
+  type FlagKind,
+  type FlagSpec,
+  flagTable,
+} from "../../src/server/config/flag-table.ts";
+import { successors } from "../../src/server/config/retired-flags.ts";
+import { flagDescriptions, gateDescriptions, ignoredFlags } from "./flag-descriptions.ts";
+import { code, fenced, page, plain, table } from "./markdown.ts";
+
+const kindNames: Readonly<Record<FlagKind, string>> = {
+  string: "text",
+  bool: "true or false",
+  uint: "number",
+  int: "number",
+  duration: "duration",
+  urls: "list of URLs",
+  strings: "list",
+};
+
+function stateOf({ name }: FlagSpec): string {
+  if (ignoredFlags.includes(name)) return "**ignored**";
+  return name.startsWith("quorate-") ? "honoured; Quorate only" : "honoured";
+}
+
+const backupLink = " See [Backup and restore](../backup.md).";
+
+function flagSection(spec: FlagSpec): string {
+  const { name, kind, initial, usage } = spec;
+  const facts = [
+    kindNames[kind],
+    code(initial) || "empty",
+    code(variableOf("ETCD", name)),
+    code(fileKeyOf(name) ?? "") || "none",
+    stateOf(spec),
+  ];
+  return [
+    `### \`--${name}\``,
+    flagDescriptions[name] ?? plain(usage) + (name.startsWith("quorate-backup-") ? backupLink : ""),
+    table(["value", "default", "variable", "key in a file", "state"], [facts]),
+  ].join("\n\n");
+}
+
+const gates = (): string =>
+  table(
+    ["gate", "stage", "default", "effect"],
+    Object.entries(parseFeatureGates("")).map(([name, isOn]) => [
+      code(name),
+      gateStage(name as GateName).toLowerCase(),
+      code(String(isOn)),
+      gateDescriptions[name] ?? "",
+    ]),
+  );
+
+/** These commands have parsers of their own, so their help is taken as they print it. */
+const helpOf = (command: string): string =>
+  execFileSync(
+    process.execPath,
+    [join(import.meta.dirname, "../../src/cli/etcd/main.ts"), command, "start", "--help"],
+    { encoding: "utf8" },
+  );
+
+const introduction = `\`etcd\` and \`quorate serve\` take these flags.
+Each flag is *honoured*, or *ignored*: accepted without effect.
+[Refused flags](#refused-flags) end the start with an error.
+Remove the flags marked *Quorate only* before you start Go's etcd.
+
+- A flag can also be set by its variable. Setting both is an error.
+  [Variables](variables.md) lists those that are no flags.
+- Durations have a unit, as in \`500ms\`, \`5s\` or \`1h30m\`. Lists are separated by commas.
+- Turn a switch off with \`=\`, as in \`--pre-vote=false\`.
+- \`etcd --version\` prints the version, and \`etcd --help\` a short form of this page.`;
+
+const files = `A file's keys are listed with each flag. A dot stands for a section.
+Durations are whole nanoseconds there, as in etcd, and unknown keys are ignored.
+
+\`\`\`yaml
+name: a
+data-dir: /var/lib/etcd
+watch-progress-notify-interval: 5000000000
+client-transport-security:
+  cert-file: /etc/etcd/server.crt
+  key-file: /etc/etcd/server.key
+\`\`\``;
+
+export function flagsPage(): string {
+  const relics = [...flagTable.values()].filter(({ ignored }) => ignored);
+  return page(
+    "Server flags",
+    introduction,
+    ...flagGroups.flatMap(({ title, flags }) => [`## ${title}`, ...flags.map(flagSection)]),
+    "## Configuration files",
+    files,
+    flagSection(flagTable.get("config-file")!),
+    "## Feature gates",
+    gates(),
+    "## Ignored flags of old versions",
+    `As in etcd, these are accepted and ignored: ${relics.map(({ name }) => code(`--${name}`)).join(", ")}.`,
+    "## Refused flags",
+    "etcd 3.7 has removed these flags, and Quorate refuses them too. The error names the replacement.",
+    table(
+      ["flag", "use"],
+      [
+        ...Object.entries(successors).map(([name, use]) => [code(`--${name}`), code(`--${use}`)]),
+        ["any other `--experimental-NAME`", "`--NAME`, if this page has it"],
+        ["`--enable-v2`", "nothing; there is no API v2"],
+      ],
+    ),
+    "## `etcd gateway`",
+    "The gateway forwards TCP connections to the members of a cluster.",
+    fenced(helpOf("gateway")),
+    "## `etcd grpc-proxy`",
+    "The proxy forwards gRPC calls to the members of a cluster.",
+    fenced(helpOf("grpc-proxy")),
+  );
+}
