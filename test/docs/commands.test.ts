@@ -2,17 +2,22 @@
 // a loopback of its own, so that it may use etcd's ports.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../project-root.ts";
-import { type Block, blocksOf, isShown, scriptOf } from "./shell-page.ts";
+import { type Block, blocksOf, isShown, scriptOf, userPages } from "./shell-page.ts";
 
 const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--", "bash", "-c"];
 /** Keeps outgoing connections off the ports that the pages' members listen on, such as 42380. */
 const highPorts = "echo 50000 60999 > /proc/sys/net/ipv4/ip_local_port_range";
+/** A page's commands run as root, so they see the system's folders read-only. */
+const readOnlySystem = ["/etc", "/usr", "/opt", "/var"]
+  .filter((folder) => existsSync(folder) && !tmpdir().startsWith(folder))
+  .map((folder) => `mount --rbind ${folder} ${folder} && mount -o remount,bind,ro ${folder} || exit`)
+  .join("; ");
 /** A server may take its time to start where others use the processor. */
 const waitLimit = { ETCDCTL_DIAL_TIMEOUT: "60s", ETCDCTL_COMMAND_TIMEOUT: "60s" };
 
@@ -34,7 +39,10 @@ function run(blocks: readonly Block[]): Ran[] {
     }
   };
   try {
-    const script = `ip link set lo up; ${highPorts}; cd '${home}'\n${scriptOf(blocks, results)}`;
+    // Programs of the page import the package as built in dist/.
+    mkdirSync(join(home, "node_modules"));
+    symlinkSync(projectRoot, join(home, "node_modules/quorate"));
+    const script = `ip link set lo up; ${highPorts}; ${readOnlySystem}; cd '${home}'\n` + scriptOf(blocks, results);
     const done = spawnSync("unshare", [...alone, script], {
       encoding: "utf8",
       timeout: 2 * waitMsMax,
@@ -62,7 +70,7 @@ function run(blocks: readonly Block[]): Ran[] {
 const hasNamespaces = spawnSync("unshare", [...alone, "ip link set lo up"]).status === 0;
 const skip = !hasNamespaces && "a network namespace needs root and iproute2";
 
-for (const page of globSync(["README.md", "docs/*.md"]).toSorted()) {
+for (const page of userPages()) {
   const blocks = blocksOf(page);
   if (blocks.length === 0) continue;
   test(`the commands of ${page} do what it says`, { skip }, () => {
@@ -75,6 +83,11 @@ for (const page of globSync(["README.md", "docs/*.md"]).toSorted()) {
     }
   });
 }
+
+test("a page's commands cannot change the system", { skip }, () => {
+  const [ran] = run([{ line: 1, commands: "[ -w /etc ] || [ -w /usr/local ] || echo read-only", prints: undefined }]);
+  assert.equal(ran?.printed, "read-only\n");
+});
 
 test("what a page shows may leave parts out, and nothing else", () => {
   assert.ok(isShown("a … c\n", "a b b c  \n"));

@@ -1,7 +1,8 @@
 // The commands of a page as its reader types them: the blocks marked `sh`, one after the other in one shell.
 // A block that cannot run here says so behind `sh`: "not run: why". A `text` block right behind one is what
-// it prints; `…` stands for anything.
-import { readFileSync } from "node:fs";
+// it prints; `…` stands for anything. A block with a file's name behind its language is saved as that file.
+import { globSync, readFileSync } from "node:fs";
+import { type Fence, fencesOf } from "../../tools/manual/markdown.ts";
 
 export interface Block {
   readonly line: number;
@@ -10,25 +11,34 @@ export interface Block {
   readonly prints: string | undefined;
 }
 
-const fence = /^```(\S*)[ \t]*(.*)\n([\s\S]*?)^```$/gm;
+/** The pages whose examples are tested. The generated pages show signatures and help texts. */
+export const userPages = (): string[] =>
+  globSync(["README.md", "docs/*.md", "docs/reference/variables.md", "deploy/**/*.md"]).toSorted();
 
+export const isLeftOut = ({ remark }: Fence): boolean => remark.startsWith("not run");
+export const isSavedFile = ({ remark }: Fence): boolean => /^[\w-]+\.\w+$/.test(remark);
+const isRun = (fence: Fence): boolean => fence.language === "sh" && !isLeftOut(fence);
+
+/** Returns nothing for a page without commands. */
 export function blocksOf(page: string): Block[] {
-  const text = readFileSync(page, "utf8");
-  const blocks: Block[] = [];
-  let end = -1;
-  for (const match of text.matchAll(fence)) {
-    const [whole, kind = "", remark = "", body = ""] = match;
-    const line = text.slice(0, match.index).split("\n").length;
-    const isBehind = text.slice(end, match.index).trim() === "" && end > 0;
-    end = -1;
-    if (kind === "sh" && !remark.startsWith("not run")) {
-      blocks.push({ line, commands: body, prints: undefined });
-      end = match.index + whole.length;
-    } else if (kind === "text" && isBehind) {
-      blocks.push({ ...blocks.pop()!, prints: body });
+  const fences = fencesOf(readFileSync(page, "utf8"));
+  if (!fences.some(isRun)) return [];
+  return fences.flatMap((fence, at): Block[] => {
+    const { line, remark, body } = fence;
+    if (isSavedFile(fence)) {
+      return [
+        {
+          line,
+          commands: `cat > ${remark} <<'END_OF_FILE'\n${body}END_OF_FILE`,
+          prints: undefined,
+        },
+      ];
     }
-  }
-  return blocks;
+    if (!isRun(fence)) return [];
+    const next = fences[at + 1];
+    const prints = next?.language === "text" && next.followsBlock ? next.body : undefined;
+    return [{ line, commands: body, prints }];
+  });
 }
 
 /** Whether `printed` is what the page shows, white space at line ends aside. */
