@@ -1,36 +1,27 @@
-// Checks that the links, files and `file.ts: name` references in the docs exist. Prints each broken
-// one, and exits with 1 if there are any.
+// Checks that the links, files and `file.ts: name` references in the docs exist, and that the index
+// lists every page. Prints each fault, and exits with 1 if there are any.
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { indexPage, readIndex } from "./manual/index-page.ts";
+import { anchorsOf, isExternal, linkPattern, withoutFences } from "./manual/markdown.ts";
 
-const pages = globSync(["*.md", "docs/**/*.md"]).toSorted();
+const pages = globSync(["*.md", "docs/**/*.md", "deploy/*.md"]).toSorted();
 const found: string[] = [];
 
 /** File paths in the docs are relative to one of these folders. */
 const roots = ["", "src", "test", "docs", "src/io", "src/io/bbolt", "src/core/raft"];
-const link = /\]\(([^)\s]+)\)/g;
 const reference = /`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|mjs|json|txt|sh|proto|wat))(?:: (#?\w+))?`/g;
 
-/** Returns a heading's anchor, by GitHub's rule. */
-const anchorOf = (heading: string): string =>
-  heading
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{N}\s_-]/gu, "")
-    .trim()
-    .replaceAll(/\s/g, "-");
-
-const anchorsOf = (page: string): string[] =>
-  [...readFileSync(page, "utf8").matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
-    anchorOf(heading),
-  );
+const anchors = new Map<string, Set<string>>();
 
 function checkLink(page: string, target: string): string | undefined {
-  if (/^[a-z]+:/.test(target)) return undefined;
+  if (isExternal(target)) return undefined;
   const [file = "", anchor] = target.split("#");
   const path = file === "" ? page : join(dirname(page), file);
   if (!existsSync(path)) return `no ${target}`;
-  if (anchor !== undefined && !anchorsOf(path).includes(anchor)) return `no heading for ${target}`;
-  return undefined;
+  if (anchor === undefined) return undefined;
+  if (!anchors.has(path)) anchors.set(path, anchorsOf(readFileSync(path, "utf8")));
+  return anchors.get(path)!.has(anchor) ? undefined : `no heading for ${target}`;
 }
 
 function checkReference(file: string, name: string | undefined): string | undefined {
@@ -42,15 +33,23 @@ function checkReference(file: string, name: string | undefined): string | undefi
 }
 
 for (const page of pages) {
-  for (const [at, line] of readFileSync(page, "utf8").split("\n").entries()) {
+  for (const [at, line] of withoutFences(readFileSync(page, "utf8")).split("\n").entries()) {
     const problems = [
-      ...[...line.matchAll(link)].map(([, target = ""]) => checkLink(page, target)),
+      ...[...line.matchAll(linkPattern)].map(([, target = ""]) => checkLink(page, target)),
       ...[...line.matchAll(reference)].map(([, file = "", name]) => checkReference(file, name)),
     ];
     for (const problem of problems) {
       if (problem !== undefined) found.push(`${page}:${at + 1}: ${problem}`);
     }
   }
+}
+
+// The decisions have an index of their own.
+const listed = new Set(readIndex().flatMap(({ entries }) => entries.map(({ path }) => path)));
+for (const page of pages.map((path) => path.replaceAll("\\", "/"))) {
+  if (!page.startsWith("docs/") || page === indexPage || /^docs\/adr\/\d/.test(page)) continue;
+  if (!listed.has(page))
+    found.push(`${indexPage}: add a row for ${page}; the site's sidebar is made from it`);
 }
 
 console.log(found.join("\n") || `docs name what is there: ${pages.length} pages`);
