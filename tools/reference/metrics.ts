@@ -20,6 +20,8 @@ async function registeredFamilies(): Promise<Family[]> {
         "listen-peer-urls": "http://127.0.0.1:0",
         "unsafe-no-fsync": true,
         metrics: "extensive",
+        "initial-cluster": "default=http://localhost:2380",
+        "quorate-autopilot": true,
         "quorate-audit-log": join(folder, "audit.log"),
         "quorate-backup-dir": join(folder, "backup"),
       },
@@ -53,7 +55,7 @@ export async function metricsPage(): Promise<string> {
     "Metrics",
     "A member serves these at `/metrics`, in Prometheus' format.\n" +
       "[Monitoring](../monitoring.md) says which to alert on.\n" +
-      "The metrics of backups and of the audit log exist only while those are on.",
+      "The metrics of a feature, such as backups or the audit log, exist only while it is on.",
     "## Quorate's own",
     familyTable([...subjects.values()].filter((group) => !isLarge(group)).flat()),
     ...[...subjects]
