@@ -2,7 +2,15 @@
 // a loopback of its own, so that it may use etcd's ports.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -16,7 +24,9 @@ const highPorts = "echo 50000 60999 > /proc/sys/net/ipv4/ip_local_port_range";
 /** A page's commands run as root, so they see the system's folders read-only. */
 const readOnlySystem = ["/etc", "/usr", "/opt", "/var"]
   .filter((folder) => existsSync(folder) && !tmpdir().startsWith(folder))
-  .map((folder) => `mount --rbind ${folder} ${folder} && mount -o remount,bind,ro ${folder} || exit`)
+  .map(
+    (folder) => `mount --rbind ${folder} ${folder} && mount -o remount,bind,ro ${folder} || exit`,
+  )
   .join("; ");
 /** A server may take its time to start where others use the processor. */
 const waitLimit = { ETCDCTL_DIAL_TIMEOUT: "60s", ETCDCTL_COMMAND_TIMEOUT: "60s" };
@@ -42,7 +52,9 @@ function run(blocks: readonly Block[]): Ran[] {
     // Programs of the page import the package as built in dist/.
     mkdirSync(join(home, "node_modules"));
     symlinkSync(projectRoot, join(home, "node_modules/quorate"));
-    const script = `ip link set lo up; ${highPorts}; ${readOnlySystem}; cd '${home}'\n` + scriptOf(blocks, results);
+    const script =
+      `ip link set lo up; ${highPorts}; ${readOnlySystem}; cd '${home}'\n` +
+      scriptOf(blocks, results);
     const done = spawnSync("unshare", [...alone, script], {
       encoding: "utf8",
       timeout: 2 * waitMsMax,
@@ -85,7 +97,9 @@ for (const page of userPages()) {
 }
 
 test("a page's commands cannot change the system", { skip }, () => {
-  const [ran] = run([{ line: 1, commands: "[ -w /etc ] || [ -w /usr/local ] || echo read-only", prints: undefined }]);
+  const [ran] = run([
+    { line: 1, commands: "[ -w /etc ] || [ -w /usr/local ] || echo read-only", prints: undefined },
+  ]);
   assert.equal(ran?.printed, "read-only\n");
 });
 

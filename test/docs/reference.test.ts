@@ -73,7 +73,11 @@ const services = etcd.keyspace("/svc/{env}/{name}", json<{ port: number }>());`
   .replace("SERVER", "../../src/index.ts");
 
 test("the API's examples, which are fragments and cannot run, have the right types", (t) => {
-  const examples = new Set(Object.values(pages).join("").match(/(?<=# Example\n\n```ts\n)[^]*?(?=```)/g));
+  const examples = new Set(
+    Object.values(pages)
+      .join("")
+      .match(/(?<=# Example\n\n```ts\n)[^]*?(?=```)/g),
+  );
   assert.ok(examples.size > 30);
   const folder = mkdtempSync(join(root, ".cache/examples-"));
   t.after(() => rmSync(folder, { recursive: true }));
@@ -83,6 +87,8 @@ test("the API's examples, which are fragments and cannot run, have the right typ
   const tsconfig = { extends: "../../tsconfig.json", compilerOptions, include: ["examples.ts"] };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(tsconfig));
   const compiler = join(root, "node_modules/typescript/bin/tsc");
-  const done = spawnSync(process.execPath, [compiler, "-p", folder, "--pretty"], { encoding: "utf8" });
+  const done = spawnSync(process.execPath, [compiler, "-p", folder, "--pretty"], {
+    encoding: "utf8",
+  });
   assert.equal(done.status, 0, done.stdout);
 });

@@ -184,9 +184,11 @@ flags:
     means a quarter of the memory limit, from 64 to 320 MiB.
   quorate-limits-file: A YAML file of [limits for prefixes and
     users](../overload.md#limits-for-prefixes-and-users). A change needs no restart.
-  quorate-autopilot: The members add, promote and remove each other until they equal `--initial-cluster`.
+  quorate-autopilot:
+    The members add, promote and remove each other until they equal `--initial-cluster`.
     That flag must then list every member that there should be.
-  quorate-autopilot-voters: How many of the listed members vote under the autopilot. The others are spares.
+  quorate-autopilot-voters:
+    How many of the listed members vote under the autopilot. The others are spares.
     0 means that all vote.
   quorate-autopilot-dead-after: How long a voter may be silent before the autopilot replaces it with a spare.
   quorate-autopilot-rejoin: The member joins the cluster even if the other members have dropped its name.
