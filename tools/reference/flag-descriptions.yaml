@@ -61,8 +61,8 @@ flags:
     The URLs at which other members reach this one. They must equal its entry in
     `--initial-cluster`. Change them later with `etcdctl member update`.
   initial-cluster:
-    All members as `name=peer URL`, separated by commas. Empty means this member alone. It is
-    read only when the data directory is empty. See [Run a cluster](../cluster.md).
+    All members as `name=peer URL`, separated by commas. Empty means this member alone. Without
+    `--quorate-autopilot`, it decides the members only while the data directory is empty. See [Run a cluster](../cluster.md).
   initial-cluster-state:
     "`new` founds a cluster with the other first members. `existing` joins a running one,
     after `etcdctl member add`. It is read only when the data directory is empty."
