@@ -2,7 +2,7 @@
 
 /** By name: the file below bench/ with any fixed flags, and what it measures. */
 export const scripts: Readonly<Record<string, readonly [command: string, about: string]>> = {
-  backup: ["backup.ts", "puts beside a backup, its lag, and a restore"],
+  backup: ["backup/main.ts", "puts beside a backup, its size, and a restore"],
   bbolt: ["parts/bbolt.ts", "the database file alone"],
   beside: ["stalls/beside.ts", "small reads beside large answers"],
   charts: ["charts.ts", "no measurement: draws a JSON file of bench/results into docs/images"],
