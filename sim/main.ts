@@ -15,6 +15,7 @@ const { values } = parseArgs({
     transport: { type: "string" },
     damage: { type: "boolean" },
     backup: { type: "boolean", default: false },
+    founding: { type: "boolean", default: false },
     mutant: { type: "string" },
     hunt: { type: "string" },
     "crash-suite": { type: "boolean", default: false },
@@ -59,6 +60,13 @@ async function run(): Promise<boolean> {
   if (values.backup) {
     const { runSequences } = await import("./backup/sequences.ts");
     return await runSequences(
+      { from: Number(values.from), seeds: number(values.seeds) ?? 20 },
+      print,
+    );
+  }
+  if (values.founding) {
+    const { runFoundings } = await import("./founding/founded-anew.ts");
+    return await runFoundings(
       { from: Number(values.from), seeds: number(values.seeds) ?? 20 },
       print,
     );

@@ -20,6 +20,7 @@ import { SimClock } from "./clock.ts";
 import { simCredentials } from "./credentials.ts";
 import { SimDatabase } from "./database.ts";
 import { type HealingLife, SimHealing } from "./healing.ts";
+import { simAsker } from "./peer-questions.ts";
 import {
   clusterNames,
   databasePath,
@@ -56,6 +57,8 @@ export interface MemberScope {
   readonly beforeCut: (member: SimMember) => void;
   /** The member with this id, if it runs and `from` can reach it. */
   readonly reach?: (from: SimMember, id: Id64) => EtcdMember | undefined;
+  /** Members ask their peers whether those have founded the cluster anew. */
+  readonly checksFounding?: boolean;
   /** The process ended by itself; `error` says why. */
   readonly stopped: (member: SimMember, error: Error) => void;
 }
@@ -209,7 +212,6 @@ export class SimMember implements Endpoint {
   }
 
   #run(process: Process, clock: SimClock): void {
-    const { checks, stopped } = this.#scope;
     const { healer } = this.healing;
     const database = this.#openDatabase(process, clock);
     // A call that swallows errors may return normally after a power loss.
@@ -222,6 +224,21 @@ export class SimMember implements Endpoint {
     this.#reportBeforeCompaction(booted.storage);
     const server = this.#makeServer(booted, database, clock, process);
     if (process.isDead) return;
+    if (healer === undefined || this.#scope.checksFounding !== true)
+      return this.#serve(process, server, booted);
+    const { reach, stopped } = this.#scope;
+    const ask = simAsker(clock, (url) => {
+      const peer = server.cluster.members().find(({ peerUrls }) => peerUrls.includes(url));
+      return peer && reach?.(this, peer.id);
+    });
+    healer.checkFounding(server, ask, (refusal) =>
+      refusal === undefined ? this.#serve(process, server, booted) : stopped(this, refusal),
+    );
+  }
+
+  #serve(process: Process, server: EtcdMember, booted: Booted): void {
+    const { checks, stopped } = this.#scope;
+    const { healer } = this.healing;
     if (this.healing.takeCleared()) checks.cleared(this.witness);
     this.booted = booted;
     this.server = server;

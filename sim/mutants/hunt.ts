@@ -23,6 +23,7 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
   const args =
     mutant.net === "crash suite" ? ["--crash-suite"] : ["--seeds", String(seedsMax), "--brief"];
   if (mutant.net === "backup sequences") args.push("--backup");
+  if (mutant.net === "foundings") args.push("--founding");
   const transport = mutant.net === "byte streams" ? "rafthttp" : undefined;
   if (transport !== undefined) args.push("--transport", transport);
   const damage = mutant.net === "damage";

@@ -7,7 +7,13 @@ export interface Mutant {
   readonly snippet: string;
   readonly instead: string;
   /** The suite that catches it: plain seeds, seeds with byte streams or damage, WAL power losses, backups. */
-  readonly net: "seeds" | "byte streams" | "damage" | "crash suite" | "backup sequences";
+  readonly net:
+    | "seeds"
+    | "byte streams"
+    | "damage"
+    | "crash suite"
+    | "backup sequences"
+    | "foundings";
   /** The cluster size needed to expose it, if the size matters. */
   readonly members?: number;
 }

@@ -24,3 +24,34 @@ export const healingMutants: readonly Mutant[] = mutantsOf("damage", [
     "    if (!walExists(disk, walDirectory)) this.#forget();\n",
   ],
 ]);
+
+export const foundingMutants: readonly Mutant[] = mutantsOf("foundings", [
+  [
+    "founding-unchecked-at-start",
+    "a member joins peers that have founded the cluster anew",
+    "server/healing/founding-monitor.ts",
+    'done(founding === "anew" ? new FoundedAnewError() : undefined)',
+    "done(undefined)",
+  ],
+  [
+    "founding-unchecked-before-repair",
+    "the only true copy is repaired from peers that have founded the cluster anew",
+    "server/healing/inquiry.ts",
+    'foundingOf(this.#deps.roster, members) === "anew"',
+    "false",
+  ],
+  [
+    "founding-unchecked-in-snapshot",
+    "the snapshot of peers that have founded the cluster anew replaces the only true copy",
+    "server/healing/founding-monitor.ts",
+    'foundingOf(this.#own(), members) === "anew"',
+    "false",
+  ],
+  [
+    "founding-unchecked-under-new-leader",
+    "a member that was cut off follows peers that have founded the cluster anew",
+    "server/healing/founding-monitor.ts",
+    'if (founding === "anew" && !member.isStopped) fail(new FoundedAnewError());',
+    "",
+  ],
+]);

@@ -3,7 +3,7 @@
 import type { Mutant } from "./mutant.ts";
 import { authMutants } from "./mutants-auth.ts";
 import { backupMutants } from "./mutants-backup.ts";
-import { healingMutants } from "./mutants-healing.ts";
+import { foundingMutants, healingMutants } from "./mutants-healing.ts";
 import { leaseMutants } from "./mutants-leases.ts";
 import { raftMutants } from "./mutants-raft.ts";
 import { rafthttpMutants } from "./mutants-rafthttp.ts";
@@ -18,5 +18,6 @@ export const mutants: readonly Mutant[] = [
   ...rafthttpMutants,
   ...stepMutants,
   ...healingMutants,
+  ...foundingMutants,
   ...backupMutants,
 ];

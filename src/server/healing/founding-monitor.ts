@@ -1,9 +1,16 @@
-// Runs the check of founding.ts before a member joins Raft, and again under each new leader.
+// Runs the check of founding.ts before a member joins Raft, under each new leader, and on each snapshot.
 import { every, type Synced } from "../../io/host/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { askMembersByHttp, askStaleMembersByHttp } from "./ask-members.ts";
-import { checkFounding, FoundedAnewError, type Founding, type MemberLists } from "./founding.ts";
+import {
+  checkFounding,
+  FoundedAnewError,
+  type Founding,
+  foundingOf,
+  type MemberLists,
+} from "./founding.ts";
+import type { Roster } from "./records.ts";
 
 /** Election timeouts under a leader after which a member publishes itself without an answer. */
 const unansweredTimeoutsMax = 3;
@@ -21,6 +28,10 @@ export class FoundingMonitor {
       stale: askStaleMembersByHttp(ask, clusterId, options.electionMs),
       linearizable: askMembersByHttp(ask, clusterId),
     };
+    // A snapshot can come before the peers' answers. It is newer than our state, and so proof enough.
+    server.checkSnapshotsWith((members) =>
+      foundingOf(this.#own(), members) === "anew" ? new FoundedAnewError() : undefined,
+    );
   }
 
   /** Asks the peers that are up. Fails with a `FoundedAnewError`. */
@@ -65,10 +76,14 @@ export class FoundingMonitor {
     publish();
   }
 
-  #check(done: (founding: Founding) => void): void {
+  #own(): Roster {
     const { memberId: id, clusterId, cluster } = this.#server;
+    return { id, clusterId, members: cluster.members() };
+  }
+
+  #check(done: (founding: Founding) => void): void {
     this.#isAsking = true;
-    checkFounding({ id, clusterId, members: cluster.members() }, this.#lists, (founding) => {
+    checkFounding(this.#own(), this.#lists, (founding) => {
       this.#isAsking = false;
       this.#isConfirmed = founding === "same";
       done(founding);

@@ -44,7 +44,7 @@ import type { ServerOptions, MemberDeps } from "./member-deps.ts";
 import type { MemberState } from "./member-state.ts";
 import { loopSettings, startRaft } from "./raft-setup.ts";
 import { compactByRetention } from "./upkeep/retention.ts";
-import { SnapshotService } from "./snapshot/snapshot-service.ts";
+import { type ReceivedCheck, SnapshotService } from "./snapshot/snapshot-service.ts";
 import { LeaseService } from "./leases/lease-service.ts";
 
 /** The time, in about µs, that one turn spends on reading history for watchers. */
@@ -270,6 +270,10 @@ export class EtcdMember implements MemberState {
     if (this.store.pendingCompactions > 0) this.compactions.run();
     this.#snapshots.start();
     this.leases.start();
+  }
+
+  checkSnapshotsWith(check: ReceivedCheck): void {
+    this.#snapshots.checkReceived = check;
   }
 
   /** Takes no more requests; `done` when the log is written and closed. */

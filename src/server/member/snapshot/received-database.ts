@@ -3,6 +3,7 @@
 // leases.
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Lessor } from "../../../core/lease/index.ts";
+import type { Member } from "../../../core/membership/index.ts";
 import { type Backend, IndexRestore, type ScanPosition } from "../../../core/mvcc/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { noPrefetcher, type Prefetcher } from "../backend-host.ts";
@@ -30,6 +31,7 @@ export interface Prepared {
   readonly index: number;
   readonly restore: IndexRestore;
   readonly lessor: Lessor;
+  readonly members: readonly Member[];
 }
 
 /** A step may yield the revision that the next one reads. */
@@ -52,13 +54,24 @@ export class ReceivedDatabase {
     let reader: ReceivedReader | undefined;
     try {
       reader = openReceived(index);
-      const ready = { index, restore: new IndexRestore(reader.backend), lessor: newLessor() };
+      const members = new ClusterRecords(reader.backend).members();
+      const ready = {
+        index,
+        restore: new IndexRestore(reader.backend),
+        lessor: newLessor(),
+        members,
+      };
       this.#later(reader, this.#read(reader.backend, ready), done);
     } catch {
       // Installing the database will report the error.
       reader?.close();
       done();
     }
+  }
+
+  /** The members in the database that was prepared last; undefined if it could not be read. */
+  get members(): readonly Member[] | undefined {
+    return this.#ready?.members;
   }
 
   /** Removes and returns what was prepared for `index`. */

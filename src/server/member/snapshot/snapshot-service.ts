@@ -1,6 +1,7 @@
 // A member's snapshots: it makes its own, sends them to members that lag, and receives the leader's.
 import { assert } from "../../../base/index.ts";
 import { ClusterRecords } from "../../../core/apply/index.ts";
+import type { Member } from "../../../core/membership/index.ts";
 import { type Message, type Snapshot, snapshotIndex } from "../../../core/raft/index.ts";
 import type { StoredMembership } from "../../../io/snap/index.ts";
 import type { BackendHost } from "../backend-host.ts";
@@ -14,7 +15,11 @@ import { Snapshots } from "./snapshots.ts";
 
 type Owner = Pick<MemberState, "backend" | "cluster" | "member" | "peers">;
 
+/** Judges a received database by its members. An error ends this member before any file is replaced. */
+export type ReceivedCheck = (members: readonly Member[] | undefined) => Error | undefined;
+
 export class SnapshotService {
+  checkReceived: ReceivedCheck = () => undefined;
   readonly #owner: Owner;
   readonly #deps: MemberDeps;
   /** Undefined for a member whose backend lives in memory. */
@@ -75,9 +80,11 @@ export class SnapshotService {
 
   /** Reads a received database in steps, then makes its snapshot durable. */
   receive(snapshot: Snapshot, done: (error: Error | undefined) => void): void {
-    this.#received.prepare(snapshotIndex(snapshot), () =>
-      this.#files?.saveReceived(snapshot, done),
-    );
+    this.#received.prepare(snapshotIndex(snapshot), () => {
+      const refusal = this.checkReceived(this.#received.members);
+      if (refusal !== undefined) return done(refusal);
+      this.#files?.saveReceived(snapshot, done);
+    });
   }
 
   /** Puts a received database in place. `restore` rebuilds the member's state from it. */
