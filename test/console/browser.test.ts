@@ -95,6 +95,7 @@ test("the leadership is handed over, and the console outlives the member that it
   await inTab(browser, `${testConsole.url}#cluster`, async (page) => {
     await page.emulateMedia({ colorScheme: "dark" });
     await button(page, "Make leader").nth(1).waitFor();
+    await sees(page, /The members hold the same data. Compared: revisions, and HashKV of m0, m1/);
     assert.deepEqual(
       await Promise.all(
         ["Quorate", "Go etcd"].map((text) =>

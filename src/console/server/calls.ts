@@ -5,7 +5,7 @@ import { failureOf } from "./failure.ts";
 import { accounts, identity, signIn, whoMay } from "./reads/access.ts";
 import { authors } from "./reads/authors.ts";
 import { changes, oldestVersion, watch } from "./reads/changes.ts";
-import { cluster, largest } from "./reads/cluster.ts";
+import { cluster, compareMembers, largest } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
 import { draftCalls } from "./reads/drafts.ts";
 import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
@@ -22,6 +22,7 @@ const calls = {
   changes,
   cluster,
   compare,
+  compareMembers,
   exportKeys,
   identity,
   largest,

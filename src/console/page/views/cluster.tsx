@@ -1,14 +1,17 @@
 // Members, alarms and space.
+import { useState } from "preact/hooks";
 import { humanSize } from "../../../base/index.ts";
 import type { Answer } from "../api.ts";
 import { type Loaded, useCall } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Heading, More, Pending } from "../components/basics.tsx";
+import { Findings } from "../components/findings.tsx";
 import { linkTo } from "../route.ts";
 
 type Member = Answer<"cluster">["members"][number];
 
-const tones = { critical: "bad", warning: "warn", note: "accent" };
+/** Members of up to this size are compared without being asked. */
+const comparedBytesMax = 256 << 20;
 
 export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
   const { members = [], alarms = [], findings = [] } = cluster.data ?? {};
@@ -24,20 +27,24 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
         <Action action="snapshot" args={{}} title="Download snapshot" />
       </Heading>
       <Pending {...cluster} />
-      {findings.map(({ severity, member, what, advice }) => (
-        <div class={`notice finding ${tones[severity]}`}>
-          <b>
-            {member && `Member ${member} `}
-            {what}
-          </b>
-          <p>Advice: {advice}</p>
-        </div>
-      ))}
+      <Findings findings={findings} />
       <div class="cards members">
         {members.map((member) => (
           <MemberCard key={member.id} {...member} isAlone={members.length === 1} />
         ))}
       </div>
+      {members.length > 1 && (
+        <section class="card stack" aria-label="Data of the members">
+          <h2>Data of the members</h2>
+          {members.every(({ status }) => (status?.databaseBytes ?? 0) <= comparedBytesMax) ? (
+            <Comparison />
+          ) : (
+            <More label="Compare the members; each reads its whole database">
+              <Comparison />
+            </More>
+          )}
+        </section>
+      )}
       <section class="card stack">
         <div class="row">
           <h2 class="grow">Space and alarms</h2>
@@ -65,6 +72,28 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
           <Largest />
         </More>
       </section>
+    </>
+  );
+}
+
+function Comparison() {
+  const [version, setVersion] = useState(0);
+  const { isLoading, ...loaded } = useCall("compareMembers", {}, { version });
+  if (isLoading) return <p class="empty">Comparing…</p>;
+  if (loaded.data === undefined) return <Pending {...loaded} />;
+  const { result, detail, findings } = loaded.data;
+  return (
+    <>
+      <Findings findings={findings} />
+      <div class="row">
+        <p class="grow muted">
+          {result === "ok" && "The members hold the same data. "}
+          {detail && `Compared: ${detail}.`}
+        </p>
+        <button type="button" onClick={() => setVersion(version + 1)}>
+          Compare again
+        </button>
+      </div>
     </>
   );
 }

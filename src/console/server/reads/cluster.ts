@@ -1,7 +1,12 @@
 // Members, alarms and what fills the database.
 import { id64Hex } from "../../../base/index.ts";
 import { Code, type Etcd, EtcdError, type MemberStatus } from "../../../client/index.ts";
-import { alarmsOf, clusterFindings } from "../../../operations/doctor/index.ts";
+import {
+  alarmsOf,
+  checkNames,
+  clusterFindings,
+  examine,
+} from "../../../operations/doctor/index.ts";
 import { nameOf, type SeenMember, seenMembers } from "../../../operations/members/index.ts";
 import { storedSizes } from "../../../operations/sizes/index.ts";
 import type { Context } from "../context.ts";
@@ -47,6 +52,13 @@ export async function cluster({ etcd }: Context) {
   });
   const revision = Math.max(...seen.map(({ status }) => status?.revision ?? 0));
   return { endpoints: etcd.endpoints, revision, members, alarms, findings: clusterFindings(seen) };
+}
+
+/** The doctor's comparison of revisions, hashes and users. Each member reads its whole database. */
+export async function compareMembers({ etcd, access }: Context) {
+  const skip = checkNames.filter((name) => name !== "data");
+  const { checks, findings } = await examine(etcd, { access, skip });
+  return { ...checks.find(({ name }) => name === "data")!, findings: [...findings] };
 }
 
 export const largest = async ({ etcd }: Context) =>
