@@ -1,0 +1,159 @@
+// The runbook docs/recovery.md, followed through one loss after the other on a cluster of three. Every block
+// of the page runs as it is written. After each loss the cluster must hold every write, and the doctor must
+// agree.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { projectRoot } from "../project-root.ts";
+import { waitMsMax } from "../wait-limit.ts";
+
+const page = readFileSync(join(projectRoot, "docs/recovery.md"), "utf8");
+const blocks = new Map<string, string>(
+  page.split(/^##? /m).flatMap((section) => {
+    const found = [...section.matchAll(/^```sh.*\n([^]*?)^```$/gm)];
+    return found.map(([, body], at) => [`${section.split("\n")[0]} ${at + 1}`, body!] as const);
+  }),
+);
+const unused = new Set(blocks.keys());
+
+function block(name: string): string {
+  assert.ok(blocks.has(name), `the page has the block "${name}"`);
+  unused.delete(name);
+  return `echo '### ${name}'\n${blocks.get(name)}`;
+}
+
+/** The machines m1 to m3 are addresses on a loopback of the test's own. */
+const machines = String.raw`
+set -e
+ip link set lo up
+printf '127.0.0.1 localhost\n127.0.1.1 m1\n127.0.1.2 m2\n127.0.1.3 m3\n' > hosts
+mount --bind hosts /etc/hosts
+mount -t tmpfs none /mnt
+on() {
+  name=m$1 dir=m$1.etcd
+  flags="--name $name --data-dir $dir --quorate-backup-dir /mnt/backups --quota-backend-bytes 8000000
+    --listen-peer-urls http://127.0.1.$1:2380 --initial-advertise-peer-urls http://$name:2380
+    --listen-client-urls http://127.0.1.$1:2379 --advertise-client-urls http://$name:2379
+    --initial-cluster m1=http://m1:2380,m2=http://m2:2380,m3=http://m3:2380"
+}
+etcd() { command etcd "$@" >> $name.log 2>&1 & echo $! > $name.pid; }
+start() { for n in "$@"; do on $n; etcd $flags; done; }
+stop() { for n in "$@"; do kill -9 $(cat m$n.pid); wait $(cat m$n.pid) || true; done 2> /dev/null; }
+lose() { stop "$@"; for n in "$@"; do rm -r m$n.etcd; done; }
+retry() { for _ in $(seq 30); do "$@" > retry.log 2>&1 && return; sleep 1; done; return 1; }
+# As the page says, a change of members is repeated while the cluster is called unhealthy.
+etcdctl() {
+  until command etcdctl "$@" 2> etcdctl.log; do
+    grep -q 'unhealthy cluster' etcdctl.log || { cat etcdctl.log >&2; return 1; }
+    sleep 1
+  done
+}
+write() { retry etcdctl put "app/$1" x; echo "app/$1" >> written; }
+doctor() { quorate doctor > doctor.log 2>&1 || [ $? = 1 ]; }
+isWell() { doctor && grep -q '^data  *ok' doctor.log; }
+hasAll() { ETCDCTL_ENDPOINTS=m$1:2379 etcdctl get app/ --prefix --keys-only | grep . | diff - <(sort written); }
+ends() {
+  write "$1"
+  for n in 1 2 3; do ETCDCTL_ENDPOINTS=m$n:2379 retry etcdctl endpoint health; hasAll $n; done
+  retry isWell
+}
+addThird() {
+  ETCDCTL_ENDPOINTS=m2:2379 retry etcdctl endpoint health
+  etcdctl member add m3 --peer-urls http://m3:2380
+  on 3; etcd $flags --initial-cluster-state=existing
+}
+`;
+
+const drill = `${machines}
+start 1 2 3
+ETCDCTL_ENDPOINTS=m1:2379,m2:2379,m3:2379 retry etcdctl endpoint health
+retry quorate backup verify --dir /mnt/backups
+{ ${block("Recovery 1")} } || [ $? = 1 ]
+ends founded
+
+stop 2; truncate -s 8192 m2.etcd/member/snap/db; start 2
+ends file; grep 'was repaired' doctor.log
+
+lose 2; on 2
+${block("A disk 1")}
+ends disk
+
+lose 3; on 3; write without-m3
+${block("A machine 1")}
+ends machine
+
+before=$(etcdctl get app/disk -w fields | awk '/"Revision"/ {print $3}')
+etcdctl del app/ --prefix; etcdctl put app/wrong x
+${block("Wrong writes 1")}
+ends revert
+
+while head -c 500000 /dev/zero | etcdctl put large > /dev/null; do :; done
+grep 'database space exceeded' etcdctl.log
+${block("The database is full 1")}
+etcdctl del large
+ends space
+
+rm -r /mnt/backups/*
+${block("The backup 1")}
+ends backup
+
+lose 2 3; on 1
+${block("The quorum 1")}
+stop 1
+${block("The quorum 2")}
+write alone; on 2
+${block("The quorum 3")}
+addThird
+ends quorum
+
+retry quorate backup verify --live
+lose 1 2 3
+${block("All members 1")}
+mv restored/* .; start 1 2 3
+ends restore
+
+stop 1 2 3; mv m2.etcd m2.lost; mv m3.etcd m3.lost; start 2 3
+write other-side
+stop 2 3; on 2; name=m-side
+${block("Members hold different data 1")}
+stop -side; rm -r m1.etcd.copy m2.etcd m3.etcd; on 1
+${block("The quorum 2")}
+ETCDCTL_ENDPOINTS=m1:2379 retry etcdctl endpoint health; on 2
+${block("The quorum 3")}
+addThird
+${block("Members hold different data 2")}
+ends split
+`;
+
+const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--", "bash", "-c"];
+const hasNamespaces = spawnSync("unshare", [...alone, "ip link set lo up"]).status === 0;
+const skip = !hasNamespaces && "a network namespace needs root and iproute2";
+
+test("the drill uses every block of the runbook", () => assert.deepEqual([...unused], []));
+
+test("the runbook brings a cluster through every kind of loss", { skip }, (context) => {
+  const home = mkdtempSync(join(tmpdir(), "quorate-runbook-"));
+  context.after(() => rmSync(home, { recursive: true, force: true }));
+  const { status } = spawnSync("unshare", [...alone, `exec > drill.out 2>&1\n${drill}`], {
+    cwd: home,
+    encoding: "utf8",
+    timeout: 4 * waitMsMax,
+    killSignal: "SIGKILL",
+    env: {
+      HOME: home,
+      PATH: `${projectRoot}/bin:${process.env["PATH"] ?? ""}`,
+      LC_ALL: "C",
+      ETCDCTL_DIAL_TIMEOUT: "20s",
+      ETCDCTL_COMMAND_TIMEOUT: "20s",
+    },
+  });
+  const stdout = readFileSync(join(home, "drill.out"), "utf8");
+  const logs = globSync(`${home}/*.log`).map(
+    (file) => `${file}: ${readFileSync(file, "utf8").slice(-1500)}`,
+  );
+  assert.equal(status, 0, [stdout, ...logs].join("\n"));
+  context.diagnostic(stdout);
+});
