@@ -8,6 +8,7 @@ import {
   type Policy,
   Recorder,
 } from "../../src/backup/index.ts";
+import { blockingCodec } from "../../src/backup/archive/compression.ts";
 import type { ObjectStore } from "../../src/backup/store/object-store.ts";
 import type { Wire } from "../../src/client/wire/index.ts";
 import {
@@ -28,7 +29,6 @@ import { SimClock } from "../member/clock.ts";
 import type { SimMember } from "../member/member.ts";
 import { type Plan, seedFor } from "../plan.ts";
 import { World } from "../world.ts";
-import { synchronousCodec } from "./stores.ts";
 
 /** Small enough that a short run has snapshots of several parts, full batches and merges. */
 const sizes = {
@@ -123,7 +123,7 @@ export class BackedUpWorld {
       void this.lines.push(
         `${this.world.loop.nowUs} ${process.name}: ${line} ${Object.values(fields).join(" ")}`,
       );
-    const archive = new Archive(store, { keys: this.keys, host, codec: synchronousCodec });
+    const archive = new Archive(store, { keys: this.keys, host, codec: blockingCodec });
     return {
       host,
       archive,

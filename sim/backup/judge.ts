@@ -5,13 +5,13 @@ import { hold } from "../judge/violation.ts";
 import type { State } from "./ledger.ts";
 import { newCluster } from "./restore-checks.ts";
 import { historiesIn, tryRestore } from "./restored-state.ts";
-import type { Script } from "./script.ts";
+import type { QuietMoment, Script } from "./script.ts";
 import type { Cluster } from "./site.ts";
 
 /** Longer than a writer needs to notice a loss or a fork, and to store a new snapshot. */
 const settleMs = 70_000;
 const sampledRevisions = 4;
-const sampledMoments = 4;
+const sampledMoments = 6;
 
 const text = (value: unknown): string => JSON.stringify(value);
 
@@ -55,6 +55,12 @@ async function judgeTimeline(
   newest: State | string,
 ): Promise<number> {
   const states = typeof newest === "string" ? [] : [newest];
+  const { holdings } = script;
+  hold(
+    states.length > 0 || holdings.hasLostData(timeline.id) || holdings.isShared(timeline.id),
+    "a whole timeline is restored",
+    () => `${timeline.id}: ${text(newest)}`,
+  );
   const held = [
     ...new Set(script.clusters.flatMap(({ history }) => history.map(({ revision }) => revision))),
   ].filter((revision) =>
@@ -66,7 +72,8 @@ async function judgeTimeline(
     const restored = await tryRestore(script, [timeline], { revision });
     if (typeof restored === "string") {
       const isFair =
-        script.hasLostObjects || /^users or roles changed|^two clusters wrote/.test(restored);
+        isAboutUsers(script, restored) ||
+        (restored.startsWith("two clusters wrote") && holdings.isShared(timeline.id));
       hold(isFair, "a listed revision is restored", () => `revision ${revision}: ${restored}`);
     } else {
       hold(restored.state.revision === revision, "a restore gives its revision", () =>
@@ -85,14 +92,63 @@ async function judgeTimeline(
   return states.length;
 }
 
-/** Each timeline gives what some cluster held at a quiet moment, or refuses. */
+/** Whether a refusal names revisions between which some cluster did change its users. */
+function isAboutUsers({ clusters }: Script, refusal: string): boolean {
+  const named =
+    /^users or roles changed (?:between revisions|after revision) (\d+)(?: and (\d+))?/.exec(
+      refusal,
+    );
+  if (named === null) return false;
+  const [first, last] = [Number(named[1]), Number(named[2] ?? Infinity)];
+  const usersOf = ({ users, isAuthEnabled }: State): string => text([users, isAuthEnabled]);
+  return clusters.some(({ history }) =>
+    history.some(
+      (state, at) =>
+        at > 0 &&
+        first <= state.revision &&
+        state.revision <= last &&
+        usersOf(state) !== usersOf(history[at - 1]!),
+    ),
+  );
+}
+
+/** The timelines of one cluster that must give the moment. */
+async function boundTo(script: Script, moment: QuietMoment): Promise<string[]> {
+  const stored = new Set((await script.store.list()).map(({ name }) => name));
+  return script.holdings
+    .timelinesWith(moment, stored)
+    .filter((id) => !script.holdings.isShared(id));
+}
+
+/** Each timeline gives what some cluster held at a quiet moment. It may refuse only if it lacks something. */
 async function judgeMoments(script: Script, timelines: readonly Timeline[]): Promise<number> {
   const moments = sample(script, script.quietMoments, sampledMoments);
-  for (const { timeMs, cluster, state } of moments) {
+  for (const moment of moments) {
+    const { timeMs, cluster, state } = moment;
+    const bound = await boundTo(script, moment);
     const results: (State | string)[] = [];
     for (const timeline of timelines) {
       const restored = await tryRestore(script, [timeline], { timeMs });
-      results.push(typeof restored === "string" ? restored : restored.state);
+      const result = typeof restored === "string" ? restored : restored.state;
+      results.push(result);
+      if (!bound.includes(timeline.id)) continue;
+      script.demanded++;
+      const isExcused = typeof result === "string" && script.isBeforeLeap(moment);
+      hold(
+        isExcused || isDeepStrictEqual(result, state),
+        "a stored time is restored",
+        () =>
+          `${text(state)} of ${new Date(timeMs).toISOString()} is ${text(result)} in ${timeline.id}`,
+      );
+      const byRevision = await tryRestore(script, [timeline], { revision: state.revision });
+      hold(
+        typeof byRevision === "string"
+          ? isAboutUsers(script, byRevision)
+          : isDeepStrictEqual(byRevision.state.keys, state.keys),
+        "a stored revision is restored",
+        () =>
+          `${text(state)} is ${text(typeof byRevision === "string" ? byRevision : byRevision.state)}`,
+      );
     }
     // With several timelines, a state that only this cluster had shows which result is its own.
     const isWrong = (result: State | string): boolean =>
@@ -100,11 +156,10 @@ async function judgeMoments(script: Script, timelines: readonly Timeline[]): Pro
       !isDeepStrictEqual(result, state) &&
       script.clusters.every((other) => wasIn(other, result) === (other === cluster));
     const isRefused = results.every((result) => typeof result === "string");
-    const mayRefuse =
-      script.hasLostObjects || hasForked(script) || script.isUncertain(cluster, timeMs);
     hold(
       results.some((result) => isDeepStrictEqual(result, state)) ||
-        (mayRefuse && (isRefused || (timelines.length > 1 && !results.some(isWrong)))),
+        isRefused ||
+        (timelines.length > 1 && !results.some(isWrong)),
       "a time gives the state of that time",
       () => `${text(state)} is not among ${text(results)}`,
     );

@@ -8,6 +8,7 @@ import {
   type RestoreContext,
   type Timeline,
 } from "../../src/backup/index.ts";
+import { blockingCodec } from "../../src/backup/archive/compression.ts";
 import type { ObjectStore } from "../../src/backup/store/object-store.ts";
 import { bytesFromLatin1, latin1FromBytes } from "../../src/base/index.ts";
 import { ClusterRecords } from "../../src/core/apply/index.ts";
@@ -19,7 +20,6 @@ import { openBackend } from "../../src/offline/index.ts";
 import { SimDisk } from "../disk/disk.ts";
 import type { Model } from "../judge/model.ts";
 import type { BackedUpWorld } from "./backed-up-world.ts";
-import { synchronousCodec } from "./stores.ts";
 
 const peerUrl = "http://127.0.0.1:2380";
 export const newCluster = {
@@ -43,7 +43,7 @@ export function restoreContext(
   disk: Disk = new SimDisk(immediateIo),
 ): RestoreContext {
   const host = { disk, clock: stoppedClock, random: repeatableRandom(1) };
-  const archive = new Archive(store, { keys, host, codec: synchronousCodec });
+  const archive = new Archive(store, { keys, host, codec: blockingCodec });
   return { host, log: silentLog, archive, scratchStem: "/scratch" };
 }
 

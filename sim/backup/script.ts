@@ -23,26 +23,17 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 export class Script extends Site {
   readonly quietMoments: QuietMoment[] = [];
-  /** Objects were removed, so a restore may refuse. */
-  hasLostObjects = false;
-  /** Random mishaps overlap, so a restore may refuse any time. It must still never be wrong. */
-  isRandom = false;
-  /** When a cluster lost its writers, or their clocks leapt. */
-  readonly #upsets: { cluster: Cluster; timeMs: number; revision: number }[] = [];
+  /** When the clocks of a cluster's writers leapt. */
+  readonly #leaps: { cluster: Cluster; timeMs: number; revision: number }[] = [];
+  /** How many moments the judge did not allow to be refused. */
+  demanded = 0;
   #count = 0;
 
-  override killWriters(cluster: Cluster): void {
-    this.#noteUpset(cluster);
-    super.killWriters(cluster);
-  }
-
-  /** Whether a writer may have stamped nothing between a time and an upset. A restore may then refuse it. */
-  isUncertain(cluster: Cluster, timeMs: number): boolean {
-    if (this.isRandom) return true;
-    const after = this.quietMoments.findLast((moment) => moment.timeMs === timeMs)!.state;
-    return this.#upsets.some(
-      (upset) =>
-        upset.cluster === cluster && upset.timeMs > timeMs && upset.revision === after.revision,
+  /** Whether a wrong stamp may be the first one after a moment. Its time may then be refused. */
+  isBeforeLeap({ cluster, timeMs, state }: QuietMoment): boolean {
+    return this.#leaps.some(
+      (leap) =>
+        leap.cluster === cluster && leap.timeMs > timeMs && leap.revision === state.revision,
     );
   }
 
@@ -125,7 +116,7 @@ export class Script extends Site {
 
   /** The clocks of the cluster's writers are wrong for a second, with one write in it. */
   async leap(cluster: Cluster, ms: number): Promise<void> {
-    this.#noteUpset(cluster);
+    this.#leaps.push({ cluster, timeMs: this.clock.wallMs(), revision: stateOf(cluster).revision });
     for (const { clock } of cluster.writers) clock.jumpWall(ms);
     await this.puts(cluster, 1, 1100);
     for (const { clock } of cluster.writers) clock.jumpWall(-ms);
@@ -137,8 +128,10 @@ export class Script extends Site {
       .map(({ name }) => name)
       .filter((name) => pattern.test(name));
     const gone = howMany === "all" ? names : names.splice(this.random.below(names.length || 1), 1);
-    for (const name of gone) await this.store.remove(name);
-    this.hasLostObjects = true;
+    for (const name of gone) {
+      await this.store.remove(name);
+      this.holdings.vanished(name);
+    }
     return gone.length;
   }
 
@@ -164,14 +157,6 @@ export class Script extends Site {
           writeWholeFile(disk, `${directory}/${folder}/${file}`, content.subarray(0, 1 << 20));
         }
       }
-    });
-  }
-
-  #noteUpset(cluster: Cluster): void {
-    this.#upsets.push({
-      cluster,
-      timeMs: this.clock.wallMs(),
-      revision: stateOf(cluster).revision,
     });
   }
 

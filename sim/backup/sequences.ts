@@ -1,7 +1,7 @@
 // Sequences of mishaps around one store: written ones, and random ones of the same steps.
 import assert from "node:assert/strict";
 import { inspectStore } from "../../src/backup/index.ts";
-import { Violation } from "../judge/violation.ts";
+import { hold, Violation } from "../judge/violation.ts";
 import { judge } from "./judge.ts";
 import { restoreContext } from "./restore-checks.ts";
 import { historiesIn, tryRestore } from "./restored-state.ts";
@@ -127,6 +127,21 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     await script.run(62_000);
     assert.equal(cluster.writers[0]!.status.gaps, 1);
   },
+  "the last objects vanish after their writer was killed": async (script) => {
+    const cluster = await backedUp(script);
+    const refuses = async (lost: RegExp): Promise<void> => {
+      await script.rest(cluster);
+      script.killWriters(cluster);
+      assert.ok((await script.vanish(lost)) > 0);
+      const restored = await tryRestore(script, await historiesIn(script), {});
+      hold(typeof restored === "string", "a lost end is noticed", () => String(lost));
+      script.startWriter(cluster);
+      await script.rest(cluster);
+    };
+    await script.puts(cluster, 3, 700).then(() => refuses(/changes-\d+-\d+-4-/));
+    // The whole folder of the second writer, which holds a change of users and no revision.
+    await script.addUser(cluster).then(() => refuses(/\/[1-9]\d*-\d+-\w+-\w+\//));
+  },
   "the last stored revision is a deletion, and is compacted": async (script) => {
     const cluster = await backedUp(script);
     await script.put(cluster, { key: "a" }).then(() => script.delete(cluster, "a"));
@@ -154,7 +169,6 @@ export const sequences: Readonly<Record<string, Sequence>> = {
 
 async function randomSequence(script: Script): Promise<void> {
   const { random } = script;
-  script.isRandom = true;
   const pick = <Item>(items: readonly Item[]): Item => items[random.below(items.length)]!;
   const anyWriter = (): WriterOptions => ({
     intervalMs: pick([200, 500, 20_000]),
@@ -178,9 +192,10 @@ async function randomSequence(script: Script): Promise<void> {
     async (cluster) => cluster.writers.length < 2 && script.startWriter(cluster, anyWriter()),
     async (cluster) => cluster.writers.length < 2 && script.startWriter(cluster, anyWriter()),
     async () => random.below(3) === 0 && script.vanish(/./, pick(["one", "one", "all"] as const)),
+    (_, { revision }) => script.vanish(new RegExp(String.raw`changes-\d+-\d+-${revision}-`), "one"),
     async () => script.clusters.length < 3 && random.below(2) === 0 && script.found(),
     async () => {
-      if (script.clusters.length > 2 || script.hasLostObjects || script.quietMoments.length === 0)
+      if (script.clusters.length > 2 || script.holdings.hasLost || script.quietMoments.length === 0)
         return;
       const moment = pick(script.quietMoments);
       await script.uploaded(moment.cluster);

@@ -2,15 +2,17 @@
 import assert from "node:assert/strict";
 import {
   Archive,
-  authVersionOf,
   type BackupOptions,
   BackupStatus,
   Recorder,
   saveSnapshot,
 } from "../../src/backup/index.ts";
+import { blockingCodec } from "../../src/backup/archive/compression.ts";
 import { parseSchedule } from "../../src/backup/record/schedule.ts";
+import type { ObjectStore } from "../../src/backup/store/object-store.ts";
 import type { UnaryMethod, Wire } from "../../src/client/wire/index.ts";
 import { type Random, repeatableRandom, silentLog } from "../../src/io/host/index.ts";
+import { localMember } from "../../src/server/backup/local-member.ts";
 import { localWire } from "../../src/server/backup/local-wire.ts";
 import { SimDisk } from "../disk/disk.ts";
 import { RaftChecks } from "../judge/raft-checks.ts";
@@ -20,9 +22,10 @@ import { founderOf, SimMember } from "../member/member.ts";
 import type { Plan } from "../plan.ts";
 import { planFrom } from "../swarm.ts";
 import { methodsOf, promisesSettled } from "./backed-up-world.ts";
+import { Holdings } from "./holdings.ts";
 import { emptyState, type State } from "./ledger.ts";
 import { immediateIo } from "./restore-checks.ts";
-import { folderOn, remote, synchronousCodec } from "./stores.ts";
+import { folderOn, remote } from "./stores.ts";
 
 const basePlan = planFrom({ seed: 1, members: 1, seconds: 20, registers: true });
 const plan: Plan = {
@@ -70,6 +73,7 @@ export class Site {
   /** The true time. */
   readonly clock: SimClock;
   readonly store = folderOn(new SimDisk(immediateIo));
+  readonly holdings = new Holdings<Cluster>();
   readonly keys: Uint8Array[] = [];
   readonly clusters: Cluster[] = [];
   /** What the writers have logged. */
@@ -156,33 +160,38 @@ export class Site {
     );
   }
 
-  #machine({ member }: Cluster, { isCommand = false, wallOffsetMs = 0 }: WriterOptions) {
-    const { loop, random } = this;
+  #machine(cluster: Cluster, { isCommand = false, wallOffsetMs = 0 }: WriterOptions) {
+    const [{ loop, random }, { member }] = [this, cluster];
     const process = new Process(`writer ${++this.#writers}`);
     const clock = this.#clockOf(process, wallOffsetMs);
     const disk = new SimDisk({ defer: (fn) => void loop.after(500, process, "backup disk", fn) });
     const [host, wires, server] = [{ disk, clock, random }, new Array<Wire>(), member.server!];
-    const store = remote(this.store, process, { loop, random, failurePercent: () => 0 });
+    const observed: ObjectStore = {
+      location: this.store.location,
+      get: (name) => this.store.get(name),
+      list: () => this.store.list(),
+      remove: (name) => this.store.remove(name),
+      put: (name, pieces) => {
+        this.holdings.stored(name, cluster, this.clock.wallMs());
+        return this.store.put(name, pieces);
+      },
+    };
+    const store = remote(observed, process, { loop, random, failurePercent: () => 0 });
     const say = (line: string, fields = {}): void =>
       void this.lines.push(
         `${loop.nowUs} ${process.name}: ${line} ${Object.values(fields).join(" ")}`,
       );
-    const local = {
-      backend: () => server.backend.backend,
-      revision: () => server.store.currentRevision,
-      authVersion: () => authVersionOf(server.auth),
-    };
     const backup: BackupOptions = {
       host,
       sizes,
-      archive: new Archive(store, { keys: this.keys, host, codec: synchronousCodec }),
+      archive: new Archive(store, { keys: this.keys, host, codec: blockingCodec }),
       log: { ...silentLog, info: say, warn: say },
       status: new BackupStatus(),
       writer: process.name,
       scratchStem: "/scratch",
       timeoutMs: 5000,
       connect: () => wires[wires.push(this.#connect(member)) - 1]!,
-      ...(!isCommand && { local }),
+      ...(!isCommand && { local: localMember(server) }),
     };
     const kill = (): void => {
       process.isDead = true;

@@ -1,6 +1,4 @@
 // Stores for simulated backups: the real folder store on a simulated disk, and an unreliable link to it.
-import { brotliCompressSync, brotliDecompressSync } from "node:zlib";
-import { brotliOptions, type Codec, lengthOf } from "../../src/backup/archive/compression.ts";
 import type { Files } from "../../src/backup/store/files.ts";
 import { FolderStore } from "../../src/backup/store/folder-store.ts";
 import { type ObjectStore, TransientError } from "../../src/backup/store/object-store.ts";
@@ -9,14 +7,6 @@ import { type Disk, existsOn, readWholeFile, writeWholeFile } from "../../src/io
 import type { Loop, Process } from "../loop.ts";
 
 const storeRoot = "/backups";
-
-/** Works on the calling thread, so that a seed decides the order of all events. */
-export const synchronousCodec: Codec = {
-  compress: async (pieces) => [
-    brotliCompressSync(concatBytes(pieces), brotliOptions(lengthOf(pieces))),
-  ],
-  decompress: async (compressed) => brotliDecompressSync(compressed),
-};
 
 export function folderOn(disk: Disk): ObjectStore {
   const files: Files = {

@@ -31,6 +31,20 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "",
   ],
   [
+    "backup-keeps-no-head",
+    "a restore cannot tell a run that has lost its end from a shorter one",
+    "backup/record/head-keeper.ts",
+    "await archive.write(name, []);",
+    "",
+  ],
+  [
+    "backup-refuses-beside-a-hole",
+    "a restore by time refuses every moment of a timeline that has a hole",
+    "backup/restore/times.ts",
+    "  let found: number | undefined;\n",
+    "  let found: number | undefined;\n  if (timeline.holes().length > 0) return undefined;\n",
+  ],
+  [
     "backup-bump-not-in-cluster-id",
     "members that are restored with different bumps get one cluster id",
     "backup/restore/restore.ts",

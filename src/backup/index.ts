@@ -13,12 +13,13 @@ export {
   timelineText,
 } from "./inspect.ts";
 export { readAge, type Settings } from "./flag-values.ts";
-export type { BackupOptions, Policy } from "./record/context.ts";
+export type { BackupOptions, LocalMember, Policy } from "./record/context.ts";
 export { Recorder } from "./record/recorder.ts";
 export { saveSnapshot } from "./record/save.ts";
 export { Source } from "./record/source.ts";
 export { addBackupMetrics, BackupStatus } from "./record/status.ts";
 export type { UsersChoice } from "./restore/auth-replay.ts";
+export { type LiveMember, uncomparedText } from "./restore/compare-hashes.ts";
 export { awaitRevision, awaitUsers, checkAge, holesText } from "./restore/freshness.ts";
 export { choicesText, type Moment, planRestore, usableTimelines } from "./restore/plan.ts";
 export { readKeys, type StoredKey } from "./restore/read-keys.ts";

@@ -5,33 +5,55 @@ import { nodeCodec } from "./archive/compression.ts";
 import { parseKeys } from "./archive/envelope.ts";
 import type { Retention } from "./archive/retention.ts";
 import { readAge, readDuration, readLines, refuse, type Settings } from "./flag-values.ts";
+import { storeFlags } from "./flags/index.ts";
 import type { Policy } from "./record/context.ts";
 import { parseSchedule } from "./record/schedule.ts";
 import { readS3Options } from "./s3-settings.ts";
 import { FolderStore } from "./store/folder-store.ts";
 import { nodeFiles } from "./store/node-files.ts";
+import type { ObjectStore } from "./store/object-store.ts";
 import { S3Store } from "./store/s3-store.ts";
+import { StoreThread } from "./store-thread.ts";
 
 export interface BackupStore extends Disposable {
   readonly archive: Archive;
 }
 
-/** Checks the flags and reads the files that they name. It sends no request. */
-export function openStore(settings: Settings): BackupStore {
+/**
+ * Checks the flags and reads the files that they name. It sends no request. With `inThread`, a thread of its
+ * own does the work.
+ */
+export function openStore(settings: Settings, { inThread = false } = {}): BackupStore {
   const { text, prefix, host } = settings;
+  const store = openObjectStore(settings);
+  const keyFile = text("encryption-key-file");
+  const keys = keyFile === "" ? [] : parseKeys(readLines(settings, keyFile), keyFile);
+  const compression = text("compression").toLowerCase();
+  if (!["brotli", "none"].includes(compression)) refuse(settings, "compression", "brotli or none");
+  const compresses = compression !== "none";
+  const options = { keys, host, codec: nodeCodec(), compresses };
+  if (!inThread)
+    return { archive: new Archive(store, options), [Symbol.dispose]: () => store.close?.() };
+  store.close?.();
+  const flags = Object.fromEntries(storeFlags.map(({ name }) => [name, text(name)]));
+  const data = { flags, prefix, environment: { ...settings.environment }, keys, compresses };
+  const thread = new StoreThread(store.location, data);
+  return {
+    archive: new Archive(thread, options, thread.upload),
+    [Symbol.dispose]: () => thread.close(),
+  };
+}
+
+export function openObjectStore(settings: Settings): ObjectStore & { close?(): void } {
+  const { text, prefix } = settings;
   const isS3 = text("s3") === "true" || text("s3-bucket") !== "" || text("s3-endpoint") !== "";
   if (isS3 === (text("dir") !== "")) {
     throw new Error(`name one place for the backups: --${prefix}dir or --${prefix}s3-bucket`);
   }
-  const keyFile = text("encryption-key-file");
-  const keys = keyFile === "" ? [] : parseKeys(readLines(settings, keyFile), keyFile);
   if (/^\w+:\/\//.test(text("dir"))) refuse(settings, "dir", "a folder, not a URL");
-  const compression = text("compression").toLowerCase();
-  if (!["brotli", "none"].includes(compression)) refuse(settings, "compression", "brotli or none");
-  const s3 = isS3 ? new S3Store(readS3Options(settings)) : undefined;
-  const store = s3 ?? new FolderStore(nodeFiles(), resolve(text("dir")));
-  const options = { keys, host, codec: nodeCodec(), compresses: compression !== "none" };
-  return { archive: new Archive(store, options), [Symbol.dispose]: () => s3?.close() };
+  return isS3
+    ? new S3Store(readS3Options(settings))
+    : new FolderStore(nodeFiles(), resolve(text("dir")));
 }
 
 export function readPolicy(settings: Settings): Policy {

@@ -54,6 +54,10 @@ export class Site implements AsyncDisposable {
     return globSync(`${this.folder}/*/*/${pattern}`);
   }
 
+  heads(): string[] {
+    return globSync(`${this.folder}/*/.head-*`);
+  }
+
   /** Runs a command that must succeed, and returns its output. */
   async run(...argv: string[]): Promise<string> {
     const { status, text } = await this.#run(argv);

@@ -4,7 +4,11 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
+import { ask, startTestConsole } from "../console/test-console.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
+import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
+import { damages, marker } from "../healing/damage.ts";
+import { untilTrue } from "../until.ts";
 import { clientOf, quick, Site } from "./site.ts";
 
 test("a stale backup, a hole and an emptied store fail, and a saved snapshot is a base", async () => {
@@ -90,6 +94,8 @@ test("an older snapshot or timeline does not stand in for a newer one that is lo
   await site.refuses(/newest changes cannot be restored/, ...restore("a"));
   await site.refuses(/newest changes cannot be restored/, "backup", "verify");
   lose("snapshot-*-2-*-*-*");
+  await site.refuses(/the backup had reached revision 2 /, ...restore("a"));
+  site.heads().forEach((path) => rmSync(path));
   assert.match(await site.run(...restore("a")), /warning: the cluster had reached revision 2 /);
 
   await etcd.put("a", "value");
@@ -119,4 +125,59 @@ test("a comparison with the cluster waits for changed users, and fails without t
   await etcdctl(server.endpoint, ["user", "delete", "alice"]);
   await site.refuses(/lacks the cluster's newest changes of users/, ...verify);
   assert.match(await site.run(...verify, "--max-age=1h"), /the cluster has newer users/);
+});
+
+test("a restore notices that the last changes have vanished, or says that it cannot know", async () => {
+  await using site = new Site();
+  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using etcd = clientOf(server);
+  const restore = (name: string): string[] => ["restore", `--data-dir=${join(site.home, name)}`];
+  const backup = site.record(server);
+  await backup.says(/stored a snapshot/);
+  for (const value of ["1", "2"]) await site.reaches((await etcd.put("a", value)).revision);
+  await backup.end("SIGTERM");
+  assert.doesNotMatch(await site.run(...restore("a")), /warning/);
+  for (const path of site.objects("changes-*-*-3-*")) rmSync(path);
+  await site.refuses(/had reached revision 3 .*\n.* to revision 2 /, ...restore("b"));
+  await site.refuses(/no backup holds/, ...restore("b"), "--at=now");
+  await site.refuses(/newest changes cannot be restored/, "backup", "verify");
+  assert.match(await site.run("backup", "list"), /revisions 3 to 3 of .* cannot be restored/);
+  assert.match(await site.run(...restore("b"), "--at=2"), /^restored revision 2 /);
+  for (const path of site.heads()) rmSync(path);
+  assert.match(await site.run(...restore("c")), /warning: the store has no head/);
+});
+
+test("verify and the console compare every member, and name one that differs or is silent", async () => {
+  await using site = new Site();
+  await using cluster = await TestCluster.start(["etcd", "etcd", "etcd"], {
+    flags: [steadyLeader],
+  });
+  const leader = await cluster.leader();
+  const other = cluster.members.find((member) => member !== leader)!;
+  const endpoints = `--endpoints=${leader.endpoint}`;
+  using page = await startTestConsole([leader.endpoint]);
+  const compared = async (): Promise<string> =>
+    JSON.stringify(await ask(page.url, "compareMembers"));
+  for (let key = 0; key < 8; key++) await page.etcd.put(`key${key}`, marker);
+  await site.run("backup", "save", endpoints);
+  assert.match(await site.run("backup", "verify", endpoints), /members that match: m0, m1, m2/);
+  await other.end("SIGTERM");
+  // A silent member is waited for as long as the time limit, which a busy machine may exceed elsewhere.
+  const warning = `warning: member ${other.name} was not compared: it does not answer`;
+  const timeout = site.environment["ETCDCTL_COMMAND_TIMEOUT"]!;
+  site.environment["ETCDCTL_COMMAND_TIMEOUT"] = "1s";
+  await untilTrue("verify names the silent member", () =>
+    site.run("backup", "verify", endpoints).then(
+      (text) => text.includes(warning),
+      () => false,
+    ),
+  );
+  site.environment["ETCDCTL_COMMAND_TIMEOUT"] = timeout;
+  damages["a flipped bit in the database"](other.dataDirectory);
+  await other.restart();
+  const difference = new RegExp(
+    `in the cluster's member ${other.name}\n.*members hold different data`,
+  );
+  await site.refuses(difference, "backup", "verify", endpoints);
+  assert.match(await compared(), /"result":"found".*members hold different data at revision 9/);
 });

@@ -1,36 +1,23 @@
 // A store of backups, read and written through envelopes.
-import type { Host } from "../../io/host/index.ts";
-import { type ObjectStore, retrying, type RetryPolicy } from "../store/object-store.ts";
+import { type ObjectStore, repeat, retrying, type RetryPolicy } from "../store/object-store.ts";
 import { forEachConcurrently } from "../waiting.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
-import { type Codec, lengthOf } from "./compression.ts";
-import { DamageError, sealer, unseal } from "./envelope.ts";
+import { DamageError, unseal } from "./envelope.ts";
 import { type Changes, changesName, type Snapshot, snapshotName } from "./names.ts";
 import { type Stored, type Timeline, timelinesOf } from "./timeline.ts";
+import { type ArchiveOptions, LocalFileError, type Upload, uploadTo } from "./upload.ts";
 
-/** After so many bytes of hashing or encryption, other work gets its turn. */
-const sliceBytes = 128 * 1024;
 export const parallelRequests = 8;
 
-/** Smaller objects gain nothing from compression. */
-const compressedBytesMin = 512;
-
-export interface ArchiveOptions {
-  /** The first key encrypts, and every key decrypts. Without keys, objects are stored in plain. */
-  readonly keys: readonly Uint8Array[];
-  readonly host: Pick<Host, "clock" | "random">;
-  readonly codec: Codec;
-  /** Whether new objects are compressed. Default: true. */
-  readonly compresses?: boolean;
-}
-
 export class Archive {
+  readonly write: Upload;
   readonly #store: ObjectStore;
   readonly #options: ArchiveOptions;
   /** The neighbours of a merged batch are usually asked for next. */
   #lastMerged: { changes: Changes; content: Buffer } | undefined;
 
-  constructor(store: ObjectStore, options: ArchiveOptions) {
+  constructor(store: ObjectStore, options: ArchiveOptions, upload = uploadTo(store, options)) {
+    this.write = upload;
     this.#store = store;
     this.#options = options;
   }
@@ -44,8 +31,12 @@ export class Archive {
   }
 
   retrying(policy: Omit<RetryPolicy, "clock">): Archive {
-    const { clock } = this.#options.host;
-    return new Archive(retrying(this.#store, { ...policy, clock }), this.#options);
+    const all = { ...policy, clock: this.#options.host.clock };
+    const shouldRetry: RetryPolicy["shouldRetry"] = (error, failures) =>
+      !(error instanceof LocalFileError) && policy.shouldRetry(error, failures);
+    return new Archive(retrying(this.#store, all), this.#options, (name, content) =>
+      repeat({ ...all, shouldRetry }, () => this.write(name, content)),
+    );
   }
 
   async timelines(): Promise<Timeline[]> {
@@ -54,34 +45,6 @@ export class Archive {
 
   async timeline(id: string): Promise<Timeline | undefined> {
     return (await this.timelines()).find((timeline) => timeline.id === id);
-  }
-
-  /** Returns the length of the content, and that of the object. */
-  async write(
-    name: string,
-    content: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
-  ): Promise<{ bytes: number; storedBytes: number }> {
-    const { host, keys, codec, compresses = true } = this.#options;
-    const plain: Uint8Array[] = [];
-    for await (const piece of content) plain.push(piece);
-    const bytes = lengthOf(plain);
-    const packed = compresses && bytes >= compressedBytesMin ? await codec.compress(plain) : plain;
-    // A small gain is not worth the time that a restore spends on it.
-    const isCompressed = lengthOf(packed) < 0.9 * bytes;
-    const seal = sealer(name, { key: keys[0], random: host.random, isCompressed });
-    const pieces = [seal.head];
-    let sliced = 0;
-    for (const piece of isCompressed ? packed : plain) {
-      pieces.push(seal.update(piece));
-      sliced += piece.length;
-      if (sliced < sliceBytes) continue;
-      sliced = 0;
-      await new Promise<void>((resolve) => host.clock.later(resolve));
-    }
-    pieces.push(seal.end());
-    const storedBytes = lengthOf(pieces);
-    await this.#store.put(name, storedBytes < sliceBytes ? [Buffer.concat(pieces)] : pieces);
-    return { bytes, storedBytes };
   }
 
   /** Undefined when the object is gone. @throws DamageError, KeyError */
@@ -114,9 +77,12 @@ export class Archive {
     return this.#store.remove(name);
   }
 
-  /** Snapshots go first, so that an interrupted removal leaves none that looks whole and is not. */
+  /**
+   * Heads and snapshots go first, so that an interrupted removal leaves none that promises what is gone.
+   */
   async removeAll(objects: readonly Stored[]): Promise<void> {
-    const isMark = ({ kind, ending }: Stored): boolean => kind === "snapshot" && ending === "";
+    const isMark = ({ kind, ending }: Stored): boolean =>
+      kind === "head" || (kind === "snapshot" && ending === "");
     for (const group of [objects.filter(isMark), objects.filter((object) => !isMark(object))]) {
       await forEachConcurrently(group, parallelRequests, ({ name }) => this.remove(name));
     }

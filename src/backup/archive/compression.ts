@@ -1,7 +1,13 @@
 // Compression of stored objects. Brotli is in every supported Node, and its window is large enough to find
 // an earlier version of the same value.
 import { promisify } from "node:util";
-import { brotliDecompress, constants, createBrotliCompress } from "node:zlib";
+import {
+  brotliCompressSync,
+  brotliDecompress,
+  brotliDecompressSync,
+  constants,
+  createBrotliCompress,
+} from "node:zlib";
 
 /** The limit of one object's content. */
 const contentBytesMax = 2 ** 31 - 1;
@@ -12,7 +18,7 @@ export interface Codec {
 }
 
 /** Quality 2 is the fastest that uses the whole window. */
-export const brotliOptions = (bytes: number) => ({
+const brotliOptions = (bytes: number) => ({
   chunkSize: Math.min(bytes + 1024, 256 * 1024),
   params: {
     [constants.BROTLI_PARAM_QUALITY]: 2,
@@ -24,7 +30,17 @@ export const brotliOptions = (bytes: number) => ({
 export const lengthOf = (pieces: readonly Uint8Array[]): number =>
   pieces.reduce((sum, piece) => sum + piece.length, 0);
 
-/** Compresses in Node's thread pool, one object at a time, so that a member's syncs find a thread. */
+/** Works on the calling thread. */
+export const blockingCodec: Codec = {
+  async compress(pieces) {
+    const content = pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces);
+    return [brotliCompressSync(content, brotliOptions(content.length))];
+  },
+  decompress: async (compressed) =>
+    brotliDecompressSync(compressed, { maxOutputLength: contentBytesMax }),
+};
+
+/** Works in Node's thread pool, and compresses one object at a time. */
 export function nodeCodec(): Codec {
   let last: Promise<unknown> = Promise.resolve();
   return {

@@ -13,6 +13,8 @@ export interface Manifest {
   readonly writer: string;
   /** How often the writer uploads changes; absent for `backup save`. */
   readonly intervalMs?: number | undefined;
+  /** The writer keeps a head, so its absence is a loss. */
+  readonly keepsHead?: boolean;
   /** When a writer last found that a part of the history cannot be restored; 0 for never. */
   readonly lastGapMs: number;
   /** The first revision of each hole that has been reported. */

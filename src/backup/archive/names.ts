@@ -1,5 +1,6 @@
 // The names of stored objects. They say enough to plan a restore from a listing alone.
 //
+//   TIMELINE/.head-RUN-SEQUENCE-REVISION-TIME                       how far the run has been stored
 //   TIMELINE/RUN/manifest-REVISION-TIME                             who writes, and for which cluster
 //   TIMELINE/RUN/changes-FIRST-LAST-REVISION-TIME
 //   TIMELINE/RUN/snapshot-SEQUENCE-REVISION-TIME-PERIOD-PARTS       written after its parts
@@ -45,6 +46,16 @@ export interface ManifestName extends Point {
   readonly run: Run;
 }
 
+/**
+ * Written after the batches before `sequence`, or after a saved snapshot; the point is where they end. It
+ * lies outside its run's folder, and so outlasts that. Its name sorts first, so a listing reads it before
+ * them.
+ */
+export interface Head extends Point {
+  readonly run: Run;
+  readonly sequence: number;
+}
+
 /** The clocks of two machines may differ by this much without anybody being wrong. */
 const clockSkewMsMax = 60_000;
 
@@ -75,6 +86,9 @@ export const newTimeline = (timeMs: number, random: Random): string =>
 const folderOf = ({ timeline, sequence, revision, id, parent }: Run): string =>
   `${timeline}/${sequence}-${revision}-${id}-${parent}`;
 
+export const headName = ({ run, sequence, revision, timeMs }: Head): string =>
+  `${folderOf(run).replace("/", "/.head-")}-${sequence}-${revision}-${timeMs}`;
+
 export const manifestName = ({ run, revision, timeMs }: ManifestName): string =>
   `${folderOf(run)}/manifest-${revision}-${timeMs}`;
 
@@ -97,6 +111,7 @@ export const partNames = (snapshot: Snapshot): string[] =>
 export type Named = (
   | (Changes & { kind: "changes" })
   | (Snapshot & { kind: "snapshot" })
+  | (Head & { kind: "head" })
   | (ManifestName & { kind: "manifest" })
 ) & {
   /** What follows the name of the changes or the snapshot: `.N`, `.partial`, both or nothing. */
@@ -104,14 +119,16 @@ export type Named = (
 };
 
 const folderPattern = /^(\d{8}T\d{6}Z-[\da-f]{6})\/(\d+)-(\d+)-([\da-f]+)-([\da-f]+)\/(.*)$/;
+const headPattern = /\/\.head((?:-[\da-f]+){4})-/;
 const stemPattern =
-  /manifest(?:-\d{1,16}){2}|changes(?:-\d{1,16}){4}|snapshot(?:-\d{1,16}){4}-\d{1,6}/;
+  /head(?:-\d{1,16}){3}|manifest(?:-\d{1,16}){2}|changes(?:-\d{1,16}){4}|snapshot(?:-\d{1,16}){4}-\d{1,6}/;
 const filePattern = new RegExp(String.raw`^(${stemPattern.source})((?:\.\d+)?(?:\.partial)?)$`);
 
 /** Undefined for a name that is not ours. */
 export function parseName(name: string): Named | undefined {
   const [, timeline = "", start, base, id = "", parent = "", file = ""] =
-    folderPattern.exec(name) ?? [];
+    folderPattern.exec(name.replace(headPattern, (_, run: string) => `/${run.slice(1)}/head-`)) ??
+    [];
   const [, stem, ending = ""] = filePattern.exec(file) ?? [];
   if (stem === undefined) return undefined;
   const run = { timeline, id, parent, sequence: Number(start), revision: Number(base) };
@@ -119,6 +136,10 @@ export function parseName(name: string): Named | undefined {
   if (stem.startsWith("manifest")) {
     const [revision = 0, timeMs = 0] = numbers;
     return { kind: "manifest", run, revision, timeMs, ending };
+  }
+  if (stem.startsWith("head")) {
+    const [sequence = 0, revision = 0, timeMs = 0] = numbers;
+    return { kind: "head", run, sequence, revision, timeMs, ending };
   }
   if (stem.startsWith("changes")) {
     const [first = 0, last = 0, revision = 0, timeMs = 0] = numbers;

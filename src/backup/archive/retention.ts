@@ -111,16 +111,14 @@ export function expiredTimelines(
     .flatMap(({ objects }) => objects);
 }
 
-/** Adds the manifests of the runs that lose their last other object. */
+/** Adds the manifests and heads of the runs that lose their last other object. */
 function withManifests({ objects }: Timeline, expired: readonly Stored[]): Stored[] {
   const gone = new Set(expired);
   const emptied = new Set(expired.map(({ run }) => run.id));
+  const isNote = ({ kind }: Stored): boolean => kind === "manifest" || kind === "head";
   for (const object of objects)
-    if (object.kind !== "manifest" && !gone.has(object)) emptied.delete(object.run.id);
-  return [
-    ...expired,
-    ...objects.filter(({ kind, run }) => kind === "manifest" && emptied.has(run.id)),
-  ];
+    if (!isNote(object) && !gone.has(object)) emptied.delete(object.run.id);
+  return [...expired, ...objects.filter((object) => isNote(object) && emptied.has(object.run.id))];
 }
 
 /** True for the objects of old snapshots, and of uploads that were given up. */

@@ -5,6 +5,7 @@ import type { Listed } from "../store/object-store.ts";
 import {
   byPoint,
   type Changes,
+  type Head,
   type ManifestName,
   type Named,
   onDemand,
@@ -51,12 +52,13 @@ export interface Hole {
 
 export class Timeline {
   readonly id: string;
-  /** Oldest first, as are the next three. */
+  /** Oldest first, as are the next four. */
   readonly objects: readonly Stored[];
   /** Snapshots whose upload is complete. */
   readonly snapshots: readonly Snapshot[];
   readonly changes: readonly Changes[];
   readonly manifests: readonly ManifestName[];
+  readonly heads: readonly Head[];
   readonly #changesByRun: Map<string, Changes[]>;
   readonly #runsByParent: Map<string, Run[]>;
 
@@ -72,6 +74,7 @@ export class Timeline {
       .filter((object) => object.kind === "changes")
       .toSorted((a, b) => a.revision - b.revision || a.last - b.last);
     this.manifests = whole.filter((object) => object.kind === "manifest");
+    this.heads = whole.filter((object) => object.kind === "head");
     // A merged object comes before the small ones that it replaces.
     const inOrder = this.changes.toSorted((a, b) => a.first - b.first || b.last - a.last);
     this.#changesByRun = groupBy(inOrder, ({ run }) => run.id);
@@ -90,6 +93,24 @@ export class Timeline {
     const ends: (Point & { run: Run })[] = this.changesOfRuns().map((objects) => objects.at(-1)!);
     ends.push(...this.objects.filter(({ run }) => !this.#changesByRun.has(run.id)));
     return ends.reduce((a, b) => (b.timeMs >= a.timeMs ? b : a));
+  }
+
+  /** The newest point that a writer is known to have stored, whether or not the store still has it. */
+  get end(): Point {
+    const ends = new Map<string, Point & { sequence: number }>();
+    const lastBatches = this.changesOfRuns().map((objects) => objects.at(-1)!);
+    // Within a run the order is known, whatever the stamps say.
+    for (const end of [
+      ...lastBatches.map((last) => ({ ...last, sequence: last.last + 1 })),
+      ...this.heads,
+    ])
+      if (end.sequence > (ends.get(end.run.id)?.sequence ?? -1)) ends.set(end.run.id, end);
+    return [...ends.values(), ...this.#marks()].toSorted(byPoint).at(-1)!;
+  }
+
+  /** The newest snapshot that was once complete. */
+  get lastMarked(): Point {
+    return this.#marks().toSorted(byPoint).at(-1)!;
   }
 
   /** The objects of changes of each run, in order, and without those that a merged one replaces. */
@@ -147,7 +168,10 @@ export class Timeline {
   holes(): Hole[] {
     const scheduled = this.snapshots.filter(({ period }) => period !== onDemand);
     if (scheduled.length === 0) return [];
-    const last = Math.max(scheduled.at(-1)!.revision, this.changes.at(-1)?.revision ?? 0);
+    const head = this.heads.findLast(({ sequence }) => sequence > 0);
+    const last = Math.max(
+      ...[scheduled.at(-1), this.changes.at(-1), head].map((point) => point?.revision ?? 0),
+    );
     const holes: Hole[] = [];
     let reached = scheduled[0]!.revision;
     for (const { snapshot, end } of this.longestSpans()) {
@@ -177,6 +201,7 @@ export class Timeline {
     const objects = this.objects.flatMap((object): Stored[] => {
       const end = ends.get(object.run.id);
       if (end === undefined) return [];
+      if (object.kind === "head") return object.sequence <= end.sequence ? [object] : [];
       if (object.kind !== "changes") return object.revision <= end.revision ? [object] : [];
       if (object.last < end.sequence) return [object];
       // A merged object may reach beyond the branching. The archive finds the first batches within it.
@@ -190,13 +215,15 @@ export class Timeline {
     return new Timeline(this.id, objects);
   }
 
-  /** Whether the span's run, or one that continues it, goes on after a missing object. */
+  /** Whether the span's run, or one that continues it, went on after a missing object. */
   hasBatchesAfter(span: Span): boolean {
     const next = nextSequence(span);
     const children = this.#runsByParent.get(span.run.id) ?? [];
     const own = this.#changesByRun.get(span.run.id) ?? [];
     return (
-      own.some(({ first }) => first > next) || children.some(({ sequence }) => sequence > next)
+      own.some(({ first }) => first > next) ||
+      this.heads.some(({ run, sequence }) => run.id === span.run.id && sequence > next) ||
+      children.some(({ sequence }) => sequence > next)
     );
   }
 
@@ -204,6 +231,14 @@ export class Timeline {
   isContinued(span: Span): boolean {
     const children = this.#runsByParent.get(span.run.id) ?? [];
     return children.some(({ sequence }) => sequence === nextSequence(span));
+  }
+
+  /** These objects are stored after a snapshot's parts, so they also tell of one that has lost some. */
+  #marks(): Point[] {
+    return [
+      ...this.objects.filter(({ kind, ending }) => kind === "snapshot" && ending === ""),
+      ...this.heads.filter(({ sequence }) => sequence === 0),
+    ];
   }
 
   #ownSpans(snapshot: Snapshot): Span[] {

@@ -65,6 +65,6 @@ export class AuthTracker {
     const image = downloaded.auth;
     journal.addAuth(image, image.version === noticed.version ? noticed : downloaded);
     if (image.version === journal.auth.version) journal.confirmAuth(downloaded.revision);
-    await discard(host.disk, path);
+    await discard(this.#context, path);
   }
 }

@@ -29,6 +29,24 @@ export const defaultSizes = {
   replayBytesMax: 1 << 30,
 };
 
+/** The database as it was at one commit. */
+export interface DatabaseCopy {
+  readonly size: number;
+  /** Returns true if the next bytes are still on the disk. `done` is called when they are loaded. */
+  prefetch(done: () => void): boolean;
+  /** Some of the next bytes, borrowed until the next call; none at the end. */
+  next(bytesMax: number): Uint8Array;
+  close(): void;
+}
+
+/** The member in which the backup runs. It gives users without a snapshot, and a snapshot without a call. */
+export interface LocalMember {
+  backend(): Backend;
+  revision(): number;
+  authVersion(): number;
+  copy(): Promise<DatabaseCopy>;
+}
+
 export interface BackupOptions {
   readonly host: Host;
   readonly log: Log;
@@ -42,8 +60,7 @@ export interface BackupOptions {
   readonly connect: () => Wire;
   /** Timeout of one short call to the cluster. */
   readonly timeoutMs: number;
-  /** Inside a member: its state, which gives users and roles without a snapshot. */
-  readonly local?: { backend(): Backend; revision(): number; authVersion(): number };
+  readonly local?: LocalMember;
   /** Inside a member: how long bulk work pauses after each slice, so that clients go first. */
   readonly pauseMs?: () => number;
   /** Tests use small ones. */
@@ -54,5 +71,7 @@ export interface BackupOptions {
 export interface Context extends BackupOptions {
   readonly source: Source;
   readonly scratch: Scratch;
+  /** Aborts when the session ends. */
+  readonly signal?: AbortSignal;
   readonly sizes: typeof defaultSizes;
 }

@@ -3,17 +3,22 @@
 import { createHash } from "node:crypto";
 import { humanSize } from "../../base/index.ts";
 import { scheduledCompaction } from "../../core/mvcc/index.ts";
-import { type Disk, type DiskFile, existsOn } from "../../io/host/index.ts";
+import { type DiskFile, existsOn } from "../../io/host/index.ts";
 import { newestRevision, openBackend, settled } from "../../offline/index.ts";
 import { type AuthImage, readAuth } from "../archive/auth-image.ts";
 import type { Point } from "../archive/names.ts";
 import { sleep } from "../waiting.ts";
-import type { Context } from "./context.ts";
+import type { Context, LocalMember } from "./context.ts";
 
 /** The scratch folder may share its disk with a member, whose log needs room to grow. */
 const spareBytes = 256 << 20;
 /** Small syncs do not hold up the syncs of that log. */
-const syncedBytes = 4 << 20;
+const syncedBytes = 2 << 20;
+/** A disk may discard the freed blocks at once, and makes that log wait meanwhile. */
+const freedBytes = 16 << 20;
+/** One pause is due for so many bytes. */
+const pausedBytes = 128 * 1024;
+const pieceBytes = 256 * 1024;
 
 export interface Downloaded extends Point {
   readonly bytes: number;
@@ -36,54 +41,92 @@ export async function download(context: Context, path: string): Promise<Download
       backend.close();
     }
   } catch (error) {
-    await discard(disk, path);
+    await discard(context, path);
     throw error;
   }
 }
 
 /** Removes a large file without holding up the thread. */
-export async function discard(disk: Disk, path: string): Promise<void> {
+export async function discard(context: Context, path: string): Promise<void> {
+  const { disk } = context.host;
   if (!existsOn(disk, path)) return;
   const file = disk.open(path);
-  await settled((done) => file.truncateInBackground(0, done)).finally(() => file.close());
+  try {
+    for (let size = file.size(); size > 0; size -= freedBytes) {
+      await settled((done) => file.truncateInBackground(Math.max(0, size - freedBytes), done));
+      await yieldToClients(context, syncedBytes);
+    }
+  } finally {
+    file.close();
+  }
   disk.unlink(path);
 }
 
-/** Lets the member's clients go first. */
-export async function yieldToClients({ host, pauseMs }: Context): Promise<void> {
-  const ms = pauseMs?.() ?? 0;
+/** Lets the member's clients go first, after work on so many bytes. */
+export async function yieldToClients({ host, pauseMs }: Context, bytes: number): Promise<void> {
+  const ms = (pauseMs?.() ?? 0) * Math.ceil(bytes / pausedBytes);
   if (ms > 0) await sleep(host.clock, ms);
+}
+
+/** A piece of the database, borrowed until the next. */
+interface Piece {
+  readonly blob: Uint8Array;
+  readonly remainingBytes: number;
 }
 
 async function receive(
   context: Context,
   file: DiskFile,
 ): Promise<{ bytes: number; timeMs: number }> {
-  const { source, host, scratch } = context;
-  const hash = createHash("sha256");
-  let [bytes, total, synced, timeMs] = [0, Infinity, 0, 0];
-  for await (const { blob, remainingBytes } of source.snapshot()) {
-    if (bytes === total) {
-      if (blob.length === 0) continue;
-      if (!hash.digest().equals(blob)) break;
-      await settled((done) => file.sync(done));
-      return { bytes, timeMs };
-    }
+  const { host, scratch, local } = context;
+  const pieces = local === undefined ? remotePieces(context) : localPieces(context, local);
+  let [bytes, synced, timeMs] = [0, 0, 0];
+  for await (const { blob, remainingBytes } of pieces) {
     if (bytes === 0) {
-      [total, timeMs] = [blob.length + remainingBytes, host.clock.wallMs()];
-      if (host.disk.freeBytes(scratch.folder) < total + spareBytes) {
-        throw new Error(
-          `a snapshot needs ${humanSize(total + spareBytes)} of free space in ${scratch.folder}`,
-        );
-      }
+      timeMs = host.clock.wallMs();
+      const needed = blob.length + remainingBytes + spareBytes;
+      if (host.disk.freeBytes(scratch.folder) < needed)
+        throw new Error(`a snapshot needs ${humanSize(needed)} of free space in ${scratch.folder}`);
     }
-    hash.update(blob);
-    file.write(blob, bytes);
+    const written = settled((done) => file.writeInBackground(blob, bytes, done));
+    await Promise.all([written, yieldToClients(context, blob.length)]);
     bytes += blob.length;
-    await yieldToClients(context);
     if (bytes - synced < syncedBytes) continue;
     await settled((done) => file.sync(done));
     synced = bytes;
+  }
+  await settled((done) => file.sync(done));
+  return { bytes, timeMs };
+}
+
+/** Allocates no buffers: every few dozen megabytes of them would cause a full garbage collection. */
+async function* localPieces({ signal }: Context, local: LocalMember): AsyncGenerator<Piece, void> {
+  const copy = await local.copy();
+  try {
+    for (let remainingBytes = copy.size; remainingBytes > 0;) {
+      await new Promise<void>((resolve) => void (copy.prefetch(resolve) || resolve()));
+      signal?.throwIfAborted();
+      const blob = copy.next(pieceBytes);
+      remainingBytes -= blob.length;
+      yield { blob, remainingBytes };
+    }
+  } finally {
+    copy.close();
+  }
+}
+
+async function* remotePieces({ source }: Context): AsyncGenerator<Piece, void> {
+  const hash = createHash("sha256");
+  let isWhole = false;
+  for await (const piece of source.snapshot()) {
+    if (!isWhole) {
+      hash.update(piece.blob);
+      isWhole = piece.remainingBytes === 0;
+      yield piece;
+    } else if (piece.blob.length > 0) {
+      if (hash.digest().equals(piece.blob)) return;
+      break;
+    }
   }
   throw new Error(`the snapshot from ${source.endpoint} does not match its checksum`);
 }

@@ -6,6 +6,7 @@ import { type AuthChange, BatchWriter, heartbeatMs, type LeaseChange } from "../
 import type { Change } from "../archive/change.ts";
 import { changesName, type Point, type Run } from "../archive/names.ts";
 import type { Context } from "./context.ts";
+import { HeadKeeper } from "./head-keeper.ts";
 import type { Beginning } from "./lineage.ts";
 import { Merger } from "./merger.ts";
 import type { Position } from "./source.ts";
@@ -35,6 +36,7 @@ export class Journal {
   readonly auth: { version: number; knownUntil: number; noticedVersion: number };
   /** The run has no base yet. Its first snapshot will bring the users. */
   awaitsFirstSnapshot: boolean;
+  readonly head: HeadKeeper;
   readonly #context: Context;
   readonly #writer = new BatchWriter();
   readonly #merger: Merger;
@@ -54,6 +56,7 @@ export class Journal {
     const { run, position, authVersion, authKnownUntil, base, manifest } = beginning;
     this.#context = context;
     this.#merger = new Merger(context);
+    this.head = new HeadKeeper(context);
     this.run = run;
     this.position = position;
     this.sequence = this.storedSequence = run.sequence;
@@ -162,7 +165,9 @@ export class Journal {
     this.storedRevision = end.revision;
     this.storedSequence = sequence + 1;
     this.storedBytes += bytes;
+    this.head.advance({ run, sequence: sequence + 1, ...end });
     this.#merger.add({ changes, pieces, bytes });
+    if (sequence === run.sequence) await this.head.write();
   }
 
   #closeBatch(end: Point): Uint8Array[] {

@@ -95,7 +95,7 @@ async function chooseBeginning(
   // Asked after the listing, so that no other writer of this history can have stored a later state.
   const position = { ...(await source.position()), raftIndex: await source.raftIndex() };
   const live = { ...position, authVersion: (await source.authStatus()).version };
-  const own = { members: await source.memberNames(), writer, intervalMs };
+  const own = { members: await source.memberNames(), writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), parent: noParent, sequence: 0 };
   const apart = { position, authVersion: 0, base: undefined, unproved: undefined };
   let newest: { timeline: Timeline; verdict: Verdict } | undefined;

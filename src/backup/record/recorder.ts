@@ -68,6 +68,7 @@ export class Recorder {
         ...options,
         source,
         scratch,
+        signal: end.signal,
         archive: this.#archiveUntil(end.signal),
       };
       const beginning = await findBeginning(context, this.#policy.intervalMs);

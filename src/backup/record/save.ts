@@ -1,5 +1,5 @@
 // One snapshot on demand.
-import { onDemand, type Snapshot } from "../archive/names.ts";
+import { headName, onDemand, type Snapshot } from "../archive/names.ts";
 import { expiredOnDemand, expiredTimelines, type Retention } from "../archive/retention.ts";
 import { Scratch } from "../scratch.ts";
 import { type BackupOptions, defaultSizes } from "./context.ts";
@@ -25,6 +25,7 @@ export async function saveSnapshot(
   const { run } = await findBeginning(context);
   const upload = await prepareUpload(context, { run, sequence: 0, periodOf: () => onDemand });
   await finishUpload(context, upload);
+  await archive.write(headName(upload.snapshot), []);
   const timelines = await archive.timelines();
   const timeline = timelines.find(({ id }) => id === run.timeline);
   if (timeline === undefined) throw new Error(`the snapshot has vanished from ${archive.location}`);

@@ -76,6 +76,10 @@ export class Session {
       ),
     ].map((task) => task.catch((error: unknown) => this.#end.abort(error)));
     const others = [
+      this.#persist(
+        () => Math.min(intervalMs, pollMs),
+        () => this.#journal.head.writeIfDue(intervalMs),
+      ),
       // A long list is asked for less often: 100,000 leases every 100 seconds.
       this.#persist(
         () => Math.max(pollMs, leases.count),
@@ -100,7 +104,10 @@ export class Session {
     ];
     await Promise.all(vital);
     // The cluster may be gone for good, so the last changes do not wait for the other tasks.
-    await this.#journal.flush().finally(() => Promise.all(others));
+    await this.#journal
+      .flush()
+      .then(() => this.#journal.head.write())
+      .finally(() => Promise.all(others));
     this.#report();
   }
 

@@ -1,13 +1,7 @@
 // Taking a snapshot and uploading it in parts. A note beside the local copy lets the next process finish an
 // interrupted upload.
 import { humanSize } from "../../base/index.ts";
-import {
-  type DiskFile,
-  existsOn,
-  readWholeFile,
-  unlinkIfThere,
-  writeWholeFile,
-} from "../../io/host/index.ts";
+import { existsOn, readWholeFile, unlinkIfThere, writeWholeFile } from "../../io/host/index.ts";
 import type { AuthImage } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import { partNames, type Run, type Snapshot, snapshotName } from "../archive/names.ts";
@@ -15,7 +9,6 @@ import { forEachConcurrently } from "../waiting.ts";
 import type { Context } from "./context.ts";
 import { discard, download, yieldToClients } from "./download.ts";
 
-const pieceBytes = 128 * 1024;
 const parallelParts = 2;
 
 export interface Upload {
@@ -59,14 +52,14 @@ export async function finishUpload(
   { snapshot, mark, bytes, partBytes }: Upload,
   stored: ReadonlySet<string> = new Set(),
 ): Promise<void> {
-  const { archive, status, host, log } = context;
+  const { archive, status, log } = context;
   const missing = [...partNames(snapshot).entries()].filter(([, name]) => !stored.has(name));
-  const file = host.disk.open(copyPath(context), { readOnly: true });
   await forEachConcurrently(missing, parallelParts, async ([part, name]) => {
     const range = { start: part * partBytes, end: Math.min(bytes, (part + 1) * partBytes) };
-    const written = await archive.write(name, piecesOf(context, file, range));
+    const written = await archive.write(name, { path: copyPath(context), ...range });
     status.uploadedBytes += written.storedBytes;
-  }).finally(() => file.close());
+    await yieldToClients(context, written.bytes);
+  });
   await archive.write(snapshotName(snapshot), [Buffer.from(JSON.stringify(mark))]);
   await forget(context);
   log.info("backup stored a snapshot", {
@@ -108,19 +101,5 @@ async function forget(context: Context): Promise<void> {
   if (!existsOn(disk, notePath(context)) && !existsOn(disk, copyPath(context))) return;
   unlinkIfThere(disk, notePath(context));
   disk.syncDirectoryNow(context.scratch.folder);
-  await discard(disk, copyPath(context));
-}
-
-async function* piecesOf(
-  context: Context,
-  file: DiskFile,
-  { start, end }: { start: number; end: number },
-): AsyncGenerator<Uint8Array, void> {
-  for (let at = start; at < end; at += pieceBytes) {
-    const piece = Buffer.allocUnsafe(Math.min(pieceBytes, end - at));
-    if (file.readInto(piece, 0, piece.length, at) < piece.length)
-      throw new Error(`${file.path} was cut short`);
-    yield piece;
-    await yieldToClients(context);
-  }
+  await discard(context, copyPath(context));
 }

@@ -2,7 +2,9 @@
 import type { Clock } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import { heartbeatMs } from "../archive/batch.ts";
+import { DamageError } from "../archive/envelope.ts";
 import { findFork } from "../archive/forks.ts";
+import { readManifest } from "../archive/manifest.ts";
 import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
 import { inspectTimeline, timelineText } from "../inspect.ts";
@@ -117,10 +119,13 @@ export async function planRestore(
     );
   if (plan !== undefined) {
     const isExact = exact.some(({ timeline }) => timeline === plan.timeline);
-    return await refusingFork(archive, { ...plan, warning: warningOf(plan, isExact) });
+    const warning =
+      warningOf(plan, isExact) ?? (isNewest ? await headWarningOf(archive, plan) : undefined);
+    return await refusingFork(archive, { ...plan, warning });
   }
   const problem = isNewest
-    ? "the newest changes cannot be restored, because an object before them is missing"
+    ? "the newest changes cannot be restored, because their object or an object before them is missing; " +
+      `the backup had reached ${pointText(timelines[0]!.end)}`
     : `no backup holds ${at.timeMs === undefined ? `revision ${at.revision}` : timeText(at.timeMs)}`;
   throw new Error(
     `${problem}. Choose one of these moments with --at:${await choicesText(archive, timelines)}`,
@@ -137,24 +142,41 @@ function warningOf({ timeline, at, target }: Plan, isExact: boolean): string | u
   return `the cluster had reached ${pointText(timeline.newest)}, but the backup of that is incomplete`;
 }
 
+async function headWarningOf(archive: Archive, { timeline }: Plan): Promise<string | undefined> {
+  const { run } = timeline.lastWrite;
+  if (timeline.heads.some((head) => head.run.id === run.id)) return undefined;
+  const manifest = await readManifest(archive, timeline).catch((error: unknown) => {
+    if (!(error instanceof DamageError)) throw error;
+  });
+  if (manifest?.keepsHead !== true) return undefined;
+  return "the store has no head of the last writer, so it is not known whether that stored later changes";
+}
+
 async function planIn(
   { archive, host }: PlanContext,
   timeline: Timeline,
   at: Moment,
   slackMs: number,
 ): Promise<Plan | undefined> {
-  // This object is stored after the snapshot's parts, so it also tells of a snapshot that has lost one.
-  const marked = timeline.objects.findLast(
-    ({ kind, ending }) => kind === "snapshot" && ending === "",
-  )!;
-  const newest = [...timeline.changesOfRuns().map((run) => run.at(-1)!), marked]
-    .toSorted(byPoint)
-    .at(-1)!;
+  const [newest, marked, restorable] = [
+    timeline.end,
+    timeline.lastMarked,
+    timeline.newestRestorable()!,
+  ];
+  // A missing object may have held changes of users or leases, and no revision.
+  const isCutShort = (span: Span): boolean =>
+    byPoint(span.end, newest) < 0 && timeline.hasBatchesAfter(span);
+  // Silence after the end may mean an idle cluster, but not when later objects are known to be lost.
+  const hasLostEnd = byPoint(restorable, newest) < 0;
   const { timeMs = Infinity } = at;
   const revision =
     at.timeMs === undefined
       ? (at.revision ?? newest.revision)
-      : await revisionAt(archive, timeline, { timeMs, slackMs, nowMs: host.clock.wallMs() });
+      : await revisionAt(archive, timeline, {
+          timeMs,
+          slackMs: hasLostEnd ? 0 : slackMs,
+          nowMs: host.clock.wallMs(),
+        });
   if (revision === undefined) return undefined;
   const target = { revision, timeMs };
   const leadingThere = (spans: Span[]): Span[] =>
@@ -166,11 +188,8 @@ async function planIn(
     .longestSpans({ withDoubtful: true })
     .filter(({ link }) => link === "doubtful");
   const spans = [...leadingThere(timeline.longestSpans()), ...leadingThere(doubtful)];
-  // A missing object may have held changes of users or leases, and no revision.
   const isNewest = at.revision === undefined && at.timeMs === undefined;
-  const isCutShort = (span: Span): boolean =>
-    byPoint(span.end, newest) < 0 && timeline.hasBatchesAfter(span);
-  if (isNewest && byPoint(timeline.newestRestorable()!, marked) < 0) return undefined;
+  if (isNewest && byPoint(restorable, marked) < 0) return undefined;
   const whole = isNewest ? spans.filter((span) => !isCutShort(span)) : spans;
   return whole.length === 0 ? undefined : { timeline, at, target, spans: whole };
 }

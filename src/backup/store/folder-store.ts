@@ -12,8 +12,8 @@ const folderDepth = 2;
 export class FolderStore implements ObjectStore {
   readonly location: string;
   readonly #files: Files;
-  /** The last folder whose own name was made durable. */
-  #durableFolder: string | undefined;
+  /** The last folders whose own names were made durable: that of a run, and that of its head. */
+  #durableFolders: string[] = [];
 
   /** `root` is an absolute path. The first `put` creates it. */
   constructor(files: Files, root: string) {
@@ -26,12 +26,12 @@ export class FolderStore implements ObjectStore {
     const path = `${this.location}/${name}`;
     const folder = parentDirectory(path);
     try {
-      if (folder !== this.#durableFolder) await this.#makeFolder(folder);
+      if (!this.#durableFolders.includes(folder)) await this.#makeFolder(folder);
       await files.write(path + partialEnding, pieces);
       await files.rename(path + partialEnding, path);
       await files.syncDirectory(folder);
     } catch (error) {
-      this.#durableFolder = undefined;
+      this.#durableFolders = [];
       await files.unlink(path + partialEnding).catch(() => {});
       throw error;
     }
@@ -59,7 +59,7 @@ export class FolderStore implements ObjectStore {
     await unlessMissing(this.#files.unlink(`${this.location}/${name}`));
     for (let folder = parentDirectory(name); folder !== "."; folder = parentDirectory(folder)) {
       if (!(await this.#files.removeIfEmpty(`${this.location}/${folder}`))) return;
-      this.#durableFolder = undefined;
+      this.#durableFolders = [];
     }
   }
 
@@ -70,7 +70,7 @@ export class FolderStore implements ObjectStore {
       // Folders above the root may belong to somebody else, or be read-only.
       await (path.length > this.location.length ? synced : synced.catch(() => {}));
     }
-    this.#durableFolder = folder;
+    this.#durableFolders = [folder, ...this.#durableFolders.slice(0, 1)];
   }
 }
 

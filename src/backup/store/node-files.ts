@@ -4,6 +4,9 @@ import { dirname } from "node:path";
 import { DiskError } from "../../io/host/index.ts";
 import type { FileEntry, Files } from "./files.ts";
 
+/** The folder may share its disk with a member, whose log would wait behind a large sync. */
+const syncedBytes = 1 << 20;
+
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? "EIO";
 
 /**
@@ -42,7 +45,15 @@ export function nodeFiles(): Files {
 async function write(path: string, pieces: readonly Uint8Array[]): Promise<void> {
   const file = await fs.open(path, "w", 0o600);
   try {
-    await fs.writeFile(file, pieces);
+    let unsynced = 0;
+    for (const piece of pieces) {
+      for (let at = 0; at < piece.length;) {
+        if (unsynced >= syncedBytes) await file.datasync().then(() => (unsynced = 0));
+        const { bytesWritten } = await file.write(piece.subarray(at, at + syncedBytes));
+        at += bytesWritten;
+        unsynced += bytesWritten;
+      }
+    }
     await file.datasync();
   } finally {
     await file.close();

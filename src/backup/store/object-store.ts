@@ -32,31 +32,29 @@ export interface RetryPolicy {
   readonly shouldRetry: (error: unknown, failures: number) => boolean;
 }
 
-/** The same store, with failed calls repeated after growing pauses. */
-export function retrying(
-  store: ObjectStore,
+/** Repeats a failed call after growing pauses. */
+export async function repeat<Result>(
   { clock, signal, shouldRetry }: RetryPolicy,
-): ObjectStore {
-  async function repeat<Result>(
-    call: () => Promise<Result>,
-    attemptsMax = Infinity,
-  ): Promise<Result> {
-    for (let failures = 1; ; failures++) {
-      signal?.throwIfAborted();
-      try {
-        return await call();
-      } catch (error) {
-        if (failures === attemptsMax || !shouldRetry(error, failures)) throw error;
-      }
-      await sleep(clock, backoffMs(failures), signal);
+  call: () => Promise<Result>,
+  attemptsMax = Infinity,
+): Promise<Result> {
+  for (let failures = 1; ; failures++) {
+    signal?.throwIfAborted();
+    try {
+      return await call();
+    } catch (error) {
+      if (failures === attemptsMax || !shouldRetry(error, failures)) throw error;
     }
+    await sleep(clock, backoffMs(failures), signal);
   }
-  return {
-    location: store.location,
-    put: (name, pieces) => repeat(() => store.put(name, pieces)),
-    get: (name) => repeat(() => store.get(name)),
-    list: () => repeat(() => store.list()),
-    // A store may forbid removal for good. That must not hold up the next snapshot.
-    remove: (name) => repeat(() => store.remove(name), removalAttemptsMax),
-  };
 }
+
+/** The same store, with failed calls repeated. */
+export const retrying = (store: ObjectStore, policy: RetryPolicy): ObjectStore => ({
+  location: store.location,
+  put: (name, pieces) => repeat(policy, () => store.put(name, pieces)),
+  get: (name) => repeat(policy, () => store.get(name)),
+  list: () => repeat(policy, () => store.list()),
+  // A store may forbid removal for good. That must not hold up the next snapshot.
+  remove: (name) => repeat(policy, () => store.remove(name), removalAttemptsMax),
+});

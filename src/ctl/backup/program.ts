@@ -43,7 +43,7 @@ const verify: CommandSpec = {
   flags: [
     ...store,
     ...moment,
-    bool("live", "Also compare with the cluster at --endpoints."),
+    bool("live", "Also compare with every member of the cluster at --endpoints."),
     string("max-age", "Fail if the newest moment is older than this, such as 5m."),
     bool("all", "Also check the checksum of every object of the timeline."),
     json,

@@ -16,6 +16,7 @@ import { errorText } from "../../base/index.ts";
 import { Wire } from "../../client/wire/index.ts";
 import { nodeHost, nodeLog } from "../../io/host/node/index.ts";
 import { type Call, ExitError, variableOf } from "../command-line/index.ts";
+import type { ClusterAccess } from "../../operations/connection/index.ts";
 import { momentForms, parseMoment } from "../../operations/history/index.ts";
 import { loadTls, pause, readSettings } from "../etcdctl/cluster/index.ts";
 
@@ -84,7 +85,9 @@ function flagText({ flags, environment }: Call, name: string): string {
 }
 
 /** The cluster that etcdctl's flags and variables name. */
-export async function clusterOf(call: Call): Promise<Pick<BackupOptions, "connect" | "timeoutMs">> {
+export async function clusterOf(
+  call: Call,
+): Promise<Pick<BackupOptions, "connect" | "timeoutMs"> & { access: ClusterAccess }> {
   const settings = await readSettings(call);
   const { endpoints, login, keepalive, dialTimeoutMs, commandTimeoutMs } = settings;
   const tls = await loadTls(settings);
@@ -92,7 +95,7 @@ export async function clusterOf(call: Call): Promise<Pick<BackupOptions, "connec
     new Wire({ ...login, endpoints, tls, keepalive, dialTimeoutMs: dialTimeoutMs || undefined });
   // An endpoint that is no address is refused now.
   connect().close();
-  return { connect, timeoutMs: commandTimeoutMs };
+  return { connect, timeoutMs: commandTimeoutMs, access: settings };
 }
 
 export function momentOf({ flags }: Call, name = "at"): Moment {

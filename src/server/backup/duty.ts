@@ -1,7 +1,8 @@
 // Runs a backup for as long as this member leads.
-import { authVersionOf, type BackupOptions, type Policy, Recorder } from "../../backup/index.ts";
+import { type BackupOptions, type Policy, Recorder } from "../../backup/index.ts";
 import { type Cancel, every } from "../../io/host/index.ts";
 import { type EtcdMember, SnapshotPace } from "../member/index.ts";
+import { localMember } from "./local-member.ts";
 import { localWire, type Methods } from "./local-wire.ts";
 
 const leadershipPollMs = 100;
@@ -46,11 +47,7 @@ export class BackupDuty {
       connect: () => localWire(methods, host),
       timeoutMs: callTimeoutMs,
       writer: `member ${server.options.name}`,
-      local: {
-        backend: () => server.backend.backend,
-        revision: () => server.store.currentRevision,
-        authVersion: () => authVersionOf(server.auth),
-      },
+      local: localMember(server),
       pauseMs: () => pace.pauseMs(),
     };
     return new Recorder(options, policy);

@@ -27,7 +27,8 @@ export function memberBackup(
 ): MemberBackup {
   const { text, host, log, dataDirectory } = options;
   const settings = { ...options, prefix: memberFlagPrefix };
-  const [policy, store, status] = [readPolicy(settings), openStore(settings), new BackupStatus()];
+  const [policy, status] = [readPolicy(settings), new BackupStatus()];
+  const store = openStore(settings, { inThread: true });
   status.intervalMs = policy.intervalMs;
   const scratchStem = `${text("scratch-dir") || `${dataDirectory}/member`}/backup`;
   const close = (): void => store[Symbol.dispose]();

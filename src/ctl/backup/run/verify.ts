@@ -17,12 +17,15 @@ import {
   type TimelineReport,
   timelineText,
   timeText,
+  uncomparedText,
   usableTimelines,
   type Verified,
   verifyBackup,
 } from "../../../backup/index.ts";
+import { connectWith } from "../../../operations/connection/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { isJson, Progress } from "../../printing/index.ts";
+import { liveMembers } from "../live-members.ts";
 import { clusterOf, momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 export const verify = (call: Call): Promise<void> =>
@@ -62,11 +65,13 @@ export const verify = (call: Call): Promise<void> =>
       ...(flags.bool("all") || isNewest ? holesText(plan.timeline) : []),
     ];
     if (damage.length > 0) throw new Error(damage.join("\n"));
+    await using etcd = cluster && connectWith(cluster.access);
+    const running = etcd && { ...position!, members: await liveMembers(etcd, cluster!.timeoutMs) };
     const progress = new Progress();
     const context = { ...workspace, users, progress: (text: string) => progress.show(text) };
     const again = async (timeline: Timeline): Promise<Verified> =>
-      await verifyBackup(context, await planRestore(workspace, [timeline], at), live);
-    const verified = await verifyBackup(context, plan, live)
+      await verifyBackup(context, await planRestore(workspace, [timeline], at), running);
+    const verified = await verifyBackup(context, plan, running)
       .then((first) =>
         maxAgeMs === undefined
           ? awaitUsers(workspace, report, { authVersion, verify: again }, first)
@@ -130,13 +135,17 @@ const jsonOf = (
   authEnabled: verified.isAuthEnabled,
   changes: verified.changes,
   matches: verified.matches,
+  members: verified.members,
+  uncomparedMembers: verified.uncomparedMembers,
   clusterId: verified.clusterId,
   revisionsBehind,
   warning: verified.warning,
 });
 
 function printResult(call: Call, verified: Verified): void {
-  const { keys, leases, users, isAuthEnabled, matches, warning } = verified;
+  const { keys, leases, users, isAuthEnabled, matches, warning, members, uncomparedMembers } =
+    verified;
+  for (const member of uncomparedMembers) call.err(`warning: ${uncomparedText(member)}\n`);
   if (warning !== undefined) call.err(`warning: ${warning}\n`);
   call.out(`restored ${pointText(verified)} in a scratch folder\n`);
   call.out(
@@ -146,6 +155,8 @@ function printResult(call: Call, verified: Verified): void {
     call.out(
       `HashKV ${hash} at revision ${revision} matches the ${isLive ? "running cluster" : "recorded one"}\n`,
     );
+  if (members.length + uncomparedMembers.length > 1)
+    call.out(`members that match: ${members.join(", ")}\n`);
   if (matches.length === 0)
     call.out("no HashKV was recorded for this moment; compare with --live\n");
 }

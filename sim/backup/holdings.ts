@@ -1,0 +1,81 @@
+// What the writers have put into the store, and what has vanished from it. It tells from that alone whether
+// a moment must be restorable, and shares only the parser of names with the planner.
+import { type Named, parseName, partNames } from "../../src/backup/archive/names.ts";
+
+/** `Owner` is the cluster whose writer stored it. `atMs` is the true time. */
+interface Upload<Owner> {
+  readonly object: Named & { readonly name: string };
+  readonly owner: Owner;
+  readonly atMs: number;
+}
+
+interface Moment<Owner> {
+  readonly cluster: Owner;
+  readonly timeMs: number;
+}
+
+export class Holdings<Owner> {
+  readonly #uploads: Upload<Owner>[] = [];
+  readonly #vanished = new Set<string>();
+
+  get hasLost(): boolean {
+    return this.#vanished.size > 0;
+  }
+
+  stored(name: string, owner: Owner, atMs: number): void {
+    this.#uploads.push({ object: { ...parseName(name)!, name }, owner, atMs });
+  }
+
+  vanished(name: string): void {
+    this.#vanished.add(name);
+  }
+
+  /** Whether a snapshot or changes of the timeline have vanished. A head or a manifest holds no data. */
+  hasLostData(timeline: string): boolean {
+    return this.#uploads.some(
+      ({ object: { name, kind, run } }) =>
+        run.timeline === timeline &&
+        this.#vanished.has(name) &&
+        ["changes", "snapshot"].includes(kind),
+    );
+  }
+
+  /** Whether several clusters have written to the timeline. */
+  isShared(timeline: string): boolean {
+    const own = this.#uploads.filter(({ object }) => object.run.timeline === timeline);
+    return own.some(({ owner }) => owner !== own[0]!.owner);
+  }
+
+  /** The timelines that hold a whole snapshot from before the moment, and all changes up to beyond it. */
+  timelinesWith(moment: Moment<Owner>, stored: ReadonlySet<string>): string[] {
+    const own = this.#uploads.filter(({ owner }) => owner === moment.cluster);
+    const bases = own.filter(({ object, atMs }) => {
+      if (object.kind !== "snapshot" || object.ending !== "" || atMs > moment.timeMs) return false;
+      const { timeline } = object.run;
+      const changes = own.filter(
+        ({ object: { kind, run } }) => kind === "changes" && run.timeline === timeline,
+      );
+      return (
+        [object.name, ...partNames(object)].every((name) => stored.has(name)) &&
+        this.#lead(changes, object, moment)
+      );
+    });
+    return [...new Set(bases.map(({ object }) => object.run.timeline))];
+  }
+
+  /** Whether a writer that ran at the moment has passed it, and nothing since `base` has vanished. */
+  #lead(changes: readonly Upload<Owner>[], base: Named, moment: Moment<Owner>): boolean {
+    const hasRun = (id: string): boolean =>
+      changes.some(({ object, atMs }) => object.run.id === id && atMs <= moment.timeMs);
+    // A batch is closed shortly before it is stored.
+    const passed = changes.find(
+      ({ object, atMs }) => atMs > moment.timeMs + 100 && hasRun(object.run.id),
+    );
+    if (passed === undefined) return false;
+    // A merged object is stored later than its batches, and may be their only copy.
+    const isNeeded = ({ object, atMs }: Upload<Owner>): boolean =>
+      object.revision >= base.revision &&
+      (atMs <= passed.atMs || (object.kind === "changes" && object.first < object.last));
+    return !changes.some((each) => isNeeded(each) && this.#vanished.has(each.object.name));
+  }
+}

@@ -1,0 +1,58 @@
+// The thread of store-thread.ts.
+import { constants, getPriority, setPriority } from "node:os";
+import { parentPort, workerData } from "node:worker_threads";
+import { errorText } from "../base/index.ts";
+import { nodeHost as host } from "../io/host/node/index.ts";
+import { blockingCodec } from "./archive/compression.ts";
+import { uploadTo } from "./archive/upload.ts";
+import { openObjectStore } from "./settings.ts";
+import {
+  errorClasses,
+  type StoreAnswer,
+  type StoreCall,
+  type StoreThreadData,
+} from "./store-thread.ts";
+
+/** The member goes first. On a saturated machine this thread still gets a third of a normal share. */
+const niceness = 5;
+
+const { flags, keys, compresses, ...settings } = workerData as StoreThreadData;
+const store = openObjectStore({ ...settings, host, text: (name) => flags[name]! });
+const upload = uploadTo(store, { host, keys, compresses, codec: blockingCodec });
+
+function run(call: StoreCall): Promise<unknown> {
+  switch (call.method) {
+    case "list":
+      return store.list();
+    case "get":
+      return store.get(call.name);
+    case "remove":
+      return store.remove(call.name);
+    case "put":
+      return store.put(call.name, call.content);
+    case "upload":
+      return upload(call.name, call.content);
+  }
+}
+
+function lowerPriority(): void {
+  try {
+    setPriority(Math.min(getPriority() + niceness, constants.priority.PRIORITY_LOW));
+  } catch {
+    // A sandbox may forbid it. The backup works at any priority.
+  }
+}
+
+// Only Linux gives each thread a priority. The threads of libuv's pool keep theirs: they already run.
+if (process.platform === "linux") lowerPriority();
+
+parentPort!.on("message", ({ id, ...call }: StoreCall & { id: number }) => {
+  const answer = (message: StoreAnswer): void => parentPort!.postMessage(message);
+  run(call).then(
+    (result) => answer({ id, result }),
+    (error: unknown) => {
+      const errorClass = errorClasses.findIndex((each) => error instanceof each || each === Error);
+      answer({ id, message: errorText(error), errorClass });
+    },
+  );
+});
