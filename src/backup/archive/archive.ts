@@ -48,15 +48,15 @@ export class Archive {
   }
 
   /** Undefined when the object is gone. @throws DamageError, KeyError */
-  async find(name: string): Promise<Buffer | undefined> {
+  async find(name: string, expectedBytes?: number): Promise<Buffer | undefined> {
     const stored = await this.#store.get(name);
     if (stored === undefined) return undefined;
     const { content, isCompressed } = unseal(name, stored, this.#options.keys);
-    return isCompressed ? await this.#options.codec.decompress(content) : content;
+    return isCompressed ? await this.#options.codec.decompress(content, expectedBytes) : content;
   }
 
-  async read(name: string): Promise<Buffer> {
-    const content = await this.find(name);
+  async read(name: string, expectedBytes?: number): Promise<Buffer> {
+    const content = await this.find(name, expectedBytes);
     if (content === undefined) throw new DamageError(`${name} is missing`);
     return content;
   }

@@ -11,10 +11,13 @@ import {
 
 /** The limit of one object's content. */
 const contentBytesMax = 2 ** 31 - 1;
+/** It holds a full batch. */
+const chunkBytesMax = 10 << 20;
 
 export interface Codec {
   compress(pieces: readonly Uint8Array[]): Promise<Uint8Array[]>;
-  decompress(compressed: Uint8Array): Promise<Buffer>;
+  /** Content of up to `expectedBytes` is not copied. */
+  decompress(compressed: Uint8Array, expectedBytes?: number): Promise<Buffer>;
 }
 
 /** Quality 2 is the fastest that uses the whole window. */
@@ -56,10 +59,10 @@ export function nodeCodec(): Codec {
       );
       return result;
     },
-    decompress: (compressed) =>
+    decompress: (compressed, expectedBytes = Math.min(chunkBytesMax, 32 * compressed.length)) =>
       promisify(brotliDecompress)(compressed, {
         maxOutputLength: contentBytesMax,
-        chunkSize: Math.min(1 << 20, 16 * compressed.length + 1024),
+        chunkSize: expectedBytes + 1024,
       }),
   };
 }

@@ -20,6 +20,7 @@ import {
   snapshotName,
 } from "../archive/names.ts";
 import { type Span, type Step, stepsOf } from "../archive/timeline.ts";
+import { defaultSizes } from "../record/context.ts";
 import { mapConcurrently } from "../waiting.ts";
 import type { UsersChoice } from "./auth-replay.ts";
 import type { Plan } from "./plan.ts";
@@ -157,7 +158,7 @@ async function fetchSnapshot(
   try {
     let [position, count] = [0, 0];
     for await (const part of mapConcurrently(partNames(snapshot), parallelRequests, (name) =>
-      archive.read(name),
+      archive.read(name, snapshot.parts > 1 ? defaultSizes.partBytes : undefined),
     )) {
       file.write(part, position);
       position += part.length;
