@@ -117,3 +117,34 @@ test("the next process finishes an interrupted upload, and sends only the missin
     /revision 11 matches the running/,
   );
 });
+
+test("a member backs up to a busy store, and every revision across a kill is restored", async () => {
+  await using gateway = await startGateway();
+  await using site = new Site(gateway.variables);
+  site.environment["QUORATE_BACKUP_ENCRYPTION_KEY_FILE"] = site.file("key", "ab".repeat(32));
+  const flags = Object.entries(site.environment)
+    .filter(([name]) => name.startsWith("QUORATE_BACKUP_"))
+    .map(([name, value]) => `--${name.toLowerCase().replaceAll("_", "-")}=${value}`);
+  let puts = 0;
+  gateway.fault = (request) =>
+    request.startsWith("PUT") && ++puts % 5 === 0 ? [503, "SlowDown"] : undefined;
+  await using server = await ServerProcess.start({
+    kind: "quorate",
+    flags: [...quick, ...flags, "--quorate-backup-interval=50ms"],
+    environment: { AWS_ACCESS_KEY_ID: "tester", AWS_SECRET_ACCESS_KEY: "right" },
+  });
+  await site.reaches(1);
+  const revisions: number[] = [];
+  for (const signal of ["SIGKILL", "SIGTERM"] as const) {
+    if (revisions.length > 0) await server.restart();
+    await using etcd = clientOf(server);
+    for (const _ of [1, 2]) revisions.push((await etcd.put(`k${revisions.length}`, "")).revision);
+    if (signal === "SIGTERM") await site.reaches(revisions.at(-1)!);
+    await server.end(signal);
+  }
+  assert.match(server.log, /backup failed.*SlowDown/);
+  for (const [at, revision] of revisions.entries()) {
+    const text = await site.run("backup", "verify", "--all", `--at=${revision}`);
+    assert.match(text, new RegExp(`keys: ${at + 1},`));
+  }
+});
