@@ -98,6 +98,8 @@ ends space
 
 rm -r /mnt/backups/*
 ${block("The backup 1")}
+retry quorate backup verify
+${block("The backup 2")}
 ends backup
 
 lose 2 3; on 1
