@@ -52,7 +52,11 @@ export async function runBackupSeed(seed: number, restores: number): Promise<Bac
   const { matches } = await verifyBackup(context, await planRestore(context, [timeline], {}));
   return {
     revisions: revision,
-    takeOvers: new Set(timelines.flatMap((each) => each.spans()).flatMap(({ run, before }) => (before ? run.id : []))).size,
+    takeOvers: new Set(
+      timelines
+        .flatMap((each) => each.spans())
+        .flatMap(({ run, before }) => (before ? run.id : [])),
+    ).size,
     gaps: statuses.reduce((sum, { gaps }) => sum + gaps, 0),
     hashes: matches.length,
     names: timelines.flatMap(({ objects }) => objects.map(({ name }) => name)).join("\n"),

@@ -54,7 +54,8 @@ etcdctl() {
 write() { retry etcdctl put "app/$1" x; echo "app/$1" >> written; }
 doctor() { quorate doctor > doctor.log 2>&1 || [ $? = 1 ]; }
 isWell() { doctor && grep -q '^data  *ok' doctor.log; }
-hasAll() { ETCDCTL_ENDPOINTS=m$1:2379 etcdctl get app/ --prefix --keys-only | grep . | diff - <(sort written); }
+keysOf() { ETCDCTL_ENDPOINTS=m$1:2379 etcdctl get app/ --prefix --keys-only | grep .; }
+hasAll() { diff <(keysOf $1) <(sort written); }
 ends() {
   write "$1"
   for n in 1 2 3; do ETCDCTL_ENDPOINTS=m$n:2379 retry etcdctl endpoint health; hasAll $n; done
