@@ -110,3 +110,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} was damaged and has repaired itself."
           description: Check its disk. Its log names the damage.
+      - alert: QuorateAutopilotWaits
+        expr: max by (job, reason) (quorate_autopilot_waiting) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The autopilot of {{ $labels.job }} cannot go on: {{ $labels.reason }}."
+          description: Run quorate doctor, which says what it waits for.

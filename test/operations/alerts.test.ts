@@ -162,6 +162,10 @@ const scenarios: Record<string, [Series, Record<number, string[]>]> = {
   ],
   "a disk is slow": [slow("etcd_disk_wal_fsync_duration_seconds"), { 20: ["SlowDisk"] }],
   "a link is slow": [slow("etcd_network_peer_round_trip_time_seconds"), { 20: ["SlowNetwork"] }],
+  "the autopilot waits": [
+    { 'c quorate_autopilot_waiting,reason="quorum-lost"': "_x10 1x20 stale" },
+    { 15: [], 25: ["AutopilotWaits"], 40: [] },
+  ],
   "a repair waits, and then finishes": [
     {
       'c quorate_repair_stage,stage="found"': "0x9 1x19 0x90",

@@ -1,0 +1,120 @@
+# Prometheus alerts for a cluster's health and repairs. They assume one job for each cluster.
+groups:
+  - name: quorate-cluster
+    rules:
+      # Remembers each job that has ever had a member, by renewing its own last sample.
+      - record: job:quorate_cluster_expected
+        expr: |
+          group by (job) (etcd_server_has_leader)
+          or group by (job) (last_over_time(job:quorate_cluster_expected[7d]))
+      - alert: QuorateClusterDown
+        expr: job:quorate_cluster_expected unless on (job) (etcd_server_is_leader == 1)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: No member of {{ $labels.job }} leads, so nothing can be written.
+          description: Start members until more than half run. See docs/recovery.md.
+      - alert: QuorateMemberDown
+        expr: up == 0 and on (job) job:quorate_cluster_expected
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} does not answer."
+          description: Start it, or replace it.
+      - alert: QuorateMemberCutOff
+        expr: etcd_server_has_leader == 0 and on (job) (etcd_server_is_leader == 1)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has no leader, although the others have one."
+          description: Check the network and the certificates between the peer URLs.
+      - alert: QuorateMemberBehind
+        expr: |
+          max by (job) (etcd_server_proposals_committed_total offset 1m)
+          - on (job) group_right etcd_server_proposals_applied_total > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not applied what was committed a minute ago."
+          description: Look at its disk, its processor and its link to the leader.
+      # A member that has applied an index must have every revision that existed before that index.
+      - alert: QuorateMembersDiffer
+        expr: |
+          min by (job) (
+            etcd_debugging_mvcc_current_revision
+            and etcd_server_proposals_applied_total
+            >= on (job) group_left max by (job) (etcd_server_proposals_committed_total offset 1m)
+          ) < max by (job) (etcd_debugging_mvcc_current_revision offset 2m)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Members of {{ $labels.job }} have other revisions after the same log entries.
+          description: Run quorate doctor. Copy every data directory before you replace a member.
+      - alert: QuorateAlarm
+        expr: max by (job, alarm) (quorate_alarms) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} refuses writes because of the alarm {{ $labels.alarm }}."
+          description: Run quorate doctor.
+      - alert: QuorateDatabaseNearlyFull
+        expr: etcd_mvcc_db_total_size_in_bytes / (etcd_server_quota_backend_bytes > 0) > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has used more than 80 % of its quota."
+          description: quorate space shows what fills it.
+      - alert: QuorateFrequentElections
+        expr: max by (job) (increase(etcd_server_leader_changes_seen_total[15m])) > 4
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} changes its leader often."
+          description: Look at the times of disks and of the network.
+      - alert: QuorateSlowDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} waits long for syncs of its log."
+          description: Put the log on a faster disk of its own (--wal-dir).
+      - alert: QuorateSlowNetwork
+        expr: histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m])) > 0.15
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has slow round trips to a peer."
+          description: Raise --heartbeat-interval and --election-timeout.
+      - alert: QuorateRepairStalled
+        expr: max by (job, instance) (quorate_repair_stage) == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The repair of {{ $labels.instance }} has not finished.
+          description: Leave it running. Its log names the members that it waits for.
+      - alert: QuorateMemberRepaired
+        expr: time() - (quorate_repair_last_timestamp_seconds > 0) < 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} was damaged and has repaired itself."
+          description: Check its disk. Its log names the damage.
+      - alert: QuorateAutopilotWaits
+        expr: max by (job, reason) (quorate_autopilot_waiting) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The autopilot of {{ $labels.job }} cannot go on: {{ $labels.reason }}."
+          description: Run quorate doctor, which says what it waits for.

@@ -1,0 +1,110 @@
+{{/* What the members and the Job of a restore share. */}}
+
+{{- define "quorate.pod" -}}
+automountServiceAccountToken: false
+# A Service named etcd would add ETCD_* variables, which etcd reads as flags.
+enableServiceLinks: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- range $field := list "nodeSelector" "tolerations" "priorityClassName" "serviceAccountName" }}
+{{- with get $.Values $field }}
+{{ $field }}: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "quorate.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+resources: {{ toJson .Values.resources }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+{{- with .Values.backup.s3.credentialsSecret }}
+envFrom:
+  - secretRef:
+      name: {{ quote . }}
+{{- end }}
+{{- end }}
+
+{{/* The backup's flags without their prefix, as JSON. The object is empty when backups are off. */}}
+{{- define "quorate.backupFlags" -}}
+{{- $flags := dict -}}
+{{- with .Values.backup -}}
+{{- range $name, $value := omit .s3 "credentialsSecret" }}
+{{- if $value }}{{ $_ := set $flags (print "s3-" $name) $value }}{{ end }}
+{{- end -}}
+{{- if .existingClaim }}{{ $_ := set $flags "dir" "/var/backups/quorate" }}{{ end -}}
+{{- if .encryptionKeySecret }}{{ $_ := set $flags "encryption-key-file" "/etc/quorate/backup/key" }}{{ end -}}
+{{- range $name, $value := .flags }}{{ $_ := set $flags $name (toString $value) }}{{ end -}}
+{{- end -}}
+{{ toJson $flags }}
+{{- end }}
+
+{{- define "quorate.env" -}}
+- name: NODE_COMPILE_CACHE
+  value: /tmp/compile-cache
+{{- /* `quorate backup` and `quorate restore` read these. */}}
+{{- range $name, $value := include "quorate.backupFlags" . | fromJson }}
+- name: QUORATE_BACKUP_{{ $name | upper | replace "-" "_" }}
+  value: {{ quote $value }}
+{{- end }}
+{{- range .Values.extraEnv }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{- define "quorate.mounts" -}}
+- name: data
+  mountPath: /var/lib/etcd
+- name: tmp
+  mountPath: /tmp
+{{- if .Values.backup.existingClaim }}
+- name: backup
+  mountPath: /var/backups/quorate
+{{- end }}
+{{- if .Values.backup.encryptionKeySecret }}
+- name: backup-key
+  mountPath: /etc/quorate/backup
+  readOnly: true
+{{- end }}
+{{- range .Values.extraVolumeMounts }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{- define "quorate.volumes" -}}
+- name: tmp
+  emptyDir: {}
+{{- with .Values.backup.existingClaim }}
+- name: backup
+  persistentVolumeClaim:
+    claimName: {{ quote . }}
+{{- end }}
+{{- with .Values.backup.encryptionKeySecret }}
+- name: backup-key
+  secret:
+    secretName: {{ quote . }}
+    defaultMode: 288 # 0440
+{{- end }}
+{{- range .Values.extraVolumes }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{- define "quorate.claim" -}}
+accessModes: [ReadWriteOnce]
+{{- with .Values.persistence.storageClass }}
+storageClassName: {{ quote . }}
+{{- end }}
+resources:
+  requests:
+    storage: {{ .Values.persistence.size }}
+{{- end }}

@@ -1,0 +1,37 @@
+{{- $name := include "quorate.name" . }}
+{{- $labels := merge (dict) .Values.metrics.labels (include "quorate.labels" . | fromYaml) }}
+{{- if .Values.metrics.podMonitor }}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec:
+  selector:
+    matchLabels: {{- include "quorate.selector" . | nindent 6 }}
+  podMetricsEndpoints:
+    - port: metrics
+{{- end }}
+{{- if .Values.metrics.alerts }}
+{{- $groups := (.Files.Get "alerts/cluster-alerts.yml" | fromYaml).groups }}
+{{- if include "quorate.backupFlags" . | fromJson }}
+{{- $groups = concat $groups (.Files.Get "alerts/backup-alerts.yml" | fromYaml).groups }}
+{{- end }}
+{{- /* Each metric gets the PodMonitor's job, so that the rules judge only this cluster. */}}
+{{- $scoped := printf "${0}{job=\"%s/%s\"}" .Release.Namespace $name }}
+{{- range $groups }}
+{{- range .rules }}
+{{- $_ := set . "expr" (regexReplaceAll "\\b((job:)?quorate_\\w+|etcd_\\w+|up)\\b" .expr $scoped) }}
+{{- end }}
+{{- end }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec:
+  groups: {{- toYaml $groups | nindent 4 }}
+{{- end }}

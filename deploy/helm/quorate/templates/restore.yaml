@@ -1,0 +1,49 @@
+{{- if .Values.restore.enabled }}
+{{- $pod := printf "%s-0" (include "quorate.name" .) }}
+# The StatefulSet takes this claim over by its name. The other members then join the first.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: data-{{ $pod }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "quorate.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+spec: {{- include "quorate.claim" . | nindent 2 }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "quorate.name" . }}-restore
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "quorate.labels" . | nindent 4 }}
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      labels: {{ toJson .Values.podLabels }}
+      annotations: {{ toJson .Values.podAnnotations }}
+    spec:
+      restartPolicy: Never
+      {{- include "quorate.pod" . | nindent 6 }}
+      containers:
+        - name: restore
+          {{- include "quorate.container" . | nindent 10 }}
+          command:
+            - quorate
+            - restore
+            - --name={{ $pod }}
+            - --data-dir=/var/lib/etcd/data
+            - --scratch-dir=/var/lib/etcd/scratch
+            - --initial-cluster={{ include "quorate.initialCluster" . | splitList "," | first }}
+            {{- range .Values.restore.args }}
+            - {{ quote . }}
+            {{- end }}
+          env: {{- include "quorate.env" . | nindent 12 }}
+          volumeMounts: {{- include "quorate.mounts" . | nindent 12 }}
+      volumes:
+        - name: data
+          persistentVolumeClaim:
+            claimName: data-{{ $pod }}
+        {{- include "quorate.volumes" . | nindent 8 }}
+{{- end }}

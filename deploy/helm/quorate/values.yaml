@@ -1,0 +1,103 @@
+image:
+  # There is no public image. Push the one that `npm run release` makes, and name it here.
+  repository: localhost/quorate
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of secrets.
+  pullSecrets: []
+
+# How many pods run.
+replicaCount: 3
+# How many of them are members. Default: all. To shrink without an outage, lower this first.
+members: null
+
+# The name of the StatefulSet and of the Service. Default: RELEASE-quorate.
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+persistence:
+  size: 8Gi
+  # Default: the cluster's default class.
+  storageClass: ""
+
+auth:
+  # Either enables auth before the first client is served. A later change does not change the password.
+  rootPassword: ""
+  existingSecret: ""
+  existingSecretKey: password
+
+tls:
+  # Either turns TLS on for clients and peers. The secret has tls.crt, tls.key and ca.crt.
+  existingSecret: ""
+  certManager:
+    # Such as {name: my-ca, kind: ClusterIssuer}. The issuer must fill in ca.crt.
+    issuerRef: {}
+    # More names for the certificate.
+    dnsNames: []
+  # Whether clients need a certificate of the same authority. Peers always do.
+  clientCertAuth: true
+
+backup:
+  # Either a bucket or a claim turns continuous backups on.
+  s3:
+    bucket: ""
+    endpoint: ""
+    region: ""
+    folder: ""
+    # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+    credentialsSecret: ""
+  # A claim that all pods can write to (ReadWriteMany).
+  existingClaim: ""
+  # A secret whose entry "key" is an encryption key file.
+  encryptionKeySecret: ""
+  # More --quorate-backup-* flags, without that prefix, such as {retention-age: 30d}.
+  flags: {}
+
+restore:
+  # Runs no member, but a Job that restores the first one from the backup.
+  enabled: false
+  # Flags of `quorate restore`, such as [--at=1234].
+  args: []
+
+metrics:
+  # Both need the Prometheus operator.
+  podMonitor: false
+  # The alerts read what the PodMonitor collects.
+  alerts: false
+  # The labels by which your Prometheus selects both.
+  labels: {}
+
+# Closes the peer port to everything but the members.
+networkPolicy: true
+# Lets voluntary evictions take one member at a time.
+podDisruptionBudget: true
+# "required" gives each member a node of its own, "preferred" where there are enough.
+antiAffinity: preferred
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+# An existing account, such as one that has a role for the bucket.
+serviceAccountName: ""
+podAnnotations: {}
+podLabels: {}
+
+resources:
+  requests:
+    cpu: 250m
+    memory: 512Mi
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 999
+  runAsGroup: 999
+  fsGroup: 999
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# More flags of etcd, such as [--auto-compaction-retention=1h].
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
