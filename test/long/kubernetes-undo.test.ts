@@ -1,43 +1,11 @@
-// A real kube-apiserver and controller manager keep what our commands bring back. The programs are those
-// in KUBERNETES_BIN, or else conda-forge's, which micromamba installs into .cache.
+// A real kube-apiserver and controller manager keep what our commands bring back.
 import assert from "node:assert/strict";
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { test } from "node:test";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { outputOf, quorate } from "../operations/quorate.ts";
-import { projectRoot } from "../project-root.ts";
 import { ApiServer } from "./clients/kubernetes/api-server.ts";
-
-const release = "kubernetes-server=1.34.3";
-
-function programsFolder(): string | undefined {
-  const prefix = join(projectRoot, ".cache/kubernetes-server");
-  const folder = process.env["KUBERNETES_BIN"] ?? join(prefix, "bin");
-  const isThere = (): boolean => existsSync(join(folder, "kube-controller-manager"));
-  if (!isThere())
-    spawnSync("micromamba", ["create", "-qy", "-p", prefix, "-c", "conda-forge", release]);
-  return isThere() ? folder : undefined;
-}
-
-function startControllers(folder: string, api: ApiServer): AsyncDisposable {
-  const flags = [
-    `--kubeconfig=${api.kubeconfig()}`,
-    "--secure-port=0",
-    "--leader-elect=false",
-    `--flex-volume-plugin-dir=${api.kubeconfig()}.plugins`,
-  ];
-  const child = spawn(join(folder, "kube-controller-manager"), flags, { stdio: "ignore" });
-  const ended = once(child, "exit");
-  return {
-    async [Symbol.asyncDispose]() {
-      child.kill("SIGKILL");
-      await ended;
-    },
-  };
-}
+import { startControllers } from "./clients/kubernetes/controllers.ts";
+import { condaProgram } from "./conda.ts";
 
 const namespaces = "/api/v1/namespaces";
 const core = (resource: string, namespace = "shop"): string =>
@@ -119,15 +87,15 @@ async function letControllersWork(api: ApiServer): Promise<void> {
 }
 
 test("Kubernetes keeps a namespace that was reverted to a time, and one that was undeleted", async (t) => {
-  const folder = programsFolder();
-  if (folder === undefined)
+  const [apiServer, manager] = [condaProgram("kube-apiserver"), condaProgram("kube-controller-manager")];
+  if (apiServer === undefined || manager === undefined)
     return t.skip("needs micromamba, or Kubernetes' programs in KUBERNETES_BIN");
   await using server = await ServerProcess.start({ kind: "quorate" });
   const etcd = { endpoints: [server.endpoint] };
-  await using api = await ApiServer.start(join(folder, "kube-apiserver"), server.endpoint, [
+  await using api = await ApiServer.start(apiServer, server.endpoint, [
     "--etcd-compaction-interval=0",
   ]);
-  await using _controllers = startControllers(folder, api);
+  await using _controllers = startControllers(manager, api);
   for (const [path, object] of objects) await create(api, path, object);
   await untilPods(api, 2);
   await letControllersWork(api);

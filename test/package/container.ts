@@ -4,6 +4,8 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { quorateVersion } from "../../src/server/embed/index.ts";
+import { type Finished, run as runAside } from "../e2e/command.ts";
 import { untilTrue } from "../until.ts";
 import { run } from "./packed.ts";
 
@@ -16,17 +18,34 @@ export interface ContainerOptions {
   readonly readOnlyRoot?: boolean;
   /** Default: the image's user. */
   readonly userId?: number;
+  /** The paths among `volumes` that it may not write to. */
+  readonly readOnlyPaths?: readonly string[];
+  /** The file of a network namespace to join. Default: a new one, with loopback alone. */
+  readonly network?: string;
 }
 
 interface RuntimeConfig {
   root: { path: string; readonly?: boolean };
   process: { args: readonly string[]; env: string[] } & Record<string, unknown>;
   mounts: ({ destination: string } & Record<string, unknown>)[];
+  linux: { namespaces: { type: string; path?: string | undefined }[] };
 }
 
 /** The part of Docker's default capabilities that concerns files. */
 const capabilities = ["CAP_CHOWN", "CAP_DAC_OVERRIDE", "CAP_FOWNER"];
 let containerCount = 0;
+
+export const canRunContainers = (): boolean =>
+  process.getuid?.() === 0 &&
+  ["umoci", "runc"].every((program) => spawnSync(program, ["--version"]).status === 0);
+
+/** Unpacks an image archive of `npm run release` into the folder `bundle`. */
+export function unpackImage(archive: string, bundle: string): void {
+  const layout = `${bundle}.layout`;
+  mkdirSync(layout);
+  run("tar", ["-xf", archive, "-C", layout], { cwd: "/" });
+  run("umoci", ["unpack", "--image", `${layout}:${quorateVersion()}`, bundle], { cwd: "/" });
+}
 
 export class Container implements AsyncDisposable {
   readonly #name = `quorate-${process.pid}-${containerCount++}`;
@@ -54,6 +73,16 @@ export class Container implements AsyncDisposable {
 
   exec(...command: string[]): string {
     return run("runc", ["exec", this.#name, ...command], { cwd: "/" });
+  }
+
+  /** Like `exec`, for a command that may wait or fail. */
+  attempt(...command: string[]): Promise<Finished> {
+    return runAside("runc", ["exec", this.#name, ...command]);
+  }
+
+  /** Sends a signal without waiting. The container may have ended already. */
+  signal(signal: "TERM" | "KILL"): void {
+    spawnSync("runc", ["kill", this.#name, signal]);
   }
 
   /** Sends a signal, if one is given, and returns the exit code. */
@@ -84,8 +113,10 @@ function configOf(bundle: string, options: ContainerOptions): RuntimeConfig {
   const hosts = join(bundle, "hosts");
   writeFileSync(hosts, "127.0.0.1 localhost etcd\n");
   config.mounts = config.mounts.filter(({ destination }) => destination !== "/var/lib/etcd");
-  for (const [destination, source] of Object.entries({ ...volumes, "/etc/hosts": hosts })) {
-    config.mounts.push({ destination, source, type: "bind", options: ["rbind"] });
+  for (const [destination, source] of Object.entries({ "/etc/hosts": hosts, ...volumes })) {
+    const access = options.readOnlyPaths?.includes(destination) === true ? "ro" : "rw";
+    config.mounts.push({ destination, source, type: "bind", options: ["rbind", access] });
   }
+  config.linux.namespaces.find(({ type }) => type === "network")!.path = options.network;
   return config;
 }

@@ -1,11 +1,9 @@
 // What `npm run release` makes: an archive that needs no Node, and a container image.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import {
   chownSync,
   copyFileSync,
   existsSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   rmSync,
@@ -13,13 +11,12 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { quorateVersion } from "../../src/server/embed/index.ts";
 import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { projectRoot } from "../project-root.ts";
-import { Container, type ContainerOptions } from "./container.ts";
+import { canRunContainers, Container, type ContainerOptions, unpackImage } from "./container.ts";
 import { newFolder, run } from "./packed.ts";
 
 const folder = newFolder();
@@ -56,21 +53,13 @@ test("the archive's server runs where there is no Node, and its sums are right",
   assert.equal(call("get", "a"), "a\n1\n");
 });
 
-const canRunContainers =
-  process.getuid?.() === 0 &&
-  ["umoci", "runc"].every((program) => spawnSync(program, ["--version"]).status === 0);
-const withContainers = { skip: !canRunContainers && "containers need root, umoci and runc" };
+const withContainers = { skip: !canRunContainers() && "containers need root, umoci and runc" };
 const bundle = join(folder, "bundle");
 const data = "/var/lib/etcd";
 const etcdctl = ["etcdctl", ...timeoutFlags];
 
 function start(options: ContainerOptions): Container {
-  if (!existsSync(bundle)) {
-    const layout = join(folder, "layout");
-    mkdirSync(layout);
-    run("tar", ["-xf", made(".oci.tar"), "-C", layout], { cwd: folder });
-    run("umoci", ["unpack", "--image", `${layout}:${quorateVersion()}`, bundle], { cwd: folder });
-  }
+  if (!existsSync(bundle)) unpackImage(made(".oci.tar"), bundle);
   return new Container(bundle, options);
 }
 

@@ -8,6 +8,9 @@
 {{- if and .Values.auth.rootPassword .Values.auth.existingSecret -}}
   {{- fail "set auth.rootPassword or auth.existingSecret, not both" -}}
 {{- end -}}
+{{- if gt (len .Values.auth.rootPassword) 72 -}}
+  {{- fail "auth.rootPassword must not be longer than 72 bytes" -}}
+{{- end -}}
 {{- if and .Values.tls.certManager.issuerRef .Values.tls.existingSecret -}}
   {{- fail "set tls.certManager.issuerRef or tls.existingSecret, not both" -}}
 {{- end -}}
@@ -32,7 +35,7 @@
   {{- $peers := printf "%s://%s" (include "quorate.scheme" $) (include "quorate.domain" $) -}}
   {{- $ready := dig "status" "readyReplicas" 0 . | int -}}
   {{- if and $ready (ne (get $was "quorate/peers") $peers) -}}
-    {{- fail "TLS and clusterDomain cannot change in a running cluster: uninstall the release, and install it again" -}}
+    {{- fail "TLS and clusterDomain cannot change in a running cluster: restore a backup into a new release" -}}
   {{- end -}}
   {{- /* A ready pod is still a member, even if the list has dropped it. */ -}}
   {{- $voters := max (get $was "quorate/members" | int) $ready -}}

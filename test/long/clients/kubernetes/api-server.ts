@@ -127,7 +127,9 @@ export class ApiServer {
       };
       const asked = request(this.#options(method, path, this.#agent, type), take);
       asked.on("error", reject);
-      asked.end(body === undefined ? undefined : JSON.stringify(body));
+      const text = body === undefined ? "" : JSON.stringify(body);
+      // Node would send the body of a DELETE without saying that there is one.
+      asked.setHeader("content-length", Buffer.byteLength(text)).end(text);
     });
   }
 

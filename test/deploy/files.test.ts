@@ -1,0 +1,33 @@
+// What the chart and the Compose file repeat from other files. test/long/deploy runs them.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { parse } from "yaml";
+import { configFrom, parseFlags, quorateVersion } from "../../src/server/embed/index.ts";
+import { projectRoot } from "../project-root.ts";
+
+const read = (path: string): string => readFileSync(join(projectRoot, "deploy", path), "utf8");
+
+test("the chart has the same alerts as deploy/, because helm reads no file outside a chart", () => {
+  for (const file of ["cluster-alerts.yml", "backup-alerts.yml"])
+    assert.equal(read(`helm/quorate/alerts/${file}`), read(file), `copy deploy/${file}`);
+});
+
+test("the chart and the Compose file name this version", () => {
+  const { version, appVersion } = parse(read("helm/quorate/Chart.yaml")) as Record<string, string>;
+  assert.deepEqual([version, appVersion], [quorateVersion(), quorateVersion()]);
+  assert.ok(read("compose.yaml").includes(`localhost/quorate:${quorateVersion()}}`));
+});
+
+test("the server accepts the flags and variables of each Compose service", () => {
+  const { services } = parse(read("compose.yaml"), { merge: true }) as {
+    services: Record<string, { command: string[]; environment: Record<string, string> }>;
+  };
+  assert.equal(Object.keys(services).length, 3);
+  for (const [name, { command, environment }] of Object.entries(services)) {
+    const flags = parseFlags(command.slice(1), environment);
+    assert.deepEqual(flags.unknownVariables, []);
+    assert.equal(configFrom(flags).name, name);
+  }
+});

@@ -1,0 +1,247 @@
+// The chart under a real kube-apiserver and Kubernetes' own controllers. running.test.ts starts this
+// file in new namespaces, with the unpacked image and a folder for volumes and logs.
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { connect as dial, createServer } from "node:net";
+import { after, test } from "node:test";
+import { connect } from "../../../src/client/index.ts";
+import { fetchPage } from "../../../src/operations/metrics/index.ts";
+import { startGateway } from "../../backup/gateway.ts";
+import { PutLoad } from "../../e2e/put-load.ts";
+import { ServerProcess } from "../../e2e/server-process.ts";
+import { CertificateFolder, type Issued } from "../../integration/tls/certificates.ts";
+import { untilTrue } from "../../until.ts";
+import { waitMsMax } from "../../wait-limit.ts";
+import { ApiServer } from "../clients/kubernetes/api-server.ts";
+import { startControllers } from "../clients/kubernetes/controllers.ts";
+import { condaProgram } from "../conda.ts";
+import { bridgeAddress, Network } from "./network.ts";
+import { Release } from "./release.ts";
+
+const [bundle = "", folder = ""] = process.argv.slice(2);
+const machine = { bundle, folder, network: new Network(folder) };
+const store = await ServerProcess.start({ kind: "etcd", flags: ["--unsafe-no-fsync"] });
+const api = await ApiServer.start(condaProgram("kube-apiserver")!, store.endpoint, [
+  `--advertise-address=${bridgeAddress}`,
+]);
+const controllers = startControllers(condaProgram("kube-controller-manager")!, api, [
+  "--controllers=statefulset,job,disruption,garbagecollector,pvc-protection",
+]);
+const certificates = new CertificateFolder();
+const ca = await certificates.authority("ca");
+after(async () => {
+  for (const part of [controllers, api, store]) await part[Symbol.asyncDispose]();
+  certificates[Symbol.dispose]();
+});
+
+const patient = "--command-timeout=60s";
+const usages = ["serverAuth", "clientAuth"] as const;
+const loadOn = (release: Release): PutLoad =>
+  new PutLoad(() => (release.endpoints.length > 0 ? release.endpoints : ["127.0.0.1:1"]), {
+    writers: 2,
+    pauseMilliseconds: 100,
+  });
+
+async function addTlsSecret({ namespace }: Release): Promise<Issued> {
+  const suffix = `${namespace.name}.svc.cluster.local`;
+  const hosts = [`*.db-quorate-members.${suffix}`, `db-quorate.${suffix}`];
+  const issued = await certificates.issue(namespace.name, { hosts, usages }, ca);
+  await namespace.addSecret("tls", { "tls.crt": issued.cert, "tls.key": issued.key, "ca.crt": ca.cert });
+  return issued;
+}
+
+test("the default cluster outlasts a wiped pod, an eviction and a new installation", async () => {
+  await using release = await Release.prepare("plain", api, machine);
+  const { namespace } = release;
+  const unrestricted = { metadata: { name: "a" }, spec: { containers: [{ name: "a", image: "a" }] } };
+  assert.equal(await namespace.call("POST", "pods", unrestricted), 403);
+  await release.upgrade({});
+  await release.settles(3);
+  await using load = loadOn(release);
+  await load.more(20);
+  await release.wipe(0);
+  await untilTrue("the wiped pod is ready", () => release.pod(0).isReady);
+  await release.hasVoters(3);
+
+  const evict = (name: string): Promise<number> =>
+    namespace.call("POST", `pods/${name}/eviction`, { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
+  const evicted = release.pod(1);
+  await untilTrue("one eviction is allowed", async () => (await evict("db-quorate-1")) === 201);
+  assert.equal(await evict("db-quorate-2"), 429);
+  await untilTrue("the evicted pod has ended", () => evicted.finalCode !== undefined);
+  assert.equal(evicted.finalCode, 0);
+  await release.settles(3);
+  await load.more(20);
+  await load.stop();
+
+  await release.uninstall();
+  await release.upgrade({});
+  await release.settles(3);
+  for (const endpoint of release.endpoints) await load.check(endpoint);
+  const metrics = await fetch(`http://${release.pod(2).address}:2381/metrics`);
+  assert.match(await metrics.text(), /^etcd_server_has_leader 1$/m);
+  release.assertNoRestarts();
+});
+
+test("1, 3, 5, 3, 5 and 1 members under load lose no write", async () => {
+  await using release = await Release.prepare("scale", api, machine);
+  await using load = loadOn(release);
+  for (const replicaCount of [1, 3, 5, 3, 5]) {
+    await release.upgrade({ replicaCount });
+    await release.settles(replicaCount);
+    await release.hasVoters(replicaCount);
+    await load.more(10);
+  }
+  assert.match((await release.tryUpgrade({ replicaCount: 1 })).stderr, /first set members=1/);
+  await release.upgrade({ replicaCount: 5, members: 1 });
+  assert.match((await release.tryUpgrade({ replicaCount: 1 })).stderr, /first set members=1/);
+  await release.settles(1);
+  await release.hasVoters(1);
+  const survivor = release.pod(0);
+  await release.upgrade({ replicaCount: 1 });
+  await release.settles(1);
+  assert.equal(release.pod(0), survivor);
+  await load.more(10);
+  await load.stop();
+  await load.check(release.endpoints[0]!);
+  release.assertNoRestarts();
+});
+
+test("with most disks lost the pods wait, until one is told to go on alone", async () => {
+  await using release = await Release.prepare("lost", api, machine);
+  await release.upgrade({});
+  await release.settles(3);
+  await release.exec(2, "etcdctl", patient, "put", "kept", "yes");
+  await release.wipe(0, 1);
+  const survivor = release.pod(2);
+  await untilTrue("a pod says what to run", () =>
+    release.runner.pods.some((pod) => pod.containers.at(-1)?.log.includes("--force-new-cluster")),
+  );
+  await release.settles(0);
+  release.assertNoRestarts();
+  const annotate = (value: string | null): Promise<number> =>
+    release.namespace.call("PATCH", "pods/db-quorate-2", {
+      metadata: { annotations: { "quorate/force-new-cluster": value } },
+    });
+  await annotate("true");
+  await untilTrue("the annotation is seen", () => survivor.pod.metadata.annotations !== undefined);
+  await survivor.container.attempt("sh", "-c", "kill 1");
+  await untilTrue("it serves again", () => survivor.isReady);
+  await annotate(null);
+  await release.settles(3);
+  await release.hasVoters(3);
+  assert.equal(await release.exec(0, "etcdctl", patient, "get", "kept"), "kept\nyes\n");
+});
+
+test("TLS, a root password and a backup in S3, through a wipe, growth and a restore", async (t) => {
+  await using release = await Release.prepare("secure", api, machine);
+  const { namespace } = release;
+  await using s3 = await startGateway();
+  const relay = createServer((socket) => {
+    const target = dial(Number(s3.direct.split(":")[1]), "127.0.0.1");
+    socket.on("error", () => target.destroy()).pipe(target);
+    target.on("error", () => socket.destroy()).pipe(socket);
+  });
+  await once(relay.listen(9000, bridgeAddress), "listening");
+  t.after(() => relay.close());
+  const own = await addTlsSecret(release);
+  const { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } = s3.variables;
+  await namespace.addSecret("s3", { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY });
+  await namespace.addSecret("key", { key: randomBytes(32).toString("hex") });
+  const values = {
+    auth: { rootPassword: "a $(b) 'c'" },
+    tls: { existingSecret: "tls" },
+    backup: {
+      s3: { bucket: "bucket", endpoint: `http://${bridgeAddress}:9000`, credentialsSecret: "s3" },
+      encryptionKeySecret: "key",
+      flags: { "snapshot-retention": 3 },
+    },
+  };
+  await release.upgrade(values);
+  await release.settles(3);
+
+  const client = await certificates.issue("client", { usages, hosts: ["app.secure"] }, ca);
+  const endpoints = "https://db-quorate.secure.svc.cluster.local:2379";
+  const tls = { ca: ca.cert, cert: client.cert, key: client.key };
+  const login = { username: "root", password: values.auth.rootPassword };
+  await untilTrue("the Service has pods", () =>
+    fetchPage(endpoints, "/version", { tls, timeoutMs: waitMsMax }).then(Boolean, () => false),
+  );
+  {
+    await using anonymous = connect({ endpoints, tls, timeoutMs: waitMsMax });
+    await assert.rejects(anonymous.put("a", "1"), /user name is empty/);
+    await using etcd = connect({ endpoints, tls, ...login, timeoutMs: waitMsMax });
+    await etcd.put("a", "1");
+  }
+  const ask = (port: number, shown?: Issued) =>
+    fetchPage(`https://db-quorate-1.db-quorate-members.secure.svc.cluster.local:${port}`, "/version", {
+      tls: { ca: ca.cert, cert: shown?.cert, key: shown?.key },
+      timeoutMs: waitMsMax,
+    });
+  assert.equal((await ask(2380, own)).status, 200);
+  await assert.rejects(ask(2380, client));
+  await assert.rejects(ask(2379));
+  assert.match((await release.tryUpgrade({})).stderr, /TLS and clusterDomain cannot change/);
+
+  const root = `--user=root:${login.password}`;
+  await release.wipe(1);
+  await untilTrue("the wiped pod is ready", () => release.pod(1).isReady);
+  await release.upgrade({ ...values, replicaCount: 4 });
+  await release.settles(4);
+  await release.hasVoters(4, root);
+  const put = await release.exec(3, "etcdctl", patient, root, "put", "b", "2", "-w", "json");
+  const verify = ["backup", "verify", `--at=${/"revision":(\d+)/.exec(put)![1]}`];
+  await untilTrue("the write is in the backup", async () => {
+    return (await release.pod(0).container.attempt("quorate", ...verify)).code === 0;
+  });
+
+  const restoring = { ...values, restore: { enabled: true } };
+  assert.match((await release.tryUpgrade(restoring)).stderr, /uninstall this release first/);
+  await release.uninstall();
+  assert.match((await release.tryUpgrade(restoring)).stderr, /belongs to the old cluster/);
+  await restore(release, values, 4);
+  await release.hasVoters(3, root);
+  assert.equal(await release.exec(2, "etcdctl", patient, root, "get", "a", "c"), "a\n1\nb\n2\n");
+  release.assertNoRestarts();
+});
+
+test("a backup on a claim is restored into a cluster with TLS and auth", async () => {
+  await using release = await Release.prepare("claim", api, machine);
+  const { namespace } = release;
+  const spec = { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "1Gi" } } };
+  await namespace.call("POST", "persistentvolumeclaims", { metadata: { name: "backups" }, spec });
+  const values = { backup: { existingClaim: "backups" } };
+  await release.upgrade(values);
+  await release.settles(3);
+  await release.exec(0, "etcdctl", patient, "put", "a", "1");
+  await untilTrue("the write is in the backup", async () => {
+    return (await release.pod(1).container.attempt("quorate", "backup", "verify", "--at=2")).code === 0;
+  });
+  await release.uninstall();
+  await addTlsSecret(release);
+  await namespace.addSecret("login", { word: "secret\n" });
+  const auth = { existingSecret: "login", existingSecretKey: "word" };
+  const secure = { ...values, auth, tls: { existingSecret: "tls", clientCertAuth: false } };
+  await restore(release, secure, 3);
+  assert.equal(await release.exec(1, "etcdctl", patient, "--user=root:secret", "get", "a"), "a\n1\n");
+  release.assertNoRestarts();
+});
+
+/** The steps of the manual after the release is uninstalled. */
+async function restore(release: Release, values: object, claimCount: number): Promise<void> {
+  const { namespace } = release;
+  const others = (await namespace.list("persistentvolumeclaims")).length - claimCount;
+  for (let ordinal = 0; ordinal < claimCount; ordinal++) await release.deleteClaim(ordinal);
+  await untilTrue("the claims are gone", async () => {
+    return (await namespace.list("persistentvolumeclaims")).length === others;
+  });
+  await release.upgrade({ ...values, restore: { enabled: true } });
+  await untilTrue("the Job has succeeded", async () => {
+    const job = await namespace.get<{ status: Record<string, number> }>("jobs/db-quorate-restore");
+    assert.ok(!job!.status["failed"], release.runner.all.at(-1)!.containers[0]?.log);
+    return job!.status["succeeded"] === 1;
+  });
+  await release.upgrade(values);
+  await release.settles(3);
+}

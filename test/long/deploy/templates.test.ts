@@ -1,0 +1,92 @@
+// The chart under `helm lint` and `helm template`.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseAllDocuments } from "yaml";
+import { run } from "../../e2e/command.ts";
+import { condaProgram } from "../conda.ts";
+import { chart, helm } from "./helm.ts";
+
+const skip = condaProgram("helm") === undefined && "it needs micromamba, or helm in KUBERNETES_BIN";
+
+interface Rendered {
+  kind: string;
+  metadata: { name: string };
+  spec: Record<string, unknown>;
+}
+
+const everything = {
+  image: { repository: "registry.example/quorate", pullSecrets: ["registry"] },
+  auth: { rootPassword: "secret" },
+  tls: { certManager: { issuerRef: { name: "ca", kind: "ClusterIssuer" } } },
+  backup: { s3: { bucket: "etcd" } },
+  metrics: { podMonitor: true, alerts: true, labels: { release: "prometheus" } },
+  antiAffinity: "required",
+  nodeSelector: { disk: "ssd" },
+  tolerations: [{ operator: "Exists" }],
+  podLabels: { team: "a" },
+  podAnnotations: { note: "b" },
+  extraArgs: ["--auto-compaction-retention=1h"],
+  extraEnv: [{ name: "TZ", value: "UTC" }],
+  extraVolumes: [{ name: "audit", emptyDir: {} }],
+  extraVolumeMounts: [{ name: "audit", mountPath: "/audit" }],
+};
+
+async function render(values: object, release = "db"): Promise<Rendered[]> {
+  const { code, stdout, stderr } = await helm(["template", release, chart, "--namespace=shop"], values);
+  assert.equal(code, 0, stderr);
+  return parseAllDocuments(stdout).flatMap((each) => (each.toJS() as Rendered | null) ?? []);
+}
+
+const specOf = (objects: readonly Rendered[], kind: string): Rendered["spec"] =>
+  objects.find((object) => object.kind === kind)!.spec;
+
+test("helm lint accepts the defaults, every feature and a restore", { skip }, async () => {
+  for (const values of [{}, everything, { ...everything, restore: { enabled: true } }]) {
+    const { code, stdout } = await helm(["lint", "--strict", chart], values);
+    assert.equal(code, 0, stdout);
+  }
+});
+
+test("wrong values are refused with their cause", { skip }, async () => {
+  const cases: readonly (readonly [object, RegExp])[] = [
+    [{ replicas: 3 }, /'replicas' not allowed/],
+    [{ replicaCount: 0 }, /replicaCount/],
+    [{ members: 4 }, /more than replicaCount/],
+    [{ image: { repository: "" } }, /repository/],
+    [{ extraArgs: ["--force-new-cluster"] }, /extraArgs/],
+    [{ auth: { rootPassword: "a", existingSecret: "b" } }, /not both/],
+    [{ auth: { rootPassword: "ü".repeat(40) } }, /72 bytes/],
+    [{ backup: { s3: { endpoint: "minio:9000" } } }, /need backup.s3.bucket/],
+    [{ restore: { enabled: true } }, /need backup.s3.bucket/],
+    [{ metrics: { alerts: true } }, /needs metrics.podMonitor/],
+  ];
+  for (const [values, reason] of cases)
+    assert.match((await helm(["template", "db", chart], values)).stderr, reason);
+});
+
+test("cert-manager's secret is mounted, and names the members and the Service", { skip }, async () => {
+  const objects = await render(everything);
+  const { secretName, dnsNames } = specOf(objects, "Certificate");
+  assert.ok(JSON.stringify(specOf(objects, "StatefulSet")).includes(`"secretName":"${String(secretName)}"`));
+  for (const name of ["*.db-quorate-members.shop.svc.cluster.local", "db-quorate.shop.svc"])
+    assert.ok((dnsNames as string[]).includes(name), name);
+});
+
+test("the longest name of a release gives valid names", { skip }, async () => {
+  for (const { kind, metadata } of await render(everything, "a".repeat(53)))
+    assert.ok(metadata.name.length <= (kind === "StatefulSet" ? 52 : 63), metadata.name);
+});
+
+test("Prometheus accepts the alerts, and each metric in them is this cluster's", { skip }, async () => {
+  const spec = specOf(await render(everything), "PrometheusRule");
+  const { groups } = spec as { groups: { rules: { expr: string }[] }[] };
+  assert.equal(groups.length, 2);
+  for (const { expr } of groups.flatMap(({ rules }) => rules)) {
+    assert.match(expr, /\{job="shop\/db-quorate"\}/);
+    assert.doesNotMatch(expr, /\b(?:etcd|quorate)_\w+\b(?!\{job=)/);
+  }
+  const { code, stderr } = await run("sh", ["-c", "cat | promtool check rules /dev/stdin"], {
+    input: JSON.stringify(spec),
+  });
+  assert.equal(code, 0, stderr);
+});
