@@ -1,4 +1,4 @@
-// Programs from conda-forge. They are taken from KUBERNETES_BIN, or else micromamba installs them into .cache.
+// Programs from conda-forge: those in KUBERNETES_BIN, or else micromamba installs them into .cache.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";

@@ -87,7 +87,10 @@ async function letControllersWork(api: ApiServer): Promise<void> {
 }
 
 test("Kubernetes keeps a namespace that was reverted to a time, and one that was undeleted", async (t) => {
-  const [apiServer, manager] = [condaProgram("kube-apiserver"), condaProgram("kube-controller-manager")];
+  const [apiServer, manager] = [
+    condaProgram("kube-apiserver"),
+    condaProgram("kube-controller-manager"),
+  ];
   if (apiServer === undefined || manager === undefined)
     return t.skip("needs micromamba, or Kubernetes' programs in KUBERNETES_BIN");
   await using server = await ServerProcess.start({ kind: "quorate" });

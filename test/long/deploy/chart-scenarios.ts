@@ -47,14 +47,21 @@ async function addTlsSecret({ namespace }: Release): Promise<Issued> {
   const suffix = `${namespace.name}.svc.cluster.local`;
   const hosts = [`*.db-quorate-members.${suffix}`, `db-quorate.${suffix}`];
   const issued = await certificates.issue(namespace.name, { hosts, usages }, ca);
-  await namespace.addSecret("tls", { "tls.crt": issued.cert, "tls.key": issued.key, "ca.crt": ca.cert });
+  await namespace.addSecret("tls", {
+    "tls.crt": issued.cert,
+    "tls.key": issued.key,
+    "ca.crt": ca.cert,
+  });
   return issued;
 }
 
-test("the default cluster outlasts a wiped pod, an eviction and a new installation", async () => {
+void test("the default cluster outlasts a wiped pod, an eviction and a new installation", async () => {
   await using release = await Release.prepare("plain", api, machine);
   const { namespace } = release;
-  const unrestricted = { metadata: { name: "a" }, spec: { containers: [{ name: "a", image: "a" }] } };
+  const unrestricted = {
+    metadata: { name: "a" },
+    spec: { containers: [{ name: "a", image: "a" }] },
+  };
   assert.equal(await namespace.call("POST", "pods", unrestricted), 403);
   await release.upgrade({});
   await release.settles(3);
@@ -65,7 +72,11 @@ test("the default cluster outlasts a wiped pod, an eviction and a new installati
   await release.hasVoters(3);
 
   const evict = (name: string): Promise<number> =>
-    namespace.call("POST", `pods/${name}/eviction`, { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
+    namespace.call("POST", `pods/${name}/eviction`, {
+      apiVersion: "policy/v1",
+      kind: "Eviction",
+      metadata: { name },
+    });
   const evicted = release.pod(1);
   await untilTrue("one eviction is allowed", async () => (await evict("db-quorate-1")) === 201);
   assert.equal(await evict("db-quorate-2"), 429);
@@ -84,7 +95,7 @@ test("the default cluster outlasts a wiped pod, an eviction and a new installati
   release.assertNoRestarts();
 });
 
-test("1, 3, 5, 3, 5 and 1 members under load lose no write", async () => {
+void test("1, 3, 5, 3, 5 and 1 members under load lose no write", async () => {
   await using release = await Release.prepare("scale", api, machine);
   await using load = loadOn(release);
   for (const replicaCount of [1, 3, 5, 3, 5]) {
@@ -108,7 +119,7 @@ test("1, 3, 5, 3, 5 and 1 members under load lose no write", async () => {
   release.assertNoRestarts();
 });
 
-test("with most disks lost the pods wait, until one is told to go on alone", async () => {
+void test("with most disks lost the pods wait, until one is told to go on alone", async () => {
   await using release = await Release.prepare("lost", api, machine);
   await release.upgrade({});
   await release.settles(3);
@@ -134,7 +145,7 @@ test("with most disks lost the pods wait, until one is told to go on alone", asy
   assert.equal(await release.exec(0, "etcdctl", patient, "get", "kept"), "kept\nyes\n");
 });
 
-test("TLS, a root password and a backup in S3, through a wipe, growth and a restore", async (t) => {
+void test("TLS, a root password and a backup in S3, through a wipe, growth and a restore", async (t) => {
   await using release = await Release.prepare("secure", api, machine);
   const { namespace } = release;
   await using s3 = await startGateway();
@@ -175,10 +186,14 @@ test("TLS, a root password and a backup in S3, through a wipe, growth and a rest
     await etcd.put("a", "1");
   }
   const ask = (port: number, shown?: Issued) =>
-    fetchPage(`https://db-quorate-1.db-quorate-members.secure.svc.cluster.local:${port}`, "/version", {
-      tls: { ca: ca.cert, cert: shown?.cert, key: shown?.key },
-      timeoutMs: waitMsMax,
-    });
+    fetchPage(
+      `https://db-quorate-1.db-quorate-members.secure.svc.cluster.local:${port}`,
+      "/version",
+      {
+        tls: { ca: ca.cert, cert: shown?.cert, key: shown?.key },
+        timeoutMs: waitMsMax,
+      },
+    );
   assert.equal((await ask(2380, own)).status, 200);
   await assert.rejects(ask(2380, client));
   await assert.rejects(ask(2379));
@@ -206,7 +221,7 @@ test("TLS, a root password and a backup in S3, through a wipe, growth and a rest
   release.assertNoRestarts();
 });
 
-test("a backup on a claim is restored into a cluster with TLS and auth", async () => {
+void test("a backup on a claim is restored into a cluster with TLS and auth", async () => {
   await using release = await Release.prepare("claim", api, machine);
   const { namespace } = release;
   const spec = { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "1Gi" } } };
@@ -216,7 +231,9 @@ test("a backup on a claim is restored into a cluster with TLS and auth", async (
   await release.settles(3);
   await release.exec(0, "etcdctl", patient, "put", "a", "1");
   await untilTrue("the write is in the backup", async () => {
-    return (await release.pod(1).container.attempt("quorate", "backup", "verify", "--at=2")).code === 0;
+    return (
+      (await release.pod(1).container.attempt("quorate", "backup", "verify", "--at=2")).code === 0
+    );
   });
   await release.uninstall();
   await addTlsSecret(release);
@@ -224,7 +241,10 @@ test("a backup on a claim is restored into a cluster with TLS and auth", async (
   const auth = { existingSecret: "login", existingSecretKey: "word" };
   const secure = { ...values, auth, tls: { existingSecret: "tls", clientCertAuth: false } };
   await restore(release, secure, 3);
-  assert.equal(await release.exec(1, "etcdctl", patient, "--user=root:secret", "get", "a"), "a\n1\n");
+  assert.equal(
+    await release.exec(1, "etcdctl", patient, "--user=root:secret", "get", "a"),
+    "a\n1\n",
+  );
   release.assertNoRestarts();
 });
 
@@ -239,7 +259,7 @@ async function restore(release: Release, values: object, claimCount: number): Pr
   await release.upgrade({ ...values, restore: { enabled: true } });
   await untilTrue("the Job has succeeded", async () => {
     const job = await namespace.get<{ status: Record<string, number> }>("jobs/db-quorate-restore");
-    assert.ok(!job!.status["failed"], release.runner.all.at(-1)!.containers[0]?.log);
+    assert.ok(!job!.status["failed"], release.runner.all.at(-1)!.containers[0]?.log ?? "");
     return job!.status["succeeded"] === 1;
   });
   await release.upgrade(values);

@@ -26,7 +26,9 @@ interface ComposeService {
 const [bundle = "", folder = ""] = process.argv.slice(2);
 const network = new Network(folder);
 const words = ["--file=deploy/compose.yaml", "config", "--format=json"];
-const { services } = JSON.parse(run(condaProgram("docker-compose")!, words, { cwd: projectRoot })) as {
+const { services } = JSON.parse(
+  run(condaProgram("docker-compose")!, words, { cwd: projectRoot }),
+) as {
   services: Record<string, ComposeService>;
 };
 const names = Object.keys(services);
@@ -88,8 +90,10 @@ async function allAreHealthy(): Promise<void> {
   }
 }
 
-test("three services found a cluster, refill a wiped one, and go on after down and up", async (t) => {
-  t.after(() => Promise.all([...running.values()].map((each) => each.container[Symbol.asyncDispose]())));
+void test("three services found a cluster, refill a wiped one, and go on after down and up", async (t) => {
+  t.after(() =>
+    Promise.all([...running.values()].map((each) => each.container[Symbol.asyncDispose]())),
+  );
   const endpoints = names.map((name) => `${name}:${services[name]!.ports[0]!.target}`);
   names.forEach(up);
   await allAreHealthy();

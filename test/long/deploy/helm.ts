@@ -7,7 +7,11 @@ import { condaProgram } from "../conda.ts";
 export const chart = join(projectRoot, "deploy/helm/quorate");
 
 /** Runs a command that takes values. Without a `kubeconfig` it has no cluster. */
-export const helm = (words: readonly string[], values: object, kubeconfig = "/dev/null"): Promise<Finished> =>
+export const helm = (
+  words: readonly string[],
+  values: object,
+  kubeconfig = "/dev/null",
+): Promise<Finished> =>
   run(condaProgram("helm")!, [...words, "--values=-"], {
     input: JSON.stringify(values),
     environment: { KUBECONFIG: kubeconfig },

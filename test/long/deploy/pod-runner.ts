@@ -61,7 +61,9 @@ export class PodRunner implements AsyncDisposable {
   /** A pod stays pending while one of its claims is missing or is being deleted. */
   async #hasClaims({ spec }: Pod): Promise<boolean> {
     const claims = await this.#namespace.list<{ metadata: Metadata }>("persistentvolumeclaims");
-    const usable = claims.flatMap(({ metadata }) => (metadata.deletionTimestamp ? [] : metadata.name));
+    const usable = claims.flatMap(({ metadata }) =>
+      metadata.deletionTimestamp ? [] : metadata.name,
+    );
     return spec.volumes.every(
       ({ persistentVolumeClaim: claim }) => claim === undefined || usable.includes(claim.claimName),
     );

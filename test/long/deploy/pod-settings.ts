@@ -78,7 +78,8 @@ async function folderOf(
   chmodSync(folder, 0o2775);
   if (secret === undefined) return folder;
   const data = await secretOf(namespace, secret.secretName);
-  for (const { key, path } of secret.items ?? [...data.keys()].map((one) => ({ key: one, path: one })))
+  for (const { key, path } of secret.items ??
+    [...data.keys()].map((one) => ({ key: one, path: one })))
     writeFileSync(join(folder, path), data.get(key)!, { mode: secret.defaultMode });
   return folder;
 }

@@ -35,7 +35,9 @@ export class Release implements AsyncDisposable {
 
   /** Where a Service would send clients. */
   get endpoints(): string[] {
-    return this.runner.pods.filter(({ isReady }) => isReady).map(({ address }) => `${address}:2379`);
+    return this.runner.pods
+      .filter(({ isReady }) => isReady)
+      .map(({ address }) => `${address}:2379`);
   }
 
   tryUpgrade(values: object): Promise<Finished> {
@@ -58,9 +60,8 @@ export class Release implements AsyncDisposable {
   /** Waits until every pod has the newest template, and so many are ready. */
   async settles(readyCount: number): Promise<void> {
     await untilTrue(`${readyCount} pods are ready`, async () => {
-      const { metadata, spec, status } = (await this.namespace.get<StatefulSet>(
-        "statefulsets/db-quorate",
-      ))!;
+      const { metadata, spec, status } =
+        (await this.namespace.get<StatefulSet>("statefulsets/db-quorate"))!;
       return (
         status.observedGeneration === metadata.generation &&
         status.replicas === spec.replicas &&
@@ -98,15 +99,23 @@ export class Release implements AsyncDisposable {
     const wanted = Array.from({ length: count }, (_, at) => `db-quorate-${at} false`).join();
     await untilTrue(`${count} voters`, async () => {
       const { stdout } = await this.pod(0).container.attempt("etcdctl", ...flags, "member", "list");
-      const rows = stdout.trim().split("\n").map((line) => line.split(", "));
-      return rows.map((row) => `${row[2]} ${row.at(-1)}`).toSorted().join() === wanted;
+      const rows = stdout
+        .trim()
+        .split("\n")
+        .map((line) => line.split(", "));
+      return (
+        rows
+          .map((row) => `${row[2]} ${row.at(-1)}`)
+          .toSorted()
+          .join() === wanted
+      );
     });
   }
 
   /** No container has ended by itself or for a probe. */
   assertNoRestarts(): void {
     for (const { exitCodes, containers } of this.runner.all)
-      assert.deepEqual(exitCodes, [], containers[0]?.log.slice(-3000));
+      assert.deepEqual(exitCodes, [], containers[0]?.log.slice(-3000) ?? "");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -106,7 +106,7 @@ export class RunningPod {
   async *#verdicts(probe: Probe, signal: AbortSignal): AsyncGenerator<boolean> {
     const { path, port } = probe.httpGet;
     const { containerPort } = this.pod.spec.containers[0].ports!.find(({ name }) => name === port)!;
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       const limit = AbortSignal.any([signal, AbortSignal.timeout(1000 * probe.timeoutSeconds)]);
       const isOk = await fetch(`http://${this.address}:${containerPort}${path}`, { signal: limit })
         .then(async (answer) => (await answer.text(), answer.ok))

@@ -14,7 +14,8 @@ import { condaProgram } from "../conda.ts";
 const programs = ["helm", "kube-apiserver", "kube-controller-manager", "docker-compose"] as const;
 const skip =
   (!canRunContainers() && "containers need root, umoci and runc") ||
-  (!programs.every(condaProgram) && `it needs micromamba, or ${programs.join(", ")} in KUBERNETES_BIN`);
+  (!programs.every(condaProgram) &&
+    `it needs micromamba, or ${programs.join(", ")} in KUBERNETES_BIN`);
 const folder = mkdtempSync(join(tmpdir(), "quorate-deploy-"));
 const bundle = join(folder, "bundle");
 
@@ -22,7 +23,13 @@ before(() => {
   if (skip) return;
   const release = join(folder, "release");
   run(process.execPath, ["tools/package/release.mjs", release, process.arch], { cwd: projectRoot });
-  unpackImage(join(release, readdirSync(release).find((file) => file.endsWith(".oci.tar"))!), bundle);
+  unpackImage(
+    join(
+      release,
+      readdirSync(release).find((file) => file.endsWith(".oci.tar"))!,
+    ),
+    bundle,
+  );
 });
 after(() => rmSync(folder, { recursive: true }));
 

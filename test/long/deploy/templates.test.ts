@@ -32,7 +32,10 @@ const everything = {
 };
 
 async function render(values: object, release = "db"): Promise<Rendered[]> {
-  const { code, stdout, stderr } = await helm(["template", release, chart, "--namespace=shop"], values);
+  const { code, stdout, stderr } = await helm(
+    ["template", release, chart, "--namespace=shop"],
+    values,
+  );
   assert.equal(code, 0, stderr);
   return parseAllDocuments(stdout).flatMap((each) => (each.toJS() as Rendered | null) ?? []);
 }
@@ -64,29 +67,41 @@ test("wrong values are refused with their cause", { skip }, async () => {
     assert.match((await helm(["template", "db", chart], values)).stderr, reason);
 });
 
-test("cert-manager's secret is mounted, and names the members and the Service", { skip }, async () => {
-  const objects = await render(everything);
-  const { secretName, dnsNames } = specOf(objects, "Certificate");
-  assert.ok(JSON.stringify(specOf(objects, "StatefulSet")).includes(`"secretName":"${String(secretName)}"`));
-  for (const name of ["*.db-quorate-members.shop.svc.cluster.local", "db-quorate.shop.svc"])
-    assert.ok((dnsNames as string[]).includes(name), name);
-});
+test(
+  "cert-manager's secret is mounted, and names the members and the Service",
+  { skip },
+  async () => {
+    const objects = await render(everything);
+    const { secretName, dnsNames } = specOf(objects, "Certificate");
+    assert.ok(
+      JSON.stringify(specOf(objects, "StatefulSet")).includes(
+        `"secretName":"${String(secretName)}"`,
+      ),
+    );
+    for (const name of ["*.db-quorate-members.shop.svc.cluster.local", "db-quorate.shop.svc"])
+      assert.ok((dnsNames as string[]).includes(name), name);
+  },
+);
 
 test("the longest name of a release gives valid names", { skip }, async () => {
   for (const { kind, metadata } of await render(everything, "a".repeat(53)))
     assert.ok(metadata.name.length <= (kind === "StatefulSet" ? 52 : 63), metadata.name);
 });
 
-test("Prometheus accepts the alerts, and each metric in them is this cluster's", { skip }, async () => {
-  const spec = specOf(await render(everything), "PrometheusRule");
-  const { groups } = spec as { groups: { rules: { expr: string }[] }[] };
-  assert.equal(groups.length, 2);
-  for (const { expr } of groups.flatMap(({ rules }) => rules)) {
-    assert.match(expr, /\{job="shop\/db-quorate"\}/);
-    assert.doesNotMatch(expr, /\b(?:etcd|quorate)_\w+\b(?!\{job=)/);
-  }
-  const { code, stderr } = await run("sh", ["-c", "cat | promtool check rules /dev/stdin"], {
-    input: JSON.stringify(spec),
-  });
-  assert.equal(code, 0, stderr);
-});
+test(
+  "Prometheus accepts the alerts, and each metric in them is this cluster's",
+  { skip },
+  async () => {
+    const spec = specOf(await render(everything), "PrometheusRule");
+    const { groups } = spec as { groups: { rules: { expr: string }[] }[] };
+    assert.equal(groups.length, 2);
+    for (const { expr } of groups.flatMap(({ rules }) => rules)) {
+      assert.match(expr, /\{job="shop\/db-quorate"\}/);
+      assert.doesNotMatch(expr, /\b(?:etcd|quorate)_\w+\b(?!\{job=)/);
+    }
+    const { code, stderr } = await run("sh", ["-c", "cat | promtool check rules /dev/stdin"], {
+      input: JSON.stringify(spec),
+    });
+    assert.equal(code, 0, stderr);
+  },
+);
