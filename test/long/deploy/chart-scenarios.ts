@@ -181,7 +181,7 @@ void test("TLS, a root password and a backup in S3, through a wipe, growth and a
   );
   {
     await using anonymous = connect({ endpoints, tls, timeoutMs: waitMsMax });
-    await assert.rejects(anonymous.put("a", "1"), /user name is empty/);
+    await assert.rejects(anonymous.put("a", "1"), /permission denied/);
     await using etcd = connect({ endpoints, tls, ...login, timeoutMs: waitMsMax });
     await etcd.put("a", "1");
   }

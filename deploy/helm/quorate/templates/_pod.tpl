@@ -51,6 +51,9 @@ envFrom:
 {{- define "quorate.env" -}}
 - name: NODE_COMPILE_CACHE
   value: /tmp/compile-cache
+# `quorate backup verify` needs a folder that it can write to.
+- name: XDG_CACHE_HOME
+  value: /tmp
 {{- /* `quorate backup` and `quorate restore` read these. */}}
 {{- range $name, $value := include "quorate.backupFlags" . | fromJson }}
 - name: QUORATE_BACKUP_{{ $name | upper | replace "-" "_" }}
