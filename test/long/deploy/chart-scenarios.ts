@@ -16,6 +16,7 @@ import { waitMsMax } from "../../wait-limit.ts";
 import { ApiServer } from "../clients/kubernetes/api-server.ts";
 import { startControllers } from "../clients/kubernetes/controllers.ts";
 import { condaProgram } from "../conda.ts";
+import { podValues } from "./helm.ts";
 import { bridgeAddress, Network } from "./network.ts";
 import { Release } from "./release.ts";
 
@@ -87,7 +88,7 @@ void test("the default cluster outlasts a wiped pod, an eviction and a new insta
   await load.stop();
 
   await release.uninstall();
-  await release.upgrade({});
+  await release.upgrade(podValues);
   await release.settles(3);
   for (const endpoint of release.endpoints) await load.check(endpoint);
   const metrics = await fetch(`http://${release.pod(2).address}:2381/metrics`);
@@ -172,34 +173,10 @@ void test("TLS, a root password and a backup in S3, through a wipe, growth and a
   await release.upgrade(values);
   await release.settles(3);
 
-  const client = await certificates.issue("client", { usages, hosts: ["app.secure"] }, ca);
-  const endpoints = "https://db-quorate.secure.svc.cluster.local:2379";
-  const tls = { ca: ca.cert, cert: client.cert, key: client.key };
-  const login = { username: "root", password: values.auth.rootPassword };
-  await untilTrue("the Service has pods", () =>
-    fetchPage(endpoints, "/version", { tls, timeoutMs: waitMsMax }).then(Boolean, () => false),
-  );
-  {
-    await using anonymous = connect({ endpoints, tls, timeoutMs: waitMsMax });
-    await assert.rejects(anonymous.put("a", "1"), /permission denied/);
-    await using etcd = connect({ endpoints, tls, ...login, timeoutMs: waitMsMax });
-    await etcd.put("a", "1");
-  }
-  const ask = (port: number, shown?: Issued) =>
-    fetchPage(
-      `https://db-quorate-1.db-quorate-members.secure.svc.cluster.local:${port}`,
-      "/version",
-      {
-        tls: { ca: ca.cert, cert: shown?.cert, key: shown?.key },
-        timeoutMs: waitMsMax,
-      },
-    );
-  assert.equal((await ask(2380, own)).status, 200);
-  await assert.rejects(ask(2380, client));
-  await assert.rejects(ask(2379));
+  await checkAccess(own, values.auth.rootPassword);
   assert.match((await release.tryUpgrade({})).stderr, /TLS and clusterDomain cannot change/);
 
-  const root = `--user=root:${login.password}`;
+  const root = `--user=root:${values.auth.rootPassword}`;
   await release.wipe(1);
   await untilTrue("the wiped pod is ready", () => release.pod(1).isReady);
   await release.upgrade({ ...values, replicaCount: 4 });
@@ -247,6 +224,35 @@ void test("a backup on a claim is restored into a cluster with TLS and auth", as
   );
   release.assertNoRestarts();
 });
+
+/** Clients need a certificate and a user, and only the members' certificate opens the peer port. */
+async function checkAccess(own: Issued, password: string): Promise<void> {
+  const client = await certificates.issue("client", { usages, hosts: ["app.secure"] }, ca);
+  const endpoints = "https://db-quorate.secure.svc.cluster.local:2379";
+  const tls = { ca: ca.cert, cert: client.cert, key: client.key };
+  const login = { username: "root", password };
+  await untilTrue("the Service has pods", () =>
+    fetchPage(endpoints, "/version", { tls, timeoutMs: waitMsMax }).then(Boolean, () => false),
+  );
+  {
+    await using anonymous = connect({ endpoints, tls, timeoutMs: waitMsMax });
+    await assert.rejects(anonymous.put("a", "1"), /permission denied/);
+    await using etcd = connect({ endpoints, tls, ...login, timeoutMs: waitMsMax });
+    await etcd.put("a", "1");
+  }
+  const ask = (port: number, shown?: Issued) =>
+    fetchPage(
+      `https://db-quorate-1.db-quorate-members.secure.svc.cluster.local:${port}`,
+      "/version",
+      {
+        tls: { ca: ca.cert, cert: shown?.cert, key: shown?.key },
+        timeoutMs: waitMsMax,
+      },
+    );
+  assert.equal((await ask(2380, own)).status, 200);
+  await assert.rejects(ask(2380, client));
+  await assert.rejects(ask(2379));
+}
 
 /** The steps of the manual after the release is uninstalled. */
 async function restore(release: Release, values: object, claimCount: number): Promise<void> {

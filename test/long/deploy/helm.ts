@@ -16,3 +16,19 @@ export const helm = (
     input: JSON.stringify(values),
     environment: { KUBECONFIG: kubeconfig },
   });
+
+/** Values that only shape the pods. */
+export const podValues = {
+  image: { repository: "registry.example/quorate", pullSecrets: ["registry"] },
+  persistence: { storageClass: "fast" },
+  serviceAccountName: "etcd",
+  antiAffinity: "required",
+  nodeSelector: { disk: "ssd" },
+  tolerations: [{ operator: "Exists" }],
+  podLabels: { team: "a" },
+  podAnnotations: { note: "b" },
+  extraArgs: ["--auto-compaction-retention=1h"],
+  extraEnv: [{ name: "TZ", value: "UTC" }],
+  extraVolumes: [{ name: "audit", emptyDir: {} }],
+  extraVolumeMounts: [{ name: "audit", mountPath: "/audit" }],
+};

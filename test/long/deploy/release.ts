@@ -41,7 +41,14 @@ export class Release implements AsyncDisposable {
   }
 
   tryUpgrade(values: object): Promise<Finished> {
-    const words = ["upgrade", "--install", "--reset-values", "db", chart, `--namespace=${this.namespace.name}`];
+    const words = [
+      "upgrade",
+      "--install",
+      "--reset-values",
+      "db",
+      chart,
+      `--namespace=${this.namespace.name}`,
+    ];
     return helm(words, values, this.#kubeconfig);
   }
 

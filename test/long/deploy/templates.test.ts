@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { parseAllDocuments } from "yaml";
 import { run } from "../../e2e/command.ts";
 import { condaProgram } from "../conda.ts";
-import { chart, helm } from "./helm.ts";
+import { chart, helm, podValues } from "./helm.ts";
 
 const skip = condaProgram("helm") === undefined && "it needs micromamba, or helm in KUBERNETES_BIN";
 
@@ -15,20 +15,11 @@ interface Rendered {
 }
 
 const everything = {
-  image: { repository: "registry.example/quorate", pullSecrets: ["registry"] },
   auth: { rootPassword: "secret" },
   tls: { certManager: { issuerRef: { name: "ca", kind: "ClusterIssuer" } } },
   backup: { s3: { bucket: "etcd" } },
   metrics: { podMonitor: true, alerts: true, labels: { release: "prometheus" } },
-  antiAffinity: "required",
-  nodeSelector: { disk: "ssd" },
-  tolerations: [{ operator: "Exists" }],
-  podLabels: { team: "a" },
-  podAnnotations: { note: "b" },
-  extraArgs: ["--auto-compaction-retention=1h"],
-  extraEnv: [{ name: "TZ", value: "UTC" }],
-  extraVolumes: [{ name: "audit", emptyDir: {} }],
-  extraVolumeMounts: [{ name: "audit", mountPath: "/audit" }],
+  ...podValues,
 };
 
 async function render(values: object, release = "db"): Promise<Rendered[]> {
