@@ -213,13 +213,11 @@ test("the dashboard's queries parse", { skip }, () => {
 });
 
 test("a member has each of our own metrics that the alerts and the dashboard name", async () => {
-  const flags = [`--quorate-backup-dir=${join(folder, "backups")}`, "--quorate-autopilot"];
+  const flags = [`--quorate-backup-dir=${join(folder, "backups")}`];
   await using server = await ServerProcess.start({ kind: "quorate", flags });
-  // This family has no series while the autopilot waits for nothing.
-  const page = (await (await fetch(`http://${server.endpoint}/metrics`)).text()).replace(
-    "# TYPE quorate_autopilot_waiting",
-    "quorate_autopilot_waiting",
-  );
-  for (const name of new Set([rules, ...queries].join("\n").match(/(?<![\w:])quorate_\w+/g)))
-    assert.match(page, new RegExp(`^${name}[ {]`, "m"), name);
+  const page = await (await fetch(`http://${server.endpoint}/metrics`)).text();
+  const names = new Set([rules, ...queries].join("\n").match(/(?<![\w:])quorate_\w+/g));
+  // Only a member that waits has this one. test/long/deploy looks for it.
+  names.delete("quorate_autopilot_waiting");
+  for (const name of names) assert.match(page, new RegExp(`^${name}[ {]`, "m"), name);
 });

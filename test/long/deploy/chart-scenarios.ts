@@ -131,6 +131,10 @@ void test("with most disks lost the pods wait, until one is told to go on alone"
     release.runner.pods.some((pod) => pod.containers.at(-1)?.log.includes("--force-new-cluster")),
   );
   await release.settles(0);
+  await untilTrue("the metric of the alert is there", async () => {
+    const page = await fetch(`http://${survivor.address}:2381/metrics`);
+    return /^quorate_autopilot_waiting\{.*reason="quorum-lost".* 1$/m.test(await page.text());
+  });
   release.assertNoRestarts();
   const annotate = (value: string | null): Promise<number> =>
     release.namespace.call("PATCH", "pods/db-quorate-2", {
