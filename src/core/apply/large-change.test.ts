@@ -30,6 +30,7 @@ import {
   makeTxnRequest,
   type RequestOp,
   SortOrder,
+  SortTarget,
 } from "../proto/index.ts";
 import {
   Alarms,
@@ -103,6 +104,9 @@ class TestMachine {
     this.applier = new Applier(this.machine);
   }
 
+  /** Called between a large change and the reading of its answer, with the bytes made so far. */
+  beforeAnswer: ((bytes: number) => void) | undefined;
+
   apply(
     kind: InternalRaftRequestRequestCase,
     value: Uint8Array,
@@ -120,10 +124,12 @@ class TestMachine {
     assert.equal(this.backend.isHeld, false);
     assert.equal(this.applier.consistentIndex, this.#index);
     const { outcome } = applied;
+    this.store.pin();
     if (outcome && "body" in outcome && isPieced(outcome)) {
+      this.beforeAnswer?.(outcome.body.length);
+      while (outcome.rest?.next().done === false);
       this.lateBytes += outcome.body.length - outcome.body.heldBytes;
     }
-    this.store.pin();
     const text = textOf(outcome);
     this.store.unpin();
     return text;
@@ -312,6 +318,30 @@ test("a transaction holds none of the long values that it sees between its chang
   });
   assert.equal(answer, expected);
   assert.equal(Math.floor(stepped.lateBytes / value.length), 1 + 3 + 3 + 1 + 1 + 1);
+  assert.equal(stepped.store.isPinned, false);
+});
+
+test("a transaction's ranges are read after it is applied, as they were between its changes", () => {
+  const [whole, stepped] = [new TestMachine(Infinity), new TestMachine(1)];
+  const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+  const put = (key: number) => makePutRequest({ key: Uint8Array.of(key), value: new Uint8Array(1000).fill(9 - key) });
+  const opsOf = (...requests: RequestOp["request"][]) => requests.map((request) => makeRequestOp({ request }));
+  const byValue = makeRangeRequest({ ...all, sortTarget: SortTarget.VALUE, sortOrder: SortOrder.ASCEND });
+  const changes = (key: number) =>
+    opsOf({ case: "requestPut", value: put(key) }, { case: "requestRange", value: byValue });
+  const nested = makeTxnRequest({ success: changes(2) });
+  const success = [...changes(1), ...opsOf({ case: "requestTxn", value: nested }), ...changes(3)];
+  let madeBytes = Infinity;
+  stepped.beforeAnswer = (bytes) => {
+    madeBytes = bytes;
+    stepped.beforeAnswer = undefined;
+    stepped.apply("deleteRange", encodeDeleteRangeRequest(makeDeleteRangeRequest(all)));
+    stepped.store.compact(stepped.store.currentRevision);
+    stepped.store.compactStep(1000);
+  };
+  const request = encodeTxnRequest(makeTxnRequest({ success }));
+  assert.equal(stepped.apply("txn", request), whole.apply("txn", request));
+  assert.ok(madeBytes < 100, `${madeBytes} bytes were made while it was applied`);
   assert.equal(stepped.store.isPinned, false);
 });
 

@@ -30,6 +30,7 @@ import { mayBeLarge, weightOf } from "./txn-weight.ts";
 import { PathReader } from "./txn-path.ts";
 import { writtenRange } from "./txn-range.ts";
 import { type KvResponse, writeInnerHeader } from "./response.ts";
+import { TxnAnswer } from "./txn-answer.ts";
 import { checkTxn } from "./txn-check.ts";
 import { isReadOnlyTxn } from "./txn-kind.ts";
 
@@ -97,12 +98,13 @@ export function largeTxn(
   const isOver = bytes > 0 && machine.isOverQuota(bytes);
   const body = new PiecedWriter();
   body.heldBytesMax = machine.heldBytesMax ?? body.heldBytesMax;
+  const answer = new TxnAnswer(body);
   const run = (tx: WriteTx): Generator<void, void> =>
-    runInSteps({ store, tx, path, stepKeys, pauseAt: stepKeys, bytes: 0 }, request, body);
+    runInSteps({ store, tx, path, stepKeys, pauseAt: stepKeys, bytes: 0 }, request, answer);
   return {
     range: writtenRange(request),
     run,
-    finish: (revision) => (isOver ? errors.noSpace() : { revision, body }),
+    finish: (revision) => (isOver ? errors.noSpace() : { revision, body, rest: answer.rest() }),
   };
 }
 
@@ -118,13 +120,14 @@ interface Steps {
 }
 
 /** Like `runTxn`, with pauses. */
-function* runInSteps(steps: Steps, request: TxnRequest, body: PiecedWriter): Generator<void, void> {
+function* runInSteps(steps: Steps, request: TxnRequest, answer: TxnAnswer): Generator<void, void> {
   const { tx, path, stepKeys } = steps;
   const succeeded = path.next();
-  writeSucceeded(body.writerFor(rangeHeadBytes), succeeded);
+  writeSucceeded(answer.end.writerFor(rangeHeadBytes), succeeded);
   for (const operation of succeeded ? request.success : request.failure) {
+    const body = answer.end;
     const before = body.length;
-    yield* runOperationInSteps(steps, operation, body);
+    yield* runOperationInSteps(steps, operation, answer);
     steps.bytes += body.length - before;
     if (tx.changes < steps.pauseAt && steps.bytes < stepBytes) continue;
     yield;
@@ -136,17 +139,26 @@ function* runInSteps(steps: Steps, request: TxnRequest, body: PiecedWriter): Gen
 function* runOperationInSteps(
   steps: Steps,
   operation: RequestOp,
-  body: PiecedWriter,
+  whole: TxnAnswer,
 ): Generator<void, void> {
   const { store, tx, path, stepKeys } = steps;
+  const body = whole.end;
   const inner = operation.request;
   if (inner?.case === "requestRange") {
-    const range = SlicedRange.of(store, inner.value);
-    body.limit(range.body);
-    while (!range.step()) yield;
-    // The sender of the answer pins the store itself.
-    range.close();
-    return appendRange(body, range);
+    const [begin, revision] = [SlicedRange.plan(store, inner.value), store.readRevision];
+    // Counting the keys of an earlier revision visits each of them.
+    if (inner.value.revision > 0) yield;
+    return whole.defer(function* (target) {
+      const range = begin();
+      target.limit(range.body);
+      try {
+        while (!range.step()) yield;
+      } finally {
+        // The sender of the answer pins the store itself.
+        range.close();
+      }
+      appendRange(target, range, revision);
+    });
   }
   if (inner === undefined || (inner.case === "requestPut" && !inner.value.prevKv)) {
     const writer = body.writerFor(rangeHeadBytes);
@@ -157,10 +169,18 @@ function* runOperationInSteps(
   const answer = body.limit(new PiecedWriter());
   const head = answer.writerFor(rangeHeadBytes);
   switch (inner.case) {
-    case "requestTxn":
+    case "requestTxn": {
       writeEmptyHeader(head);
-      yield* runInSteps(steps, inner.value, answer);
-      return appendOperation(body, txnTag, answer);
+      const nested = new TxnAnswer(answer);
+      yield* runInSteps(steps, inner.value, nested);
+      const rest = nested.rest();
+      if (rest === undefined) return appendOperation(body, txnTag, answer);
+      return whole.defer(function* (target) {
+        answer.heldBytesMax = target.heldBytesMax - target.heldBytes;
+        yield* rest;
+        appendOperation(target, txnTag, answer);
+      });
+    }
     case "requestDeleteRange":
       writeDeletionHeader(store, tx, inner.value, head);
       yield* deleteInSteps(store, tx, inner.value, answer, stepKeys);
@@ -179,9 +199,9 @@ function* runOperationInSteps(
 }
 
 /** Appends a range that has been read, as the response of one operation. */
-export function appendRange(body: PiecedWriter, range: SlicedRange | SlicedSort): void {
+export function appendRange(body: PiecedWriter, range: SlicedRange | SlicedSort, revision = range.headerRevision): void {
   const answer = new PiecedWriter();
-  writeInnerHeader(answer.writerFor(rangeHeadBytes), range.headerRevision);
+  writeInnerHeader(answer.writerFor(rangeHeadBytes), revision);
   answer.append(range.body);
   appendOperation(body, rangeTag, answer);
 }

@@ -7,6 +7,7 @@ import {
   type PutRequest,
   type RangeRequest,
   type RequestOp,
+  SortTarget,
   type TxnRequest,
 } from "../../core/proto/index.ts";
 import type { EtcdMember } from "../member/index.ts";
@@ -20,6 +21,10 @@ const keyOnlyBytes = 128;
 /** Up to this many single keys of a write are not looked up, unless many proposals wait. */
 const uncheckedKeysMax = 4;
 const uncheckedProposalsMax = 64;
+
+const shortSortBytesMax = 512 * 1024;
+/** The values that a sort holds at a time. */
+const sortedValueBytes = 1024 * 1024;
 
 /** Memory that sorting the ranges of either branch takes. */
 export function sortBytesOf(store: Store, { success, failure }: TxnRequest): number {
@@ -69,6 +74,15 @@ function currentUpdateOf(
   return state.main === targetUnion.value ? put.value : undefined;
 }
 
+/** A shorter sort, such as a lock's search for its owner, is not worth an admission. */
+function longSortBytes(store: Store, range: RangeRequest): number {
+  const bytes = SlicedSort.bytesNeeded(store, range);
+  if (bytes === 0 || range.sortTarget !== SortTarget.VALUE) return bytes > shortSortBytesMax ? bytes : 0;
+  // A sort by value reads every value, whatever it answers.
+  const { key, rangeEnd } = range;
+  return bytes + Math.min(sortedValueBytes, rangeBytes(store, { key, rangeEnd }));
+}
+
 /** Estimates the bytes of a writing transaction's response. */
 export function txnAnswerBytes({ store, member }: EtcdMember, txn: TxnRequest): number {
   const updated = currentUpdateOf(store, txn);
@@ -88,6 +102,7 @@ export function txnAnswerBytes({ store, member }: EtcdMember, txn: TxnRequest): 
         const isRange = request.case === "requestRange";
         const hasRecords = isRange ? !request.value.countOnly : request.value.prevKv;
         if (hasRecords) bytes += rangeBytes(store, request.value);
+        if (isRange) bytes += longSortBytes(store, request.value);
       }
     }
     return bytes;

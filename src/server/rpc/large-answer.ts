@@ -268,6 +268,7 @@ function replyFromHistory(
   let isPinned = true;
   store.pin();
   const close = (): void => {
+    rest?.return?.();
     if (isPinned) store.unpin();
     isPinned = false;
   };

@@ -53,6 +53,14 @@ export class SlicedRange {
 
   /** @throws futureRev, compacted */
   static of(store: Store, request: RangeRequest): SlicedRange | SlicedSort {
+    return SlicedRange.plan(store, request)();
+  }
+
+  /**
+   * Fixes what a range will see, for a read that begins later. The store must stay pinned until then.
+   * @throws futureRev, compacted
+   */
+  static plan(store: Store, request: RangeRequest): () => SlicedRange | SlicedSort {
     const moment = store.momentToRead(request.revision);
     const count = store.ranges.count(request.key, rangeEndOf(request.rangeEnd), moment.at);
     const own = makeRangeRequest({
@@ -62,7 +70,7 @@ export class SlicedRange {
     });
     store.counts.ranges++;
     const needsSort = isSorted(request) && request.rangeEnd.length > 0 && !request.countOnly;
-    return new (needsSort ? SlicedSort : SlicedRange)(store, own, { moment, count });
+    return () => new (needsSort ? SlicedSort : SlicedRange)(store, own, { moment, count });
   }
 
   /** Made by `of`; `request` is its own. */

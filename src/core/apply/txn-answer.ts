@@ -1,0 +1,47 @@
+import { PiecedWriter } from "../mvcc/index.ts";
+import { stepBytes } from "./large-change.ts";
+
+/** Steps that append one response to `target`. */
+type Deferred = (target: PiecedWriter) => Generator<void, void>;
+
+/** Short responses that are made in one step. */
+const stepResponsesMax = 16;
+
+/**
+ * The answer of a large transaction. Its ranges are read from history after it is applied, so later
+ * entries do not wait for them, and a member that nobody asked does not read them at all.
+ */
+export class TxnAnswer {
+  /** Where the next response is written. */
+  end: PiecedWriter;
+  readonly #body: PiecedWriter;
+  readonly #parts: { readonly deferred: Deferred; readonly after: PiecedWriter }[] = [];
+
+  constructor(body: PiecedWriter) {
+    this.#body = body;
+    this.end = body;
+  }
+
+  /** Leaves a place for a response that `rest` makes. */
+  defer(deferred: Deferred): void {
+    this.end = this.end.limit(new PiecedWriter());
+    this.#parts.push({ deferred, after: this.end });
+  }
+
+  /** The steps that complete the body; undefined if it is whole. */
+  rest(): Generator<void, void> | undefined {
+    return this.#parts.length === 0 ? undefined : this.#complete();
+  }
+
+  *#complete(): Generator<void, void> {
+    const body = this.#body;
+    let pauseAt = body.length + stepBytes;
+    for (const [at, { deferred, after }] of this.#parts.entries()) {
+      yield* deferred(body);
+      body.append(after);
+      if (body.length < pauseAt && (at + 1) % stepResponsesMax > 0) continue;
+      yield;
+      pauseAt = body.length + stepBytes;
+    }
+  }
+}
