@@ -16,7 +16,9 @@ export class SlicedTxn {
   /** For the header: the store's revision when the transaction began. */
   readonly headerRevision: number;
   readonly #store: Store;
-  readonly #ranges: readonly (SlicedRange | SlicedSort)[];
+  readonly #plans: readonly (() => SlicedRange | SlicedSort)[];
+  /** Those that have begun. */
+  readonly #ranges: (SlicedRange | SlicedSort)[] = [];
   #read = 0;
   #isClosed = false;
 
@@ -25,7 +27,7 @@ export class SlicedTxn {
     const { succeeded, ranges } = chosenRanges(store, request);
     this.#store = store;
     this.headerRevision = store.readRevision;
-    this.#ranges = ranges.map((range) => SlicedRange.of(store, range));
+    this.#plans = ranges.map((range) => SlicedRange.plan(store, range));
     writeSucceeded(this.body.writerFor(rangeHeadBytes), succeeded);
     store.pin();
   }
@@ -40,18 +42,20 @@ export class SlicedTxn {
     if (this.#isClosed) return true;
     let bytesLeft = stepBytesMax;
     for (let left = stepRangesMax; left > 0 && bytesLeft > 0; left--) {
-      const range = this.#ranges[this.#read];
-      if (range === undefined) {
+      const begin = this.#plans[this.#read];
+      if (begin === undefined) {
         // A fully buffered answer no longer needs the store.
         if (this.body.isHeld) this.close();
         return true;
       }
+      const range = (this.#ranges[this.#read] ??= begin());
       const body = this.body.limit(range.body);
       const before = body.length;
       if (!range.step(isLate)) return false;
       this.#read++;
       bytesLeft -= body.length - before;
-      appendRange(this.body, range);
+      appendRange(this.body, range, this.headerRevision);
+      if (this.#read < this.#plans.length && isLate?.() === true) break;
     }
     return false;
   }

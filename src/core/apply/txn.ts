@@ -12,12 +12,13 @@ import {
   type Store,
   type WriteTx,
 } from "../mvcc/index.ts";
-import type {
-  DeleteRangeRequest,
-  PutRequest,
-  RangeRequest,
-  RequestOp,
-  TxnRequest,
+import {
+  type DeleteRangeRequest,
+  type PutRequest,
+  type RangeRequest,
+  type RequestOp,
+  SortTarget,
+  type TxnRequest,
 } from "../proto/index.ts";
 import { type KvOutcome, type LeaseLookup, noChanges } from "./kv-outcome.ts";
 import { deleteInSteps, runDeleteRange } from "./delete-range.ts";
@@ -146,9 +147,9 @@ function* runOperationInSteps(
   const inner = operation.request;
   if (inner?.case === "requestRange") {
     const [begin, revision] = [SlicedRange.plan(store, inner.value), store.readRevision];
-    // Counting the keys of an earlier revision visits each of them.
-    if (inner.value.revision > 0) yield;
+    const isPast = inner.value.revision > 0;
     return whole.defer(function* (target) {
+      if (isPast) yield;
       const range = begin();
       target.limit(range.body);
       try {
@@ -233,6 +234,13 @@ export function chosenRanges(
   return { succeeded, ranges };
 }
 
+/** A transaction with more scans is read in steps. */
+const scansMax = 4;
+
+/** Whether a range may visit many keys, however short its answer is. */
+const isScan = ({ rangeEnd, revision, sortTarget }: RangeRequest): boolean =>
+  rangeEnd.length > 0 && (revision > 0 || sortTarget !== SortTarget.KEY);
+
 /**
  * Runs a read-only transaction at once. Returns undefined if the answer is too long; the caller then
  * starts over in steps.
@@ -244,6 +252,7 @@ export function readShortTxn(
   lengthMax: number,
 ): KvResponse | undefined {
   const { succeeded, ranges } = chosenRanges(store, request);
+  if (ranges.length > scansMax && ranges.filter(isScan).length > scansMax) return undefined;
   if (ranges.some((range) => SlicedRange.isNeeded(store, range))) return undefined;
   const body = new ByteWriter(256);
   writeSucceeded(body, succeeded);

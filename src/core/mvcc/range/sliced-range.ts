@@ -62,15 +62,17 @@ export class SlicedRange {
    */
   static plan(store: Store, request: RangeRequest): () => SlicedRange | SlicedSort {
     const moment = store.momentToRead(request.revision);
-    const count = store.ranges.count(request.key, rangeEndOf(request.rangeEnd), moment.at);
     const own = makeRangeRequest({
       ...request,
       key: ownBytes(request.key),
       rangeEnd: ownBytes(request.rangeEnd),
     });
     store.counts.ranges++;
+    const countKeys = (): number => store.ranges.count(own.key, rangeEndOf(own.rangeEnd), moment.at);
+    // The present is counted by rank. The past takes a scan, which can wait.
+    const count = moment.at < store.currentRevision ? undefined : countKeys();
     const needsSort = isSorted(request) && request.rangeEnd.length > 0 && !request.countOnly;
-    return () => new (needsSort ? SlicedSort : SlicedRange)(store, own, { moment, count });
+    return () => new (needsSort ? SlicedSort : SlicedRange)(store, own, { moment, count: count ?? countKeys() });
   }
 
   /** Made by `of`; `request` is its own. */
