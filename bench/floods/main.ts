@@ -50,6 +50,7 @@ async function measure(kind: Kind, data: string, name: string): Promise<(string 
   await quiet.measure(after(warmMs));
   const alone = await quiet.measure(after(floodMs / 3));
   const idleBytes = memoryOf(member);
+  const logStart = member.log.length;
   let peakBytes = idleBytes;
   let named = "never";
   using flood = await FloodProcess.start(name, member.endpoint, Number(values.nice));
@@ -62,7 +63,7 @@ async function measure(kind: Kind, data: string, name: string): Promise<(string 
       process.kill(member.pid, "SIGKILL");
     }
     if (named !== "never" || kind === "etcd") return;
-    const method = /heaviest client.*"method":"(\w*)"/.exec(member.log)?.[1];
+    const method = /heaviest client.*"method":"(\w*)"/.exec(member.log.slice(logStart))?.[1];
     if (method === undefined) return;
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
     named = floods[name]!.method.test(method) ? seconds : `wrongly, as ${method}`;

@@ -7,8 +7,9 @@ test("under contention streams get events in turns, and every one is reached", (
   const due: (() => void)[] = [];
   const slices = new TimeSlices({ nowMs: () => 0, later: (run) => void due.push(run) });
   const pace = new EventPace(slices);
-  pace.spend(2 ** 30);
-  assert.equal(pace.isFull, false, "among equals nobody waits");
+  pace.spend(2 ** 24);
+  assert.equal(pace.isFull, false, "among equals a slice is long");
+  due.shift()!();
   slices.isContended = true;
   const served: number[] = [];
   const offer = (stream: number): void => {

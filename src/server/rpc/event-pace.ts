@@ -1,12 +1,13 @@
 import type { TimeSlices } from "./time-slices.ts";
 
-/** Under contention, heavy watchers get about this much in one slice. */
-const sliceBytesMax = 1024 * 1024;
+/** Heavy watchers get about this much in one slice. Among equals, only raft's heartbeats must not wait. */
+const sliceBytesMax = 32 * 1024 * 1024;
+const contendedBytesMax = 1024 * 1024;
 /** Making a response takes as long as copying this much. */
 const responseBytes = 512;
 
 /**
- * Limits the watch events of one round while light clients wait. A stream that gets none now catches up
+ * Limits the watch events of one round. A stream that gets none now catches up
  * from history at its turn, several events to a response.
  */
 export class EventPace {
@@ -23,13 +24,17 @@ export class EventPace {
   }
 
   get isFull(): boolean {
-    return this.#bytes >= sliceBytesMax;
+    return this.#bytes >= this.#bytesMax;
+  }
+
+  get #bytesMax(): number {
+    return this.#slices.isContended ? contendedBytesMax : sliceBytesMax;
   }
 
   spend(bytes: number): void {
-    if (!this.#slices.isContended) return;
     this.#bytes += responseBytes + bytes;
-    this.#askForSlice();
+    // The sum spans rounds, because a few events do not justify a callback at each round's end.
+    if (4 * this.#bytes >= this.#bytesMax) this.#askForSlice();
   }
 
   wait(resume: () => void): void {

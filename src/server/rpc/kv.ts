@@ -109,8 +109,8 @@ const range =
     checkRangeRequest(borrowed);
     const { server, pace, keyPace } = context;
     const isOne = borrowed.rangeEnd.length === 0;
-    const mayWait = keyPace.isFull || call.isBacklogged === true;
-    let isNow = borrowed.serializable && isOne && server.member.current.isNow && !mayWait;
+    const mayWait = !borrowed.serializable || keyPace.isFull || call.isBacklogged === true;
+    let isNow = !mayWait && isOne && server.member.current.isNow;
     const request = isNow ? borrowed : ownRange(borrowed);
     const startedMs = server.clock.nowMs();
     const attempts = new ReadAttempts();

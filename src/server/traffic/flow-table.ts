@@ -127,6 +127,7 @@ export class FlowTable {
     const group = this.#groups.get(key) ?? new FlowGroup();
     this.#groups.set(key, group);
     const flow = new Flow(client, connection.address, method.name, prefix, group);
+    flow.hasLongestPrefix = prefix.subarray(1).filter((byte) => byte === slash).length === segmentsMax;
     connection.flows.set(hash, flow);
     this.flows.add(flow);
     return flow;
@@ -169,9 +170,12 @@ export class FlowTable {
   }
 }
 
-function hasPrefixOf({ prefix }: Flow, bytes: Uint8Array): boolean {
-  const { start } = keySpan;
-  if (prefixEndIn(bytes, segmentsMax) - start !== prefix.length) return false;
+function hasPrefixOf({ prefix, hasLongestPrefix }: Flow, bytes: Uint8Array): boolean {
+  const { start, end } = keySpan;
+  const fits = hasLongestPrefix
+    ? end - start >= prefix.length
+    : prefixEndIn(bytes, segmentsMax) - start === prefix.length;
+  if (!fits) return false;
   for (let at = prefix.length - 1; at >= 0; at--)
     if (bytes[start + at] !== prefix[at]) return false;
   return true;

@@ -76,6 +76,8 @@ export class Flow implements CallUsage, Counts {
   readonly method: string;
   readonly prefix: Uint8Array;
   readonly group: FlowGroup;
+  /** Every key that begins with the prefix belongs here, because no longer prefix is told apart. */
+  hasLongestPrefix = false;
   calls = 0;
   refusedCalls = 0;
   receivedBytes = 0;

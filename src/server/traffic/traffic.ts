@@ -35,6 +35,8 @@ const msPerConnection = 0.1;
 
 /** Only these count against a user's rate. */
 const ratedMethods: ReadonlySet<string> = new Set(["Range", "Put", "DeleteRange", "Txn"]);
+/** A round of small calls is nothing to these, so they alone do not justify the cost of a queue. */
+const patientMethods: ReadonlySet<string> = new Set(["LeaseKeepAlive", "Status", "Check", "MemberList"]);
 /** Only these wait for their share. Renewals, health checks and the rest go first. */
 const queueByMethod: Readonly<Record<string, "reads" | "writes">> = {
   Range: "reads",
@@ -78,6 +80,7 @@ export class Traffic {
   readonly #queues: Readonly<Record<"reads" | "writes", FairQueue>>;
   readonly #monitor: OverloadMonitor;
   readonly #methods = new Map<string, Method>();
+  #usesQueues = false;
   #rates: UserRates | undefined;
   #atTick: Mark;
   #atHalf: Mark;
@@ -194,16 +197,19 @@ export class Traffic {
     }
     // A calm member is ready for a flood, which the next tick would see too late.
     const isCalm = clientMsMax < lightFactor * lightMs;
-    let hasLight = false;
+    let [hasLight, hasUrgent] = [false, false];
     for (const flow of flows) {
       const { client, group } = flow;
       const isSmall = client.recentMs < lightMs || client.recentMs * lightFactor <= clientMsMax;
       group.isLight = isSmall || group.recentMs * lightFactor <= groupMsMax;
       flow.isOutweighed = flow.recentMs * lightFactor <= flowMsMax;
       flow.isLight = group.isLight || flow.isOutweighed;
-      hasLight ||= (isCalm || flow.isLight) && flow.idleTicks <= idleTicksMax;
+      if (!(isCalm || flow.isLight) || flow.idleTicks > idleTicksMax) continue;
+      hasLight = true;
+      hasUrgent ||= !patientMethods.has(flow.method);
     }
     this.slices.isContended = hasLight;
+    this.#usesQueues = hasUrgent;
     return sums;
   }
 
@@ -225,12 +231,11 @@ export class Traffic {
     const isRated = ratedMethods.has(method.name);
     const kind = queueByMethod[method.name];
     const queue = kind && this.#queues[kind];
-    const { slices } = this;
     const handle = (call: ServerCall, request: Uint8Array): void => {
       const flow = this.#count(call, method, paths, request);
       call.usage = flow;
       if (isRated && this.#rates !== undefined && this.#isOverRate(call, flow)) return;
-      if (queue !== undefined && (slices.isContended || queue.size > 0)) {
+      if (queue !== undefined && (this.#usesQueues || queue.size > 0)) {
         queue.begin(flow, call, handler, request);
       } else handler.handle(call, request);
     };
