@@ -168,7 +168,8 @@ function receiveBudget(partialBytesMax: number | undefined, pending: BacklogPool
     (partialBytesMax ?? defaultBudgetLimits.looseBytesMax) / defaultBudgetLimits.looseBytesMax;
   const budget = new ReceiveBudget({
     ...defaultBudgetLimits,
-    looseBytesMax: scale * defaultBudgetLimits.looseBytesMax,
+    // One connection alone never holds this much.
+    looseBytesMax: Math.max(8 * 1024 * 1024, scale * defaultBudgetLimits.looseBytesMax),
     overdueBytesMax: scale * defaultBudgetLimits.overdueBytesMax,
     // A thousand clients may each begin one message, however small the budget is.
     looseBytesEver: Math.max(80 * 1024 * 1024, scale * defaultBudgetLimits.looseBytesEver),

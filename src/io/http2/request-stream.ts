@@ -45,6 +45,8 @@ class StreamRequest extends Readable {
   readonly headers: Record<string, string>;
   readonly rawHeaders: readonly string[];
   complete = false;
+  /** Says that up to so many more bytes will be read, so that they get window like a message. */
+  expectBytes: (bytes: number) => void = () => {};
   readonly #taken: (unread: number) => void;
 
   constructor(head: RequestHead, socket: Duplex, taken: (unread: number) => void) {
@@ -102,6 +104,12 @@ class RequestStream extends Http2Stream {
     this.#length = isKnown ? contentLength : undefined;
     const { socket } = requests;
     this.#request = new StreamRequest(head, socket, (unread) => this.#taken(unread));
+    if (!isKnown) {
+      this.#request.expectBytes = (bytes) => {
+        const isOpen = this.state !== streamState.closed && !this.#request.complete;
+        if (isOpen) connection.windows.expect(this, bytes);
+      };
+    }
     this.#response = new StreamResponse(this, socket);
     // Nothing of the body is wanted once the answer is whole.
     this.#response.once("close", () => {
@@ -118,7 +126,9 @@ class RequestStream extends Http2Stream {
     if (!this.awaitsBody || !this.#request.isPaused()) return;
     this.#isHeldBack = true;
     this.awaitsBody = false;
-    this.#request.once("resume", () => {
+    this.#request.on("resume", () => {
+      // Node also reports a resumption that was overruled by a pause.
+      if (!this.#isHeldBack || this.#request.isPaused()) return;
       this.#isHeldBack = false;
       if (this.#request.complete || this.#request.destroyed) return;
       this.awaitsBody = true;
@@ -158,6 +168,7 @@ class RequestStream extends Http2Stream {
   #endBody(): void {
     this.awaitsBody = false;
     this.#endOpenBody();
+    this.#request.expectBytes(0);
     this.#request.complete = true;
     this.#request.push(null);
     this.#taken(this.#request.readableLength);

@@ -19,6 +19,8 @@ export interface Exchange {
   readonly isEndless: boolean;
   /** Delivers the body from here on. */
   read(events: BodyEvents): void;
+  /** Up to so many more bytes will be read. HTTP/2 needs to know while its windows are scarce. */
+  expect?(bytes: number): void;
   pause(): void;
   resume(): void;
   /** The whole answer. */

@@ -80,7 +80,7 @@ export class Uploads {
     if (!this.isAwaited) return;
     this.#checkLater();
     for (const upload of Array.from(this.#admitted).filter((one) => one.checkIsSlow())) {
-      if (this.overdueBytes + upload.bytes > this.#bytesMax) {
+      if (this.overdueBytes > 0 && this.overdueBytes + upload.bytes > this.#bytesMax) {
         upload.refuse();
         continue;
       }
@@ -152,6 +152,7 @@ export class Upload {
   release(): void {
     if (this.#state === "free") return;
     this.#state = "free";
+    this.#exchange.expect?.(0);
     this.#host.uploads.remove(this);
     this.#update();
   }
@@ -164,6 +165,7 @@ export class Upload {
 
   start(): void {
     this.#state = "reading";
+    this.#exchange.expect?.(this.bytes);
     this.#update();
   }
 
