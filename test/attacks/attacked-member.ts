@@ -12,14 +12,15 @@ const growthMax = 64 * MiB;
 const growthMeanwhileMax = 96 * MiB;
 /** A p99 below this always passes, because test machines are busy. */
 const latencyFloorMs = 250;
+const semiSpaceBytes = 16 * MiB;
 const attemptsMax = 4;
 const settleMs = 15_000;
 const hasSchedstat = existsSync("/proc/self/schedstat");
 
 /** One attack, and the response that it must get. */
 export interface Attack {
-  /** Extra memory that the member may use, because honest clients could ask for the same. */
-  readonly heldBytes?: number;
+  /** It makes so much garbage that the heap's young generation grows to its full size, and stays so. */
+  readonly growsHeap?: boolean;
   readonly id: string;
   /** Runs the attack, and returns a short description of the response. */
   readonly run: (arena: Arena) => Promise<string>;
@@ -68,6 +69,7 @@ export class AttackedMember implements Arena {
       `--listen-client-urls=http://127.0.0.1:${client},https://127.0.0.1:${tls}`,
       `--cert-file=${certFile}`,
       `--key-file=${keyFile}`,
+      `--quorate-request-memory-bytes=${growthMax}`,
     ];
     const server = await ServerProcess.start({ kind: "quorate", address, flags });
     const member = new AttackedMember(server, [client, peer, tls], folder);
@@ -95,7 +97,7 @@ export class AttackedMember implements Arena {
   }
 
   /** Returns the other client's p99, in milliseconds. */
-  async #suffer({ id, run, answer, heldBytes = 0 }: Attack): Promise<number> {
+  async #suffer({ id, run, answer, growsHeap = false }: Attack): Promise<number> {
     const before = this.#residentBytes();
     const latencies: number[] = [];
     let isOver = false;
@@ -115,9 +117,9 @@ export class AttackedMember implements Arena {
     }
     assert.match(said, answer, id);
     assert.equal(this.#server.pid, this.#pid, id);
-    const grown = most - before - heldBytes;
+    const grown = most - before;
     assert.ok(grown <= growthMeanwhileMax, `${id}: ${(grown / MiB).toFixed(1)} MiB meanwhile`);
-    await this.#settled(id, before + heldBytes);
+    await this.#settled(id, before + (growsHeap ? semiSpaceBytes : 0));
     assert.equal(await this.#raftTerm(), this.#term, `${id}: an election`);
     return percentile99(latencies);
   }

@@ -233,7 +233,7 @@ const rapidResets: readonly Attack[] = [
     const reset = frame(frameType.rstStream, 0, id, uint32(8));
     return Buffer.concat([rangeHeaders(raw, id), message, reset]);
   }),
-].map((attack) => ({ ...attack, heldBytes: 64 * 1024 * 1024 }));
+].map((attack) => ({ ...attack, growsHeap: true }));
 
 const floods: readonly Attack[] = [
   ...rapidResets,
