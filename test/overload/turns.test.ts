@@ -36,7 +36,10 @@ after(async () => {
 const failures = (answers: readonly Answer[]): Answer[] => answers.filter(({ code }) => code !== 0);
 
 test("long JSON requests on one HTTP/2 connection, with and without a length", async (t) => {
-  const session = connectHttp2(`https://127.0.0.1:${tlsPort}`, { rejectUnauthorized: false, maxSessionMemory: 100 });
+  const session = connectHttp2(`https://127.0.0.1:${tlsPort}`, {
+    rejectUnauthorized: false,
+    maxSessionMemory: 100,
+  });
   t.after(() => session.destroy());
   const body = JSON.stringify({ key: randomBytes(300_000).toString("base64") });
   const post = (at: number): Promise<string> => {
@@ -54,7 +57,9 @@ test("pipelined JSON requests run one after the other", async () => {
   };
   const values = times(20, (at) => btoa(`${at}`));
   const socket = createConnection(Number(member.endpoint.split(":")[1]), "127.0.0.1");
-  const pairs = values.map((value) => post("put", { value }) + post("range", { serializable: true }));
+  const pairs = values.map(
+    (value) => post("put", { value }) + post("range", { serializable: true }),
+  );
   socket.write(pairs.join("") + post("deleterange", {}, "connection: close\r\n"));
   const seen = Array.from((await text(socket)).matchAll(/"value":"(.*?)"/g), ([, value]) => value);
   assert.deepEqual(seen, values);
@@ -74,7 +79,11 @@ test("heavy watchers beside a light client get every event in order", async () =
   for (let at = 0; at < 20; at++) {
     await Promise.all([etcd.put(`/hot/${at}`, new Uint8Array(50_000)), etcd.get("/light/key")]);
   }
-  for (const seen of await Promise.all(watchers)) assert.deepEqual(seen, times(20, (at) => at));
+  for (const seen of await Promise.all(watchers))
+    assert.deepEqual(
+      seen,
+      times(20, (at) => at),
+    );
 });
 
 test("hashes, snapshots and lists of a lease's keys", async () => {
@@ -82,10 +91,14 @@ test("hashes, snapshots and lists of a lease's keys", async () => {
   await client.call("Lease/LeaseGrant", proto.encodeLeaseGrantRequest({ ID: 7n, TTL: 600 }));
   const put = (at: number): Uint8Array =>
     proto.encodePutRequest(proto.makePutRequest({ key: Buffer.from(`/leased/${at}`), lease: 7n }));
-  assert.deepEqual(failures(await Promise.all(times(1100, (at) => client.call("KV/Put", put(at))))), []);
+  assert.deepEqual(
+    failures(await Promise.all(times(1100, (at) => client.call("KV/Put", put(at))))),
+    [],
+  );
   const keys = proto.encodeLeaseTimeToLiveRequest({ ID: 7n, keys: true });
   const empty = new Uint8Array(0);
-  for (const cancelled of times(10, () => client.open("Maintenance/HashKV", empty))) cancelled.close(8);
+  for (const cancelled of times(10, () => client.open("Maintenance/HashKV", empty)))
+    cancelled.close(8);
   const answers = await Promise.all([
     ...times(10, () => client.call("Maintenance/HashKV", empty)),
     ...times(5, () => client.call("Maintenance/Snapshot", empty)),

@@ -324,9 +324,15 @@ test("a transaction holds none of the long values that it sees between its chang
 test("a transaction's ranges are read after it is applied, as they were between its changes", () => {
   const [whole, stepped] = [new TestMachine(Infinity), new TestMachine(1)];
   const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-  const put = (key: number) => makePutRequest({ key: Uint8Array.of(key), value: new Uint8Array(1000).fill(9 - key) });
-  const opsOf = (...requests: RequestOp["request"][]) => requests.map((request) => makeRequestOp({ request }));
-  const byValue = makeRangeRequest({ ...all, sortTarget: SortTarget.VALUE, sortOrder: SortOrder.ASCEND });
+  const put = (key: number) =>
+    makePutRequest({ key: Uint8Array.of(key), value: new Uint8Array(1000).fill(9 - key) });
+  const opsOf = (...requests: RequestOp["request"][]) =>
+    requests.map((request) => makeRequestOp({ request }));
+  const byValue = makeRangeRequest({
+    ...all,
+    sortTarget: SortTarget.VALUE,
+    sortOrder: SortOrder.ASCEND,
+  });
   const changes = (key: number) =>
     opsOf({ case: "requestPut", value: put(key) }, { case: "requestRange", value: byValue });
   const nested = makeTxnRequest({ success: changes(2) });

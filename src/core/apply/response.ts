@@ -83,7 +83,7 @@ export function encodeResponse(response: KvResponse, header: HeaderTemplate): Ui
 export interface PiecedResponse {
   readonly revision: number;
   readonly body: PiecedWriter;
-  /** Steps that complete `body` from history. The store must stay pinned between them. `return` abandons them. */
+  /** Steps that complete `body` from history, until `return`. The store must stay pinned meanwhile. */
   readonly rest?: Iterator<void, void> | undefined;
 }
 

@@ -200,7 +200,11 @@ function* runOperationInSteps(
 }
 
 /** Appends a range that has been read, as the response of one operation. */
-export function appendRange(body: PiecedWriter, range: SlicedRange | SlicedSort, revision = range.headerRevision): void {
+export function appendRange(
+  body: PiecedWriter,
+  range: SlicedRange | SlicedSort,
+  revision = range.headerRevision,
+): void {
   const answer = new PiecedWriter();
   writeInnerHeader(answer.writerFor(rangeHeadBytes), revision);
   answer.append(range.body);

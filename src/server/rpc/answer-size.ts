@@ -77,7 +77,8 @@ function currentUpdateOf(
 /** A shorter sort, such as a lock's search for its owner, is not worth an admission. */
 function longSortBytes(store: Store, range: RangeRequest): number {
   const bytes = SlicedSort.bytesNeeded(store, range);
-  if (bytes === 0 || range.sortTarget !== SortTarget.VALUE) return bytes > shortSortBytesMax ? bytes : 0;
+  if (bytes === 0 || range.sortTarget !== SortTarget.VALUE)
+    return bytes > shortSortBytesMax ? bytes : 0;
   // A sort by value reads every value, whatever it answers.
   const { key, rangeEnd } = range;
   return bytes + Math.min(sortedValueBytes, rangeBytes(store, { key, rangeEnd }));

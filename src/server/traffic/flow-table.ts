@@ -127,7 +127,8 @@ export class FlowTable {
     const group = this.#groups.get(key) ?? new FlowGroup();
     this.#groups.set(key, group);
     const flow = new Flow(client, connection.address, method.name, prefix, group);
-    flow.hasLongestPrefix = prefix.subarray(1).filter((byte) => byte === slash).length === segmentsMax;
+    flow.hasLongestPrefix =
+      prefix.subarray(1).filter((byte) => byte === slash).length === segmentsMax;
     connection.flows.set(hash, flow);
     this.flows.add(flow);
     return flow;

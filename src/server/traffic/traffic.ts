@@ -36,7 +36,12 @@ const msPerConnection = 0.1;
 /** Only these count against a user's rate. */
 const ratedMethods: ReadonlySet<string> = new Set(["Range", "Put", "DeleteRange", "Txn"]);
 /** A round of small calls is nothing to these, so they alone do not justify the cost of a queue. */
-const patientMethods: ReadonlySet<string> = new Set(["LeaseKeepAlive", "Status", "Check", "MemberList"]);
+const patientMethods: ReadonlySet<string> = new Set([
+  "LeaseKeepAlive",
+  "Status",
+  "Check",
+  "MemberList",
+]);
 /** Only these wait for their share. Renewals, health checks and the rest go first. */
 const queueByMethod: Readonly<Record<string, "reads" | "writes">> = {
   Range: "reads",

@@ -68,11 +68,16 @@ export class SlicedRange {
       rangeEnd: ownBytes(request.rangeEnd),
     });
     store.counts.ranges++;
-    const countKeys = (): number => store.ranges.count(own.key, rangeEndOf(own.rangeEnd), moment.at);
+    const countKeys = (): number =>
+      store.ranges.count(own.key, rangeEndOf(own.rangeEnd), moment.at);
     // The present is counted by rank. The past takes a scan, which can wait.
     const count = moment.at < store.currentRevision ? undefined : countKeys();
     const needsSort = isSorted(request) && request.rangeEnd.length > 0 && !request.countOnly;
-    return () => new (needsSort ? SlicedSort : SlicedRange)(store, own, { moment, count: count ?? countKeys() });
+    return () =>
+      new (needsSort ? SlicedSort : SlicedRange)(store, own, {
+        moment,
+        count: count ?? countKeys(),
+      });
   }
 
   /** Made by `of`; `request` is its own. */
