@@ -7,7 +7,7 @@ const found: string[] = [];
 const timerFiles: Readonly<Record<string, string>> = {
   "src/console/page/loading.ts": "constants, in a browser",
   "src/operations/members/poll.ts": "a constant",
-  "src/io/host/node/node-clock.ts": "splits long delays",
+  "src/io/timer/": "splits long delays",
   "src/io/grpc-client/": "splits long delays",
   "src/io/http/peer-agents.ts": "the dial timeout, which follows the election timeout",
   "src/io/http/sniff.ts": "a limit of limits.ts",

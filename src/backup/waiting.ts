@@ -1,21 +1,7 @@
 // Waiting on the Clock port, with promises.
-import type { Clock } from "../io/host/index.ts";
+export { sleep } from "../client/wire/index.ts";
 
-/** Resolves after `ms`, or as soon as `signal` aborts. */
-export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal?.aborted === true) return resolve();
-    const wake = (): void => {
-      cancel();
-      signal?.removeEventListener("abort", wake);
-      resolve();
-    };
-    const cancel = clock.after(ms, wake);
-    signal?.addEventListener("abort", wake);
-  });
-}
-
-/** The pause after so many failures in a row. */
+/** The pause after `failures` consecutive failures. */
 export const backoffMs = (failures: number): number => Math.min(5000, 50 * 2 ** failures);
 
 /** Yields the results in order, while up to `width` calls of `work` run ahead. */

@@ -27,14 +27,14 @@ export function parseDuration(text: string): number | undefined {
 }
 
 /** Go's error text for an invalid duration: `missing unit in duration "5"`. */
-export function durationProblem(text: string): string {
-  const quoted = JSON.stringify(text);
+export function durationProblem(text: string, quote: (text: string) => string = JSON.stringify): string {
+  const quoted = quote(text);
   for (let rest = text.replace(/^[-+]/, ""); rest !== "";) {
     const [part = "", digits = "", unit = ""] = /^([\d.]*)([^\d.]*)/.exec(rest) ?? [];
     const isNumber = /^(?:\d+\.?\d*|\.\d+)$/.test(digits);
     if (!isNumber || BigInt(`0${digits.split(".")[0]}`) > 2n ** 63n) break;
     if (unit === "") return `missing unit in duration ${quoted}`;
-    if (!(unit in unitMs)) return `unknown unit ${JSON.stringify(unit)} in duration ${quoted}`;
+    if (!(unit in unitMs)) return `unknown unit ${quote(unit)} in duration ${quoted}`;
     rest = rest.slice(part.length);
   }
   return `invalid duration ${quoted}`;

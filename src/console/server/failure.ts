@@ -1,6 +1,7 @@
 // An error as the page shows it.
 import { errorText } from "../../base/index.ts";
 import { Code, EtcdError, isCompacted } from "../../client/index.ts";
+import { isStaleToken } from "../../client/wire/index.ts";
 import { errors } from "../../core/errors/index.ts";
 
 export interface Failure {
@@ -9,13 +10,11 @@ export interface Failure {
   readonly needsSignIn: boolean;
 }
 
-const tokenErrors = [errors.userEmpty(), errors.invalidAuthToken(), errors.authOldRevision()];
-
 export function failureOf(error: unknown): Failure {
   if (!(error instanceof EtcdError)) return { message: errorText(error), needsSignIn: false };
   return {
     message: explained(error),
-    needsSignIn: tokenErrors.some(({ message }) => error.message.includes(message)),
+    needsSignIn: isStaleToken(error.message),
   };
 }
 

@@ -1,5 +1,5 @@
 // Parses and prints each kind of flag value. The errors are those of Go's strconv and time.
-import { formatDuration, parseDuration, quoteText } from "../../base/index.ts";
+import { durationProblem, formatDuration, parseDuration, quoteText } from "../../base/index.ts";
 import { readCsvRecord, writeCsvRecord } from "./csv-record.ts";
 
 export type FlagKind = "bool" | "string" | "int" | "int64" | "uint64" | "duration" | "stringSlice";
@@ -46,24 +46,9 @@ const unsigned: IntegerRange = { name: "ParseUint", least: 0n, most: 2n ** 64n -
 
 function readDuration(text: string): Reading {
   const value = parseDuration(text);
-  return value === undefined ? { value: 0, error: durationError(text) } : { value };
+  return value === undefined ? { value: 0, error: `time: ${durationProblem(text, quoteText)}` } : { value };
 }
 
-/** The error of Go's time.ParseDuration for this text. */
-function durationError(text: string): string {
-  const quoted = quoteText(text);
-  let rest = text.replace(/^[-+]/, "");
-  while (rest !== "") {
-    const [part, unit = ""] = /^(?:\d+\.?\d*|\.\d+)([^\d.]*)/.exec(rest) ?? [];
-    if (part === undefined) break;
-    if (unit === "") return `time: missing unit in duration ${quoted}`;
-    if (!/^(?:ns|us|µs|μs|ms|s|m|h)$/.test(unit)) {
-      return `time: unknown unit ${quoteText(unit)} in duration ${quoted}`;
-    }
-    rest = rest.slice(part.length);
-  }
-  return `time: invalid duration ${quoted}`;
-}
 
 export function readValue(kind: FlagKind, text: string): Reading {
   switch (kind) {

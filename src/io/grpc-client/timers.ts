@@ -1,27 +1,9 @@
-// Waits of any length, and how gRPC writes a deadline.
+// The client's clock and timer, and how gRPC writes a deadline.
 
-/** Ends a wait; harmless when it already ended. */
-export type Cancel = () => void;
-
-/** Calls `fn` once, after at least `ms`. The timer keeps the process alive unless `ref` is false. */
-export type After = (ms: number, fn: () => void, options?: { readonly ref: boolean }) => Cancel;
+export { type After, after, type Cancel } from "../timer/index.ts";
 
 /** A monotonic clock. The first `performance.now()` of a process loads ten modules of Node. */
 export const nowMs = (): number => process.uptime() * 1000;
-
-/** Node fires a longer one at once. */
-const timerMsMax = 2 ** 31 - 1;
-
-export const after: After = (ms, fn, options) => {
-  let timer: NodeJS.Timeout;
-  const wait = (left: number): void => {
-    const part = Math.min(left, timerMsMax);
-    timer = setTimeout(() => (left > part ? wait(left - part) : fn()), part);
-    if (options?.ref === false) timer.unref();
-  };
-  wait(Math.max(0, ms));
-  return () => clearTimeout(timer);
-};
 
 /** A header takes eight digits. */
 const timeoutDigitsMax = 99_999_999;

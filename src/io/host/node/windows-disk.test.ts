@@ -1,4 +1,4 @@
-// Windows's refusals are imitated here. test/long/windows.test.ts runs the programs under wine.
+// Windows's refusals are imitated here. test/long/systems/windows.test.ts runs the programs under wine.
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

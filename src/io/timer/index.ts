@@ -1,0 +1,21 @@
+// io/timer: Node's timer for delays of any length. Go's timers have no limit, and so flags and deadlines
+// have none.
+
+/** Ends a wait; harmless when it already ended. */
+export type Cancel = () => void;
+
+/** Calls `fn` once, after at least `ms`. The timer keeps the process alive unless `ref` is false. */
+export type After = (ms: number, fn: () => void, options?: { readonly ref: boolean }) => Cancel;
+
+/** 24.9 days. Node fires a longer timer at once. */
+const timerMsMax = 2 ** 31 - 1;
+
+export const after: After = (ms, fn, options) => {
+  let timer: NodeJS.Timeout;
+  const wait = (left: number): void => {
+    timer = left > timerMsMax ? setTimeout(wait, timerMsMax, left - timerMsMax) : setTimeout(fn, left);
+    if (options?.ref === false) timer.unref();
+  };
+  wait(Math.max(0, ms));
+  return () => clearTimeout(timer);
+};
