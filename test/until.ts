@@ -3,18 +3,20 @@ import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { waitMsMax } from "./wait-limit.ts";
 
-/** Calls `look` until it returns a value. Fails with `what` when the time is up. */
+/** Calls `poll` until it returns a value. Fails with `what` when the time is up. */
 export async function until<Found>(
   what: string,
-  look: () => Promise<Found | undefined>,
+  poll: () => Promise<Found | undefined>,
   limitMs = waitMsMax,
 ): Promise<Found> {
   const endMs = performance.now() + limitMs;
   for (let pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 50)) {
-    const found = await look();
+    const startedMs = performance.now();
+    const found = await poll();
     if (found !== undefined) return found;
     assert.ok(performance.now() < endMs, `${what}: not in ${limitMs} ms`);
-    await pause(pauseMs);
+    // A poll that starts a process must leave the processor to what it waits for.
+    await pause(Math.max(pauseMs, Math.min(performance.now() - startedMs, 250)));
   }
 }
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
+import { byTier } from "../tier.ts";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import {
   Batch,
@@ -70,7 +71,7 @@ function damage(random: RandomSource, disk: ManualDisk, size: number): void {
 
 const metaPagesOf = (disk: ManualDisk): Uint8Array => disk.contentOf(path).slice(0, 2 * pageBytes);
 
-test("none of a thousand single faults changes a read undetected", () => {
+test("no single fault changes a read undetected", () => {
   const seed = Number(process.env["SEED"] ?? 11);
   const random = seededRandom(seed);
   const sound = written(random);
@@ -79,8 +80,9 @@ test("none of a thousand single faults changes a read undetected", () => {
   const database = open(sound);
   const { size } = database;
   database.close();
+  const rounds = byTier(300, 1000);
   let found = 0;
-  for (let round = 0; round < 1000; round++) {
+  for (let round = 0; round < rounds; round++) {
     const disk = sound.clone();
     damage(random, disk, size);
     // A damaged meta page leaves the previous state, which the log brings up to date again.
@@ -89,7 +91,7 @@ test("none of a thousand single faults changes a read undetected", () => {
     if (read instanceof Error) found++;
     else if (!isMeta) assert.deepEqual(read, expected, `seed ${seed}, round ${round}`);
   }
-  assert.ok(found > 300, `${found} of 1000 found`);
+  assert.ok(found > 0.3 * rounds, `${found} of ${rounds} found`);
 });
 
 test("a damaged, truncated or missing checksum file is ignored, and no intact page is refused", () => {
@@ -97,7 +99,7 @@ test("a damaged, truncated or missing checksum file is ignored, and no intact pa
   const random = seededRandom(seed);
   const sound = written(random);
   const expected = readAll(sound);
-  for (let round = 0; round < 300; round++) {
+  for (let round = 0; round < byTier(100, 300); round++) {
     const disk = sound.clone();
     const file = disk.contentOf(sumsPath);
     if (round === 0) disk.unlink(sumsPath);

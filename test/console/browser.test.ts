@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
+import { isLong } from "../tier.ts";
 import { assertAccessible, launchBrowser, screenshot } from "../browser.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
@@ -73,8 +74,7 @@ for (const { kind, colorScheme, width } of runs) {
         ...keySteps,
         // The editor does not depend on the server.
         ...(kind === "quorate" && editorSteps),
-        ...planSteps,
-        ...operatorSteps,
+        ...((kind === "quorate" || isLong) && { ...planSteps, ...operatorSteps }),
       })) {
         // Later steps build on this one, so a failure ends the run.
         const finished = step(context);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
+import { byTier } from "../tier.ts";
 import { CuttingProxy } from "../integration/rafthttp/cutting-proxy.ts";
 import { peer } from "../peers/peers.ts";
 import { type Finished, run } from "./command.ts";
@@ -10,7 +11,7 @@ import type { Kind, ServerProcess } from "./server-process.ts";
 import { TestCluster } from "./test-cluster.ts";
 import { writtenBeyond } from "./progress.ts";
 
-const seconds = process.env["QUORATE_LONG"] === "1" ? 600 : 12;
+const seconds = byTier(12, 600);
 const outageMilliseconds = 1700;
 /** More than half an election timeout in each direction. */
 const lateMilliseconds = 600;

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { PutLoad } from "./put-load.ts";
+import { firstUnlessLong, isLong } from "../tier.ts";
+import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { type Kind, type ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
-const isLong = process.env["QUORATE_LONG"] === "1";
 /** With these flags a late member needs a snapshot. */
 const flags = [
   "--snapshot-count=300",
@@ -16,7 +16,7 @@ const flags = [
 ];
 const badLine = /"level":"(?:fatal|panic|dpanic)"|found data corruption|CORRUPT|mismatch/;
 const loadOn = (cluster: TestCluster): PutLoad =>
-  new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), { pauseMilliseconds: 5 });
+  new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), { pauseMilliseconds: 5, ...lightWhenIdle });
 
 /** Every member leads once, and all serve meanwhile. */
 async function eachLeads(cluster: TestCluster, load: PutLoad): Promise<void> {
@@ -50,10 +50,12 @@ async function replace(cluster: TestCluster, member: ServerProcess, kind: Kind):
   await cluster.leader();
 }
 
-for (const kinds of [
-  ["etcd", "etcd", "quorate"],
+const layouts: readonly (readonly Kind[])[] = [
   ["quorate", "etcd", "quorate"],
-] as const satisfies readonly (readonly Kind[])[]) {
+  ["etcd", "etcd", "quorate"],
+];
+
+for (const kinds of firstUnlessLong(1, layouts)) {
   test(`${kinds.join(", ")}: each leads in turn, and all hold the same`, async () => {
     await using cluster = await TestCluster.start(kinds, { flags });
     await using load = loadOn(cluster);
@@ -82,9 +84,9 @@ const newcomers = [
 ] as const satisfies readonly (readonly [Kind, Kind])[];
 
 for (const [founder, newcomer] of newcomers) {
-  test(`a ${newcomer} learner comes into a cluster of ${founder} by snapshot and is promoted`, async () => {
+  test(`a learner of ${newcomer} comes into a cluster of ${founder} by snapshot and is promoted`, async () => {
     await using cluster = await TestCluster.start([founder], { flags });
-    await using load = new PutLoad(() => [cluster.members[0]!.endpoint], { pauseMilliseconds: 0 });
+    await using load = new PutLoad(() => [cluster.members[0]!.endpoint], { pauseMilliseconds: 0, ...lightWhenIdle });
     await load.more(900);
     const learner = await cluster.add(newcomer, { name: "learner", isLearner: true });
     assert.match(learner.log, /applied snapshot/);

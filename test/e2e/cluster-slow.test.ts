@@ -2,7 +2,7 @@
 // else from a snapshot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { PutLoad } from "./put-load.ts";
+import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import type { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
@@ -26,7 +26,7 @@ async function withLoad(
   });
   const leader = await cluster.leader();
   const follower = cluster.members.find((one) => one !== leader)!;
-  await using load = new PutLoad(() => [leader.endpoint], { writers: 8, pauseMilliseconds: 0 });
+  await using load = new PutLoad(() => [leader.endpoint], { writers: 8, pauseMilliseconds: 0, ...lightWhenIdle });
   await load.more(30);
   await act({ cluster, leader, follower, load });
   await load.stop();

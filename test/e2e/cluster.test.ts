@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { test } from "node:test";
 import { until } from "../until.ts";
 import { etcdctl } from "./command.ts";
-import { PutLoad } from "./put-load.ts";
+import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 /** The log is so short that a late member needs a snapshot. */
@@ -33,7 +33,7 @@ test("three members form a cluster, each serves, and any one can fail", async ()
   assert.match(await cluster.ctl("endpoint", "health"), /(is healthy[^]*){3}/);
   assert.match(await cluster.ctl("member", "list"), /(started, m[0-2], [^]*){3}/);
 
-  await using load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint));
+  await using load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), lightWhenIdle);
   for (const victim of [await cluster.leader(), cluster.members[0]!]) {
     await victim.kill();
     await load.more(50);
@@ -62,7 +62,7 @@ test("members are added, promoted, moved and removed; the late ones come by snap
   await using load = new PutLoad(
     () => cluster.members.slice(0, 1).map(({ endpoint }) => endpoint),
     {
-      pauseMilliseconds: 0,
+      pauseMilliseconds: 0, ...lightWhenIdle,
     },
   );
   await load.more(600);

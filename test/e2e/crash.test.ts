@@ -5,6 +5,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface, type Interface } from "node:readline";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
+import { firstUnlessLong } from "../tier.ts";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
@@ -68,7 +69,7 @@ test("what was acknowledged before a kill -9 is there after the restart", async 
 });
 
 test("the crash checker finds faults that are planted in its record", async () => {
-  for (const fault of ["lost", "changed", "twice", "back", "state"]) {
+  for (const fault of firstUnlessLong(1, ["lost", "changed", "twice", "back", "state"])) {
     // Keys from an earlier round would count as a violation.
     await using server = await ServerProcess.start({ kind: targetKind() });
     const check = new CrashCheck(server.endpoint, [`-plant=${fault}`]);
@@ -83,7 +84,7 @@ test("the crash checker finds faults that are planted in its record", async () =
 });
 
 test("a concurrent history under kill -9 is linearizable", async (t) => {
-  const seconds = Number(process.env["QUORATE_LINEARIZABLE_SECONDS"] ?? 8);
+  const seconds = Number(process.env["QUORATE_LINEARIZABLE_SECONDS"] ?? 5);
   await using server = await ServerProcess.start({ kind: targetKind() });
   let running = true;
   const checked = run(
@@ -109,7 +110,7 @@ test("a concurrent history under kill -9 is linearizable", async (t) => {
 });
 
 test("the linearizability checker finds faults that are planted in its history", async () => {
-  for (const fault of ["stale", "value", "revision"]) {
+  for (const fault of firstUnlessLong(1, ["stale", "value", "revision"])) {
     // The checker expects an empty store.
     await using server = await ServerProcess.start({ kind: targetKind() });
     const args = [

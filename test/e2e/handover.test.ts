@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
+import { byTier, firstUnlessLong } from "../tier.ts";
 import { seedOf } from "../seed.ts";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
@@ -19,7 +20,7 @@ const operationsPerTurn = 3500;
 /** Quorate's turns that are interrupted by kill -9 under load. */
 const turnsWithKill = [1, 5];
 /** After this turn, etcdutl defragments Quorate's database. */
-const turnWithDefragmentation = 3;
+const turnWithDefragmentation = byTier(1, 3);
 /** More than a segment of the log, which is 64 MB. */
 const largeValues = 70;
 
@@ -102,7 +103,7 @@ function assertPurged(dataDirectory: string): void {
 
 test("etcd and we take turns on one data directory, and each finds all that the other left", async (t) => {
   const seed = seedOf(t);
-  const turns: Kind[] = ["etcd", "quorate", "etcd", "quorate", "etcd", "quorate"];
+  const turns = firstUnlessLong<Kind>(2, ["etcd", "quorate", "etcd", "quorate", "etcd", "quorate"]);
   await using server = await ServerProcess.start({ kind: "etcd", flags });
   let held: string[] | undefined;
   let operations = 0;
@@ -134,7 +135,7 @@ test("etcd and we take turns on one data directory, and each finds all that the 
   await server.handOver("etcd");
   held ??= [];
   sameDump(await dump(server.endpoint, revisionsOf(held)), held, "etcd at the end");
-  assert.ok(operations >= 20_000, `${operations} operations`);
+  assert.ok(operations >= turns.length * operationsPerTurn, `${operations} operations`);
   assert.ok(segments.size > 2, `the log was cut: ${[...segments].join(" ")}`);
   t.diagnostic(`${operations} operations, ${segments.size} segments of the log`);
 });

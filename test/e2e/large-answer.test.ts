@@ -1,4 +1,4 @@
-// Reads a store whose JSON exceeds V8's longest string, by JSON and by gRPC. Every byte must arrive, and a
+// Reads a store of hundreds of megabytes by JSON and by gRPC. Every byte must arrive, and a
 // client that pauses must hold little server memory.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
@@ -6,6 +6,7 @@ import { request as post, type IncomingMessage } from "node:http";
 import { after, before, test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
 import { env } from "node:process";
+import { byTier } from "../tier.ts";
 import { ownBytes } from "../../src/base/index.ts";
 import {
   decodeKeyValue,
@@ -21,8 +22,8 @@ import { ServerProcess, targetKind } from "./server-process.ts";
 
 const MiB = 1024 * 1024;
 const valueBytes = 1_000_000;
-/** `QUORATE_VALUES=100` is quicker, but its JSON fits in a string. */
-const values = Number(env["QUORATE_VALUES"] ?? 420);
+/** In the long tier, the JSON exceeds V8's longest string. */
+const values = Number(env["QUORATE_VALUES"] ?? byTier(160, 420));
 const waitMsMax = 280_000;
 const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Without forced collections, V8 may keep hundreds of megabytes of dead buffers. */
@@ -88,7 +89,7 @@ async function heldBytes(): Promise<number> {
   return lines.reduce((sum, [, bytes]) => sum + Number(bytes), 0);
 }
 
-test("an answer longer than any string arrives by JSON, while its client sleeps, too", async (context) => {
+test("a very large answer arrives by JSON, even if its client pauses", async (context) => {
   const before = await heldBytes();
   const answer = await askByJson();
   assert.equal(answer.statusCode, 200);

@@ -1,6 +1,7 @@
 // Writers that put keys through any member's JSON gateway, and remember which were acknowledged.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
+import { byTier } from "../tier.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
 
@@ -8,11 +9,16 @@ export interface LoadOptions {
   writers?: number;
   /** Each writer's pause after an acknowledged write. */
   pauseMilliseconds?: number;
+  /** A longer pause that applies while nobody waits in `more`. */
+  idlePauseMilliseconds?: number;
   /** After this time a write is retried on another member. */
   attemptMilliseconds?: number;
   /** Random jitter that shortens an attempt, so that retries do not synchronize. */
   attemptSpreadMilliseconds?: number;
 }
+
+/** Keeps some writes in flight during a test's faults, without taking a whole core for them. */
+export const lightWhenIdle: LoadOptions = { idlePauseMilliseconds: byTier(100, 5) };
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
@@ -25,6 +31,8 @@ export class PutLoad {
   readonly #writers: Promise<void>[] = [];
   #lastAtMs = performance.now();
   #isStopping = false;
+  /** The count of writes that `more` waits for. */
+  #goal = 0;
 
   /** `endpoints` is called before each attempt. */
   constructor(endpoints: () => string[], options: LoadOptions = {}) {
@@ -37,7 +45,7 @@ export class PutLoad {
 
   async #write(writer: number, options: LoadOptions): Promise<void> {
     const { pauseMilliseconds = 10, attemptMilliseconds = 3000 } = options;
-    const { attemptSpreadMilliseconds = 0 } = options;
+    const { attemptSpreadMilliseconds = 0, idlePauseMilliseconds = pauseMilliseconds } = options;
     let turn = writer;
     while (!this.#isStopping) {
       const next = this.#last[writer]! + 1;
@@ -47,10 +55,10 @@ export class PutLoad {
       if (await put(endpoint, `load/${writer}/${next}`, Math.ceil(waitLimit))) {
         this.#last[writer] = next;
         this.#acknowledge();
-        await pause(pauseMilliseconds);
+        await pause(this.acknowledged < this.#goal ? pauseMilliseconds : idlePauseMilliseconds);
       } else {
         turn++;
-        await pause(5);
+        await pause(options.idlePauseMilliseconds ?? 5);
       }
     }
   }
@@ -66,6 +74,7 @@ export class PutLoad {
   /** Waits until `count` more writes are acknowledged. */
   async more(count: number, waitMillisecondsMax = waitMsMax): Promise<void> {
     const goal = this.acknowledged + count;
+    this.#goal = Math.max(this.#goal, goal);
     const endMs = performance.now() + waitMillisecondsMax;
     while (this.acknowledged < goal) {
       assert.ok(performance.now() < endMs, `${count} writes: not in ${waitMillisecondsMax} ms`);

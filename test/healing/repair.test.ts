@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { describe, test } from "node:test";
 import { etcdctl, run } from "../e2e/command.ts";
 import { databaseOf } from "../e2e/directory.ts";
-import { PutLoad } from "../e2e/put-load.ts";
+import { lightWhenIdle, PutLoad } from "../e2e/put-load.ts";
 import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { type ClusterOptions, TestCluster } from "../e2e/test-cluster.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
@@ -41,7 +41,7 @@ async function filled(kinds: readonly Kind[], options: ClusterOptions): Promise<
 async function underGoLeader(): Promise<void> {
   await using cluster = await filled(withGo, { flags: bySnapshot });
   const member = cluster.members[0]!;
-  const load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint));
+  const load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), lightWhenIdle);
   const list = Object.entries(damages);
   try {
     for (let round = 0; round < rounds; round++) {

@@ -4,15 +4,19 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { test } from "node:test";
+import { firstUnlessLong } from "../tier.ts";
 import { projectRoot } from "../project-root.ts";
 import { newFolder, quietly, run } from "./packed.ts";
 
 const repository = `git+${pathToFileURL(projectRoot).href.replace(/\/$/, "")}`;
 
-for (const [sentence, flags, etcd] of [
+const installs = [
+  // This one takes every step of the other, and must also fetch the build tools itself.
+  ["npm installs it globally from a git URL", ["-g", "--prefix", "."], "bin/etcd"],
   ["npm installs it from a git URL", [], "node_modules/.bin/etcd"],
-  ["npm installs it from a git URL for everybody", ["-g", "--prefix", "."], "bin/etcd"],
-] as const) {
+] as const;
+
+for (const [sentence, flags, etcd] of firstUnlessLong(1, installs)) {
   test(sentence, () => {
     const folder = newFolder();
     const installed = join(folder, "installed");

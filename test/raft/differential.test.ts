@@ -10,7 +10,7 @@ import { type Episode, makeEpisode } from "./differential/schedule.ts";
 
 // QUORATE_SEED repeats a run. An episode depends only on its seed.
 const firstSeed = seedOf();
-const stepsMin = Number(process.env["RAFTDIFF_STEPS"] ?? 200_000);
+const stepsMin = Number(process.env["RAFTDIFF_STEPS"] ?? 60_000);
 const episodeSteps = 4000;
 
 test("random steps lead our nodes and Go's through the same states", async (t) => {

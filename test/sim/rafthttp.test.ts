@@ -1,6 +1,7 @@
 // The simulator with the real transport between its members: fresh seeds, replay, and planted bugs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { firstUnlessLong } from "../tier.ts";
 import { hunt } from "../../sim/mutants/hunt.ts";
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
 import { runPlan } from "../../sim/run.ts";
@@ -8,8 +9,8 @@ import { planFrom } from "../../sim/swarm.ts";
 import { assertSeedsHold } from "./simulate.ts";
 
 /** Other seeds: SIM_BYTES_FROM=1000 node --test test/sim/rafthttp.test.ts */
-const firstSeed = Number(process.env["SIM_BYTES_FROM"] ?? 1);
-const seedCount = Number(process.env["SIM_BYTES_SEEDS"] ?? 4);
+const firstSeed = Number(process.env["SIM_BYTES_FROM"] ?? 3);
+const seedCount = Number(process.env["SIM_BYTES_SEEDS"] ?? 2);
 
 test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} pass over byte streams`, async () => {
   await assertSeedsHold(firstSeed, seedCount, "--transport", "rafthttp");
@@ -22,10 +23,10 @@ test("over byte streams a seed gives the same run, also from its plan as JSON", 
   assert.equal(runPlan(JSON.parse(JSON.stringify(plan)) as typeof plan).hash, first.hash);
 });
 
-for (const [name, seedsMax] of [
+for (const [name, seedsMax] of firstUnlessLong(1, [
   ["lost-stream-not-reported", 10],
   ["split-frame-loses-the-rest", 10],
-] as const) {
+] as const)) {
   test(`the planted bug ${name} is caught within ${seedsMax} seeds`, () => {
     const { seeds, invariant } = hunt(mutantNamed(name), seedsMax);
     assert.ok(seeds !== undefined, `${name} lives`);

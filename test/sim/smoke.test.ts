@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
+import { firstUnlessLong } from "../tier.ts";
 import { hunt } from "../../sim/mutants/hunt.ts";
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
 import type { Plan } from "../../sim/plan.ts";
@@ -12,10 +13,10 @@ import { assertSeedsHold, simulate } from "./simulate.ts";
 
 /** Other seeds: SIM_FROM=1000 node --test test/sim/smoke.test.ts */
 const firstSeed = Number(process.env["SIM_FROM"] ?? 1);
-const seedCount = Number(process.env["SIM_SEEDS"] ?? 30);
+const seedCount = Number(process.env["SIM_SEEDS"] ?? 10);
 
 test("a seed gives the same run, in this process and in another", async () => {
-  for (const seed of [2, 3, 12]) {
+  for (const seed of firstUnlessLong(1, [2, 3, 12])) {
     const plan = planFrom({ seed, seconds: 20 });
     const first = runPlan(plan);
     assert.equal(first.violation, undefined);
@@ -48,13 +49,13 @@ for (const file of readdirSync(plans)) {
   });
 }
 
-for (const [name, seedsMax] of [
+for (const [name, seedsMax] of firstUnlessLong(2, [
   ["acknowledge-before-sync", 20],
   ["read-before-applied", 20],
   ["no-directory-sync-after-rename", 40],
   ["tombstone-dropped-at-compaction", 40],
   ["commit-on-one-disk", 20],
-] as const) {
+] as const)) {
   test(`the planted bug ${name} is caught within ${seedsMax} seeds`, () => {
     const { seeds, invariant } = hunt(mutantNamed(name), seedsMax);
     assert.ok(seeds !== undefined, `${name} lives`);

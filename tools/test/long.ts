@@ -7,7 +7,7 @@ import { longTests, selected, testFile, withEnvironment } from "./test-files.ts"
 
 const seed = Number(process.env["QUORATE_SEED"] ?? randomInt(2 ** 30));
 
-/** Files of `npm test`, with the variables that make them search longer. */
+/** Files of `npm test`, with the variables that make them search longer. All get QUORATE_LONG=1. */
 const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/sim/smoke.test.ts": { SIM_FROM: `${seed}`, SIM_SEEDS: "300" },
   "test/sim/rafthttp.test.ts": { SIM_BYTES_FROM: `${seed}`, SIM_BYTES_SEEDS: "24" },
@@ -21,8 +21,18 @@ const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/e2e/crash.test.ts": { QUORATE_CRASH_ROUNDS: "20", QUORATE_LINEARIZABLE_SECONDS: "30" },
   "test/e2e/power-cut.test.ts": { QUORATE_POWER_CUTS: "20" },
   "test/e2e/storage-faults.test.ts": { QUORATE_STORAGE_FAULTS: "all" },
-  "test/e2e/cluster-faults.test.ts": { QUORATE_LONG: "1" },
-  "test/e2e/cluster-mixed.test.ts": { QUORATE_LONG: "1" },
+  "test/sim/porcupine.test.ts": { PORCUPINE_SEEDS: "20" },
+  "test/bbolt/history.test.ts": { SEEDS: "30" },
+  "test/bbolt/sums.test.ts": {},
+  "test/e2e/cluster.test.ts": {},
+  "test/e2e/cluster-faults.test.ts": {},
+  "test/e2e/cluster-mixed.test.ts": {},
+  "test/e2e/cluster-slow.test.ts": {},
+  "test/e2e/handover.test.ts": {},
+  "test/e2e/large-answer.test.ts": {},
+  "test/healing/repair.test.ts": {},
+  "test/console/browser.test.ts": {},
+  "test/package/git.test.ts": {},
   "test/client/recipes.test.ts": { QUORATE_RECIPES: "all" },
   "test/operations/space.test.ts": { QUORATE_RECOVERY_STEPS: "all" },
 };
@@ -36,7 +46,7 @@ const comparisons = [
 
 const all: Stage[] = [
   ...Object.entries(searches).map(([file, variables]) => ({
-    ...withEnvironment(testFile(file), variables),
+    ...withEnvironment(testFile(file), { QUORATE_LONG: "1", ...variables }),
     name: `search ${file}`,
   })),
   ...longTests().map(testFile),
