@@ -119,8 +119,8 @@ export class Faults {
   /** Blocks traffic between two groups of members, in one or both directions. */
   #partition({ side, oneWay, ms, flapMs }: FaultOf<"partition">): void {
     const { plan } = this.#world;
-    const places = Array.from({ length: plan.members + 1 }, (_, at) => at);
-    const others = places.filter((at) => !side.includes(at));
+    const indexes = Array.from({ length: plan.members + 1 }, (_, at) => at);
+    const others = indexes.filter((at) => !side.includes(at));
     const pairs = side.flatMap((from) => others.map((to) => [from, to] as const));
     if (!oneWay) pairs.push(...pairs.map(([from, to]) => [to, from] as const));
     this.#cut(pairs, ms, flapMs);

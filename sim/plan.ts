@@ -196,7 +196,7 @@ export interface PlannedStream {
   readonly stalls: readonly { readonly atMs: number; readonly ms: number }[];
 }
 
-/** The process or the machine dies after so many disk operations of a repair. */
+/** Crashes the process or the machine after a number of disk operations of a repair. */
 export interface Interruption {
   readonly operations: number;
   readonly power: boolean;

@@ -21,7 +21,7 @@ import { connectByBytes } from "./network/rafthttp/world.ts";
 import { Trace } from "./judge/trace.ts";
 import type { DatabaseCarrier, LinkedMember } from "./network/transport.ts";
 import { hold, PowerLoss, Violation } from "./judge/violation.ts";
-import { lookAtPromptness } from "./judge/watch-promptness.ts";
+import { checkPromptness } from "./judge/watch-promptness.ts";
 import { WatchClient } from "./load/watch-client.ts";
 import { ByteChecks } from "./network/rafthttp/checks.ts";
 import type { Stage } from "./stage.ts";
@@ -349,7 +349,7 @@ export class World implements Stage {
     if (!this.isHealed && faults.length > 0) return;
     const wellSinceMs = this.isHealed ? this.plan.healAtMs : 0;
     const { watchProgressMs: intervalMs, heartbeatMs } = cluster;
-    lookAtPromptness(watcher, wellSinceMs, { loop: this.loop, intervalMs, heartbeatMs });
+    checkPromptness(watcher, wellSinceMs, { loop: this.loop, intervalMs, heartbeatMs });
   }
 
   /** Sends a progress request on the client's watch stream. */

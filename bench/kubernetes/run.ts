@@ -21,7 +21,7 @@ interface Report {
 }
 
 export interface Outcome extends Report {
-  /** Of the largest member. */
+  /** The database size of the largest member. */
   readonly fileBytes: number;
   readonly residentPeakBytes: number;
 }

@@ -22,7 +22,7 @@ export interface Row {
   goals: readonly Goal[];
   /** Whether the row also runs pinned to one core. */
   pinned: boolean;
-  /** Arguments of the load tool for so many requests. */
+  /** Returns the load tool's arguments for a number of requests. */
   args: (requests: number) => readonly string[];
   setting?: () => Promise<Setting>;
   prepare?: (server: ServerProcess, scale: number) => Promise<void>;

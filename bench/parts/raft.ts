@@ -70,7 +70,7 @@ class Cluster {
     this.#settle();
   }
 
-  /** Proposes batches for so long; every entry is applied by the leader in the end. */
+  /** Proposes batches for `forSeconds`, and waits until the leader has applied them all. */
   run(batch: number, forSeconds: number): number {
     const before = this.#applied;
     const until = cpuSeconds() + forSeconds;

@@ -94,10 +94,10 @@ async function workerWay(answer: "wake" | "message"): Promise<[Append, () => Pro
   const append: Append = async (position) => {
     writeSync(descriptor, record, 0, bytes, position);
     const before = Atomics.load(words, 1);
-    const told = answer === "message" && new Promise((resolve) => worker.once("message", resolve));
+    const reply = answer === "message" && new Promise((resolve) => worker.once("message", resolve));
     Atomics.add(words, 0, 1);
     Atomics.notify(words, 0);
-    await (told || Atomics.waitAsync(words, 1, before).value);
+    await (reply || Atomics.waitAsync(words, 1, before).value);
   };
   return [append, () => worker.terminate()];
 }

@@ -1,9 +1,7 @@
-// npm run bench -- stalls: how long the event loop of ours stands still in the twelve heavy scenarios that
-// docs/testing.md names, and under some more, by the server's own monitor.
-//   npm run bench -- stalls [--keys 1000000] [--value 900] [--only 5,12]
-// Prints a table and writes it to bench/results/<date>-stalls.md. The delay is the machine's, too: run it
-// where nothing else runs. The longest piece is processor time, and holds anywhere. Goals: no stall above
-// 150 ms, 99.99 % at or below 50 ms, no change of leaders.
+// Measures the event loop's stalls in heavy scenarios, with the server's own monitor: npm run bench --
+// stalls [--keys 1000000] [--value 900] [--only 5,12]. Writes bench/results/<date>-stalls.md. Delays
+// depend on the machine, so run it on an idle one; the longest task is in processor time. The goals are no
+// stall above 150 ms, 99.99 % within 50 ms, and no leader change.
 import { parseArgs } from "node:util";
 import { machineText, minuteNow, writeResults } from "../results.ts";
 import { Store } from "./store.ts";
@@ -41,7 +39,7 @@ const say = (one: string): void => {
   text.push(one);
 };
 const all: Stalls[] = [];
-const tell = (one: Stalls): void => {
+const printRow = (one: Stalls): void => {
   all.push(one);
   say(line(one));
 };
@@ -60,16 +58,16 @@ try {
   for (const [number, name, work] of store.scenarios()) {
     // The steps that fill the store always run.
     if (number !== "–" && !isWanted(number)) continue;
-    tell(await store.run(number === "–" ? name : `${number}. ${name}`, work));
+    printRow(await store.run(number === "–" ? name : `${number}. ${name}`, work));
   }
   if (isWanted("3")) {
-    for (const one of await store.sendSnapshot()) tell(one);
+    for (const one of await store.sendSnapshot()) printRow(one);
   }
 } finally {
   await store.close();
 }
-if (isWanted("8")) tell(await authentications("8. 64 Authenticate at once, five times"));
-if (isWanted("9")) tell(await handshakes("9. 500 TLS handshakes a second, for 10 s"));
+if (isWanted("8")) printRow(await authentications("8. 64 Authenticate at once, five times"));
+if (isWanted("9")) printRow(await handshakes("9. 500 TLS handshakes a second, for 10 s"));
 
 const worst = Math.max(...all.map(({ stall }) => stall));
 const changes = all.reduce((sum, { leaderChanges }) => sum + leaderChanges, 0);

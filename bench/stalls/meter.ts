@@ -4,7 +4,7 @@ import { type ServerProcess } from "../../test/e2e/server-process.ts";
 /** A cumulative histogram: the count of samples by upper bound in seconds. */
 type Counts = Map<number, number>;
 
-interface Look {
+interface Reading {
   readonly delay: Counts;
   readonly busy: Counts;
   readonly majorPause: Counts;
@@ -42,7 +42,7 @@ function countsOf(metrics: string, name: string, label = ""): Counts {
 const valueOf = (metrics: string, name: string): number =>
   Number(new RegExp(`^${name} (\\S+)`, "m").exec(metrics)?.[1] ?? Number.NaN);
 
-async function look(server: ServerProcess, url: string): Promise<Look> {
+async function readMonitor(server: ServerProcess, url: string): Promise<Reading> {
   const metrics = await (await fetch(`${url}/metrics`)).text();
   return {
     delay: countsOf(metrics, "quorate_event_loop_delay_seconds"),
@@ -65,7 +65,7 @@ function quantile(before: Counts, after: Counts, share: number): number {
   return (grown.find(([, count]) => count >= wanted)?.[0] ?? Infinity) * 1000;
 }
 
-function between(name: string, before: Look, after: Look): Stalls {
+function between(name: string, before: Reading, after: Reading): Stalls {
   return {
     name,
     took: after.atMs - before.atMs,
@@ -86,14 +86,14 @@ export async function metered(
   work: () => Promise<unknown>,
   url = `http://${server.endpoint}`,
 ): Promise<Stalls> {
-  const before = await look(server, url);
+  const before = await readMonitor(server, url);
   await work();
-  return between(name, before, await look(server, url));
+  return between(name, before, await readMonitor(server, url));
 }
 
 /** A server from its start until now. */
 export async function sinceStart(name: string, server: ServerProcess): Promise<Stalls> {
-  const none: Look = {
+  const none: Reading = {
     delay: new Map(),
     busy: new Map(),
     majorPause: new Map(),
@@ -103,5 +103,5 @@ export async function sinceStart(name: string, server: ServerProcess): Promise<S
     cpuMilliseconds: 0,
     atMs: performance.now(),
   };
-  return between(name, none, await look(server, `http://${server.endpoint}`));
+  return between(name, none, await readMonitor(server, `http://${server.endpoint}`));
 }

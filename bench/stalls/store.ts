@@ -139,8 +139,8 @@ export class Store {
     const joined: ServerProcess[] = [];
     try {
       const sent = await this.run("3. a snapshot to a member, under puts", async () => {
-        const told = await this.#call("Cluster/MemberAdd", encodeMemberAddRequest(add));
-        decodeMemberAddResponse(told);
+        const added = await this.#call("Cluster/MemberAdd", encodeMemberAddRequest(add));
+        decodeMemberAddResponse(added);
         const writing = new AbortController();
         const writes = this.#writeUntil(writing.signal);
         const second = await ServerProcess.start({

@@ -1,4 +1,4 @@
-// Small programs written with the TypeScript client. Each compares what it is told with the oracle's model.
+// Small programs that use the TypeScript client. Each compares its results with the oracle's model.
 import { latin1FromBytes } from "../../src/base/index.ts";
 import {
   type Etcd,
@@ -11,7 +11,7 @@ import type { Model } from "../judge/model.ts";
 import { hold } from "../judge/violation.ts";
 import type { SimClientHost } from "./host.ts";
 
-export interface Stage {
+export interface ProgramContext {
   readonly host: SimClientHost;
   readonly model: Model;
   /** Aborts when faults end. Programs then finish what they have begun. */
@@ -21,7 +21,7 @@ export interface Stage {
   readonly counts: Record<"writes" | "failures" | "events" | "compactions" | "locks", number>;
 }
 
-export type Program = (etcd: Etcd, stage: Stage) => Promise<void>;
+export type Program = (etcd: Etcd, context: ProgramContext) => Promise<void>;
 
 const prefix = "data/";
 const keyCount = 8;
@@ -31,16 +31,16 @@ const aborted = (signal: AbortSignal): Promise<unknown> =>
 
 /** Does `work` again and again while faults last. Its calls may fail. */
 async function repeat(
-  stage: Stage,
+  context: ProgramContext,
   pauseMsMax: number,
   work: () => Promise<unknown>,
 ): Promise<void> {
-  while (!stage.healed.aborted) {
+  while (!context.healed.aborted) {
     await work().catch((error: unknown) => {
       if (!(error instanceof EtcdError)) throw error;
-      stage.counts.failures++;
+      context.counts.failures++;
     });
-    await stage.host.sleep(stage.host.source.below(pauseMsMax));
+    await context.host.sleep(context.host.source.below(pauseMsMax));
   }
 }
 
@@ -56,9 +56,9 @@ function holdEqual(rule: string, found: readonly unknown[], wanted: readonly unk
   hold(found.join() === wanted.join(), rule, () => `[${found.join()}] is not [${wanted.join()}]`);
 }
 
-export const writer: Program = async (etcd, stage) => {
-  const { host, model, counts } = stage;
-  await repeat(stage, 400, async () => {
+export const writer: Program = async (etcd, context) => {
+  const { host, model, counts } = context;
+  await repeat(context, 400, async () => {
     const key = prefix + host.source.below(keyCount);
     if (host.source.below(5) === 0) await etcd.delete(key);
     const value = String(++counts.writes);
@@ -66,16 +66,16 @@ export const writer: Program = async (etcd, stage) => {
     const change = `${revision} ${key} ${value}`;
     holdEqual("an answered put happened", [change], changesOf(model, revision, revision));
   });
-  await aborted(stage.settled);
+  await aborted(context.settled);
   const values = changesOf(model, 1, model.revision).flatMap((line) => line.split(" ")[2] || []);
   holdEqual("a put happens at most once", values, [...new Set(values)]);
 };
 
 /** Adds one at a time, with retries of unknown outcomes. No increment may be applied twice. */
-export const counter: Program = async (etcd, stage) => {
+export const counter: Program = async (etcd, context) => {
   let [certain, possible] = [0, 0];
   const addOne = (before: Pair | undefined): string => String(Number(before?.text ?? 0) + 1);
-  await repeat(stage, 400, async () => {
+  await repeat(context, 400, async () => {
     possible++;
     await etcd.update("counter", addOne, { idempotent: true }).catch((error: unknown) => {
       if (!isOutcomeUnknown(error)) possible--;
@@ -83,8 +83,8 @@ export const counter: Program = async (etcd, stage) => {
     });
     certain++;
   });
-  await aborted(stage.settled);
-  const { model } = stage;
+  await aborted(context.settled);
+  const { model } = context;
   const count = model.at("counter", model.revision)?.version ?? 0;
   hold(
     certain <= count && count <= possible,
@@ -93,8 +93,8 @@ export const counter: Program = async (etcd, stage) => {
   );
 };
 
-export const compactor: Program = (etcd, stage) =>
-  repeat(stage, 10_000, () => etcd.compact(stage.model.revision));
+export const compactor: Program = (etcd, context) =>
+  repeat(context, 10_000, () => etcd.compact(context.model.revision));
 
 export const watcher: Program = async (etcd, { model, settled: signal, counts }) => {
   const rule = "a watch misses nothing and repeats nothing";

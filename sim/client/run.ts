@@ -6,7 +6,15 @@ import { type Plan, seedFor } from "../plan.ts";
 import { planFrom } from "../swarm.ts";
 import { World } from "../world.ts";
 import { SimClientHost } from "./host.ts";
-import { compactor, counter, locker, type Stage, viewer, watcher, writer } from "./programs.ts";
+import {
+  compactor,
+  counter,
+  locker,
+  type ProgramContext,
+  viewer,
+  watcher,
+  writer,
+} from "./programs.ts";
 
 const programs = [writer, writer, counter, compactor, watcher, viewer, locker, locker, locker];
 /** Longer than a silent connection, a call's time limit and the queue of the lock together. */
@@ -25,7 +33,7 @@ function planOf(seed: number): Plan {
   return { ...plan, faults, ops: [], streams: [] };
 }
 
-async function breakConnections({ host, healed }: Stage): Promise<void> {
+async function breakConnections({ host, healed }: ProgramContext): Promise<void> {
   while (!healed.aborted) {
     await host.sleep(host.source.below(500));
     const all = [...host.connections];
@@ -36,13 +44,15 @@ async function breakConnections({ host, healed }: Stage): Promise<void> {
 }
 
 /** Throws if a guarantee of the client or the cluster is violated. A seed always gives the same hash. */
-export async function runClients(seed: number): Promise<Stage["counts"] & { hash: string }> {
+export async function runClients(
+  seed: number,
+): Promise<ProgramContext["counts"] & { hash: string }> {
   const world = new World(planOf(seed));
   const host = new SimClientHost(world, seededRandom(seedFor(seed, "library clients")));
   const [healed, settled] = [new AbortController(), new AbortController()];
   const counts = { writes: 0, failures: 0, events: 0, compactions: 0, locks: 0 };
   const { model } = world.oracle;
-  const stage = { host, model, counts, healed: healed.signal, settled: settled.signal };
+  const context = { host, model, counts, healed: healed.signal, settled: settled.signal };
   const endpoints = world.members.map(({ name }) => `${name}:2379`);
   const errors: unknown[] = [];
   const runFor = async (ms: number): Promise<void> => {
@@ -55,10 +65,10 @@ export async function runClients(seed: number): Promise<Stage["counts"] & { hash
   const running = new Map(programs.entries());
   const tasks = programs.map(async (program, at) => {
     await using etcd = connect({ endpoints, host });
-    await program(etcd, stage);
+    await program(etcd, context);
     running.delete(at);
   });
-  Promise.all([...tasks, breakConnections(stage)]).catch((error: unknown) => errors.push(error));
+  Promise.all([...tasks, breakConnections(context)]).catch((error: unknown) => errors.push(error));
   await runFor(world.plan.healAtMs);
   world.heal();
   healed.abort();

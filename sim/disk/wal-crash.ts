@@ -64,7 +64,7 @@ export function enumerateWalCrashes(scope: CrashScope): number {
     fault: () => {
       if (looking) return undefined;
       looking = true;
-      states += lookAtEveryState(scope, host.disk, expectation, random);
+      states += checkEveryState(scope, host.disk, expectation, random);
       looking = false;
       return undefined;
     },
@@ -74,7 +74,7 @@ export function enumerateWalCrashes(scope: CrashScope): number {
   host.disk.settleEverything();
   looking = false;
   new Session(scope, host, expectation, random).run();
-  return states + lookAtEveryState(scope, host.disk, expectation, random);
+  return states + checkEveryState(scope, host.disk, expectation, random);
 }
 
 function optionsOn(scope: CrashScope, host: DiskHost): WalOptions {
@@ -208,7 +208,7 @@ class Session {
 const isCommitOnly = (record: Written): boolean => "commit" in record;
 
 /** Checks every outcome of a power loss, or a random sample if there are too many. */
-function lookAtEveryState(
+function checkEveryState(
   scope: CrashScope,
   disk: SimDisk,
   expectation: Expectation,
@@ -222,7 +222,7 @@ function lookAtEveryState(
     else choices.takeRandom(random);
     const after = diskHost({}, (options) => disk.restarted(choices, options));
     try {
-      lookAtState(scope, after, expectation, random);
+      checkState(scope, after, expectation, random);
     } catch (error) {
       const where = `seed ${scope.seed}, calls ${scope.calls.join(", ")}, state ${number}`;
       throw new Error(`${where}: ${String(error)}`, { cause: error });
@@ -231,7 +231,7 @@ function lookAtEveryState(
   return states;
 }
 
-function lookAtState(
+function checkState(
   scope: CrashScope,
   host: DiskHost,
   expectation: Expectation,

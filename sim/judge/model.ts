@@ -176,7 +176,7 @@ export class Model {
     const isOpen = end.length === 1 && end[0] === 0;
     const last = latin1FromBytes(end);
     const found: Version[] = [];
-    for (let at = this.#placeOf(first); at < this.#names.length; at++) {
+    for (let at = this.#positionOf(first); at < this.#names.length; at++) {
       const name = this.#names[at]!;
       if (!isOpen && name >= last) break;
       const version = this.at(name, revision);
@@ -207,7 +207,7 @@ export class Model {
     if (versions === undefined) {
       versions = [];
       this.#versions.set(version.key, versions);
-      this.#names.splice(this.#placeOf(version.key), 0, version.key);
+      this.#names.splice(this.#positionOf(version.key), 0, version.key);
     }
     versions.push(version);
     if (before !== undefined) this.leases.get(before.lease)?.delete(version.key);
@@ -354,7 +354,7 @@ export class Model {
   }
 
   /** Returns the index of `name`, or its insertion point. */
-  #placeOf(name: string): number {
+  #positionOf(name: string): number {
     let low = 0;
     let high = this.#names.length;
     while (low < high) {

@@ -17,7 +17,7 @@ interface Pace {
 }
 
 /** Call this periodically for a client whose member is healthy. */
-export function lookAtPromptness(
+export function checkPromptness(
   watcher: WatchClient,
   wellSinceMs: number,
   { loop, intervalMs, heartbeatMs }: Pace,

@@ -108,10 +108,10 @@ export class Clients {
 
   /** Fails the call if the member dies before responding. */
   #watchdog(client: Client, op: PlannedOp, member: SimMember, lives: number): void {
-    const look = (): void => {
+    const poll = (): void => {
       if (client.member !== member || client.ops[client.at - 1] !== op) return;
       if (member.isUp && member.lives === lives) {
-        this.#loop.after(250_000, undefined, "waitLimit", look);
+        this.#loop.after(250_000, undefined, "waitLimit", poll);
         return;
       }
       client.call = undefined;
@@ -119,7 +119,7 @@ export class Clients {
       this.errors++;
       this.#schedule(client, retryUs);
     };
-    this.#loop.after(250_000, undefined, "waitLimit", look);
+    this.#loop.after(250_000, undefined, "waitLimit", poll);
   }
 
   #call(client: Client, op: PlannedOp, member: SimMember): void {

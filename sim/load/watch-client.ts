@@ -220,7 +220,7 @@ export class WatchClient {
       hold(watch !== undefined, "watch ids are known", () => `${this.name} has no watch ${id}`);
       return watch;
     };
-    const tell = (what: Received): void => {
+    const deliver = (what: Received): void => {
       hold(isReady(), "W15 a full stream is given nothing", () => `${this.name} does not read`);
       this.#received.push(what);
     };
@@ -230,11 +230,11 @@ export class WatchClient {
       },
       events: (id, run: EventRun) => {
         const bytes = concatBytes(run.frames);
-        tell({ kind: "events", watch: find(id), bytes, first: run.firstRevision });
+        deliver({ kind: "events", watch: find(id), bytes, first: run.firstRevision });
       },
       progress: (id, revision) => {
         const watches = id === -1 ? this.#watches.filter((watch) => watch.id >= 0) : [find(id)];
-        tell({ kind: "progress", watches, revision });
+        deliver({ kind: "progress", watches, revision });
       },
       compacted: (id, revision) => {
         this.#received.push({ kind: "compacted", watch: find(id), revision });

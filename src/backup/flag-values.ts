@@ -8,7 +8,7 @@ const durationMsMax = 86_400_000;
 
 export interface Settings {
   readonly text: FlagText;
-  /** What stands before the name of each flag, for messages. */
+  /** The prefix of each flag's name, for messages. */
   readonly prefix: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly host: Host;

@@ -27,7 +27,10 @@ export function parseDuration(text: string): number | undefined {
 }
 
 /** Go's error text for an invalid duration: `missing unit in duration "5"`. */
-export function durationProblem(text: string, quote: (text: string) => string = JSON.stringify): string {
+export function durationProblem(
+  text: string,
+  quote: (text: string) => string = JSON.stringify,
+): string {
   const quoted = quote(text);
   for (let rest = text.replace(/^[-+]/, ""); rest !== "";) {
     const [part = "", digits = "", unit = ""] = /^([\d.]*)([^\d.]*)/.exec(rest) ?? [];

@@ -27,9 +27,9 @@ export function writeFreelist(source: string, target: string, pages: number): vo
   page.writeUInt32LE(length - 1, 12);
   for (const [at, word] of words.entries()) page.writeUInt32LE(word, 16 + 8 * at);
   for (const txid of [meta.txid + 1, meta.txid + 2]) {
-    const place = (txid % 2) * pageBytes;
+    const metaOffset = (txid % 2) * pageBytes;
     const next = { ...meta, freelist, highWater: freelist + length, txid };
-    encodeMeta(file.subarray(place, place + pageBytes), next);
+    encodeMeta(file.subarray(metaOffset, metaOffset + pageBytes), next);
   }
   writeFileSync(target, file);
 }

@@ -39,7 +39,7 @@ function checkState(after: DiskHost, history: History, what: string): void {
   backend.close();
 }
 
-function lookAtStates(
+function checkCrashStates(
   host: DiskHost,
   random: RandomSource,
   history: History,
@@ -59,7 +59,7 @@ function lookAtStates(
 }
 
 /** A member's workload: entries that put and remove, random commits, and two defragmentations. */
-class Life {
+class Workload {
   readonly #random: RandomSource;
   readonly #host: DiskHost;
   readonly #history: History;
@@ -126,7 +126,7 @@ function runLife(seed: number): number {
     fault: (operation) => {
       if (isLooking || operation === "read" || operation === "open") return undefined;
       isLooking = true;
-      states += lookAtStates(host, random, history, `seed ${seed}, before ${operation}`);
+      states += checkCrashStates(host, random, history, `seed ${seed}, before ${operation}`);
       isLooking = false;
       return undefined;
     },
@@ -134,7 +134,7 @@ function runLife(seed: number): number {
   host.disk.mkdir(folder);
   host.disk.settleEverything();
   isLooking = false;
-  new Life(random, host, history).run(70);
+  new Workload(random, host, history).run(70);
   return states;
 }
 

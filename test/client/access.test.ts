@@ -9,14 +9,14 @@ import { ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax as timeoutMs } from "../wait-limit.ts";
 import { projectRoot } from "../project-root.ts";
 import { until } from "../until.ts";
-import { Cable, kinds, testsOnEachServer, take } from "./servers.ts";
+import { FaultyProxy, kinds, testsOnEachServer, take } from "./servers.ts";
 
 for (const kind of kinds) {
   describe(kind, () => {
     test("calls and watches outlive the tokens of their user", async () => {
       const flags = ["--auth-token-ttl=1", "--bcrypt-cost=4"];
       await using server = await ServerProcess.start({ kind, flags });
-      await using cable = await Cable.to(server.endpoint);
+      await using proxy = await FaultyProxy.to(server.endpoint);
       await using open = connect({ endpoints: server.endpoint, timeoutMs });
       await open.auth.addUser("root", "secret");
       await open.auth.grantRole("root", "root");
@@ -26,7 +26,7 @@ for (const kind of kinds) {
       await open.auth.grantRole("ada", "reader");
       await open.auth.enable();
       const user = { username: "ada", password: "pass" };
-      await using ada = connect({ endpoints: cable.endpoint, timeoutMs, ...user });
+      await using ada = connect({ endpoints: proxy.endpoint, timeoutMs, ...user });
       await using watch = ada.watch({ prefix: "ada/" });
       await watch.ready;
       await ada.put("ada/1", "1");
@@ -34,7 +34,7 @@ for (const kind of kinds) {
       await assert.rejects(take(ada.watch("other"), 1), isPermissionDenied);
       await pause(2500);
       // The old token is now invalid, both for the put and for the new stream.
-      cable.cut();
+      proxy.cut();
       await ada.put("ada/2", "2", { idempotent: true });
       assert.deepEqual(
         (await take(watch, 2)).map(({ key }) => key),
@@ -86,11 +86,11 @@ for (const kind of kinds) {
 
 const onEach = testsOnEachServer();
 
-onEach("a program that is done ends by itself, also when it closed nothing", async (stage) => {
+onEach("a program that is done ends by itself, also when it closed nothing", async (fixture) => {
   const client = join(projectRoot, "src/client/index.ts");
   const program = `
       import { connect } from ${JSON.stringify(client)};
-      const etcd = connect(${JSON.stringify({ endpoints: stage.server.endpoint, timeoutMs })});
+      const etcd = connect(${JSON.stringify({ endpoints: fixture.server.endpoint, timeoutMs })});
       await etcd.put("end", "1");
       const watch = etcd.watch("end");
       await watch.ready;
@@ -101,11 +101,11 @@ onEach("a program that is done ends by itself, also when it closed nothing", asy
   assert.deepEqual([done.code, done.stdout, done.stderr], [0, "1\n", ""]);
 });
 
-onEach("members report their status, and stream their whole database", async (stage) => {
-  const etcd = stage.connect();
+onEach("members report their status, and stream their whole database", async (fixture) => {
+  const etcd = fixture.connect();
   await etcd.put("big", "x".repeat(300_000));
   const [member] = await etcd.cluster.members();
-  const { endpoint } = stage.server;
+  const { endpoint } = fixture.server;
   const status = await etcd.maintenance.status({ endpoint });
   assert.deepEqual([status.memberId, status.leaderId], [member?.id, member?.id]);
   assert.deepEqual(await etcd.cluster.sync(), member?.clientUrls);

@@ -10,7 +10,7 @@ import { run } from "../e2e/command.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
-import { aborted, Cable, take } from "./servers.ts";
+import { aborted, FaultyProxy, take } from "./servers.ts";
 
 const addressOf = ({ endpoint }: { endpoint: string }): string => new URL(endpoint).host;
 const timeoutMs = waitMsMax;
@@ -55,13 +55,13 @@ test("calls and failed attempts are published, and a listener that throws breaks
 
 test("a connection that goes silent is replaced, for reads, watches and leases", async () => {
   await using server = await startTestEtcd();
-  await using cable = await Cable.to(addressOf(server));
+  await using proxy = await FaultyProxy.to(addressOf(server));
   const keepalive = { timeMs: 3_600_000, timeoutMs: 3_600_000 };
-  await using etcd = connect({ endpoints: cable.endpoint, timeoutMs, keepalive });
+  await using etcd = connect({ endpoints: proxy.endpoint, timeoutMs, keepalive });
   const lease = await etcd.lease({ ttlSeconds: 60 });
   const watch = etcd.watch("a");
   await watch.ready;
-  cable.forget();
+  proxy.forget();
   assert.equal(await etcd.get("a"), undefined);
   await etcd.put("a", "1", { lease });
   assert.equal((await take(watch, 1))[0]?.key, "a");
@@ -69,10 +69,10 @@ test("a connection that goes silent is replaced, for reads, watches and leases",
 
 test("a process ends in spite of a dial without an answer, and of a lease that is not renewed", async () => {
   await using server = await startTestEtcd();
-  await using cable = await Cable.to(addressOf(server));
-  cable.silence();
+  await using proxy = await FaultyProxy.to(addressOf(server));
+  proxy.silence();
   const options = {
-    endpoints: [server.endpoint, cable.endpoint],
+    endpoints: [server.endpoint, proxy.endpoint],
     timeoutMs,
     dialTimeoutMs: 3_600_000,
   };
@@ -89,8 +89,8 @@ test("a process ends in spite of a dial without an answer, and of a lease that i
 
 test("the client learns the members periodically", async () => {
   await using server = await startTestEtcd();
-  await using cable = await Cable.to(addressOf(server));
-  await using etcd = connect({ endpoints: cable.endpoint, autoSyncIntervalMs: 10 });
+  await using proxy = await FaultyProxy.to(addressOf(server));
+  await using etcd = connect({ endpoints: proxy.endpoint, autoSyncIntervalMs: 10 });
   await untilTrue("it has synced", () => etcd.endpoints.join() === server.endpoint);
   await etcd.put("a", "1", { timeoutMs });
 });

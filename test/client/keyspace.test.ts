@@ -20,8 +20,8 @@ const service: StandardSchema<Service, Service> = {
 
 const onEach = testsOnEachServer();
 
-onEach("entries are found by any of their parameters", async (stage) => {
-  const services = stage.connect().keyspace("/svc/{env}/{name}", json<Service>());
+onEach("entries are found by any of their parameters", async (fixture) => {
+  const services = fixture.connect().keyspace("/svc/{env}/{name}", json<Service>());
   await services.put({ env: "prod", name: "api" }, { port: 1 });
   await services.put({ env: "prod", name: "web" }, { port: 2 });
   await services.put({ env: "test", name: "api" }, { port: 3 });
@@ -38,8 +38,8 @@ onEach("entries are found by any of their parameters", async (stage) => {
   assert.ok(!(await services.delete({ env: "test", name: "api" })));
 });
 
-onEach("a watch yields entries, and skips keys that do not match", async (stage) => {
-  const etcd = stage.connect();
+onEach("a watch yields entries, and skips keys that do not match", async (fixture) => {
+  const etcd = fixture.connect();
   const entries = etcd.keyspace("/w/{a}/{b}", text);
   const { revision } = await etcd.put("/w/other", "x");
   await entries.put({ a: "1", b: "2" }, "three");
@@ -54,8 +54,8 @@ onEach("a watch yields entries, and skips keys that do not match", async (stage)
   );
 });
 
-onEach("a validator sees what goes in and what comes out", async (stage) => {
-  const etcd = stage.connect();
+onEach("a validator sees what goes in and what comes out", async (fixture) => {
+  const etcd = fixture.connect();
   const services = etcd.keyspace("/v/{name}", service);
   await services.put({ name: "a" }, { port: 1 });
   const wrong = { port: "80" } as unknown as Service;
@@ -68,8 +68,8 @@ onEach("a validator sees what goes in and what comes out", async (stage) => {
   await assert.rejects(services.get({ name: "c" }), refused);
 });
 
-onEach("a parameter that would be read back as another key is refused", async (stage) => {
-  const etcd = stage.connect();
+onEach("a parameter that would be read back as another key is refused", async (fixture) => {
+  const etcd = fixture.connect();
   const entries = etcd.keyspace("/p/{a}/{b}", text);
   await assert.rejects(entries.put({ a: "x/y", b: "z" }, ""), /a has a "\/" in it/);
   await assert.rejects(entries.put({ a: "", b: "z" }, ""), /a is empty/);
@@ -82,8 +82,8 @@ onEach("a parameter that would be read back as another key is refused", async (s
   assert.throws(() => etcd.keyspace("/{a", text), /a brace without its other half/);
 });
 
-onEach("a keyspace's watch and a view's changes begin with the call", async (stage) => {
-  const etcd = stage.connect();
+onEach("a keyspace's watch and a view's changes begin with the call", async (fixture) => {
+  const etcd = fixture.connect();
   const services = etcd.keyspace("/early/{name}", json<Service>());
   await using view = await etcd.view("/early/");
   const [watch, changes] = [services.watch(), view.changes()];
@@ -96,8 +96,8 @@ onEach("a keyspace's watch and a view's changes begin with the call", async (sta
 
 onEach(
   "a keyspace's view has typed entries, and a malformed value names its key",
-  async (stage) => {
-    const etcd = stage.connect();
+  async (fixture) => {
+    const etcd = fixture.connect();
     const services = etcd.keyspace("/viewed/{name}/{env}", json<Service>());
     await services.put({ name: "a", env: "prod" }, { port: 1 });
     await services.put({ name: "a", env: "test" }, { port: 2 });

@@ -5,15 +5,15 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Code, isLeaseNotFound, type Lock } from "../../src/client/index.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { until } from "../until.ts";
-import { aborted, Cable, testsOnEachServer } from "./servers.ts";
+import { aborted, FaultyProxy, testsOnEachServer } from "./servers.ts";
 
 /** Short enough to wait for, and long enough to outlast a stall of a busy machine. */
 const ttlSeconds = 6;
 
 const onEach = testsOnEachServer();
 
-onEach("a lease is kept alive beyond its TTL, until its block ends", async (stage) => {
-  const etcd = stage.connect();
+onEach("a lease is kept alive beyond its TTL, until its block ends", async (fixture) => {
+  const etcd = fixture.connect();
   const key = "lease/kept";
   {
     await using lease = await etcd.lease({ ttlSeconds });
@@ -26,8 +26,8 @@ onEach("a lease is kept alive beyond its TTL, until its block ends", async (stag
   assert.equal(await etcd.get(key), undefined);
 });
 
-onEach("a lease that somebody else ended is lost, and says why", async (stage) => {
-  const etcd = stage.connect();
+onEach("a lease that somebody else ended is lost, and says why", async (fixture) => {
+  const etcd = fixture.connect();
   await using lease = await etcd.lease({ ttlSeconds });
   await etcd.leases.revoke(lease.id);
   assert.ok(isLeaseNotFound(await aborted(lease.lost)));
@@ -35,22 +35,22 @@ onEach("a lease that somebody else ended is lost, and says why", async (stage) =
   assert.equal(await etcd.leases.get(lease.id), undefined);
 });
 
-onEach("a lease is lost no later than the cluster may have ended it", async (stage) => {
-  await using cable = await Cable.to(stage.server.endpoint);
-  const far = stage.connect({ endpoints: cable.endpoint });
+onEach("a lease is lost no later than the cluster may have ended it", async (fixture) => {
+  await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+  const far = fixture.connect({ endpoints: proxy.endpoint });
   const lease = await far.lease({ ttlSeconds: 2 });
-  cable.silence();
+  proxy.silence();
   await aborted(lease.lost);
-  const left = (await stage.connect().leases.get(lease.id))?.leftSeconds ?? 0;
+  const left = (await fixture.connect().leases.get(lease.id))?.leftSeconds ?? 0;
   assert.ok(left <= 1, `${left} s were left`);
 });
 
-onEach("a lock has one owner at a time, with tokens that grow", async (stage) => {
-  const etcd = stage.connect();
+onEach("a lock has one owner at a time, with tokens that grow", async (fixture) => {
+  const etcd = fixture.connect();
   const tokens: number[] = [];
   let inside = 0;
   const work = async (): Promise<void> => {
-    await using lock = await stage.connect().lock("lock/one");
+    await using lock = await fixture.connect().lock("lock/one");
     assert.equal(++inside, 1);
     tokens.push(lock.fencingToken);
     const guarded = await etcd.txn().if(lock.held).commit();
@@ -66,8 +66,8 @@ onEach("a lock has one owner at a time, with tokens that grow", async (stage) =>
   assert.equal(await etcd.count({ prefix: "lock/one/" }), 0);
 });
 
-onEach("a waiter that gives up leaves the queue", async (stage) => {
-  const etcd = stage.connect();
+onEach("a waiter that gives up leaves the queue", async (fixture) => {
+  const etcd = fixture.connect();
   await using held = await etcd.lock("lock/busy");
   assert.equal(await etcd.tryLock("lock/busy"), undefined);
   const late = etcd.lock("lock/busy", { timeoutMs: 100 });
@@ -80,30 +80,33 @@ onEach("a waiter that gives up leaves the queue", async (stage) => {
   assert.equal(held.lost.aborted, false);
 });
 
-onEach("cut connections cost nobody a lock, a leadership or a turn in the queue", async (stage) => {
-  const etcd = stage.connect();
-  await using cable = await Cable.to(stage.server.endpoint);
-  const far = stage.connect({ endpoints: cable.endpoint });
-  await using leadership = await far.election("cut").campaign("far");
-  const held = await etcd.lock("lock/cut");
-  const waiting = far.lock("lock/cut");
-  while ((await etcd.count({ prefix: "lock/cut/" })) < 2) await pause(20);
-  for (let cut = 0; cut < 3; cut++) {
-    cable.cut();
-    await pause(100);
-  }
-  await held.release();
-  await using lock = await waiting;
-  assert.ok(lock.fencingToken > held.fencingToken);
-  assert.deepEqual([lock.lost.aborted, leadership.lost.aborted], [false, false]);
-  assert.equal((await etcd.election("cut").leader())?.text, "far");
-});
+onEach(
+  "cut connections cost nobody a lock, a leadership or a turn in the queue",
+  async (fixture) => {
+    const etcd = fixture.connect();
+    await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+    const far = fixture.connect({ endpoints: proxy.endpoint });
+    await using leadership = await far.election("cut").campaign("far");
+    const held = await etcd.lock("lock/cut");
+    const waiting = far.lock("lock/cut");
+    while ((await etcd.count({ prefix: "lock/cut/" })) < 2) await pause(20);
+    for (let cut = 0; cut < 3; cut++) {
+      proxy.cut();
+      await pause(100);
+    }
+    await held.release();
+    await using lock = await waiting;
+    assert.ok(lock.fencingToken > held.fencingToken);
+    assert.deepEqual([lock.lost.aborted, leadership.lost.aborted], [false, false]);
+    assert.equal((await etcd.election("cut").leader())?.text, "far");
+  },
+);
 
-onEach("our locks and etcdctl's exclude each other", async (stage) => {
-  const etcd = stage.connect();
+onEach("our locks and etcdctl's exclude each other", async (fixture) => {
+  const etcd = fixture.connect();
   let lock: Lock | undefined = await etcd.lock("lock/both");
   const args = ["lock", "lock/both", "echo", "in"];
-  const theirs = etcdctl(stage.server.endpoint, args);
+  const theirs = etcdctl(fixture.server.endpoint, args);
   const first = await Promise.race([theirs.then(() => "theirs"), pause(500, "ours")]);
   assert.equal(first, "ours");
   await lock.release();
@@ -111,13 +114,13 @@ onEach("our locks and etcdctl's exclude each other", async (stage) => {
   assert.match((await theirs).stdout, /in/);
 });
 
-onEach("an election has one leader; observers hear of each", async (stage) => {
-  const election = stage.connect().election("boss");
+onEach("an election has one leader; observers hear of each", async (fixture) => {
+  const election = fixture.connect().election("boss");
   const observer = election.observe();
   const hear = async (): Promise<string | undefined> => (await observer.next()).value?.text;
   const heardFirst = hear();
   const first = await election.campaign("one");
-  const second = stage.connect().election("boss").campaign("two");
+  const second = fixture.connect().election("boss").campaign("two");
   assert.equal((await election.leader())?.text, "one");
   assert.equal(await heardFirst, "one");
   await first.proclaim("one again");
@@ -129,8 +132,8 @@ onEach("an election has one leader; observers hear of each", async (stage) => {
   assert.equal(leadership.lost.aborted, false);
 });
 
-onEach("a semaphore admits only its limit of holders", async (stage) => {
-  const semaphore = stage.connect().semaphore("slots", 3);
+onEach("a semaphore admits only its limit of holders", async (fixture) => {
+  const semaphore = fixture.connect().semaphore("slots", 3);
   let [inside, most] = [0, 0];
   const work = async (): Promise<void> => {
     await using _ = await semaphore.acquire();
@@ -143,8 +146,8 @@ onEach("a semaphore admits only its limit of holders", async (stage) => {
   assert.equal(most, 3);
 });
 
-onEach("a service is listed while it lives, and again when its lease was lost", async (stage) => {
-  const etcd = stage.connect();
+onEach("a service is listed while it lives, and again when its lease was lost", async (fixture) => {
+  const etcd = fixture.connect();
   const registry = etcd.registry("api");
   await using instances = await registry.instances();
   {
@@ -157,8 +160,8 @@ onEach("a service is listed while it lives, and again when its lease was lost", 
   await instances.until((now) => now.size === 0);
 });
 
-onEach("a service whose lease is lost while it is being listed is told so", async (stage) => {
-  const etcd = stage.connect();
+onEach("a service whose lease is lost while it is being listed is told so", async (fixture) => {
+  const etcd = fixture.connect();
   const lease = await etcd.lease({ ttlSeconds: 600 });
   mock.method(etcd, "lease", () => Promise.resolve(lease));
   mock.method(etcd, "put", () => lease[Symbol.asyncDispose]());
@@ -166,24 +169,24 @@ onEach("a service whose lease is lost while it is being listed is told so", asyn
   await assert.rejects(registering, (error) => error === lease.lost.reason);
 });
 
-onEach("a lease without keep-alive ends, and cannot be renewed after that", async (stage) => {
-  const etcd = stage.connect();
+onEach("a lease without keep-alive ends, and cannot be renewed after that", async (fixture) => {
+  const etcd = fixture.connect();
   const lease = await etcd.lease({ ttlSeconds: 1, keepAlive: false });
   await aborted(lease.lost);
   await etcd.leases.revoke(lease.id).catch((error: unknown) => assert.ok(isLeaseNotFound(error)));
   await assert.rejects(etcd.leases.renew(lease.id), isLeaseNotFound);
 });
 
-onEach("a released lock is lost, and the lease that it was given lives on", async (stage) => {
-  const etcd = stage.connect();
+onEach("a released lock is lost, and the lease that it was given lives on", async (fixture) => {
+  const etcd = fixture.connect();
   await using lease = await etcd.lease({ ttlSeconds: 600 });
   const lock = await etcd.lock("lock/shared", { lease });
   await lock.release();
   assert.deepEqual([lock.lost.aborted, lease.lost.aborted], [true, false]);
 });
 
-onEach("observing an election ends quietly on an abort, and with the client", async (stage) => {
-  const etcd = stage.connect();
+onEach("observing an election ends quietly on an abort, and with the client", async (fixture) => {
+  const etcd = fixture.connect();
   const stop = new AbortController();
   const steps = [{ signal: stop.signal }, {}].map((how) =>
     etcd.election("quiet").observe(how).next(),

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { Code, isLeaseNotFound, op, when } from "../../src/client/index.ts";
 import { untilTrue } from "../until.ts";
-import { aborted, Cable, testsOnEachServer } from "./servers.ts";
+import { aborted, FaultyProxy, testsOnEachServer } from "./servers.ts";
 
 const onEach = testsOnEachServer();
 /** So long that the holder cannot learn of the loss from a renewal. */
 const ttlSeconds = 3600;
 
-onEach("two callers that share a lease exclude each other", async (stage) => {
-  const etcd = stage.connect();
+onEach("two callers that share a lease exclude each other", async (fixture) => {
+  const etcd = fixture.connect();
   await using lease = await etcd.lease({ ttlSeconds });
   const first = await etcd.lock("shared", { lease });
   assert.equal(await etcd.tryLock("shared", { lease }), undefined);
@@ -19,14 +19,14 @@ onEach("two callers that share a lease exclude each other", async (stage) => {
   await first.release();
   await using second = await waiting;
   assert.ok(second.fencingToken > first.fencingToken);
-  assert.equal(await stage.connect().tryLock("shared"), undefined);
+  assert.equal(await fixture.connect().tryLock("shared"), undefined);
   const semaphore = etcd.semaphore("shared-permits", 2);
   const permits = [1, 2, 3].map(() => semaphore.tryAcquire({ lease }));
   assert.equal((await Promise.all(permits)).filter((permit) => permit !== undefined).length, 2);
 });
 
-onEach("a holder is told when its key is deleted or its lease revoked", async (stage) => {
-  const [etcd, operator] = [stage.connect(), stage.connect()];
+onEach("a holder is told when its key is deleted or its lease revoked", async (fixture) => {
+  const [etcd, operator] = [fixture.connect(), fixture.connect()];
   const claims = [
     () => etcd.lock("told/lock", { ttlSeconds }),
     () => etcd.semaphore("told/permit", 2).acquire({ ttlSeconds }),
@@ -43,24 +43,24 @@ onEach("a holder is told when its key is deleted or its lease revoked", async (s
   }
 });
 
-onEach("a holder is told of a deletion that was compacted while it was away", async (stage) => {
-  const etcd = stage.connect();
-  await using cable = await Cable.to(stage.server.endpoint);
-  const far = stage.connect({ endpoints: cable.endpoint, dialTimeoutMs: 500 });
+onEach("a holder is told of a deletion that was compacted while it was away", async (fixture) => {
+  const etcd = fixture.connect();
+  await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+  const far = fixture.connect({ endpoints: proxy.endpoint, dialTimeoutMs: 500 });
   await using lock = await far.lock("away", { ttlSeconds });
-  cable.silence();
+  proxy.silence();
   await etcd.delete(lock.key);
   await etcd.compact((await etcd.put("away-later", "")).revision);
-  cable.speak();
-  cable.cut();
+  proxy.speak();
+  proxy.cut();
   await aborted(lock.lost);
 });
 
-onEach("a waiter whose key or lease is gone enters the queue again", async (stage) => {
-  const etcd = stage.connect();
+onEach("a waiter whose key or lease is gone enters the queue again", async (fixture) => {
+  const etcd = fixture.connect();
   for (const end of ["key", "lease"]) {
     const holder = await etcd.lock("again", { ttlSeconds });
-    const waiting = stage.connect().lock("again", { ttlSeconds });
+    const waiting = fixture.connect().lock("again", { ttlSeconds });
     const queue = etcd.list({ prefix: "again/" }, { sort: { by: "createRevision" } });
     await untilTrue("it waits", async () => (await queue.all()).length === 2);
     const waiter = (await queue.all())[1]!;
@@ -74,8 +74,8 @@ onEach("a waiter whose key or lease is gone enters the queue again", async (stag
   await assert.rejects(etcd.lock("again", { lease }), isLeaseNotFound);
 });
 
-onEach("a key without a lease that blocks a lock is named", async (stage) => {
-  const etcd = stage.connect().namespace("blocked/");
+onEach("a key without a lease that blocks a lock is named", async (fixture) => {
+  const etcd = fixture.connect().namespace("blocked/");
   await etcd.put("job/size", "1");
   const refused = { code: Code.FailedPrecondition, key: "job/size", message: /"job\/size"/ };
   await assert.rejects(etcd.lock("job"), refused);
@@ -83,8 +83,8 @@ onEach("a key without a lease that blocks a lock is named", async (stage) => {
   await untilTrue("it has left", async () => (await etcd.count({ prefix: "job/" })) === 1);
 });
 
-onEach("withLock releases the lock however the work ends, and reports a loss", async (stage) => {
-  const etcd = stage.connect();
+onEach("withLock releases the lock however the work ends, and reports a loss", async (fixture) => {
+  const etcd = fixture.connect();
   assert.equal(await etcd.withLock("with", (lock) => lock.isHeld && "done"), "done");
   await assert.rejects(
     etcd.withLock("with", () => Promise.reject(new Error("oops"))),
@@ -99,8 +99,8 @@ onEach("withLock releases the lock however the work ends, and reports a loss", a
   assert.equal(await etcd.count({ prefix: "with/" }), 0);
 });
 
-onEach("the conditions of a lock and of a pair hold in any namespace", async (stage) => {
-  const etcd = stage.connect();
+onEach("the conditions of a lock and of a pair hold in any namespace", async (fixture) => {
+  const etcd = fixture.connect();
   await using lock = await etcd.namespace("spaces/locks/").lock("job");
   await etcd.put("spaces/a/key", "1");
   const pair = (await etcd.namespace("spaces/a/").get("key"))!;
@@ -110,8 +110,8 @@ onEach("the conditions of a lock and of a pair hold in any namespace", async (st
   }
 });
 
-onEach("an observer can hear that there is no leader", async (stage) => {
-  const election = stage.connect().election("vacant");
+onEach("an observer can hear that there is no leader", async (fixture) => {
+  const election = fixture.connect().election("vacant");
   const observer = election.observe({ vacancies: true });
   const hear = async (): Promise<string> => (await observer.next()).value?.text ?? "nobody";
   assert.equal(await hear(), "nobody");
@@ -121,23 +121,23 @@ onEach("an observer can hear that there is no leader", async (stage) => {
   assert.equal(await hear(), "nobody");
 });
 
-onEach("withLock throws for a loss that its watch has not reported yet", async (stage) => {
-  await using cable = await Cable.to(stage.server.endpoint);
-  const [etcd, other] = [stage.connect({ endpoints: cable.endpoint }), stage.connect()];
+onEach("withLock throws for a loss that its watch has not reported yet", async (fixture) => {
+  await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+  const [etcd, other] = [fixture.connect({ endpoints: proxy.endpoint }), fixture.connect()];
   const running = etcd.withLock("unreported", async (lock) => {
-    cable.silence();
+    proxy.silence();
     await other.delete(lock.key);
     assert.equal(lock.isHeld, true);
-    cable.cut();
-    cable.speak();
+    proxy.cut();
+    proxy.speak();
   });
   await assert.rejects(running, /was deleted, or has lost its turn/);
 });
 
 onEach(
   "an instance is listed again when its key is gone, and yields to a later one",
-  async (stage) => {
-    const etcd = stage.connect();
+  async (fixture) => {
+    const etcd = fixture.connect();
     const registry = etcd.registry("relisted");
     const instances = await registry.instances();
     const listed = (value: string, after = 0) =>

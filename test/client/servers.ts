@@ -16,12 +16,12 @@ import { waitMsMax } from "../wait-limit.ts";
 export const kinds: readonly Kind[] = ["etcd", "quorate"];
 
 /** One server, and clients to it that are closed after the test. */
-export interface Stage {
+export interface Fixture {
   readonly server: ServerProcess;
   connect(options?: Partial<ConnectOptions>): Etcd;
 }
 
-type Body = (stage: Stage) => Promise<void>;
+type Body = (fixture: Fixture) => Promise<void>;
 
 /**
  * Returns a `test` function that runs each test on etcd and on Quorate. The tests of a file share the
@@ -53,7 +53,7 @@ export function testsOnEachServer(): (name: string, body: Body) => void {
 }
 
 /** A TCP proxy in front of a server. It can cut or blackhole its connections. */
-export class Cable implements AsyncDisposable {
+export class FaultyProxy implements AsyncDisposable {
   readonly endpoint: string;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
@@ -66,35 +66,35 @@ export class Cable implements AsyncDisposable {
     this.endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
 
-  static async to(endpoint: string): Promise<Cable> {
+  static async to(endpoint: string): Promise<FaultyProxy> {
     const [host, port] = endpoint.split(":");
     const server = createServer();
     server.listen(0, "127.0.0.1");
     await once(server, "listening");
-    const cable = new Cable(server);
+    const proxy = new FaultyProxy(server);
     server.on("connection", (near) => {
       const far = connectSocket(Number(port), host);
       for (const [from, to] of [
         [near, far],
         [far, near],
       ] as const) {
-        cable.#sockets.add(from);
+        proxy.#sockets.add(from);
         from.on("data", (bytes: Buffer) => {
-          if (cable.#isSilent || cable.#forgotten.has(from)) return;
+          if (proxy.#isSilent || proxy.#forgotten.has(from)) return;
           to.write(bytes);
-          if (from !== near || cable.#losesAnswerTo === undefined) return;
-          if (!bytes.includes(cable.#losesAnswerTo)) return;
-          cable.#losesAnswerTo = undefined;
-          cable.#forgotten.add(far).add(near);
+          if (from !== near || proxy.#losesAnswerTo === undefined) return;
+          if (!bytes.includes(proxy.#losesAnswerTo)) return;
+          proxy.#losesAnswerTo = undefined;
+          proxy.#forgotten.add(far).add(near);
         });
         from.on("error", () => {});
         from.on("close", () => {
-          cable.#sockets.delete(from);
+          proxy.#sockets.delete(from);
           to.destroy();
         });
       }
     });
-    return cable;
+    return proxy;
   }
 
   /** Closes the open connections. New ones work. */

@@ -5,8 +5,8 @@ import { testsOnEachServer } from "./servers.ts";
 
 const onEach = testsOnEachServer();
 
-onEach("a pair comes back as text and as bytes, with its revisions", async (stage) => {
-  const etcd = stage.connect();
+onEach("a pair comes back as text and as bytes, with its revisions", async (fixture) => {
+  const etcd = fixture.connect();
   const { revision } = await etcd.put("pair", "grüße");
   const pair = await etcd.get("pair");
   assert.deepEqual([pair?.key, pair?.text], ["pair", "grüße"]);
@@ -21,8 +21,8 @@ onEach("a pair comes back as text and as bytes, with its revisions", async (stag
   assert.equal((await etcd.get("pair", { revision }))?.text, "grüße");
 });
 
-onEach("invalid UTF-8 is never decoded silently", async (stage) => {
-  const etcd = stage.connect();
+onEach("invalid UTF-8 is never decoded silently", async (fixture) => {
+  const etcd = fixture.connect();
   const key = Uint8Array.of(0xff, 0, 1);
   await etcd.put(key, Uint8Array.of(0xc3, 0x28));
   const pair = await etcd.get(key);
@@ -33,8 +33,8 @@ onEach("invalid UTF-8 is never decoded silently", async (stage) => {
   assert.equal((await etcd.get("mark"))?.text, "\uFEFFa");
 });
 
-onEach("all pages of a listing come from one revision", async (stage) => {
-  const etcd = stage.connect().namespace("pages/");
+onEach("all pages of a listing come from one revision", async (fixture) => {
+  const etcd = fixture.connect().namespace("pages/");
   const names = Array.from({ length: 1300 }, (_, at) => String(at).padStart(5, "0"));
   for (let at = 0; at < names.length; at += 100) {
     const puts = names.slice(at, at + 100).map((name) => op.put(name, "x".repeat(20)));
@@ -60,8 +60,8 @@ onEach("all pages of a listing come from one revision", async (stage) => {
   assert.equal(last?.key, "99999");
 });
 
-onEach("a guarded write happens, or says what is there instead", async (stage) => {
-  const etcd = stage.connect();
+onEach("a guarded write happens, or says what is there instead", async (fixture) => {
+  const etcd = fixture.connect();
   const first = await etcd.put("guard", "1", { ifAbsent: true });
   const second = await etcd.put("guard", "2", { ifAbsent: true });
   assert.equal(first.written, true);
@@ -76,16 +76,16 @@ onEach("a guarded write happens, or says what is there instead", async (stage) =
   assert.equal(before.previous?.text, "3");
 });
 
-onEach("concurrent updates lose no change", async (stage) => {
-  const etcd = stage.connect();
+onEach("concurrent updates lose no change", async (fixture) => {
+  const etcd = fixture.connect();
   const add = (): Promise<unknown> =>
     etcd.update("sum", (before) => String(Number(before?.text ?? 0) + 1));
   await Promise.all(Array.from({ length: 20 }, add));
   assert.equal((await etcd.get("sum"))?.text, "20");
 });
 
-onEach("a transaction gives the results of the branch that was taken", async (stage) => {
-  const etcd = stage.connect();
+onEach("a transaction gives the results of the branch that was taken", async (fixture) => {
+  const etcd = fixture.connect();
   const txn = etcd
     .txn()
     .if(when.absent("txn/a"), when.absent({ prefix: "txn/" }))
@@ -102,16 +102,16 @@ onEach("a transaction gives the results of the branch that was taken", async (st
   assert.ok((await compared.commit()).succeeded);
 });
 
-onEach("a delete returns the number of keys, and their pairs", async (stage) => {
-  const etcd = stage.connect().namespace("gone/");
+onEach("a delete returns the number of keys, and their pairs", async (fixture) => {
+  const etcd = fixture.connect().namespace("gone/");
   for (const name of ["a", "b", "c"]) await etcd.put(name, name);
   const { deleted, previous } = await etcd.delete({ prefix: "" }, { previous: true });
   assert.deepEqual([deleted, previous.map(({ text }) => text)], [3, ["a", "b", "c"]]);
   assert.equal((await etcd.delete("a")).deleted, 0);
 });
 
-onEach("a namespace sees its own keys only, under their short names", async (stage) => {
-  const etcd = stage.connect();
+onEach("a namespace sees its own keys only, under their short names", async (fixture) => {
+  const etcd = fixture.connect();
   const app = etcd.namespace("app/").namespace("one/");
   await app.put("k", "v");
   await etcd.put("app/zero", "other");
@@ -137,8 +137,8 @@ onEach("a namespace sees its own keys only, under their short names", async (sta
 
 onEach(
   "errors have the server's code and message, and the type guards recognize them",
-  async (stage) => {
-    const etcd = stage.connect();
+  async (fixture) => {
+    const etcd = fixture.connect();
     const { revision } = await etcd.put("old", "1");
     await etcd.put("old", "2");
     await etcd.compact(revision + 1);
@@ -152,8 +152,8 @@ onEach(
   },
 );
 
-onEach("concurrent transfers preserve the total", async (stage) => {
-  const etcd = stage.connect().namespace("bank/");
+onEach("concurrent transfers preserve the total", async (fixture) => {
+  const etcd = fixture.connect().namespace("bank/");
   for (const name of ["a", "b", "c"]) await etcd.put(name, "100");
   const move = (from: string, to: string): Promise<void> =>
     etcd.transact(async (draft) => {

@@ -1,14 +1,14 @@
 // A watch must deliver every event exactly once, whatever happens to its connection.
 import assert from "node:assert/strict";
 import { isCompacted } from "../../src/client/index.ts";
-import { Cable, testsOnEachServer, take } from "./servers.ts";
+import { FaultyProxy, testsOnEachServer, take } from "./servers.ts";
 
 const count = 60;
 
 const onEach = testsOnEachServer();
 
-onEach("events come in order, with what was there before", async (stage) => {
-  const etcd = stage.connect().namespace("order/");
+onEach("events come in order, with what was there before", async (fixture) => {
+  const etcd = fixture.connect().namespace("order/");
   await using watch = etcd.watch({ prefix: "" }, { previous: true });
   const revision = await watch.ready;
   await etcd.put("a", "1");
@@ -28,8 +28,8 @@ onEach("events come in order, with what was there before", async (stage) => {
   assert.ok(second?.type === "put" && !second.isNew);
 });
 
-onEach("a watch can begin in the past, and groups events by revision", async (stage) => {
-  const etcd = stage.connect().namespace("history/");
+onEach("a watch can begin in the past, and groups events by revision", async (fixture) => {
+  const etcd = fixture.connect().namespace("history/");
   const { revision } = await etcd.put("a", "1");
   await etcd.delete({ prefix: "" });
   await etcd.put("b", "2");
@@ -48,16 +48,16 @@ onEach("a watch can begin in the past, and groups events by revision", async (st
 
 onEach(
   "a watch goes on where it was when its connection is cut, again and again",
-  async (stage) => {
-    const etcd = stage.connect().namespace("cut/");
-    await using cable = await Cable.to(stage.server.endpoint);
-    const far = stage.connect({ endpoints: cable.endpoint }).namespace("cut/");
+  async (fixture) => {
+    const etcd = fixture.connect().namespace("cut/");
+    await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+    const far = fixture.connect({ endpoints: proxy.endpoint }).namespace("cut/");
     await using watch = far.watch({ prefix: "" });
     await watch.ready;
     const heard = take(watch, count);
     for (let at = 0; at < count; at++) {
       await etcd.put("key", String(at));
-      if (at % 10 === 5) cable.cut();
+      if (at % 10 === 5) proxy.cut();
     }
     const texts = (await heard).map((event) => event.type === "put" && event.text);
     assert.deepEqual(
@@ -67,8 +67,8 @@ onEach(
   },
 );
 
-onEach("a slow reader loses nothing, and buffers little", async (stage) => {
-  const etcd = stage.connect().namespace("slow/");
+onEach("a slow reader loses nothing, and buffers little", async (fixture) => {
+  const etcd = fixture.connect().namespace("slow/");
   await using watch = etcd.watch({ prefix: "" });
   await watch.ready;
   const value = "x".repeat(500_000);
@@ -81,8 +81,8 @@ onEach("a slow reader loses nothing, and buffers little", async (stage) => {
   );
 });
 
-onEach("many watches share a stream, and each hears its own", async (stage) => {
-  const etcd = stage.connect().namespace("many/");
+onEach("many watches share a stream, and each hears its own", async (fixture) => {
+  const etcd = fixture.connect().namespace("many/");
   const watches = Array.from({ length: 50 }, (_, at) => etcd.watch(String(at)));
   await Promise.all(watches.map((watch) => watch.ready));
   const heard = Promise.all(watches.map((watch) => take(watch, 1)));
@@ -93,8 +93,8 @@ onEach("many watches share a stream, and each hears its own", async (stage) => {
   );
 });
 
-onEach("a compacted watch throws, with the oldest revision left", async (stage) => {
-  const etcd = stage.connect();
+onEach("a compacted watch throws, with the oldest revision left", async (fixture) => {
+  const etcd = fixture.connect();
   const { revision } = await etcd.put("compacted", "1");
   const last = (await etcd.put("compacted", "2")).revision;
   await etcd.compact(last);
@@ -105,8 +105,8 @@ onEach("a compacted watch throws, with the oldest revision left", async (stage) 
   assert.equal(error.compactRevision, last);
 });
 
-onEach("an abort ends the loop without an error, before and after it began", async (stage) => {
-  const etcd = stage.connect();
+onEach("an abort ends the loop without an error, before and after it began", async (fixture) => {
+  const etcd = fixture.connect();
   const abort = new AbortController();
   setTimeout(() => abort.abort(), 30);
   for await (const _ of etcd.watch("silent", { signal: abort.signal })) assert.fail();
@@ -115,27 +115,27 @@ onEach("an abort ends the loop without an error, before and after it began", asy
 
 onEach(
   "a view follows the cluster, also behind a compaction that it slept through",
-  async (stage) => {
-    const etcd = stage.connect().namespace("view/");
+  async (fixture) => {
+    const etcd = fixture.connect().namespace("view/");
     await etcd.put("a", "1");
     await etcd.put("b", "1");
-    await using cable = await Cable.to(stage.server.endpoint);
-    const far = stage.connect({ endpoints: cable.endpoint, dialTimeoutMs: 200 });
+    await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+    const far = fixture.connect({ endpoints: proxy.endpoint, dialTimeoutMs: 200 });
     await using view = await far.namespace("view/").view("");
     assert.deepEqual([...view.keys()], ["a", "b"]);
     const changes = take(view.changes(), 3);
     await etcd.put("a", "2");
     await view.until((now) => now.get("a")?.text === "2");
-    cable.silence();
-    cable.cut();
+    proxy.silence();
+    proxy.cut();
     await etcd.delete("b");
     const { revision } = await etcd.put("c", "1");
-    await stage.connect().compact(revision);
-    cable.speak();
+    await fixture.connect().compact(revision);
+    proxy.speak();
     await view.until((now) => now.has("c"));
     assert.deepEqual([...view.keys()].sort(), ["a", "c"]);
-    const told = (await changes).map(({ key, pair }) => [key, pair?.text]);
-    assert.deepEqual(told, [
+    const reported = (await changes).map(({ key, pair }) => [key, pair?.text]);
+    assert.deepEqual(reported, [
       ["a", "2"],
       ["b", undefined],
       ["c", "1"],
@@ -145,8 +145,8 @@ onEach(
 
 onEach(
   "closing the client ends its loops without an error, and views are no longer read",
-  async (stage) => {
-    const etcd = stage.connect();
+  async (fixture) => {
+    const etcd = fixture.connect();
     const view = await etcd.view("view/");
     const watch = etcd.watch("silent");
     await watch.ready;
@@ -162,8 +162,8 @@ onEach(
   },
 );
 
-onEach("a view's waits take a time limit, and its changes end with the client", async (stage) => {
-  const etcd = stage.connect();
+onEach("a view's waits take a time limit, and its changes end with the client", async (fixture) => {
+  const etcd = fixture.connect();
   const view = await etcd.view("view/limits/");
   await assert.rejects(
     view.until(() => false, { timeoutMs: 1 }),
@@ -172,13 +172,13 @@ onEach("a view's waits take a time limit, and its changes end with the client", 
   const change = view.changes().next();
   etcd.close();
   assert.equal((await change).done, true);
-  await using cable = await Cable.to(stage.server.endpoint);
-  cable.silence();
-  const far = stage.connect({ endpoints: cable.endpoint });
+  await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+  proxy.silence();
+  const far = fixture.connect({ endpoints: proxy.endpoint });
   await assert.rejects(far.view("a", { timeoutMs: 1 }), /deadline exceeded/);
 });
 
-onEach("until refuses an async condition, which would always count as true", async (stage) => {
-  await using view = await stage.connect().view("async/");
+onEach("until refuses an async condition, which would always count as true", async (fixture) => {
+  await using view = await fixture.connect().view("async/");
   await assert.rejects(view.until((() => Promise.resolve(false)) as never), /must not be async/);
 });

@@ -2,17 +2,17 @@
 import assert from "node:assert/strict";
 import { Code, isOutcomeUnknown, op, type Pair } from "../../src/client/index.ts";
 import { untilTrue } from "../until.ts";
-import { Cable, testsOnEachServer } from "./servers.ts";
+import { FaultyProxy, testsOnEachServer } from "./servers.ts";
 
 const onEach = testsOnEachServer();
 const addOne = (before: Pair | undefined): string => String(Number(before?.text ?? 0) + 1);
 
 onEach(
   "a guarded write whose answer was lost is unknown, and is not applied twice",
-  async (stage) => {
-    const etcd = stage.connect();
-    await using cable = await Cable.to(stage.server.endpoint);
-    const far = stage.connect({ endpoints: cable.endpoint });
+  async (fixture) => {
+    const etcd = fixture.connect();
+    await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+    const far = fixture.connect({ endpoints: proxy.endpoint });
     const idempotent = { idempotent: true };
     const append = (before: Pair | undefined): string => `${before?.text ?? ""}[marked]`;
     const writes: Record<string, (key: string) => Promise<unknown>> = {
@@ -24,10 +24,10 @@ onEach(
     };
     for (const [name, write] of Object.entries(writes)) {
       const key = `unknown/${name}`;
-      cable.loseAnswerTo("[marked]");
+      proxy.loseAnswerTo("[marked]");
       const refused = assert.rejects(write(key), { isOutcomeUnknown: true, isRetryable: false });
       await untilTrue("it is applied", async () => (await etcd.get(key)) !== undefined);
-      cable.cut();
+      proxy.cut();
       await refused;
       assert.deepEqual(
         [(await etcd.get(key))?.text, (await etcd.get(key))?.version],
@@ -43,8 +43,8 @@ onEach(
 
 onEach(
   "concurrent updates all count, and one that never wins ends at its timeout",
-  async (stage) => {
-    const etcd = stage.connect();
+  async (fixture) => {
+    const etcd = fixture.connect();
     await Promise.all(Array.from({ length: 20 }, () => etcd.update("sum", addOne)));
     assert.equal((await etcd.get("sum"))?.text, "20");
     const disturbed = (): Promise<string> => etcd.put("sum", "0").then(() => "1");
@@ -57,8 +57,8 @@ onEach(
   },
 );
 
-onEach("pairs and events compare, spread and clone by their contents", async (stage) => {
-  const etcd = stage.connect().namespace("plain/");
+onEach("pairs and events compare, spread and clone by their contents", async (fixture) => {
+  const etcd = fixture.connect().namespace("plain/");
   await using view = await etcd.view("");
   const values = { a: "1", b: "2", long: "x".repeat(10_000), binary: Uint8Array.of(0xff) };
   for (const [key, value] of Object.entries(values)) await etcd.put(key, value);
@@ -75,8 +75,8 @@ onEach("pairs and events compare, spread and clone by their contents", async (st
   }
 });
 
-onEach("a put can have a time to live, and leaves no lease if its guard fails", async (stage) => {
-  const etcd = stage.connect();
+onEach("a put can have a time to live, and leaves no lease if its guard fails", async (fixture) => {
+  const etcd = fixture.connect();
   await etcd.put("ttl", "1", { ttlSeconds: 600 });
   assert.equal((await etcd.leases.get((await etcd.get("ttl"))!.lease))?.grantedSeconds, 600);
   const before = (await etcd.leases.ids()).length;
@@ -84,8 +84,8 @@ onEach("a put can have a time to live, and leaves no lease if its guard fails", 
   await untilTrue("it is revoked", async () => (await etcd.leases.ids()).length === before);
 });
 
-onEach("a guarded delete spares a key that has changed", async (stage) => {
-  const etcd = stage.connect();
+onEach("a guarded delete spares a key that has changed", async (fixture) => {
+  const etcd = fixture.connect();
   await etcd.put("guarded", "1");
   const old = await etcd.get("guarded");
   await etcd.put("guarded", "2");
@@ -95,14 +95,14 @@ onEach("a guarded delete spares a key that has changed", async (stage) => {
   assert.deepEqual([gone.succeeded, gone.deleted, gone.previous[0]?.text], [true, 1, "2"]);
 });
 
-onEach("then and else add to a transaction", async (stage) => {
-  const etcd = stage.connect().namespace("added/");
+onEach("then and else add to a transaction", async (fixture) => {
+  const etcd = fixture.connect().namespace("added/");
   const { results } = await etcd.txn().then(op.put("a", "1")).then(op.get("a")).commit();
   assert.equal(results[1]?.text, "1");
 });
 
-onEach("transact reads its own writes, and may write a key twice", async (stage) => {
-  const etcd = stage.connect().namespace("own/");
+onEach("transact reads its own writes, and may write a key twice", async (fixture) => {
+  const etcd = fixture.connect().namespace("own/");
   for (const key of ["d/1", "d/2", "d/3", "e"]) await etcd.put(key, "old");
   const seen = await etcd.transact(async (draft) => {
     draft.put("n", addOne(await draft.get("n")));
@@ -119,8 +119,8 @@ onEach("transact reads its own writes, and may write a key twice", async (stage)
   assert.deepEqual(stored, ["d/2=new", "e=new", "n=2"]);
 });
 
-onEach("a draft is committed once, and refuses later writes", async (stage) => {
-  const etcd = stage.connect();
+onEach("a draft is committed once, and refuses later writes", async (fixture) => {
+  const etcd = fixture.connect();
   const ended = await etcd.transact(async (draft) => {
     draft.put("once", `${(await draft.get("once"))?.text ?? ""}x`);
     await draft.commit();

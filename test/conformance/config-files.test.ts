@@ -32,17 +32,17 @@ function theirs(path: string, directory: string): Promise<Reading> {
     stdio: ["ignore", "ignore", "pipe"],
   });
   return new Promise((resolve, reject) => {
-    let said = "";
+    let output = "";
     let fields: Fields | undefined;
     child.once("error", reject);
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      said += text;
-      const line = said.split("\n").find((each) => each.includes(`"${startLine}"`));
-      if (line === undefined || !said.includes(`${line}\n`)) return;
+      output += text;
+      const line = output.split("\n").find((each) => each.includes(`"${startLine}"`));
+      if (line === undefined || !output.includes(`${line}\n`)) return;
       fields ??= compared(JSON.parse(line) as Fields);
       child.kill("SIGKILL");
     });
-    child.once("close", () => resolve(fields === undefined ? { refusal: said } : { fields }));
+    child.once("close", () => resolve(fields === undefined ? { refusal: output } : { fields }));
   });
 }
 
@@ -75,10 +75,10 @@ function difference(their: Reading, our: Reading): string | undefined {
   if ("refusal" in their) return `etcd refuses it: ${their.refusal}`;
   if ("refusal" in our) return `only we refuse it: ${our.refusal}`;
   const names = Object.keys({ ...their.fields, ...our.fields });
-  const told = names
+  const differing = names
     .map((name) => [name, JSON.stringify(their.fields[name]), JSON.stringify(our.fields[name])])
     .filter(([name, theirs, ours]) => theirs !== ours && name !== gateField);
-  return told.length === 0 ? undefined : told.join("\n");
+  return differing.length === 0 ? undefined : differing.join("\n");
 }
 
 test("etcd and we read the same from a configuration file, or refuse it", async (t) => {

@@ -1,12 +1,12 @@
 // Sample configuration files. Each one starts a member on free ports.
 
-const places = {
+const addresses = {
   "listen-client-urls": "http://127.0.0.1:0",
   "listen-peer-urls": "http://127.0.0.1:0",
   "advertise-client-urls": "http://127.0.0.1:2379",
   "initial-advertise-peer-urls": "http://127.0.0.1:2380",
 };
-const head = Object.entries(places)
+const head = Object.entries(addresses)
   .map(([name, value]) => `${name}: ${value}\n`)
   .join("");
 
@@ -161,7 +161,7 @@ const lines: readonly string[] = [
 ];
 
 const json = (more: string): string =>
-  `{\n${Object.entries(places)
+  `{\n${Object.entries(addresses)
     .map(([name, value]) => `\t"${name}": "${value}",\n`)
     .join("")}${more}\n}`;
 

@@ -24,9 +24,9 @@ test("Lock and Election answer as etcd's do, waiting, cancelled, refused and exp
 });
 
 test("of twenty clients no two ever hold one lock, though leases are lost and clients give up", async (t) => {
-  const said = await coordinate(targetKind(), "-mutex", "-clients=20", "-seconds=6");
-  t.diagnostic(said.trim().replaceAll("\n", "; "));
-  const [, held, lost] = /held (\d+) lost (-?\d+) overlaps 0/.exec(said) ?? [];
-  assert.equal(lost, "0", said);
-  assert.ok(Number(held) > 0, said);
+  const output = await coordinate(targetKind(), "-mutex", "-clients=20", "-seconds=6");
+  t.diagnostic(output.trim().replaceAll("\n", "; "));
+  const [, held, lost] = /held (\d+) lost (-?\d+) overlaps 0/.exec(output) ?? [];
+  assert.equal(lost, "0", output);
+  assert.ok(Number(held) > 0, output);
 });

@@ -37,7 +37,7 @@ test("our decoders accept and refuse the same inputs as etcd's", async (t) => {
       const kind = isSame ? theirs : isKnown(name, one, theirs) ? "known" : "differs";
       counts[kind] = (counts[kind] ?? 0) + 1;
       if (kind === "differs" && differences.length < 20)
-        differences.push(told(one, theirs, seed + at));
+        differences.push(describeDifference(one, theirs, seed + at));
     }
     t.diagnostic(`${name}: ${JSON.stringify(counts)}`);
     assert.deepEqual(differences, [], `${name} (seed ${seed})`);
@@ -50,9 +50,11 @@ function framed({ target, bytes }: Case): Buffer {
   return Buffer.concat([Buffer.of(target.length), Buffer.from(target), size, bytes]);
 }
 
-function told({ target, bytes, ours }: Case, theirs: string, at: number): string {
+function describeDifference({ target, bytes, ours }: Case, theirs: string, at: number): string {
   const text = Buffer.from(bytes.subarray(0, 300));
-  const shown = /^(json|jwt|[a-z]+)$/.test(target.split(" ")[0]!) ? text.toString("latin1") : "";
-  const said = `etcd ${theirs}, here ${ours}`;
-  return `seed ${at}, ${target}: ${said}: ${JSON.stringify(shown)} ${text.toString("hex")}`;
+  const printable = /^(json|jwt|[a-z]+)$/.test(target.split(" ")[0]!)
+    ? text.toString("latin1")
+    : "";
+  const verdicts = `etcd ${theirs}, here ${ours}`;
+  return `seed ${at}, ${target}: ${verdicts}: ${JSON.stringify(printable)} ${text.toString("hex")}`;
 }

@@ -1,4 +1,4 @@
-// The console's server without a browser: how it starts, whom it refuses, its paging and its commands.
+// Tests the console's server without a browser: its start, its refusals, its paging and its commands.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempDisposableSync, readFileSync } from "node:fs";

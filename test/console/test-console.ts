@@ -95,8 +95,8 @@ export async function inTab(
     await body(page);
     assert.deepEqual(problems, []);
   } catch (cause) {
-    const shown = (await page.locator("body").innerText()).replaceAll(/\s+/g, " ").slice(-1000);
-    throw new Error(`${problems.join("\n")}The page shows: ${shown}`, { cause });
+    const pageText = (await page.locator("body").innerText()).replaceAll(/\s+/g, " ").slice(-1000);
+    throw new Error(`${problems.join("\n")}The page shows: ${pageText}`, { cause });
   } finally {
     await page.close();
   }

@@ -34,7 +34,7 @@ test("a wrong password and an unknown user cost the same and get the same error"
   }
   const client = new Client(server.endpoint, credentials.createInsecure());
   const cost = new Map<string, number>();
-  const said = new Map<string, string>();
+  const errorsByUser = new Map<string, string>();
   try {
     // The first logins also pay for starting and compiling.
     for (const name of ["alice", "mallory", "bob"]) await login(client, name, "wrong");
@@ -42,7 +42,7 @@ test("a wrong password and an unknown user cost the same and get the same error"
     for (let round = 0; round < loginsEach; round++) {
       for (const name of ["alice", "mallory", "bob"]) {
         const before = server.usage().cpuMilliseconds;
-        said.set(name, await login(client, name, "wrong"));
+        errorsByUser.set(name, await login(client, name, "wrong"));
         const spent = server.usage().cpuMilliseconds - before;
         cost.set(name, (cost.get(name) ?? 0) + spent);
       }
@@ -50,14 +50,14 @@ test("a wrong password and an unknown user cost the same and get the same error"
   } finally {
     client.close();
   }
-  assert.equal(said.get("mallory"), said.get("alice"));
+  assert.equal(errorsByUser.get("mallory"), errorsByUser.get("alice"));
   assert.match(
-    said.get("alice")!,
+    errorsByUser.get("alice")!,
     /^3 etcdserver: authentication failed, invalid user ID or password/,
   );
   const [known, unknown, without] = ["alice", "mallory", "bob"].map((name) => cost.get(name)!);
-  const told = `${known} ms known, ${unknown} unknown, ${without} without a password`;
-  assert.ok(known! >= loginsEach * 10, `${told}: a password is work`);
-  assert.ok(Math.abs(unknown! - known!) <= 0.25 * known!, told);
-  assert.ok(Math.abs(without! - known!) <= 0.25 * known!, told);
+  const costs = `${known} ms known, ${unknown} unknown, ${without} without a password`;
+  assert.ok(known! >= loginsEach * 10, `${costs}: a password is work`);
+  assert.ok(Math.abs(unknown! - known!) <= 0.25 * known!, costs);
+  assert.ok(Math.abs(without! - known!) <= 0.25 * known!, costs);
 });

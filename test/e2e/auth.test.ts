@@ -44,8 +44,8 @@ async function setUp(ctl: Ctl): Promise<void> {
     "user grant-role alice reader",
     "user grant-role root root",
   ]) {
-    const said = await ctl(...command.split(" "));
-    assert.doesNotMatch(said, /Error/, command);
+    const output = await ctl(...command.split(" "));
+    assert.doesNotMatch(output, /Error/, command);
   }
 }
 
@@ -167,15 +167,15 @@ async function promotions(kind: Kind): Promise<string[]> {
     const answer = await fetch(url, { method: "POST", body });
     return ((await answer.json()) as { token: string }).token;
   };
-  const told: string[] = [];
+  const statuses: string[] = [];
   const [ofRoot, ofAlice] = [await login("root", "secret"), await login("alice", "a")];
   for (const authorization of [ofRoot, `Bearer ${ofRoot}`, `Bearer ${ofAlice}`, "Bearer x", ""]) {
     const headers = authorization === "" ? {} : { authorization };
     const url = `${other.peerUrl}/members/promote/42`;
     const answer = await fetch(url, { method: "POST", headers });
-    told.push(`${answer.status} ${await answer.text()}`);
+    statuses.push(`${answer.status} ${await answer.text()}`);
   }
-  return told;
+  return statuses;
 }
 
 test("the peer port accepts forwarded tokens, with or without Bearer", async () => {

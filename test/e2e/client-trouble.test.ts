@@ -55,14 +55,14 @@ async function versions(session: RawSession): Promise<Map<string, number>> {
 }
 
 /** Returns the samples of /metrics whose name starts with `name`. */
-async function figures(endpoint: string, name: string): Promise<Map<string, number>> {
+async function samples(endpoint: string, name: string): Promise<Map<string, number>> {
   const body = await (await fetch(`http://${endpoint}/metrics`)).text();
   const lines = body.split("\n").filter((line) => line.startsWith(name));
   return new Map(lines.map((line) => line.split(/ (?=[^ ]+$)/)).map(([k, v]) => [k!, Number(v)]));
 }
 
-const sum = (figures: Map<string, number>): number =>
-  [...figures.values()].reduce((total, one) => total + one, 0);
+const sum = (samples: Map<string, number>): number =>
+  [...samples.values()].reduce((total, one) => total + one, 0);
 
 test("cancelled writes are applied at most once, and leak nothing", async () => {
   const kind = targetKind();
@@ -78,7 +78,7 @@ test("cancelled writes are applied at most once, and leak nothing", async () => 
       return [key, session.call("KV/Put", put(key), timeout)];
     });
   let ends: [string, End][];
-  const [late, cancelled, patient] = [make("late", "300m"), make("cancelled"), make("patient")];
+  const [late, cancelled, waiting] = [make("late", "300m"), make("cancelled"), make("patient")];
   const read = session.call("KV/Range", encodeRangeRequest(makeRangeRequest(everyKey)), "300m");
   try {
     await pause(100);
@@ -91,14 +91,14 @@ test("cancelled writes are applied at most once, and leak nothing", async () => 
   }
   for (const [key, end] of ends) {
     // etcd's transport resets the stream at the deadline, unless its handler is quicker.
-    const told = [end.status, end.message, end.reset];
+    const outcome = [end.status, end.message, end.reset];
     if (kind === "quorate")
-      assert.deepEqual(told, [deadlineExceeded, "context deadline exceeded", 0]);
+      assert.deepEqual(outcome, [deadlineExceeded, "context deadline exceeded", 0]);
     else if (end.status === undefined) assert.equal(end.reset, cancel, key);
     else assert.ok(end.status === unavailable || end.status === deadlineExceeded, end.message);
   }
   const acknowledged = new Set<string>();
-  for (const [key, { ended }] of patient) {
+  for (const [key, { ended }] of waiting) {
     const end = await ended;
     if (end.status === ok) acknowledged.add(key);
     // The outcome is unknown, and no client retries a write after this error.
@@ -114,13 +114,13 @@ test("cancelled writes are applied at most once, and leak nothing", async () => 
   for (const key of acknowledged) assert.equal(keys.get(key), 1, `${key} was acknowledged`);
   for (const [key, version] of keys) assert.equal(version, 1, `${key} was written once`);
   const proposals = await until("nothing is pending", async () => {
-    const pending = sum(await figures(leader.endpoint, "etcd_server_proposals_pending"));
+    const pending = sum(await samples(leader.endpoint, "etcd_server_proposals_pending"));
     return pending === 0 ? true : undefined;
   });
   assert.ok(proposals);
   const method = 'grpc_method="Put",grpc_service="etcdserverpb.KV"';
   const named = async (name: string): Promise<number> => {
-    const all = await figures(leader.endpoint, name);
+    const all = await samples(leader.endpoint, name);
     return sum(new Map([...all].filter(([key]) => key.includes(method))));
   };
   assert.equal(await named("grpc_server_handled_total"), await named("grpc_server_started_total"));

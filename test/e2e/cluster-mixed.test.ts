@@ -16,7 +16,10 @@ const flags = [
 ];
 const badLine = /"level":"(?:fatal|panic|dpanic)"|found data corruption|CORRUPT|mismatch/;
 const loadOn = (cluster: TestCluster): PutLoad =>
-  new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), { pauseMilliseconds: 5, ...lightWhenIdle });
+  new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), {
+    pauseMilliseconds: 5,
+    ...lightWhenIdle,
+  });
 
 /** Every member leads once, and all serve meanwhile. */
 async function eachLeads(cluster: TestCluster, load: PutLoad): Promise<void> {
@@ -86,7 +89,10 @@ const newcomers = [
 for (const [founder, newcomer] of newcomers) {
   test(`a learner of ${newcomer} comes into a cluster of ${founder} by snapshot and is promoted`, async () => {
     await using cluster = await TestCluster.start([founder], { flags });
-    await using load = new PutLoad(() => [cluster.members[0]!.endpoint], { pauseMilliseconds: 0, ...lightWhenIdle });
+    await using load = new PutLoad(() => [cluster.members[0]!.endpoint], {
+      pauseMilliseconds: 0,
+      ...lightWhenIdle,
+    });
     await load.more(900);
     const learner = await cluster.add(newcomer, { name: "learner", isLearner: true });
     assert.match(learner.log, /applied snapshot/);

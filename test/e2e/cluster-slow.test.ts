@@ -26,7 +26,11 @@ async function withLoad(
   });
   const leader = await cluster.leader();
   const follower = cluster.members.find((one) => one !== leader)!;
-  await using load = new PutLoad(() => [leader.endpoint], { writers: 8, pauseMilliseconds: 0, ...lightWhenIdle });
+  await using load = new PutLoad(() => [leader.endpoint], {
+    writers: 8,
+    pauseMilliseconds: 0,
+    ...lightWhenIdle,
+  });
   await load.more(30);
   await act({ cluster, leader, follower, load });
   await load.stop();

@@ -25,15 +25,18 @@ test("three members form a cluster, each serves, and any one can fail", async ()
     // A lease granted through one member is renewed and seen through every other.
     const kept = await cluster.ask(member, "lease", "keep-alive", "--once", lease);
     assert.match(kept, /keepalived with TTL\(100\)/);
-    const told = await cluster.ask(member, "lease", "timetolive", lease);
-    assert.match(told, /granted with TTL\(100s\), remaining\(\d+s\)/);
+    const timeToLive = await cluster.ask(member, "lease", "timetolive", lease);
+    assert.match(timeToLive, /granted with TTL\(100s\), remaining\(\d+s\)/);
     const unknown = await cluster.ask(member, "lease", "timetolive", "1234");
     assert.match(unknown, /already expired/);
   }
   assert.match(await cluster.ctl("endpoint", "health"), /(is healthy[^]*){3}/);
   assert.match(await cluster.ctl("member", "list"), /(started, m[0-2], [^]*){3}/);
 
-  await using load = new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), lightWhenIdle);
+  await using load = new PutLoad(
+    () => cluster.members.map(({ endpoint }) => endpoint),
+    lightWhenIdle,
+  );
   for (const victim of [await cluster.leader(), cluster.members[0]!]) {
     await victim.kill();
     await load.more(50);
@@ -62,7 +65,8 @@ test("members are added, promoted, moved and removed; the late ones come by snap
   await using load = new PutLoad(
     () => cluster.members.slice(0, 1).map(({ endpoint }) => endpoint),
     {
-      pauseMilliseconds: 0, ...lightWhenIdle,
+      pauseMilliseconds: 0,
+      ...lightWhenIdle,
     },
   );
   await load.more(600);

@@ -29,9 +29,9 @@ async function found(
 ): Promise<Found> {
   const path = join(folder, "resolv.conf");
   writeFileSync(path, resolvConf);
-  const place = ["tools/run.mjs", "test/e2e/discovery-dns-server.ts", executable(kind), ...names];
+  const script = ["tools/run.mjs", "test/e2e/discovery-dns-server.ts", executable(kind), ...names];
   const data = mkdtempSync(join(folder, kind));
-  const done = await run("unshare", [...alone, path, process.execPath, ...place, data], {
+  const done = await run("unshare", [...alone, path, process.execPath, ...script, data], {
     directory: projectRoot,
   });
   assert.equal(done.code, 0, done.stderr);
@@ -63,8 +63,8 @@ test("services are asked for by the resolver's search list, in Go's order", asyn
   await t.test("etcdctl finds its endpoints as Go's does", async () => {
     const path = join(folder, "resolv.conf");
     writeFileSync(path, kubernetes);
-    const place = join(projectRoot, "test/e2e/ctl/discovery-dns-client.ts");
-    const done = await run("unshare", [...alone, path, process.execPath, place]);
+    const script = join(projectRoot, "test/e2e/ctl/discovery-dns-client.ts");
+    const done = await run("unshare", [...alone, path, process.execPath, script]);
     assert.equal(done.code, 0, done.stderr);
   });
 });

@@ -7,7 +7,7 @@ import { freePorts, ServerProcess } from "./server-process.ts";
 import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 
 /** The failpoints of a single member, and the operation that reaches each. */
-const places: readonly (readonly [name: string, reached: "put" | "compact" | "defrag"])[] = [
+const failpoints: readonly (readonly [name: string, reached: "put" | "compact" | "defrag"])[] = [
   ["raftBeforeSave", "put"],
   ["raftAfterSave", "put"],
   ["raftBeforeLeaderSend", "put"],
@@ -30,7 +30,7 @@ const places: readonly (readonly [name: string, reached: "put" | "compact" | "de
 ];
 
 /** QUORATE_FAILPOINTS=all for the long run. */
-const placesInCi = [
+const failpointsInCi = [
   "raftBeforeSave",
   "raftBeforeLeaderSend",
   "raftBeforeAdvance",
@@ -67,8 +67,8 @@ test("a panic at any failpoint ends the process, nothing acknowledged is lost, e
   let tried = 0;
   let acknowledged = 0;
   const isLong = process.env["QUORATE_FAILPOINTS"] === "all";
-  for (const [name, reached] of places) {
-    if (!isLong && !placesInCi.includes(name)) continue;
+  for (const [name, reached] of failpoints) {
+    if (!isLong && !failpointsInCi.includes(name)) continue;
     assert.match(list, new RegExp(`^${name}=$`, "m"));
     const set = await fetch(`http://${address}/${name}`, { method: "PUT", body: "panic" });
     assert.equal(set.status, 204, name);
@@ -117,8 +117,8 @@ test("a watch whose responses are held up gets all events later, while others ar
     kind: "quorate",
     environment: { GOFAIL_HTTP: address },
   });
-  const place = `http://${address}/beforeSendWatchResponse`;
-  const set = await fetch(place, { method: "PUT", body: 'sleep("1s")' });
+  const failpointUrl = `http://${address}/beforeSendWatchResponse`;
+  const set = await fetch(failpointUrl, { method: "PUT", body: 'sleep("1s")' });
   assert.equal(set.status, 204);
   const request = { create_request: { key: btoa("held/"), range_end: btoa("held0") } };
   const watch = await fetch(`http://${server.endpoint}/v3/watch`, {
@@ -136,6 +136,6 @@ test("a watch whose responses are held up gets all events later, while others ar
     if (rest.length === 0) break;
   }
   assert.deepEqual(rest, []);
-  const count = Number(await (await fetch(`${place}/count`)).text());
+  const count = Number(await (await fetch(`${failpointUrl}/count`)).text());
   assert.ok(count >= 1, "the place was reached");
 });

@@ -306,11 +306,11 @@ test("secrets in flags and variables appear in no log, variable or profile", asy
     ETCD_DISCOVERY_CACERT: "https://ann:hidden@example",
   };
   await using server = await ServerProcess.start({ kind: "quorate", flags, environment });
-  const shown = [server.log];
+  const outputs = [server.log];
   for (const path of ["/debug/vars", "/debug/pprof/cmdline"]) {
-    shown.push((await ask(`http://${server.endpoint}`, path)).body);
+    outputs.push((await ask(`http://${server.endpoint}`, path)).body);
   }
-  for (const one of shown) {
+  for (const one of outputs) {
     assert.doesNotMatch(one, /hidden/);
     assert.match(one, /--discovery-user=ann:<redacted>/);
   }

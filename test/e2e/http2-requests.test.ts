@@ -79,13 +79,15 @@ function ask(
  * etcd's gateway calls whichever client listener Go's map yields first (pickGRPCGatewayServeContext).
  * Only the TLS listener adds these fields, so with two listeners they come by chance.
  */
-const byChance = /^grpc-metadata-(access-control-|trailer$)/;
+const unstableHeaders = /^grpc-metadata-(access-control-|trailer$)/;
 
 /** Removes ids, the spaces that vary by build, and a version that may be undecided. */
 function comparable({ fields, body }: Answer): unknown {
   const { date: _date, "content-length": length, ...rest } = fields;
   const plain = body.replaceAll(/_id":"\d+"/g, "").replaceAll(/,\s+/g, ",");
-  const steady = Object.fromEntries(Object.entries(rest).filter(([name]) => !byChance.test(name)));
+  const steady = Object.fromEntries(
+    Object.entries(rest).filter(([name]) => !unstableHeaders.test(name)),
+  );
   return [steady, length === undefined, /etcdcluster/.test(body) ? "versions" : plain];
 }
 
@@ -120,7 +122,7 @@ test("over HTTP/2 every port answers as etcd's", async () => {
     [false, rows],
     [true, splitRows],
   ] as const) {
-    const told: unknown[][] = [];
+    const outcomes: unknown[][] = [];
     for (const kind of ["etcd", "quorate"] as const) {
       const { member, ...ports } = await start(kind, isSplit);
       await using _member = member;
@@ -130,9 +132,9 @@ test("over HTTP/2 every port answers as etcd's", async () => {
         answers.push([port, path, comparable(await ask(session, path, body, more))]);
         session.destroy();
       }
-      told.push(answers);
+      outcomes.push(answers);
     }
-    assert.deepEqual(told[1], told[0]);
+    assert.deepEqual(outcomes[1], outcomes[0]);
   }
 });
 
@@ -201,9 +203,9 @@ async function ping(session: ClientHttp2Session, count: number): Promise<string>
     };
     session.once("connect", () => next(count));
   });
-  const told = await Promise.race([refusal, allAnswered]);
+  const outcomes = await Promise.race([refusal, allAnswered]);
   session.destroy();
-  return told;
+  return outcomes;
 }
 
 test("as in etcd, frequent pings disconnect a client only without TLS", async () => {

@@ -32,10 +32,10 @@ async function refused(...args: string[]): Promise<string> {
 
 /** Grants a lease; returns its id as etcdctl writes it. */
 async function grant(seconds: number, at = server): Promise<string> {
-  const said = await ctl(at, "lease", "grant", String(seconds));
+  const output = await ctl(at, "lease", "grant", String(seconds));
   const [, id = "", granted] =
-    /^lease ([0-9a-f]{16}) granted with TTL\((\d+)s\)\n$/.exec(said) ?? [];
-  assert.equal(granted, String(seconds), said);
+    /^lease ([0-9a-f]{16}) granted with TTL\((\d+)s\)\n$/.exec(output) ?? [];
+  assert.equal(granted, String(seconds), output);
   return id;
 }
 
@@ -46,13 +46,13 @@ interface Lease {
 }
 
 async function lease(id: string, at = server): Promise<Lease> {
-  const said = await ctl(at, "lease", "timetolive", id, "--keys");
+  const output = await ctl(at, "lease", "timetolive", id, "--keys");
   const found = /granted with TTL\((\d+)s\), remaining\((\d+)s\), attached keys\(\[(.*)\]\)/.exec(
-    said,
+    output,
   );
-  assert.ok(found !== null, said);
+  assert.ok(found !== null, output);
   const [granted, remaining] = [Number(found[1]), Number(found[2])];
-  assert.ok(remaining <= granted, said);
+  assert.ok(remaining <= granted, output);
   return { granted, remaining, keys: (found[3] ?? "").split(" ").filter(Boolean).toSorted() };
 }
 
@@ -83,8 +83,8 @@ test("a lease is granted, listed with its keys, and revoked with them in one rev
   await ctl(server, "put", `--lease=${id}`, "kept/1", "a");
   await ctl(server, "put", `--lease=${id}`, "kept/2", "b");
   await ctl(server, "put", "kept/3", "c");
-  const told = await lease(id);
-  assert.deepEqual([told.granted, told.keys], [600, ["kept/1", "kept/2"]]);
+  const described = await lease(id);
+  assert.deepEqual([described.granted, described.keys], [600, ["kept/1", "kept/2"]]);
   const held = JSON.parse(await ctl(server, "get", "kept/1", "-w", "json"));
   // A JSON number cannot hold a 64-bit lease id.
   const fields = await ctl(server, "get", "kept/1", "-w", "fields");
@@ -203,9 +203,9 @@ test("leases and their keys outlive a stop, a kill and the hand-over, both ways"
   await ctl(member, "put", "l/2/0", "without");
   const kept = async (when: string): Promise<void> => {
     assert.deepEqual(await listed(member), ids.toSorted(), when);
-    const told = await Promise.all(ids.map((id) => lease(id, member)));
+    const described = await Promise.all(ids.map((id) => lease(id, member)));
     assert.deepEqual(
-      told.map(({ granted, keys }) => [granted, keys]),
+      described.map(({ granted, keys }) => [granted, keys]),
       [
         [600, []],
         [700, ["l/1/0"]],

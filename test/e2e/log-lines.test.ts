@@ -17,7 +17,7 @@ const flags = [
   "--corrupt-check-time=1s",
 ];
 
-async function says(server: ServerProcess, ...words: readonly string[]): Promise<void> {
+async function untilLogged(server: ServerProcess, ...words: readonly string[]): Promise<void> {
   const until = performance.now() + waitMsMax;
   while (!words.every((word) => server.log.includes(`"${word}"`))) {
     assert.ok(performance.now() < until, `${server.kind} did not say ${words.join(", ")}`);
@@ -28,7 +28,7 @@ async function says(server: ServerProcess, ...words: readonly string[]): Promise
 const mismatch = "remotes server has mismatching etcd version";
 
 /** Starts a member, writes, compacts, changes the cluster, fills the quota, and stops it twice. */
-async function life(kind: Kind): Promise<string> {
+async function runScenario(kind: Kind): Promise<string> {
   await using server = await ServerProcess.start({ kind, flags });
   const run = (...args: readonly string[]): Promise<Finished> => etcdctl(server.endpoint, args);
   for (let count = 0; count < 12; count++) await run("put", "a", `b${count}`);
@@ -39,7 +39,7 @@ async function life(kind: Kind): Promise<string> {
   rmSync(file);
   await run("member", "add", "other", "--peer-urls=http://127.0.0.1:1", "--learner");
   // The version of a member that never starts is polled every few seconds.
-  await says(server, "failed to reach the peer URL", "failed to get version");
+  await untilLogged(server, "failed to reach the peer URL", "failed to get version");
   const { stdout } = await run("member", "list");
   const [id = ""] = stdout
     .split("\n")
@@ -54,16 +54,16 @@ async function life(kind: Kind): Promise<string> {
   await run("--user=root:root", "auth", "disable");
   for (const change of ["validate", "enable"]) await run("downgrade", change, "3.6");
   // The version is decided every four seconds, and the members are checked every five.
-  await says(server, "The server is ready to downgrade", mismatch);
+  await untilLogged(server, "The server is ready to downgrade", mismatch);
   await run("downgrade", "cancel");
-  await says(server, 'from":"3.6","to":"3.7');
+  await untilLogged(server, 'from":"3.6","to":"3.7');
   // A put that exceeds the quota by itself is refused before it is proposed. With several small ones, etcd
   // may refuse one only in the applier, which logs more.
   const tooLarge = { input: "x".repeat(2 * quotaBytes) };
   assert.match((await etcdctl(server.endpoint, ["put", "big"], tooLarge)).stderr, /space exceeded/);
   await run("alarm", "disarm");
-  await says(server, "finished compaction hash check", "finished peer corruption check");
-  await says(server, "saved snapshot to disk");
+  await untilLogged(server, "finished compaction hash check", "finished peer corruption check");
+  await untilLogged(server, "saved snapshot to disk");
   await server.end("SIGTERM");
   await server.restart();
   await server.end("SIGINT");
@@ -84,7 +84,7 @@ const shapes = (log: string): Set<string> => new Set(log.trimEnd().split("\n").m
 
 // Lines that depend on timing in both servers: slow operations, and checks of the member that never
 // started.
-const byChance = new RegExp(
+const timingDependent = new RegExp(
   [
     String.raw`took too long|\| trace \||request stats|slow fdatasync|event loop|heartbeat|prober`,
     "hash kv|skipped|cannot campaign at term",
@@ -95,7 +95,7 @@ const byChance = new RegExp(
 );
 
 // Lines that only etcd logs, with the reason.
-const unsaid: readonly (readonly [line: RegExp, why: string])[] = [
+const onlyInEtcd: readonly (readonly [line: RegExp, why: string])[] = [
   [/\| bbolt \|/, "bbolt's own logger"],
   [/restore consistentIndex|recovered vN backend/, "`opened backend db` and `kvstore restored`"],
   [/bootstrapping (cluster|storage|raft)|bootstrap successfully/, "steps of Go's bootstrap"],
@@ -112,12 +112,12 @@ const unsaid: readonly (readonly [line: RegExp, why: string])[] = [
 const ours = /message exceeded backend quota; raising alarm|alarm (raised|disarmed)/;
 
 test("both servers log the same lines for one scenario, except for known differences", async () => {
-  const [theirLog, ourLog] = await Promise.all([life("etcd"), life("quorate")]);
+  const [theirLog, ourLog] = await Promise.all([runScenario("etcd"), runScenario("quorate")]);
   const theirs = shapes(theirLog);
   const more = ",quorate-version";
   const own = new Set([...shapes(ourLog)].map((shape) => shape.replace(more, "")));
-  const certain = (shape: string): boolean => !byChance.test(shape);
-  const isKnown = (shape: string): boolean => unsaid.some(([line]) => line.test(shape));
+  const certain = (shape: string): boolean => !timingDependent.test(shape);
+  const isKnown = (shape: string): boolean => onlyInEtcd.some(([line]) => line.test(shape));
   assert.deepEqual(
     [...theirs].filter((shape) => certain(shape) && !own.has(shape) && !isKnown(shape)),
     [],

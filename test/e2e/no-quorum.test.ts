@@ -123,7 +123,7 @@ const channelTo = (endpoint: string): GrpcChannel =>
   });
 
 /** The status of one call, as a client sees it. */
-async function told(
+async function statusOf(
   channel: GrpcChannel,
   { path, message, timeoutMs = waitMsMax }: Asked,
 ): Promise<string> {
@@ -134,7 +134,7 @@ async function told(
 }
 
 /** Repeats a call that an election cuts short. */
-const insist = (channel: GrpcChannel, method: string, message: Uint8Array): Promise<Uint8Array> =>
+const retrying = (channel: GrpcChannel, method: string, message: Uint8Array): Promise<Uint8Array> =>
   until(method, () =>
     callUnary(channel, { path: kv + method, timeoutMs: waitMsMax }, message).catch(
       (error: Error) => {
@@ -147,7 +147,7 @@ const insist = (channel: GrpcChannel, method: string, message: Uint8Array): Prom
 /** How often a key was written. */
 async function versionOf(channel: GrpcChannel, name: string): Promise<number> {
   const request = encodeRangeRequest(makeRangeRequest({ key: text.encode(name) }));
-  const answer = await insist(channel, "Range", request);
+  const answer = await retrying(channel, "Range", request);
   const [found] = decodeRangeResponse(answer).kvs;
   return found === undefined ? 0 : decodeKeyValue(found).version;
 }
@@ -159,23 +159,23 @@ async function withoutQuorum(kind: Kind): Promise<Record<string, string>> {
   const rest = cluster.members.filter((member) => member !== leader);
   const channel = channelTo(leader.endpoint);
   try {
-    await insist(channel, "Put", put("key"));
+    await retrying(channel, "Put", put("key"));
     const before = await versionOf(channel, "key");
     await Promise.all(rest.map((member) => member.kill()));
-    const inFlight = told(channel, { path: `${kv}Put`, message: put("put in flight") });
+    const inFlight = statusOf(channel, { path: `${kv}Put`, message: put("put in flight") });
     await until("the leader has stepped down", async () => {
       const [status] = (await cluster.statuses([leader])) ?? [];
       return status?.leader === 0n ? true : undefined;
     });
     const answers = Object.entries(asked).map(async ([name, ask]): Promise<[string, string]> => [
       name,
-      await told(channel, ask),
+      await statusOf(channel, ask),
     ]);
     const all = Object.fromEntries(await Promise.all(answers));
     all["put in flight"] = await inFlight;
     await Promise.all(rest.map((member) => member.restart()));
     await cluster.leader();
-    await insist(channel, "Put", put("after"));
+    await retrying(channel, "Put", put("after"));
     assert.equal(await versionOf(channel, "key"), before);
     assert.ok(before > 0 && (await versionOf(channel, "after")) > 0);
     for (const name of openPuts) {

@@ -45,7 +45,7 @@ async function untilRefused(server: ServerProcess): Promise<void> {
 }
 
 /** Compacts all history and defragments. */
-async function makeRoom(server: ServerProcess): Promise<void> {
+async function freeSpace(server: ServerProcess): Promise<void> {
   const [got] = JSON.parse(await ctl(server, "endpoint", "status", "-w", "json"));
   await ctl(server, "compact", String(got.Status.header.revision), "--physical");
   await ctl(server, "defrag");
@@ -60,7 +60,7 @@ for (const { kind, environment } of cases) {
     await untilRefused(server);
     assert.match(await ctl(server, "alarm", "list"), /alarm:NOSPACE/);
     assert.notEqual(await put(server, 1), "", "also what would have room is refused");
-    await makeRoom(server);
+    await freeSpace(server);
     if (!clears) {
       // Longer than automatic disarming would take.
       if (kind === "quorate") await pause(5000);

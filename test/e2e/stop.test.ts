@@ -32,10 +32,10 @@ after(() => server.dispose());
  * How a gRPC client interprets an outcome. It retries "not done" transparently: the stream was refused,
  * or lies above the last id in GOAWAY (RFC 9113 §6.8, §8.7).
  */
-type Told = "done" | "not done" | "open";
+type Outcome = "done" | "not done" | "open";
 
 class Writer {
-  readonly told = new Map<string, Told>();
+  readonly told = new Map<string, Outcome>();
   readonly #prefix: string;
   readonly #session: ClientHttp2Session;
   #lastStream = Infinity;

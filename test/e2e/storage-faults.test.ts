@@ -146,7 +146,7 @@ async function tracedMemberFor(t: TestContext): Promise<TracedMember | undefined
 }
 
 /** Returns the calls to fail: `few` by default, or those that the variable selects. */
-const places = (few: readonly number[], last: number): readonly number[] =>
+const callsToFail = (few: readonly number[], last: number): readonly number[] =>
   asked === undefined
     ? few
     : Array.from({ length: last }, (_, at) => at + 1).filter((at) => at >= from && at <= to);
@@ -155,7 +155,7 @@ test("killed at any storage system call, the next start has all that was acknowl
   const traced = await tracedMemberFor(t);
   if (traced === undefined) return;
   try {
-    for (const when of places([1, 6, 11, 16, 26, 40, 90, 200], 500)) {
+    for (const when of callsToFail([1, 6, 11, 16, 26, 40, 90, 200], 500)) {
       // Every fifth run starts on an empty directory.
       if (when % 5 === 1) startAnew(traced);
       await traced.begin(`inject=${calls}:signal=KILL:when=${when}`);
@@ -181,7 +181,7 @@ test("a sync that fails ends the member, and nothing is acknowledged after it", 
   const traced = await tracedMemberFor(t);
   if (traced === undefined) return;
   try {
-    for (const when of places([1, 3, 20, 60], 100)) {
+    for (const when of callsToFail([1, 3, 20, 60], 100)) {
       await traced.begin(`inject=fdatasync:error=EIO:when=${when}`);
       await traced.load(400);
       await traced.over(`sync ${when}`);

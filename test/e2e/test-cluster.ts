@@ -173,10 +173,10 @@ export class TestCluster {
   }
 
   async list(through = this.members[0]!): Promise<KnownMember[]> {
-    const said = parseExact(await this.ask(through, "member", "list", "-w", "json")) as {
+    const parsed = parseExact(await this.ask(through, "member", "list", "-w", "json")) as {
       members: { ID: bigint; name?: string; peerURLs: string[]; isLearner?: boolean }[];
     };
-    return said.members.map(({ ID, name = "", peerURLs, isLearner = false }) => ({
+    return parsed.members.map(({ ID, name = "", peerURLs, isLearner = false }) => ({
       id: BigInt(ID),
       name,
       peerUrls: peerURLs,
@@ -189,8 +189,8 @@ export class TestCluster {
     const endpoints = members.map(({ endpoint }) => endpoint).join(",");
     const done = await etcdctl(endpoints, ["endpoint", "status", "-w", "json"]);
     if (done.code !== 0) return undefined;
-    const said = parseExact(done.stdout) as StatusLine[];
-    return said.map(({ Endpoint, Status }) => ({
+    const parsed = parseExact(done.stdout) as StatusLine[];
+    return parsed.map(({ Endpoint, Status }) => ({
       endpoint: Endpoint,
       memberId: BigInt(Status.header.member_id),
       leader: BigInt(Status.leader ?? 0),
@@ -246,8 +246,8 @@ export class TestCluster {
       const compacted = new Set(found.map(({ HashKV }) => HashKV.compact_revision));
       return compacted.size === 1 ? found : undefined;
     });
-    const told = lines.map(({ HashKV }) => [HashKV.hash, HashKV.compact_revision ?? 0]);
-    for (const one of told) assert.deepEqual(one, told[0], `HashKV at ${revision}`);
+    const hashes = lines.map(({ HashKV }) => [HashKV.hash, HashKV.compact_revision ?? 0]);
+    for (const one of hashes) assert.deepEqual(one, hashes[0], `HashKV at ${revision}`);
     return revision;
   }
 

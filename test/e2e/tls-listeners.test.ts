@@ -62,8 +62,8 @@ async function secureMember(kind: Kind, more: readonly string[] = []) {
     ...more,
   ];
   const member = await ServerProcess.start({ kind, flags });
-  const places = { client, peer, metrics, unixs: socket };
-  return { member, places, own, [Symbol.asyncDispose]: () => member.dispose() };
+  const addresses = { client, peer, metrics, unixs: socket };
+  return { member, addresses, own, [Symbol.asyncDispose]: () => member.dispose() };
 }
 
 interface Visit {
@@ -73,12 +73,13 @@ interface Visit {
 
 /** Protocol chosen, first line of the answer, and the serial number of the server's certificate. */
 function visit(
-  place: number | string,
+  address: number | string,
   path: string,
   { as = "good", alpn }: Visit,
 ): Promise<{ said: string; serial: string }> {
   const { cert, key } = certs.clients.get(as)!;
-  const where = typeof place === "number" ? { host: "127.0.0.1", port: place } : { path: place };
+  const where =
+    typeof address === "number" ? { host: "127.0.0.1", port: address } : { path: address };
   return new Promise((resolve) => {
     const options = { ...where, cert, key, rejectUnauthorized: false };
     const socket: TLSSocket = connect({ ...options, ...(alpn && { ALPNProtocols: [...alpn] }) });
@@ -129,7 +130,9 @@ test("each listener chooses a protocol of those that are offered, or refuses", a
     await using served = await secureMember(kind);
     for (const port of ports) {
       for (const alpn of offers) {
-        const { said } = await visit(served.places[port], paths[port], { ...(alpn && { alpn }) });
+        const { said } = await visit(served.addresses[port], paths[port], {
+          ...(alpn && { alpn }),
+        });
         assert.equal(said, chosenBy(kind, port, alpn), `${kind} ${port} ${String(alpn)}`);
       }
     }
@@ -148,7 +151,7 @@ test("a renewed certificate and a new CRL take effect without a restart", async 
     const all = async (as: string): Promise<[string, boolean, string][]> => {
       const rows: [string, boolean, string][] = [];
       for (const port of ports) {
-        const { said, serial } = await visit(served.places[port], paths[port], { as });
+        const { said, serial } = await visit(served.addresses[port], paths[port], { as });
         rows.push([port, said.endsWith("200 OK"), serial]);
       }
       return rows;
@@ -185,8 +188,8 @@ test("--peer-auto-tls and --auto-tls serve all listeners with certificates of th
     ];
     await using _member = await ServerProcess.start({ kind, flags });
     const seen = new Map<string, string>();
-    for (const [port, place] of Object.entries({ client, peer, metrics })) {
-      const { said, serial } = await visit(place, paths[port as Port], { as: "of-other-ca" });
+    for (const [port, address] of Object.entries({ client, peer, metrics })) {
+      const { said, serial } = await visit(address, paths[port as Port], { as: "of-other-ca" });
       assert.equal(said, "none: HTTP/1.1 200 OK", `${kind} ${port}`);
       seen.set(port, serial);
     }

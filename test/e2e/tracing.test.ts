@@ -115,7 +115,7 @@ const calls = [
 ] as const;
 
 /** The spans about requests, each with its parent's name. */
-function told(kind: Kind): string[] {
+function requestSpans(kind: Kind): string[] {
   const own = spans.get(kind) ?? [];
   const byId = new Map(own.map((span) => [span.spanId, span]));
   return own
@@ -140,8 +140,8 @@ test("requests are spans of etcd's names, with etcd's attributes, within their c
     // What waits in a batch is sent before the process ends.
     await servers[kind].end("SIGTERM");
   }
-  assert.equal(told("quorate").length, calls.length);
-  assert.deepEqual(told("quorate"), told("etcd"));
+  assert.equal(requestSpans("quorate").length, calls.length);
+  assert.deepEqual(requestSpans("quorate"), requestSpans("etcd"));
   assert.ok(!JSON.stringify(spans.get("quorate")).includes("secret"));
 });
 

@@ -26,16 +26,16 @@ interface Changed {
 
 /** Adds, updates and removes a learner with each URL. Returns the URLs that etcdctl printed. */
 async function addAll(kind: Kind, cluster: TestCluster): Promise<string[][]> {
-  const told: string[][] = [];
+  const listed: string[][] = [];
   for (const url of urls) {
     const flags = ["--learner", `--peer-urls=${url}`, "-w", "json"];
     const added = parseExact(await cluster.ctl("member", "add", "odd", ...flags)) as Changed;
-    told.push(added.member.peerURLs);
+    listed.push(added.member.peerURLs);
     const id = BigInt(added.member.ID);
     const hex = id.toString(16);
     await cluster.ctl("member", "update", hex, `--peer-urls=${urls[0]},${url}`);
     const known = (await cluster.list()).find((member) => member.id === id);
-    told.push(known!.peerUrls);
+    listed.push(known!.peerUrls);
     await cluster.ctl("put", "after", url);
     if (url !== urls.at(-1)) await cluster.ctl("member", "remove", hex);
   }
@@ -44,18 +44,18 @@ async function addAll(kind: Kind, cluster: TestCluster): Promise<string[][]> {
     await member.restart();
   }
   assert.match(await cluster.ctl("get", "after"), /unix/, kind);
-  return told;
+  return listed;
 }
 
 test("a member with an unreachable URL crashes nobody, now or at the next start", async () => {
-  const told: string[][][] = [];
+  const listed: string[][][] = [];
   for (const kind of ["etcd", "quorate"] as const) {
     await using cluster = await TestCluster.start([kind], {
       flags: ["--strict-reconfig-check=false"],
     });
-    told.push(await addAll(kind, cluster));
+    listed.push(await addAll(kind, cluster));
   }
-  assert.deepEqual(told[1], told[0]);
+  assert.deepEqual(listed[1], listed[0]);
 });
 
 test("an initial member with an unreachable URL does not keep the cluster from forming", async () => {

@@ -19,15 +19,15 @@ const methods = Object.values(serviceDescriptors)
 async function endings(kind: Kind, flags: readonly string[]): Promise<Map<string, string>> {
   await using server = await ServerProcess.start({ kind, flags });
   const session = new RawSession(server.endpoint);
-  const told = new Map<string, string>();
+  const statuses = new Map<string, string>();
   for (const path of methods) {
     const end = await session.call(path, unreadable).ended;
-    told.set(path, textOf(end));
+    statuses.set(path, textOf(end));
   }
   session.close();
   const put = await etcdctl(server.endpoint, ["put", "a", "b"]);
   assert.equal(put.stdout, "OK\n", `${kind} serves on: ${put.stderr}`);
-  return told;
+  return statuses;
 }
 
 /** The prefix of protobuf-go's messages varies by build. */

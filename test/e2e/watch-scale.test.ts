@@ -52,7 +52,7 @@ class Stream {
   readonly call: ClientCall;
   acknowledged = 0;
   /** `watcher:key` of each event, as long as there are few. */
-  readonly told: string[] = [];
+  readonly received: string[] = [];
   events = 0;
   progressRevision = 0;
   /** Whether the events' revisions have been consecutive. */
@@ -92,7 +92,7 @@ class Stream {
       if (modRevision <= this.#last) this.inOrder = false;
       this.#last = modRevision;
       if (++this.events <= 1000)
-        this.told.push(`${response.watchId}:${new TextDecoder().decode(key)}`);
+        this.received.push(`${response.watchId}:${new TextDecoder().decode(key)}`);
     }
     this.#changed();
   }
@@ -136,7 +136,7 @@ test("each of 1,000 streams on one connection gets an event once", async () => {
   await streams.until("all acknowledged", () => streams.sum((one) => one.acknowledged) === 1000);
   await put(channel, "streams/one", text.encode("x"));
   await streams.until("all told", () => streams.all.every(({ events }) => events > 0));
-  assert.ok(streams.all.every(({ told }) => told.join() === "0:streams/one"));
+  assert.ok(streams.all.every(({ received }) => received.join() === "0:streams/one"));
   channel.close();
 });
 
@@ -165,7 +165,8 @@ test("100,000 watchers on separate keys each get their own event, and fit in mem
   await streams.until("all in step", () =>
     streams.all.every(({ progressRevision }) => progressRevision > 0),
   );
-  for (const [at, { told }] of streams.all.entries()) assert.equal(told.join(), asked[at] ?? "");
+  for (const [at, { received }] of streams.all.entries())
+    assert.equal(received.join(), asked[at] ?? "");
   channel.close();
 });
 

@@ -34,10 +34,10 @@ ss -tnoH state established 'sport = :2379' | grep -o 'keepalive,[0-9]*sec'
 ss -ltnH 'sport = :2379' | awk '{print "queue of " $3}'
 `;
 
-/** Returns the script's output. With `isOldFashioned`, IPv6 is disabled. */
-function visits(kind: Kind, isOldFashioned = false): string {
+/** Returns the script's output. With `isIpv4Only`, IPv6 is disabled. */
+function visits(kind: Kind, isIpv4Only = false): string {
   const home = mkdtempSync(join(tmpdir(), "quorate-wildcard-"));
-  const prepare = isOldFashioned ? "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6" : "";
+  const prepare = isIpv4Only ? "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6" : "";
   try {
     const done = spawnSync("unshare", [...alone, script.replace("$PREPARE", prepare)], {
       encoding: "utf8",

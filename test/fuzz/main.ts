@@ -11,7 +11,7 @@ import { type Target, targets } from "./targets.ts";
 
 const growthBytesMax = 64 * 2 ** 20;
 const silenceMsMax = 120_000;
-const executionsBetweenLooks = 200;
+const executionsBetweenChecks = 200;
 
 const { values } = parseArgs({
   options: {
@@ -59,7 +59,7 @@ async function runHere(name: string): Promise<void> {
     ends.set(end, (ends.get(end) ?? 0) + 1);
     count++;
     if (Number.isNaN(base) && (count >= warm || lookedAt > warmAt)) base = heldBytes();
-    if (count % executionsBetweenLooks === 0) {
+    if (count % executionsBetweenChecks === 0) {
       lookedAt = performance.now();
       if (count % 20_000 === 0) process.stderr.write(".");
     }
@@ -99,20 +99,20 @@ async function runChild(name: string): Promise<void> {
   const args = [import.meta.filename, "--here", `--target=${name}`, `--seed=${seed}`];
   args.push(`--executions=${executionsMax}`, `--seconds=${values.seconds}`);
   const child = spawn(process.execPath, args, { stdio: ["ignore", "inherit", "pipe"] });
-  let told = "";
+  let output = "";
   const kill = (): void => {
-    told += `${name}: silent for ${silenceMsMax} ms, an input hangs`;
+    output += `${name}: silent for ${silenceMsMax} ms, an input hangs`;
     child.kill("SIGKILL");
   };
   let waitLimit = setTimeout(kill, silenceMsMax);
   child.stderr.on("data", (chunk: Buffer) => {
     clearTimeout(waitLimit);
     waitLimit = setTimeout(kill, silenceMsMax);
-    told = (told + String(chunk).replaceAll(/^\.+/g, "")).slice(-4000);
+    output = (output + String(chunk).replaceAll(/^\.+/g, "")).slice(-4000);
   });
   const code = await new Promise((resolve) => child.on("close", resolve));
   clearTimeout(waitLimit);
   if (code === 0) return;
   process.exitCode = 1;
-  process.stderr.write(`FAIL ${name}: ${told}\n`);
+  process.stderr.write(`FAIL ${name}: ${output}\n`);
 }

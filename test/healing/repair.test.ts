@@ -248,9 +248,9 @@ async function alone(): Promise<void> {
   await ask(member, "put", "key", marker);
   await member.end("SIGTERM");
   damages["a log that ends early"](dataDirectory);
-  const told = nextLine(member, "cannot repair");
+  const adviceLine = nextLine(member, "cannot repair");
   await assert.rejects(member.restart(), /quorate ended with 1;/);
-  const { lost, advice } = JSON.parse(await told) as { lost: string; advice: string };
+  const { lost, advice } = JSON.parse(await adviceLine) as { lost: string; advice: string };
   assert.match(lost, /writes after the last commit/);
   const command = /`etcdutl (.*) NEW`/.exec(advice)![1]!.split(" ");
   const restored = await run(peer("etcdutl"), [...command, `${dataDirectory}.new`]);

@@ -14,15 +14,15 @@ type Where = Pick<Etcd, "endpoints">;
 
 /** Also checks that the command prints nothing that a terminal acts on. */
 export async function quorate({ endpoints }: Where, ...argv: (string | number)[]): Promise<Said> {
-  const said = { out: "", err: "" };
+  const output = { out: "", err: "" };
   const flags = [`--endpoints=${endpoints.join()}`, `--command-timeout=${waitMsMax}ms`];
   const status = await runQuorate([...flags, ...argv.map(String)], {
-    out: (data) => void (said.out += Buffer.from(data).toString()),
-    err: (text) => void (said.err += text),
+    out: (data) => void (output.out += Buffer.from(data).toString()),
+    err: (text) => void (output.err += text),
     environment: {},
   });
-  assert.doesNotMatch(said.out + said.err, /(?!\n)[\p{Cc}\p{Cf}]/u);
-  return { status, ...said };
+  assert.doesNotMatch(output.out + output.err, /(?!\n)[\p{Cc}\p{Cf}]/u);
+  return { status, ...output };
 }
 
 /** The output of a command that must succeed. */

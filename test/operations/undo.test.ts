@@ -10,7 +10,7 @@ import { after, test as testOnce } from "node:test";
 import { connect, type Etcd, op } from "../../src/client/index.ts";
 import { applyPlan, planRevert, reportNotes, scan } from "../../src/operations/history/index.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
-import { Cable, testsOnEachServer } from "../client/servers.ts";
+import { FaultyProxy, testsOnEachServer } from "../client/servers.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../project-root.ts";
 import { outputOf, quorate, refusalOf } from "./quorate.ts";
@@ -329,15 +329,15 @@ void testOnce("a refusal leaves a report, and a user who may only write can impo
 });
 
 onEach("a transaction without an answer is reported as uncertain", async (stage) => {
-  await using cable = await Cable.to(stage.server.endpoint);
+  await using proxy = await FaultyProxy.to(stage.server.endpoint);
   const keys = numbered("lost/", 300);
   const to = await putAll(stage.connect(), keys, "good");
   await putAll(stage.connect(), keys, "bad");
   const plan = await planRevert(stage.connect(), { prefix: "lost/" }, { to });
-  const etcd = stage.connect({ endpoints: cable.endpoint });
+  const etcd = stage.connect({ endpoints: proxy.endpoint });
   // The client gives up on the second transaction, which the server never sees.
   const onProgress = (): void => {
-    cable.silence();
+    proxy.silence();
     setImmediate(() => etcd.close());
   };
   const report = await applyPlan(etcd, plan, { onProgress });

@@ -48,8 +48,11 @@ test("started by `node`, the server opens no debugger, survives nohup and shows 
   for (const signal of ["SIGUSR1", "SIGHUP"]) process.kill(server.pid, signal);
   assert.equal((await etcdctl(server.endpoint, ["put", "a", "1"])).code, 0);
   assert.doesNotMatch(server.log, /Debugger|Warning:/);
-  const shown = readFileSync(`/proc/${server.pid}/cmdline`, "utf8");
-  assert.match(shown, /^etcd --data-dir=.* --discovery-password <redacted> --max-txn-ops=7\0/);
+  const commandLine = readFileSync(`/proc/${server.pid}/cmdline`, "utf8");
+  assert.match(
+    commandLine,
+    /^etcd --data-dir=.* --discovery-password <redacted> --max-txn-ops=7\0/,
+  );
   assert.equal(readFileSync(`/proc/${server.pid}/comm`, "utf8"), "etcd\n");
   assert.equal((await server.end("SIGTERM")).signal, "SIGTERM");
 });

@@ -39,8 +39,8 @@ test("a directory keeps its keys, hash, user, role, lease and member", async () 
       ["role", "get", "reader"],
       ["lease", "list"],
     ]) {
-      const said = await ctl(server, ...args);
-      assert.ok(expected.includes(said.trim()), `${server.kind}, ${args.join(" ")}: ${said}`);
+      const output = await ctl(server, ...args);
+      assert.ok(expected.includes(output.trim()), `${server.kind}, ${args.join(" ")}: ${output}`);
     }
   });
 });

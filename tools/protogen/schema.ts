@@ -284,11 +284,11 @@ export function readSchema(folder: string): Schema {
   };
   visit(parseFolder(folder));
   relate(schema.messages);
-  refuseTwins(schema);
+  refuseDuplicateNames(schema);
   return schema;
 }
 
-function refuseTwins(schema: Schema): void {
+function refuseDuplicateNames(schema: Schema): void {
   const seen = new Set<string>();
   for (const { name, fullName } of [...schema.messages, ...schema.enums]) {
     if (seen.has(name)) throw new Error(`${fullName}: ${name} is taken; give it (quorate.name)`);

@@ -144,8 +144,8 @@ class ClientConnection {
   #broke(words: string): void {
     this.#gone();
     this.#end.destroy();
-    const said = this.#isHeard ? "aborted" : words;
-    this.#call?.broke(errorOf("ECONNRESET", said), !this.#isHeard);
+    const errorMessage = this.#isHeard ? "aborted" : words;
+    this.#call?.broke(errorOf("ECONNRESET", errorMessage), !this.#isHeard);
   }
 
   #gone(): void {

@@ -189,8 +189,8 @@ export class ByteEnd {
   #pump(): void {
     const { random, bytes } = this.#network;
     while (this.#pendingBytes > 0 && this.#outstanding < bytes.windowBytes) {
-      const room = bytes.windowBytes - this.#outstanding;
-      let size = Math.min(this.#pendingBytes, room, segmentBytesMax);
+      const windowLeft = bytes.windowBytes - this.#outstanding;
+      let size = Math.min(this.#pendingBytes, windowLeft, segmentBytesMax);
       if (this.#network.happens(bytes.splitPpm)) size = 1 + random.below(size);
       this.#outstanding += size;
       this.#launch("bytes", this.#gather(size));
@@ -324,16 +324,16 @@ export class ByteEnd {
     this.#unacknowledged = 0;
     const peer = this.#peer!;
     const link = { from: this.place, to: peer.place };
-    const tell = (): void => {
+    const notify = (): void => {
       if (peer.isClosed) return;
       if (!this.#network.isOpen(link.from, link.to)) {
-        loop.after(resendUsMin, undefined, "acknowledgement", tell);
+        loop.after(resendUsMin, undefined, "acknowledgement", notify);
         return;
       }
       peer.#outstanding -= read;
       peer.#pump();
     };
-    loop.at(this.#network.arrivalUs(link, 0), undefined, "acknowledgement", tell);
+    loop.at(this.#network.arrivalUs(link, 0), undefined, "acknowledgement", notify);
   }
 }
 

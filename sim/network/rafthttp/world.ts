@@ -6,7 +6,7 @@ import { byteTransport, type TransportDeps } from "./transport.ts";
 import { messageText } from "../../judge/trace.ts";
 import type { Stage } from "../../stage.ts";
 
-export function connectByBytes(world: Stage, place: TransportDeps): PeerTransport {
+export function connectByBytes(world: Stage, transportDeps: TransportDeps): PeerTransport {
   const { network, byteChecks, checks, plan, trace, loop } = world;
   if (!(network instanceof ByteNetwork)) throw new Error("the plan has bytes");
   return byteTransport(
@@ -26,6 +26,6 @@ export function connectByBytes(world: Stage, place: TransportDeps): PeerTranspor
         trace.line(loop.nowUs, to.name, "message", { toJSON });
       },
     },
-    place,
+    transportDeps,
   );
 }

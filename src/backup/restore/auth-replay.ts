@@ -14,7 +14,7 @@ import { jitterMs, type Point } from "../archive/names.ts";
 /** Which users to restore where they changed at about the restored moment. */
 export type UsersChoice = "before" | "after";
 
-/** So many batches after a change are searched for a sign that its time stamp is wrong. */
+/** This many batches after a change are searched for a sign that its time stamp is wrong. */
 const stampCheckBatches = 32;
 
 export class AuthReplay {

@@ -12,7 +12,7 @@ import { AuthReplay } from "./auth-replay.ts";
 
 /** For a lease that ended before the backup could ask for its TTL. Its keys must still expire. */
 const unknownTtlSeconds = 60;
-/** A TTL is recorded shortly after the lease's first key. So many batches past the moment are searched. */
+/** A TTL is recorded shortly after the lease's first key, so this many later batches are searched. */
 const lookAheadBatches = 32;
 
 export class Replay {

@@ -32,7 +32,7 @@ export interface NewCluster {
   readonly token?: string | undefined;
   /** The members whose directories are made here. */
   readonly members: readonly NewMember[];
-  /** Raises the revision by so much, and marks all before it as compacted. */
+  /** Raises the revision by this amount, and marks all earlier ones as compacted. */
   readonly revisionBump?: number;
 }
 

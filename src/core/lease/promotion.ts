@@ -11,7 +11,7 @@ export class Promotion<Lease> {
   readonly #isSpread: boolean;
   /** How many expire in a second. */
   readonly #counts = new Map<number, number>();
-  /** Maps a full second to the next second with room. */
+  /** Maps a full second to the next one that is not full. */
   readonly #later = new Map<number, number>();
 
   constructor(startMs: number, leases: ReadonlyMap<unknown, Lease>) {

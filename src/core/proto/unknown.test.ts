@@ -7,7 +7,7 @@ import { messageDescriptors, MalformedError } from "./index.ts";
 import { fuzzMessages, randomInput } from "./messages.fuzz.ts";
 
 // The unknown field 2000, as a varint, 64 bits, bytes, nested groups and 32 bits.
-const strangers = [
+const unknownFields = [
   "807dffffffffffffffffff01",
   "817d0102030405060708",
   "827d03ffffff",
@@ -21,7 +21,7 @@ test("unknown fields are skipped at any position", () => {
     fc.assert(
       fc.property(three, ([plain, before, behind]) => {
         const known = encodeOurs(fullName, plain);
-        const bytes = concatBytes([strangers[before]!, known, strangers[behind]!]);
+        const bytes = concatBytes([unknownFields[before]!, known, unknownFields[behind]!]);
         assert.deepEqual(plainOfOurs(fullName, decode(bytes)), plain, fullName);
       }),
       { numRuns: 4 },

@@ -46,9 +46,10 @@ const unsigned: IntegerRange = { name: "ParseUint", least: 0n, most: 2n ** 64n -
 
 function readDuration(text: string): Reading {
   const value = parseDuration(text);
-  return value === undefined ? { value: 0, error: `time: ${durationProblem(text, quoteText)}` } : { value };
+  return value === undefined
+    ? { value: 0, error: `time: ${durationProblem(text, quoteText)}` }
+    : { value };
 }
-
 
 export function readValue(kind: FlagKind, text: string): Reading {
   switch (kind) {

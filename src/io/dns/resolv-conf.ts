@@ -4,7 +4,7 @@
 export interface SearchRules {
   /** What may be put behind a name, in order, without a last dot. */
   readonly search: readonly string[];
-  /** From so many dots on a name is tried as it stands first. */
+  /** A name with at least this many dots is first tried as it is (`ndots`). */
   readonly dotsMin: number;
 }
 

@@ -29,7 +29,7 @@ const double: MethodHandler = {
     halfClose: () => call.end({ code: Code.OK, message: "" }),
   }),
 };
-const tell: MethodHandler = {
+const reporting: MethodHandler = {
   kind: "unary",
   handle: (call) => call.reply(Buffer.from(`${call.metadata.get("token")}`)),
 };
@@ -42,7 +42,7 @@ interface Served {
 }
 
 async function serve(t: TestContext, where?: string): Promise<Served> {
-  const methods = new Map(Object.entries({ echo, refuse, silent, double, tell }));
+  const methods = new Map(Object.entries({ echo, refuse, silent, double, reporting }));
   const grpc = new GrpcServer({ methods, maxReceiveBytes: 1 << 22, clock: nodeClock });
   const server = createServer((socket) => {
     served.connections++;

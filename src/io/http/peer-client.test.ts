@@ -246,7 +246,7 @@ test("members prove to each other who they are, with files read for each connect
       return { ca: serverIdentity.cert, ...clientIdentity };
     },
   });
-  const stranger = new PeerClient({
+  const untrusted = new PeerClient({
     dialTimeoutMs: 2_000,
     tls: () => ({ ca: serverIdentity.cert }),
   });
@@ -258,14 +258,14 @@ test("members prove to each other who they are, with files read for each connect
       assert.deepEqual([outcome.status, outcome.error], [204, ""]);
     }
     assert.equal(asked, 2);
-    assert.notEqual((await call(stranger, request)).error, "", "without a certificate");
+    assert.notEqual((await call(untrusted, request)).error, "", "without a certificate");
     assert.match(
       (await call(doubter, request)).error,
       /x509: certificate signed by unknown authority/,
       "without trust",
     );
   } finally {
-    for (const one of [client, stranger, doubter]) one.close();
+    for (const one of [client, untrusted, doubter]) one.close();
     await mux.close();
   }
 });

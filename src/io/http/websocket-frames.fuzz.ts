@@ -6,26 +6,26 @@ export const fuzzedMessageBytesMax = 1000;
 
 /** What the reader makes of the bytes in these pieces; throws only when a promise was broken. */
 export function fuzzFrames(pieces: readonly Uint8Array[]): string {
-  let told = "";
+  let transcript = "";
   const reader = new FrameReader(
     {
       message: (bytes) => {
         assert(bytes.length <= fuzzedMessageBytesMax, "a message keeps within the limit");
-        told += `message ${Buffer.from(bytes).toString("base64")};`;
+        transcript += `message ${Buffer.from(bytes).toString("base64")};`;
       },
       ping: (bytes) => {
         assert(bytes.length <= 125, "a ping keeps within the limit");
-        told += `ping ${Buffer.from(bytes).toString("base64")};`;
+        transcript += `ping ${Buffer.from(bytes).toString("base64")};`;
       },
-      close: (code) => (told += `close ${code};`),
+      close: (code) => (transcript += `close ${code};`),
     },
     fuzzedMessageBytesMax,
   );
   try {
     for (const piece of pieces) reader.push(piece);
-    return `${told}open`;
+    return `${transcript}open`;
   } catch (error) {
-    if (error instanceof WebSocketError) return `${told}failed ${error.code}`;
+    if (error instanceof WebSocketError) return `${transcript}failed ${error.code}`;
     throw error;
   }
 }

@@ -9,8 +9,10 @@ const text = (content: string): Buffer =>
 
 test("a short message after a long one is delivered at once", () => {
   const [long, short] = ["a long message".repeat(8), "b"];
-  const told = [long, short].map((each) => `message ${Buffer.from(each).toString("base64")};`);
-  assert.equal(fuzzFrames([text(long), text(short)]), `${told.join("")}open`);
+  const expectedEvents = [long, short].map(
+    (each) => `message ${Buffer.from(each).toString("base64")};`,
+  );
+  assert.equal(fuzzFrames([text(long), text(short)]), `${expectedEvents.join("")}open`);
 });
 
 test("any bytes make messages within the limit or an error, however they are cut", (context) => {

@@ -25,9 +25,9 @@ export class HeadCache {
       this.#last = undefined;
       return undefined;
     }
-    if (isOf(this.#last, block, start, end)) return this.#last.head;
+    if (matches(this.#last, block, start, end)) return this.#last.head;
     const entry = this.#entries.get(hashOf(block, start, end));
-    if (!isOf(entry, block, start, end)) return undefined;
+    if (!matches(entry, block, start, end)) return undefined;
     this.#last = entry;
     return entry.head;
   }
@@ -43,7 +43,7 @@ export class HeadCache {
   }
 }
 
-function isOf(
+function matches(
   entry: Entry | undefined,
   block: Uint8Array,
   start: number,

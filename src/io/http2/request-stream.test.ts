@@ -46,7 +46,7 @@ const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resol
 const piece = new Uint8Array(16_384);
 
 /** Sums the WINDOW_UPDATEs for one stream. */
-const roomFor = (id: number, frames: readonly Frame[]): number =>
+const windowGranted = (id: number, frames: readonly Frame[]): number =>
   frames
     .filter(({ type, streamId }) => type === frameType.windowUpdate && streamId === id)
     .reduce((sum, { payload }) => sum + payload.readUInt32BE(0), 0);
@@ -110,11 +110,11 @@ test("no window is granted for a body that the handler does not read", async () 
   const { request } = exchanges[0]!;
   for (let sent = 0; sent < 3; sent++) receive(client.data(1, piece, false));
   await settled();
-  assert.equal(roomFor(1, written()), 0);
+  assert.equal(windowGranted(1, written()), 0);
   assert.equal(connection.windows.held, 3 * piece.length);
   request.resume();
   await settled();
-  assert.ok(roomFor(1, written()) >= 2 * piece.length);
+  assert.ok(windowGranted(1, written()) >= 2 * piece.length);
   assert.equal(connection.windows.held, 0);
 });
 
@@ -128,13 +128,13 @@ test("long bodies without a length take turns, and short ones pass", async () =>
     await settled();
   }
   const frames = written();
-  assert.ok(roomFor(1, frames) > 0);
-  assert.equal(roomFor(last, frames), 0, "one too many waits");
+  assert.ok(windowGranted(1, frames) > 0);
+  assert.equal(windowGranted(last, frames), 0, "one too many waits");
   receive(open(last + 2, false), client.data(last + 2, piece, true));
   assert.equal(exchanges.at(-1)!.request.complete, true);
   receive(client.data(1, piece, true));
   await settled();
-  assert.ok(roomFor(last, written()) > 0, "its turn has come");
+  assert.ok(windowGranted(last, written()) > 0, "its turn has come");
 });
 
 test("a body with a content length is buffered whole, within the limits for messages", async () => {

@@ -16,7 +16,7 @@ export type DiskOperation =
 export type DiskFault =
   /** The operation fails and has no effect. */
   | { readonly code: string }
-  /** A write stops after so many bytes with this error. */
+  /** A write fails with this error after `writtenBytes` bytes. */
   | { readonly code: string; readonly writtenBytes: number }
   /** A write stops at a page boundary, as it does on a full file system. */
   | { readonly code: string; readonly stopsAtPage: true }

@@ -105,17 +105,17 @@ export function postFailure(
 ): Error | undefined {
   const { log } = context.options;
   const { status } = answer.head;
-  const said = answer.body.replace(/\n$/, "");
+  const bodyText = answer.body.replace(/\n$/, "");
   if (status === 204) return undefined;
   if (status === 403) return new MemberRemovedError();
   if (status !== 412) {
-    return new Error(`unexpected http status ${status} (${said}) while posting to "${url}"`);
+    return new Error(`unexpected http status ${status} (${bodyText}) while posting to "${url}"`);
   }
-  if (said === incompatibleText) {
+  if (bodyText === incompatibleText) {
     log.error("request sent was ignored by peer", { "remote-peer-id": remoteHex });
     return new Error(incompatibleText);
   }
-  if (said === clusterMismatchText) {
+  if (bodyText === clusterMismatchText) {
     log.error("request sent was ignored due to cluster ID mismatch", {
       "remote-peer-id": remoteHex,
       "remote-peer-cluster-id": answer.head.header("X-Etcd-Cluster-ID"),
@@ -123,5 +123,5 @@ export function postFailure(
     });
     return new Error(clusterMismatchText);
   }
-  return new Error(`unhandled error "${said}" when precondition failed`);
+  return new Error(`unhandled error "${bodyText}" when precondition failed`);
 }

@@ -38,12 +38,12 @@ export function incompatibility(
   if (remote.server === undefined || remote.minCluster === undefined) {
     return `remote version cannot be read: remote[${name}]`;
   }
-  const said = `remote[${name}]=${textOf(remote.server)}, local=${textOf(local.server!)}`;
+  const versionsText = `remote[${name}]=${textOf(remote.server)}, local=${textOf(local.server!)}`;
   if (compareVersions(remote.server, local.minCluster!) < 0) {
-    return `remote version is too low: ${said}`;
+    return `remote version is too low: ${versionsText}`;
   }
   if (compareVersions(remote.minCluster, local.server!) > 0) {
-    return `local version is too low: ${said}`;
+    return `local version is too low: ${versionsText}`;
   }
   return undefined;
 }

@@ -13,7 +13,8 @@ const timerMsMax = 2 ** 31 - 1;
 export const after: After = (ms, fn, options) => {
   let timer: NodeJS.Timeout;
   const wait = (left: number): void => {
-    timer = left > timerMsMax ? setTimeout(wait, timerMsMax, left - timerMsMax) : setTimeout(fn, left);
+    timer =
+      left > timerMsMax ? setTimeout(wait, timerMsMax, left - timerMsMax) : setTimeout(fn, left);
     if (options?.ref === false) timer.unref();
   };
   wait(Math.max(0, ms));

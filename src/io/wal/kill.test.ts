@@ -45,14 +45,14 @@ test("a writer that is killed leaves a log with all it confirmed, and no lock", 
     for (let round = 0; round < 4; round++) {
       const program = ["--input-type=module-typescript", "-e", writer(directory, next)];
       const child = spawn(process.execPath, program, { stdio: ["pipe", "pipe", "inherit"] });
-      let said = "";
+      let output = "";
       child.stdout.on("data", (data: Buffer) => {
-        said += data.toString();
-        if (said.length > 1000 + 1500 * round) child.kill("SIGKILL");
+        output += data.toString();
+        if (output.length > 1000 + 1500 * round) child.kill("SIGKILL");
       });
       await new Promise((resolve) => child.once("close", resolve));
       assert.equal(child.signalCode, "SIGKILL");
-      const confirmed = Number(said.slice(0, said.lastIndexOf("\n")).split("\n").at(-1));
+      const confirmed = Number(output.slice(0, output.lastIndexOf("\n")).split("\n").at(-1));
       const options = { disk: nodeDisk, clock: nodeClock, directory };
       const { wal, content } = openOrRepairWal(options, { index: 0, term: 0 });
       await new Promise((resolve) => wal.close(resolve));

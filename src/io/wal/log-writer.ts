@@ -63,7 +63,7 @@ export class LogWriter {
   readonly #mark: SyncedMark | undefined;
   #failure: WalError | undefined;
   #closing: Synced | undefined;
-  /** Set while a write waits for room. */
+  /** Set while a write waits for disk space. */
   #cancelRetry: Cancel | undefined;
 
   constructor(options: WalOptions, tail: { file: DiskFile; offset: number; crc: number }) {
@@ -89,7 +89,7 @@ export class LogWriter {
     }
   }
 
-  /** Whether the last write found no room and is to be tried again. */
+  /** Whether the last write hit a full disk and will be retried. */
   get isFull(): boolean {
     return this.#cancelRetry !== undefined;
   }

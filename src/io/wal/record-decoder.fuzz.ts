@@ -56,8 +56,8 @@ function soundLog(number: number, dataBytesMax: number): Uint8Array {
 export function mutatedLog(seed: number, dataBytesMax = 700): Uint8Array {
   const random = seededRandom(seed);
   const sound = soundLog(random.below(soundLogsMax), dataBytesMax);
-  const room = random.below(3) * 300;
-  let bytes = new Uint8Array(sound.length + room);
+  const paddingBytes = random.below(3) * 300;
+  let bytes = new Uint8Array(sound.length + paddingBytes);
   bytes.set(sound);
   for (let change = random.below(5); change >= 0; change--) {
     const at = random.below(bytes.length);

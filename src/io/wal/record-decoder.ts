@@ -61,7 +61,7 @@ export class RecordDecoder {
       const word = reader.need(this.#offset, frameHeaderBytes);
       if (word !== 0 && word !== frameHeaderBytes) throw this.#cutShort(reader, "a length");
       if (word === 0 || isZero(reader.bytes, this.#offset - reader.start, word)) {
-        // The end of this file, or the room allocated ahead.
+        // The end of this file, or its preallocated space.
         const isLast = this.#at === this.#readers.length - 1;
         if (isLast && this.#isBelowMark(reader)) throw this.#lost(reader, "the log ends");
         this.#at++;

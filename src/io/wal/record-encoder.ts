@@ -8,7 +8,7 @@ const startBytes = 64 * 1024;
 const keptBytesMax = 4 * 1024 * 1024;
 /** Room for everything of a record but an entry's data. */
 const overheadMax = 80;
-/** Where a record's payload begins when checksum and length take the most room. */
+/** The payload's offset in a record when checksum and length are longest. */
 const prefixMax = frameHeaderBytes + 2 + (1 + 5) + (1 + 5);
 
 export class RecordEncoder {

@@ -54,7 +54,7 @@ function endOfGoodRecords(file: DiskFile, mark: SyncedPosition | undefined): num
   }
 }
 
-/** Copies the file; the room it holds in zeros stays a hole. */
+/** Copies the file, and leaves its preallocated zeros as a hole. */
 function keepBroken(disk: Disk, from: DiskFile, path: string): void {
   const to = disk.open(path, { create: true, truncate: true });
   try {

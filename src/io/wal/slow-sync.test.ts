@@ -4,7 +4,7 @@ import { diskHost } from "../../../sim/disk/disk-host.ts";
 import { type Clock, type LogFields, silentLog } from "../host/index.ts";
 import { createWal } from "./index.ts";
 
-/** What is warned of when every look at the clock finds so much time gone. */
+/** Returns the warnings when each reading of the clock advances it by the given time. */
 function warnings(lookMs: number): (readonly [string, LogFields | undefined])[] {
   const host = diskHost();
   host.disk.mkdir("/member");

@@ -25,9 +25,12 @@ export interface WalOptions {
   readonly largeWriteBytes?: number | undefined;
   /** `--unsafe-no-fsync`: nothing is ever synced. */
   readonly unsafeNoFsync?: boolean;
-  /** Keeps a mark beside the log of how far it was synced, so that damage is told from a torn end. */
+  /** Keeps a file that records how far the log was synced, to distinguish damage from a torn write. */
   readonly keepsMark?: boolean;
-  /** A write that finds no room is tried again, while nothing is acknowledged; else it ends the log. */
+  /**
+   * Retries a write that hits a full disk, and acknowledges nothing meanwhile. Otherwise such a write
+   * fails the log.
+   */
   readonly waitsForSpace?: boolean;
   /**
    * Where syncs run. `background`: on another thread; `done` comes after `save` returned.

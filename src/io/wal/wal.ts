@@ -67,7 +67,7 @@ export class Wal {
     return this.#writer.failure;
   }
 
-  /** Whether the log waits for room on the disk; nothing is acknowledged meanwhile. */
+  /** Whether the log waits for disk space. Nothing is acknowledged meanwhile. */
   get isFull(): boolean {
     return this.#writer.isFull;
   }

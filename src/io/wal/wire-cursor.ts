@@ -1,5 +1,5 @@
-// Protobuf's wire format as far as the frame of a record needs it. Unlike core/proto it never throws:
-// a record that cannot be read is what a crash leaves behind, and is told apart from real damage.
+// Reads the protobuf fields of a record's frame. Unlike core/proto it never throws, because a crash can
+// leave an unreadable record that is not damage.
 
 const twoTo32 = 0x1_0000_0000;
 const groupDepthMax = 10_000;

@@ -26,7 +26,7 @@ before(async () => {
 });
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A member's database with so many revisions, and a cluster that is to be forgotten. */
+/** Creates a member's database with `revisions` revisions, and a membership that the restore must drop. */
 async function fill(path: string, revisions: number): Promise<void> {
   const { FileBackend } = await import("../../io/backend/index.ts");
   const backend = FileBackend.open({ disk: nodeDisk, path, onFailure: () => {} });

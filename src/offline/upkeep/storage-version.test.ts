@@ -21,19 +21,19 @@ test("a migration to an unknown version is refused", () => {
 
 test("no field inside a logged request is newer than the oldest target, 3.5", () => {
   const target = parseVersion("3.5.0")!;
-  const isYoung = (since: string): boolean => isLess(target, parseVersion(`${since}.0`)!);
+  const isNewer = (since: string): boolean => isLess(target, parseVersion(`${since}.0`)!);
   const seen = new Set<string>();
-  const young: string[] = [];
+  const newer: string[] = [];
   const visit = (name: string): void => {
     const message = messageDescriptors[name];
     if (message === undefined || seen.has(name)) return;
     seen.add(name);
     for (const field of message.fields) {
-      if (isYoung(field.since)) young.push(field.name);
+      if (isNewer(field.since)) newer.push(field.name);
       visit(field.type);
     }
   };
   visit("etcdserverpb.InternalRaftRequest");
   assert.ok(seen.size > 20);
-  assert.deepEqual(young, ["downgrade_version_test"]);
+  assert.deepEqual(newer, ["downgrade_version_test"]);
 });

@@ -74,9 +74,12 @@ test("a new timeline names the one that it follows, and a gap counts for a day",
 });
 
 test("without a cluster, the store's last moment is named", async () => {
-  const said = async (...timelines: TimelineReport[]): Promise<string> =>
+  const findingsText = async (...timelines: TimelineReport[]): Promise<string> =>
     (await describeStore(() => Promise.resolve(timelines))).what;
-  assert.match(await said(), /holds no backup/);
-  assert.match(await said(timeline(7, nowMs)), /t1 \(up to revision 7 of 2026-01-01/);
-  assert.match(await said(timeline(7, nowMs, { newestRestorable: undefined })), /no complete/);
+  assert.match(await findingsText(), /holds no backup/);
+  assert.match(await findingsText(timeline(7, nowMs)), /t1 \(up to revision 7 of 2026-01-01/);
+  assert.match(
+    await findingsText(timeline(7, nowMs, { newestRestorable: undefined })),
+    /no complete/,
+  );
 });

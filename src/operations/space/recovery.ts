@@ -6,7 +6,7 @@ import { nextPoll, pollMs, namesOf, type SeenMember, seenMembers } from "../memb
 
 type HealthyMember = SeenMember & { readonly status: MemberStatus };
 
-/** A compaction counts as finished when no member's data has shrunk for so many polls. */
+/** A compaction counts as finished when no member's data has shrunk for this many polls. */
 const quietPolls = 5;
 /** The limit of one compaction or defragmentation. */
 const workMs = 30 * 60_000;

@@ -43,17 +43,17 @@ export class Links {
   }
 
   /** Creates the transport each time a member starts. */
-  connect(place: TransportDeps): Transport {
-    const { index } = place.member;
+  connect(transportDeps: TransportDeps): Transport {
+    const { index } = transportDeps.member;
     return (this.#transports[index] = byteTransport(
       {
         network: this.network,
         electionMs,
         sends: (_from, message) => this.#sent(index, message),
         brings: (_to, message) => this.#arrived(message),
-        admits: (request, response) => this.#admits(place, request, response),
+        admits: (request, response) => this.#admits(transportDeps, request, response),
       },
-      place,
+      transportDeps,
     ));
   }
 

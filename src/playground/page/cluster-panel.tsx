@@ -6,7 +6,7 @@ import {
   curveOf,
   memberRadius,
   pathOf,
-  placeOf,
+  positionOf,
   pointOn,
   translate,
   viewBoxOf,
@@ -91,7 +91,7 @@ function LatestNote({ player }: Props) {
 function FarSide({ members }: { members: readonly MemberView[] }) {
   const points = [...members.keys()]
     .filter((member) => members[member]!.faults.includes("partitioned"))
-    .map((member) => placeOf(member, members.length))
+    .map((member) => positionOf(member, members.length))
     .map(({ x, y }) => `${x} ${y}`);
   return points.length > 0 ? <path class="far-side" d={`M${points.join("L")}Z`} /> : null;
 }
@@ -146,7 +146,7 @@ function Member({ player, view, index }: Props & { view: MemberView; index: numb
   return (
     <g
       class={classes("member", view.role, termClass(view.term))}
-      transform={translate(placeOf(index, player.members.value.length))}
+      transform={translate(positionOf(index, player.members.value.length))}
       role="button"
       tabindex={0}
       aria-pressed={player.selected.value === index}

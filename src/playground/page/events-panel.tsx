@@ -10,7 +10,7 @@ export function EventsPanel({ player }: Props) {
   const count = useComputed(() =>
     countUntil(player.moment.value.recording.notes, player.atMs.value),
   ).value;
-  const shown = notes
+  const visible = notes
     .slice(Math.max(0, count - notesShown), count)
     .filter(({ atMs }) => atMs >= player.startMs);
   return (
@@ -20,9 +20,9 @@ export function EventsPanel({ player }: Props) {
       title="What happened"
       aside="select a line to go back to it"
     >
-      {shown.length === 0 && <p class="empty">Only heartbeats so far.</p>}
+      {visible.length === 0 && <p class="empty">Only heartbeats so far.</p>}
       <Scroll label="Events">
-        {shown.toReversed().map(({ atMs, kind, text }) => (
+        {visible.toReversed().map(({ atMs, kind, text }) => (
           <button class={`note-${kind}`} onClick={() => player.seek(atMs)}>
             <span>{seconds(atMs)}</span> {text}
           </button>

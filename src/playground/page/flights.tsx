@@ -9,14 +9,14 @@ const delaysMax = 4;
 
 export function Flights({ player }: Props) {
   const { recording, atMs } = player.moment.value;
-  const shown = recording
+  const visible = recording
     .sentBetween(atMs - delaysMax * slowLinkMs, atMs)
     .map((flight) => ({ flight, share: (atMs - flight.atMs) / travelMs(flight) }))
     .filter(({ share }) => share < 1)
     .toSorted((a, b) => a.flight.label.length - b.flight.label.length);
   return (
     <g aria-hidden="true">
-      {shown.map((message) => (
+      {visible.map((message) => (
         <Message {...message} count={recording.members.length} />
       ))}
     </g>

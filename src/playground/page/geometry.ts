@@ -16,7 +16,7 @@ const laneOffset = 5;
 export const viewBoxOf = (count: number): string =>
   count === 3 ? "-240 -250 480 420" : "-240 -232 480 448";
 
-export function placeOf(party: Party, count: number): Point {
+export function positionOf(party: Party, count: number): Point {
   if (party === "client") return { x: 0, y: 0 };
   const [angle, radius] = [(2 * Math.PI * party) / count, count === 3 ? 195 : 178];
   return { x: radius * Math.sin(angle), y: -radius * Math.cos(angle) };
@@ -24,7 +24,7 @@ export function placeOf(party: Party, count: number): Point {
 
 /** Each direction of a Stream has its own straight lane. HTTP requests take an arc outside them. */
 export function curveOf(way: Pick<Flight, "from" | "to" | "channel">, count: number): Curve {
-  const [a, b] = [placeOf(way.from, count), placeOf(way.to, count)];
+  const [a, b] = [positionOf(way.from, count), positionOf(way.to, count)];
   const length = Math.hypot(b.x - a.x, b.y - a.y);
   const [dx, dy] = [(b.x - a.x) / length, (b.y - a.y) / length];
   const point = (along: number, aside: number): Point => ({

@@ -47,7 +47,7 @@ export const Legend = ({ items }: { items: Record<string, string> }) => (
   </ul>
 );
 
-/** Opens an address anew, even if the browser is already there. */
+/** Opens an address again, even if the browser is already there. */
 export function go(player: Player, address: string): void {
   if (location.hash !== `#${address}`) history.pushState(null, "", `#${address}`);
   batch(() => player.open(address));

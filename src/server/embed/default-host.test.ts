@@ -30,10 +30,10 @@ test("a member on 0.0.0.0 advertises that address, unless flags name another", (
   );
   assert.equal(open.initialCluster, "a=http://198.51.100.7:23");
   assert.equal(open.advertiseClientUrls[0]?.text, "http://localhost:2379");
-  const told = of(
+  const advertised = of(
     "--name=a",
     "--listen-peer-urls=http://0.0.0.0:23",
     "--initial-advertise-peer-urls=http://a.example.com:23",
   );
-  assert.equal(told.initialCluster, "a=http://a.example.com:23");
+  assert.equal(advertised.initialCluster, "a=http://a.example.com:23");
 });

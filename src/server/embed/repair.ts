@@ -46,7 +46,7 @@ export const probesDuringRefill =
     return true;
   };
 
-/** Rejects when the peers have founded the cluster anew. */
+/** Rejects if the peers have bootstrapped a new cluster. */
 export const checkFounding = (healer: Healer, server: EtcdMember, link: PeerLink): Promise<void> =>
   new Promise((resolve, reject) => {
     healer.checkFounding(server, link.ask, (error) =>

@@ -48,7 +48,7 @@ function startFields(config: Config, disk: Disk): Record<string, unknown> {
   const cpus = availableParallelism();
   const wasInitialized = isInitialized(config, disk);
   const isPeriodic = config.autoCompactionMode === "periodic";
-  // In revision mode etcd prints the number as so many nanoseconds.
+  // In revision mode etcd prints the number as nanoseconds.
   const retention = formatDuration(config.autoCompactionRetention / (isPeriodic ? 1 : 1e6));
   return {
     "etcd-version": etcdVersion,

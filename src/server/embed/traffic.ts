@@ -13,7 +13,7 @@ import type { ServerMetrics } from "./metrics.ts";
 
 const reloadMs = 2000;
 const limitsFileBytesMax = 1024 * 1024;
-/** So many of the heaviest clients have metrics of their own. */
+/** This many of the heaviest clients have metrics of their own. */
 const labelledClientsMax = 5;
 
 export interface TrafficHost {

@@ -35,18 +35,18 @@ export function fuzzGatewayJson(type: string, bytes: Uint8Array, cut: number): s
 
 function read(type: string, pieces: readonly Uint8Array[]): string {
   const values = new JsonValues();
-  let told = "values";
+  let outcome = "values";
   try {
     for (const piece of pieces) {
       values.push(piece);
       for (let value = values.next(); value !== undefined; value = values.next()) {
-        told += again(type, value);
+        outcome += again(type, value);
       }
     }
     const last = values.finish();
-    return last === undefined ? told : told + again(type, last);
+    return last === undefined ? outcome : outcome + again(type, last);
   } catch (error) {
-    if (error instanceof JsonError) return `refused after ${told.length}: ${error.message}`;
+    if (error instanceof JsonError) return `refused after ${outcome.length}: ${error.message}`;
     throw error;
   }
 }

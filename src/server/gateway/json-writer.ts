@@ -56,7 +56,7 @@ export class JsonWriter {
     this.json = new JsonBytes(bytesExpected);
   }
 
-  /** Begins a message of so many bytes. */
+  /** Begins a message of `total` bytes. */
   begin(type: string, total: number, escapesHtml = false): void {
     this.isOdd = false;
     this.#escapesHtml = escapesHtml;

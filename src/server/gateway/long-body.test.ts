@@ -15,7 +15,7 @@ import { decodeLongBase64 } from "./long-base64.ts";
 const MiB = 1024 * 1024;
 const chunkBytes = 65_536;
 
-/** A client that is told nothing. */
+/** An exchange that ignores its response. */
 const idle: Exchange = {
   headers: {},
   remoteAddress: "",

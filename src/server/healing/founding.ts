@@ -58,17 +58,17 @@ export function checkFounding(
   const isSame = (): boolean => suspects < quorumOf(own);
   if (isSame() || hasPublished(own.members, own.id) !== true) return done("same");
   let pending = voters.length;
-  let stranger: Member | undefined;
+  let unknownMember: Member | undefined;
   for (const voter of voters) {
     lists.stale(voter, (members) => {
       if (isSame()) return;
       const isKnown = hasPublished(members, own.id);
       if (isKnown === true) suspects--;
-      else if (isKnown === false) stranger = voter;
+      else if (isKnown === false) unknownMember = voter;
       if (isSame()) return done("same");
       if (--pending > 0) return;
-      if (stranger === undefined) return done("unknown");
-      lists.linearizable(stranger, (current) => done(foundingOf(own, current)));
+      if (unknownMember === undefined) return done("unknown");
+      lists.linearizable(unknownMember, (current) => done(foundingOf(own, current)));
     });
   }
 }

@@ -141,7 +141,7 @@ export class Healer {
     return { ...booted, members, remotes: members };
   }
 
-  /** Fails when the peers have founded the cluster anew. Call it before `start`. */
+  /** Fails if the peers have bootstrapped a new cluster. Call it before `start`. */
   checkFounding(server: EtcdMember, ask: AskPeer, done: Synced): void {
     if (!this.#isEnabled) return done(undefined);
     this.#founding = new FoundingMonitor(server, ask);

@@ -109,8 +109,11 @@ test("the primary lessor tells how long a lease has to live", () => {
   const test = withLease();
   test.clock.advance(10_000);
   const answer = post(test, "/leases/internal", timeToLive(7n));
-  const told = decodeLeaseInternalResponse(bytesOf(answer)).leaseTimeToLiveResponse;
-  assert.deepEqual([told?.ID, told?.TTL, told?.grantedTTL], [7n, 50, 60]);
+  const timeToLiveAnswer = decodeLeaseInternalResponse(bytesOf(answer)).leaseTimeToLiveResponse;
+  assert.deepEqual(
+    [timeToLiveAnswer?.ID, timeToLiveAnswer?.TTL, timeToLiveAnswer?.grantedTTL],
+    [7n, 50, 60],
+  );
   const { status, body } = post(test, "/leases/internal", timeToLive(8n));
   assert.deepEqual([status, body], [404, "lease not found\n"]);
 });
@@ -120,8 +123,11 @@ test("a member that is not the primary lessor neither renews nor tells", () => {
   test.server.lessor.demote();
   const renewed = post(test, "/leases", keepAlive(7n));
   assert.deepEqual([renewed.status, renewed.body], [400, "not a primary lessor\n"]);
-  const told = post(test, "/leases/internal", timeToLive(7n));
-  assert.deepEqual([told.status, told.body], [500, "not a primary lessor\n"]);
+  const timeToLiveAnswer = post(test, "/leases/internal", timeToLive(7n));
+  assert.deepEqual(
+    [timeToLiveAnswer.status, timeToLiveAnswer.body],
+    [500, "not a primary lessor\n"],
+  );
 });
 
 test("requests about leases that are no messages, too large or not posted are refused", () => {

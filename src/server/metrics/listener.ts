@@ -13,7 +13,7 @@ export interface Scrapes {
   failed: number;
 }
 
-/** Answers /metrics, in OpenMetrics to whoever asks for it (promhttp). */
+/** Serves /metrics, in the OpenMetrics format if the client asks for it (as promhttp does). */
 export function metricsListener(
   registry: MetricsRegistry,
   scrapes: Scrapes,

@@ -3,18 +3,18 @@
 import type { EtcdMember } from "../member/index.ts";
 
 /** Consecutive checks without a leader, one election timeout apart. */
-const looksMax = 3;
+const checksMax = 3;
 
 export function monitorLeader(
   server: Pick<EtcdMember, "clock" | "member" | "options">,
   services: { endStreamsRequiringLeader(): void },
 ): () => void {
   const { clock, member, options } = server;
-  let looks = 0;
+  let checks = 0;
   let cancel = (): void => {};
   const poll = (): void => {
-    looks = member.lead === 0n ? looks + 1 : 0;
-    if (looks >= looksMax) services.endStreamsRequiringLeader();
+    checks = member.lead === 0n ? checks + 1 : 0;
+    if (checks >= checksMax) services.endStreamsRequiringLeader();
     schedule();
   };
   const schedule = (): void => {

@@ -9,7 +9,7 @@ export const connectionsMax = 4096;
 /** Hosts beyond that, each counted as one connection. */
 const hostsMax = 256;
 const flowsMax = 8192;
-/** A connection with so many flows gets prefixes of one segment, and with twice as many none. */
+/** A connection with this many flows gets prefixes of one segment, and with twice as many none. */
 export const connectionFlowsMax = 64;
 const segmentsMax = 2;
 const prefixBytesMax = 64;

@@ -8,7 +8,7 @@ const busyShare = 0.8;
 /** If calls cost less than these shares, a saturated loop is busy with something else. */
 const cpuShareMin = 0.2;
 const timeShareMin = 0.03;
-/** A state must last so long before it counts. */
+/** A state must last this long before it counts. */
 const steadyMs = 2000;
 const logIntervalMs = 60_000;
 

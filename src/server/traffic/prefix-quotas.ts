@@ -91,7 +91,7 @@ export class PrefixQuotas {
       if (request?.case === "requestPut") this.#addPut(growths, request.value);
       if (request?.case === "requestTxn") this.#addTxn(growths, request.value);
       if (request?.case !== "requestDeleteRange" || request.value.rangeEnd.length > 0) continue;
-      // Deleting a key makes room for a put beside it, but only once.
+      // Deleting a key frees quota for a put in the same transaction, but only once.
       const { key } = request.value;
       for (const quota of this.#quotasOf(key)) {
         const [name, record] = [`${quota.prefix} ${key.join()}`, this.#recordOf(key)];

@@ -143,8 +143,8 @@ test("an interactive watch reads its commands line by line", () =>
 test("a saved snapshot is readable only by its owner", () =>
   alike(async (program, name) => {
     const path = join(directory, name);
-    const said = await ctl(program, "snapshot", "save", path);
-    return [said.replace(path, name), (statSync(path).mode & 0o777).toString(8)];
+    const output = await ctl(program, "snapshot", "save", path);
+    return [output.replace(path, name), (statSync(path).mode & 0o777).toString(8)];
   }));
 
 test("make-mirror copies existing and new keys below another prefix", () =>

@@ -183,9 +183,9 @@ for (const [name, code, make] of floods) {
           const sent = await client.flood(framesMax, (at) => make(client, at));
           assert.ok(sent < framesMax, "the server hung up");
           await client.closed;
-          const said = client.goAwayCode();
+          const goAwayCode = client.goAwayCode();
           // A TCP reset may overtake the GOAWAY while we are still sending.
-          assert.ok(said === code || said === undefined, `GOAWAY ${said}`);
+          assert.ok(goAwayCode === code || goAwayCode === undefined, `GOAWAY ${goAwayCode}`);
         }),
       );
       await untilConnections(1);

@@ -127,19 +127,19 @@ async function answerOf(
   await client.until(isEnd);
   await new Promise((resolve) => setTimeout(resolve, 20));
   const decoder = new HpackDecoder(65_536);
-  const told: string[] = [];
+  const observed: string[] = [];
   for (const { type, payload, streamId } of client.frames()) {
     if (streamId !== 1) continue;
     const code = type === frameType.rstStream ? payload.readUInt32BE(0) : 0;
     // Go answers from another goroutine, so whether a NO_ERROR reset follows depends on timing.
-    if (code !== 0) told.push(`reset ${code}`);
+    if (code !== 0) observed.push(`reset ${code}`);
     if (type !== frameType.headers) continue;
     for (const { name, value } of decoder.decode(payload, 0, payload.length)) {
-      told.push(`${name}: ${value}`);
+      observed.push(`${name}: ${value}`);
     }
   }
   client.socket.destroy();
-  return told;
+  return observed;
 }
 
 const noKey: MethodHandler = {

@@ -17,7 +17,7 @@ const cancelled: string[] = [];
 const seen: ServerCall[] = [];
 
 /** A stream method that keeps what was sent and answers when the client is done. */
-const gather: MethodHandler = {
+const clientStreaming: MethodHandler = {
   kind: "stream",
   open: (call) => {
     const parts: Uint8Array[] = [];
@@ -31,7 +31,7 @@ const gather: MethodHandler = {
 };
 
 /** A server-streaming method: as many messages as the request says, of a size it says. */
-const pour: MethodHandler = {
+const serverStreaming: MethodHandler = {
   kind: "stream",
   requests: "one",
   open: (call) => ({
@@ -78,8 +78,8 @@ const remember: MethodHandler = {
 
 const methods = new Map<string, MethodHandler>([
   ...echoMethods,
-  ["/test.Echo/Gather", gather],
-  ["/test.Echo/Pour", pour],
+  ["/test.Echo/Gather", clientStreaming],
+  ["/test.Echo/Pour", serverStreaming],
   ["/test.Echo/Slowly", slowly],
   ["/test.Echo/Remember", remember],
   [

@@ -52,7 +52,7 @@ export class RaftMember implements RaftPort {
   readonly id: bigint;
   readonly storage = new MemoryStorage();
   readonly raft: RawNode;
-  /** Of entries committed since the start, each piece of data as text. */
+  /** The data of the entries committed since the start, as text. */
   readonly committed: string[] = [];
   /** Types of messages that came. */
   readonly received = new Map<number, number>();

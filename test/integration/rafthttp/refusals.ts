@@ -127,14 +127,14 @@ export function answerOf(target: Target, one: Case): Promise<string> {
       const kept = ["allow", "content-type", "x-content-type-options", "x-etcd-cluster-id"];
       const fields = kept.map((name) => `${name}: ${String(response.headers[name] ?? "-")}`);
       const version = response.headers["x-server-version"] === undefined ? "no" : "a";
-      let said = "";
+      let received = "";
       const done = (): void => {
         // Go's protobuf library varies the kind of space in its errors.
-        const text = said.replaceAll("\u00a0", " ");
+        const text = received.replaceAll("\u00a0", " ");
         resolve([response.statusCode, ...fields, `${version} version`, text].join(" | "));
       };
       response.on("data", (chunk: Buffer) => {
-        said += chunk.toString("utf8");
+        received += chunk.toString("utf8");
         // Go aborts this response after five seconds.
         if (response.statusCode === 500) done();
       });

@@ -51,7 +51,7 @@ async function listen(
     onHttp1: (_request, response) => void response.end("ok"),
     onRejected: (rejection) => {
       rejections.push(rejection);
-      for (const told of onRejected) told(rejection.error.message);
+      for (const rejected of onRejected) rejected(rejection.error.message);
     },
     limits: { tlsHandshakeTimeoutMs },
   });
@@ -152,9 +152,9 @@ test("a member that rejects a server sends the same TLS alert as Go", async (con
   ] as const) {
     for (const demands of [{}, { trustedCaFile: ca.certFile, clientCertAuth: true }]) {
       const served = await listen(context, infoOf(bearer, demands));
-      const told = new Promise<string>((resolve) => served.onRejected.push(resolve));
+      const rejected = new Promise<string>((resolve) => served.onRejected.push(resolve));
       assert.notEqual(await dial(served.port, infoOf(server, info)), "");
-      assert.equal(await told, "remote error: tls: bad certificate");
+      assert.equal(await rejected, "remote error: tls: bad certificate");
     }
   }
 });
@@ -226,7 +226,7 @@ test("renewed files count at the next handshake, damaged ones never", async (con
   const certFile = folder.write("rotating.crt", server.cert);
   const keyFile = folder.write("rotating.key", server.key);
   const served = await listen(context, { ...noTls, certFile, keyFile });
-  const shown = (): Promise<string> =>
+  const presentedSerial = (): Promise<string> =>
     new Promise((resolve, reject) => {
       const socket = connect({ host: "127.0.0.1", port: served.port, ca: ca.cert }, () => {
         const { serialNumber }: PeerCertificate = socket.getPeerCertificate();
@@ -241,12 +241,12 @@ test("renewed files count at the next handshake, damaged ones never", async (con
     const now = both[round % 2]!;
     // Write the certificate without its key, then half a file, and then both correctly.
     writeFileSync(certFile, now.cert.slice(0, 100));
-    await shown();
+    await presentedSerial();
     writeFileSync(`${certFile}.new`, now.cert);
     renameSync(`${certFile}.new`, certFile);
-    await shown();
+    await presentedSerial();
     writeFileSync(keyFile, now.key);
-    assert.equal(await shown(), now.serialNumber.toString(16));
+    assert.equal(await presentedSerial(), now.serialNumber.toString(16));
     handshakes += 3;
   }
   assert.equal(handshakes, 90);

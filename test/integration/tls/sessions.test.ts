@@ -84,19 +84,19 @@ async function visits(kind: Kind): Promise<string[]> {
     `--peer-crl-file=${crl}`,
   ];
   await using _member = await ServerProcess.start({ kind, flags });
-  const doors = [
+  const targets = [
     [clientPort, "/version"],
     [peerPort, "/version"],
     [metricsPort, "/health"],
   ] as const;
-  const told: string[] = [];
+  const outcomes: string[] = [];
   const kept = new Map<string, Visit>();
   const all = async (revoked: boolean): Promise<void> => {
-    for (const [port, path] of doors) {
+    for (const [port, path] of targets) {
       for (const version of ["TLSv1.2", "TLSv1.3"] as const) {
         const key = `${port} ${version}`;
         const again = await visit(port, path, client, version, kept.get(key));
-        told.push(`${version} ${revoked ? "after" : "before"}: ${again.answer}`);
+        outcomes.push(`${version} ${revoked ? "after" : "before"}: ${again.answer}`);
         if (kind === "quorate") assert.equal(again.isReused, false, "no session is resumed");
         kept.set(key, again);
       }
@@ -106,7 +106,7 @@ async function visits(kind: Kind): Promise<string[]> {
   await all(false);
   await folder.revoke(`${kind}.crl`, ca, [between.serialNumber]);
   await all(true);
-  return told;
+  return outcomes;
 }
 
 test("a resumed session is refused once its certificate's issuer is revoked", async () => {

@@ -24,8 +24,10 @@ export const rustSuite: Suite = {
       mkdirSync(join(fetching, "src"), { recursive: true });
       writeFileSync(join(fetching, "Cargo.toml"), manifest);
       writeFileSync(join(fetching, "src/lib.rs"), "");
-      const told = await done("cargo", ["metadata", "--format-version=1"], { directory: fetching });
-      const { packages } = JSON.parse(told) as { packages: CargoPackage[] };
+      const metadata = await done("cargo", ["metadata", "--format-version=1"], {
+        directory: fetching,
+      });
+      const { packages } = JSON.parse(metadata) as { packages: CargoPackage[] };
       const found = packages.find(({ name }) => name === "etcd-client");
       if (found === undefined) throw new Error("cargo did not fetch etcd-client");
       cpSync(dirname(found.manifest_path), sources, { recursive: true });

@@ -3,10 +3,9 @@
 //       [--run-file FILE] [--list test/long/etcd-suites/suites-all.txt] [--minutes 10] [--log FILE]
 //   node tools/run.mjs test/long/etcd-suites/main.ts --package robustness [--target etcd] [--run EXPRESSION]
 //       [--rounds 1] [--mixed] [--log FILE]
-// With --list those of the package that the list names, which Go etcd passes all. With --tools quorate they
-// call our etcdctl and etcdutl. Nothing is run twice, but
-// robustness as many rounds as asked: it takes another fault each time. With --mixed its clusters may have
-// members of the release before (etcd's, built with failpoints).
+// --list runs only the tests that the file names. --tools quorate uses our etcdctl and etcdutl.
+// --rounds repeats the robustness scenarios, each time with another fault. --mixed adds members of etcd's
+// previous release.
 import { readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,7 +35,7 @@ function expression(): string {
   return file === undefined ? "." : readFileSync(file, "utf8").trim();
 }
 
-/** Of the tests that match, those of the list. */
+/** Returns the tests that match the expression and are in the list. */
 function chosen(suite: Suite): string[] {
   if (options.package === "robustness") {
     const matching = robustnessScenarios.filter((name) => new RegExp(expression()).test(name));

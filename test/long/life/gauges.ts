@@ -7,7 +7,7 @@ import { waitMsMax } from "../../wait-limit.ts";
 
 interface Gauge {
   /** Growth below this is noise. */
-  readonly chance: number;
+  readonly noise: number;
   /** Whether it must be zero once all clients have gone. */
   readonly goesWithClients: boolean;
 }
@@ -15,13 +15,13 @@ interface Gauge {
 const mib = 1024 * 1024;
 
 export const gauges: Readonly<Record<string, Gauge>> = {
-  "resident memory": { chance: 32 * mib, goesWithClients: false },
-  "open files": { chance: 32, goesWithClients: false },
-  "bytes on disk": { chance: 80 * mib, goesWithClients: false },
-  leases: { chance: 128, goesWithClients: true },
-  watchers: { chance: 32, goesWithClients: true },
-  "watch streams": { chance: 16, goesWithClients: true },
-  "proposals that wait": { chance: 64, goesWithClients: true },
+  "resident memory": { noise: 32 * mib, goesWithClients: false },
+  "open files": { noise: 32, goesWithClients: false },
+  "bytes on disk": { noise: 80 * mib, goesWithClients: false },
+  leases: { noise: 128, goesWithClients: true },
+  watchers: { noise: 32, goesWithClients: true },
+  "watch streams": { noise: 16, goesWithClients: true },
+  "proposals that wait": { noise: 64, goesWithClients: true },
 };
 
 const families: Readonly<Record<string, string>> = {
@@ -34,7 +34,7 @@ const families: Readonly<Record<string, string>> = {
 export async function read(member: ServerProcess): Promise<Readonly<Record<string, number>>> {
   const url = `http://${member.endpoint}/metrics`;
   const text = await (await fetch(url, { signal: AbortSignal.timeout(waitMsMax) })).text();
-  const told = Object.entries(families).map(([name, family]) => [
+  const entries = Object.entries(families).map(([name, family]) => [
     name,
     Number(new RegExp(`^${family} (.*)$`, "m").exec(text)?.[1] ?? Number.NaN),
   ]);
@@ -44,7 +44,7 @@ export async function read(member: ServerProcess): Promise<Readonly<Record<strin
     "resident memory": member.usage().residentBytes,
     "open files": readdirSync(`/proc/${member.pid}/fd`).length,
     "bytes on disk": bytesBelow(member.dataDirectory),
-    ...Object.fromEntries(told),
+    ...Object.fromEntries(entries),
   };
 }
 

@@ -17,5 +17,5 @@ export function growthOf(readings: readonly number[]): Growth | undefined {
 }
 
 /** Whether it has grown by a third, and by more than its noise. */
-export const isGrowing = ({ before, after }: Growth, chance: number): boolean =>
-  after > before * 1.33 && after - before > chance;
+export const isGrowing = ({ before, after }: Growth, noise: number): boolean =>
+  after > before * 1.33 && after - before > noise;

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { growthOf, isGrowing } from "./growth.ts";
 import { workloads } from "./workloads.ts";
-import { spend } from "./life.ts";
+import { runSoak } from "./life.ts";
 import { tasks } from "./operator.ts";
 
 test("only growth after the warm-up counts", () => {
@@ -18,7 +18,7 @@ test("only growth after the warm-up counts", () => {
 });
 
 test("varied clients and a busy operator leak nothing", async (context) => {
-  const { done } = await spend(60_000, (line) => context.diagnostic(line));
+  const { done } = await runSoak(60_000, (line) => context.diagnostic(line));
   for (const [name, count] of done) context.diagnostic(`${name}: ${count} times`);
   for (const name of [...Object.keys(workloads), "is killed", ...Object.keys(tasks)]) {
     assert.ok((done.get(name) ?? 0) > 0, `"${name}" was done`);

@@ -10,7 +10,7 @@ import { operate } from "./operator.ts";
 import { waitMsMax } from "../../wait-limit.ts";
 import { until } from "../../until.ts";
 
-export interface Life {
+export interface SoakResult {
   /** How often each workload and each operator task succeeded. */
   readonly done: ReadonlyMap<string, number>;
   /** One line for each growing gauge of a member, with its values. */
@@ -22,7 +22,7 @@ const flags = ["--snapshot-count=2000", "--snapshot-catchup-entries=500", steady
 const readings = 60;
 
 /** Runs for `ms`, then waits until the state of all departed clients is gone. */
-export async function spend(ms: number, tell: (line: string) => void): Promise<Life> {
+export async function runSoak(ms: number, report: (line: string) => void): Promise<SoakResult> {
   using certificates = await makeCertificates();
   const { flagsAt, caFile } = certificates;
   await using cluster = await TestCluster.start(three, { flags, flagsAt });
@@ -45,8 +45,8 @@ export async function spend(ms: number, tell: (line: string) => void): Promise<L
     for (const [at, values] of told.entries()) {
       for (const [name, value] of Object.entries(values ?? {})) {
         if (name === "resident memory" && at > 0) continue;
-        const place = `${members[at]!.name}: ${name}`;
-        seen.set(place, [...(seen.get(place) ?? []), value]);
+        const label = `${members[at]!.name}: ${name}`;
+        seen.set(label, [...(seen.get(label) ?? []), value]);
       }
     }
   }
@@ -54,12 +54,12 @@ export async function spend(ms: number, tell: (line: string) => void): Promise<L
   const [clients, operator] = await work;
   await leftAlone(cluster, endpoints);
   const growing: string[] = [];
-  for (const [place, values] of seen) {
+  for (const [label, values] of seen) {
     const growth = growthOf(values);
     if (growth === undefined) continue;
-    const text = `${place}: from ${Math.round(growth.before)} to ${Math.round(growth.after)}`;
-    tell(text);
-    if (isGrowing(growth, gauges[place.slice(place.indexOf(": ") + 2)]!.chance)) growing.push(text);
+    const text = `${label}: from ${Math.round(growth.before)} to ${Math.round(growth.after)}`;
+    report(text);
+    if (isGrowing(growth, gauges[label.slice(label.indexOf(": ") + 2)]!.noise)) growing.push(text);
   }
   return { done: new Map([...clients, ...operator]), growing };
 }

@@ -37,7 +37,7 @@ func allCells(chance *rand.Rand, some int) []cell {
 	cells = append(cells, leaseReads()...)
 	cells = append(cells, adminCells()...)
 	cells = append(cells, authCells()...)
-	// What writes comes last, so that reads above saw the same keys however the cells fell.
+	// Writes come last, so that all reads see the same keys.
 	for _, f := range all[:some] {
 		cells = append(cells, deleteCell(f, false), deleteCell(f, true))
 		for depth := range 3 {
@@ -103,7 +103,7 @@ func watchCell(f form) cell {
 func deleteCell(f form, prev bool) cell {
 	r := &pb.DeleteRangeRequest{Key: []byte(f.key + "none"), RangeEnd: []byte(f.end), PrevKv: prev}
 	return cell{fmt.Sprintf("DeleteRange %v prev %v", f, prev), func(ctx context.Context, s *side) (string, error) {
-		// Only keys that are not there: a range would delete what leases hold.
+		// Delete only absent keys, because a range would delete the leases' keys.
 		if f.end != "" {
 			return inDeadBranch(ctx, s, &pb.RequestOp{Request: &pb.RequestOp_RequestDeleteRange{RequestDeleteRange: r}})
 		}
@@ -112,8 +112,8 @@ func deleteCell(f form, prev bool) cell {
 	}}
 }
 
-// inDeadBranch has an operation permitted but not run. The first compare is of a key nobody may read
-// alone, so there is none: an empty compare succeeds and the failure branch is the dead one.
+// inDeadBranch puts an operation where it is authorized but not run. An empty compare succeeds, so the
+// failure branch is dead.
 func inDeadBranch(ctx context.Context, s *side, op *pb.RequestOp) (string, error) {
 	got, err := pb.NewKVClient(s.conn).Txn(ctx, &pb.TxnRequest{Failure: []*pb.RequestOp{op}})
 	return fmt.Sprint(got.GetSucceeded(), len(got.GetResponses())), err
@@ -133,7 +133,7 @@ func txnCell(kind string, f form, depth int, chance *rand.Rand) cell {
 		r := &pb.DeleteRangeRequest{Key: key, RangeEnd: end, PrevKv: kind == "delete prev"}
 		op = &pb.RequestOp{Request: &pb.RequestOp_RequestDeleteRange{RequestDeleteRange: r}}
 	}
-	// What deletes stands where it does not run.
+	// Deletions go into the dead branch.
 	dead := kind != "compare" && kind != "range"
 	if op != nil && (dead || pick(chance)) {
 		txn.Failure = []*pb.RequestOp{op}
@@ -205,7 +205,7 @@ func leaseWrites() []cell {
 			return "", err
 		}},
 	}
-	// Those who may revoke come in the same order on both sides; whoever comes after finds none.
+	// Callers revoke in the same order on both sides. Later ones find no lease.
 	for id := int64(999); id <= 1003; id++ {
 		cells = append(cells, cell{fmt.Sprintf("LeaseRevoke %d", id), func(ctx context.Context, s *side) (string, error) {
 			_, err := pb.NewLeaseClient(s.conn).LeaseRevoke(ctx, &pb.LeaseRevokeRequest{ID: id})

@@ -1,6 +1,6 @@
-// Command authmatrix asks two servers the same thing as the same user, for every method, every kind of
-// user and many forms of ranges, and compares who is let in. Both get the same users first. It ends with
-// 1 when an answer differs, and names those where the subject lets in whom the reference does not.
+// Command authmatrix sends the same requests as the same users to two servers, for every method and many
+// range shapes, and compares who is permitted. It exits with 1 on a difference, and lists the cases in
+// which the subject permits what the reference refuses.
 package main
 
 import (
@@ -26,7 +26,7 @@ type side struct {
 	leases map[string]int64
 }
 
-// answer is what a cell compares: how the call ended and, where it was let in, what it saw.
+// answer is how a call ended and, if it was permitted, what it saw.
 type answer struct {
 	code codes.Code
 	text string
@@ -119,17 +119,17 @@ func run(a, b string, forms int, seed uint64) error {
 	return nil
 }
 
-// isKnown says which differences are meant (docs/compatibility.md). Nobody is let in by any of them.
+// isKnown reports the intended differences (docs/compatibility.md). None of them grants access.
 func isKnown(c cell, got [2]answer) bool {
 	if got[1].code == codes.OK {
 		return false
 	}
 	switch {
 	case strings.Contains(c.name, "Election/Observe "):
-		// etcd closes the stream of who may not read it without a word.
+		// etcd closes an unauthorized stream without an error.
 		return got[0] == answer{saw: "nothing"}
 	case strings.Contains(c.name, "Cluster/MemberUpdate "):
-		// etcd takes any text for a URL, and so asks first whether there is such a member.
+		// etcd does not validate URLs, so it looks up the member first.
 		return got[0].code == codes.NotFound && got[1].code == codes.InvalidArgument
 	}
 	return false

@@ -20,19 +20,19 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 )
 
-// What the schemas of all services say can be asked: each method, and in its request each range there is
-// (at any depth of a transaction), in each form, with each of its switches on.
+// Derives requests from the services' schemas: every method, with every range field at any depth in every
+// shape, and with each boolean set.
 
 var packages = []string{"etcdserverpb", "v3lockpb", "v3electionpb", "grpc.health.v1"}
 
-// rangeForms are a key, a key in and out of what users hold, a range within, over an edge, of two that
-// touch, open at its end, of everything, backwards, and nothing at all.
+// rangeForms are the range shapes: single keys inside and outside the users' permissions, and ranges that
+// are contained, overlapping, adjacent, open-ended, total, reversed and empty.
 var rangeForms = []form{
 	{"k", ""}, {"p/1", ""}, {"zz", ""}, {"m", "n"}, {"o", "z"}, {"m", "q"}, {"t", "\x00"}, {"u", "\x00"},
 	{"\x00", "\x00"}, {"c", "b"}, {"", ""},
 }
 
-// Left out of a request: what would end the matrix (an alarm raised, another version set) or is no question.
+// Fields left out, because they would break the run (an alarm, a downgrade) or do not affect access.
 var untouched = map[protoreflect.FullName]bool{
 	"etcdserverpb.AlarmRequest.action":               true,
 	"etcdserverpb.WatchRequest.cancel_request":       true,
@@ -130,7 +130,7 @@ func fresh(md protoreflect.MessageDescriptor, path string) proto.Message {
 	return made.Interface()
 }
 
-// plain is what stands in a field of no interest here.
+// plain returns the value for a field that does not affect access.
 func plain(field protoreflect.FieldDescriptor, path string) (protoreflect.Value, bool) {
 	switch name := string(field.Name()); {
 	case name == "lease" && strings.Contains(path, "/v3"):
@@ -151,7 +151,7 @@ func plain(field protoreflect.FieldDescriptor, path string) (protoreflect.Value,
 	return protoreflect.Value{}, false
 }
 
-// variants has the plain message, then each with one thing more in it.
+// variants returns the plain message, and copies of it with one more field set.
 func variants(md protoreflect.MessageDescriptor, path string, depth int) []proto.Message {
 	var all []proto.Message
 	add := func(change func(protoreflect.Message)) {
@@ -242,7 +242,7 @@ func call(ctx context.Context, s *side, method methodOf, request proto.Message) 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if strings.HasSuffix(method.path, "/Observe") {
-		// Who may observe hears nothing while nobody leads.
+		// A permitted observer receives nothing while there is no leader.
 		var stop context.CancelFunc
 		ctx, stop = context.WithTimeout(ctx, quietAtMost)
 		defer stop()
@@ -269,7 +269,7 @@ func call(ctx context.Context, s *side, method methodOf, request proto.Message) 
 	return seen(answer), err
 }
 
-// seen is what an answer tells of who was let in: how many of each thing, and what is so.
+// seen summarizes a response by its list lengths and booleans.
 func seen(answer proto.Message) string {
 	var told []string
 	answer.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {

@@ -24,7 +24,7 @@ type user struct {
 	grants []grant
 }
 
-// users with one role each, of the same name. The last ones have no account any more, or never had one.
+// users each have one role of the same name. The last ones were deleted, or never existed.
 var users = []user{
 	{"root", nil},
 	{"roleless", nil},
@@ -71,7 +71,7 @@ func setUp(s *side) error {
 			return err
 		}
 	}
-	// A user without a password, whom no password lets in.
+	// A user without a password, who cannot log in.
 	bare := &pb.AuthUserAddRequest{Name: "bare", Options: &authpb.UserAddOptions{NoPassword: true}}
 	if _, err := auth.UserAdd(ctx, bare); err != nil {
 		return err

@@ -115,7 +115,7 @@ func waitingLocks(w *world) error {
 	}
 	w.release("q/31")
 	fmt.Println("second", <-second)
-	// Whose lease is gone does not get the lock, though all before him have left.
+	// A waiter whose lease is gone does not get the lock, even when all before it have left.
 	if _, err := w.client.Revoke(w.ctx, 0x34); err != nil {
 		return err
 	}

@@ -24,7 +24,7 @@ import (
 
 const patience = 60 * time.Second
 
-// world is one server and what is asked of it.
+// world is one server and its clients.
 type world struct {
 	client   *clientv3.Client
 	lock     lpb.LockClient
@@ -75,8 +75,8 @@ func run(endpoint string, mutex bool, clients int, length time.Duration, seed in
 	return nil
 }
 
-// said is an error as a client sees it. How a call ended that its client gave up is said by whoever is
-// quicker, the client's own clock or the server's reset of the stream: there the code alone counts.
+// said formats an error as a client sees it. For a cancelled call only the code counts, because the
+// message depends on whether the client or the server noticed first.
 func said(err error) string {
 	if err == nil {
 		return "OK"

@@ -13,10 +13,9 @@ import (
 	lpb "go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 )
 
-// countUnderLock is Jepsen's test of locks without its long pauses: whoever holds the lock reads a
-// counter of this process, waits a little, and writes it back one higher. Meanwhile the leases of
-// some who wait are revoked, and some give up. An update is lost when two hold the lock at once.
-// Who holds it keeps his lease, so a lock that is safe loses nothing.
+// countUnderLock is Jepsen's lock test without its long pauses. The holder reads a counter, waits a
+// little, and writes it back incremented. Meanwhile some waiters lose their leases or cancel. An update is
+// lost only if two hold the lock at once.
 func countUnderLock(client *clientv3.Client, clients int, length time.Duration, seed int64) error {
 	fmt.Println("seed", seed)
 	ctx, cancel := context.WithTimeout(context.Background(), length+patience)
@@ -85,8 +84,7 @@ func (t *tally) round(ctx context.Context, lock lpb.LockClient, lease clientv3.L
 	select {
 	case now = <-answered:
 	case <-time.After(time.Duration(random.Intn(30)) * time.Millisecond):
-		// Whether he waits still or holds the lock by now is known to the server alone, so his
-		// answer is not used after this: only who was left in peace counts.
+		// Only the server knows whether this client holds the lock by now, so its result is ignored.
 		if fate == 0 {
 			giveUp()
 			<-answered

@@ -18,7 +18,7 @@ const (
 	writeTimeout  = 3 * time.Second
 )
 
-// load is a set of writers that can be held and let go.
+// load is a set of writers that can be paused and resumed.
 type load struct {
 	gate    sync.RWMutex
 	writers []*clientv3.Client

@@ -42,7 +42,7 @@ func newRecord() *record {
 	return &record{acknowledged: map[int64][]change{}, intended: map[string]bool{}, history: map[int64][]change{}}
 }
 
-// intend notes a value before it is sent: it may be written although no answer comes.
+// intend records a value before it is sent, because it may be written without an answer.
 func (r *record) intend(value string) {
 	r.mu.Lock()
 	r.intended[value] = true
@@ -78,7 +78,7 @@ func changeOf(e *clientv3.Event) change {
 	return change{key: string(e.Kv.Key), value: string(e.Kv.Value), deleted: e.Type == clientv3.EventTypeDelete}
 }
 
-// hold: what a revision holds never changes.
+// hold checks that a revision's content never changes.
 func (r *record) hold(revision int64, changes []change) {
 	if was, known := r.history[revision]; known && !slices.Equal(was, changes) {
 		r.fault("revision %d held %v and now holds %v", revision, was, changes)
@@ -91,8 +91,8 @@ func (r *record) fault(format string, args ...any) {
 	r.faults = append(r.faults, fmt.Sprintf(format, args...))
 }
 
-// settled is the store's revision once it stays what it is: writes that were given up on when writing
-// stopped may still be on their way to a server that has just come back.
+// settled waits until the store's revision is stable. Abandoned writes may still be on their way to a
+// restarted server.
 func settled(client *clientv3.Client) (int64, error) {
 	revision, err := dial.Revision(client, answerPatience)
 	for range 20 {
@@ -108,7 +108,7 @@ func settled(client *clientv3.Client) (int64, error) {
 	return revision, err
 }
 
-// verify reads the history back and holds it against the record.
+// verify reads the history back and compares it with the record.
 func (r *record) verify(client *clientv3.Client, all bool) (string, error) {
 	revision, err := settled(client)
 	if err != nil {
@@ -172,7 +172,7 @@ func (r *record) checkAcknowledged(from int64) {
 	}
 }
 
-// checkOnce: a value is written at one revision at most, and only if somebody meant to.
+// checkOnce checks that each value was written at most once, and was intended.
 func (r *record) checkOnce(last int64) {
 	written := map[string]int64{}
 	for revision := r.start + 1; revision <= last; revision++ {

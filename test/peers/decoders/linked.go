@@ -24,7 +24,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// What etcd does not export is called by its linker's name: the decoders themselves, no copies.
+// etcd's unexported decoders are called through linkname, so that the test uses no copies.
 
 //go:linkname newMsgAppV2Decoder go.etcd.io/etcd/server/v3/etcdserver/api/rafthttp.newMsgAppV2Decoder
 func newMsgAppV2Decoder(r io.Reader, local, remote types.ID) unsafe.Pointer
@@ -57,8 +57,8 @@ const (
 	walSnapshotTy = 5
 )
 
-// guarded hands out a stream's bytes and refuses eight of them that would be a length out of bounds: the
-// decoders take memory for what a length says before they read it.
+// guarded serves a stream's bytes, and refuses an oversized length prefix. The decoders allocate that
+// length before they read.
 type guarded struct {
 	*bytes.Reader
 }

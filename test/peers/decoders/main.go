@@ -1,7 +1,6 @@
-// Command decoders says of inputs whether etcd's own decoders take them. On stdin, again and again: the
-// length of a target's name (one byte), the name, the length of the input (four bytes, big endian), the
-// input. On stdout one letter for each: + taken, - refused (a panic of etcd's included), ~ cut short, and
-// ! for what would have etcd take more memory than this machine should give.
+// Command decoders reports whether etcd's decoders accept inputs. Each input on stdin is a target name
+// with a one-byte length, then data with a four-byte big-endian length. For each it prints + (accepted), -
+// (refused or panicked), ~ (truncated) or ! (would allocate too much memory).
 package main
 
 import (

@@ -1,5 +1,4 @@
-// Package dial opens clientv3 clients the way the test programs here want them: quiet, and patient with
-// a server that is being killed and started again.
+// Package dial opens clientv3 clients that log nothing, and that reconnect quickly to a restarted server.
 package dial
 
 import (

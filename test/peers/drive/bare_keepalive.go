@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// bareWindow is more than a load ever sends us, so nothing is ever given back.
+	// bareWindow exceeds what any load sends us, so no WINDOW_UPDATE is needed.
 	bareWindow = 1 << 30
 	bareBuffer = 1 << 16
 )
@@ -32,8 +32,8 @@ type bareConnection struct {
 	took     []time.Duration
 }
 
-// bareKeepalive is keepalive with a client that costs a tenth of grpc-go's: on two cores that one is
-// busier than the server, and its rate says more of it than of the server.
+// bareKeepalive is keepalive with a client that costs a tenth of grpc-go's. On two cores, grpc-go would be
+// the bottleneck.
 func bareKeepalive(j *job) (figures, error) {
 	clients, err := j.clients(1)
 	if err != nil {

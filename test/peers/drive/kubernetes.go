@@ -18,7 +18,7 @@ const (
 	objectLen = 1024
 )
 
-// fill writes so many keys of a size, in transactions.
+// fill writes keys of one size, in transactions.
 func (j *job) fill(client *clientv3.Client, prefix string, keys, size int) error {
 	value := string(make([]byte, size))
 	for at := 0; at < keys; at += fillTxn {

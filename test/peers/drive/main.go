@@ -1,6 +1,5 @@
-// drive puts one kind of load of a coordinating program on a server and prints what came of it as one
-// line of JSON: rates by the second, times in milliseconds. The same line on two servers is a row of
-// bench/coordination.ts.
+// drive runs one coordination workload against a server, and prints one line of JSON. Rates are per
+// second, and times in milliseconds. bench/coordination/main.ts compares two servers with it.
 package main
 
 import (
@@ -20,7 +19,7 @@ import (
 	"quorate.dev/test/peers/dial"
 )
 
-// figures are what a load gives: `rate`, `p50`, `p99`, `max` and what else it has to say.
+// figures are a workload's results, such as `rate`, `p50`, `p99` and `max`.
 type figures map[string]float64
 
 type job struct {
@@ -143,7 +142,7 @@ func (t *times) figures(length time.Duration) figures {
 	}
 }
 
-// steadily calls back so often a second until the end, without waiting for what it began.
+// steadily calls back at a fixed rate until the end, without waiting for earlier calls.
 func steadily(ctx context.Context, perSecond int, length time.Duration, call func(at int)) {
 	var running sync.WaitGroup
 	began := time.Now()
@@ -158,8 +157,7 @@ func steadily(ctx context.Context, perSecond int, length time.Duration, call fun
 	running.Wait()
 }
 
-// warmed is together after a third of its time before, whose figures are forgotten: what a server is
-// still compiling, or has not yet in memory, says nothing about it.
+// warmed runs `together` after a warm-up of a third of its time, whose figures are discarded.
 func (j *job) warmed(workers int, forget func(), call func(worker, round int) error) (time.Duration, error) {
 	if _, err := together(workers, j.length/3, call); err != nil {
 		return 0, err
@@ -169,7 +167,7 @@ func (j *job) warmed(workers int, forget func(), call func(worker, round int) er
 	return together(workers, j.length, call)
 }
 
-// together calls back from so many goroutines, once and then again until the end or an error.
+// together calls back repeatedly from several goroutines, until the end or an error.
 func together(workers int, length time.Duration, call func(worker, round int) error) (time.Duration, error) {
 	var running sync.WaitGroup
 	failed := make(chan error, workers)

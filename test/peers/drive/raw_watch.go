@@ -41,8 +41,8 @@ func eventsIn(message []byte) (count int64) {
 	return count
 }
 
-// rawWatchers opens so many on a prefix, and waits until each is acknowledged. `seen` gets every
-// message as it came.
+// rawWatchers opens watchers on a prefix, and waits until each is acknowledged. `seen` gets every raw
+// message.
 func (j *job) rawWatchers(count, perStream int, prefix string, seen func([]byte)) error {
 	clients, err := j.clients((count + perStream - 1) / perStream)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 // watchersPerStream is few enough that no stream waits long for its own lock in the client.
 const watchersPerStream = 1000
 
-// watchers opens so many on a prefix, and waits until each is acknowledged. `seen` gets every event.
+// watchers opens watchers on a prefix, and waits until each is acknowledged. `seen` gets every event.
 func (j *job) watchers(count, perStream int, prefix string, seen func(*clientv3.Event)) error {
 	clients, err := j.clients((count + perStream - 1) / perStream)
 	if err != nil {
@@ -85,9 +85,8 @@ func age(value []byte) time.Duration {
 	return time.Since(time.Unix(0, at))
 }
 
-// told is a steady stream of puts to watchers of all of them, and how old an event is when it is seen.
-// Where all are on one stream, it also tells how old the first of a put's events is: what comes after
-// it is the time the client takes to read the others.
+// told measures the age of events under a steady stream of puts. If all watchers share a stream, it also
+// reports the age of each put's first event, which excludes the client's reading time.
 func (j *job) told(perSecond, watchers int) (figures, error) {
 	const perStream = 100
 	var seen atomic.Int64
@@ -122,7 +121,7 @@ func (j *job) told(perSecond, watchers int) (figures, error) {
 	put := func(at int) {
 		_, _ = clients[at%10].Put(j.ctx, "told/"+strconv.Itoa(at%100), stamp())
 	}
-	// What a server is still compiling says nothing about it.
+	// Discard the warm-up.
 	steadily(j.ctx, perSecond, j.length/3, put)
 	seen.Store(0)
 	took.forget()

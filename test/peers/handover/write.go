@@ -37,7 +37,7 @@ type outcome struct {
 	Compactions int64 `json:"compactions"`
 }
 
-// author is the writers together; each has keys and leases of its own and a random source of its own.
+// author is the set of writers. Each has its own keys, leases and random source.
 type author struct {
 	plan
 	started, done, revision, compactions atomic.Int64
@@ -45,7 +45,7 @@ type author struct {
 
 func write(clients []*clientv3.Client, p plan) (outcome, error) {
 	a := &author{plan: p}
-	// Whoever fails ends it for all: others may be trying again, as clientv3 does for half a minute.
+	// The first failure stops all writers, because clientv3 would retry for half a minute.
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	failures := make(chan error, len(clients))

@@ -5,9 +5,9 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// A history is written before it is run, so it cannot know the revisions it will meet. A revision in a
-// request is therefore either a plain number or an offset from one of two anchors, which each side
-// replaces by what it has itself seen just before the request leaves.
+// A history is generated before it runs, so it cannot know the store's revisions. A revision in a request
+// is therefore a plain number or an offset from one of two anchors. Each side resolves the anchors just
+// before it sends the request.
 const (
 	anchorCurrent   = int64(1) << 50
 	anchorCompacted = int64(1) << 51

@@ -15,14 +15,13 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// stableSortMax: Go's sort keeps the order of equal elements up to this length; beyond it, the order of
-// ties is nobody's promise.
+// stableSortMax is the length up to which Go's sort keeps the order of ties.
 const stableSortMax = 12
 
 const printedBytesMax = 3000
 
-// differ says in what the two answers to one call differ, or "" when they do not. What may differ
-// between two healthy servers (ids, raft term, database size, order of ties) is made alike in b first.
+// differ describes how two answers to one call differ, or returns "". It first normalizes in b what may
+// differ between healthy servers: ids, raft term, database size and the order of ties.
 func differ(method string, a, b answer) string {
 	if !proto.Equal(a.sent, b.sent) {
 		return "the sides have drifted: they were asked different things"
@@ -60,7 +59,7 @@ func differMessage(sent, a, b proto.Message) string {
 	return ""
 }
 
-// settle makes alike in b what may differ, after checking that it differs only as it may.
+// settle normalizes in b what may differ, after checking that the difference is a permitted one.
 func settle(sent, a, b proto.Message) string {
 	switch x := a.(type) {
 	case *pb.RangeResponse:

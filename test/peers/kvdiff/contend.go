@@ -20,9 +20,9 @@ const (
 	withdrawTime = 30 * time.Second
 )
 
-// contention is two clients after one lock or one leadership, from the grant of their leases to what is
-// left at the end. It is one step of a history: nothing else is written meanwhile, so that every revision
-// in it is known. What each call of it said is a message of its answer, an error as a Status.
+// contention is one step of a history in which two clients compete for a lock or a leadership. Nothing
+// else is written meanwhile, so all its revisions are known. Its answer lists each call's response, or its
+// error as a Status.
 type contention struct {
 	connection
 	ctx           context.Context
@@ -31,7 +31,7 @@ type contention struct {
 	messages      []proto.Message
 }
 
-// Who of the two leaves, and how: the ways in which a lock or a leadership goes on to the next.
+// The ways in which a lock or a leadership passes to the next client.
 var contentions = []string{
 	"holder leaves", "holder's lease is revoked", "waiter's lease is revoked", "waiter gives up",
 	"holder's key is deleted", "waiter's key is deleted", "holder comes again",
@@ -115,7 +115,7 @@ func (c *contention) run(isElection bool, way string) error {
 	return nil
 }
 
-// goOn lets one of the two go.
+// goOn makes one of the two clients leave.
 func (c *contention) goOn(way string, held proto.Message, giveUp func()) error {
 	switch way {
 	case "holder leaves":
@@ -128,7 +128,8 @@ func (c *contention) goOn(way string, held proto.Message, giveUp func()) error {
 	case "waiter gives up":
 		giveUp()
 		if err := c.untilWithin(withdrawTime, 1); err != nil {
-			// In etcd a waiter that goes while it enters leaves its key until its lease ends.
+			// In etcd, a waiter that is cancelled while it enters the queue leaves its key until its lease
+			// ends.
 			if _, err := c.kv.DeleteRange(c.ctx, &pb.DeleteRangeRequest{Key: c.key(c.second)}); err != nil {
 				return err
 			}
@@ -206,8 +207,8 @@ func (c *contention) untilWithin(limit time.Duration, count int64) error {
 	}
 }
 
-// said notes what one call said. Who says first that a call was given up, the client's own clock or the
-// server, is chance: of those the code alone counts.
+// said records one call's result. For a cancelled call only the code counts, because the message depends
+// on timing.
 func (c *contention) said(message proto.Message, err error) {
 	if err == nil {
 		c.messages = append(c.messages, message)

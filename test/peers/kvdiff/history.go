@@ -15,7 +15,7 @@ const (
 	bulkKeysPerTxn = 100
 )
 
-// history makes up the calls. It sees no answer, so the same seed always gives the same history.
+// history generates the calls. It sees no answer, so a seed always gives the same history.
 type history struct {
 	*rand.Rand
 	leases bool
@@ -77,7 +77,7 @@ func (h *history) queue(method string, request proto.Message) {
 	h.queued = append(h.queued, one(call{method: method, request: request}))
 }
 
-// through sends about half of what clientv3 can say through clientv3.
+// through sends about half of the calls that clientv3 can express through clientv3.
 func (h *history) through(method string, request proto.Message) call {
 	return call{method: method, request: request, typed: chance(h.Rand, 50) && sayable(request)}
 }
@@ -124,7 +124,7 @@ func (h *history) deleteRequest() *pb.DeleteRangeRequest {
 	return r
 }
 
-// revision is one that a reader may ask for, right and wrong ones alike.
+// revision returns a valid or invalid revision for a read.
 func (h *history) revision() int64 {
 	switch n := h.IntN(100); {
 	case n < 40:

@@ -101,7 +101,8 @@ func (h *history) rangeOp() *pb.RequestOp {
 	return &pb.RequestOp{Request: &pb.RequestOp_RequestRange{RequestRange: h.rangeInTxn()}}
 }
 
-// rangeInTxn asks for a wrong revision less often than a single read does: one wrong op ends the lot.
+// rangeInTxn uses an invalid revision less often than a single read, because it fails the whole
+// transaction.
 func (h *history) rangeInTxn() *pb.RangeRequest {
 	r := h.rangeRequest()
 	if r.Revision != 0 && chance(h.Rand, 80) {

@@ -1,6 +1,5 @@
-// Command kvdiff drives one made-up history into two etcd servers and compares everything they answer:
-// every response field, error code and text. It starts from two empty single-member servers, since their
-// revisions must run together. See docs/testing.md.
+// Command kvdiff sends one random history to two etcd servers and compares every response field, error
+// code and message. Both must be empty single members, so that their revisions match. See docs/testing.md.
 package main
 
 import (
@@ -167,7 +166,7 @@ func (d *duel) round() error {
 	return err
 }
 
-// batch runs the same steps on both sides at once, each in its own time, then compares.
+// batch runs the same steps on both sides concurrently, then compares.
 func (d *duel) batch(steps [][]call, watching *watchRound) error {
 	var answers [2][][]answer
 	var both sync.WaitGroup
@@ -176,7 +175,7 @@ func (d *duel) batch(steps [][]call, watching *watchRound) error {
 		both.Go(func() {
 			for j, step := range steps {
 				if step[0].method == "Compact" && watching != nil {
-					// What a watcher has not yet been sent, a compaction may take from it.
+					// A compaction may remove events that a watcher has not been sent yet.
 					watching.waitUntilSynced(s)
 				}
 				answers[i][j] = s.run(step)
@@ -202,7 +201,7 @@ func (d *duel) batch(steps [][]call, watching *watchRound) error {
 				return fmt.Errorf("DIFFERENCE at call %d, %s (clientv3: %v): %s\nasked: %s\na: %v\nb: %v",
 					d.calls, c.method, c.typed, why, printed(x.sent), x, y)
 			}
-			// As they were made alike: what may differ must not hide what is planted.
+			// Keep the normalized answers, so that permitted differences cannot hide a planted fault.
 			if d.config.selfTest {
 				d.answers = append(d.answers, recorded{c.method, x.clone(), y.clone()})
 			}

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// A tester must be tested: -plant KIND changes one answer of the second server as a faulty server might.
-// Each function tells whether the answer was one that it could change.
+// -plant KIND tests the tester: it changes one answer of the second server, as a faulty server might. Each
+// function reports whether it could change the answer.
 var plants = map[string]func(a *answer) bool{
 	"revision":  onHeader(func(h *pb.ResponseHeader) { h.Revision++ }),
 	"member-id": onHeader(func(h *pb.ResponseHeader) { h.MemberId = 0 }),
@@ -126,7 +126,7 @@ func onKV(change func(*mvccpb.KeyValue)) func(*answer) bool {
 	return onRange(1, func(r *pb.RangeResponse) { change(r.Kvs[len(r.Kvs)-1]) })
 }
 
-// planter plants one fault, in the first answer at or after a given call that can bear it.
+// planter plants one fault, in the first suitable answer at or after a given call.
 type planter struct {
 	kind  string
 	after int

@@ -50,8 +50,8 @@ var rawResponses = map[string]func() (request, response proto.Message){
 	},
 }
 
-// compareRaw compares the answers to everything that is wrong on purpose, and to a few things that are
-// right but odd. Returns how many cases it compared.
+// compareRaw compares the answers to invalid requests, and to a few unusual valid ones. It returns the
+// number of cases.
 func compareRaw(a, b *side, c *config) (int, error) {
 	cases := append(rawCases(), metadataCases()...)
 	for _, one := range cases {
@@ -158,5 +158,5 @@ func encode(m proto.Message) []byte {
 	return body
 }
 
-// quiet is how long a server that should say nothing is listened to.
+// quiet is how long to wait for a response that should not come.
 const quiet = 150 * time.Millisecond

@@ -28,7 +28,7 @@ func init() { encoding.RegisterCompressor(fakeCompressor{}) }
 
 var kvMethods = []string{"Range", "Put", "DeleteRange", "Txn", "Compact"}
 
-// wireCases are ways in which bytes fail to be, or barely are, a message.
+// wireCases are malformed and borderline protobuf encodings.
 var wireCases = map[string][]byte{
 	"nothing":                           {},
 	"a tag without a value":             {0x0a},
@@ -91,7 +91,7 @@ func rawCases() []rawCase {
 	return cases
 }
 
-// numberCases put the ends of int64 everywhere a number goes.
+// numberCases put the int64 limits into every numeric field.
 func numberCases() []rawCase {
 	var cases []rawCase
 	fields := map[string][]protowire.Number{

@@ -96,7 +96,7 @@ func (s *side) fragments() (map[int64][]*pb.WatchResponse, error) {
 		return nil
 	}
 	heard := map[int64][]*pb.WatchResponse{}
-	// listen reads until every one of the watchers from firstID on has had so many events.
+	// listen reads until each watcher from firstID on has received the expected number of events.
 	listen := func(firstID int64, acks, events int) error {
 		seen := map[int64]int{}
 		for done := 0; acks > 0 || done < fragmentWatchers; {

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/net/http2"
 )
 
-// httpCase is one HTTP/2 request that is gRPC only more or less.
+// httpCase is an HTTP/2 request that bends or breaks the gRPC protocol.
 type httpCase struct {
 	name    string
 	verb    string

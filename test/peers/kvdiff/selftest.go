@@ -13,7 +13,7 @@ import (
 
 const tryEachAtMost = 40
 
-// recorded is what both sides said to one call, before anything was made alike.
+// recorded is both sides' answers to one call, before normalization.
 type recorded struct {
 	method string
 	a, b   answer
@@ -93,8 +93,8 @@ func checkRemembered() error {
 	return nil
 }
 
-// tolerated: swapping two elements that tie in a long sorted result is no fault, and which of the elements
-// that tie at a limit are given is nobody's promise.
+// tolerated reports faults that are not errors: in a long sorted result, the order of ties and the choice
+// among ties at a limit are unspecified.
 func tolerated(kind string, pair recorded) bool {
 	if pair.method != "Range" || kind == "order" {
 		return pair.method == "Range"
@@ -107,7 +107,7 @@ func tolerated(kind string, pair recorded) bool {
 	return request.GetSortTarget() != pb.RangeRequest_KEY && found.GetMore() && found.GetCount() > stableSortMax
 }
 
-// copied is what the stream has said, so that a fault can be planted in it.
+// copied returns a copy of the stream's responses, in which a fault can be planted.
 func (w *watchStream) copied() *watchStream {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -130,7 +130,7 @@ func cloneAll[M proto.Message](list []M) []M {
 	return own
 }
 
-// madeUpAnswers are of the calls that a short history may leave out by chance.
+// madeUpAnswers covers calls that a short history may not contain.
 func madeUpAnswers() []recorded {
 	header := &pb.ResponseHeader{Revision: 9}
 	made := map[string]proto.Message{

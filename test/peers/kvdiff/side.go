@@ -34,7 +34,7 @@ type call struct {
 	typed bool
 }
 
-// answer is all that one server said to one call.
+// answer is one server's complete response to one call.
 type answer struct {
 	sent     proto.Message
 	messages []proto.Message
@@ -58,7 +58,7 @@ func (a answer) isSilence() bool {
 // side is one of the two servers that are compared.
 type side struct {
 	name string
-	// isReference marks real etcd, which is asked once more where it is silent.
+	// isReference marks real etcd, whose timed-out reads are retried.
 	isReference bool
 	connection
 	others []connection
@@ -138,7 +138,7 @@ func (s *side) run(step []call) []answer {
 	}
 	for i, c := range step {
 		if s.isReference && c.method == "Range" && answers[i].isSilence() {
-			// A read changes nothing, and it is not etcd that is judged.
+			// Retrying a read is harmless, and etcd is not under test.
 			fmt.Fprintf(os.Stderr, "%s did not answer a Range and is asked again\n", s.name)
 			answers[i] = s.connection.do(s.at, c)
 		}

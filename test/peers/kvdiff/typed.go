@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// doTyped says the request in clientv3's own words and turns its answer back into the message.
+// doTyped sends the request through clientv3's Op types, and converts the response back.
 func (s connection) doTyped(ctx context.Context, sent proto.Message) (proto.Message, error) {
 	switch request := sent.(type) {
 	case *pb.TxnRequest:

@@ -64,7 +64,7 @@ func (d *duel) openWatches() (*watchRound, error) {
 	return round, nil
 }
 
-// watcher makes one up, among them those that must be refused.
+// watcher generates a watcher, which may be invalid.
 func (h *history) watcher() *pb.WatchCreateRequest {
 	r := &pb.WatchCreateRequest{PrevKv: chance(h.Rand, 40), Fragment: chance(h.Rand, 20), ProgressNotify: chance(h.Rand, 20)}
 	r.Key, r.RangeEnd = randomRange(h.Rand)
@@ -109,7 +109,7 @@ func (r *watchRound) waitUntilSynced(s *side) {
 	}
 }
 
-// dropOne cancels the same watcher on both sides, when neither has anything left to tell.
+// dropOne cancels the same watcher on both sides, once both have received all events.
 func (r *watchRound) dropOne(h *history) {
 	place := 1 + h.IntN(watchersPerRound)
 	for i := range r.streams {
@@ -136,7 +136,7 @@ func (r *watchRound) close() {
 	}
 }
 
-// finish waits for what is under way, then compares what the watchers of both sides were told.
+// finish waits for pending events, then compares what both sides' watchers received.
 func (r *watchRound) finish() (events int, err error) {
 	for i := range r.streams {
 		r.streams[i][0].waitUntilSynced()

@@ -8,7 +8,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 )
 
-// The faults that a watch may have, planted in what the second server's stream has said.
+// Watch faults to plant in the second server's responses.
 var watchPlants = map[string]func(w *watchStream) bool{
 	"event-lost":  onEvents(func(e []*mvccpb.Event) []*mvccpb.Event { return slices.Delete(e, 1, 2) }),
 	"event-twice": onEvents(func(e []*mvccpb.Event) []*mvccpb.Event { return slices.Insert(e, 1, e[1]) }),

@@ -15,7 +15,7 @@ const (
 	progressPatience = 100 * time.Millisecond
 )
 
-// watchStream is one Watch RPC on one side and all it has said so far.
+// watchStream is one Watch RPC on one side, with its responses so far.
 type watchStream struct {
 	side   *side
 	stream pb.Watch_WatchClient
@@ -105,7 +105,7 @@ func (w *watchStream) fault(format string, args ...any) {
 	}
 }
 
-// wait blocks until done() holds, the stream broke, or patience is over. done runs under the lock.
+// wait blocks until done() holds, the stream breaks, or the time is up. done runs under the lock.
 func (w *watchStream) wait(patience time.Duration, done func() bool) bool {
 	deadline := time.Now().Add(patience)
 	timer := time.AfterFunc(patience, func() { w.mu.Lock(); w.changed.Broadcast(); w.mu.Unlock() })
@@ -176,7 +176,7 @@ func (w *watchStream) waitUntilSynced() {
 	w.mu.Unlock()
 }
 
-// waitUntilCanceled returns when the server has taken back every watcher it had granted.
+// waitUntilCanceled waits until the server has canceled every watcher that it created.
 func (w *watchStream) waitUntilCanceled() {
 	all := func() bool {
 		for _, ack := range w.acks {

@@ -1,6 +1,6 @@
-// Command linearizable lets several clients read and write a few keys at once, while somebody else may
-// kill and restart the server, and then asks porcupine whether some order of all that was done explains
-// every answer. It also checks, over all keys at once, that revisions follow real time. See docs/testing.md.
+// Command linearizable runs concurrent clients on a few keys, while the server may be killed and
+// restarted. porcupine then checks that the history is linearizable. It also checks that revisions follow
+// real time across all keys. See docs/testing.md.
 package main
 
 import (
@@ -67,7 +67,7 @@ func main() {
 	judge(history, *plant, *picture)
 }
 
-// judge says whether the history can be explained, and ends the program when it cannot.
+// judge reports whether the history is linearizable, and exits if it is not.
 func judge(history *history, plant, picture string) {
 	if plant != "" {
 		history.plant(plant)

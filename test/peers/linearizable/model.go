@@ -122,7 +122,7 @@ func byKey(all []porcupine.Operation) [][]porcupine.Operation {
 	return parts
 }
 
-// history is what all clients asked and were answered, with the times between which each happened.
+// history is every client's calls and answers, with their start and end times.
 type history struct {
 	mu      sync.Mutex
 	started time.Time
@@ -186,7 +186,7 @@ func (h *history) checkRealTime() error {
 	return nil
 }
 
-// plant spoils one answer from the middle of the history.
+// plant corrupts one answer in the middle of the history.
 func (h *history) plant(kind string) {
 	for i := len(h.done) / 2; i < len(h.done); i++ {
 		in, out := h.done[i].Input.(input), h.done[i].Output.(output)

@@ -84,7 +84,7 @@ func dialAll(endpoint string, count int) ([]*clientv3.Client, error) {
 	return clients, nil
 }
 
-// use is the life of one client.
+// use runs one client.
 func use(ctx context.Context, client *clientv3.Client, id, rounds int, increments *atomic.Int64) error {
 	own := fmt.Sprintf("many/own/%d", id)
 	watch := client.Watch(ctx, own, clientv3.WithCreatedNotify())

@@ -44,7 +44,7 @@ func (s *source) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// run carries out one command and returns what there is to see of it.
+// run executes one command and returns its observable output.
 func (c *cluster) run(line string) (text []byte) {
 	defer func() {
 		if reason := recover(); reason != nil {
@@ -88,7 +88,7 @@ func (c *cluster) run(line string) (text []byte) {
 	return w
 }
 
-// start makes a node of its storage, which a restart keeps.
+// start starts a node on its storage, which survives restarts.
 func (c *cluster) start(id uint64, words []string) {
 	n := c.nodes[id]
 	if n == nil {
@@ -181,7 +181,7 @@ func check(err error) {
 	}
 }
 
-// silent is a logger of no words; what it is told to panic about, it does.
+// silent is a logger that prints nothing, but still panics.
 type silent struct{}
 
 func (silent) Debug(...any)              {}

@@ -1,8 +1,7 @@
-// Command reconnects is a program that knows all members, as clientv3 lets it, and writes, watches and
-// keeps a lease while somebody else stops, kills and restarts them. Some of its calls it gives up itself.
-// It checks that what clientv3 did on its own (retries, other members, resumed watches) changed nothing:
-// each write acknowledged is there, each was done once at most, a watcher saw each once and in order, the
-// lease lives. See docs/testing.md.
+// Command reconnects writes, watches and keeps a lease through clientv3 while members are stopped, killed
+// and restarted. It also cancels some calls. It checks that every acknowledged write exists, that none was
+// applied twice, that a watcher saw each once and in order, and that the lease is alive. See
+// docs/testing.md.
 package main
 
 import (
@@ -74,8 +73,8 @@ func fail(format string, args ...any) {
 	os.Exit(1)
 }
 
-// record is what the writers were told. Each key is written by one call only, so that its version says
-// how often the call was carried out.
+// record holds the writers' results. Only one call writes each key, so its version counts how often that
+// call was applied.
 type record struct {
 	mu           sync.Mutex
 	acknowledged map[string]int64
@@ -122,7 +121,7 @@ func writeOne(client *clientv3.Client, record *record, key string) {
 	time.Sleep(2 * time.Millisecond)
 }
 
-// seen is what one watcher was told, resumed by clientv3 wherever a stream of it ended.
+// seen is the events of one watcher, which clientv3 resumes after each broken stream.
 type seen struct {
 	mu     sync.Mutex
 	at     map[string]int64

@@ -1,5 +1,5 @@
-// waldump lets etcd's own code read, check, repair and write logs and snapshot files, and prints what
-// it found as JSON, so that tests can hold it against ours.
+// waldump reads, checks, repairs and writes logs and snapshot files with etcd's own code. It prints JSON,
+// which the tests compare with our results.
 package main
 
 import (

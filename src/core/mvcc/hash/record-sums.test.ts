@@ -25,7 +25,7 @@ class Counted {
     };
   }
 
-  /** Puts a value of so many bytes for each key, or deletes the keys, in one revision. */
+  /** Puts a value of `bytes` bytes for each key, or deletes the keys, in one revision. */
   write(keys: readonly number[], bytes: number | undefined): void {
     const tx = this.store.write();
     for (const key of keys.map((number) => bytesFromLatin1(`${number}`))) {
@@ -59,7 +59,7 @@ test("a compaction after the first reads no record, and deletes in revision orde
 for (const [keys, bytesMax] of [
   [5, 3000],
   [300, 3000],
-  // So many small records exceed the list of sums.
+  // This many small records overflow the list of sums.
   [9000, 20],
 ] as const) {
   test(`hashes from kept sums equal those of a member that restarts each time (${keys} keys)`, () => {

@@ -4,7 +4,9 @@ import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts"
 
 /** Each entry takes 20 bytes, so it is kept only while the records average this size. */
 const averageBytesMin = 640;
-/** So many entries are kept whatever their size, for a large database may begin with small records. */
+/**
+ * This many entries are kept whatever their size, because a large database may begin with small records.
+ */
 const countMin = 4096;
 const countMax = 8 * 1024 * 1024;
 

@@ -5,7 +5,10 @@ import { CopyMemory } from "./copy-memory.ts";
 
 /** Below the fields kept, a place where others are put together before they go to a writer. */
 export const stageBytes = 1 << 16;
-/** Fields kept; the oldest make room. With the stage it is what the memory grows to by doubling. */
+/**
+ * The capacity of the ring, which evicts its oldest fields. Ring and staging area add up to a power of
+ * two.
+ */
 const bytesMax = (32 << 20) - stageBytes;
 /** A longer field is not kept. */
 const fieldBytesMax = 1 << 14;

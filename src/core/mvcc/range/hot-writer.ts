@@ -1,12 +1,12 @@
 import type { ByteWriter } from "../record/byte-writer.ts";
 import { HotRecords, stageBytes } from "./hot-records.ts";
 
-/** Longer runs of fields go to the writer at once, shorter ones are put together first. */
+/** Longer runs of fields go straight to the writer. Shorter ones are staged and written together. */
 const stagedBytesMax = 2048;
 
 /**
- * Writes those of many records that are hot. Fields that follow one another in memory, too, are one
- * copy: a list whose keys do not change was kept in its order.
+ * Writes records from the cache of hot records. Fields that are adjacent in the cache are copied in one
+ * piece, which is common when a list is read again unchanged.
  */
 export class HotWriter {
   readonly #hot: HotRecords;
@@ -33,10 +33,10 @@ export class HotWriter {
     return missing;
   }
 
-  /** Writes the field of a slot; false when it is not there. What is written, `flush` ends. */
+  /** Queues a slot's field for `flush`. Returns false if it is not cached. */
   write(slot: number, writer: ByteWriter): boolean {
     const hot = this.#hot;
-    // One that was found may have made room for another meanwhile.
+    // A record that was found may have been evicted since.
     const start = hot.startOf(this.#positions[slot]!);
     if (start === 0) return false;
     if (start !== this.#runEnd) {
@@ -60,7 +60,7 @@ export class HotWriter {
     this.#endStage(writer);
   }
 
-  /** A record that was not there: bytes[start, end). */
+  /** Offers the cache a record that it missed. */
   offer(main: number, sub: number, bytes: Uint8Array, start: number, end: number): void {
     this.#hot.offer(main, sub, bytes, start, end);
   }

@@ -27,7 +27,7 @@ function put(store: Store, at: number, value: string): void {
   tx.end();
 }
 
-/** A store of so many keys; every third was written twice and every seventh deleted. */
+/** Returns a store with `keys` keys. Every third was written twice, and every seventh deleted. */
 function filled(keys: number, value = "v"): Store {
   const store = new Store(testBackend());
   for (let at = 0; at < keys; at++) {

@@ -71,7 +71,7 @@ export function setLive(words: Uint32Array, base: number, position: number, live
   words[word] = live ? words[word]! | bit : words[word]! & ~bit;
 }
 
-/** Makes room at `position` for one entry and puts its bit there. */
+/** Shifts the live bits to insert one at `position`. */
 export function insertLiveBit(
   words: Uint32Array,
   base: number,

@@ -54,8 +54,8 @@ export async function grantPermission(call: Call): Promise<void> {
   const perm = { permType, ...permittedRange(call, keys) };
   using client = await connect(call);
   const answer = await client.ask(methods.roleGrantPermission, { name, perm });
-  const said = `Role ${name} updated`;
-  client.show(doneView("etcdserverpb.AuthRoleGrantPermissionResponse", said), answer);
+  const confirmation = `Role ${name} updated`;
+  client.show(doneView("etcdserverpb.AuthRoleGrantPermissionResponse", confirmation), answer);
 }
 
 export async function revokePermission(call: Call): Promise<void> {

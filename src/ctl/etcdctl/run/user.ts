@@ -83,8 +83,8 @@ export async function grantRole(call: Call): Promise<void> {
   );
   using client = await connect(call);
   const answer = await client.ask(methods.userGrantRole, { user, role });
-  const said = `Role ${role} is granted to user ${user}`;
-  client.show(doneView("etcdserverpb.AuthUserGrantRoleResponse", said), answer);
+  const confirmation = `Role ${role} is granted to user ${user}`;
+  client.show(doneView("etcdserverpb.AuthUserGrantRoleResponse", confirmation), answer);
 }
 
 export async function revokeRole(call: Call): Promise<void> {
@@ -94,6 +94,6 @@ export async function revokeRole(call: Call): Promise<void> {
   );
   using client = await connect(call);
   const answer = await client.ask(methods.userRevokeRole, { name: user, role });
-  const said = `Role ${role} is revoked from user ${user}`;
-  client.show(doneView("etcdserverpb.AuthUserRevokeRoleResponse", said), answer);
+  const confirmation = `Role ${role} is revoked from user ${user}`;
+  client.show(doneView("etcdserverpb.AuthUserRevokeRoleResponse", confirmation), answer);
 }

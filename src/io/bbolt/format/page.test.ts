@@ -20,11 +20,11 @@ function leafOf(keys: readonly string[]): Page {
 test("a key is found where it is, or where it would be", () => {
   const page = leafOf(["b", "bb", "d"]);
   assert.equal(pageProblem(page, 7), undefined);
-  const places = ["a", "b", "ba", "bb", "c", "d", "e"].map((key) => {
+  const positions = ["a", "b", "ba", "bb", "c", "d", "e"].map((key) => {
     const at = leafLowerBound(page, Buffer.from(key));
     return `${at}${leafHasKeyAt(page, at, Buffer.from(key)) ? "!" : ""}`;
   });
-  assert.deepEqual(places, ["0", "0!", "1", "1!", "2", "2!", "3"]);
+  assert.deepEqual(positions, ["0", "0!", "1", "1!", "2", "2!", "3"]);
 });
 
 test("a branch leads to the last child whose key is not above, or to the first", () => {

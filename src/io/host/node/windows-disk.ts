@@ -30,7 +30,10 @@ export function windowsDisk(disk: Disk): Disk {
     };
   }
 
-  /** Our locks keep files open, so they are taken anew. The rename fails if anybody else has one open. */
+  /**
+   * Our locks keep files open, so they are released and taken again. The rename fails if another process
+   * has one open.
+   */
   function renameDirectory(from: string, to: string): void {
     const prefix = resolve(from) + sep;
     const inside = [...fileLocks].filter(({ path }) => path.startsWith(prefix));

@@ -37,7 +37,7 @@ class RecordingStream extends ClientStream {
 }
 
 /** A client connection whose server is scripted by the test. */
-class Played {
+class ScriptedConnection {
   readonly left: string[] = [];
   readonly connection = new ClientConnection({
     wake: () => {},
@@ -77,7 +77,7 @@ class Played {
 }
 
 test("an answer comes as fields, body and end, and its stream is forgotten", () => {
-  const played = new Played();
+  const played = new ScriptedConnection();
   const stream = played.open("hello");
   assert.deepEqual(played.written(), ["1 4 1 1", "0 1 1 5"]);
   const data = frame(frameType.data, 0, 1, Buffer.from("world"));
@@ -88,7 +88,7 @@ test("an answer comes as fields, body and end, and its stream is forgotten", () 
 });
 
 test("streams above the server's concurrency limit wait", () => {
-  const played = new Played([concurrentStreams, 1]);
+  const played = new ScriptedConnection([concurrentStreams, 1]);
   const [first, second] = [played.open("a"), played.open("b")];
   assert.deepEqual(played.written(), ["1 4 1 1", "0 1 1 1"]);
   played.receive(played.head(1, true));
@@ -98,7 +98,7 @@ test("streams above the server's concurrency limit wait", () => {
 });
 
 test("data that exceeds a window is sent when the window opens", () => {
-  const played = new Played([initialWindow, 3]);
+  const played = new ScriptedConnection([initialWindow, 3]);
   const stream = played.open("hello");
   assert.deepEqual(played.written(), ["1 4 1 1", "0 0 1 3"]);
   assert.deepEqual(stream.events, []);
@@ -108,7 +108,7 @@ test("data that exceeds a window is sent when the window opens", () => {
 });
 
 test("a paused stream sends no WINDOW_UPDATE until it resumes", () => {
-  const played = new Played();
+  const played = new ScriptedConnection();
   const stream = played.open("");
   played.written();
   played.connection.setPaused(stream, true);
@@ -123,7 +123,7 @@ test("a paused stream sends no WINDOW_UPDATE until it resumes", () => {
 });
 
 test("a server that sends more than its window loses the stream", () => {
-  const played = new Played();
+  const played = new ScriptedConnection();
   const stream = played.open("");
   played.connection.setPaused(stream, true);
   const data = frame(frameType.data, 0, 1, new Uint8Array(16_384));
@@ -132,7 +132,7 @@ test("a server that sends more than its window loses the stream", () => {
 });
 
 test("GOAWAY names the streams that the server has not begun; those before go on", () => {
-  const played = new Played();
+  const played = new ScriptedConnection();
   const [first, second] = [played.open("a"), played.open("b")];
   played.written();
   const goAway = Buffer.concat([uint32(1), uint32(errorCode.noError), Buffer.from("bye")]);
@@ -145,7 +145,7 @@ test("GOAWAY names the streams that the server has not begun; those before go on
 });
 
 test("a lost connection reports which requests were never sent", () => {
-  const played = new Played([concurrentStreams, 2]);
+  const played = new ScriptedConnection([concurrentStreams, 2]);
   const first = played.open("a");
   played.written();
   const [second, third] = [played.open("b"), played.open("c")];
@@ -156,7 +156,7 @@ test("a lost connection reports which requests were never sent", () => {
 });
 
 test("a cancelled stream gets no more callbacks", () => {
-  const played = new Played();
+  const played = new ScriptedConnection();
   const stream = played.open("a");
   played.written();
   played.connection.cancel(stream);
@@ -166,7 +166,7 @@ test("a cancelled stream gets no more callbacks", () => {
 });
 
 test("an answer that ends before the request does ends both", () => {
-  const played = new Played();
+  const played = new ScriptedConnection();
   const stream = played.open("a", false);
   played.written();
   played.receive(played.head(1, true));
@@ -175,7 +175,7 @@ test("an answer that ends before the request does ends both", () => {
 });
 
 test("pings are acknowledged, and long header blocks are split", () => {
-  const played = new Played();
+  const played = new ScriptedConnection();
   played.receive(frame(frameType.ping, 0, 0, Buffer.alloc(8, 7)));
   assert.deepEqual(played.written(), [`${frameType.ping} ${frameFlag.ack} 0 8`]);
   const value = "\u0001".repeat(20_000);
@@ -197,7 +197,7 @@ test("a protocol error by the server closes the connection and fails every call"
     ["padding longer than its frame", frame(frameType.data, frameFlag.padded, 1, [9, 1])],
   ];
   for (const [what, bytes] of breaches) {
-    const played = new Played();
+    const played = new ScriptedConnection();
     const stream = played.open("a");
     played.written();
     assert.equal(played.receive(bytes), false, what);

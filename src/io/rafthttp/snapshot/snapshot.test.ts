@@ -225,8 +225,8 @@ test("a broken body, a full disk, a failing disk and a silent sender leave nothi
   full.request.body!.onBytes(new Uint8Array(33 * 1024 * 1024));
   full.disk.wrote();
   assert.equal(full.disk.isAborted, true);
-  const said = decodeUtf8(full.response.bytes);
-  assert.equal(said, "failed to save KV snapshot (no space left on device)\n");
+  const bodyText = decodeUtf8(full.response.bytes);
+  assert.equal(bodyText, "failed to save KV snapshot (no space left on device)\n");
 
   const failing = receiving();
   failing.request.body!.onBytes(new Uint8Array(10));

@@ -177,7 +177,7 @@ export class StreamReader {
   #refused(dial: Dial): void {
     const { context, peer, picker } = this.#deps;
     const { log, raft } = context.options;
-    const said = dial.refusal.replace(/\n$/, "");
+    const bodyText = dial.refusal.replace(/\n$/, "");
     const status = dial.head?.status ?? 0;
     picker.unreachable(dial.url);
     if (status === 410) {
@@ -187,19 +187,19 @@ export class StreamReader {
       this.#notOpened(`peer ${id64Hex(peer)} failed to find local node ${context.localHex}`);
     } else if (status !== 412) {
       this.#notOpened(`unhandled http status ${status}`);
-    } else if (said === incompatibleText) {
+    } else if (bodyText === incompatibleText) {
       const words = "request sent was ignored by remote peer due to server version incompatibility";
-      log.warn(words, { ...this.#ids(), error: said });
-      this.#notOpened(said);
-    } else if (said === clusterMismatchText) {
+      log.warn(words, { ...this.#ids(), error: bodyText });
+      this.#notOpened(bodyText);
+    } else if (bodyText === clusterMismatchText) {
       log.warn("request sent was ignored by remote peer due to cluster ID mismatch", {
         ...this.#ids(),
         "remote-peer-cluster-id": dial.head?.header("X-Etcd-Cluster-ID"),
         "local-member-cluster-id": context.clusterHex,
-        error: said,
+        error: bodyText,
       });
-      this.#notOpened(said);
-    } else this.#notOpened(`unhandled error "${said}" when precondition failed`);
+      this.#notOpened(bodyText);
+    } else this.#notOpened(`unhandled error "${bodyText}" when precondition failed`);
   }
 
   #notOpened(reason: string): void {

@@ -14,7 +14,7 @@ import { askAboutLease } from "./lease-question.ts";
 import type { Renewed } from "./lease-renewals.ts";
 
 export const renewalBatchPath = "/leases/batch";
-/** Batches begin when so many single renewals are under way. */
+/** Batching begins when this many single renewals are in flight. */
 const busyRenewals = 4;
 const batchLeasesMax = 2048;
 

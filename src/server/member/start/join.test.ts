@@ -12,8 +12,12 @@ const ask: AskPeer = ({ url }, done) => {
     `[{"id":10,"peerURLs":["http://m1:1"],"name":"a","clientURLs":["http://m1:2"]},` +
     `{"id":11,"peerURLs":["http://10.0.0.2:1"]}]`;
   const version = `{"etcdserver":"3.7.5","etcdcluster":"3.7.0"}`;
-  const said = url.endsWith("/members") ? members : url.endsWith("/version") ? version : "false";
-  done({ status: 200, header: () => "cafe", body: encodeUtf8(said) });
+  const bodyText = url.endsWith("/members")
+    ? members
+    : url.endsWith("/version")
+      ? version
+      : "false";
+  done({ status: 200, header: () => "cafe", body: encodeUtf8(bodyText) });
   return () => {};
 };
 

@@ -70,7 +70,7 @@ export class FlowControl {
     if (raft.lead !== 0n && isNext && !this.#isBehind()) {
       return this.#step(message, stepped);
     }
-    // The transport allows only so many unanswered messages. Under load, the limit in bytes must decide.
+    // The transport limits the number of unanswered messages. Under load, the limit in bytes must decide.
     const deferred = raft.lead === 0n ? stepped : undefined;
     if (!this.#proposals.hold(message, deferred, clock.nowMs())) stepped?.(proposalDropped());
     else if (deferred === undefined) stepped?.(undefined);

@@ -3,8 +3,8 @@ import { emptyBytes } from "../../../base/index.ts";
 import type { ConfState } from "../../../core/proto/index.ts";
 import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 
-// A snapshot in memory lets the log be cut; etcd makes one every so many applied entries, and with each
-// one on disk (snapshotIfNeededAndCompactRaftLog).
+// The log in memory is cut at a snapshot. etcd takes one after this many applied entries, and with each
+// snapshot on disk (snapshotIfNeededAndCompactRaftLog).
 const intervalEntriesMax = 100;
 /** A member without followers drops all applied entries after this many bytes. */
 const aloneBytesMax = 4 * 1024 * 1024;

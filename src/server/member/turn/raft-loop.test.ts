@@ -186,7 +186,7 @@ test("proposals that wait for a leader are bounded in bytes", () => {
   assert.equal(answers.filter((text) => text.endsWith("too many requests")).length, 2);
 });
 
-/** A follower that hears of so many committed entries, which its disk does not take. */
+/** A follower that learns of committed entries while its disk is stalled. */
 function behind(
   options: Parameters<typeof testServer>[0],
   count: number,

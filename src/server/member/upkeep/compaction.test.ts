@@ -12,7 +12,7 @@ const hourMs = 60 * minuteMs;
 
 type SlicedStore = Store & { left: number };
 
-/** A store that needs so many slices. */
+/** A fake store whose compaction takes `slices` steps. */
 function sliced(slices: number): SlicedStore {
   const store = {
     left: slices,

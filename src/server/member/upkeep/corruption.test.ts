@@ -53,7 +53,7 @@ function among(
   return { lines, alarms, asked, checker };
 }
 
-const said = ({ lines }: World): string[] => lines.map(({ message }) => message);
+const messagesOf = ({ lines }: World): string[] => lines.map(({ message }) => message);
 
 function initial(world: World): string {
   let answer = "nothing";
@@ -66,7 +66,7 @@ test("a start among equal, slow, compacted and silent peers passes, and says wha
   const silent = new Error("connection refused");
   const world = among([sound, errors.futureRev(), errors.compacted(), behind, silent]);
   assert.equal(initial(world), "passed");
-  assert.deepEqual(said(world), [
+  assert.deepEqual(messagesOf(world), [
     "starting initial corruption check",
     "cannot fetch hash from slow remote peer",
     "cannot fetch hash from remote peer; local member is behind",
@@ -78,7 +78,7 @@ test("a start among equal, slow, compacted and silent peers passes, and says wha
 test("a start with another hash than a peer's at the same compaction is refused", () => {
   const world = among([sound, { ...sound, hash: 78 }]);
   assert.match(initial(world), /^1 found data inconsistency with peers$/);
-  assert.ok(said(world).includes("found different hash values from remote peer"));
+  assert.ok(messagesOf(world).includes("found different hash values from remote peer"));
 });
 
 test("the periodic check raises one alarm, for the first member that cannot be right", () => {
@@ -93,7 +93,7 @@ test("the periodic check raises one alarm, for the first member that cannot be r
     const world = among([sound, answer, answer]);
     world.checker.periodicCheck((error) => assert.equal(error, undefined));
     assert.deepEqual(world.alarms, [3n], text);
-    assert.ok(said(world).includes(text));
+    assert.ok(messagesOf(world).includes(text));
     assert.equal(world.lines.at(-1)?.fields["number-of-peers-checked"], 3);
   }
 });
@@ -109,7 +109,7 @@ test("the compaction check compares the newest hash all have, once, and no older
   const world = among(() => [{ ...sound, compactRevision: 2 }], { compactions });
   world.checker.compactHashCheck(() => {});
   assert.deepEqual(world.asked, [8]);
-  assert.ok(said(world).includes("successfully checked hash on whole cluster"));
+  assert.ok(messagesOf(world).includes("successfully checked hash on whole cluster"));
   assert.equal(world.lines.at(-1)?.message, "finished compaction hash check");
   world.checker.compactHashCheck(() => {});
   assert.deepEqual(world.asked, [8]);

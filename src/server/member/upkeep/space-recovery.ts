@@ -22,7 +22,7 @@ const retryMs = 60_000;
 /** The newest `keepRevisions` revisions are never compacted. */
 export function recoverSpace(server: MemberState, keepRevisions: number): Cancel {
   const recovery = new SpaceRecovery(server, keepRevisions);
-  return every(server.clock, intervalMs, () => recovery.look());
+  return every(server.clock, intervalMs, () => recovery.check());
 }
 
 class SpaceRecovery {
@@ -41,14 +41,14 @@ class SpaceRecovery {
     this.#keepRevisions = keepRevisions;
   }
 
-  look(): void {
+  check(): void {
     const { alarms, store, backend } = this.#server;
     if (this.#isBusy || store.pendingCompactions > 0 || alarms.isRaised(AlarmType.CORRUPT)) return;
     // A snapshot that is being read keeps old pages in use, however much is compacted.
     if ((backend.openReaders?.() ?? 0) > 0) this.#measuredRevision = undefined;
     else if (store.compactedRevision !== this.#measuredRevision) this.#measure();
-    else if (alarms.isRaised(AlarmType.NOSPACE)) this.#relieve();
-    else this.#tidy();
+    else if (alarms.isRaised(AlarmType.NOSPACE)) this.#endNoSpace();
+    else this.#defragmentIfWasteful();
   }
 
   /**
@@ -63,7 +63,7 @@ class SpaceRecovery {
     durable.commit(() => durable.commit(() => (this.#isBusy = false)));
   }
 
-  #tidy(): void {
+  #defragmentIfWasteful(): void {
     const { backend, clock, cluster, memberId } = this.#server;
     this.#hasWarned = false;
     if (this.#freeBytes() < Math.max(routineFreeBytesMin, backend.inUseBytes())) {
@@ -75,7 +75,7 @@ class SpaceRecovery {
     if (clock.nowMs() - this.#wastefulSinceMs >= turn * turnMs) this.#defragment();
   }
 
-  #relieve(): void {
+  #endNoSpace(): void {
     const { backend, store, options, log } = this.#server;
     const quota = options.quotaBackendBytes;
     const isFull = quota > 0 && backend.inUseBytes() > quota * goalShare;

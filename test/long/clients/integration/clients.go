@@ -110,7 +110,7 @@ func WithAuth(name, password string) framework.ClientOption {
 	return option(func(cfg *clientv3.Config) { cfg.Username, cfg.Password = name, password })
 }
 
-// WithAuthToken has a client bear a token.
+// WithAuthToken makes a client present a token.
 func WithAuthToken(token string) framework.ClientOption {
 	return option(func(cfg *clientv3.Config) { cfg.Token = token })
 }
@@ -120,19 +120,19 @@ func WithEndpoints(endpoints []string) framework.ClientOption {
 	return option(func(cfg *clientv3.Config) { cfg.Endpoints = endpoints })
 }
 
-// WithDialTimeout has a client wait so long for its first connection.
+// WithDialTimeout sets how long a client waits for its first connection.
 func WithDialTimeout(timeout time.Duration) framework.ClientOption {
 	return option(func(cfg *clientv3.Config) { cfg.DialTimeout = timeout })
 }
 
-// MakeSingleNodeClients returns what makes clients of the first member, and notes them.
+// MakeSingleNodeClients returns a factory for clients of the first member, and records them.
 func MakeSingleNodeClients(
 	t testutil.TB, c *Cluster, clients *[]*clientv3.Client,
 ) func() *clientv3.Client {
 	return makeClients(t, c, clients, func() int { return 0 })
 }
 
-// MakeMultiNodeClients returns what makes clients of any member, and notes them.
+// MakeMultiNodeClients returns a factory for clients of any member, and records them.
 func MakeMultiNodeClients(
 	t testutil.TB, c *Cluster, clients *[]*clientv3.Client,
 ) func() *clientv3.Client {
@@ -155,7 +155,7 @@ func makeClients(
 	}
 }
 
-// CloseClients closes what was noted.
+// CloseClients closes the recorded clients.
 func CloseClients(t testutil.TB, clients []*clientv3.Client) {
 	for _, client := range clients {
 		if err := client.Close(); err != nil {

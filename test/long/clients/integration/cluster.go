@@ -1,6 +1,6 @@
-// Package integration stands for etcd's package of the same name beneath its integration tests: as much of it
-// as they ask for, over processes of the executable that SERVER names (SERVER_WITH_FAILPOINTS, for tests that
-// want such) and not over servers of their own. The file bridge.go of that package is laid beside it.
+// Package integration replaces the framework of etcd's integration tests. It implements the parts that
+// they use, on processes of the executable in SERVER (or SERVER_WITH_FAILPOINTS) instead of in-process
+// servers. The original's bridge.go is copied beside it.
 package integration
 
 import (
@@ -24,7 +24,7 @@ import (
 const (
 	// RequestWaitTimeout is how long tests let a request wait.
 	RequestWaitTimeout = 5 * time.Second
-	// RequestTimeout is how long they let one take that should be answered.
+	// RequestTimeout is the time limit for a request that should succeed.
 	RequestTimeout = 20 * time.Second
 	// ThroughProxy is whether there is a gRPC proxy before the members.
 	ThroughProxy = false
@@ -50,7 +50,7 @@ func certificates(folder, server, client string) transport.TLSInfo {
 	return info
 }
 
-// Certificates, and a token, made of files that lie beside the tests.
+// Certificates and a token, from the tests' fixture files.
 var (
 	TestTLSInfo                  = certificates("../fixtures/", "server", "")
 	TestTLSInfoIP                = certificates("../fixtures/", "server-ip", "")
@@ -100,7 +100,7 @@ type ClusterConfig struct {
 	Metrics                     string
 }
 
-// Cluster is members that know each other.
+// Cluster is a set of member processes.
 type Cluster struct {
 	Cfg     *ClusterConfig
 	Members []*Member
@@ -163,7 +163,7 @@ func (c *Cluster) RandClient() *clientv3.Client { return c.Client(rand.Intn(len(
 // TakeClient leaves the client of a member to the test, which closes it.
 func (c *Cluster) TakeClient(at int) { c.Members[at].Client = nil }
 
-// ProtoMembers is the members as the cluster should list them, but for their ids.
+// ProtoMembers returns the members as the cluster should list them, without ids.
 func (c *Cluster) ProtoMembers() []*pb.Member {
 	var members []*pb.Member
 	for _, m := range c.Members {
@@ -186,7 +186,7 @@ func summary(members []*pb.Member) []string {
 	return lines
 }
 
-// WaitMembersMatch returns when all that run list these members; learners are not to be asked.
+// WaitMembersMatch waits until all running voters list these members.
 func (c *Cluster) WaitMembersMatch(t testutil.TB, members []*pb.Member) {
 	wanted := summary(members)
 	for _, m := range c.Members {
@@ -249,7 +249,7 @@ func (c *Cluster) AddAndLaunchLearnerMember(t testutil.TB) {
 	c.join(t, m)
 }
 
-// InitializeMemberWithResponse takes in a member that the cluster expects, and does not start it.
+// InitializeMemberWithResponse prepares a member that was added, without starting it.
 func (c *Cluster) InitializeMemberWithResponse(
 	_ testutil.TB, m *Member, added *clientv3.MemberAddResponse,
 ) {
@@ -310,10 +310,10 @@ func (c *Cluster) RemoveMember(t testutil.TB, client *clientv3.Client, id uint64
 	return nil
 }
 
-// WaitLeader returns the place of the member that all follow.
+// WaitLeader returns the index of the leader.
 func (c *Cluster) WaitLeader(t testing.TB) int { return c.WaitMembersForLeader(t, c.Members) }
 
-// WaitMembersForLeader returns the place, among these, of the member that they follow.
+// WaitMembersForLeader returns the index of the leader among these members.
 func (c *Cluster) WaitMembersForLeader(t testing.TB, members []*Member) int {
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(tick) {
 		if at := leaderOf(members); at >= 0 {

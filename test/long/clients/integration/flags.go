@@ -14,7 +14,7 @@ type flags []string
 
 func (f *flags) add(name string, value any) { *f = append(*f, fmt.Sprintf("--%s=%v", name, value)) }
 
-// addSet leaves out what has the value of nothing: the server's own default holds.
+// addSet omits zero values, so that the server's defaults apply.
 func addSet[T comparable](f *flags, name string, value T) {
 	var nothing T
 	if value != nothing {
@@ -81,7 +81,7 @@ func (f *flags) addTLS(prefix string, info *transport.TLSInfo) {
 	addSet(f, "cipher-suites", strings.Join(suites, ","))
 }
 
-// progressInterval may be set in what is one variable of all servers in the tests' own process.
+// progressInterval is a global variable that the original tests set for their in-process servers.
 func (m *Member) progressInterval() time.Duration {
 	if m.WatchProgressNotifyInterval != 0 {
 		return m.WatchProgressNotifyInterval

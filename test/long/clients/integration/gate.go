@@ -13,9 +13,9 @@ import (
 // everyone stands for the id of any member.
 const everyone = "*"
 
-// gate lies before the port where a member is called by the others, and turns some of them away. Who calls
-// is in the head of the first request of a connection, so there are none before ports with TLS. Where that
-// names nobody, the connection bears one request only: the next might be one that does.
+// gate is a proxy in front of a member's peer port that can refuse chosen members. It reads the caller
+// from the headers of a connection's first request, so it cannot work with TLS. A connection whose first
+// request names no caller carries only that request.
 type gate struct {
 	listener net.Listener
 	target   string
@@ -94,7 +94,7 @@ func (g *gate) forget(caller net.Conn) {
 
 func (g *gate) isRefused(from string) bool { return g.refused[everyone] || g.refused[from] }
 
-// refuse turns a member away, and cuts the connections it has.
+// refuse blocks a member, and closes its connections.
 func (g *gate) refuse(from string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -25,7 +25,7 @@ import (
 	"go.etcd.io/etcd/tests/v3/framework/testutils"
 )
 
-// Member is a place in a cluster: addresses, a directory, a configuration, and the process that runs on them.
+// Member is a member's addresses, directory and configuration, and its current process.
 type Member struct {
 	config.ServerConfig
 	PeerTLSInfo          *transport.TLSInfo
@@ -38,7 +38,7 @@ type Member struct {
 
 	// Client is the tests' own; it stays when the member starts again.
 	Client *clientv3.Client
-	// ServerClient is in the member's process where they expect it; here it is one more.
+	// ServerClient is an in-process client in the original. Here it is an ordinary one.
 	ServerClient *clientv3.Client
 
 	cfg           ClusterConfig
@@ -124,7 +124,7 @@ func (cfg *ClusterConfig) server(name, directory string) config.ServerConfig {
 	}
 }
 
-// freeAddress is a port below those that the system gives to whoever connects somewhere.
+// freeAddress returns a port below the ephemeral range.
 func freeAddress() string {
 	for {
 		address := fmt.Sprintf("127.0.0.1:%d", 10_000+rand.Intn(20_000))
@@ -194,7 +194,7 @@ func (m *Member) Bridge() Bridge { return m.bridge }
 // Restart starts it again on its directory.
 func (m *Member) Restart(testutil.TB) error { return m.Launch() }
 
-// Stop ends it as a crash does: etcd's own tests stop hard, too.
+// Stop kills it, as etcd's own tests do.
 func (m *Member) Stop(testutil.TB) { m.Close() }
 
 // Close is Stop.
@@ -261,7 +261,7 @@ func (m *Member) StopNotify() <-chan struct{} { return m.Server.StopNotify() }
 // ReadyNotify is closed when it serves clients.
 func (m *Member) ReadyNotify() <-chan struct{} { return m.Server.ReadyNotify() }
 
-// InjectPartition has it and others hear each other no more.
+// InjectPartition cuts its links to the given members.
 func (m *Member) InjectPartition(t testutil.TB, others ...*Member) {
 	if m.gate == nil {
 		t.Skip("no partitions under TLS")
@@ -290,7 +290,7 @@ func (m *Member) others() []*Member {
 	return others
 }
 
-// Pause takes it from all others.
+// Pause isolates it from all other members.
 func (m *Member) Pause() { m.InjectPartition(current, m.others()...) }
 
 // Resume ends what Pause began.

@@ -35,7 +35,7 @@ const (
 	lastLinesMax = 20
 )
 
-// Server is a member's process from a start to its end, and what can be learned of it from outside.
+// Server is one run of a member's process, as seen from outside.
 type Server struct {
 	Cfg config.ServerConfig
 
@@ -66,7 +66,7 @@ func startServer(m *Member) (*Server, error) {
 		s.process.Path = os.Getenv("SERVER_WITH_FAILPOINTS")
 		s.process.Env = append(os.Environ(), gofail.Join(s.failpoint)...)
 	}
-	// It goes when the test does, however that ends.
+	// The process dies with the test, however that ends.
 	s.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	log, err := s.process.StderrPipe()
 	if err != nil {
@@ -85,7 +85,7 @@ func startServer(m *Member) (*Server, error) {
 	return s, nil
 }
 
-// read takes in the log: for those who wait for a line, and for the words of one that ends.
+// read collects the log, for waiters and for error messages.
 func (s *Server) read(log io.Reader, observer zapcore.Core) {
 	defer close(s.logged)
 	isReady := false
@@ -162,7 +162,7 @@ func (m *Member) recognize(list io.Reader) error {
 	return errors.New("it does not know itself yet")
 }
 
-// connect makes the client by which it is asked about itself: it comes again soon after a refusal.
+// connect makes the client for status queries. It reconnects quickly.
 func (s *Server) connect(m *Member) error {
 	soon := backoff.Config{BaseDelay: tick, Multiplier: 1.5, MaxDelay: 20 * tick}
 	client, err := newClientOf(m, m.ClientURLs[0].String(), grpc.WithConnectParams(
@@ -188,7 +188,7 @@ func (s *Server) isEnded() bool {
 	}
 }
 
-// status is what it says of itself, or nothing when it ends before.
+// status returns its Status response, or nil if it exits first.
 func (s *Server) status() *clientv3.StatusResponse {
 	for end := time.Now().Add(patience); !s.isEnded() && time.Now().Before(end); time.Sleep(tick) {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -230,11 +230,11 @@ func (s *Server) TryTransferLeadershipOnShutdown() error {
 	return nil
 }
 
-// FirstCommitInTermNotify leaves the test out.
+// FirstCommitInTermNotify skips the test.
 func (s *Server) FirstCommitInTermNotify() <-chan struct{} { reachIn(); return nil }
 
-// CorruptionChecker leaves the test out.
+// CorruptionChecker skips the test.
 func (s *Server) CorruptionChecker() etcdserver.CorruptionChecker { reachIn(); return nil }
 
-// Backend leaves the test out.
+// Backend skips the test.
 func (s *Server) Backend() backend.Backend { reachIn(); return nil }

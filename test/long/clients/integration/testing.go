@@ -9,7 +9,7 @@ import (
 	"others/framework/integration/gofail"
 )
 
-// current is the test that runs: what reaches into a server, where there is none to reach into, leaves it out.
+// current is the running test. Methods that need a server's internals skip it.
 var current testutil.TB
 
 func reachIn() { current.Skip("reaches into the server's own memory") }
@@ -17,7 +17,7 @@ func reachIn() { current.Skip("reaches into the server's own memory") }
 // TestOption changes what BeforeTest does.
 type TestOption func()
 
-// WithoutGoLeakDetection changes nothing: nobody looks for leaks here.
+// WithoutGoLeakDetection does nothing, because leaks are not checked here.
 func WithoutGoLeakDetection() TestOption { return func() {} }
 
 // WithoutSkipInShort changes nothing.
@@ -41,10 +41,10 @@ func BeforeTest(t testutil.TB, options ...TestOption) {
 	}
 }
 
-// SkipIfNoGoFail has members bear failpoints; there are always some that do.
+// SkipIfNoGoFail enables failpoints, which are always available.
 func SkipIfNoGoFail(testutil.TB) { gofail.Want() }
 
-// NewEmbedConfig leaves out what starts a server in its own process.
+// NewEmbedConfig skips tests that start an in-process server.
 func NewEmbedConfig(t testing.TB, _ string) *embed.Config {
 	t.Skip("starts a server in its own process")
 	return nil

@@ -15,7 +15,7 @@ const configMap = (name: string, data: Record<string, string>): KubeObject => ({
   data,
 });
 
-/** Calls `step` with 0 to `count` - 1, so many at a time. */
+/** Calls `step` concurrently with 0 to `count` - 1. */
 async function crowd(
   count: number,
   width: number,

@@ -64,14 +64,14 @@ interface WatchLine {
 /** Waits for one to be a running leader and the other to be its running replica. */
 async function leads(leader: PatroniNode, replica?: PatroniNode): Promise<void> {
   const what = `${leader.name} leads${replica === undefined ? "" : ` ${replica.name}`}`;
-  const look = async (): Promise<true | undefined> => {
+  const poll = async (): Promise<true | undefined> => {
     const [first, second] = [await leader.status(), await replica?.status()];
     if (!/^(?:master|primary)$/.test(first?.role ?? "") || first?.state !== "running")
       return undefined;
     if (replica === undefined) return true;
     return second?.role === "replica" && /running|streaming/.test(second.state) ? true : undefined;
   };
-  await until(what, look, waitMsMax);
+  await until(what, poll, waitMsMax);
 }
 
 async function life(kind: Kind, wanted: Programs): Promise<object> {

@@ -1,6 +1,5 @@
-// Package gofail stands for go.etcd.io/gofail/runtime beneath etcd's integration tests: what they set there
-// for servers in their own process, it sets in all members that run, by gofail's HTTP protocol, and in those
-// that start later, by their environment.
+// Package gofail replaces go.etcd.io/gofail/runtime in etcd's integration tests. It sets failpoints in
+// running members by gofail's HTTP protocol, and in later ones by their environment.
 package gofail
 
 import (
@@ -22,7 +21,7 @@ var (
 	terms    = map[string]string{}
 )
 
-// Want has members started from now on bear failpoints.
+// Want enables failpoints in members that start from now on.
 func Want() {
 	mu.Lock()
 	defer mu.Unlock()
@@ -36,7 +35,7 @@ func IsWanted() bool {
 	return isWanted
 }
 
-// Join takes in a member whose failpoints are served at this address, and returns its environment.
+// Join registers a member's failpoint address, and returns its environment.
 func Join(address string) []string {
 	mu.Lock()
 	defer mu.Unlock()
@@ -48,7 +47,7 @@ func Join(address string) []string {
 	return []string{"GOFAIL_HTTP=" + address, "GOFAIL_FAILPOINTS=" + strings.Join(set, ";")}
 }
 
-// Leave lets go of a member that has ended.
+// Leave unregisters a member that has exited.
 func Leave(address string) {
 	mu.Lock()
 	defer mu.Unlock()
