@@ -49,7 +49,7 @@ for (const file of readdirSync(plans)) {
   });
 }
 
-for (const [name, seedsMax] of firstUnlessLong(2, [
+for (const [name, seedsMax] of firstUnlessLong(1, [
   ["acknowledge-before-sync", 20],
   ["read-before-applied", 20],
   ["no-directory-sync-after-rename", 40],
