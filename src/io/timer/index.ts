@@ -14,7 +14,9 @@ export const after: After = (ms, fn, options) => {
   let timer: NodeJS.Timeout;
   const wait = (left: number): void => {
     timer =
-      left > timerMsMax ? setTimeout(wait, timerMsMax, left - timerMsMax) : setTimeout(fn, left);
+      left > timerMsMax
+        ? setTimeout(() => wait(left - timerMsMax), timerMsMax)
+        : setTimeout(fn, left);
     if (options?.ref === false) timer.unref();
   };
   wait(Math.max(0, ms));
