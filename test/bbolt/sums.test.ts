@@ -150,8 +150,9 @@ test("an older copy of the file that was put back opens and accepts commits", ()
 test("a power cut at any moment of a commit leaves sums that fit the state found", () => {
   const seed = Number(process.env["SEED"] ?? 14);
   const random = seededRandom(seed);
+  const rounds = byTier(50, 150);
   let old = 0;
-  for (let round = 0; round < 150; round++) {
+  for (let round = 0; round < rounds; round++) {
     const start = written(random);
     const before = readAll(start);
     const batch = batchOf(random, 40);
@@ -164,7 +165,10 @@ test("a power cut at any moment of a commit leaves sums that fit the state found
     if (isOld) old++;
     else assert.deepEqual(found, model, `seed ${seed}, round ${round}`);
   }
-  assert.ok(old > 20 && old < 130, `${old} of 150 were cut before the commit counted`);
+  assert.ok(
+    old > rounds / 8 && rounds - old > rounds / 8,
+    `${old} of ${rounds} kept the old state`,
+  );
 });
 
 /** Starts the commit on a copy of `start`, cuts the power after some steps, and returns what is left. */
