@@ -46,7 +46,7 @@ test("a paused process gets in a burst what was due, a dead one nothing", () => 
   assert.deepEqual(seen, ["10@100", "20@100", "120@120"]);
 });
 
-test("what a callback asks to follow it follows it at once", () => {
+test("a callback's microtask runs directly after it", () => {
   const process = new Process("p");
   const seen: number[] = [];
   process.soon.push(() => {
@@ -128,7 +128,7 @@ test("a quiet cluster of each size answers, and its members agree", () => {
   }
 });
 
-test("shrinking keeps the promise broken and drops what does not matter", () => {
+test("shrinking keeps the violation and drops what does not matter", () => {
   const plan = planFrom({ seed: 3, members: 1, seconds: 4 });
   // The cluster cannot recover if the run ends at the same moment as the faults.
   const hopeless = { ...plan, endMs: plan.healAtMs, ops: plan.ops.slice(0, 8) };

@@ -8,7 +8,7 @@ import { mutants } from "./mutants.ts";
 const sourceOf = (file: string): string =>
   readFileSync(join(import.meta.dirname, "../..", file), "utf8");
 
-test("every mutant's snippet stands exactly once in its file, and what replaces it differs", () => {
+test("every mutant's snippet occurs exactly once in its file, and its replacement differs", () => {
   for (const mutant of mutants) {
     const source = sourceOf(mutant.file);
     assert.notEqual(planted(source, mutant), source);

@@ -24,7 +24,7 @@ test("each invalid UTF-8 byte is escaped separately", () => {
   assert.equal(quoteBytes(octets), String.raw`"\xff\xc3(\xe0\x80\x80\xed\xa0\x80"`);
 });
 
-test("a single character stands in single quotes", () => {
+test("a single character is printed in single quotes", () => {
   const quoted = ["'", '"', "é", "\n"].map((character) => quoteCharacter(character));
   assert.deepEqual(quoted, [String.raw`'\''`, `'"'`, "'é'", String.raw`'\n'`]);
 });

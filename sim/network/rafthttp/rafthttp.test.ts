@@ -71,7 +71,7 @@ function pair(seed = 1): Pair {
 
 const long = "abcdefghij".repeat(100);
 
-test("bytes arrive in order and whole, however they are cut, and who writes hears of room", () => {
+test("bytes arrive whole and in order however they are split, and a writer is notified of drain", () => {
   const { client, there, here, run } = pair();
   assert.equal(client.write(bytesFromLatin1(long)), false);
   client.end();
@@ -100,7 +100,7 @@ test("a reset leaves a beginning that may end in the middle of anything", () => 
   assert.ok(lengths.size > 5);
 });
 
-test("a host without power says nothing, and with it again resets what it does not know", () => {
+test("a host without power is silent, and after a restart resets unknown connections", () => {
   const { network, client, here, run } = pair();
   run(5000);
   network.hostDied("m1", true);
@@ -112,7 +112,7 @@ test("a host without power says nothing, and with it again resets what it does n
   assert.deepEqual(here.notes, ["read ECONNRESET"]);
 });
 
-test("a killed process ends its connections, and who dials it is refused", () => {
+test("a killed process closes its connections, and new ones are refused", () => {
   const { network, here, run } = pair();
   run(5000);
   network.hostDied("m1", false);

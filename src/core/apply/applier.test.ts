@@ -227,7 +227,7 @@ const legacy = (method: string, path: string): Uint8Array => {
   return Uint8Array.from([...asked, ...empty, [128, 1, 0]].flat());
 };
 
-test("names and versions of the second API are passed over, everything unreadable is refused", () => {
+test("v2 requests for names and versions are skipped, and anything unreadable is refused", () => {
   for (const path of ["/0/members/8e9e05c52164694d/attributes", "/0/version"]) {
     const { outcome } = applyEntry(++index, legacy("PUT", path));
     assert.equal(outcome, undefined);
@@ -436,14 +436,14 @@ test("members are kept by hex id without padding; a removed one moves over for e
   ]);
 });
 
-test("attributes of a member nobody knows are passed over", () => {
+test("attributes of an unknown member are ignored", () => {
   const request = makeClusterMemberAttrSetRequest({ memberID: 404n });
   apply("clusterMemberAttrSet", encodeClusterMemberAttrSetRequest(request));
   assert.deepEqual(contents("members"), []);
   assert.equal(applier.consistentIndex, 1);
 });
 
-test("cluster version and downgrade are kept in etcd's words", () => {
+test("cluster version and downgrade are stored in etcd's format", () => {
   const version = makeClusterVersionSetRequest({ ver: "3.7.0" });
   apply("clusterVersionSet", encodeClusterVersionSetRequest(version));
   assert.equal(get("cluster", encodeUtf8("clusterVersion")), "3.7.0");

@@ -15,7 +15,7 @@ test("an error of the catalogue is one frozen object with a code and a text", ()
   );
 });
 
-test("no text stands in the catalogue twice", () => {
+test("no text occurs twice in the catalogue", () => {
   assert.equal(new Set(all.map(({ message }) => message)).size, all.length);
 });
 

@@ -139,7 +139,7 @@ for (const keys of [1, 40, 700, 4000]) {
   });
 }
 
-test("a checkpoint is not believed after a compaction beyond it, or without its newest record", () => {
+test("a checkpoint is ignored after a later compaction, or without its newest record", () => {
   const backend = testBackend();
   const store = new Store(backend);
   const put = (key: string): void => {

@@ -26,7 +26,7 @@ export type Done = (error: Error | undefined) => void;
 const batchBytesMax = 16 * 1024 * 1024;
 /** The share of `stepPages` that a step of a small batch uses. */
 const smallStep = 1 / 4;
-/** A commit that falls behind writes a page of 4 KiB for so many bytes that come in. */
+/** A commit that falls behind writes one page of 4 KiB for this many incoming bytes. */
 const incomingBytesPerPage = 1024;
 /** A commit is behind when so much has come in. One step makes up for no more. */
 const matchedBytesMax = 2 * 1024 * 1024;

@@ -58,7 +58,7 @@ test("readers go on during a commit and see the old state until it is durable", 
   assert.deepEqual(database.check(), []);
 });
 
-test("a cursor goes either way and finds the place of a key that is not there", () => {
+test("a cursor moves both ways, and seeks to the position of a missing key", () => {
   const database = filled(new ManualDisk(), 2000);
   const cursor = database.view.cursor(database.view.bucket("key")!);
   assert.ok(cursor.seek(Buffer.from("key-000999x")));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { hostsAddress, namesToTry, searchRules } from "./resolv-conf.ts";
 
-test("a short name is searched for before it is tried as it stands, as in Kubernetes", () => {
+test("a short name goes through the search list first, as in Kubernetes", () => {
   const rules = searchRules(
     "nameserver 10.96.0.10\nsearch default.svc.cluster.local svc.cluster.local\noptions ndots:5\n",
     "etcd-0",
@@ -15,7 +15,7 @@ test("a short name is searched for before it is tried as it stands, as in Kubern
   assert.deepEqual(namesToTry("x.io.", rules), ["x.io."]);
 });
 
-test("with dots enough a name is tried as it stands first", () => {
+test("a name with enough dots is tried unchanged first", () => {
   const rules = searchRules(
     "; a comment\r\ndomain old.example.com\r\nsearch corp.example.com.\r\n",
     "a",

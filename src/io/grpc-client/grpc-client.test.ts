@@ -173,7 +173,7 @@ test("a call that is cancelled ends with Canceled", async (t) => {
   assert.equal((await ended.promise).code, Code.Canceled);
 });
 
-test("endpoints that cannot be reached are passed over, also after the connection is lost", async (t) => {
+test("unreachable endpoints are skipped, also after the connection is lost", async (t) => {
   const gone = { endpoint: `127.0.0.1:${(await freePorts(1))[0]}` };
   const [first, second] = [await serve(t), await serve(t)];
   const channel = channelTo(t, [gone.endpoint, first.endpoint, second.endpoint]);

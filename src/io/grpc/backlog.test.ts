@@ -44,7 +44,7 @@ test("waiters resume in order when another connection frees the pool, until it i
   assert.deepEqual([resumed, one.mustWait], [[1, 2, 3], false]);
 });
 
-test("many waiters resume over several rounds, and uploads are told of the relief", () => {
+test("many waiters resume over several rounds, and uploads are notified", () => {
   const { pool, round } = poolOf(1);
   const backlog = new Backlog(pool);
   let [resumed, reliefs] = [0, 0];

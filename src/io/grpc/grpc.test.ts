@@ -230,7 +230,7 @@ test("a message too large is refused from its prefix and nothing of it is kept",
   assert.equal(reader.held, 0);
 });
 
-test("a length is believed only as its bytes come", () => {
+test("memory for a declared length is allocated only as its bytes arrive", () => {
   const collector = new Collector(0xffff_ffff);
   const reader = new MessageReader(collector);
   reader.push(Buffer.from([0, 0xff, 0xff, 0xff, 0xff, 1, 2, 3]), 0, 8);

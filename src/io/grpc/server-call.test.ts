@@ -88,7 +88,7 @@ function hostOf(method: MethodHandler): CallHost {
   };
 }
 
-test("a call that was told to wait hears of the drain, whatever it sends meanwhile", () => {
+test("a call under backpressure gets its drain event, whatever it sends meanwhile", () => {
   const talk = new Conversation();
   assert.equal(talk.call.send(new Uint8Array(sendBufferBytesHigh + 100_000)), false);
   talk.take(300_000);

@@ -228,7 +228,7 @@ test("an aborted call emits no more events", async () => {
   client.close();
 });
 
-test("members prove to each other who they are, with files read for each connection", async (context) => {
+test("members authenticate each other, with files read for each connection", async (context) => {
   const mux = new Mux({
     onHttp1: peerListener((_request, response) => {
       response.head(204, {});

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { targetOf } from "./target.ts";
 
-test("host and port are taken as they stand, also where WHATWG's parser refuses them", () => {
+test("host and port are used unchanged, also where WHATWG's parser refuses them", () => {
   const targets: Readonly<Record<string, [string, string | number]>> = {
     "http://10.0.0.256:2380": ["10.0.0.256", "2380"],
     "http://10.0.0.1:72380": ["10.0.0.1", "72380"],

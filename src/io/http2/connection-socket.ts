@@ -1,5 +1,4 @@
-// Joins a connection to a duplex stream: reads go in, and what gathered in one round of the event
-// loop leaves in one write.
+// Joins a connection to a duplex stream. All output of one event loop iteration goes out in one write.
 import type { Duplex } from "node:stream";
 import { beginReading, copiesOnWrite, writeAtOnce } from "../socket/index.ts";
 import { type ConnectionHost, type ConnectionOptions, Http2Connection } from "./connection.ts";
@@ -9,10 +8,10 @@ import type { Http2Stream } from "./stream.ts";
 
 /** With this multiple of the sender's limit behind a blocked socket, we stop reading requests. */
 const blockedFactor = 4;
-/** After a GOAWAY the peer has this long to read it before the socket goes. */
+/** After a GOAWAY, the peer has this long to read it before the socket is closed. */
 const lingerMs = 1_000;
 
-/** What a socket asks of the server that owns it. */
+/** What a socket needs from its server. */
 export interface SocketOwner {
   readonly nowMs: () => number;
   /** Bytes of all its unfinished writes. */
@@ -77,7 +76,7 @@ export class ConnectionSocket implements ConnectionHost {
     this.#owner.enqueueSoon(this);
   }
 
-  /** What had to wait may have gone with something else since. */
+  /** Flushes delayed output, unless another write has carried it. */
   flushSoon(): void {
     this.#isQueuedSoon = false;
     if (!this.#isQueued) this.flush();
@@ -93,7 +92,7 @@ export class ConnectionSocket implements ConnectionHost {
     if (this.#blocked === undefined) this.#afterWrite();
   }
 
-  /** Once a second. */
+  /** Checks the timeouts. Called once a second. */
   tick(nowMs: number): void {
     const since = this.#blocked?.sinceMs;
     const isStuck = since !== undefined && nowMs - since > this.#owner.options.stallTimeoutMs;
@@ -169,7 +168,7 @@ export class ConnectionSocket implements ConnectionHost {
     this.#duplex.end();
   }
 
-  /** The peer has closed its side; nothing it asked for is wanted any more (as grpc-go). */
+  /** Like grpc-go, cancels all requests when the peer closes its side. */
   #onEnd(): void {
     this.#endedMs ??= this.#owner.nowMs();
     this.connection.close();

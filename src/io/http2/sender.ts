@@ -1,5 +1,5 @@
-// Everything that leaves a connection: control frames at once, answers as far as windows allow, the
-// rest round by round so that no large answer starves a small one.
+// Writes a connection's frames. Control frames go out at once, and responses as far as flow control
+// allows. Queued responses are sent round-robin, so that a large one cannot starve a small one.
 import { copyFew } from "../../base/index.ts";
 import { type ErrorCode, errorCode } from "./error-code.ts";
 import { FieldList } from "./field-list.ts";
@@ -20,12 +20,12 @@ import type { Pings } from "./pings.ts";
 import { SendBlock } from "./send-block.ts";
 import type { Http2Stream } from "./stream.ts";
 
-/** Frames waiting for the socket above which payloads stay with their streams. */
+/** The high-water mark of the output buffer. Further payload stays queued in its stream. */
 const outputBytesHigh = 256 * 1024;
 /** The same while the blocked writes of all connections exceed `blockedBytesHigh`. */
 const outputBytesLow = 16 * 1024;
 const blockedBytesHigh = 16 * 1024 * 1024;
-/** What one stream may send before the next has its turn. */
+/** The bytes that one stream may send before the next one's turn. */
 const turnBytes = 2 * framePayloadBytesMax;
 
 type Fields = FieldList | readonly FieldToSend[];
@@ -35,11 +35,11 @@ interface KeptBlock {
   readonly block: Uint8Array;
 }
 
-/** What the sender tells its connection. */
+/** The sender's callbacks to its connection. */
 export interface SenderEvents {
   /** There are bytes to write, or there will be when `pump` is called. */
   wake(): void;
-  /** There are bytes that may wait a little for others to go with. */
+  /** There are bytes that may wait briefly, to share a write. */
   wakeSoon(): void;
   /** END_STREAM has been written. */
   onLocalEnd(stream: Http2Stream): void;
@@ -53,7 +53,7 @@ export class Sender {
   window = defaultWindowBytes;
   /** The peer's SETTINGS_MAX_HEADER_LIST_SIZE. */
   headerListBytesMax = Infinity;
-  /** Payload bytes of all streams that wait. */
+  /** Queued payload bytes of all streams. */
   queuedBytes = 0;
   /** Bytes of unfinished writes. The connections of a server share one count. */
   blocked = { bytes: 0 };
@@ -71,7 +71,7 @@ export class Sender {
     this.#guard = guard;
   }
 
-  /** Whether `pump` could move anything now. */
+  /** Whether `pump` could write anything now. */
   get hasReady(): boolean {
     return this.window > 0 && this.#readyAt < this.#ready.length;
   }
@@ -169,7 +169,7 @@ export class Sender {
     stream.finishing = true;
   }
 
-  /** Lets the stream take part in the rounds, when it has something and a window for it. */
+  /** Adds the stream to the round-robin, if it has data and window. */
   makeReady(stream: Http2Stream): void {
     if (stream.isReady || stream.firstBlock === undefined) return;
     if (stream.sendWindow <= 0 && stream.firstBlock.left > 0) return;
@@ -196,7 +196,7 @@ export class Sender {
     }
   }
 
-  /** The stream is gone: what it had queued is dropped. */
+  /** Drops the queued data of a closed stream. */
   forget(stream: Http2Stream): void {
     this.queuedBytes -= stream.queuedBytes;
     stream.queuedBytes = 0;
@@ -221,9 +221,8 @@ export class Sender {
   }
 
   /**
-   * grpc-go pings after nearly every answer, to measure the line (its BDP estimator): two in five of
-   * all writes were nothing but such an ack. That of a ping that answers traffic goes with the next
-   * answers, or a moment later; never a second one waits.
+   * grpc-go pings after nearly every response, to estimate the bandwidth-delay product. Sent alone, the
+   * acks were two in five of all writes. So one ack at a time may wait briefly for the next response.
    */
   writePingAck(data: Uint8Array, start: number): void {
     const isAlone = this.output.bytes === 0;
@@ -323,7 +322,7 @@ export class Sender {
 
   #writeHeaders(stream: Http2Stream, fields: Fields, isEnd: boolean): void {
     if (!(fields instanceof FieldList) && this.#listBytes(fields) > this.headerListBytesMax) {
-      // grpc-go resets rather than send what the peer said it will not take.
+      // Like grpc-go, reset the stream rather than exceed the peer's header list limit.
       stream.reset(errorCode.internalError);
       return;
     }
@@ -354,7 +353,7 @@ export class Sender {
     if (kept !== undefined && kept.generation === this.#encoder.generation) return kept.block;
     const { generation, announces } = this.#encoder;
     const block = this.#encoder.encode(list.fields);
-    // A block that added to the table says "add" and must not be said twice.
+    // A block that inserts into the dynamic table cannot be reused.
     if (generation === this.#encoder.generation && !announces) {
       this.#kept[list.slot] = { generation, block };
     }

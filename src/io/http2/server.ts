@@ -4,11 +4,11 @@ import { type ConnectionHost, type ConnectionOptions, type Http2Connection } fro
 import { ConnectionSocket, type SocketOwner } from "./connection-socket.ts";
 import { ReceiveBudget } from "./receive-budget.ts";
 
-/** Any stream of bytes both ways: a TCP or unix socket, a TLSSocket, a pair made for a test. */
+/** A TCP or unix socket, a TLSSocket, or a test's stream pair. */
 export type DuplexStream = Duplex;
 
 const tickMs = 1_000;
-/** Longer than most answers take, and nothing beside what a client waits for an ack. */
+/** Longer than most requests take, and far shorter than a client's ping timeout. */
 const soonMs = 10;
 
 /** Counters since the server was made. */
@@ -72,14 +72,14 @@ export class Http2Server {
     return socket.connection;
   }
 
-  /** Writes what has gathered now, instead of after this round of the event loop. */
+  /** Writes pending output now, instead of at the end of this event loop iteration. */
   flush(): void {
     const dirty = this.#dirty;
     this.#dirty = [];
     for (const socket of dirty) socket.flush();
   }
 
-  /** Lets streams under way end and takes no new ones; after `graceMs` the rest is closed. */
+  /** Refuses new streams and lets open ones finish. After `graceMs` it closes the connections. */
   drain(graceMs: number): Promise<void> {
     this.#isDraining = true;
     for (const socket of this.#sockets) socket.connection.drain();

@@ -243,7 +243,7 @@ test("a full queue drops new messages and reports that to raft", () => {
   assert.equal(fake.transport.counters.of("bb").sentFailures, 1);
 });
 
-test("a newer connection takes the place of the older one and begins anew", () => {
+test("a newer connection replaces the older one and starts afresh", () => {
   const fake = withPeer();
   const first = attach(fake, "msgapp");
   const append = toPeer(MessageType.MsgApp, 4);

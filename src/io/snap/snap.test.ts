@@ -312,7 +312,7 @@ test("a reception given up while it is synced lets go of its file afterwards", (
   assert.deepEqual(host.disk.readdir(directory), []);
 });
 
-test("failpoints stand where etcd has them", () => {
+test("failpoints are where etcd has them", () => {
   const passed: string[] = [];
   const { host, snapshotter } = makeSnapshotter(diskHost(), (name) => {
     passed.push(name);

@@ -21,7 +21,7 @@ test("after any power loss in any short sequence of calls the log opens with all
   assert.ok(states > 3_000, `${states} states`);
 });
 
-test("longer sequences by chance, with segments that are cut and zeros written ahead", (t) => {
+test("longer random sequences, with segment cuts and zeros written ahead", (t) => {
   const random = seededRandom(2026);
   let states = 0;
   for (let seed = 1; seed <= 6 * scale; seed++) {

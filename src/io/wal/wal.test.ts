@@ -183,7 +183,7 @@ test("a sync of the zeros ahead that fails ends the log too, and no save succeed
   assert.ok(isWalError(saved(made, undefined, [entry(4)]), "failed"));
 });
 
-test("a full disk ends the log, and what it confirmed is there when there is room again", () => {
+test("a full disk fails the log, and confirmed entries are there once space is free", () => {
   let full = false;
   const fault = (operation: DiskOperation): DiskFault | undefined =>
     full && operation === "write" ? { code: "ENOSPC", writtenBytes: 700 } : undefined;
@@ -203,7 +203,7 @@ test("a full disk ends the log, and what it confirmed is there when there is roo
   assert.deepEqual(indexesOf(content.entries), [1]);
 });
 
-test("a later term replaces what stands at its index and all behind it", () => {
+test("a later term replaces the entry at its index and all after it", () => {
   const made = makeWal();
   saved(made, state(1, 1), [entry(1), entry(2), entry(3), entry(4)]);
   saved(made, state(2, 1), [entry(2, 2)]);
@@ -396,7 +396,7 @@ test("an adaptive log answers in order, and never before the call has returned",
   );
 });
 
-test("failpoints stand around the sync and end the log when they throw", () => {
+test("failpoints surround the sync, and fail the log when they throw", () => {
   const passed: string[] = [];
   const made = makeWal({
     failpoint: (name) => {
@@ -447,7 +447,7 @@ test("while a large write is away the log gathers records, and a close waits for
   assert.equal(content.entries[0]!.data.length, 3000);
 });
 
-test("a large write that finds no room is tried again, from where it began", () => {
+test("a large write that hits a full disk is retried from its start", () => {
   let isFull = false;
   const fault = (operation: DiskOperation): DiskFault | undefined =>
     isFull && operation === "write" ? { code: "ENOSPC", writtenBytes: 700 } : undefined;
@@ -473,7 +473,7 @@ test("a large write that finds no room is tried again, from where it began", () 
   assert.deepEqual(indexesOf(openWal(made.options, start).content.entries), [1, 2, 3]);
 });
 
-test("a large write that fails ends the log for whoever waits", () => {
+test("a large write that fails fails the log for every waiter", () => {
   let isBroken = false;
   const fault = (operation: DiskOperation): DiskFault | undefined =>
     isBroken && operation === "write" ? { code: "EIO", writtenBytes: 0 } : undefined;

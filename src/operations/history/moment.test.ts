@@ -27,7 +27,7 @@ test("times are read as people and date(1) write them", () => {
   }
 });
 
-test("what is no moment is refused, not guessed", () => {
+test("an invalid moment is refused, not guessed", () => {
   const numbers = ["", "0", "-3", "1.5", "99999999999999999999"];
   const durations = ["ago", "10 ago", "10m", "-5m ago", "1 month ago", "9999999999999d ago"];
   for (const text of [...numbers, ...durations, "2026-02-30", "2026-03-01 25:00", "03/01/2026"]) {

@@ -27,7 +27,7 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   /** name=URL pairs of the first members. */
   readonly initialCluster: string;
   readonly initialClusterState: "new" | "existing";
-  /** The discovery token where there is one. */
+  /** The discovery token, if discovery is used. */
   readonly initialClusterToken: string;
   readonly discovery: DiscoveryConfig;
   readonly dns: DnsConfig;
@@ -74,12 +74,12 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly leaseCheckpointPersist: boolean;
   /** Lease revocations are still accepted when overload rejects other writes. */
   readonly prioritizesRevokes: boolean;
-  /** Peers are called from the advertised address. */
+  /** Outgoing peer connections bind to the advertised address. */
   readonly setsLocalAddress: boolean;
   readonly unsafeNoFsync: boolean;
   /** Size of the database's page cache. */
   readonly pageCacheBytes: number;
-  /** What clients' calls may hold; 0 to follow the memory limit of the process. */
+  /** The memory budget for clients' calls. 0 derives it from the memory limit of the process. */
   readonly requestMemoryBytes: number;
   /** Limits for prefixes and users; empty for none. */
   readonly limitsFile: string;

@@ -12,7 +12,7 @@ export interface FlagSpec {
   readonly usage: string;
   /** The only values it takes, where etcd names them. */
   readonly choices?: readonly string[];
-  /** True where 3.7 takes the flag and does nothing with it. */
+  /** True if etcd 3.7 accepts the flag and ignores it. */
   readonly ignored?: true;
 }
 
@@ -253,7 +253,7 @@ export const flagGroups: readonly FlagGroup[] = [
   ...otherGroups,
 ];
 
-// config-file and version act before the rest; the others are etcd's silently ignored relics.
+// config-file and version are handled first. The others are old flags that etcd silently ignores.
 const hiddenFlags: readonly FlagSpec[] = [
   flag("config-file", "string", "", "YAML or JSON file that replaces flags and environment."),
   flag("version", "bool", "false", "Print the version and exit."),

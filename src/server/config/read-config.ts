@@ -58,7 +58,7 @@ const readPeering = (
 
 type Checks = Pick<Config, "checksInitially" | "corruptCheckMs" | "compactHashCheckMs">;
 
-/** When this member compares its data with that of others. */
+/** Reads the settings of the corruption checks. */
 const readChecks = (gates: FeatureGates, duration: (name: string) => number): Checks => ({
   checksInitially: gates.InitialCorruptCheck,
   corruptCheckMs: duration("corrupt-check-time"),

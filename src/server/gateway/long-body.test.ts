@@ -81,7 +81,7 @@ test("long base64 is decoded in pieces, and what is not plain base64 is left to 
   assert.equal(decoded(mixed, 0, 100), undefined);
 });
 
-test("a long body is one value, whatever follows it, and its fault is told at its end", () => {
+test("a long body is one value whatever follows it, and its error is reported at its end", () => {
   const value = `{"key":"${"YWFh".repeat(MiB / 4)}"}`;
   const read = (text: string): string =>
     Buffer.from(bodyOf(Buffer.from(text)).firstValue()).toString();

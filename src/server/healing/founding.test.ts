@@ -31,7 +31,7 @@ function foundingBy(stale: Answer[], linearizable: Answer, ownUrls = ["url"]): F
   return results;
 }
 
-test("only a linearizable list proves that the cluster was founded anew", () => {
+test("only a linearizable list proves that a new cluster was bootstrapped", () => {
   assert.deepEqual(foundingBy(["forgot", "forgot"], "forgot"), ["anew"]);
   assert.deepEqual(foundingBy(["forgot", "forgot"], "knows"), ["same"]);
   assert.deepEqual(foundingBy(["forgot", "down"], "down"), ["unknown"]);

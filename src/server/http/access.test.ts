@@ -41,7 +41,7 @@ test("a host name that is not ours is refused against DNS rebinding, with etcd's
   assert.ok(ask({ hostWhitelist: ["*"] }, { host: "any" }).isAdmitted);
 });
 
-test("origins are told what they may, others nothing; a preflight is answered at once", () => {
+test("only allowed origins get CORS headers, and a preflight is answered at once", () => {
   const corsOrigins = ["https://ours.example"];
   const name = "Access-Control-Allow-Origin";
   const ours = ask({ corsOrigins }, { origin: "https://ours.example" });

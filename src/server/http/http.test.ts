@@ -45,7 +45,7 @@ const options: HttpOptions = {
 
 const leaderless = (): TestServer => testServer({}, { peerIds: [testMemberId, 2n, 3n] });
 
-test("what nobody answers is 404 in Go's words", () => {
+test("an unknown path is 404 with Go's message", () => {
   const test = leadingServer();
   for (const url of ["/", "", "/healthz", "/health/", "/livez/linearizable_read", "/members"]) {
     const { status, body, headers } = ask(test, url);
@@ -119,7 +119,7 @@ test("/livez and /readyz say ok; verbose ones say why", () => {
   ]);
 });
 
-test("a check that fails is told with all others, and one that is excluded is not asked", () => {
+test("a failed check is reported with all others, and an excluded one is not run", () => {
   const test = leadingServer();
   test.server.alarms.raise(AlarmType.CORRUPT, 7n);
   const { status, body } = ask(test, "/readyz");
@@ -159,7 +159,7 @@ test("/version tells server, cluster and storage, before the cluster has decided
   );
 });
 
-test("peers are told the members with bare 64-bit ids, and to which cluster they belong", () => {
+test("peers get the members with bare 64-bit ids, and the cluster's id", () => {
   const { body, headers } = ask(leadingServer(), "/members", "GET", peerHttp);
   assert.equal(
     body,

@@ -118,7 +118,7 @@ test("the primary lessor tells how long a lease has to live", () => {
   assert.deepEqual([status, body], [404, "lease not found\n"]);
 });
 
-test("a member that is not the primary lessor neither renews nor tells", () => {
+test("a member that is not the primary lessor neither renews nor reports a TTL", () => {
   const test = withLease();
   test.server.lessor.demote();
   const renewed = post(test, "/leases", keepAlive(7n));
@@ -143,14 +143,14 @@ test("requests about leases that are no messages, too large or not posted are re
   assert.equal(post(test, "/leases/internal").status, 400);
 });
 
-test("whether a downgrade is under way is told after a linearizable read", () => {
+test("the downgrade status is answered after a linearizable read", () => {
   const answer = ask(leadingServer(), "GET", "/downgrade/enabled");
   assert.equal(answer.body, "false");
   assert.equal(answer.headers.get("x-etcd-cluster-id"), "cdf81818e32a0f2a");
   assert.equal(ask(leaderless(), "GET", "/downgrade/enabled").body, undefined);
 });
 
-test("who asks for a downgrade behind a read that fails waits no longer than for any request", () => {
+test("a downgrade query whose read fails times out like any request", () => {
   const test = leaderless();
   test.server.member.readIndex(() => {});
   test.clock.advance(3000);
@@ -162,7 +162,7 @@ test("who asks for a downgrade behind a read that fails waits no longer than for
   test.clock.advance(requestTimeoutMs);
 });
 
-test("who may not be promoted is told in membership's words", () => {
+test("a refused promotion has membership's message", () => {
   const test = leadingServer();
   const missing = post(test, "/members/promote/42");
   assert.deepEqual([missing.status, missing.body], [404, "membership: ID not found\n"]);

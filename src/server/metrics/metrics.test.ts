@@ -42,7 +42,7 @@ test("a histogram is written cumulatively, and labels by their names", () => {
   );
 });
 
-test("what nobody feeds is zero, or absent where it has labels", () => {
+test("a metric without a source is zero, or absent if it has labels", () => {
   const registry = new MetricsRegistry();
   registry.add([counter("b_total", "b"), gauge("a", "a", { labels: ["x"] })]);
   assert.equal(

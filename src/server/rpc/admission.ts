@@ -16,7 +16,7 @@ const optionalBytesMax = 31 * MiB;
 export interface AnswerNeeds {
   /** A read scans the store at once. A write waits for the log, and its answer's size is estimated. */
   readonly kind: "read" | "write";
-  /** Memory that it cannot do without, beyond the pieces being sent. */
+  /** The memory that it needs, apart from the pieces being sent. */
   readonly bytes: number;
 }
 
@@ -54,7 +54,7 @@ export class Admission {
   isShort = false;
   readonly #bytesMax: number;
   readonly #clock: RoundClock;
-  /** Clients with permits or waiters. The one admitted last is last. */
+  /** Clients with permits or waiters, in the order of their last admission. */
   readonly #clients = new Map<unknown, Client>();
   /** Answers under way, by group. */
   readonly #groups = new Map<unknown, number>();

@@ -33,7 +33,7 @@ type Row = [
   decode: (bytes: Uint8Array) => unknown,
 ];
 
-/** Methods whose own bytes are their log entry. */
+/** Methods whose request bytes become the log entry. */
 const rows: readonly Row[] = [
   ["AuthEnable", "authEnable", decodeAuthEnableRequest],
   ["AuthDisable", "authDisable", decodeAuthDisableRequest],

@@ -1,4 +1,4 @@
-// Maintenance on the database file: a copy of it, and making it shorter. Neither holds anybody up.
+// Maintenance.Snapshot and Maintenance.Defragment. Neither blocks other requests.
 import { formatDuration, humanSize, sizeCount, writeCount } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import {
@@ -22,13 +22,13 @@ import { fail, type RpcContext, serverStream, unary } from "./context.ts";
 import type { HealthService } from "./health.ts";
 import { requireAdmin } from "./identity.ts";
 
-/** Four of etcd's blobs: any client takes a message of this size, and there are fewer of them. */
+/** Four times etcd's blob size. Every client accepts it, and it needs fewer messages. */
 const blobBytes = 128 * 1024;
-/** Field 3 of SnapshotResponse, of bytes. */
+/** The tag of SnapshotResponse.blob. */
 const blobTag = 0x1a;
 /** Time for health watchers to switch members before a defragmentation begins. */
 const leaveTakingMs = 50;
-/** Blobs between two rounds of the event loop while nobody writes; else one. */
+/** Blobs sent per event loop iteration while nobody writes. Otherwise it is one. */
 const blobsPerSlice = 2;
 
 export const backendMethods = (
@@ -95,7 +95,7 @@ function snapshot(context: RpcContext, sha256: () => Digest): MethodHandler {
   });
 }
 
-/** One copy on its way: read on while the client takes it, closed whatever ends the call. */
+/** Streams one snapshot as fast as the client reads it, and closes the copy however the call ends. */
 class SnapshotCall {
   readonly #context: RpcContext;
   readonly #call: ServerCall;
@@ -170,14 +170,14 @@ class SnapshotCall {
     else clock.after(this.#pauseMs, () => this.run());
   }
 
-  /** A message in three parts, so that the blob's bytes are copied into frames and nowhere before. */
+  /** Sends the message in three parts, so that the blob is copied only once, into frames. */
   #send(blob: Uint8Array): boolean {
     const call = this.#call;
     const fields = { remainingBytes: this.#copy.remaining, version: this.#version };
     if (call.sendPart === undefined) {
       return call.send(encodeSnapshotResponse(makeSnapshotResponse({ ...fields, blob })));
     }
-    // In the order of their numbers, as JSON prints them: the version comes last.
+    // Fields go in the order of their numbers, so the version comes last.
     const { remainingBytes, version } = fields;
     const before = encodeSnapshotResponse(makeSnapshotResponse({ remainingBytes }));
     const after = encodeSnapshotResponse(makeSnapshotResponse({ version }));

@@ -37,7 +37,7 @@ const messageOf = (member: Member): MemberMessage =>
     isLearner: member.isLearner,
   });
 
-/** What every answer of this service says; they carry no revision (etcdserver/api/v3rpc/member.go). */
+/** The common part of this service's responses. They carry no revision (etcdserver/api/v3rpc/member.go). */
 interface MemberListing {
   readonly header: ResponseHeader;
   readonly members: MemberMessage[];
@@ -48,7 +48,7 @@ const listingOf = (context: RpcContext, members: readonly Member[]): MemberListi
   members: members.map(messageOf),
 });
 
-/** Answers a call with the members as they are after a change, or with why there was none. */
+/** Answers a call with the member list after a change, or with the error. */
 const changing =
   (context: RpcContext, call: ServerCall, encode: (answer: MemberListing) => Uint8Array) =>
   (outcome: readonly Member[] | EtcdError): void => {
@@ -93,7 +93,7 @@ const list = (context: RpcContext): MethodHandler =>
 
 const add = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberAddRequest, (call, { peerURLs, isLearner }) => {
-    // Looked at before the caller is, as in ClusterServer.MemberAdd.
+    // The URLs are checked before the caller, as in ClusterServer.MemberAdd.
     const urls = peerUrls(peerURLs);
     if (urls === undefined) throw errors.memberBadURLs();
     requireAdmin(context, call);
@@ -115,7 +115,7 @@ const remove = (context: RpcContext): MethodHandler =>
 const update = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberUpdateRequest, (call, { ID, peerURLs }) => {
     requireAdmin(context, call);
-    // etcd takes whatever is given, and all members panic when they apply it.
+    // etcd does not check the URLs, and all its members panic when they apply invalid ones.
     if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
     const encode = (answer: MemberListing): Uint8Array =>
       encodeMemberUpdateResponse(makeMemberUpdateResponse(answer));

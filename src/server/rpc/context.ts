@@ -49,7 +49,7 @@ export const headerOf = ({ server }: ServerContext, revision?: number): Response
     raftTerm: server.member.term,
   });
 
-/** Ends the call with an error: etcd's own as they are, anything else as Unknown, logged. */
+/** Ends the call with an error. An etcd error keeps its status; any other is logged and sent as Unknown. */
 export function fail(context: ServerContext, call: ServerCall, error: unknown): void {
   if (error instanceof EtcdError) return call.end(error);
   if (error instanceof MalformedError) {
@@ -69,7 +69,7 @@ const isStreaming = (path: string): boolean =>
     .flat()
     .some((method) => method.path === path && (method.requestStream || method.responseStream));
 
-/** A unary method: decodes, hands over, and turns what is thrown into a status. */
+/** Makes a unary method that decodes the request, and turns exceptions into a status. */
 export const unary = <Request>(
   context: RpcContext,
   decode: (bytes: Uint8Array) => Request,
@@ -85,7 +85,7 @@ export const unary = <Request>(
   },
 });
 
-/** A method answered by a stream to one request: what is thrown before it flows becomes a status. */
+/** Makes a server-streaming method. An exception during its start becomes a status. */
 export const serverStream = (
   context: RpcContext,
   begin: (call: ServerCall, bytes: Uint8Array) => void,

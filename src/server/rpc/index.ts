@@ -60,7 +60,7 @@ export interface ServiceOptions extends KvOptions {
 /** How much longer than max-request-bytes a gRPC message may be (embed.grpcOverheadBytes). */
 export const grpcOverheadBytes = 512 * 1024;
 
-/** Every method this member answers, by its path. What is not here is Unimplemented. */
+/** Returns this member's methods by path. All other paths are Unimplemented. */
 export function services(server: EtcdMember, options: ServiceOptions): Services {
   const context = contextOf(server, options.memory, options.slices);
   const health = new HealthService(context);

@@ -23,8 +23,8 @@ export function whenListable(
 }
 
 /**
- * Answers with a message that is made step by step: each gives some of the fields behind the header. What
- * a step throws is the answer.
+ * Answers with a message that is built in steps. Each step yields some fields after the header. If a
+ * step throws, the error is the answer.
  */
 export function replyInSteps(
   context: RpcContext,

@@ -1,4 +1,4 @@
-// etcdserverpb.Maintenance: how this member is, and what can be asked of it.
+// etcdserverpb.Maintenance: status, alarms, hashes and leadership transfer.
 import { errors } from "../../core/errors/index.ts";
 import type { KeyValueHash } from "../../core/mvcc/index.ts";
 import {

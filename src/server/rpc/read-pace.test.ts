@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { ReadPace } from "./read-pace.ts";
 import { TimeSlices } from "./time-slices.ts";
 
-/** A clock that reads move, and rounds that the test begins. */
+/** A fake clock that reads advance. The test starts each round. */
 class Rounds {
   ms = 0;
   #due: (() => void)[] = [];

@@ -32,13 +32,13 @@ const turnBytes = 512 * 1024;
 
 const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
 
-/** One client stream of Watch: requests in, responses out. */
+/** One Watch stream of a client. */
 export class WatchCall implements WatchSink {
   readonly call: ServerCall;
   readonly #service: WatchOwner;
   readonly #watchers: WatchStream;
   #accounts: WatcherAccounts | undefined;
-  /** The transport holds enough, and will call back when it has drained. */
+  /** The transport's buffer is full. It calls back when it has drained. */
   #full = false;
   /** Requests wait, because the client does not read our answers. */
   #paused = false;
@@ -47,7 +47,7 @@ export class WatchCall implements WatchSink {
   #held: Uint8Array[] | undefined;
   /** The rest of a long response. All other responses wait for it. */
   #long: Iterator<ResponsePiece, void> | undefined;
-  /** How much of the service's allowance this stream was last seen to use. */
+  /** This stream's bytes, as last counted in the service's total. */
   #heldBytes = 0;
   readonly #resume = (): void => {
     if (!this.#closed) this.#drained();
@@ -76,7 +76,7 @@ export class WatchCall implements WatchSink {
     return !this.#full && !this.#closed;
   }
 
-  /** One request as it came. Whatever is wrong with it ends at most its own stream. */
+  /** Handles one request. An invalid one ends at most this stream. */
   message(bytes: Uint8Array): void {
     if (this.#closed) return;
     let request: WatchRequest;
@@ -101,7 +101,7 @@ export class WatchCall implements WatchSink {
     }
   }
 
-  /** The client says no more; its watchers live on until the call ends. */
+  /** The client sends no more requests. Its watchers stay until the call ends. */
   halfClose(): void {}
 
   events(watchId: number, run: EventRun, fragment: boolean): void {
@@ -143,7 +143,7 @@ export class WatchCall implements WatchSink {
     this.#answer({ watchId, canceled: true, compactRevision: compactedRevision }, 0);
   }
 
-  /** Brings the service's sum up to date. */
+  /** Updates the service's total of unsent bytes. */
   recount(): void {
     const { bufferedBytes } = this.call;
     this.#service.heldBytes += bufferedBytes - this.#heldBytes;
@@ -252,7 +252,7 @@ export class WatchCall implements WatchSink {
       left -= piece.bytes.length;
     }
     this.recount();
-    // A client that does not read says when it does.
+    // Otherwise `onDrain` continues.
     if (belowMark) pace.later(() => this.#sendLongResponse());
   }
 

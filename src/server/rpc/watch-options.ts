@@ -1,4 +1,4 @@
-// What the Watch service is given by its member.
+// The options of the Watch service.
 import type { ResponseHeader } from "../../core/proto/index.ts";
 import type { CallUsage, ServerCall } from "../../io/grpc/index.ts";
 import type { WatchHub } from "../../core/mvcc/watch/index.ts";
@@ -15,13 +15,13 @@ export interface WatchFailpoints {
 
 export interface WatchServiceOptions {
   readonly hub: WatchHub;
-  /** The newest revision of the store: what acknowledgements and cancellations bear. */
+  /** The store's current revision, for create and cancel responses. */
   readonly currentRevision: () => number;
   /** The header of a response at a revision, 0 included. */
   readonly header: (revision: number) => ResponseHeader;
   /**
-   * Why the caller may not read [key, rangeEnd), one of `watchCancelReasons`; undefined when he may.
-   * Asked once, at creation; a permission lost later ends no watch.
+   * Returns one of `watchCancelReasons` if the caller may not read [key, rangeEnd), or else undefined.
+   * It is checked only at creation, so losing a permission ends no watch.
    */
   readonly checkPermission: (
     call: ServerCall,
@@ -29,10 +29,10 @@ export interface WatchServiceOptions {
     rangeEnd: Uint8Array,
   ) => string | undefined;
   readonly leaderStreams: Pick<LeaderStreams, "add" | "remove">;
-  /** From this size on a response to a watcher that allows it is split: the receive limit. */
+  /** Responses of this size are fragmented, if the watcher allows it. It equals the receive limit. */
   readonly fragmentBytesMax: number;
   readonly failpoints?: WatchFailpoints | undefined;
-  /** With this much unread on all streams, each stops when its transport says so. */
+  /** Above this total of unread bytes, each stream stops at its transport's high-water mark. */
   readonly heldBytesMax?: number | undefined;
   /** Long responses take turns here. */
   readonly pace: ReadPace;

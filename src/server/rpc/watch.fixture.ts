@@ -1,4 +1,4 @@
-// What the tests of the Watch service share: a call that writes down what it is sent.
+// A fake call for the tests of the Watch service.
 import { ownBytes } from "../../base/index.ts";
 import {
   decodeEvent,

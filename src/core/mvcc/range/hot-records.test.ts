@@ -10,7 +10,7 @@ import { RangeWriter } from "./range-writer.ts";
 
 const tag = 0x12;
 
-test("what is found is the record that was offered twice, however often the ring turned", () => {
+test("a hit returns the record that was offered twice, however often the ring has wrapped", () => {
   const hot = new HotRecords(tag, 4096);
   const random = seededRandom(20_261_123);
   const recordOf = (main: number, sub: number): Uint8Array =>

@@ -409,7 +409,7 @@ export class RangeWriter {
     }
     this.#seek(state);
     const { buffer, start, end } = this.#record;
-    // Reserve room for the closing fields, so that a one-key answer does not grow twice.
+    // Reserve space for the closing fields, so that a one-key answer does not grow twice.
     writer.ensure(end - start + rangeEndBytes);
     writer.bytesField(kvsTag, buffer, start, end);
   }

@@ -18,7 +18,7 @@ const runItemsMax = 4096;
 const lookedAtMax = 32_768;
 const mergedItemsMax = 4096;
 const stepBytesMax = 1024 * 1024;
-/** The time is checked after so many. */
+/** The time is checked after this many items. */
 const timedItems = 128;
 /** Items taken from the merger before they are written, so that their records can be loaded together. */
 const aheadItems = 128;

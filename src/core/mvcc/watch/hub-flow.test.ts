@@ -234,7 +234,7 @@ test("a watcher that waits for a sweep can be cancelled, or gets its turn", () =
   assert.equal(world.hub.counts.slowWatchers, 0);
 });
 
-test("closing a stream ends its watchers wherever they stand", () => {
+test("closing a stream ends its watchers in any state", () => {
   const world = new World();
   const { sink, stream } = world.open();
   world.write("a=1");

@@ -75,7 +75,7 @@ test("an entry gives back the change it was made of, and bytes without a meaning
   assert.equal(decodeChange(changeEntry(unknown)), undefined);
 });
 
-test("a change whose node was erased is passed over", () => {
+test("a change whose node was erased is ignored", () => {
   const tracker = new ProgressTracker(limits);
   const first = new Changer(tracker, 1).simple([{ type: ConfChangeAddNode, nodeId: 1n }]);
   assert.ok(first.refusal === undefined);

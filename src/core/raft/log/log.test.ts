@@ -89,7 +89,7 @@ test("a limit counts stable and unstable entries together", () => {
   }
 });
 
-test("what a disk wrote counts only while the entry that stands there is the one written", () => {
+test("a disk's acknowledgement counts only while the entry at its index is the one written", () => {
   const unstable = new Unstable(5);
   unstable.truncateAndAppend(entries(5, [1, 1]), 0);
   unstable.acceptInProgress();
@@ -121,7 +121,7 @@ test("an append from before what is stable makes it unstable again", () => {
   assert.equal(log.unstable.offset, 2);
 });
 
-test("a snapshot stands for the log before it, and its term can still be asked for", () => {
+test("a snapshot replaces the log before it, and its term can still be read", () => {
   const storage = new MemoryStorage();
   storage.append(entries(1, [1, 1]));
   const log = new RaftLog(storage, noLimit);

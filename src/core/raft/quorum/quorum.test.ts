@@ -39,7 +39,7 @@ test("an election is lost when the missing votes cannot win it any more", () => 
   assert.equal(result({ 1: false, 2: false, 3: false }), "lost");
 });
 
-test("an empty half never stands in the way of the other", () => {
+test("an empty half of a joint configuration never blocks the other", () => {
   const voters = { incoming: new Set([1n, 2n, 3n]), outgoing: new Set<Id64>() };
   assert.equal(
     jointCommittedIndex(voters, (id) => Number(id)),

@@ -9,7 +9,7 @@ import { pathTo } from "./walk.ts";
 
 /** Pages loaded ahead of a scan at a time. A step of a scan reads about half as many. */
 const aheadPages = 1024;
-/** Enough to lead to so many leaves. */
+/** Branch pages to load ahead of a scan. */
 const aheadBranches = 32;
 
 /** A page, and where its branch names it. */

@@ -34,7 +34,7 @@ function openUnder(root: string): string[] {
   });
 }
 
-test("a small file is freed off the main thread, and only so many files wait for that", async () => {
+test("a small file is freed off the main thread, and the queue for that is bounded", async () => {
   const root = temporary();
   try {
     for (let at = 0; at < 200; at++) {

@@ -131,7 +131,7 @@ test("the common name is the last one, also among several values of one part", (
   assert.equal(canonicalIp("FE80::1"), "fe80::1");
 });
 
-test("a client must come from where its certificate says", async () => {
+test("a client's address must match its certificate", async () => {
   const resolver: Resolver = {
     reverse: (address) =>
       address === "10.0.0.1"
@@ -187,7 +187,7 @@ test("our own certificate is etcd's: P-521, its hosts, its years, used again", a
   });
 });
 
-test("revoked serial numbers are read anew, and an unreadable list refuses", async (context) => {
+test("revoked serial numbers are read again, and an unreadable list refuses", async (context) => {
   const path = join(folderOf(context), "crl.der");
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const write = async (...serialNumbers: bigint[]): Promise<void> => {

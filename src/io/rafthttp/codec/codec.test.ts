@@ -79,7 +79,7 @@ test("the general stream of a Go member is read and written back byte for byte",
   assert.equal(hexOf(encodeAll(new MessageEncoder(), messages)), capturedMessages);
 });
 
-test("streams may be cut anywhere: byte by byte and at random they say the same", () => {
+test("a stream decodes the same when it is split byte by byte or at random", () => {
   const seed = 20_261_122;
   const random = seededRandom(seed);
   for (const [hex, decoder] of [
@@ -167,7 +167,7 @@ test("a frame that announces more than the limits is refused before its body", (
   assert.throws(() => decodeAll(new MessageDecoder(), [all]), refusal);
 });
 
-test("a kind of frame that nobody knows ends the stream in etcd's words", () => {
+test("an unknown frame type ends the stream with etcd's message", () => {
   const unknown = [new Uint8Array([3])];
   const refusal = { message: "failed to parse type 3 in msgappv2 stream" };
   assert.throws(() => decodeAll(newMsgAppDecoder(), unknown), refusal);

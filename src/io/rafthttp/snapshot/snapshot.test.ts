@@ -59,7 +59,7 @@ function sending(limits: Parameters<typeof fakeTransport>[0] = {}): {
 const bytesOf = (call: FakeCall): number =>
   call.written.reduce((sum, piece) => sum + piece.length, 0);
 
-test("a database is sent behind its message, with its length told and its end awaited", () => {
+test("a database is sent after its message, with its length, and its end is awaited", () => {
   const { fake, source, call } = sending();
   const head = envelope(snapshotMessage(peerId, localId));
   assert.equal(call.request.body, head.length + size);
@@ -185,7 +185,7 @@ function receiving(more: { freeBytes?: () => number; message?: Message } = {}): 
   return { fake, disk, request, response };
 }
 
-test("a database is taken in as fast as the disk writes it, and raft hears of it at the end", () => {
+test("a database is received as fast as the disk writes it, and raft is notified at the end", () => {
   const { fake, disk, request, response } = receiving();
   const piece = new Uint8Array(400_000).fill(9);
   for (let at = 0; at < 4; at++) request.body!.onBytes(piece.slice());

@@ -95,7 +95,7 @@ test("a revocation that never comes through is proposed again after three second
   assert.equal(member.revoked.length, 2);
 });
 
-test("of many that expire together five hundred are under way, and more as these are applied", () => {
+test("of many leases that expire together, five hundred revocations are in flight at a time", () => {
   const { clock, lessor, member } = host(5000);
   clock.advance(2000);
   assert.equal(member.proposed.length, 500);

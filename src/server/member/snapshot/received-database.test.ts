@@ -107,7 +107,7 @@ test("what is prepared in steps is what a start reads all at once", () => {
   assert.deepEqual(answers(lessor), answers(leases));
 });
 
-test("a member that stops between two steps reads no more, and puts nothing in place", () => {
+test("a member that stops between two steps reads no more, and installs nothing", () => {
   const backend = filled(20_000);
   let closed = 0;
   const { received, run } = made(() => ({ backend, close: () => closed++ }));

@@ -71,7 +71,7 @@ test("an entry that fails or takes too long is logged with its request, but not 
   assert.equal(own.requestSeconds.failed.get("put")?.sum, 2.00025);
 });
 
-test("whoever compacts once more has not failed", () => {
+test("compacting the same revision again is not a failure", () => {
   const { lines, meters: own } = meters();
   const refused = { requestId: 77n, kind: "compaction", outcome: errors.compacted() } as const;
   own.applied(newEntry(EntryType.EntryNormal, put), refused, 0, 1);

@@ -28,6 +28,6 @@ test("a tick that comes late does not delay the next", () => {
   assert.deepEqual(ticksOf([0, 30, 0, 99, 1, 0]), [100, 230, 300, 499, 501, 600]);
 });
 
-test("after a stand-still ticks are not made up for", () => {
+test("ticks missed during a stall are not made up for", () => {
   assert.deepEqual(ticksOf([0, 1000, 0, 0]), [100, 1200, 1300, 1400]);
 });

@@ -191,7 +191,7 @@ test("a period above an hour is compacted every hour once it has gone by", () =>
   }
 });
 
-test("revision mode keeps so many revisions, every five minutes", () => {
+test("revision mode keeps the given number of revisions, every five minutes", () => {
   const all = auto({ mode: "revision", retention: 3 });
   all.clock.advance(15 * minuteMs);
   assert.deepEqual(all.asked, [
