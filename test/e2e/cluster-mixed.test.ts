@@ -87,7 +87,7 @@ const newcomers = [
 ] as const satisfies readonly (readonly [Kind, Kind])[];
 
 for (const [founder, newcomer] of newcomers) {
-  test(`a learner of ${newcomer} comes into a cluster of ${founder} by snapshot and is promoted`, async () => {
+  test(`a learner of ${newcomer} joins a cluster of ${founder} by snapshot and is promoted`, async () => {
     await using cluster = await TestCluster.start([founder], { flags });
     await using load = new PutLoad(() => [cluster.members[0]!.endpoint], {
       pauseMilliseconds: 0,

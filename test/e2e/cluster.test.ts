@@ -62,13 +62,8 @@ test("three members form a cluster, each serves, and any one can fail", async ()
 
 test("members are added, promoted, moved and removed; the late ones come by snapshot", async () => {
   await using cluster = await TestCluster.start(["quorate"], { flags });
-  await using load = new PutLoad(
-    () => cluster.members.slice(0, 1).map(({ endpoint }) => endpoint),
-    {
-      pauseMilliseconds: 0,
-      ...lightWhenIdle,
-    },
-  );
+  const firstOnly = (): string[] => [cluster.members[0]!.endpoint];
+  await using load = new PutLoad(firstOnly, { pauseMilliseconds: 0, ...lightWhenIdle });
   await load.more(600);
   const learner = await cluster.add("quorate", { name: "learner", isLearner: true });
   const learnerId = await cluster.idOf(learner);

@@ -140,14 +140,14 @@ test("a call to members that cannot be reached ends with its time, and says why"
   timers[0]?.();
   await assert.rejects(call, { code: Code.DeadlineExceeded, message: "context deadline exceeded" });
   const why = "dial tcp 127.0.0.1:1: connect: connection refused";
-  const expectedMessage = `latest balancer error: connection error: desc = "transport: Error while dialing: ${why}"`;
+  const text = `latest balancer error: connection error: desc = "transport: Error while dialing: ${why}"`;
   assert.deepEqual(failures, [
     {
       path: methods.range.path,
       attempt: 0,
       endpoint: undefined,
       code: 4,
-      message: expectedMessage,
+      message: text,
     },
   ]);
 });
