@@ -5,14 +5,26 @@ import { FloodProcess } from "./flood-process.ts";
 import { QuietClient } from "./quiet-client.ts";
 
 const rounds = 5;
-const roundMs = 1000;
+/** The member takes a moment to compile its code, and to see who is heavy. */
+const warm = { ms: 1000, gets: 30_000 };
+const measured = { ms: 1000, gets: 100_000 };
 
-async function microsecondsPerGet(member: ServerProcess, hasQuiet: boolean): Promise<number> {
+/** Waits for both the time and the count, so that a slow machine gives a figure too. */
+async function pass(flood: FloodProcess, { ms, gets }: typeof warm): Promise<void> {
+  const end = flood.outcomes.answered + gets;
+  await sleep(ms);
+  while (flood.outcomes.answered < end) {
+    flood.assertRunning();
+    if (flood.outcomes.failed > 0) throw new Error(`a get failed: ${flood.outcomes.lastError}`);
+    await sleep(10);
+  }
+}
+
+async function microsecondsPerGet(member: ServerProcess): Promise<number> {
   using flood = await FloodProcess.start("gets", member.endpoint, 0);
-  // The member takes a moment to see who is heavy.
-  await sleep(hasQuiet ? roundMs : roundMs / 4);
+  await pass(flood, warm);
   const [cpuMs, gets] = [member.usage().cpuMilliseconds, flood.outcomes.answered];
-  await sleep(roundMs);
+  await pass(flood, measured);
   return (1000 * (member.usage().cpuMilliseconds - cpuMs)) / (flood.outcomes.answered - gets);
 }
 
@@ -36,7 +48,7 @@ export async function costRows(baseline: string): Promise<string[][]> {
     const samples = members.map((): number[] => []);
     for (let round = 0; round < rounds; round++) {
       for (const [at, member] of members.entries()) {
-        samples[at]!.push(await microsecondsPerGet(member, hasQuiet));
+        samples[at]!.push(await microsecondsPerGet(member));
       }
     }
     isOver = true;

@@ -4,6 +4,6 @@ import { outcomes } from "./loops.ts";
 
 const [name = "", endpoint = ""] = process.argv.slice(2);
 process.on("disconnect", () => process.exit());
-setInterval(() => process.send!(outcomes), 100);
+setInterval(() => process.send!(outcomes), 10);
 process.send!(outcomes);
 await floods[name]!.run(endpoint);

@@ -1,5 +1,5 @@
 // Measures a quiet client beside each flood, on a member of its own on loopback.
-// node tools/run.mjs bench/floods/main.ts [--only=FLOOD,...|all|cost] [--server=quorate] [--seconds=6]
+// node tools/run.mjs bench/floods/main.ts [--only=FLOOD,...|all|cost] [--server=quorate] [--seconds=5]
 //   [--pods=20000] [--nice=10] [--baseline=ETCD]
 // With --baseline, the bin/etcd of another build of ours, it also compares the processor time of a get.
 import { execFileSync } from "node:child_process";
@@ -16,7 +16,7 @@ const { values } = parseArgs({
   options: {
     only: { type: "string" },
     server: { type: "string", multiple: true, default: ["etcd", "quorate"] },
-    seconds: { type: "string", default: "6" },
+    seconds: { type: "string", default: "5" },
     pods: { type: "string", default: "20000" },
     nice: { type: "string", default: "10" },
     baseline: { type: "string" },
