@@ -466,7 +466,7 @@ export const rangeEndBytes = 32;
 /** Holds the values of one step of a sort. Further ones get memory of their own. */
 const valuesBytes = 2 << 20;
 const guessKeys = 2;
-/** Longer records take a copy each, in whatever order. */
-const gatheredBytesMax = 16 * 1024;
+/** Longer records share their page with few others. Gathering them would only copy them twice. */
+const gatheredBytesMax = 4096;
 /** No more than this is set aside on a guess. */
 const expectedBytesMax = 1 << 26;
