@@ -1,0 +1,63 @@
+// When a busy member with a large database saves its index.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
+import { zeroId } from "../../../base/index.ts";
+import { Store } from "../../../core/mvcc/index.ts";
+import { silentLog } from "../../../io/host/index.ts";
+import { testBackendHost } from "../member.fixture.ts";
+import { Checkpoints } from "./checkpoints.ts";
+
+function busyMember() {
+  const clock = new ManualClock();
+  const saved: [revision: number, compacted: number][] = [];
+  const writer = {
+    append: () => {},
+    finish: (revision: number, compacted: number) => saved.push([revision, compacted]) > 0,
+    abandon: () => {},
+  };
+  const file = { load: () => undefined, begin: () => writer };
+  const backend = { ...testBackendHost(), sizeBytes: () => 2 ** 31, checkpoints: file };
+  const state = { store: new Store(backend.backend), backend, clock, log: silentLog };
+  const checkpoints = new Checkpoints(state);
+  /** Writes once in each of the member's checks. */
+  const writeFor = (checks: number): void => {
+    for (let left = checks; left > 0; left--) {
+      const tx = state.store.write();
+      tx.put(Uint8Array.of(1), Uint8Array.of(2), zeroId);
+      tx.end();
+      clock.advance(5000);
+    }
+  };
+  checkpoints.start();
+  writeFor(4);
+  assert.deepEqual(saved.splice(0), [[2, -1]]);
+  return { state, clock, checkpoints, saved, writeFor };
+}
+
+test("a compaction beyond the checkpoint deletes nothing until there is a new one", () => {
+  const { state, clock, checkpoints, saved } = busyMember();
+  state.store.compact(2);
+  checkpoints.compactionAccepted();
+  assert.equal(state.store.compactStep(1e6), true);
+  state.store.compact(4);
+  checkpoints.compactionAccepted();
+  assert.equal(state.store.compactStep(1e6), false);
+  clock.settle();
+  assert.deepEqual(saved, [[5, 2]]);
+  assert.equal(state.store.compactStep(1e6), true);
+});
+
+test("a checkpoint is due after 256 MiB of puts", () => {
+  const { state, saved, writeFor } = busyMember();
+  state.store.counts.putBytes += 256 * 1024 * 1024;
+  writeFor(3);
+  assert.deepEqual(saved, [[6, -1]]);
+});
+
+test("a checkpoint is due for the store of a received snapshot", () => {
+  const { state, saved, writeFor } = busyMember();
+  state.store = new Store(state.backend.backend);
+  writeFor(3);
+  assert.deepEqual(saved, [[6, -1]]);
+});
