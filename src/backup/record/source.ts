@@ -10,6 +10,8 @@ import { type Change, changeOf } from "../archive/change.ts";
 /** The lowest key. At the end of a range it means all keys. */
 const zero = Uint8Array.of(0);
 const hashTimeoutMs = 300_000;
+/** A hash reads the whole database, perhaps from a slow and busy disk. Its size adds to the time limit. */
+const hashedBytesPerMs = 10_000;
 
 export interface Position {
   readonly clusterId: string;
@@ -116,11 +118,12 @@ export class Source {
 
   /** Undefined when the revision is compacted. */
   async hash(revision: number): Promise<KeyValueHash | undefined> {
+    const { dbSize } = await this.#call(methods.status, {});
     try {
       const { hash, compactRevision } = await this.#call(
         methods.hashKV,
         { revision },
-        hashTimeoutMs,
+        hashTimeoutMs + Math.floor(dbSize / hashedBytesPerMs),
       );
       return { hash, compactRevision, revision };
     } catch (error) {
