@@ -4,7 +4,8 @@
 //
 // `reads` times starts, and reads beside lists. `copies` times and checks a snapshot, a backup, a join and
 // a defragmentation. `--keep` leaves the database of `reads` in a folder, or uses the one that is there.
-// `--etcd` also runs Go's etcd on it; our next start must then read the whole file.
+// `--etcd` also runs Go's etcd on it. The pages that etcd has mapped cannot be evicted, so its lists are cold
+// only above the machine's memory. Our next start must then read the whole file.
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
