@@ -42,7 +42,11 @@ class Member {
     }
     this.#backend = FileBackend.open(options);
     this.store = new Store(this.#backend);
-    this.hub = new WatchHub({ source: this.store, random: seededRandom(1), progressIntervalMs: 1e9 });
+    this.hub = new WatchHub({
+      source: this.store,
+      random: seededRandom(1),
+      progressIntervalMs: 1e9,
+    });
   }
 
   write(revisions: number): void {
