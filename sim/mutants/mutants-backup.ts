@@ -41,8 +41,8 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "backup-refuses-beside-a-hole",
     "a restore by time refuses every moment of a timeline that has a hole",
     "backup/restore/times.ts",
-    "  let found: number | undefined;\n",
-    "  let found: number | undefined;\n  if (timeline.holes().length > 0) return undefined;\n",
+    "  let found: Found | undefined;\n",
+    "  let found: Found | undefined;\n  if (timeline.holes().length > 0) return undefined;\n",
   ],
   [
     "backup-bump-not-in-cluster-id",

@@ -7,6 +7,6 @@ for (const [name, sequence] of Object.entries(sequences))
   test(`restores are right when ${name}`, async () =>
     assert.ok((await runSequence(1, sequence)) > 0));
 
-for (const seed of [1, 2])
+for (const seed of [1, 21])
   test(`restores are right after the random sequence of seed ${seed}`, async () =>
     assert.ok((await runSequence(seed)) > 0));

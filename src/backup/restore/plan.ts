@@ -169,14 +169,9 @@ async function planIn(
   // Silence after the end may mean an idle cluster, but not when later objects are known to be lost.
   const hasLostEnd = byPoint(restorable, newest) < 0;
   const { timeMs = Infinity } = at;
-  const revision =
-    at.timeMs === undefined
-      ? (at.revision ?? newest.revision)
-      : await revisionAt(archive, timeline, {
-          timeMs,
-          slackMs: hasLostEnd ? 0 : slackMs,
-          nowMs: host.clock.wallMs(),
-        });
+  const query = { timeMs, slackMs: hasLostEnd ? 0 : slackMs, nowMs: host.clock.wallMs() };
+  const found = at.timeMs === undefined ? undefined : await revisionAt(archive, timeline, query);
+  const revision = at.timeMs === undefined ? (at.revision ?? newest.revision) : found?.revision;
   if (revision === undefined) return undefined;
   const target = { revision, timeMs };
   const leadingThere = (spans: Span[]): Span[] =>
@@ -187,7 +182,9 @@ async function planIn(
   const doubtful = timeline
     .longestSpans({ withDoubtful: true })
     .filter(({ link }) => link === "doubtful");
-  const spans = [...leadingThere(timeline.longestSpans()), ...leadingThere(doubtful)];
+  const longest = timeline.longestSpans();
+  const witnesses = found?.isOvertaken === true ? [found.span] : [];
+  const spans = [witnesses, longest, doubtful].flatMap(leadingThere);
   const isNewest = at.revision === undefined && at.timeMs === undefined;
   if (isNewest && byPoint(restorable, marked) < 0) return undefined;
   const whole = isNewest ? spans.filter((span) => !isCutShort(span)) : spans;

@@ -20,6 +20,14 @@ export interface TimeQuery {
   readonly slackMs: number;
 }
 
+export interface Found {
+  readonly revision: number;
+  /** Its writer was running at the time. */
+  readonly span: Span;
+  /** The longest span is that of a writer that caught up later, and lacks the leases of the time. */
+  readonly isOvertaken: boolean;
+}
+
 /**
  * The revision that the cluster had at a time. Undefined when the timeline does not hold that time.
  * @throws when the stamps allow several answers, or only a wrong one.
@@ -28,22 +36,22 @@ export async function revisionAt(
   archive: Archive,
   timeline: Timeline,
   query: TimeQuery,
-): Promise<number | undefined> {
-  let found: number | undefined;
+): Promise<Found | undefined> {
+  let found: Found | undefined;
   let reached: Point | undefined;
   const newest = timeline.newestRestorable()?.revision;
   for (const span of timeline.longestSpans()) {
     const { snapshot, end } = span;
     if (reached && end.revision <= reached.revision && end.timeMs <= reached.timeMs) continue;
     reached = end;
-    const revision = await revisionIn(archive, timeline, span, {
+    const next = await revisionIn(archive, timeline, span, {
       ...query,
       slackMs: end.revision === newest ? query.slackMs : 0,
     });
-    if (revision === undefined) continue;
-    if (found !== undefined && found < snapshot.revision)
-      throw backwards(query.timeMs, [found, revision]);
-    found = revision;
+    if (next === undefined) continue;
+    if (found !== undefined && found.revision < snapshot.revision)
+      throw backwards(query.timeMs, [found.revision, next.revision]);
+    found = next;
   }
   return found;
 }
@@ -53,16 +61,18 @@ async function revisionIn(
   timeline: Timeline,
   span: Span,
   query: TimeQuery,
-): Promise<number | undefined> {
+): Promise<Found | undefined> {
   const { timeMs, slackMs } = query;
   const stamps = await stampsOf(archive, span, timeMs);
   const last = stamps.at(-1)!;
   const pair = crossingIn([...stamps, { ...last, timeMs: last.timeMs + slackMs + 1 }], query);
   const outage = pair && outageAt(timeline, span, pair);
-  if (outage === undefined) return pair?.[0].revision;
+  if (outage === undefined) return pair && { revision: pair[0].revision, span, isOvertaken: false };
   // The earlier writer may have been running all the while.
-  if (outage.parent !== undefined && outage.parent.end.timeMs >= timeMs)
-    return await revisionIn(archive, timeline, outage.parent, { ...query, slackMs: 0 });
+  if (outage.parent !== undefined && outage.parent.end.timeMs >= timeMs) {
+    const found = await revisionIn(archive, timeline, outage.parent, { ...query, slackMs: 0 });
+    return found && { ...found, isOvertaken: true };
+  }
   throw new Error(
     `the backup was not running at ${timeText(timeMs)}. The cluster was then between ` +
       `${pointText(pair![0])} and ${pointText(outage.start)}. Choose one of those revisions with --at`,
