@@ -214,7 +214,8 @@ export class Autopilot {
     const reports = reportsOf(answers);
     const peers = reports.filter(({ cluster }) => cluster?.clusterId === self.cluster!.clusterId);
     if (this.#isRemovalConfirmed(self.id, peers)) return this.leave("it was removed");
-    const hasNoEntry = self.cluster!.lastIndex <= (self.founding?.members.length ?? -1);
+    const { leaderId, lastIndex } = self.cluster!;
+    const hasNoEntry = leaderId === zeroId && lastIndex <= (self.founding?.members.length ?? -1);
     const isOvertaken = reports.some((one) => one.cluster?.isReady && !peers.includes(one));
     if (hasNoEntry && isOvertaken)
       return this.leave("the others have founded a cluster without it");

@@ -176,6 +176,8 @@ class Reconciliation {
     }
     const gone = learners.find(({ silentMs }) => silentMs >= timeouts.gone * electionMs);
     if (gone) return this.#removal(gone, `it does not answer, and ${name} needs a learner's place`);
+    const unlisted = learners.find((one) => one.report !== undefined && !this.#lists.isWanted(one));
+    if (unlisted) return this.#removal(unlisted, `it does not list itself, and ${name} waits`);
     const what = `${name} is not added yet, because --max-learners is ${maxLearners}`;
     const advice = `raise it, or wait until a learner is promoted or removed: ${namesOf(learners)}`;
     this.#waits.push(wait("admission", what, advice));

@@ -23,6 +23,7 @@ export interface ClusterView {
   readonly leaderId: Id64;
   /** The member has published itself and is not being repaired. */
   readonly isReady: boolean;
+  /** The end of its log. Both are 0 while it has a leader. */
   readonly lastTerm: number;
   readonly lastIndex: number;
   /** The id of the member that asked, if that id was removed. Otherwise 0. */

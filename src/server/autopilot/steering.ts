@@ -8,7 +8,7 @@ import { type Change, reconcile } from "./reconcile.ts";
 import type { ClusterView, Report } from "./report.ts";
 import { isVoter, type Sighting, sightingsOf } from "./sightings.ts";
 import type { Answers } from "./survey.ts";
-import { leaderlessWait, type Wait } from "./waits.ts";
+import { leaderlessWait, wait, type Wait } from "./waits.ts";
 
 const logLines: Record<Change["kind"], string> = {
   add: "autopilot added a learner",
@@ -31,6 +31,8 @@ export class Steering {
   /** The addresses that the transport dials in place of a member's record. */
   readonly #redirects = new WeakMap<Member, string>();
   #nextChangeMs = 0;
+  /** Why the last change failed. */
+  #refusal: Wait | undefined;
 
   constructor(options: AutopilotOptions, server: EtcdMember, { storage }: Booted) {
     this.#options = options;
@@ -44,13 +46,13 @@ export class Steering {
 
   view(askerId: Id64): ClusterView {
     const { cluster, clusterId, member } = this.#server;
-    const lastIndex = this.#storage.lastIndex();
+    const lastIndex = member.lead === 0n ? this.#storage.lastIndex() : 0;
     return {
       clusterId,
       members: cluster.members(),
       leaderId: member.lead,
       isReady: this.isReady && !member.isStopped,
-      lastTerm: this.#storage.term(lastIndex) ?? 0,
+      lastTerm: lastIndex && (this.#storage.term(lastIndex) ?? 0),
       lastIndex,
       removedId: cluster.isRemoved(askerId) ? askerId : 0n,
     };
@@ -83,7 +85,8 @@ export class Steering {
       if (member.isLeader) this.#make(change);
       else this.#askToLead(change);
     }
-    return waits;
+    if (change === undefined) this.#refusal = undefined;
+    return this.#refusal === undefined ? waits : [...waits, this.#refusal];
   }
 
   /** Dials members where they are. If most have moved, no leader could record that otherwise. */
@@ -141,13 +144,12 @@ export class Steering {
     this.#nextChangeMs = Infinity;
     const done = (outcome: unknown): void => {
       if (outcome instanceof EtcdError) {
+        const what = `the change "${kind} ${name}" has failed: ${outcome.message}`;
+        this.#refusal = wait("refused", what, "it is tried again; if this lasts, see the log");
         this.#nextChangeMs = clock.nowMs() + electionMs;
-        return log.warn("autopilot could not make a change yet", {
-          kind,
-          ...fields,
-          error: outcome,
-        });
+        return;
       }
+      this.#refusal = undefined;
       this.#nextChangeMs = 0;
       this.changes.set(kind, (this.changes.get(kind) ?? 0) + 1);
       log.info(logLines[kind], fields);

@@ -8,6 +8,8 @@ export interface Answer {
   /** "plain" is a server without the autopilot. "silent" is unknown, and never counts as empty. */
   readonly kind: "report" | "plain" | "silent";
   readonly report?: Report;
+  /** The report as it came. Most answers repeat it, and are not parsed again. */
+  readonly text?: string;
   /** Why it is silent. */
   readonly problem?: string;
   /** When an answer of this kind, with this id, first arrived. */
@@ -27,11 +29,17 @@ const addressesMax = 256;
 const identityOf = ({ kind, report }: Pick<Answer, "kind" | "report">): string =>
   `${kind} ${report?.id} ${report?.isEmpty}`;
 
-function read(answer: PeerAnswer | Error): Pick<Answer, "kind" | "report" | "problem"> {
+const hasData = (answer: Answer | undefined): boolean =>
+  answer?.kind === "plain" || answer?.report?.isEmpty === false;
+
+type Content = Pick<Answer, "kind" | "report" | "text" | "problem">;
+
+function read(answer: PeerAnswer | Error, last: Answer): Content {
   if (answer instanceof Error) return { kind: "silent", problem: answer.message };
   if (answer.status === 404) return { kind: "plain" };
-  const report = answer.status === 200 ? parseReport(decodeUtf8(answer.body) ?? "") : undefined;
-  if (report !== undefined) return { kind: "report", report };
+  const text = answer.status === 200 ? (decodeUtf8(answer.body) ?? "") : "";
+  const report = text === last.text ? last.report : parseReport(text);
+  if (report !== undefined) return { kind: "report", report, text };
   return { kind: "silent", problem: `status ${answer.status} without a report` };
 }
 
@@ -39,7 +47,7 @@ export class Survey {
   readonly #options: Pick<AutopilotOptions, "clock" | "electionMs">;
   readonly #answers = new Map<string, Answer>();
   readonly #pending = new Set<string>();
-  /** When each address last called. */
+  /** When each address last called; Infinity for one that is asked for as long as this member is empty. */
   readonly #callers = new Map<string, number>();
 
   constructor(options: Pick<AutopilotOptions, "clock" | "electionMs">) {
@@ -53,9 +61,9 @@ export class Survey {
   /** Notes the header X-PeerURLs of a request, so that its sender is asked too. */
   heard(header: string): void {
     for (const url of peerUrls(header.split(",")) ?? []) {
-      if (this.#callers.size < callersMax || this.#callers.has(url)) {
-        this.#callers.set(url, this.#options.clock.nowMs());
-      }
+      const calledMs = this.#callers.get(url);
+      if (calledMs === undefined && this.#callers.size >= callersMax) continue;
+      this.#callers.set(url, Math.max(calledMs ?? -Infinity, this.#options.clock.nowMs()));
     }
   }
 
@@ -64,7 +72,10 @@ export class Survey {
     const { clock, electionMs } = this.#options;
     const askedMs = clock.nowMs();
     for (const [url, calledMs] of this.#callers) {
-      if (askedMs - calledMs > timeouts.caller * electionMs) this.#callers.delete(url);
+      // An empty member never forgets a caller with data. Its silence must prevent a founding.
+      if (self.isEmpty && hasData(this.#answers.get(url))) this.#callers.set(url, Infinity);
+      else if (askedMs - calledMs > timeouts.caller * electionMs) this.#callers.delete(url);
+      else if (!self.isEmpty && calledMs === Infinity) this.#callers.delete(url);
     }
     const urls = new Set([...known, ...this.#callers.keys()].slice(0, addressesMax));
     for (const url of self.peerUrls) urls.delete(url);
@@ -82,15 +93,16 @@ export class Survey {
       };
       const timeoutMs = timeouts.answer * electionMs;
       ask({ method: "GET", url: bareUrl(url) + reportPath, headers, timeoutMs }, (answer) =>
-        this.#answered(url, read(answer), askedMs),
+        this.#answered(url, answer, askedMs),
       );
     }
   }
 
-  #answered(url: string, content: ReturnType<typeof read>, askedMs: number): void {
+  #answered(url: string, answer: PeerAnswer | Error, askedMs: number): void {
     this.#pending.delete(url);
     const last = this.#answers.get(url);
     if (last === undefined) return;
+    const content = read(answer, last);
     const isSame = identityOf(last) === identityOf(content);
     const sinceMs = isSame ? last.sinceMs : this.#options.clock.nowMs();
     this.#answers.set(url, { ...content, sinceMs, askedMs });

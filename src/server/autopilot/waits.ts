@@ -11,6 +11,7 @@ export interface Wait {
     | "member-absent"
     | "surplus"
     | "conflict"
+    | "refused"
     | "no-quorum"
     | "quorum-lost";
   readonly what: string;

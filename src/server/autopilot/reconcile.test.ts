@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { answersOf, empty, idOf, rules, running, urlOf } from "./autopilot.fixture.ts";
+import { reconcile } from "./reconcile.ts";
+import type { Report } from "./report.ts";
+
+/** The leader's change, or else its waits. Its own report comes first. */
+function decided(
+  [self, ...others]: Report[],
+  { silent = "", plain = "", caughtUp = "" } = {},
+): string {
+  const { change, waits } = reconcile({
+    self: self!,
+    answers: answersOf(others, silent, plain),
+    rules,
+    connected: new Set([...others.map(({ id }) => id), ...Array.from(plain, idOf)]),
+    caughtUp: new Set(Array.from(caughtUp, idOf)),
+  });
+  return change ? `${change.kind} ${change.name}` : waits.map(({ what }) => what).join("; ");
+}
+
+const all = (names: string, list: string, members: string, more?: Partial<Report>): Report[] =>
+  Array.from(names, (name) => running(name, list, members, more));
+
+test("a wiped voter is removed, added as a learner, and promoted when it has caught up", () => {
+  assert.equal(decided([...all("ab", "abc", "abc"), empty("c", "abc")]), "remove c");
+  assert.equal(decided([...all("ab", "abc", "ab"), empty("c", "abc")]), "add c");
+  assert.match(decided(all("abc", "abc", "abC")), /promoted when they have caught up: c/);
+  assert.equal(decided(all("abc", "abc", "abC"), { caughtUp: "c" }), "promote c");
+  assert.equal(decided(all("abc", "abc", "abc")), "");
+});
+
+test("a member that is only down stays", () => {
+  assert.match(
+    decided(all("ab", "abc", "abc"), { silent: "c" }),
+    /^these members do not answer: c$/,
+  );
+});
+
+test("a newcomer joins before the others list it, and stays", () => {
+  assert.equal(decided([...all("abc", "abc", "abc"), empty("d", "abcd")]), "add d");
+  const grown = [...all("abc", "abc", "abcd"), running("d", "abcd", "abcd")];
+  assert.match(decided(grown), /^the --initial-cluster of a differs from that of d$/);
+});
+
+test("a dropped name stays out unless it has --quorate-autopilot-rejoin", () => {
+  const shrunk = all("abc", "abc", "abc", { dropped: ["d"] });
+  assert.match(decided([...shrunk, empty("d", "abcd")]), /taken off the list of a/);
+  assert.equal(decided([...shrunk, empty("d", "abcd", { rejoins: true })]), "add d");
+  const back = all("abc", "abc", "abcd", { dropped: ["d"] });
+  assert.equal(decided([...back, running("d", "abcd", "abcd")]), "remove d");
+  assert.match(decided([...back, running("d", "abcd", "abcd", { rejoins: true })]), /differs/);
+});
+
+test("the surplus goes when all that remain hold the list, and the leader goes last", () => {
+  const dropped = { dropped: ["a", "b"] };
+  const early = [...all("abc", "abcd", "abcd"), running("d", "cd", "abcd", dropped)];
+  assert.match(decided(early), /differs/);
+  assert.equal(
+    decided([...all("ab", "abcd", "abcd"), ...all("cd", "cd", "abcd", dropped)]),
+    "remove b",
+  );
+  assert.equal(
+    decided([running("a", "abcd", "acd"), ...all("cd", "cd", "acd", dropped)]),
+    "transfer c",
+  );
+});
+
+test("no removal costs the quorum, or comes before its replacement", () => {
+  const weak = decided(all("ade", "abc", "abcde"), { silent: "bc" });
+  assert.match(weak, /e is not removed yet, because that would cost the quorum/);
+  assert.match(decided(all("abc", "abd", "abc"), { silent: "d" }), /c is removed when a listed/);
+});
+
+test("a member of Go's etcd stays while it is listed or was never dropped", () => {
+  assert.equal(decided(all("ab", "abc", "abcD"), { plain: "cd", caughtUp: "d" }), "");
+  assert.equal(decided(all("ab", "ab", "abc", { dropped: ["c"] }), { plain: "c" }), "remove c");
+});
+
+test("newcomers wait for --max-learners, but not for a learner that is gone or unlisted", () => {
+  const newcomer = empty("c", "abc");
+  assert.match(decided([...all("ab", "abc", "aB"), newcomer]), /--max-learners is 1/);
+  assert.equal(decided([running("a", "abc", "aB"), newcomer], { silent: "b" }), "remove b");
+  assert.equal(
+    decided([running("a", "abc", "aB"), running("b", "ac", "aB"), newcomer]),
+    "remove b",
+  );
+});
+
+test("twins, strangers and other clusters are reported and left alone", () => {
+  const members = all("ab", "abc", "ab");
+  const elsewhere = { peerUrls: [urlOf("x")] };
+  assert.match(
+    decided([...members, empty("b", "abc", elsewhere)]),
+    /a second process answers as b/,
+  );
+  assert.match(
+    decided([...members, running("b", "abc", "ab", elsewhere)]),
+    /copies of the data of b/,
+  );
+  assert.match(
+    decided([...members, empty("c", "abc", { token: "x" })]),
+    /another --initial-cluster-token/,
+  );
+  const c = running("c", "abc", "c");
+  const foreign = { ...c, cluster: { ...c.cluster!, clusterId: 2n } };
+  assert.match(decided([...members, foreign]), /c holds the data of another cluster/);
+});
