@@ -9,6 +9,7 @@ import {
   type SeenMember,
   surveyMembers,
 } from "../members/index.ts";
+import { checkAutopilot } from "./autopilot-findings.ts";
 import { backupFindings, writesBackup } from "./backup-findings.ts";
 import { checkCertificates } from "./certificate-findings.ts";
 import {
@@ -83,6 +84,10 @@ async function checksWithoutCluster(
   return {
     ...(Object.fromEntries(checkNames.map((name) => [name, outcome])) as Checks),
     certificates: () => checkCertificates([], access),
+    autopilot: async () => {
+      const { detail, findings } = await checkAutopilot([], access.endpoints, access);
+      return { detail, findings: [finding, ...findings] };
+    },
     "backup-store": async () => ({
       detail: "",
       findings: readStore === undefined ? [finding] : [finding, await describeStore(readStore)],
@@ -148,6 +153,7 @@ async function clusterChecks(
         "no member reports repairs",
         byMetrics([...repairs.values(), ...pages.flatMap(repairFindings)]),
       ),
+    autopilot: () => checkAutopilot(pages, silentEndpoints(members, otherEndpoints), access),
     backup: () =>
       unless(
         !pages.some(writesBackup),
@@ -160,6 +166,14 @@ async function clusterChecks(
         : checkStore(etcd, members, { readStore, timeoutMs: access.commandTimeoutMs }),
   };
 }
+
+const silentEndpoints = (
+  members: readonly SeenMember[],
+  others: readonly EndpointAnswer[],
+): string[] =>
+  [...members, ...others].flatMap(({ endpoint, status }) =>
+    status === undefined && endpoint !== undefined ? [endpoint] : [],
+  );
 
 function withoutStore(pages: readonly MemberMetrics[]): Outcome {
   const detail = "no store was named";

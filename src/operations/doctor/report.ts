@@ -14,6 +14,7 @@ export const checkNames = [
   "flags",
   "traffic",
   "repairs",
+  "autopilot",
   "backup",
   "backup-store",
 ] as const;

@@ -8,6 +8,11 @@ interface Sample {
 
 const sampleLine = /^([a-z_:][\w:]*)(?:\{(.*)\})? (\S+)/i;
 
+const labelPair = /(?:^|,)(\w+)="((?:[^"\\]|\\.)*)"/g;
+
+const unescaped = (text: string): string =>
+  text.replaceAll(/\\(.)/g, (_whole, escaped: string) => (escaped === "n" ? "\n" : escaped));
+
 const numberOf = (text: string): number => Number(text.replace("Inf", "Infinity"));
 
 export class Metrics {
@@ -27,6 +32,15 @@ export class Metrics {
   value(name: string, label = ""): number | undefined {
     const samples = this.#samples.get(name)?.filter(({ labels }) => labels.includes(label)) ?? [];
     return samples.length === 0 ? undefined : samples.reduce((sum, { value }) => sum + value, 0);
+  }
+
+  /** The labels of each series of a metric. */
+  labelsOf(name: string): Record<string, string>[] {
+    return (this.#samples.get(name) ?? []).map(({ labels }) =>
+      Object.fromEntries(
+        Array.from(labels.matchAll(labelPair), ([, key = "", text = ""]) => [key, unescaped(text)]),
+      ),
+    );
   }
 
   /** The upper bound of the bucket that holds the quantile, over all series. Undefined without samples. */

@@ -3,6 +3,7 @@ import { id64Hex } from "../../../base/index.ts";
 import { Code, type Etcd, EtcdError, type MemberStatus } from "../../../client/index.ts";
 import {
   alarmsOf,
+  checkAutopilot,
   checkNames,
   clusterFindings,
   examine,
@@ -33,8 +34,16 @@ async function implementationOf(etcd: Etcd, { endpoint, status }: SeenMember): P
 }
 
 /** Needs no quorum. */
-export async function cluster({ etcd }: Context) {
-  const seen = await seenMembers(etcd);
+export async function cluster({ etcd, access }: Context) {
+  const seen = await seenMembers(etcd).catch(async (error: unknown) => {
+    const isUnanswered =
+      error instanceof EtcdError &&
+      (error.code === Code.Unavailable || error.code === Code.DeadlineExceeded);
+    if (!isUnanswered) throw error;
+    // Members that wait for a quorum answer no call, but their metrics say why.
+    const [wait] = (await checkAutopilot([], etcd.endpoints, access)).findings;
+    throw wait === undefined ? error : new Error(`${wait.what}: ${wait.advice}`);
+  });
   const implementations = await Promise.all(seen.map((each) => implementationOf(etcd, each)));
   const members = seen
     .map(({ member, status, isLeader }, at) => ({
@@ -51,7 +60,11 @@ export async function cluster({ etcd }: Context) {
     return { id, alarm, name: members.find((member) => member.id === id)?.name ?? id };
   });
   const revision = Math.max(...seen.map(({ status }) => status?.revision ?? 0));
-  return { endpoints: etcd.endpoints, revision, members, alarms, findings: clusterFindings(seen) };
+  const ours = seen.flatMap(({ endpoint }, at) =>
+    implementations[at] === "Quorate" ? endpoint! : [],
+  );
+  const findings = [...clusterFindings(seen), ...(await checkAutopilot([], ours, access)).findings];
+  return { endpoints: etcd.endpoints, revision, members, alarms, findings };
 }
 
 /** The doctor's comparison of revisions, hashes and users. Each member reads its whole database. */
