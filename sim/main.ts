@@ -16,6 +16,7 @@ const { values } = parseArgs({
     damage: { type: "boolean" },
     backup: { type: "boolean", default: false },
     founding: { type: "boolean", default: false },
+    autopilot: { type: "boolean", default: false },
     mutant: { type: "string" },
     hunt: { type: "string" },
     "crash-suite": { type: "boolean", default: false },
@@ -70,6 +71,12 @@ async function run(): Promise<boolean> {
       { from: Number(values.from), seeds: number(values.seeds) ?? 20 },
       print,
     );
+  }
+  if (values.autopilot) {
+    const { runAutopilotSeeds } = await import("./autopilot/scenario.ts");
+    const from = number(values.seed) ?? Number(values.from);
+    const seeds = values.seed === undefined ? (number(values.seeds) ?? 20) : 1;
+    return runAutopilotSeeds({ from, seeds, trace: values.trace }, print);
   }
   const { runSeeds, replay } = await import("./command.ts");
   const common = {

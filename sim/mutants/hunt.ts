@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import type { Mutant } from "./mutant.ts";
 import { mutants } from "./mutants.ts";
+import { runAutopilotSeed } from "../autopilot/scenario.ts";
 import { runPlan } from "../run.ts";
 import { planFrom } from "../swarm.ts";
 
@@ -24,6 +25,7 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
     mutant.net === "crash suite" ? ["--crash-suite"] : ["--seeds", String(seedsMax), "--brief"];
   if (mutant.net === "backup sequences") args.push("--backup");
   if (mutant.net === "foundings") args.push("--founding");
+  if (mutant.net === "autopilot") args.push("--autopilot");
   const transport = mutant.net === "byte streams" ? "rafthttp" : undefined;
   if (transport !== undefined) args.push("--transport", transport);
   const damage = mutant.net === "damage";
@@ -45,9 +47,10 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
   const seeds = seed === null ? 0 : Number(seed[1]);
   const members = seed === null ? undefined : Number(seed[2]);
   if (seeds > 0) {
-    const { violation: own } = runPlan(
-      planFrom({ seed: seeds, members: mutant.members, transport, damage }),
-    );
+    const { violation: own } =
+      mutant.net === "autopilot"
+        ? runAutopilotSeed(seeds)
+        : runPlan(planFrom({ seed: seeds, members: mutant.members, transport, damage }));
     if (own !== undefined) throw new Error(`seed ${seeds} fails without a mutant: ${own.message}`);
   }
   return { mutant, seeds, invariant: violation[1]!, members };

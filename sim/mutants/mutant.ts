@@ -13,7 +13,8 @@ export interface Mutant {
     | "damage"
     | "crash suite"
     | "backup sequences"
-    | "foundings";
+    | "foundings"
+    | "autopilot";
   /** The cluster size needed to expose it, if the size matters. */
   readonly members?: number;
 }

@@ -2,6 +2,7 @@
 // `npm run sim -- --hunt all` reports how many seeds each survives.
 import type { Mutant } from "./mutant.ts";
 import { authMutants } from "./mutants-auth.ts";
+import { autopilotMutants } from "./mutants-autopilot.ts";
 import { backupMutants } from "./mutants-backup.ts";
 import { foundingMutants, healingMutants } from "./mutants-healing.ts";
 import { leaseMutants } from "./mutants-leases.ts";
@@ -20,4 +21,5 @@ export const mutants: readonly Mutant[] = [
   ...healingMutants,
   ...foundingMutants,
   ...backupMutants,
+  ...autopilotMutants,
 ];

@@ -1,0 +1,223 @@
+// One machine: a name, an address, a list and a disk. It starts the real code as server/embed does.
+import { createHash } from "node:crypto";
+import { type RandomSource, seededRandom } from "../../src/base/index.ts";
+import type { Message } from "../../src/core/raft/index.ts";
+import { type Host, type Log, repeatableRandom, silentLog } from "../../src/io/host/index.ts";
+import { Snapshotter } from "../../src/io/snap/index.ts";
+import {
+  type Admission,
+  Autopilot,
+  type AutopilotSettings,
+  bootstrapOptionsOf,
+} from "../../src/server/autopilot/index.ts";
+import { bootstrap, EtcdMember, type ServerOptions } from "../../src/server/member/index.ts";
+import { SimDisk, type SimDiskOptions } from "../disk/disk.ts";
+import { PowerLoss, Violation } from "../judge/violation.ts";
+import { type Loop, Process } from "../loop.ts";
+import { SimClock } from "../member/clock.ts";
+import { SimDatabase } from "../member/database.ts";
+import { databasePath, directory, snapDirectory, walDirectory } from "../member/settings.ts";
+import { AddressTransport, askerOf, type Life, type Wires } from "./transport.ts";
+
+export interface Site extends Wires {
+  readonly loop: Loop;
+  readonly random: RandomSource;
+  readonly settings: AutopilotSettings;
+  logOf(machine: Machine): Log;
+}
+
+const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
+
+/** A short log, so that most newcomers get a snapshot. */
+const serverOptions: Omit<ServerOptions, "name" | "clientUrls"> = {
+  heartbeatMs: 200,
+  electionMs: 1000,
+  preVote: true,
+  maxRequestBytes: 1_572_864,
+  snapshotCatchUpEntries: 20,
+  quotaBackendBytes: 0,
+  snapshotCount: 40,
+  maxWalFiles: 5,
+  maxSnapshotFiles: 5,
+  maxLearners: 1,
+  // etcd's own check would hide the autopilot's mistakes.
+  strictReconfigCheck: false,
+  compactionSleepMs: 10,
+  autoCompaction: { mode: "periodic", retention: 0 },
+  watchProgressNotifyMs: 600_000,
+  serverVersion: "3.7.0",
+};
+
+export class Machine {
+  readonly index: number;
+  readonly name: string;
+  url: string;
+  /** The value of --initial-cluster. */
+  list = "";
+  life: Life | undefined;
+  isReady = false;
+  /** Counts the disks that this machine has had. */
+  disks = 1;
+  /** When the process ended; Infinity while it runs. */
+  downSinceUs = 0;
+  readonly #site: Site;
+  #disk: SimDisk;
+  #crashAt = Infinity;
+
+  constructor(index: number, name: string, site: Site) {
+    this.index = index;
+    this.name = name;
+    this.url = `http://${name}:2380`;
+    this.#site = site;
+    this.#disk = new SimDisk(this.#diskOptions());
+  }
+
+  get process(): Process | undefined {
+    return this.life?.process;
+  }
+  get server(): EtcdMember | undefined {
+    return this.life?.server;
+  }
+
+  receive(message: Message): void {
+    this.server?.peers?.process(message, () => {});
+  }
+
+  start({ forceNewCluster = false } = {}): void {
+    if (this.life !== undefined) return;
+    const { loop, random, settings } = this.#site;
+    const process = new Process(this.name);
+    const rate = 0.95 + random.below(11) / 100;
+    const clock = new SimClock(loop, process, seededRandom(random.bits32()), {
+      rate,
+      wallOffsetMs: 0,
+    });
+    const life: Life = { process, clock };
+    this.life = life;
+    this.downSinceUs = Infinity;
+    this.#disk = this.#disk.reopened(this.#diskOptions());
+    const host = { disk: this.#disk, clock, random: repeatableRandom(random.bits32()) };
+    const names = { name: this.name, peerUrls: [this.url], initialCluster: this.list, token: "" };
+    const files = { directory, walDirectory, sha1, log: this.#site.logOf(this) };
+    const restart = (): void => {
+      this.kill({ power: false });
+      this.start();
+    };
+    const pilot = new Autopilot(
+      { ...serverOptions, ...settings, ...host, ...names, ...files, mayFound: true },
+      { ask: askerOf(this.#site, this, life), restart, fail: this.#failureOf(life) },
+    );
+    life.pilot = pilot;
+    loop.after(0, process, "start", () => {
+      host.disk.mkdir(snapDirectory);
+      for (const path of [directory, "/"]) host.disk.syncDirectoryNow(path);
+      if (!pilot.open()) return restart();
+      pilot.awaitAdmission((admission) => {
+        clock.after(random.below(300), () => this.#run(life, host, admission, forceNewCluster));
+      });
+    });
+  }
+
+  /** With `power`, the disk loses a random part of what was not synced. */
+  kill({ power }: { power: boolean }): void {
+    if (this.life === undefined) return;
+    this.life.process.isDead = true;
+    this.life = undefined;
+    this.isReady = false;
+    this.downSinceUs = this.#site.loop.nowUs;
+    this.#crashAt = Infinity;
+    if (power) this.#disk = this.#disk.crash(this.#site.random, this.#diskOptions());
+    else this.#disk = this.#disk.reopened(this.#diskOptions());
+  }
+
+  wipe(): void {
+    this.kill({ power: false });
+    this.#disk = new SimDisk(this.#diskOptions());
+    this.disks++;
+  }
+
+  /** The power fails after so many more disk operations, and comes back a second later. */
+  crashAfter(operations: number): void {
+    this.#crashAt = operations;
+  }
+
+  #failureOf({ process }: Life): (error: Error) => void {
+    return (error) => {
+      if (process.isDead) return;
+      if (error instanceof Violation) throw error;
+      throw new Violation(
+        "a member never stops by itself",
+        `${this.name}: ${String(error)}`,
+        error,
+      );
+    };
+  }
+
+  #run(life: Life, host: Host, admission: Admission | undefined, forceNewCluster: boolean): void {
+    const { clock } = host;
+    const pilot = life.pilot!;
+    const fail = this.#failureOf(life);
+    const snapshotter = new Snapshotter({ ...host, log: silentLog, directory: snapDirectory });
+    const database = new SimDatabase({
+      disk: this.#disk,
+      clock,
+      path: databasePath,
+      snapshotter,
+      wake: () => life.server?.member.wake(),
+      onFailure: fail,
+    });
+    const booted = bootstrap({
+      ...host,
+      ...bootstrapOptionsOf(admission),
+      log: silentLog,
+      sha1,
+      walDirectory,
+      name: this.name,
+      initialCluster: this.list,
+      token: "",
+      unsafeNoFsync: false,
+      syncing: "background",
+      walSizes: { segmentBytes: 16_384, zeroAheadBytes: 0, largeWriteBytes: 1024 },
+      forceNewCluster,
+      recoverDatabase: (logBegins) => database.recover(logBegins),
+    });
+    // A call that swallows errors may return normally after a power loss.
+    if (life.process.isDead) return;
+    const server = new EtcdMember({
+      ...host,
+      options: { ...serverOptions, name: this.name, clientUrls: [`http://${this.name}:2379`] },
+      booted,
+      backend: database.host,
+      snapshotter,
+      log: silentLog,
+      connect: (port) => (life.transport = new AddressTransport(this.#site, this, port)),
+      installDatabase: (index) => database.install(index),
+      openReceived: (index) => database.openReceived(index),
+      removed: () => pilot.removed(),
+      send: () => {},
+      endTurn: () => {},
+      fail,
+    });
+    database.setBeforeCommit(() => server.beforeCommit());
+    pilot.run(server, booted);
+    Object.assign(life, { server, snapshotter });
+    server.start(() => {
+      pilot.ready();
+      this.isReady = !life.process.isDead;
+    });
+  }
+
+  #diskOptions(): SimDiskOptions {
+    const { loop, random } = this.#site;
+    const { process } = this;
+    return {
+      defer: (fn, operation) => void loop.after(100 + random.below(3000), process, operation, fn),
+      fault: (operation) => {
+        if (this.#crashAt-- > 0) return undefined;
+        this.kill({ power: true });
+        loop.after(1_000_000, undefined, "power", () => this.start());
+        throw new PowerLoss(`${this.name} before ${operation}`);
+      },
+    };
+  }
+}

@@ -1,0 +1,84 @@
+// Planted bugs in the autopilot.
+import { type Mutant, mutantsOf } from "./mutant.ts";
+
+const addition = (isLearner: boolean, type: string): string =>
+  `isLearner: ${isLearner}, clientUrls: [] };
+    const context = encodeConfChangeContext({ member, isPromote: false });
+    const type = ConfChangeType.${type};`;
+
+export const autopilotMutants: readonly Mutant[] = mutantsOf(
+  "autopilot",
+  [
+    [
+      "autopilot-ignores-callers",
+      "an empty member asks only its own list before it founds a cluster",
+      "survey.ts",
+      "[...known, ...this.#callers.keys()]",
+      "[...known, ...(self.isEmpty ? [] : this.#callers.keys())]",
+    ],
+    [
+      "autopilot-forgets-callers",
+      "an empty member forgets a cluster that has gone silent",
+      "survey.ts",
+      "self.isEmpty && hasData(this.#answers.get(url))",
+      "false",
+    ],
+    [
+      "autopilot-silent-is-empty",
+      "an address that does not answer counts as one without data",
+      "admission.ts",
+      "const all = [...answers];",
+      "const all = [...answers].filter(([, { report }]) => report);",
+    ],
+    [
+      "autopilot-keeps-id",
+      "a wiped member draws the id that it had before",
+      "memory.ts",
+      "this.#options.random.fill(bytes);",
+      "bytes.fill(this.#options.name.charCodeAt(0));",
+    ],
+    [
+      "autopilot-removes-without-quorum",
+      "a voter is removed although the healthy rest is no quorum",
+      "reconcile.ts",
+      "rest.length - unhealthy.length >= quorumOf(rest.length)",
+      "true",
+    ],
+    [
+      "autopilot-adds-voters",
+      "a newcomer votes before it has any data",
+      "../member/cluster/membership-changes.ts",
+      addition(true, "ConfChangeAddLearnerNode"),
+      addition(false, "ConfChangeAddNode"),
+    ],
+    [
+      "autopilot-admits-dropped",
+      "a name that was taken off the list is admitted again",
+      "lists.ts",
+      "return dropper && droppedWait(newcomer.name, dropper);",
+      "return undefined;",
+    ],
+    [
+      "autopilot-leader-removes-itself",
+      "a surplus leader removes itself without handing over",
+      "reconcile.ts",
+      "removal === undefined || isOther(target)",
+      "true",
+    ],
+    [
+      "autopilot-dials-old-addresses",
+      "members that have all moved keep dialing their old addresses",
+      "steering.ts",
+      "this.#redirect(sightings);",
+      "",
+    ],
+    [
+      "autopilot-shrinks-to-any-list",
+      "a list that never named a member counts as a reason to remove it",
+      "lists.ts",
+      "isLeftOut && this.agreed",
+      "this.agreed",
+    ],
+  ],
+  "src/server/autopilot/",
+);
