@@ -3,8 +3,14 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { ask, startTestConsole } from "../console/test-console.ts";
+import { etcdctl } from "../e2e/command.ts";
 import { PutLoad } from "../e2e/put-load.ts";
 import { freePorts } from "../free-ports.ts";
+import { CertificateFolder } from "../integration/tls/certificates.ts";
+import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
+import { quorate } from "../operations/quorate.ts";
+import { untilTrue } from "../until.ts";
 import { Fleet, quick } from "./fleet.ts";
 
 const valueOf = (fleet: Fleet, name: string): Promise<string> =>
@@ -50,8 +56,8 @@ test("a cluster grows before its old members know, shrinks, and keeps the surplu
   await load.stop();
   await load.check(fleet.at("c").endpoint);
   assert.match(
-    fleet.changes("abc").slice(4).join(),
-    /^removed [ab],(transferred c,)?removed [ab]$/,
+    fleet.changes("abc").join(),
+    /promoted [bc],removed [ab],(transferred c,)*removed [ab]$/,
   );
 
   // Its supervisor starts a surplus member again, with the old list.
@@ -61,6 +67,11 @@ test("a cluster grows before its old members know, shrinks, and keeps the surplu
   await b.stop();
   fleet.start("b", "abc");
   await b.waitsFor(/was taken off the list of c/);
+  using page = await startTestConsole(fleet.endpoints("c"));
+  await untilTrue("the console shows the surplus", async () => {
+    const { findings } = await ask<{ findings: { what: string }[] }>(page.url, "cluster", {});
+    return findings.some(({ what }) => what.includes("b runs, but was taken off the list"));
+  });
   await fleet.at("a").stop();
   await fleet.roll("c", "bc");
   await fleet.settled("bc");
@@ -81,6 +92,10 @@ test("with most disks lost nothing is founded, and the advised command brings al
     assert.equal((await machine.get("/livez")).status, 200);
     assert.equal((await machine.get("/readyz")).status, 503);
   }
+  const endpoints = fleet.endpoints("ab");
+  const { status, out } = await quorate({ endpoints }, "doctor", "--command-timeout=5s");
+  assert.equal(status, 2);
+  assert.match(out, /the autopilot waits: 2 of 3 voters have lost their data \(a, b\)/);
   await fleet.at("c").stop();
   fleet.start("c", "abc", "--force-new-cluster");
   await fleet.settled("abc");
@@ -96,4 +111,36 @@ test("a spare replaces a dead voter, which returns as the spare", async () => {
   await fleet.settled("acd");
   fleet.start("b", "abcd");
   await fleet.settled("acd", "b");
+});
+
+test("a cluster of Go's etcd with auth and peer TLS is taken over, and refills a member", async () => {
+  using folder = new CertificateFolder();
+  const { server, ca } = await makeTestCertificates(folder);
+  const flags = [
+    ...quick,
+    "--bcrypt-cost=4",
+    "--peer-client-cert-auth",
+    `--peer-cert-file=${server.certFile}`,
+    `--peer-key-file=${server.keyFile}`,
+    `--peer-trusted-ca-file=${ca.certFile}`,
+  ];
+  await using fleet = await Fleet.of("abc", flags, "https");
+  for (const machine of fleet.all("abc")) machine.start("etcd", fleet.flagsWith("abc"));
+  await fleet.settled("abc");
+  await fleet.ctl("a", "put", "key", "kept");
+  await untilTrue("the user root exists", async () => {
+    const { code, stderr } = await etcdctl(fleet.at("a").endpoint, ["user", "add", "root:secret"]);
+    return code === 0 || stderr.includes("already exists");
+  });
+  fleet.ctlFlags = ["--user=root:secret"];
+  await fleet.ctl("a", "user", "grant-role", "root", "root");
+  await fleet.ctl("a", "auth", "enable");
+
+  await fleet.at("c").wipe();
+  fleet.start("c", "abc");
+  await fleet.at("c").waitsFor(/servers without the autopilot run at/);
+  // b stays Go's, and is the more likely leader when a returns.
+  await fleet.roll("a", "abc");
+  await fleet.settled("abc");
+  assert.equal(await valueOf(fleet, "c"), "kept");
 });
