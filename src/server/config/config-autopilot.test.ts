@@ -3,12 +3,18 @@ import { test } from "node:test";
 import { configFrom, parseFlags } from "./index.ts";
 
 const settingsOf = (...flags: string[]): unknown => configFrom(parseFlags(flags, {})).autopilot;
-const on = ["--quorate-autopilot", "--initial-cluster=a=http://a:2380"];
+const on = [
+  "--quorate-autopilot",
+  "--initial-cluster=a=http://a:2380",
+  "--initial-advertise-peer-urls=http://a:2380",
+];
 
 test("the autopilot is off by default, and refuses flags with which it cannot work", () => {
   assert.equal(settingsOf(), undefined);
   assert.deepEqual(settingsOf(...on), { voters: 0, deadAfterMs: 30_000, rejoins: false });
   assert.throws(() => settingsOf("--quorate-autopilot"), /needs --initial-cluster/);
+  assert.throws(() => settingsOf(on[0]!, on[1]!), /needs --initial-advertise-peer-urls/);
+  assert.ok(settingsOf(on[0]!, "--initial-cluster=default=http://localhost:2380"));
   assert.throws(() => settingsOf(...on, "--max-learners=0"), /--max-learners must be at least 1/);
   assert.throws(() => settingsOf(...on, "--quorate-autopilot-dead-after=0s"), /must be >0/);
   assert.throws(() => settingsOf(on[0]!, `${on[1]},b=http://a:2380`), /has duplicate url/);

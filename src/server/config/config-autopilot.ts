@@ -9,7 +9,8 @@ export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | 
   if (text.get("quorate-autopilot") !== "true") return undefined;
   // The default list names this member alone, which would remove all others.
   const list = given.has("initial-cluster") ? (text.get("initial-cluster") ?? "") : "";
-  const urls = [...parseInitialCluster(list).values()].flat();
+  const members = parseInitialCluster(list);
+  const urls = [...members.values()].flat();
   if (urls.length === 0) {
     throw new Error(
       "--quorate-autopilot needs --initial-cluster, with every member that there should be",
@@ -17,6 +18,11 @@ export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | 
   }
   if (new Set(urls).size < urls.length)
     throw new Error(`initial cluster ${list} has duplicate url`);
+  // The cluster would take the default, localhost, for this member's new address.
+  const advertise = "initial-advertise-peer-urls";
+  if (!given.has(advertise) && String(members.get(text.get("name")!)) !== text.get(advertise)) {
+    throw new Error(`--quorate-autopilot needs --${advertise} at every start`);
+  }
   if (Number(text.get("max-learners")) < 1) {
     throw new Error(
       "--quorate-autopilot adds members as learners, so --max-learners must be at least 1",
