@@ -136,11 +136,16 @@ test("a cluster of Go's etcd with auth and peer TLS is taken over, and refills a
   await fleet.ctl("a", "user", "grant-role", "root", "root");
   await fleet.ctl("a", "auth", "enable");
 
+  await fleet.roll("a", "abc");
+  // b stays Go's. It leads, so a must take the leadership to make its changes.
+  const [, id = ""] = /^ *(\w+), started, b,/m.exec(await fleet.ctl("a", "member", "list")) ?? [];
+  await untilTrue("b leads", async () => {
+    // etcd waits for a transfer that has failed until the call ends.
+    const args = [...fleet.ctlFlags, "--command-timeout=3s", "move-leader", id];
+    return (await etcdctl(fleet.endpoints("abc").join(), args)).code === 0;
+  });
   await fleet.at("c").wipe();
   fleet.start("c", "abc");
-  await fleet.at("c").waitsFor(/servers without the autopilot run at/);
-  // b stays Go's, and is the more likely leader when a returns.
-  await fleet.roll("a", "abc");
   await fleet.settled("abc");
   assert.equal(await valueOf(fleet, "c"), "kept");
 });
