@@ -73,3 +73,18 @@ test("many calls on one signal add one listener", async () => {
   abort.abort();
   await Promise.all(calls.flat().map((call) => assert.rejects(call, { code: Code.Canceled })));
 });
+
+test("a password without a name, or a name without a password, causes a warning", (t) => {
+  const { mock } = t.mock.method(process, "emitWarning", () => {});
+  const logins = [{ password: "secret" }, { username: "app" }, { username: "", password: "" }];
+  for (const login of [...logins, { username: "app", password: "secret" }]) {
+    connect({ endpoints: `unix://${import.meta.dirname}/no-server`, ...login }).close();
+  }
+  assert.deepEqual(
+    mock.calls.map((call) => call.arguments[0]),
+    [
+      "connect got a password but no username, so the client does not log in",
+      "connect got a username but no password, so the client does not log in",
+    ],
+  );
+});

@@ -37,7 +37,7 @@ export interface ConnectOptions {
   readonly endpoints: string | readonly string[];
   /** The client logs in as this user, and again when its token expires. */
   readonly username?: string | undefined;
-  /** The password of `username`. */
+  /** The password of `username`. With only one of the two, the client warns and does not log in. */
   readonly password?: string | undefined;
   /** A token from elsewhere, instead of a name and password. */
   readonly token?: string | undefined;
@@ -195,9 +195,19 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
       rest.onAttemptFailed?.(failure);
     },
   });
+  warnOfHalfLogin(given);
   const etcd = new Etcd(new Session(wire, timeoutMs));
   if (autoSyncIntervalMs !== undefined) syncLater(etcd.cluster, wire, autoSyncIntervalMs);
   return etcd;
+}
+
+/** Half a login is ignored, as in etcd's client. It may be meant for a cluster without authentication. */
+function warnOfHalfLogin({ username = "", password = "" }: Partial<ConnectOptions>): void {
+  if ((username === "") === (password === "")) return;
+  const [given, missing] = username === "" ? ["password", "username"] : ["username", "password"];
+  process.emitWarning(`connect got a ${given} but no ${missing}, so the client does not log in`, {
+    code: "QUORATE_INCOMPLETE_LOGIN",
+  });
 }
 
 function syncLater(cluster: Cluster, wire: Wire, intervalMs: number): void {
