@@ -55,6 +55,16 @@ test("signals that Go programs ignore change nothing, and open no port", async (
   assert.doesNotMatch(server.log, /Debugger/);
 });
 
+test("SIGPROF changes nothing, before and after a profile", async () => {
+  await using server = await ServerProcess.start({ kind: targetKind(), flags: ["--enable-pprof"] });
+  process.kill(server.pid, "SIGPROF");
+  const profile = await fetch(`http://${server.endpoint}/debug/pprof/profile?seconds=1`);
+  assert.equal(profile.status, 200);
+  assert.ok((await profile.arrayBuffer()).byteLength > 0);
+  process.kill(server.pid, "SIGPROF");
+  assert.equal((await etcdctl(server.endpoint, ["put", "a", "kept"])).code, 0);
+});
+
 test("started by nohup it outlives its terminal, and SIGINT still stops it", async () => {
   await using server = await ServerProcess.start({ kind: targetKind(), wrapper: ["nohup"] });
   process.kill(server.pid, "SIGHUP");

@@ -20,6 +20,14 @@ export function ignoreSignals(): void {
   disableDebuggerSignal();
   setImmediate(closeUnwantedDebugger);
   for (const signal of [...ignored, ...ignoredAtStart()]) process.on(signal, () => {});
+  // V8 samples with SIGPROF. A profile that starts later installs its own handler and then restores ours.
+  if (!isProfiledFromStart()) process.on("SIGPROF", () => {});
+}
+
+/** A listener would take the signal away from a profiler that is running already. */
+function isProfiledFromStart(): boolean {
+  const flags = [...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(" ")];
+  return flags.some((flag) => /^--(cpu[-_]prof|prof|inspect)/.test(flag));
 }
 
 /**
