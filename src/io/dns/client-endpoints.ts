@@ -9,11 +9,23 @@ interface Asked {
   readonly serviceName: string;
 }
 
+/** An endpoint, with the priority and weight of its SRV record. */
+export interface DiscoveredEndpoint {
+  readonly url: string;
+  readonly priority: number;
+  readonly weight: number;
+}
+
+/** Returns the URLs of `discoverServices`. */
+export const discoverEndpoints = async (
+  ...asked: Parameters<typeof discoverServices>
+): Promise<string[]> => (await discoverServices(...asked)).map(({ url }) => url);
+
 /** Returns TLS endpoints first. Throws if neither kind of SRV record can be found. */
-export async function discoverEndpoints(
+export async function discoverServices(
   { domain, serviceName }: Asked,
   resolver: Pick<Resolver, "services"> = nodeResolver,
-): Promise<string[]> {
+): Promise<DiscoveredEndpoint[]> {
   const suffix = serviceName === "" ? "" : `-${serviceName}`;
   const kinds = [
     { scheme: "https", service: `etcd-client-ssl${suffix}` },
@@ -22,7 +34,11 @@ export async function discoverEndpoints(
   const found = await Promise.allSettled(
     kinds.map(async ({ scheme, service }) => {
       const records = await resolver.services(`_${service}._tcp.${domain}`);
-      return records.map(({ name, port }) => `${scheme}://${name.replace(/\.$/, "")}:${port}`);
+      return records.map(({ name, port, priority = 0, weight = 0 }) => ({
+        url: `${scheme}://${name.replace(/\.$/, "")}:${port}`,
+        priority,
+        weight,
+      }));
     }),
   );
   const errors = found.flatMap((result, at) =>

@@ -7,6 +7,10 @@ import { hostsAddress, namesToTry, searchRules } from "./resolv-conf.ts";
 export interface ServiceRecord {
   readonly name: string;
   readonly port: number;
+  /** Default: 0. */
+  readonly priority?: number;
+  /** Default: 0. */
+  readonly weight?: number;
 }
 
 /** What DNS answers; both reject as a resolver does. */

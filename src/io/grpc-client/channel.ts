@@ -39,6 +39,11 @@ export class GrpcChannel {
     current.retire();
   }
 
+  /** Makes later calls go to the next endpoint, if there is another. Running calls finish. */
+  switchEndpoint(): void {
+    if (this.#endpoints.length > 1) this.#connection?.retire();
+  }
+
   /** Begins a call. Events come later, never before this returns. */
   open(request: CallRequest, events: CallEvents): ClientCall {
     const call = new WaitingCall(request, events);

@@ -1,8 +1,8 @@
 // `etcd grpc-proxy start`: wires the proxy to sockets, TLS and the log.
-import { encodeUtf8, errorText } from "../../base/index.ts";
+import { errorText } from "../../base/index.ts";
 import { join } from "node:path";
 import { every, type Log, redactArguments } from "../../io/host/index.ts";
-import { nodeClock, notifyReady, nodeLog } from "../../io/host/node/index.ts";
+import { nodeClock, notifyReady, nodeLog, nodeProcessStats } from "../../io/host/node/index.ts";
 import {
   clientTls,
   type ListenAddress,
@@ -18,12 +18,14 @@ import {
 } from "../../io/http/index.ts";
 import { GrpcChannel, parseEndpoint } from "../../io/grpc-client/index.ts";
 import { withProfiles } from "../debugging/index.ts";
+import { methodCounts } from "../metrics/index.ts";
 import { proxyEndpoints } from "../tcpproxy/index.ts";
-import { logging } from "./call-log.ts";
 import { syncEndpoints } from "./endpoints.ts";
 import { parseProxyFlags, type ProxyFlags, proxyUsage } from "./flags.ts";
 import { GrpcProxy } from "./grpc-proxy.ts";
-import { namespaced } from "./namespace.ts";
+import { layersOn } from "./layers.ts";
+import type { Leasing } from "./leasing/leasing.ts";
+import { ProxyMeters, proxyMetrics } from "./metrics.ts";
 import { probes } from "./probes.ts";
 import { keepRegistered } from "./registry.ts";
 
@@ -43,7 +45,8 @@ export async function runGrpcProxy(argv: readonly string[]): Promise<void> {
     notifyReady(log);
   } catch (error) {
     process.stderr.write(`${errorText(error)}\n`);
-    process.exitCode = 1;
+    // A listener or a watch that was opened before the failure would keep the process alive.
+    process.exit(1);
   }
 }
 
@@ -53,21 +56,35 @@ async function start(flags: ProxyFlags, log: Log): Promise<void> {
   const upstream = upstreamOf(flags, log);
   const endpoints = await proxyEndpoints(flags.discovery, flags.endpoints, log);
   const channel = new GrpcChannel({
-    endpoints: endpoints.map(parseEndpoint),
+    endpoints: endpoints.map(({ url }) => parseEndpoint(url)),
     tls: upstream,
     dialTimeoutMs,
     receiveBytesMax: flags.receiveBytesMax,
     ...(flags.dialKeepalive && { keepalive: flags.dialKeepalive }),
   });
+  const meters = new ProxyMeters();
+  const calls = methodCounts({ isTimed: false });
   const health = probes({
+    proxyMetrics: proxyMetrics(meters, calls, nodeProcessStats(), log),
+    isTls: upstream !== undefined,
     cluster: channel,
     self: selfChannel(flags, listenInfo, log),
     dialer: new PeerClient({ dialTimeoutMs, ...(upstream && { tls: upstream }) }),
   });
   const http = withProfiles({ enablePprof: flags.enablePprof, logLevel: "info" }, log, health);
-  const inner = flags.namespace === "" ? channel : namespaced(channel, encodeUtf8(flags.namespace));
-  const outer = flags.logsCalls ? logging(inner, nodeClock, log) : inner;
-  const proxy = new GrpcProxy({ ...flags, channel: outer, http, clock: nodeClock, tls });
+  const { outer, inner, leasing } = layersOn(channel, flags, { clock: nodeClock, log, meters });
+  if (leasing !== undefined) closeOnSignal(leasing);
+  const proxy = new GrpcProxy({
+    ...flags,
+    channel: outer,
+    uncached: inner,
+    meters,
+    methodCounts: calls,
+    callLog: flags.logsCalls ? log : undefined,
+    http,
+    clock: nodeClock,
+    tls,
+  });
   const address = flags.listenAddress;
   await proxy.listen(addressOf(address));
   log.info("listening for gRPC proxy client requests", { address });
@@ -77,6 +94,15 @@ async function start(flags: ProxyFlags, log: Log): Promise<void> {
   if (flags.registration) void keepRegistered(inner, flags.registration, { clock: nodeClock, log });
   await listenForMetrics(flags, tls, health, log);
   log.info("started gRPC proxy", { address });
+}
+
+/** Gives up the leased keys, and then lets the signal end the process. */
+function closeOnSignal(leasing: Leasing): void {
+  for (const signal of ["SIGTERM", "SIGINT"] as const) {
+    // A signal that has a listener already is one that the process ignores.
+    if (process.listenerCount(signal) > 0) continue;
+    process.once(signal, () => void leasing.close().then(() => process.kill(process.pid, signal)));
+  }
 }
 
 /** TLS towards clients, made when asked for. */

@@ -2,7 +2,7 @@
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { parseDuration } from "../../base/index.ts";
 import { noTls, type TlsInfo, type TlsVersion } from "../../io/http/index.ts";
-import type { Discovery } from "../tcpproxy/index.ts";
+import { cobraArguments, type Discovery } from "../tcpproxy/index.ts";
 import type { Registration } from "./registry.ts";
 
 export interface ProxyFlags {
@@ -10,6 +10,9 @@ export interface ProxyFlags {
   readonly endpoints: readonly string[];
   readonly discovery: Discovery;
   readonly namespace: string;
+  /** Empty for no leasing. */
+  readonly leasingPrefix: string;
+  readonly isOrdered: boolean;
   readonly registration: Registration | undefined;
   readonly enablePprof: boolean;
   readonly logsCalls: boolean;
@@ -37,13 +40,15 @@ export interface ProxyFlags {
   readonly isDebug: boolean;
 }
 
+/** grpc-go takes this for a timeout of zero. */
+const pingTimeoutMsDefault = 20_000;
+
 type Kind = "string" | "strings" | "bool" | "int" | "duration";
 interface ProxyFlag {
   readonly name: string;
   readonly kind: Kind;
   readonly initial: string;
   readonly usage: string;
-  readonly unbuilt?: true;
 }
 
 const flag = (name: string, kind: Kind, initial: string, usage: string): ProxyFlag => ({
@@ -51,13 +56,6 @@ const flag = (name: string, kind: Kind, initial: string, usage: string): ProxyFl
   kind,
   initial,
   usage,
-});
-const unbuilt = (name: string, kind: Kind, initial: string, usage: string): ProxyFlag => ({
-  name,
-  kind,
-  initial,
-  usage,
-  unbuilt: true,
 });
 
 const flags: readonly ProxyFlag[] = [
@@ -95,8 +93,18 @@ const flags: readonly ProxyFlag[] = [
   flag("self-signed-cert-validity", "int", "1", "years it is valid"),
   flag("tls-min-version", "string", "TLS1.2", "TLS1.2 or TLS1.3"),
   flag("tls-max-version", "string", "", "TLS1.2, TLS1.3 or empty"),
-  unbuilt("experimental-serializable-ordering", "bool", "false", "revisions never go back"),
-  unbuilt("experimental-leasing-prefix", "string", "", "reads from a cache kept by leases"),
+  flag(
+    "experimental-serializable-ordering",
+    "bool",
+    "false",
+    "keep serializable reads from going back in revision",
+  ),
+  flag(
+    "experimental-leasing-prefix",
+    "string",
+    "",
+    "prefix of the markers of keys that proxies own and read locally",
+  ),
   flag("experimental-enable-grpc-logging", "bool", "false", "log every call"),
   flag("debug", "bool", "false", "log at level debug"),
   flag("max-concurrent-streams", "int", "4294967295", "open streams of one connection"),
@@ -118,10 +126,9 @@ export function parseProxyFlags(argv: readonly string[]): ProxyFlags | undefined
   const options: NonNullable<ParseArgsConfig["options"]> = {
     help: { type: "boolean", short: "h" },
   };
-  for (const { name, kind } of flags) {
-    options[name] = kind === "bool" ? { type: "boolean" } : { type: "string", multiple: true };
-  }
-  const args = argv.map((argument) => argument.replace(/^(--[a-z-]+)=true$/, "$1"));
+  for (const { name } of flags) options[name] = { type: "string", multiple: true };
+  const switches = flags.filter(({ kind }) => kind === "bool").map(({ name }) => name);
+  const args = cobraArguments(argv, switches);
   const parsed = parseArgs({ args, allowPositionals: true, options });
   const values: Readonly<Record<string, unknown>> = parsed.values;
   const { positionals } = parsed;
@@ -129,14 +136,9 @@ export function parseProxyFlags(argv: readonly string[]): ProxyFlags | undefined
   const text = (name: string): string => {
     const { kind, initial } = flags.find((each) => each.name === name)!;
     const given = values[name];
-    if (given === true) return "true";
     if (!Array.isArray(given)) return initial;
     return kind === "strings" ? given.join(",") : String(given.at(-1));
   };
-  for (const { name, initial, unbuilt: isUnbuilt } of flags) {
-    if (isUnbuilt !== true || text(name) === initial) continue;
-    throw new Error(`--${name} is a flag of etcd's grpc-proxy that Quorate does not build yet`);
-  }
   return read(text);
 }
 
@@ -152,6 +154,7 @@ function read(text: (name: string) => string): ProxyFlags {
     if (!/^-?\d+$/.test(text(name))) throw invalid(name, `parsing "${text(name)}": invalid syntax`);
     return Number(text(name));
   };
+  const limit = (name: string): number => (number(name) > 0 ? number(name) : Infinity);
   const list = (name: string): string[] => (text(name) === "" ? [] : text(name).split(","));
   const dialMs = ms("dial-keepalive-time");
   const result: ProxyFlags = {
@@ -164,6 +167,8 @@ function read(text: (name: string) => string): ProxyFlags {
       caFile: text("cacert"),
     },
     namespace: text("namespace"),
+    leasingPrefix: text("experimental-leasing-prefix"),
+    isOrdered: text("experimental-serializable-ordering") === "true",
     registration: registrationOf(text, number("resolver-ttl")),
     enablePprof: text("enable-pprof") === "true",
     logsCalls: text("experimental-enable-grpc-logging") === "true",
@@ -171,21 +176,21 @@ function read(text: (name: string) => string): ProxyFlags {
     advertiseClientUrl: text("advertise-client-url"),
     metricsAddress: text("metrics-addr"),
     dataDirectory: text("data-dir"),
-    sendBytesMax: number("max-send-bytes") || Infinity,
-    receiveBytesMax: number("max-recv-bytes") || Infinity,
-    maxConcurrentStreams: number("max-concurrent-streams"),
+    sendBytesMax: limit("max-send-bytes"),
+    receiveBytesMax: limit("max-recv-bytes"),
+    maxConcurrentStreams: limit("max-concurrent-streams"),
     dialKeepalive:
       dialMs > 0
         ? {
             timeMs: dialMs,
-            timeoutMs: ms("dial-keepalive-timeout"),
+            timeoutMs: ms("dial-keepalive-timeout") || pingTimeoutMsDefault,
             ...(text("permit-without-stream") === "true" && { withoutCalls: true }),
           }
         : undefined,
     keepalive: {
       minTimeMs: ms("grpc-keepalive-min-time"),
       timeMs: ms("grpc-keepalive-interval") || Infinity,
-      timeoutMs: ms("grpc-keepalive-timeout"),
+      timeoutMs: ms("grpc-keepalive-timeout") || pingTimeoutMsDefault,
     },
     upstreamTls: upstreamTlsOf(text),
     listenTls: listenTlsOf(text, list("listen-cipher-suites")),

@@ -3,10 +3,8 @@ import { Code } from "../../core/errors/index.ts";
 import { ownServiceDescriptors, serviceDescriptors } from "../../core/proto/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import type { CallRequest, ClientCall } from "../../io/grpc-client/index.ts";
+import { metadataOf } from "./metadata.ts";
 import type { Upstream } from "./upstream.ts";
-
-/** Request metadata that means something to etcd. */
-const metadataNames = ["token", "authorization", "hasleader", "client-api-version"];
 
 export interface ForwardingOptions {
   readonly channel: Upstream;
@@ -15,7 +13,7 @@ export interface ForwardingOptions {
   readonly sendBytesMax: number;
 }
 
-/** Every method of etcd's services and ours, by path; health is each server's own. */
+/** The methods with one request, by path. Health is each server's own. */
 export function forwardingMethods(options: ForwardingOptions): Map<string, MethodHandler> {
   const methods = new Map<string, MethodHandler>();
   for (const [service, all] of Object.entries({
@@ -24,21 +22,15 @@ export function forwardingMethods(options: ForwardingOptions): Map<string, Metho
   })) {
     if (service.startsWith("grpc.health.")) continue;
     for (const { path, requestStream, responseStream } of all) {
-      const isUnary = !requestStream && !responseStream;
-      methods.set(path, isUnary ? unaryTo(options) : streamTo(options, !requestStream));
+      if (!requestStream) methods.set(path, responseStream ? streamTo(options) : unaryTo(options));
     }
   }
   return methods;
 }
 
 function requestOf(call: ServerCall, nowMs: number): CallRequest {
-  const metadata: Record<string, string[]> = {};
-  for (const name of metadataNames) {
-    const values = call.metadata.getAll(name);
-    if (values.length > 0) metadata[name] = [...values];
-  }
   const timeoutMs = call.deadlineMs === undefined ? undefined : call.deadlineMs - nowMs;
-  return { path: call.path, metadata, timeoutMs };
+  return { path: call.path, metadata: metadataOf(call), timeoutMs };
 }
 
 const unaryTo = (options: ForwardingOptions): MethodHandler => ({
@@ -56,22 +48,20 @@ const unaryTo = (options: ForwardingOptions): MethodHandler => ({
       },
     });
     call.onCancel = () => upstream.cancel();
-    upstream.send(request);
-    upstream.halfClose();
+    upstream.sendLast(request);
   },
 });
 
 const noAnswer = { code: Code.Internal, message: "the member's answer has no message" };
 
-const streamTo = (options: ForwardingOptions, isOneRequest: boolean): MethodHandler => ({
+const streamTo = (options: ForwardingOptions): MethodHandler => ({
   kind: "stream",
-  ...(isOneRequest && { requests: "one" as const }),
+  requests: "one",
   open: (call): RequestSink => {
     const upstream: ClientCall = options.channel.open(requestOf(call, options.nowMs()), {
       onMessage: (bytes) => {
         if (!call.send(bytes)) upstream.pause();
       },
-      onDrain: () => call.resume(),
       onEnd: (status) => call.end(status),
     });
     call.onDrain = () => upstream.resume();
@@ -79,10 +69,9 @@ const streamTo = (options: ForwardingOptions, isOneRequest: boolean): MethodHand
     return {
       message: (bytes) => {
         if (isTooLarge(call, bytes, options)) return upstream.cancel();
-        if (!upstream.send(bytes)) call.pause();
-        if (isOneRequest) upstream.halfClose();
+        upstream.sendLast(bytes);
       },
-      halfClose: () => upstream.halfClose(),
+      halfClose: () => {},
     };
   },
 });

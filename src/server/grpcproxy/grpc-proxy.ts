@@ -1,12 +1,6 @@
 // The proxy's sockets: gRPC and HTTP on one address, as a member has them.
-import { hostname } from "node:os";
-import {
-  encodeMemberListResponse,
-  makeMember,
-  makeMemberListResponse,
-} from "../../core/proto/index.ts";
-import { GrpcServer, type MethodHandler } from "../../io/grpc/index.ts";
-import type { Clock } from "../../io/host/index.ts";
+import { GrpcServer, type MethodCounts } from "../../io/grpc/index.ts";
+import type { Clock, Log } from "../../io/host/index.ts";
 import {
   withNormalizedRequests,
   gunzip,
@@ -15,12 +9,24 @@ import {
   type RequestListener,
   type ServerTls,
 } from "../../io/http/index.ts";
+import { logCall } from "./call-log.ts";
 import { forwardingMethods } from "./forwarding.ts";
-import { registeredMembers, type Registration } from "./registry.ts";
+import type { ProxyMeters } from "./metrics.ts";
+import { proxyMembers, type Registration } from "./registry.ts";
+import { coalescedRenewals, keepAlivePath } from "./renewals.ts";
 import type { Upstream } from "./upstream.ts";
+import { ClientStream } from "./watch/client-stream.ts";
+import { WatchGroups } from "./watch/groups.ts";
+import { watchPath } from "./watch/upstream-stream.ts";
 
 export interface GrpcProxyOptions {
   readonly channel: Upstream;
+  /** Takes the calls that must not be answered from the cache. */
+  readonly uncached: Upstream;
+  readonly meters: ProxyMeters;
+  readonly methodCounts?: ReadonlyMap<string, MethodCounts>;
+  /** With it, every call is logged. */
+  readonly callLog?: Log | undefined;
   /** With it, MemberList names all registered proxies. */
   readonly registration?: Registration | undefined;
   readonly http: RequestListener;
@@ -46,15 +52,28 @@ export class GrpcProxy {
   readonly #grpc: GrpcServer;
 
   constructor(options: GrpcProxyOptions) {
-    const { channel, clock, advertiseClientUrl, sendBytesMax } = options;
+    const {
+      channel,
+      uncached: upstream,
+      clock,
+      meters,
+      advertiseClientUrl,
+      sendBytesMax,
+    } = options;
     const nowMs = (): number => clock.nowMs();
     const methods = forwardingMethods({ channel, nowMs, sendBytesMax });
+    const watching = { upstream, clock, groups: new WatchGroups(upstream, meters) };
+    methods.set(watchPath, { kind: "stream", open: (call) => new ClientStream(watching, call) });
+    methods.set(keepAlivePath, coalescedRenewals({ upstream, clock, meters }));
+    const { registration, methodCounts, callLog } = options;
     // Clients that ask who the members are must continue talking to the proxy.
-    if (advertiseClientUrl !== "") methods.set(memberList, itself(advertiseClientUrl));
-    const { registration } = options;
-    if (registration) methods.set(memberList, registeredMembers(channel, registration.prefix));
+    if (advertiseClientUrl !== "") {
+      methods.set(memberList, proxyMembers(upstream, advertiseClientUrl, registration?.prefix));
+    }
     this.#grpc = new GrpcServer({
       methods,
+      ...(methodCounts && { methodCounts }),
+      ...(callLog && { intercept: (call) => logCall(call, clock, callLog) }),
       maxReceiveBytes: receiveBytesMax,
       clock,
       gunzip,
@@ -81,11 +100,3 @@ export class GrpcProxy {
     await this.#mux.close();
   }
 }
-
-const itself = (url: string): MethodHandler => ({
-  kind: "unary",
-  handle: (call) => {
-    const member = makeMember({ name: hostname(), clientURLs: [url] });
-    call.reply(encodeMemberListResponse(makeMemberListResponse({ members: [member] })));
-  },
-});

@@ -23,11 +23,11 @@ import { PeerClient } from "../../io/http/index.ts";
 import { syncEndpoints } from "./endpoints.ts";
 import { parseProxyFlags, proxyUsage } from "./flags.ts";
 import { GrpcProxy } from "./grpc-proxy.ts";
+import { ProxyMeters } from "./metrics.ts";
 import { probes } from "./probes.ts";
 
 const range = "/etcdserverpb.KV/Range";
 const put = "/etcdserverpb.KV/Put";
-const watch = "/etcdserverpb.Watch/Watch";
 const snapshot = "/etcdserverpb.Maintenance/Snapshot";
 const memberList = "/etcdserverpb.Cluster/MemberList";
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -59,6 +59,8 @@ async function proxied(
   const dialer = new PeerClient({ dialTimeoutMs: 60_000 });
   const proxy = new GrpcProxy({
     channel,
+    uncached: channel,
+    meters: new ProxyMeters(),
     http: probes({ cluster: channel, self: undefined, dialer }),
     clock: nodeClock,
     advertiseClientUrl,
@@ -102,39 +104,23 @@ test("calls pass with metadata, errors and deadlines as they are", async (t) => 
   await assert.rejects(elsewhere, { code: Code.Unimplemented });
 });
 
-test("streams pass both ways, and their ends", async (t) => {
+test("a client that cancels a stream cancels it on the member", async (t) => {
   const cancelled = Promise.withResolvers<void>();
-  const echo: MethodHandler = {
+  const endless: MethodHandler = {
     kind: "stream",
+    requests: "one",
     open: (call) => {
-      let isLasting = false;
       call.onCancel = () => cancelled.resolve();
-      return {
-        message: (bytes) => {
-          isLasting = text(bytes) === "last";
-          call.send(bytes);
-        },
-        halfClose: () => {
-          if (!isLasting) call.end({ code: Code.OK, message: "" });
-        },
-      };
+      return { message: (bytes) => void call.send(bytes), halfClose: () => {} };
     },
   };
-  const { client } = await proxied(t, { [watch]: echo });
-  const heard: string[] = [];
-  for (const what of ["end", "last"]) {
-    const ended = Promise.withResolvers<CallStatus>();
-    const onMessage = (bytes: Uint8Array): void => {
-      heard.push(text(bytes));
-      if (what === "last") call.cancel();
-      else call.halfClose();
-    };
-    const call = client.open({ path: watch }, { onMessage, onEnd: ended.resolve });
-    call.send(Buffer.from(what));
-    assert.equal((await ended.promise).code, what === "last" ? Code.Canceled : Code.OK);
-  }
+  const { client } = await proxied(t, { [snapshot]: endless });
+  const ended = Promise.withResolvers<CallStatus>();
+  const onMessage = (): void => call.cancel();
+  const call = client.open({ path: snapshot }, { onMessage, onEnd: ended.resolve });
+  call.sendLast(Buffer.from("first"));
+  assert.equal((await ended.promise).code, Code.Canceled);
   await cancelled.promise;
-  assert.deepEqual(heard, ["end", "last"]);
 });
 
 test("a client that takes its time holds the member back, and gets everything", async (t) => {
@@ -237,7 +223,7 @@ test("probes tell whether the cluster answers a read; a refusal is an answer", a
   assert.deepEqual(await get(port, "/"), { status: 404, body: "404 page not found\n" });
 });
 
-test("flags are etcd's; what is not built is refused by name", () => {
+test("flags are etcd's, with cobra's booleans", () => {
   const flags = (...argv: string[]) => parseProxyFlags(["start", ...argv]);
   assert.equal(parseProxyFlags(["--help"]), undefined);
   assert.match(proxyUsage, /--endpoints-auto-sync-interval/);
@@ -246,7 +232,12 @@ test("flags are etcd's; what is not built is refused by name", () => {
   assert.deepEqual(given?.dialKeepalive, { timeMs: 1000, timeoutMs: 20_000 });
   assert.equal(flags("--listen-cipher-suites", "")?.listenTls, undefined);
   assert.equal(flags("--auto-tls=true")?.isAutoTls, true);
-  assert.throws(() => flags("--experimental-leasing-prefix=x"), /is a flag of etcd's grpc-proxy/);
+  assert.equal(flags("--experimental-leasing-prefix=x")?.leasingPrefix, "x");
+  assert.equal(flags("--experimental-serializable-ordering", "--debug=0")?.isOrdered, true);
+  assert.equal(flags("--debug", "--debug=false")?.isDebug, false);
+  assert.throws(() => flags("--debug=yes"), /invalid argument "yes" for "--debug" flag/);
+  assert.equal(flags("--grpc-keepalive-timeout=0")?.keepalive.timeoutMs, 20_000);
+  assert.equal(flags("--max-send-bytes=-1")?.sendBytesMax, Infinity);
   assert.throws(() => flags("--resolver-prefix=x"), /invalid resolver-ttl 0/);
   assert.equal(
     flags("--dial-keepalive-time=1s", "--permit-without-stream")?.dialKeepalive?.withoutCalls,

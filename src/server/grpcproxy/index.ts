@@ -1,7 +1,6 @@
-// server/grpcproxy: `etcd grpc-proxy start`, one address in front of a cluster. Requests, answers,
-// errors, deadlines and back-pressure pass unchanged, but for the keys of a namespace.
-// After a member is lost, the next call goes to
-// another. The proxy does not cache or coalesce watches and leases, and refuses the flags for that by
-// name.
+// server/grpcproxy: `etcd grpc-proxy start`, one address in front of a cluster. Equal watchers share one
+// watcher on a member, and renewals of one lease share one renewal. Serializable reads are cached. A member
+// checks every client's permissions. Other calls pass unchanged, with their errors, deadlines and
+// back-pressure. A call passes the cache, leasing, the namespace and ordering, in that order.
 export { runGrpcProxy } from "./command.ts";
 export { type GrpcProxyOptions } from "./grpc-proxy.ts";

@@ -17,6 +17,9 @@ export interface ProbeDeps {
   readonly self: GrpcChannel | undefined;
   /** Asks members over HTTP. */
   readonly dialer: PeerDialer;
+  /** Whether endpoints without a scheme use TLS. */
+  readonly isTls?: boolean;
+  readonly proxyMetrics?: RequestListener;
 }
 
 const readTimeoutMs = 1_000;
@@ -24,7 +27,7 @@ const watchTimeoutMs = 3_000;
 const metricsBytesMax = 16 * 1024 * 1024;
 const probeKey = new TextEncoder().encode("a");
 
-/** `/health`, `/proxy/health` and `/metrics`; anything else is not found. */
+/** `/health`, `/proxy/health`, `/metrics` and `/proxy/metrics`; anything else is not found. */
 export function probes(deps: ProbeDeps): RequestListener {
   return (request, response) => {
     const [path] = (request.url ?? "").split("?", 1);
@@ -38,6 +41,7 @@ export function probes(deps: ProbeDeps): RequestListener {
       return void check().then((fault) => replyHealth(response, fault));
     }
     if (path === "/metrics") return replyMetrics(response, deps, 0);
+    if (path === "/proxy/metrics" && deps.proxyMetrics) return deps.proxyMetrics(request, response);
     replyText(response, 404, "404 page not found\n");
   };
 }
@@ -94,7 +98,8 @@ function replyText(response: ServerResponse, status: number, text: string): void
 function replyMetrics(response: ServerResponse, deps: ProbeDeps, at: number): void {
   const endpoint = deps.cluster.endpoints[at];
   if (endpoint === undefined) return replyText(response, 500, "no member answers\n");
-  const base = endpoint.text.includes("://") ? endpoint.text : `http://${endpoint.text}`;
+  const scheme = deps.isTls === true ? "https" : "http";
+  const base = endpoint.text.includes("://") ? endpoint.text : `${scheme}://${endpoint.text}`;
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   let status = 0;

@@ -1,12 +1,12 @@
 // --resolver-prefix: proxies register under a prefix, and MemberList names all that are registered
 // (proxy/grpcproxy/register.go). Go's proxies write and read the same keys.
 import { hostname } from "node:os";
-import { encodeUtf8, errorText, prefixEnd } from "../../base/index.ts";
-import { Code, EtcdError } from "../../core/errors/index.ts";
+import { encodeUtf8, prefixEnd } from "../../base/index.ts";
 import * as proto from "../../core/proto/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import { callUnary } from "../../io/grpc-client/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
+import { sleep } from "./kv/unary.ts";
 import type { Upstream } from "./upstream.ts";
 
 const retryMs = 1000;
@@ -28,8 +28,7 @@ export async function keepRegistered(
   { clock, log }: { readonly clock: Clock; readonly log: Log },
 ): Promise<never> {
   const { address, ttlSeconds } = registration;
-  const sleep = (ms: number): Promise<void> => new Promise((resolve) => clock.after(ms, resolve));
-  for (; ; await sleep(retryMs)) {
+  for (; ; await sleep(clock, retryMs)) {
     try {
       const ID = await register(upstream, registration);
       log.info("registered session with lease", { addr: address, "lease-ttl": ttlSeconds });
@@ -37,7 +36,7 @@ export async function keepRegistered(
       const renew = async (): Promise<number> =>
         proto.decodeLeaseKeepAliveResponse(await ask(upstream, "Lease/LeaseKeepAlive", renewal))
           .TTL;
-      do await sleep((1000 * ttlSeconds) / 3);
+      do await sleep(clock, (1000 * ttlSeconds) / 3);
       while ((await renew()) > 0);
       log.warn("session expired; possible network partition or server restart");
     } catch (error) {
@@ -64,24 +63,25 @@ async function register(
   return lease;
 }
 
-/** Answers MemberList with the registered proxies. */
-export const registeredMembers = (upstream: Upstream, prefix: string): MethodHandler => ({
+/** Answers MemberList with the registered proxies, or with this one if none can be read. */
+export const proxyMembers = (
+  upstream: Upstream,
+  address: string,
+  prefix: string | undefined,
+): MethodHandler => ({
   kind: "unary",
   handle: (call) => {
+    const reply = (registered: proto.Member[]): void => {
+      const itself = proto.makeMember({ name: hostname(), clientURLs: [address] });
+      const members = registered.length > 0 ? registered : [itself];
+      call.reply(proto.encodeMemberListResponse(proto.makeMemberListResponse({ members })));
+    };
+    if (prefix === undefined) return reply([]);
     const key = encodeUtf8(`${prefix}/`);
     const range = proto.makeRangeRequest({ key, rangeEnd: prefixEnd(key), serializable: true });
     ask(upstream, "KV/Range", proto.encodeRangeRequest(range))
-      .then((answer) => {
-        const members = proto.decodeRangeResponse(answer).kvs.flatMap(memberOf);
-        return call.reply(
-          proto.encodeMemberListResponse(proto.makeMemberListResponse({ members })),
-        );
-      })
-      .catch((error: unknown) =>
-        call.end(
-          error instanceof EtcdError ? error : { code: Code.Unknown, message: errorText(error) },
-        ),
-      );
+      .then((answer) => proto.decodeRangeResponse(answer).kvs.flatMap(memberOf))
+      .then(reply, () => reply([]));
   },
 });
 

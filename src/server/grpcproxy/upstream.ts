@@ -1,5 +1,5 @@
 import { MalformedError } from "../../core/proto/index.ts";
-import { Code, EtcdError } from "../../core/errors/index.ts";
+import { Code, errors, EtcdError } from "../../core/errors/index.ts";
 import type { CallStatus, ClientCall, GrpcChannel } from "../../io/grpc-client/index.ts";
 
 /** Where the proxy's calls go: the channel to the cluster, or a layer before it. */
@@ -55,8 +55,13 @@ export const rewriting = (
   },
 });
 
-function statusOf(error: unknown): CallStatus {
+/** Returns the status that ends a call after `error`. It rethrows errors that are our own fault. */
+export function statusOf(error: unknown): CallStatus {
   if (error instanceof EtcdError) return { code: error.code, message: error.message };
   if (!(error instanceof MalformedError)) throw error;
   return { code: Code.Internal, message: `grpc: error unmarshalling request: ${error.message}` };
 }
+
+/** Whether a stream ended because its member is gone, so that another member may continue it. */
+export const isMemberLost = ({ code, message }: CallStatus): boolean =>
+  code === Code.Canceled || (code === Code.Unavailable && message !== errors.noLeader().message);

@@ -1,6 +1,6 @@
 // --discovery-srv of `etcd gateway` and `etcd grpc-proxy`.
 import { readFile } from "node:fs/promises";
-import { discoverEndpoints, type Resolver } from "../../io/dns/index.ts";
+import { type DiscoveredEndpoint, discoverServices, type Resolver } from "../../io/dns/index.ts";
 import type { Log } from "../../io/host/index.ts";
 import { checkEndpoints } from "./secure-endpoints.ts";
 
@@ -23,9 +23,11 @@ export async function proxyEndpoints(
   given: readonly string[],
   log: Log,
   resolver?: Pick<Resolver, "services">,
-): Promise<readonly string[]> {
-  if (domain === "") return given;
-  let endpoints = await discoverEndpoints({ domain, serviceName }, resolver);
+): Promise<readonly DiscoveredEndpoint[]> {
+  const fallback = given.map((url) => ({ url, priority: 0, weight: 0 }));
+  if (domain === "") return fallback;
+  const found = await discoverServices({ domain, serviceName }, resolver);
+  let endpoints = found.map(({ url }) => url);
   log.info("discovered cluster from SRV", { "srv-server": domain, endpoints });
   if (!isInsecure) {
     const ca = caFile === "" ? undefined : await readFile(caFile);
@@ -35,5 +37,5 @@ export async function proxyEndpoints(
     if (problems.length === 0) log.info("using validated discovered SRV endpoints", fields);
     else log.warn("failed to validate discovered endpoints", { ...fields, error: problems.join() });
   }
-  return endpoints.length > 0 ? endpoints : given;
+  return endpoints.length > 0 ? found.filter(({ url }) => endpoints.includes(url)) : fallback;
 }

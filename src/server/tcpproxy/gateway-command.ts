@@ -3,7 +3,8 @@ import { lookup } from "node:dns/promises";
 import { parseArgs } from "node:util";
 import { parseDuration, errorText } from "../../base/index.ts";
 import { redactArguments } from "../../io/host/index.ts";
-import { nodeClock, nodeLog } from "../../io/host/node/index.ts";
+import { nodeClock, nodeLog, notifyReady } from "../../io/host/node/index.ts";
+import { cobraArguments } from "./cobra-arguments.ts";
 import { type Discovery, proxyEndpoints } from "./discovery.ts";
 import { type Endpoint, TcpProxy } from "./tcp-proxy.ts";
 
@@ -37,12 +38,16 @@ export async function runGateway(argv: readonly string[]): Promise<void> {
       args: [process.argv[1] ?? "etcd", "gateway", ...redactArguments(argv)],
     });
     const { discovery, retryMs, listen } = command;
-    const endpoints = (await proxyEndpoints(discovery, command.endpoints, log)).map((text) =>
-      endpointOf(text.replace(/^[a-z]+:\/\//, ""), "error parsing endpoint"),
+    const endpoints = (await proxyEndpoints(discovery, command.endpoints, log)).map(
+      ({ url, ...rank }) => ({
+        ...endpointOf(url.replace(/^[a-z]+:\/\//, ""), "error parsing endpoint"),
+        ...rank,
+      }),
     );
     await refuseLoop(listen, endpoints);
     const proxy = new TcpProxy({ endpoints, retryMs, clock: nodeClock, log });
     await proxy.listen(listen.host, listen.port);
+    notifyReady(log);
   } catch (error) {
     process.stderr.write(`${errorText(error)}\n`);
     process.exitCode = 1;
@@ -52,7 +57,7 @@ export async function runGateway(argv: readonly string[]): Promise<void> {
 /** Undefined when only help is asked for. */
 function read(argv: readonly string[]): Command | undefined {
   const { values, positionals } = parseArgs({
-    args: argv.map((argument) => argument.replace(/^(--insecure-discovery)=true$/, "$1")),
+    args: cobraArguments(argv, ["insecure-discovery"]),
     allowPositionals: true,
     options: {
       endpoints: { type: "string", multiple: true, default: ["127.0.0.1:2379"] },
@@ -60,7 +65,7 @@ function read(argv: readonly string[]): Command | undefined {
       "retry-delay": { type: "string", default: "1m0s" },
       "discovery-srv": { type: "string", default: "" },
       "discovery-srv-name": { type: "string", default: "" },
-      "insecure-discovery": { type: "boolean", default: false },
+      "insecure-discovery": { type: "string", default: "false" },
       "trusted-ca-file": { type: "string", default: "" },
       help: { type: "boolean", short: "h", default: false },
     },
@@ -77,7 +82,7 @@ function read(argv: readonly string[]): Command | undefined {
     discovery: {
       domain: values["discovery-srv"],
       serviceName: values["discovery-srv-name"],
-      isInsecure: values["insecure-discovery"],
+      isInsecure: values["insecure-discovery"] === "true",
       caFile: values["trusted-ca-file"],
     },
     retryMs,

@@ -45,6 +45,29 @@ test("connections go to the endpoints in turn, and past those that cannot be rea
   second.server.close();
 });
 
+test("SRV weights share the connections, and a higher priority waits until the lower are gone", async () => {
+  const servers = [
+    await namedServer("heavy"),
+    await namedServer("light"),
+    await namedServer("spare"),
+  ];
+  const ranks = [
+    { priority: 1, weight: 3 },
+    { priority: 1, weight: 1 },
+    { priority: 2, weight: 9 },
+  ];
+  const endpoints = servers.map(({ port }, at) => ({ host: "127.0.0.1", port, ...ranks[at] }));
+  const proxy = new TcpProxy({ endpoints, clock: nodeClock, retryMs: 3_600_000, log: silentLog });
+  await proxy.listen("127.0.0.1", 0);
+  const answers = [];
+  for (let count = 0; count < 4; count++) answers.push(await ask(proxy.port, ""));
+  assert.deepEqual(answers.toSorted(), ["heavy:", "heavy:", "heavy:", "light:"]);
+  for (const { server } of servers.slice(0, 2)) server.close();
+  assert.equal(await ask(proxy.port, ""), "spare:");
+  proxy.close();
+  servers[2]!.server.close();
+});
+
 test("an endpoint that comes back is used again", async () => {
   const port = (await freePorts(1))[0]!;
   const activated = Promise.withResolvers<void>();

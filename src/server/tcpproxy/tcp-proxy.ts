@@ -4,6 +4,10 @@ import { type Cancel, type Clock, every, type Log } from "../../io/host/index.ts
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
+  /** As in an SRV record: lower priorities are used first. Default: 0. */
+  readonly priority?: number;
+  /** As in an SRV record: the share of connections within a priority. Default: 0. */
+  readonly weight?: number;
 }
 
 export interface TcpProxyOptions {
@@ -16,6 +20,11 @@ export interface TcpProxyOptions {
 
 interface Remote extends Endpoint {
   readonly address: string;
+  readonly priority: number;
+  /** An endpoint without weight gets a hundredth of what one with weight 1 gets. */
+  readonly share: number;
+  /** The endpoint with the lowest one is next. */
+  due: number;
   isActive: boolean;
 }
 
@@ -25,14 +34,17 @@ export class TcpProxy {
   readonly #remotes: Remote[];
   readonly #options: TcpProxyOptions;
   readonly #open = new Set<Socket>();
-  #picked = 0;
+  #lastDue = 0;
   #endMonitor: Cancel = () => {};
 
   constructor(options: TcpProxyOptions) {
     this.#options = options;
-    this.#remotes = options.endpoints.map(({ host, port }) => ({
+    this.#remotes = options.endpoints.map(({ host, port, priority = 0, weight = 0 }) => ({
       host,
       port,
+      priority,
+      share: 100 * weight || 1,
+      due: 0,
       address: joined(host, port),
       isActive: true,
     }));
@@ -86,6 +98,7 @@ export class TcpProxy {
     socket.once("error", failed);
     socket.once("connect", () => {
       socket.off("error", failed);
+      if (client.destroyed) return void socket.destroy();
       this.#keep(socket);
       this.#join(client, socket);
     });
@@ -107,12 +120,20 @@ export class TcpProxy {
     socket.once("close", () => this.#open.delete(socket));
   }
 
+  /** Weighted round-robin among the active endpoints of the lowest priority (RFC 2782). */
   #next(): Remote | undefined {
-    for (let tried = 0; tried < this.#remotes.length; tried++) {
-      const remote = this.#remotes[this.#picked++ % this.#remotes.length]!;
-      if (remote.isActive) return remote;
+    const active = this.#remotes.filter(({ isActive }) => isActive);
+    const lowest = Math.min(...active.map(({ priority }) => priority));
+    let next: Remote | undefined;
+    for (const remote of active.filter(({ priority }) => priority === lowest)) {
+      // An endpoint that was not in use does not make up for the turns it missed.
+      remote.due = Math.max(remote.due, this.#lastDue);
+      if (next === undefined || remote.due < next.due) next = remote;
     }
-    return undefined;
+    if (next === undefined) return undefined;
+    this.#lastDue = next.due;
+    next.due += 1 / next.share;
+    return next;
   }
 
   #deactivate(remote: Remote, error: Error): void {

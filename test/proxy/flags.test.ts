@@ -3,38 +3,21 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
-import { after, before, test, type TestContext } from "node:test";
+import { after, before, test } from "node:test";
 import { createServer } from "node:tls";
 import { silentLog } from "../../src/io/host/index.ts";
 import { proxyEndpoints } from "../../src/server/tcpproxy/index.ts";
-import { etcdctl } from "../e2e/command.ts";
-import { executable, freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { etcdctl, run } from "../e2e/command.ts";
+import { executable, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { peer } from "../peers/peers.ts";
 import { untilTrue } from "../until.ts";
+import { output, startProxy } from "./proxy-process.ts";
 
 let member: ServerProcess;
 before(async () => (member = await ServerProcess.start({ kind: "etcd" })));
 after(() => member.dispose());
-
-async function startProxy(t: TestContext, kind: Kind, ...flags: string[]) {
-  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
-  const addresses = [`--listen-addr=${address}`, `--advertise-client-url=${address}`];
-  const args = ["grpc-proxy", "start", `--endpoints=${member.endpoint}`, ...addresses, ...flags];
-  const child = spawn(executable(kind), args, { stdio: ["ignore", "ignore", "pipe"] });
-  t.after(() => child.kill("SIGKILL"));
-  const proxy = { address, child, log: "" };
-  child.stderr.on("data", (text) => (proxy.log += String(text)));
-  await untilTrue(`${kind}'s proxy starts`, () => proxy.log.includes("started gRPC proxy"));
-  return proxy;
-}
-
-async function output(endpoint: string, args: string[], input = ""): Promise<string> {
-  const { code, stdout, stderr } = await etcdctl(endpoint, args, { input });
-  assert.equal(code, 0, stderr);
-  return stdout;
-}
 
 /** Runs commands through a proxy, and returns what they print and what the member then holds. */
 async function session(endpoint: string, namespace: string): Promise<string[]> {
@@ -59,9 +42,9 @@ async function session(endpoint: string, namespace: string): Promise<string[]> {
 }
 
 test("a namespace works as in Go's proxy", async (t) => {
-  const theirs = await startProxy(t, "etcd", "--namespace=go/");
+  const theirs = await startProxy(t, "etcd", member.endpoint, "--namespace=go/");
   const flags = ["--namespace=js/", "--experimental-enable-grpc-logging", "--enable-pprof"];
-  const ours = await startProxy(t, "quorate", ...flags);
+  const ours = await startProxy(t, "quorate", member.endpoint, ...flags);
   const printed = await session(ours.address, "js/");
   assert.deepEqual(printed, await session(theirs.address, "go/"));
   assert.deepEqual([printed[3], printed.at(-1)], ["a\n1\nb\n3\n", "namespace/a\n1\n"]);
@@ -77,15 +60,30 @@ test("a namespace works as in Go's proxy", async (t) => {
   assert.equal(events, "PUT\nb\n2\nPUT\nb\n2\nb\n3\nDELETE\nb\n3\nb\n\n");
 
   assert.match((await etcdctl(ours.address, ["put", "", "v"])).stderr, /key is not provided/);
-  assert.match(ours.log, /"finished call","method":"\/etcdserverpb.KV\/Txn"/);
+  assert.match(ours.log, /"method":"\/etcdserverpb.KV\/Txn".*"response size":[1-9]/);
+  const families = async ({ address }: { address: string }): Promise<string[]> => {
+    const text = await (await fetch(`http://${address}/proxy/metrics`)).text();
+    return text.match(/^# TYPE (etcd_grpc_proxy|grpc_server)_.*/gm) ?? [];
+  };
+  assert.deepEqual(await families(ours), await families(theirs));
   assert.equal((await fetch(`http://${ours.address}/debug/pprof/`)).status, 200);
+});
+
+test("the proxy and the gateway have all of etcd's flags", async () => {
+  for (const command of ["grpc-proxy", "gateway"]) {
+    const flagsOf = async (kind: Kind): Promise<string[]> => {
+      const { stdout } = await run(executable(kind), [command, "start", "--help"]);
+      return stdout.match(/(?<=^ {6})--[a-z-]+/gm)!.toSorted();
+    };
+    assert.deepEqual(await flagsOf("quorate"), await flagsOf("etcd"));
+  }
 });
 
 test("our proxy and Go's list each other under a resolver prefix, until one is gone", async (t) => {
   const flags = ["--resolver-prefix=proxies", "--resolver-ttl=2"];
   const [theirs, ours] = [
-    await startProxy(t, "etcd", ...flags),
-    await startProxy(t, "quorate", ...flags),
+    await startProxy(t, "etcd", member.endpoint, ...flags),
+    await startProxy(t, "quorate", member.endpoint, ...flags),
   ];
   const listed = async (endpoint: string): Promise<string> =>
     String((await output(endpoint, ["member", "list"])).match(/127\.0\.0\.1:\d+/g)?.toSorted());
@@ -114,7 +112,7 @@ test("a discovered endpoint must show a certificate for the domain, if that is c
       ["given"],
       silentLog,
       resolver,
-    );
+    ).then((endpoints) => endpoints.map(({ url }) => url));
   assert.deepEqual(await found("localhost"), [`https://127.0.0.1:${port}`]);
   assert.deepEqual(await found("other.example"), ["given"]);
   assert.deepEqual(await found("other.example", true), [

@@ -1,0 +1,34 @@
+// The keys that requests touch.
+import { emptyBytes, isOpenEnd, latin1FromBytes } from "../../../base/index.ts";
+import type { RequestOp, RequestOpRequest, TxnRequest } from "../../../core/proto/index.ts";
+
+export interface KeyRange {
+  readonly key: Uint8Array;
+  readonly rangeEnd?: Uint8Array;
+}
+
+/** The keys from `start` up to `end`, as text with one character for each byte. */
+export interface Interval {
+  readonly start: string;
+  readonly end: string;
+}
+
+export function intervalOf({ key, rangeEnd = emptyBytes }: KeyRange): Interval {
+  const start = latin1FromBytes(key);
+  if (rangeEnd.length === 0) return { start, end: `${start}\0` };
+  return { start, end: isOpenEnd(rangeEnd) ? "\uffff" : latin1FromBytes(rangeEnd) };
+}
+
+export const overlap = (a: Interval, b: Interval): boolean => a.start < b.end && b.start < a.end;
+
+export const branchesOf = ({ success, failure }: TxnRequest): RequestOp[] => [
+  ...success,
+  ...failure,
+];
+
+/** Returns what an operation may write, in either branch of a transaction. */
+export function writesOf(request: RequestOpRequest | undefined): KeyRange[] {
+  if (request === undefined || request.case === "requestRange") return [];
+  if (request.case !== "requestTxn") return [request.value];
+  return branchesOf(request.value).flatMap((op) => writesOf(op.request));
+}

@@ -1,0 +1,114 @@
+// --experimental-serializable-ordering: no serializable read is older than an earlier answer of this
+// proxy (client/v3/ordering).
+import { Code, EtcdError } from "../../../core/errors/index.ts";
+import * as proto from "../../../core/proto/index.ts";
+import type { GrpcChannel } from "../../../io/grpc-client/index.ts";
+import type { Clock } from "../../../io/host/index.ts";
+import type { ProxyMeters } from "../metrics.ts";
+import { rewriting, type Upstream } from "../upstream.ts";
+import { branchesOf } from "./key-ranges.ts";
+import { handling, kvPaths, sleep, type UnaryCall, type UnaryHandler } from "./unary.ts";
+
+/** A read fails after this many old answers for each endpoint. */
+const attemptsPerEndpoint = 5;
+const orderingRetryMs = 20;
+
+const noGreaterRevision = new EtcdError(
+  Code.Unknown,
+  "etcdclient: no cluster members have a revision higher than the previously received revision",
+);
+
+type Channel = Upstream & Pick<GrpcChannel, "endpoints" | "switchEndpoint">;
+
+export class Ordering {
+  /** The highest revision that a client was answered with. Zero until the cluster has named one. */
+  revision = 0;
+  readonly upstream: Upstream;
+  readonly #channel: Channel;
+  readonly #clock: Clock;
+  readonly #meters: ProxyMeters;
+  #switches = 0;
+
+  constructor(channel: Channel, clock: Clock, meters: ProxyMeters) {
+    this.#channel = channel;
+    this.#clock = clock;
+    this.#meters = meters;
+    const linearizable: UnaryHandler = (message, call) => this.#linearizable(message, call);
+    const handlers: Readonly<Record<string, UnaryHandler>> = {
+      [kvPaths.range]: (message, call) => this.#range(message, call),
+      [kvPaths.txn]: (message, call) => this.#txn(message, call),
+      [kvPaths.put]: linearizable,
+      [kvPaths.deleteRange]: linearizable,
+    };
+    // A stream has its header at the end, when it is too late to ask another member.
+    const streams = rewriting(
+      channel,
+      new Map([
+        [kvPaths.rangeStream, { request: linearizableRange, response: this.#noteChunk.bind(this) }],
+      ]),
+    );
+    this.upstream = handling(streams, (path) => handlers[path]);
+  }
+
+  /** The first read is linearizable, because an earlier run of the proxy may have answered. */
+  async #range(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+    if (this.revision === 0) return this.#linearizable(linearizableRange(message), call);
+    const { serializable } = proto.decodeRangeRequest(message);
+    return serializable ? this.#serializable(message, call) : this.#linearizable(message, call);
+  }
+
+  async #txn(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+    const txn = proto.decodeTxnRequest(message);
+    const ops = branchesOf(txn);
+    const reads = ops.flatMap(({ request }) =>
+      request?.case === "requestRange" && request.value.serializable ? [request.value] : [],
+    );
+    if (reads.length < ops.length) return this.#linearizable(message, call);
+    if (this.revision > 0 || reads.length === 0) return this.#serializable(message, call);
+    for (const read of reads) read.serializable = false;
+    return this.#linearizable(proto.encodeTxnRequest(txn), call);
+  }
+
+  async #linearizable(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+    const before = this.revision;
+    const answer = await call.forward(message);
+    const revision = revisionOf(answer);
+    // Only a cluster that was restored from a backup goes back in a linearizable answer.
+    this.revision = revision < before ? revision : Math.max(this.revision, revision);
+    return answer;
+  }
+
+  async #serializable(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+    const before = this.revision;
+    for (let left = attemptsPerEndpoint * this.#channel.endpoints.length; left > 0; left--) {
+      const switches = this.#switches;
+      const answer = await call.forward(message);
+      const revision = revisionOf(answer);
+      if (revision >= before) {
+        if (before > 0) this.revision = Math.max(this.revision, revision);
+        return answer;
+      }
+      this.#meters.orderViolations++;
+      // Reads that got old answers at the same time switch only once.
+      if (switches === this.#switches) {
+        this.#switches++;
+        this.#channel.switchEndpoint();
+      }
+      await sleep(this.#clock, orderingRetryMs);
+    }
+    throw noGreaterRevision;
+  }
+
+  #noteChunk(bytes: Uint8Array): Uint8Array {
+    const header = proto.decodeRangeStreamResponse(bytes).rangeResponse?.header;
+    this.revision = Math.max(this.revision, header?.revision ?? 0);
+    return bytes;
+  }
+}
+
+const linearizableRange = (message: Uint8Array): Uint8Array =>
+  proto.encodeRangeRequest({ ...proto.decodeRangeRequest(message), serializable: false });
+
+/** Every answer has its header in field 1. CompactionResponse has nothing else, so it skips the rest. */
+const revisionOf = (answer: Uint8Array): number =>
+  proto.decodeCompactionResponse(answer).header?.revision ?? 0;

@@ -1,0 +1,165 @@
+// The cache of serializable reads (proxy/grpcproxy/kv.go). Every read fills it, and writes through this
+// proxy invalidate it. Unlike etcd's, an entry serves only the token that read it, and expires.
+import { latin1FromBytes, ownBytes } from "../../../base/index.ts";
+import * as proto from "../../../core/proto/index.ts";
+import type { Clock } from "../../../io/host/index.ts";
+import { Lru } from "../lru.ts";
+import { credentialsOf } from "../metadata.ts";
+import type { ProxyMeters } from "../metrics.ts";
+import type { Upstream } from "../upstream.ts";
+import { type Interval, intervalOf, type KeyRange, overlap, writesOf } from "./key-ranges.ts";
+import { handling, kvPaths, type UnaryCall, type UnaryHandler } from "./unary.ts";
+
+const cacheEntriesMax = 2048;
+const cacheBytesMax = 64 * 1024 * 1024;
+const cachedAnswerBytesMax = 1024 * 1024;
+/** This bounds how long a change that bypasses the proxy stays unseen, also one of permissions. */
+const cacheAgeMsMax = 5000;
+/** A transaction that touches more ranges empties the cache. */
+const invalidatedRangesMax = 256;
+
+/** Calls that change keys or permissions without naming the keys. */
+const clearingPaths = new RegExp(
+  "^/(v3lockpb\\.|v3electionpb\\.Election/(Campaign|Proclaim|Resign)$|etcdserverpb\\.(" +
+    "KV/Compact|Lease/LeaseRevoke|Auth/\\w+(Enable|Disable|Delete|Password|Revoke\\w+))$)",
+);
+
+interface CacheDeps {
+  readonly clock: Clock;
+  readonly meters: ProxyMeters;
+  /** Answers with a lower revision are not served. */
+  readonly revisionMin: () => number;
+}
+
+/** An entry exists from the start of its read, so that a write during the read can invalidate it. */
+interface Entry {
+  readonly key: string;
+  readonly interval: Interval;
+  readonly askedMs: number;
+  answer: Uint8Array | undefined;
+}
+
+export function cached(upstream: Upstream, deps: CacheDeps): Upstream {
+  const cache = new RangeCache(deps);
+  const writing =
+    (rangesOf: (message: Uint8Array) => readonly KeyRange[]): UnaryHandler =>
+    (message, call) => {
+      const ranges = rangesOf(message);
+      return call.forward(message).finally(() => cache.invalidate(ranges));
+    };
+  const handlers: Readonly<Record<string, UnaryHandler>> = {
+    [kvPaths.range]: (message, call) => cache.read(message, call),
+    [kvPaths.put]: writing((message) => [proto.decodePutRequest(message)]),
+    [kvPaths.deleteRange]: writing((message) => [proto.decodeDeleteRangeRequest(message)]),
+    [kvPaths.txn]: writing(touchedByTxn),
+  };
+  const clearing: UnaryHandler = (message, call) =>
+    call.forward(message).finally(() => cache.clear());
+  return handling(
+    upstream,
+    (path) => handlers[path] ?? (clearingPaths.test(path) ? clearing : undefined),
+  );
+}
+
+/** A failed comparison shows that the client's view was old. Its next read must not be. */
+function touchedByTxn(message: Uint8Array): KeyRange[] {
+  const value = proto.decodeTxnRequest(message);
+  return [...value.compare, ...writesOf({ case: "requestTxn", value })];
+}
+
+class RangeCache {
+  readonly #deps: CacheDeps;
+  readonly #entries = new Lru<Entry>({
+    entriesMax: cacheEntriesMax,
+    bytesMax: cacheBytesMax,
+    onEvict: (entry) => this.#delete(entry),
+  });
+  /** The entries by their only key. Entries of longer ranges are under the empty text. */
+  readonly #index = new Map<string, Set<Entry>>();
+
+  constructor(deps: CacheDeps) {
+    this.#deps = deps;
+  }
+
+  async read(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+    const { clock, meters } = this.#deps;
+    const request = proto.decodeRangeRequest(message);
+    const asked = latin1FromBytes(proto.encodeRangeRequest({ ...request, serializable: true }));
+    const key = `${credentialsOf(call.request.metadata)}\n${asked}`;
+    const known = this.#entries.get(key);
+    if (request.serializable) {
+      if (known?.answer !== undefined && this.#isFresh(known, known.answer)) {
+        meters.cacheHits++;
+        return known.answer;
+      }
+      meters.cacheMisses++;
+    }
+    // The reads of one range share an entry until one is answered, or a busy range would never be cached.
+    const isShared = known !== undefined && known.answer === undefined;
+    if (known !== undefined && !isShared) this.#delete(known);
+    const entry = isShared ? known : this.#add(key, intervalOf(request), clock.nowMs());
+    let answer: Uint8Array | undefined;
+    try {
+      answer = await call.forward(message);
+      return answer;
+    } finally {
+      this.#settle(entry, answer);
+    }
+  }
+
+  invalidate(ranges: readonly KeyRange[]): void {
+    if (this.#entries.size === 0) return;
+    if (ranges.length > invalidatedRangesMax) return this.clear();
+    for (const interval of ranges.map(intervalOf)) {
+      const bucket = bucketOf(interval);
+      const candidates =
+        bucket === ""
+          ? this.#entries.values()
+          : [...(this.#index.get(bucket) ?? []), ...(this.#index.get("") ?? [])];
+      for (const entry of candidates) if (overlap(entry.interval, interval)) this.#delete(entry);
+    }
+  }
+
+  clear(): void {
+    this.#entries.clear();
+    this.#index.clear();
+    this.#deps.meters.cacheKeys = 0;
+  }
+
+  #isFresh({ askedMs }: Entry, answer: Uint8Array): boolean {
+    if (this.#deps.clock.nowMs() - askedMs >= cacheAgeMsMax) return false;
+    const revisionMin = this.#deps.revisionMin();
+    return revisionMin === 0 || revisionOf(answer) >= revisionMin;
+  }
+
+  #add(key: string, interval: Interval, askedMs: number): Entry {
+    const entry = { key, interval, askedMs, answer: undefined };
+    const bucket = bucketOf(interval);
+    this.#index.set(bucket, (this.#index.get(bucket) ?? new Set<Entry>()).add(entry));
+    this.#entries.set(key, entry, key.length);
+    this.#deps.meters.cacheKeys = this.#entries.size;
+    return entry;
+  }
+
+  #settle(entry: Entry, answer: Uint8Array | undefined): void {
+    if (this.#entries.peek(entry.key) !== entry) return;
+    if (answer === undefined || answer.length > cachedAnswerBytesMax) return this.#delete(entry);
+    if (entry.answer !== undefined && revisionOf(entry.answer) >= revisionOf(answer)) return;
+    entry.answer = ownBytes(answer);
+    this.#entries.set(entry.key, entry, entry.key.length + answer.length);
+  }
+
+  #delete(entry: Entry): void {
+    const bucket = bucketOf(entry.interval);
+    const entries = this.#index.get(bucket);
+    entries?.delete(entry);
+    if (entries?.size === 0) this.#index.delete(bucket);
+    this.#entries.delete(entry.key);
+    this.#deps.meters.cacheKeys = this.#entries.size;
+  }
+}
+
+const bucketOf = ({ start, end }: Interval): string => (end === `${start}\0` ? start : "");
+
+const revisionOf = (answer: Uint8Array): number =>
+  proto.decodeRangeResponse(answer).header?.revision ?? 0;

@@ -1,0 +1,105 @@
+// Lets a layer of the proxy answer unary calls with an async function.
+import { ownBytes } from "../../../base/index.ts";
+import { Code, errors } from "../../../core/errors/index.ts";
+import {
+  type CallEvents,
+  type CallRequest,
+  type CallStatus,
+  callUnary,
+  type ClientCall,
+} from "../../../io/grpc-client/index.ts";
+import type { Clock } from "../../../io/host/index.ts";
+import { statusOf, type Upstream } from "../upstream.ts";
+
+export const kvPaths = {
+  range: "/etcdserverpb.KV/Range",
+  rangeStream: "/etcdserverpb.KV/RangeStream",
+  put: "/etcdserverpb.KV/Put",
+  deleteRange: "/etcdserverpb.KV/DeleteRange",
+  txn: "/etcdserverpb.KV/Txn",
+} as const;
+
+export const sleep = (clock: Clock, ms: number): Promise<void> =>
+  new Promise((resolve) => clock.after(ms, resolve));
+
+/** One call of a client. What is opened through it ends when the client stops waiting. */
+export class UnaryCall implements Upstream {
+  readonly request: CallRequest;
+  readonly #upstream: Upstream;
+  readonly #open = new Set<ClientCall>();
+  #isCanceled = false;
+
+  constructor(upstream: Upstream, request: CallRequest) {
+    this.#upstream = upstream;
+    this.request = request;
+  }
+
+  /** @throws EtcdError if the client has stopped waiting */
+  open(request: CallRequest, events: CallEvents): ClientCall {
+    if (this.#isCanceled) throw errors.contextCanceled();
+    const call: ClientCall = this.#upstream.open(request, {
+      ...events,
+      onEnd: (status) => {
+        this.#open.delete(call);
+        events.onEnd(status);
+      },
+    });
+    this.#open.add(call);
+    return call;
+  }
+
+  /** Calls the next layer with the client's metadata. Rejects with an EtcdError. */
+  forward(message: Uint8Array, path = this.request.path): Promise<Uint8Array> {
+    return callUnary(this, { ...this.request, path }, message);
+  }
+
+  cancel(): void {
+    this.#isCanceled = true;
+    for (const call of this.#open) call.cancel();
+  }
+}
+
+/** It owns `message`. It may throw an EtcdError or a MalformedError. */
+export type UnaryHandler = (message: Uint8Array, call: UnaryCall) => Promise<Uint8Array>;
+
+/** Gives the calls that have a handler to it, and passes on the others. */
+export const handling = (
+  upstream: Upstream,
+  handlerOf: (path: string) => UnaryHandler | undefined,
+): Upstream => ({
+  open: (request, events) => {
+    const handler = handlerOf(request.path);
+    if (handler === undefined) return upstream.open(request, events);
+    const call = new UnaryCall(upstream, request);
+    let hasEnded = false;
+    const end = (status: CallStatus, answer?: Uint8Array): void => {
+      if (hasEnded) return;
+      hasEnded = true;
+      if (answer !== undefined) events.onMessage(answer);
+      events.onEnd(status);
+    };
+    const run = async (message: Uint8Array): Promise<void> => {
+      try {
+        end({ code: Code.OK, message: "" }, await handler(message, call));
+      } catch (error) {
+        end(statusOf(error));
+      } finally {
+        call.cancel();
+      }
+    };
+    return {
+      send: (message) => {
+        void run(ownBytes(message));
+        return true;
+      },
+      sendLast: (message) => void run(ownBytes(message)),
+      cancel: () => {
+        call.cancel();
+        end(statusOf(errors.contextCanceled()));
+      },
+      halfClose: () => {},
+      pause: () => {},
+      resume: () => {},
+    };
+  },
+});

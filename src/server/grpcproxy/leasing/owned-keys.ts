@@ -1,0 +1,222 @@
+import { latin1FromBytes, openEnd, ownBytes } from "../../../base/index.ts";
+import { EtcdError } from "../../../core/errors/index.ts";
+import * as proto from "../../../core/proto/index.ts";
+import type { Clock } from "../../../io/host/index.ts";
+import { intervalOf, type KeyRange } from "../kv/key-ranges.ts";
+import { sleep } from "../kv/unary.ts";
+import { Lru } from "../lru.ts";
+import type { ProxyMeters } from "../metrics.ts";
+import type { Upstream } from "../upstream.ts";
+import { UpstreamStream } from "../watch/upstream-stream.ts";
+import { isRevoked, markerEvents, markersOf, releaseTxn } from "./markers.ts";
+import type { Session } from "./session.ts";
+
+/** The least recently read keys are given up. */
+const ownedKeysMax = 10_000;
+const ownedBytesMax = 64 * 1024 * 1024;
+/** No key is taken while this many markers wait to be deleted. */
+const releasesMax = 1000;
+/** A key that was given up is not taken again for this long, so that its writer gets through. */
+const revokeBackoffMs = 2000;
+const retryMs = 500;
+
+/** A key that this proxy owns, or is trying to take. */
+export interface OwnedKey {
+  readonly name: string;
+  readonly marker: Uint8Array;
+  /** The revision that created the marker. Zero while the key is being taken. */
+  markerRevision: number;
+  /** The key as last read. It is current only if no write is under way or newer. */
+  state: proto.RangeResponse | undefined;
+  writesUnderWay: number;
+  lastWriteRevision: number;
+}
+
+export interface LeasingDeps {
+  readonly upstream: Upstream;
+  readonly prefix: Uint8Array;
+  readonly session: Session;
+  readonly clock: Clock;
+  readonly meters: ProxyMeters;
+}
+
+/** The keys that this proxy owns. It forgets a key before it deletes the key's marker. */
+export class OwnedKeys {
+  readonly #deps: LeasingDeps;
+  readonly #keys = new Lru<OwnedKey>({
+    entriesMax: ownedKeysMax,
+    bytesMax: ownedBytesMax,
+    onEvict: (owned) => this.release(owned),
+  });
+  readonly #releasedMs = new Lru<number>({ entriesMax: ownedKeysMax, bytesMax: ownedBytesMax / 8 });
+  /** The markers that are being deleted, by the revision that created them. */
+  readonly #releasing = new Set<number>();
+  readonly #stream: UpstreamStream;
+
+  constructor(deps: LeasingDeps) {
+    this.#deps = deps;
+    this.#stream = new UpstreamStream(deps.upstream, {});
+  }
+
+  get(key: Uint8Array): OwnedKey | undefined {
+    return this.#keys.get(latin1FromBytes(key));
+  }
+
+  within(range: KeyRange): OwnedKey[] {
+    const { start, end } = intervalOf(range);
+    if ((range.rangeEnd?.length ?? 0) > 0) {
+      return this.#keys.values().filter(({ name }) => start <= name && name < end);
+    }
+    const owned = this.#keys.peek(start);
+    return owned === undefined ? [] : [owned];
+  }
+
+  /** Returns the key's current state, if the proxy knows it. */
+  current(key: Uint8Array): proto.RangeResponse | undefined {
+    const owned = this.get(key);
+    if (owned?.state === undefined || owned.writesUnderWay > 0) return undefined;
+    return revisionOf(owned.state) >= owned.lastWriteRevision ? owned.state : undefined;
+  }
+
+  /** Notes that the key is being taken. Returns undefined if it should not be taken now. */
+  reserve(key: Uint8Array): OwnedKey | undefined {
+    const { clock, prefix } = this.#deps;
+    const name = latin1FromBytes(key);
+    const releasedMs = this.#releasedMs.peek(name) ?? -Infinity;
+    if (clock.nowMs() - releasedMs < revokeBackoffMs) return undefined;
+    if (this.#releasing.size >= releasesMax || name.startsWith(latin1FromBytes(prefix))) {
+      return undefined;
+    }
+    const marker = markersOf(prefix, { key }).key;
+    const unknown = { markerRevision: 0, state: undefined, lastWriteRevision: 0 };
+    const owned = { name, marker, writesUnderWay: 0, ...unknown };
+    this.#keys.set(name, owned, marker.length);
+    this.#count();
+    return owned;
+  }
+
+  /** Notes that the marker was created. The key may have been revoked in the meantime. */
+  acquired(owned: OwnedKey, state: proto.RangeResponse): void {
+    owned.markerRevision = revisionOf(state);
+    if (this.#keys.peek(owned.name) === owned) this.update(owned, state);
+    else this.release(owned);
+  }
+
+  /** Keeps a state that was read while the key was owned. */
+  update(owned: OwnedKey, state: proto.RangeResponse): void {
+    if (this.#keys.peek(owned.name) !== owned) return;
+    if (owned.state !== undefined && revisionOf(owned.state) > revisionOf(state)) return;
+    const [record] = state.kvs;
+    if (record !== undefined && proto.decodeKeyValue(record).lease !== 0n)
+      return this.release(owned);
+    owned.state = { ...state, kvs: state.kvs.map(ownBytes) };
+    this.#keys.set(owned.name, owned, owned.marker.length + (record?.length ?? 0));
+  }
+
+  release(owned: OwnedKey): void {
+    this.#forget(owned);
+    const { marker: key, markerRevision: createRevision } = owned;
+    if (createRevision > 0) void this.deleteMarker({ key, createRevision });
+  }
+
+  /** Deletes a marker of this proxy whose key it does not serve. It tries until the session ends. */
+  async deleteMarker(marker: Pick<proto.KeyValue, "key" | "createRevision">): Promise<void> {
+    const { session, clock } = this.#deps;
+    const { createRevision } = marker;
+    if (this.#releasing.has(createRevision)) return;
+    this.#releasing.add(createRevision);
+    const [request, lease] = [releaseTxn(marker), session.lease];
+    while (session.lease === lease && !session.isClosed) {
+      try {
+        await session.ask("KV/Txn", request);
+        break;
+      } catch {
+        await sleep(clock, retryMs);
+      }
+    }
+    this.#releasing.delete(createRevision);
+  }
+
+  /** Forgets all keys. Markers that remain are deleted when somebody asks for them. */
+  clear(): void {
+    this.#keys.clear();
+    this.#count();
+  }
+
+  /** Follows all markers until the session is closed, and gives up the keys that writers ask for. */
+  async followMarkers(): Promise<void> {
+    const { session, clock } = this.#deps;
+    while (!session.isClosed) {
+      if (session.isValid) await this.#watchMarkers();
+      await sleep(clock, session.isValid ? retryMs : retryMs / 5);
+    }
+  }
+
+  close(): void {
+    this.#stream.close();
+  }
+
+  #watchMarkers(): Promise<void> {
+    const all = markersOf(this.#deps.prefix, { key: new Uint8Array(0), rangeEnd: openEnd });
+    return new Promise((resolve) => {
+      const watcher = this.#stream.watch(proto.makeWatchCreateRequest(all), {
+        onCreated: () => {
+          this.#readMarkers(all).catch((error: unknown) => {
+            if (!(error instanceof EtcdError)) throw error;
+            this.#stream.cancel(watcher);
+            resolve();
+          });
+        },
+        onBatch: ({ fragments }) => {
+          for (const { isDeleted, marker } of markerEvents(fragments)) {
+            if (isDeleted) this.#onDeleted(marker.key, marker.modRevision);
+            else this.#onMarker(marker);
+          }
+        },
+        onCanceled: () => resolve(),
+        onLost: () => resolve(),
+      });
+    });
+  }
+
+  /** Catches up with what happened to the markers while they were not watched. */
+  async #readMarkers(all: KeyRange): Promise<void> {
+    const request = proto.encodeRangeRequest(proto.makeRangeRequest(all));
+    const answer = proto.decodeRangeResponse(await this.#deps.session.ask("KV/Range", request));
+    const markers = answer.kvs.map((record) => proto.decodeKeyValue(record));
+    const existing = new Set(markers.map(({ createRevision }) => createRevision));
+    for (const { marker, markerRevision } of this.#keys.values()) {
+      if (!existing.has(markerRevision)) this.#onDeleted(marker, revisionOf(answer));
+    }
+    for (const marker of markers) this.#onMarker(marker);
+  }
+
+  #onMarker(marker: proto.KeyValue): void {
+    if (marker.lease !== this.#deps.session.lease || !isRevoked(marker)) return;
+    const owned = this.#ownerOf(marker.key);
+    if (owned !== undefined && owned.markerRevision <= marker.createRevision) this.#forget(owned);
+    void this.deleteMarker(marker);
+  }
+
+  /** A key that is being taken is given up too, because the deleted marker may be its own. */
+  #onDeleted(marker: Uint8Array, revision: number): void {
+    const owned = this.#ownerOf(marker);
+    if (owned !== undefined && owned.markerRevision <= revision) this.#forget(owned);
+  }
+
+  #ownerOf(marker: Uint8Array): OwnedKey | undefined {
+    return this.#keys.peek(latin1FromBytes(marker.subarray(this.#deps.prefix.length)));
+  }
+
+  #forget(owned: OwnedKey): void {
+    if (this.#keys.peek(owned.name) === owned) this.#keys.delete(owned.name);
+    this.#releasedMs.set(owned.name, this.#deps.clock.nowMs());
+    this.#count();
+  }
+
+  #count(): void {
+    this.#deps.meters.leasedKeys = this.#keys.size;
+  }
+}
+
+const revisionOf = ({ header }: proto.RangeResponse): number => header?.revision ?? 0;

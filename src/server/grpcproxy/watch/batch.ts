@@ -1,0 +1,40 @@
+import {
+  decodeEvent,
+  decodeKeyValue,
+  decodeWatchResponse,
+  encodeWatchResponse,
+  type WatchResponse,
+} from "../../../core/proto/index.ts";
+import { emptyBytes } from "../../../base/index.ts";
+
+const revisionOf = (event: Uint8Array): number =>
+  decodeKeyValue(decodeEvent(event).kv ?? emptyBytes).modRevision;
+
+/** One response with events, in all its fragments. It always holds whole revisions. */
+export class Batch {
+  /** Encoded responses without a watch id, so that all watchers can share them. */
+  readonly fragments: Uint8Array[] = [];
+  bytes = 0;
+  firstRevision = 0;
+  lastRevision = 0;
+
+  /** Copies a response that has events. */
+  add(response: WatchResponse): void {
+    const body = encodeWatchResponse({ ...response, watchId: 0 });
+    this.fragments.push(body);
+    this.bytes += body.length;
+    this.firstRevision ||= revisionOf(response.events[0]!);
+    this.lastRevision = revisionOf(response.events.at(-1)!);
+  }
+
+  /** Returns the fragments without the events before `revision`. */
+  from(revision: number): readonly Uint8Array[] {
+    if (revision <= this.firstRevision) return this.fragments;
+    if (revision > this.lastRevision) return [];
+    return this.fragments.flatMap((body) => {
+      const response = decodeWatchResponse(body);
+      const events = response.events.filter((event) => revisionOf(event) >= revision);
+      return events.length === 0 ? [] : [encodeWatchResponse({ ...response, events })];
+    });
+  }
+}

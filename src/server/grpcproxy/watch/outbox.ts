@@ -1,0 +1,100 @@
+import { concatBytes, encodeVarint } from "../../../base/index.ts";
+import type { ServerCall, Status } from "../../../io/grpc/index.ts";
+
+/** With this much queued, a client's watchers leave their shared watchers. */
+const outboxBytesMax = 4 * 1024 * 1024;
+/** A longer response is copied to the transport piece by piece, as the client reads it. */
+const pieceBytes = 64 * 1024;
+/** What a queued response costs beyond its bytes. */
+const responseOverheadBytes = 256;
+const watchIdTag = Uint8Array.of(0x10);
+
+/** Encodes a WatchResponse's watch_id. The generated codec would lose ids beyond 2^53. */
+export const watchIdField = (id: bigint): Uint8Array =>
+  concatBytes([watchIdTag, encodeVarint(BigInt.asUintN(64, id))]);
+
+interface Queued {
+  readonly idField: Uint8Array;
+  readonly body: Uint8Array;
+  sentBytes: number;
+  next: Queued | undefined;
+}
+
+/** The responses that wait for one client. It keeps references, so many clients share one copy. */
+export class Outbox {
+  readonly #call: ServerCall;
+  readonly #onChange: () => void;
+  #first: Queued | undefined;
+  #last: Queued | undefined;
+  #bytes = 0;
+  #isBlocked = false;
+  #status: Status | undefined;
+
+  /** `onChange` is called when `isBlocked` changes. */
+  constructor(call: ServerCall, onChange: () => void) {
+    this.#call = call;
+    this.#onChange = onChange;
+    call.onDrain = () => this.#drained();
+  }
+
+  /** The client has not read what it was sent. */
+  get isBlocked(): boolean {
+    return this.#isBlocked;
+  }
+
+  get isFull(): boolean {
+    return this.#bytes >= outboxBytesMax;
+  }
+
+  /** Sends a response that was encoded without its id. Neither array may change afterwards. */
+  send(idField: Uint8Array, body: Uint8Array): void {
+    const queued = { idField, body, sentBytes: 0, next: undefined };
+    if (this.#first === undefined) this.#first = queued;
+    else this.#last!.next = queued;
+    this.#last = queued;
+    this.#bytes += body.length + responseOverheadBytes;
+    if (this.#isBlocked) return;
+    this.#isBlocked = !this.#flush();
+    if (this.#isBlocked) this.#onChange();
+  }
+
+  /** Ends the call after the queued responses. */
+  end(status: Status): void {
+    this.#status ??= status;
+    if (this.#first === undefined) this.#call.end(this.#status);
+  }
+
+  #drained(): void {
+    this.#isBlocked = !this.#flush();
+    if (this.#status !== undefined) this.end(this.#status);
+    else if (!this.#isBlocked) this.#onChange();
+  }
+
+  /** Returns false if the transport is full. It then calls back when it has room. */
+  #flush(): boolean {
+    while (this.#first !== undefined) {
+      if (this.#call.isBacklogged === true) {
+        this.#call.afterBacklog!(() => this.#drained());
+        return false;
+      }
+      if (!this.#sendPiece(this.#first)) return false;
+    }
+    return true;
+  }
+
+  #sendPiece(queued: Queued): boolean {
+    const { idField, body, sentBytes } = queued;
+    const piece = body.subarray(sentBytes, sentBytes + pieceBytes);
+    queued.sentBytes += piece.length;
+    if (queued.sentBytes === body.length) {
+      this.#bytes -= body.length + responseOverheadBytes;
+      this.#first = queued.next;
+      if (this.#first === undefined) this.#last = undefined;
+    }
+    if (sentBytes > 0) return this.#call.sendPart!(piece);
+    const start = concatBytes([idField, piece]);
+    return piece.length === body.length
+      ? this.#call.send(start)
+      : this.#call.sendPart!(start, idField.length + body.length);
+  }
+}
