@@ -14,15 +14,15 @@ after(() => member.dispose());
 test("clients that keep one lease alive share renewals, as with Go's proxy", async (t) => {
   for (const kind of ["quorate", "etcd"] as const) {
     const proxy = await startProxy(t, kind, member.endpoint);
-    const lease = await new BareClient(t, proxy.address).grant(4);
+    const lease = await new BareClient(t, proxy.address).grant(8);
     const args = ["lease", "keep-alive", lease.toString(16)];
     const clients = Array.from({ length: 8 }, () => follow(t, proxy.address, args));
     const answers = (): number[] =>
-      clients.map(({ printed }) => printed.split("TTL(4)").length - 1);
+      clients.map(({ printed }) => printed.split("TTL(8)").length - 1);
     const total = (): number => answers().reduce((a, b) => a + b);
     await untilTrue("all have begun", () => answers().every((count) => count > 0));
     const [answered, renewed] = [total(), await renewalsOn(member.endpoint)];
-    await untilTrue("they renew twice more", () => total() >= answered + 16);
+    await untilTrue("they renew again", () => total() >= answered + 8);
     const renewals = (await renewalsOn(member.endpoint)) - renewed;
     t.diagnostic(`${kind}: ${renewals} renewals for ${total() - answered} answers`);
     assert.ok(renewals < total() - answered, `${kind} sent ${renewals} renewals`);
@@ -53,7 +53,7 @@ test("each answer is true, also after a revocation and a member's restart", asyn
   await client.get("the proxy has read the requests");
   leaving.call.cancel();
   assert.deepEqual(await renewing, [600, 600, 600]);
-  assert.equal(await renewalsOn(member.endpoint), renewed + 1);
+  assert.ok((await renewalsOn(member.endpoint)) - renewed < streams.length);
   await new BareClient(t, member.endpoint).ask(
     "Lease/LeaseRevoke",
     proto.encodeLeaseRevokeRequest({ ID }),

@@ -195,8 +195,12 @@ test("watchers that come and go during writes and a member's death get each even
   const watches: { watch: BareWatch; first: number }[] = [];
   let [last, isWriting] = [await direct.put("d/key", "0"), true];
   const writing = (async () => {
-    for (; isWriting; last++) await direct.put("d/key", "1");
+    // A busy machine may cause an election, which fails a write.
+    for (let goesOn = true; goesOn; goesOn = isWriting) {
+      last = await direct.put("d/key", "1").catch(() => last);
+    }
   })();
+  t.after(() => (isWriting = false));
   for (const at of from(0, 15)) {
     if (at === 8) {
       await untilJoined(proxy, 7);
@@ -212,6 +216,7 @@ test("watchers that come and go during writes and a member's death get each even
   await untilTrue("all watchers have begun", () => last > enough);
   isWriting = false;
   await writing;
+  last = (await direct.range("d/key")).header!.revision;
   for (const { watch, first } of watches) {
     await watch.reach(last);
     assert.deepEqual(watch.revisions(), from(first, last));
