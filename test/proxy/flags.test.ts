@@ -60,6 +60,9 @@ test("a namespace works as in Go's proxy", async (t) => {
   assert.equal(events, "PUT\nb\n2\nPUT\nb\n2\nb\n3\nDELETE\nb\n3\nb\n\n");
 
   assert.match((await etcdctl(ours.address, ["put", "", "v"])).stderr, /key is not provided/);
+  const leasingFlags = ["--namespace=js/", "--experimental-leasing-prefix=own/"];
+  const leasing = await startProxy(t, "quorate", member.endpoint, ...leasingFlags);
+  assert.match((await etcdctl(leasing.address, ["put", "", "v"])).stderr, /key is not provided/);
   assert.match(ours.log, /"method":"\/etcdserverpb.KV\/Txn".*"response size":[1-9]/);
   const families = async ({ address }: { address: string }): Promise<string[]> => {
     const text = await (await fetch(`http://${address}/proxy/metrics`)).text();

@@ -136,6 +136,10 @@ export class Leasing {
     message: Uint8Array,
     call: UnaryCall,
   ): Promise<Uint8Array> {
+    // An empty key is an error. Inside a transaction, the namespace would turn it into a key.
+    if (request.case !== "requestTxn" && request.value.key.length === 0) {
+      return call.forward(message);
+    }
     try {
       return encodeResponse(await guardedWrite(this.#deps, this.#keys, request, call));
     } catch (error) {
