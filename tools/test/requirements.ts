@@ -6,21 +6,21 @@ import type { Stage } from "./stages.ts";
 
 export const hasGo = spawnSync("go", ["version"]).status === 0;
 
-/** A test needs the program if it imports `module`, directly or not. */
+/** A test needs the program if it imports one of `modules`, directly or not. */
 const requirements = [
   {
-    module: "test/peers/peers.ts",
+    modules: ["test/peers/peers.ts", "test/peers/go-module.ts"],
     isMet: hasGo,
     advice: "Go is not on PATH. Install Go 1.26 or newer (https://go.dev/dl/).",
   },
-  { module: "test/chromium.ts", isMet: findChromium() !== undefined, advice: chromiumIsMissing },
+  { modules: ["test/chromium.ts"], isMet: findChromium() !== undefined, advice: chromiumIsMissing },
 ];
 
 /** Returns the stages that can run here, and prints the others. */
 export function runnable(stages: readonly Stage[]): readonly Stage[] {
   let left = stages;
-  for (const { module, advice } of requirements.filter(({ isMet }) => !isMet)) {
-    const dependents = dependentsOf([module], projectImports());
+  for (const { modules, advice } of requirements.filter(({ isMet }) => !isMet)) {
+    const dependents = dependentsOf(modules, projectImports());
     const skipped = left.filter(({ command }) => command.some((word) => dependents.has(word)));
     for (const { name } of skipped) console.log(`SKIP ${name}`);
     if (skipped.length > 0) console.log(`${skipped.length} skipped: ${advice}`);
