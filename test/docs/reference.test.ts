@@ -49,8 +49,13 @@ test("each metric that the server's source names is on a page", () => {
 });
 
 test("each variable that the source names is on a page", () => {
-  /** The launcher passes these to the program that it starts. */
-  const internal = ["QUORATE_SIGNALS_IGNORED", "QUORATE_EXTRA_CA_CERTS"];
+  const internal = [
+    // The launcher passes these to the program that it starts.
+    "QUORATE_SIGNALS_IGNORED",
+    "QUORATE_EXTRA_CA_CERTS",
+    // This is the code of a warning.
+    "QUORATE_INCOMPLETE_LOGIN",
+  ];
   const names = namedInSource("*", /\b(?:AWS|ETCD|GOFAIL|QUORATE|SSL_CERT|XDG)_[A-Z_0-9]+\b/g);
   assert.ok(names.includes("AWS_REGION"));
   const listed = [read("docs/reference/variables.md"), pages["flags.md"], ...internal].join();

@@ -186,7 +186,7 @@ flags:
     users](../overload.md#limits-for-prefixes-and-users). A change needs no restart.
   quorate-autopilot:
     The members add, promote and remove each other until they equal `--initial-cluster`.
-    That flag must then list every member that there should be.
+    That flag must then list every member that there should be. See [Autopilot](../autopilot.md).
   quorate-autopilot-voters:
     How many of the listed members vote under the autopilot. The others are spares.
     0 means that all vote.

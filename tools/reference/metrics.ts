@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mock } from "node:test";
 import { startServer } from "../../src/index.ts";
+import { families as proxyFamilies } from "../../src/server/grpcproxy/metrics.ts";
 import { type Family, MetricsRegistry } from "../../src/server/metrics/index.ts";
 import { code, page, plain, table } from "./markdown.ts";
 
@@ -65,5 +66,8 @@ export async function metricsPage(): Promise<string> {
     "These have etcd's names, types, labels and buckets.\n" +
       "[Compatibility](../compatibility.md#metrics) lists those that stay zero.",
     familyTable(families.filter((family) => !own.includes(family))),
+    "## The gRPC proxy",
+    "The [proxy](../proxy.md#health-and-metrics) serves these at `/proxy/metrics`.",
+    familyTable(Object.values(proxyFamilies)),
   );
 }

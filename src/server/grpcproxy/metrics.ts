@@ -25,7 +25,7 @@ export class ProxyMeters {
 }
 
 /** Hits and misses are gauges in etcd, although they only grow. */
-const families = {
+export const families = {
   watchersCoalescing: gauge(
     "etcd_grpc_proxy_watchers_coalescing_total",
     "Watchers that need no watcher of their own on a member.",
