@@ -2,9 +2,13 @@ import type { TimeSlices } from "./time-slices.ts";
 
 /** Heavy watchers get about this much in one slice. Among equals, only raft's heartbeats must not wait. */
 const sliceBytesMax = 32 * 1024 * 1024;
-const contendedBytesMax = 1024 * 1024;
-/** Making a response takes as long as copying this much. */
-const responseBytes = 512;
+/**
+ * Catching up costs more than a delivery. So a slice holds what heavy writers may have under way, with
+ * previous values, for a few API servers.
+ */
+const contendedBytesMax = 8 * 1024 * 1024;
+/** Making and writing a response takes as long as sending this much. */
+const responseBytes = 4096;
 
 /**
  * Limits the watch events of one round. A stream that gets none now catches up
