@@ -15,7 +15,7 @@ test("under contention streams get events in turns, and every one is reached", (
   const offer = (stream: number): void => {
     if (pace.isFull) return pace.wait(() => offer(stream));
     served.push(stream);
-    pace.spend(256 * 1024);
+    pace.spend(2 * 1024 * 1024);
   };
   for (let stream = 0; stream < 100; stream++) offer(stream);
   let servedMax = served.length;
