@@ -91,7 +91,7 @@ test("a call is answered, over TCP and over a unix socket, whatever its size", a
 
 test("metadata goes with the call", async (t) => {
   const channel = channelTo(t, [(await serve(t)).endpoint]);
-  const request = { path: "tell", metadata: { token: "secret" } };
+  const request = { path: "reporting", metadata: { token: "secret" } };
   assert.equal(Buffer.from(await callUnary(channel, request, bytes(""))).toString(), "secret");
 });
 
