@@ -142,7 +142,8 @@ test("a restore notices that the last changes have vanished, or says that it can
   await site.refuses(/no backup holds/, ...restore("b"), "--at=now");
   await site.refuses(/newest changes cannot be restored/, "backup", "verify");
   assert.match(await site.run("backup", "list"), /revisions 3 to 3 of .* cannot be restored/);
-  assert.match(await site.run(...restore("b"), "--at=2"), /^restored revision 2 /);
+  // A warning comes first if the users were last checked in the objects that are gone.
+  assert.match(await site.run(...restore("b"), "--at=2"), /^restored revision 2 /m);
   for (const path of site.heads()) rmSync(path);
   assert.match(await site.run(...restore("c")), /warning: the store has no head/);
 });
