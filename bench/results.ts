@@ -1,4 +1,4 @@
-// Where a bench leaves what it measured, and on what machine that was.
+// Writes benchmark results, with a description of the machine.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 import { join } from "node:path";

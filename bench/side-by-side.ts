@@ -1,4 +1,4 @@
-// Rows of named figures, taken on etcd and on ours by turns, and their table of medians with the goals.
+// Measures rows of figures on etcd and Quorate in turn, and prints their medians with the goals.
 import type { Kind } from "../test/e2e/server-process.ts";
 import { median } from "./report.ts";
 import { machineText, minuteNow, type RowResult, writeResults } from "./results.ts";
@@ -14,25 +14,25 @@ export interface Goal {
 
 export interface Row {
   readonly name: string;
-  /** In the table; the name if none is given. */
+  /** The title in the table. Default: the name. */
   readonly title?: string;
   readonly sample: (kind: Kind) => Promise<Figures>;
-  /** Where etcd cannot do it, ours alone. */
+  /** Set this to run only Quorate, where etcd cannot take part. */
   readonly kinds?: readonly Kind[];
-  /** More pairs than the others, where the machine's chance is larger than what is looked for. */
+  /** The least number of pairs, for rows with much noise. */
   readonly pairsMin?: number;
-  /** By the names of figures. */
+  /** The goals, by figure name. */
   readonly goals: Readonly<Record<string, Goal>>;
 }
 
 export interface Bench {
-  /** As in the file's name: `cluster`. */
+  /** The name in the result file, such as `cluster`. */
   readonly name: string;
   readonly rows: readonly Row[];
   readonly pairs: number;
-  /** What a reader must know of the figures. */
+  /** Notes that are printed with the table. */
   readonly about: readonly string[];
-  /** False for a try that is no result. */
+  /** False for a trial run, whose results are not saved. */
   readonly writesResults: boolean;
 }
 
@@ -43,7 +43,7 @@ type Samples = Record<Kind, Figures[]>;
 export const formatFigure = (value: number): string =>
   Math.abs(value) >= 1000 ? Math.round(value).toLocaleString("en") : value.toPrecision(3);
 
-/** Its bound, and whether it is met. */
+/** Describes a goal, and whether it is met. */
 export function verdict(goal: Goal, ours: number, ratio: number): string {
   const { atLeast = -Infinity, atMost = Infinity, own } = goal;
   const figure = own ? ours : ratio;
@@ -52,7 +52,7 @@ export function verdict(goal: Goal, ours: number, ratio: number): string {
   return `${own ? `ours ${bound}` : `${bound}×`} ${isMet ? "met" : "NOT met"}`;
 }
 
-/** A line of a table: what names the figure, the medians, their ratio, and the goal if there is one. */
+/** Formats a table row: the labels, the medians, their ratio, and any goal. */
 export function tableLine(
   names: readonly string[],
   samples: Readonly<Record<Kind, readonly number[]>>,
@@ -66,7 +66,7 @@ export function tableLine(
   return `| ${[...names, ...cells, by, told].join(" | ")} |`;
 }
 
-/** The lines above such lines. */
+/** Formats the table's header. */
 export const tableHead = (...names: readonly string[]): string =>
   `| ${[...names, "etcd", "quorate", "ratio", "goal"].join(" | ")} |\n|${" --- |".repeat(names.length + 4)}`;
 
@@ -80,7 +80,7 @@ function lines(row: Row, samples: Samples): string[] {
   });
 }
 
-/** So many pairs of a row; what failed is told, and the pairs after it are taken all the same. */
+/** Measures `pairs` pairs of a row. A failed sample is reported, and the others still run. */
 async function taken(row: Row, pairs: number): Promise<{ samples: Samples; failed: string[] }> {
   const samples: Samples = { etcd: [], quorate: [] };
   const failed: string[] = [];
@@ -131,7 +131,7 @@ export async function sideBySide({
   return results;
 }
 
-/** The rows that were asked for; an error names those there are. */
+/** Returns the requested rows. For an unknown name, throws with the list of names. */
 export function chosen<T extends { readonly name: string }>(
   rows: readonly T[],
   only: string | undefined,

@@ -1,4 +1,4 @@
-// A temporary folder in which the backup commands run, with its store for backups set by variables.
+// A temporary folder for running the backup commands. Environment variables select the backup store.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -144,7 +144,7 @@ export class Site implements AsyncDisposable {
 
 export const rarely = "@every 1400000h";
 
-/** Of a metric without labels. */
+/** Returns the value of a metric without labels. */
 export async function metricAt(endpoint: string, name: string): Promise<number> {
   const text = await (await fetch(`http://${endpoint}/metrics`)).text();
   return Number(new RegExp(`^quorate_backup_${name} (.*)$`, "m").exec(text)?.[1]);

@@ -1,5 +1,5 @@
-// Every command of the README and the user pages does what the page says, against servers of ours. A page has
-// a loopback of its own, so that it may use etcd's ports.
+// Runs every command of the README and the user pages, and compares its output with the page. Each page
+// has its own network namespace, so that it can use etcd's ports.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import {
@@ -37,7 +37,7 @@ interface Ran {
   readonly complained: string;
 }
 
-/** Runs a page's blocks in an empty folder; what each printed. */
+/** Runs a page's blocks in an empty folder, and returns the output of each. */
 function run(blocks: readonly Block[]): Ran[] {
   const home = mkdtempSync(join(tmpdir(), "quorate-page-"));
   const results = mkdtempSync(join(tmpdir(), "quorate-page-results-"));

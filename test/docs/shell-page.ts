@@ -7,7 +7,7 @@ import { type Fence, fencesOf } from "../../tools/manual/markdown.ts";
 export interface Block {
   readonly line: number;
   readonly commands: string;
-  /** Undefined where the page does not show it. */
+  /** The expected output, if the page shows one. */
   readonly prints: string | undefined;
 }
 

@@ -42,7 +42,7 @@ test("the archive's server runs where there is no Node, and its sums are right",
     assert.ok(readdirSync(unpacked).includes(file), file);
   }
   process.env["QUORATE_SERVER"] = join(unpacked, "etcd");
-  // No `node` is in these folders but where a distribution put one; the archive's own goes first.
+  // This PATH has only the distribution's `node`, if any. The archive's own takes precedence.
   const environment = { PATH: "/usr/bin:/bin", HOME: "/nonexistent" };
   await using server = await ServerProcess.start({ kind: "quorate", environment });
   const call = (...args: string[]): string =>

@@ -6,7 +6,7 @@ import { discard, download } from "./download.ts";
 import type { Journal } from "./journal.ts";
 
 const idlePollMs = 500;
-/** Reading the users takes a member's thread. After so many records, it waits a millisecond longer. */
+/** Reading the users takes a member's thread. The pause grows by a millisecond for this many records. */
 const recordsPerPauseMs = 20;
 
 export class AuthTracker {

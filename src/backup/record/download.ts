@@ -10,7 +10,7 @@ import type { Point } from "../archive/names.ts";
 import { sleep } from "../waiting.ts";
 import type { Context, LocalMember } from "./context.ts";
 
-/** The scratch folder may share its disk with a member, whose log needs room to grow. */
+/** The scratch folder may share its disk with a member, whose log needs space to grow. */
 const spareBytes = 256 << 20;
 /** Small syncs do not hold up the syncs of that log. */
 const syncedBytes = 2 << 20;

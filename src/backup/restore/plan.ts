@@ -18,7 +18,7 @@ export interface Moment {
 
 export interface Plan {
   readonly timeline: Timeline;
-  /** What was asked for. */
+  /** The requested moment. */
   readonly at: Moment;
   /** Its time is infinite unless a time was asked for. */
   readonly target: Point;

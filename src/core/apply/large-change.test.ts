@@ -53,7 +53,7 @@ const silent = (): void => {};
 const log = { debug: silent, info: silent, warn: silent, error: silent };
 const header = new HeaderTemplate(1n, 2n, 3);
 
-/** A machine that changes so many keys in a step. */
+/** A state machine with a configurable number of keys per step. */
 class TestMachine {
   readonly backend = testBackend();
   readonly store = new Store(this.backend);

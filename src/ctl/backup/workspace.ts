@@ -20,7 +20,7 @@ import type { ClusterAccess } from "../../operations/connection/index.ts";
 import { momentForms, parseMoment } from "../../operations/history/index.ts";
 import { loadTls, pause, readSettings } from "../etcdctl/cluster/index.ts";
 
-/** A command that ends by itself gives up after so many transient failures of one request. */
+/** A command that ends by itself gives up after this many transient failures of one request. */
 const attemptsMax = 7;
 
 export interface Workspace extends RestoreContext {

@@ -1,5 +1,5 @@
-// Requests that are no gRPC, for handlers of Node's HTTP server: a stream shows them what they use of
-// IncomingMessage and ServerResponse.
+// Serves plain HTTP requests over HTTP/2. Each stream implements the parts of IncomingMessage and
+// ServerResponse that our handlers use.
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionHost, Http2Connection } from "./connection.ts";
@@ -28,7 +28,7 @@ interface Requests {
   readonly waiting: Set<RequestStream>;
 }
 
-/** Makes the streams of a connection over this socket, each of them a request for the listener. */
+/** Returns a connection's stream factory. Each stream becomes a request for the listener. */
 export function requestStreams(
   listener: RequestListener,
   socket: Duplex,
@@ -59,7 +59,7 @@ class StreamRequest extends Readable {
     this.rawHeaders = Object.entries(this.headers).flat();
   }
 
-  /** What had to wait for its reader goes through here, also to listeners of `data`. */
+  /** All buffered bytes pass through here, also those for `data` listeners. */
   override read(size?: number): unknown {
     const chunk: unknown = super.read(size);
     if (chunk !== null) this.#taken(this.readableLength);
@@ -111,7 +111,7 @@ class RequestStream extends Http2Stream {
       };
     }
     this.#response = new StreamResponse(this, socket);
-    // Nothing of the body is wanted once the answer is whole.
+    // The rest of the body is not needed once the response is complete.
     this.#response.once("close", () => {
       this.#endOpenBody();
       this.#request.destroy();
@@ -149,7 +149,7 @@ class RequestStream extends Http2Stream {
       windows.hold(this, end - start);
       this.#expectRest();
       this.#request.push(Uint8Array.prototype.slice.call(bytes, start, end));
-      // A handler that listens has had it by now.
+      // A handler with a `data` listener has consumed the bytes by now.
       this.#taken(this.#request.readableLength);
     }
     if (isEnd) this.#endBody();

@@ -16,7 +16,7 @@ const slicedFromKeys = 512;
 /** Limits of one step of 1 to 2 ms. */
 const stepKeysMax = 4096;
 const stepBytesMax = 1024 * 1024;
-/** The time is checked after so many keys. Code that V8 has not compiled yet is much slower. */
+/** The time is checked after this many keys. Code that V8 has not compiled yet is much slower. */
 const partKeysMax = 1024;
 /** Until the size of a key is known. */
 const firstKeys = 256;

@@ -1,4 +1,4 @@
-// A kube-apiserver over some etcd, and as much of a Kubernetes client as its programs' etcd needs to see.
+// Runs a kube-apiserver on a given etcd, and is a minimal Kubernetes client for it.
 import { spawn } from "node:child_process";
 import { createWriteStream, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
@@ -9,7 +9,7 @@ import { run } from "../../../e2e/command.ts";
 import { freePorts } from "../../../e2e/server-process.ts";
 import { projectRoot } from "../../../project-root.ts";
 
-/** An object of Kubernetes, of which only what is asked for is known. */
+/** A Kubernetes object, with only the fields that the tests read. */
 export interface KubeObject {
   metadata: {
     name: string;
@@ -133,7 +133,7 @@ export class ApiServer {
     });
   }
 
-  /** Tells each event of a watch until the function that is returned is called. */
+  /** Reports each event of a watch, until the returned function is called. */
   watch(path: string, told: (event: KubeEvent) => void): () => void {
     const agent = new Agent({ rejectUnauthorized: false });
     const asked = request(this.#options("GET", path, agent), (answer) => {
@@ -151,7 +151,7 @@ export class ApiServer {
     return () => asked.destroy();
   }
 
-  /** Asks again and again until it is so; an error is as good as no. */
+  /** Polls until the condition holds. An error counts as false. */
   async until(what: string, isSo: () => Promise<boolean>, waitMsMax = 120_000): Promise<void> {
     const end = performance.now() + waitMsMax;
     while (!(await isSo().catch(() => false))) {
