@@ -17,7 +17,9 @@ interface ChartSpec extends Omit<Chart, "rows"> {
   readonly unit?: number;
 }
 
-/** By their files' names. The first five are of the Kubernetes bench, the others of the load bench. */
+/**
+ * The charts, by file name. The first five belong to the Kubernetes bench, the others to the load bench.
+ */
 const specs: Readonly<Record<string, ChartSpec>> = {
   "kubernetes-nodes": {
     figure: "nodes",

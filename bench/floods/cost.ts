@@ -5,7 +5,7 @@ import { FloodProcess } from "./flood-process.ts";
 import { QuietClient } from "./quiet-client.ts";
 
 const rounds = 5;
-/** The member takes a moment to compile its code, and to see who is heavy. */
+/** The warm-up, in which the member compiles its code and finds out which clients are heavy. */
 const warm = { ms: 1000, gets: 30_000 };
 const measured = { ms: 1000, gets: 100_000 };
 
@@ -34,7 +34,7 @@ async function start(build: string | undefined): Promise<ServerProcess> {
   return ServerProcess.start({ kind: "quorate", wrapper });
 }
 
-/** Medians of µs a get, for this build and for `baseline`, which take turns. */
+/** Measures the median µs per get, for this build and for `baseline` in turn. */
 export async function costRows(baseline: string): Promise<string[][]> {
   await using ours = await start(undefined);
   await using theirs = await start(baseline);

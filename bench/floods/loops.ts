@@ -23,7 +23,7 @@ async function repeat(step: () => Promise<Pick<Answer, "code" | "message"> | voi
   }
 }
 
-/** Repeats `step` on so many connections, so many at a time on each. */
+/** Repeats `step` with a given number of connections and of concurrent calls on each. */
 export const loops =
   (connections: number, workers: number, step: Step): Run =>
   (endpoint) =>
@@ -71,7 +71,7 @@ export const smallCalls =
     return Promise.all(times(connections * workers, work));
   };
 
-/** Posts a body to the JSON gateway, on so many connections. */
+/** Posts a body to the JSON gateway repeatedly, on a given number of connections. */
 export const posts =
   (connections: number, path: string, makeBody: () => object, { reads = true } = {}): Run =>
   (endpoint) => {

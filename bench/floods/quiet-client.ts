@@ -60,7 +60,7 @@ export class QuietClient {
     return { p50Ms: at(0.5), p99Ms: at(0.99), failures };
   }
 
-  /** The lock's key goes with the lease, so it shows both. */
+  /** Checks the lock's key. It is attached to the lease, so this checks the lease too. */
   async lockState(): Promise<"kept" | "lost" | "unknown"> {
     const answer = await this.#call("etcdserverpb.KV/Range", get(this.#lockKey)).catch(() => {});
     if (answer === undefined) return "unknown";

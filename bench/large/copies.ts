@@ -41,7 +41,7 @@ export async function measureCopies(parent: string, pods: number, note: Note): P
   for (const measure of [snapshot, backup, join, defragmentation]) {
     const folder = `${parent}/${measure.name}`;
     mkdirSync(folder);
-    // A new process has a new peak of memory.
+    // Restart the member, to reset its peak memory.
     await server.end("SIGTERM", waitMs);
     evict(server.dataDirectory);
     await server.restart();
@@ -135,7 +135,8 @@ async function defragmentation({ server, pods, note }: Source): Promise<void> {
   const revision = await revisionOf(server);
   const compacted = await timed(() => ctl(server, "compact", "--physical", `${revision}`));
   note("compaction after half the pods are deleted", `${compacted}, ${peakOf(server)}`);
-  // HashKV at a compacted revision would repeat the compaction's hash.
+  // Helpers for a member with a large database: load it, evict its files from the page cache, and measure
+  // it.
   await ctl(server, "put", "later", "");
   const [hash, size] = [await hashOf(server), sizeOf(server)];
   const took = await timed(() => ctl(server, "defrag"));

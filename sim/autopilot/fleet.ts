@@ -1,4 +1,4 @@
-// The simulated machines with their network, a client that writes all the time, and the judge.
+// The simulated machines, their network, a client that writes continuously, and the invariant checker.
 import { encodeUtf8, type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { EtcdError } from "../../src/core/errors/index.ts";
 import { encodePutRequest, makePutRequest } from "../../src/core/proto/index.ts";
@@ -89,7 +89,7 @@ export class Fleet implements Site {
     this.loop.nowUs = untilUs;
   }
 
-  /** Whether it came to hold in time. */
+  /** Runs the simulation until the condition holds. Returns false after `limitMs`. */
   passUntil(holds: () => boolean, limitMs: number): boolean {
     for (let ms = 0; ms < limitMs && !holds(); ms += pollMs) this.pass(pollMs);
     return holds();

@@ -40,7 +40,7 @@ export class Judge {
     return owner?.disk === owner?.machine.disks ? owner?.machine : undefined;
   }
 
-  /** The operator has accepted the loss of the quorum, and with it that of the newest writes. */
+  /** Records a --force-new-cluster, by which the operator accepts the loss of the newest writes. */
   forced(): void {
     this.acknowledged = [];
     this.#leaders.clear();
@@ -72,7 +72,7 @@ export class Judge {
     this.#membersApplied(server);
   }
 
-  /** These acknowledged writes are in this member's store. */
+  /** Checks that these acknowledged writes are in the member's store. */
   checkWrites({ name, server }: Machine, keys: readonly string[]): void {
     const { store } = server!;
     for (const key of keys) {

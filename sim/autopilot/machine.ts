@@ -136,7 +136,7 @@ export class Machine {
     this.disks++;
   }
 
-  /** The power fails after so many more disk operations, and comes back a second later. */
+  /** Cuts the power after this many more disk operations, and restores it a second later. */
   crashAfter(operations: number): void {
     this.#crashAt = operations;
   }

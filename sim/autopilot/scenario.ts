@@ -1,4 +1,4 @@
-// One seed of the autopilot's simulation: a first start, mishaps, a calm, and the operator's last list.
+// Runs one seed of the autopilot's simulation: a first start, faults, a quiet period, and the final list.
 import { seededRandom } from "../../src/base/index.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { faultlessNetwork, seedFor } from "../plan.ts";
@@ -90,7 +90,7 @@ class Scenario {
     }
   }
 
-  /** The surplus keeps running, with the old list or the new one, and is restarted and wiped. */
+  /** Shrinks the list. Removed members keep running with either list, and are restarted and wiped. */
   #shrink(): void {
     const { fleet } = this;
     const [voter] = this.#mishaps.shuffled(fleet.named(namesOf(fleet.judge.voters)));

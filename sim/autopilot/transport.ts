@@ -33,14 +33,14 @@ export interface Station {
 
 export interface Wires {
   readonly network: Network;
-  /** The running process that listens there. */
+  /** Returns the running process that listens on this URL. */
   at(url: string): Station | undefined;
 }
 
 const snapshotTimeoutMs = 5000;
 const originOf = (url: string): string => /^http:\/\/[^/?]*/.exec(url)![0];
 
-/** Sends the autopilot's questions over the network. */
+/** Sends the autopilot's polls over the simulated network. */
 export const askerOf =
   (wires: Wires, from: Station, { clock, process }: Life): AskPeer =>
   ({ url, headers = {}, timeoutMs }, done) => {

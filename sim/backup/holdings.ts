@@ -1,5 +1,5 @@
-// What the writers have put into the store, and what has vanished from it. It tells from that alone whether
-// a moment must be restorable, and shares only the parser of names with the planner.
+// Tracks what the writers have put into the store, and what has vanished from it. From that alone it
+// decides whether a moment must be restorable. It shares only the name parser with the planner.
 import { type Named, parseName, partNames } from "../../src/backup/archive/names.ts";
 
 /** `Owner` is the cluster whose writer stored it. `atMs` is the true time. */

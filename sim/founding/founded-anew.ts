@@ -7,7 +7,7 @@ import type { SimMember } from "../member/member.ts";
 import { directory } from "../member/settings.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
-/** How the last true member meets the others. In the control, they keep their volumes. */
+/** How the member with the original data meets the others. In the control case, they keep their volumes. */
 const meetings = ["control", "starts after", "is damaged", "starts before", "was cut off"] as const;
 type Meeting = (typeof meetings)[number];
 
@@ -29,7 +29,7 @@ async function restart(cluster: SmallCluster, members: readonly SimMember[]): Pr
   await cluster.start(members);
 }
 
-/** Returns how the members met, and what became of the true one. @throws Violation */
+/** Returns how the members met, and what became of the one with the original data. @throws Violation */
 export async function runFoundedAnew(seed: number): Promise<string> {
   const meeting: Meeting = meetings[seed % meetings.length]!;
   const cluster = new SmallCluster(seed, seed % 3 === 0 ? 5 : 3);
@@ -89,7 +89,7 @@ export async function runFoundedAnew(seed: number): Promise<string> {
   }
   if (meeting === "is damaged") return `${meeting}: ${outcome}`;
 
-  // Alone, it shows what its files hold.
+  // Restart that member alone, to see what its files hold.
   for (const member of members) member.kill({ power: false });
   survivor.start();
   await cluster.run(1000);

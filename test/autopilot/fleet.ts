@@ -1,4 +1,4 @@
-// Real processes under the autopilot. Each has a name, a disk and an address, and nothing else helps them.
+// Real processes under the autopilot. Each has only a name, a disk and an address.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -9,7 +9,7 @@ import { executable, type Kind } from "../e2e/server-process.ts";
 import { freePorts } from "../free-ports.ts";
 import { until, untilTrue } from "../until.ts";
 
-/** Every time of the autopilot is a multiple of the election timeout. */
+/** The autopilot's delays are multiples of the election timeout, so a short one speeds them all up. */
 export const quick = ["--heartbeat-interval=50", "--election-timeout=400"];
 
 const logCharactersMax = 4_000_000;
@@ -132,7 +132,7 @@ export class Fleet {
     return this.all(names).map(({ endpoint }) => endpoint);
   }
 
-  /** The flags of a member with this list, but for --quorate-autopilot. */
+  /** Returns the flags of a member with this list, except --quorate-autopilot. */
   flagsWith(list: string): string[] {
     const pairs = this.all(list).map(({ name, peerUrl }) => `${name}=${peerUrl}`);
     return [...this.#flags, `--initial-cluster=${pairs.join(",")}`];
@@ -144,7 +144,7 @@ export class Fleet {
     }
   }
 
-  /** Restarts one after the other with this list, each when the one before is ready. */
+  /** Does a rolling restart with this list. */
   async roll(names: string, list: string): Promise<void> {
     for (const machine of this.all(names)) {
       await machine.stop("SIGTERM");

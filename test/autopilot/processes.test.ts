@@ -137,7 +137,7 @@ test("a cluster of Go's etcd with auth and peer TLS is taken over, and refills a
   await fleet.ctl("a", "auth", "enable");
 
   await fleet.roll("a", "abc");
-  // b stays Go's. It leads, so a must take the leadership to make its changes.
+  // b still runs Go's etcd. It is the leader, so a must take the leadership to make its changes.
   const [, id = ""] = /^ *(\w+), started, b,/m.exec(await fleet.ctl("a", "member", "list")) ?? [];
   await untilTrue("b leads", async () => {
     // etcd waits for a transfer that has failed until the call ends.

@@ -1,4 +1,5 @@
-// What the chart and the Compose file repeat from other files. test/long/deploy runs them.
+// Checks the values that the chart and the Compose file repeat from other files. test/long/deploy runs
+// them.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

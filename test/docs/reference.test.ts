@@ -1,4 +1,4 @@
-// The reference says what the code does.
+// Checks that the reference pages match the code.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -63,7 +63,7 @@ test("each variable that the source names is on a page", () => {
   assert.deepEqual(missing, [], "add them to docs/reference/variables.md");
 });
 
-/** What the examples in doc comments take for granted. */
+/** Declarations that the examples in doc comments assume. */
 const givens = `import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import { connect, type Election, type Etcd, json, type Lock, op, type Pair, type View, when } from "CLIENT";

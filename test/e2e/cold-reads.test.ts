@@ -95,7 +95,7 @@ beforeEach(async () => {
   cache.drop();
 });
 
-/** Runs a call while the disk answers nothing, and sees that other clients are served meanwhile. */
+/** Runs a call while the disk is stalled, and checks that other clients are served meanwhile. */
 async function whileOthersGoOn<Result>(call: () => Promise<Result>): Promise<Result> {
   await etcd.put("small", "1");
   await etcd.get("small");
@@ -108,7 +108,7 @@ async function whileOthersGoOn<Result>(call: () => Promise<Result>): Promise<Res
   held = undefined;
   for (const load of loads) load();
   await result;
-  // A commit reads the root bucket and the last leaf of its few small buckets unannounced.
+  // A commit reads the root bucket and the last leaf of each small bucket without prefetching.
   assert.ok(cache.waitedPages <= 2, `the main thread waited for ${cache.waitedPages} pages`);
   return result;
 }

@@ -25,7 +25,7 @@ function block(name: string): string {
   return `echo '### ${name}'\n${blocks.get(name)}`;
 }
 
-/** The machines m1 to m3 are addresses on a loopback of the test's own. */
+/** The machines m1 to m3 are loopback addresses in the test's own network namespace. */
 const machines = String.raw`
 set -e
 ip link set lo up

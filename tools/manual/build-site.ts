@@ -59,7 +59,7 @@ async function build(folder: string, outDir: string): Promise<void> {
   cpSync(join(root, "src/console/page/icon.svg"), join(folder, "public/icon.svg"));
   cpSync(join(root, "site/vitepress"), join(folder, ".vitepress"), { recursive: true });
   cpSync(join(import.meta.dirname, "markdown.ts"), join(folder, ".vitepress/markdown.ts"));
-  // Vite would read the repository's own, which is too new for it.
+  // Otherwise Vite would read the repository's tsconfig.json, which is too new for it.
   writeFileSync(join(folder, "tsconfig.json"), "{}");
   const sidebar = readIndex().map(({ title, entries }) => ({
     text: title,
@@ -76,7 +76,7 @@ try {
   checkOptions(out);
   node("tools/docs.ts");
   installSiteTools();
-  // Below site/, the pages find Vue.
+  // Work below site/, so that the pages can resolve Vue.
   mkdirSync(join(root, "site/work"), { recursive: true });
   const folder = mkdtempSync(join(root, "site/work/pages-"));
   try {

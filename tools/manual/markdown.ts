@@ -1,4 +1,4 @@
-// Reads the little of Markdown that the checks and the site need: headings, links and fenced blocks.
+// Parses the parts of Markdown that the checks and the site need: headings, links and fenced blocks.
 
 export interface Fence {
   /** The line of the opening fence, from 1. */

@@ -15,7 +15,7 @@ function write(path: string, text: string): void {
   writeFileSync(path, text);
 }
 
-/** Writes the pages to `folder`, and other files that they link to to its `public`. */
+/** Writes the pages to `folder`, and the other files that they link to into its `public` folder. */
 export function stagePages(folder: string): void {
   // A set also visits what is added while it is read, so linked pages are followed.
   const pages = new Set(

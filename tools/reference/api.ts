@@ -129,7 +129,7 @@ function withTypeAnchors(pages: Record<string, string>): Record<string, string> 
 
 export async function apiPages(): Promise<Record<string, string>> {
   installSiteTools();
-  // Below the root, the declarations find Node's types.
+  // Work below the project's root, so that the declarations can resolve Node's types.
   const folder = mkdtempSync(join(root, ".declarations-"));
   try {
     await writeTypedoc(folder);

@@ -13,11 +13,11 @@ export interface BackendOptions {
   readonly noSync?: boolean | undefined;
   /** Nothing is ever committed, and others may read the file, too. It must exist. */
   readonly readOnly?: boolean | undefined;
-  /** See the database's `onlyGrows`. It suits a few changes to a large file. */
+  /** See `DatabaseOptions.onlyGrows`. It suits a few changes to a large file. */
   readonly onlyGrows?: boolean | undefined;
   /** Path of the file with page checksums. By default none is kept. */
   readonly sumsPath?: string | undefined;
-  /** etcd's `--quota-backend-bytes`. Near it, the file never grows in place of unlisted free pages. */
+  /** etcd's `--quota-backend-bytes`. Near it, commits wait for the freelist instead of growing the file. */
   readonly quotaBytes?: number | undefined;
   /** Most pages that one `maybeCommit` may touch. Default: 64, about 1 to 2 ms. */
   readonly stepPages?: number | undefined;

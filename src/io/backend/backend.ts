@@ -28,11 +28,11 @@ const batchBytesMax = 16 * 1024 * 1024;
 const smallStep = 1 / 4;
 /** A commit that falls behind writes one page of 4 KiB for this many incoming bytes. */
 const incomingBytesPerPage = 1024;
-/** A commit is behind when so much has come in. One step makes up for no more. */
+/** A commit is behind once this many bytes have come in. It also caps what one step makes up for. */
 const matchedBytesMax = 2 * 1024 * 1024;
 /** A larger open batch means that the disk cannot keep up with the writes. */
 const backlogBytesMax = 32 * 1024 * 1024;
-/** The file grows in place of unlisted free pages only while this share of the quota is left. */
+/** Before the freelist is built, the file may grow only while this share of the quota is left. */
 const quotaShareKept = 1 / 8;
 /** 16 MiB, the size of a full batch. */
 const spareChunksMax = 64;
@@ -79,7 +79,7 @@ export class FileBackend implements Backend {
   /** The memory of the records committed last. Reusing it avoids page faults and collections. */
   readonly #spareChunks: Buffer[] = [];
   #commits = 0;
-  /** What the walk for free pages found. Nothing is committed after it. */
+  /** The error from building the freelist, if any. Nothing is committed after it. */
   #damage: Error | undefined;
   #isClosed = false;
 
@@ -151,7 +151,7 @@ export class FileBackend implements Backend {
   get pendingOperations(): number {
     return this.#buffer.active.operationCount;
   }
-  /** True while so much waits behind a running commit that writers must wait. `wake` signals its end. */
+  /** True while writers must wait, because the open batch is too large. `wake` signals the end. */
   get isBacklogged(): boolean {
     return this.#buffer.committing !== undefined && this.#buffer.active.bytes > backlogBytesMax;
   }
@@ -183,7 +183,7 @@ export class FileBackend implements Backend {
   ): void {
     const cursor = new BufferCursor(this.#buffer, bucket);
     for (let more = cursor.seek(from); more; more = cursor.next()) {
-      // The visitor may read other pages, so it is not given a view of a shared one.
+      // Copy a cached page's element, because the visitor may read other pages.
       const { bytes, keyStart, valueStart, valueEnd, isShared } = cursor;
       const element = bytes.subarray(keyStart, valueEnd);
       const own = isShared ? Buffer.from(element) : element;

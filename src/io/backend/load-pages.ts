@@ -22,7 +22,7 @@ export function loadPages(
         if (database.prefetch(request, resume)) return;
       }
     } catch (error) {
-      // The read that follows meets the same page, and reports it.
+      // The read that follows hits the same page, and reports the error.
       if (!(error instanceof CorruptFileError || error instanceof DiskError)) throw error;
     }
     reader.close();

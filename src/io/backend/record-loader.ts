@@ -13,7 +13,7 @@ type Load = (done: () => void) => void;
 export class FileRecordLoader implements RecordLoader {
   readonly #database: Database;
   readonly #buffer: ReadBuffer;
-  /** What the last attempt lacked. */
+  /** The loads that the last attempt needs. */
   #loads: Load[] = [];
 
   constructor(database: Database, buffer: ReadBuffer) {
@@ -45,7 +45,7 @@ export class FileRecordLoader implements RecordLoader {
 
   #withoutWaiting(read: () => void): Load | undefined {
     const loadMissed = this.#database.withoutWaiting(read);
-    // The cursor that was stopped stands nowhere. A new epoch makes all cursors seek anew.
+    // The interrupted cursor has no valid position. A new epoch makes all cursors seek again.
     if (loadMissed !== undefined) this.#buffer.epoch++;
     return loadMissed;
   }

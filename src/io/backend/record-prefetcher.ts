@@ -2,7 +2,7 @@ import { revisionKeyLength, type ScanPosition, writeRevisionKey } from "../../co
 import type { Database, PageRequest, ReadTransaction } from "../bbolt/index.ts";
 import { loadPages } from "./load-pages.ts";
 
-/** Sorts behind every revision. */
+/** A key that sorts after every revision. */
 const behindAll = Uint8Array.of(0xff);
 
 /** Loads pages ahead of one scan of bucket `key`, so that the scan's steps need not wait for the disk. */

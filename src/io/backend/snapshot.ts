@@ -1,8 +1,8 @@
 import type { FileImage, ReadTransaction } from "../bbolt/index.ts";
 
 /**
- * A copy of the whole file as it was at one commit, read in pieces of any size while writes go on
- * (backend.go `Snapshot`). The owner must close it: until then no page it can see is used again.
+ * A copy of the whole file as of one commit, read in chunks while writes continue (backend.go
+ * `Snapshot`). The owner must close it. Until then, none of its pages is reused.
  */
 export class BackendSnapshot {
   readonly #reader: ReadTransaction;

@@ -51,7 +51,10 @@ export class Database {
   #view: View;
   /** Until the walk of `#unlisted` has ended, it knows only the pages that our commits have freed. */
   readonly #freelist: Freelist;
-  /** The state at the opening, while its free pages are not listed. Its pages are not reused meanwhile. */
+  /**
+   * The meta page at the time of opening, until the freelist is built. Its pages are not reused
+   * meanwhile.
+   */
   #unlisted: Meta | undefined;
   /** The freelist stored in the file. It is used for statistics and checks, never for writing. */
   readonly #storedFreelist: Freelist | undefined;
@@ -174,7 +177,7 @@ export class Database {
     return this.#loader.load(request, done);
   }
 
-  /** See `Pager.withoutWaiting`. What it returns has the missing bytes loaded. */
+  /** See `Pager.withoutWaiting`. Returns a function that loads the missing bytes, if any are missing. */
   withoutWaiting(read: () => void): ((done: () => void) => void) | undefined {
     const missed = this.#pager.withoutWaiting(read);
     return missed && ((done) => (this.prefetches ? this.#disk.prefetch!([missed], done) : done()));
@@ -273,7 +276,7 @@ export class Database {
     if (this.#unlisted === undefined) return true;
     const walk =
       this.#listing ?? addUnreachablePages(this.#pager, this.#unlisted, this.#freelist, this.#work);
-    // A walk that throws is not resumed: it would seem to have ended.
+    // Do not resume a walk that has thrown, because it would look complete.
     this.#listing = undefined;
     this.#work.left = pages;
     this.#work.prefetch = prefetch;

@@ -5,7 +5,7 @@ import type { Pager } from "./pages/pager.ts";
 const readAheadPages = 64;
 const prefetchBytes = 4 * 1024 * 1024;
 const prefetchedBytesMin = 1024 * 1024;
-/** More pages than this are not put off. */
+/** The most pages whose verdict is postponed. */
 const suspectsMax = 1024 * 1024;
 
 /** Tells which pages belong to a transaction. Free or newer pages may hold anything. */

@@ -1,5 +1,5 @@
-// The thread that hashes and compares. The library is WebAssembly: it runs here and nowhere else, on every
-// machine, and takes as long as Go's.
+// The worker thread that hashes and compares passwords. Only it loads the WebAssembly library, which is as
+// fast as Go's bcrypt.
 import { randomFillSync } from "node:crypto";
 import { parentPort, workerData } from "node:worker_threads";
 import { bcrypt, bcryptVerify } from "hash-wasm";

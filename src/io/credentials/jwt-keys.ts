@@ -1,9 +1,9 @@
-// Keys of the --auth-token option, as auth/options.go takes them: PEM for all but HS.
+// Parses the keys of --auth-token, as auth/options.go does. All methods but HS use PEM.
 import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { errors } from "../../core/errors/index.ts";
 import type { JwtFamily, JwtKey, JwtMethod } from "./jwt.ts";
 
-/** Contents of the files that were named; empty for one that was not. */
+/** The contents of the key files. A file that was not configured is empty. */
 export interface JwtKeyFiles {
   readonly privateKey: Uint8Array;
   readonly publicKey: Uint8Array;

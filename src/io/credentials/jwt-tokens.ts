@@ -46,7 +46,7 @@ export class JwtTokens implements TokenProvider {
     return () => {
       const { method, signingKey, ttlMs, wallMs } = this.#options;
       const exp = Math.floor((wallMs() + ttlMs) / 1000);
-      // The order Go writes a map's keys in.
+      // Go writes a map's keys in this order.
       return signJwt(method, signingKey!, { exp, revision, username });
     };
   }

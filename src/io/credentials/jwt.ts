@@ -1,5 +1,5 @@
-// JSON Web Tokens as RFC 7519 and 7515 have them, compact and signed, by node:crypto: etcd's apply and
-// every request need them at once, and the libraries for them answer later.
+// Signs and verifies compact JSON Web Tokens (RFC 7519, 7515) with node:crypto. Applying an entry needs
+// the result synchronously, and the JWT libraries are asynchronous.
 import {
   constants,
   createHmac,
@@ -15,7 +15,7 @@ export interface JwtMethod {
   /** `RS256`, `EdDSA`: the `alg` of RFC 7518. */
   readonly name: string;
   readonly family: JwtFamily;
-  /** Node's name of the hash; undefined for EdDSA, which brings its own. */
+  /** Node's name of the hash. Undefined for EdDSA, which has a fixed one. */
   readonly hash: string | undefined;
 }
 
@@ -27,7 +27,7 @@ export function jwtMethod(name: string): JwtMethod | undefined {
   return { name, family: family as JwtFamily, hash: `sha${bits}` };
 }
 
-/** A secret for HS, a private key for signing or a public one for verifying else. */
+/** A secret for HS. For other methods, a private key for signing or a public key for verifying. */
 export type JwtKey = KeyObject | Uint8Array;
 
 function optionsOf(method: JwtMethod, key: KeyObject, saltLength: number) {
@@ -81,8 +81,8 @@ function objectIn(part: string): Claims | undefined {
 }
 
 /**
- * The claims of a token that this key signed by this very method; undefined for any other. What the
- * token itself says of methods and keys (`alg`, `jwk`, `kid`, `x5u`) chooses nothing.
+ * Returns the claims if the token was signed with this key and method, and otherwise undefined. The
+ * token's own header (`alg`, `jwk`, `kid`, `x5u`) never selects the method or the key.
  */
 export function verifyJwt(method: JwtMethod, key: JwtKey, token: string): Claims | undefined {
   const parts = token.split(".");

@@ -1,4 +1,4 @@
-// What goes to a bcrypt thread and what comes back.
+// The messages to and from a bcrypt thread.
 
 export type PasswordTask =
   | { readonly id: number; readonly kind: "hash"; readonly password: string }
@@ -16,8 +16,8 @@ export type PasswordAnswer =
   | { readonly id: number; readonly failure: string };
 
 /**
- * A hash that belongs to no password anybody knows: salt and sum are zeros. Comparing with it takes the
- * time of comparing with a real one, which a text that is no hash would not.
+ * A well-formed hash with a salt and checksum of zeros, which matches no known password. Comparing with
+ * it takes as long as with a real hash.
  */
 export const nobodysHash = (cost: number): string =>
   `$2a$${String(cost).padStart(2, "0")}$${".".repeat(53)}`;

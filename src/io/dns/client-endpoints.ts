@@ -1,4 +1,4 @@
-// Endpoints by DNS: the SRV records of a domain (client/pkg/srv).
+// Discovers client endpoints from a domain's SRV records (client/pkg/srv).
 import { getServers } from "node:dns";
 import { isIPv4, isIPv6 } from "node:net";
 import { nodeResolver, type Resolver } from "./node-resolver.ts";

@@ -1,4 +1,4 @@
-// DNS as Go's resolver asks it.
+// DNS lookups that behave like Go's resolver.
 import { readFileSync } from "node:fs";
 import { lookup, resolveSrv } from "node:dns/promises";
 import { hostname } from "node:os";
@@ -13,10 +13,10 @@ export interface ServiceRecord {
   readonly weight?: number;
 }
 
-/** What DNS answers; both reject as a resolver does. */
+/** DNS lookups. Both reject with the resolver's error. */
 export interface Resolver {
   services(name: string): Promise<readonly ServiceRecord[]>;
-  /** An address of the host, as text, an IPv4 one if there is any. */
+  /** Returns one address of the host, preferring IPv4. */
   address(host: string): Promise<string>;
 }
 
@@ -33,7 +33,7 @@ export const nodeResolver: Resolver = {
     throw failure;
   },
   address: async (host) => {
-    // For a name with its last dot the system asks DNS alone. Go's resolver looks into this file, too.
+    // For a name with a final dot, the system asks only DNS. Go's resolver also reads the hosts file.
     const known = host.endsWith(".") ? hostsAddress(textOf("/etc/hosts"), host) : undefined;
     return known ?? (await lookup(host, { order: "ipv4first" })).address;
   },
@@ -43,7 +43,7 @@ type Prioritized = ServiceRecord & { readonly priority: number };
 const sorted = (records: readonly Prioritized[]): readonly ServiceRecord[] =>
   records.toSorted((a, b) => a.priority - b.priority);
 
-/** Nothing where there is no such file. */
+/** Reads a file. Returns "" if it is missing. */
 function textOf(path: string): string {
   try {
     return readFileSync(path, "utf8");

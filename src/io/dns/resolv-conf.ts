@@ -1,8 +1,8 @@
-// Names as Go's resolver tries them (net/dnsconfig_unix.go, nameList). c-ares, behind node:dns, asks for a
-// service's name only as it stands: in Kubernetes that finds nobody.
+// Applies the DNS search list as Go's resolver does (net/dnsconfig_unix.go, nameList). node:dns does not
+// apply it to SRV lookups, so short names would fail in Kubernetes.
 
 export interface SearchRules {
-  /** What may be put behind a name, in order, without a last dot. */
+  /** The search domains, in order, without a final dot. */
   readonly search: readonly string[];
   /** A name with at least this many dots is first tried as it is (`ndots`). */
   readonly dotsMin: number;
@@ -10,7 +10,7 @@ export interface SearchRules {
 
 const dotsMinMax = 15;
 
-/** Reads resolv.conf; a machine whose file has no list searches its own domain. */
+/** Parses resolv.conf. Without a search list, the machine's own domain is searched. */
 export function searchRules(text: string, hostname: string): SearchRules {
   let search: string[] = [];
   let dotsMin = 1;
@@ -29,7 +29,7 @@ export function searchRules(text: string, hostname: string): SearchRules {
   return { search: named.length > 0 || own === "" ? named : [own], dotsMin };
 }
 
-/** Whole names, each with its last dot, in the order in which they are tried. */
+/** Returns the fully qualified names to try, in order. */
 export function namesToTry(name: string, { search, dotsMin }: SearchRules): string[] {
   if (name.endsWith(".")) return [name];
   const asItStands = `${name}.`;

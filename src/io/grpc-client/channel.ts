@@ -1,4 +1,4 @@
-// A channel to a cluster: whichever endpoint answers carries the calls until its connection is lost.
+// A channel to a cluster. It sends all calls to one reachable endpoint, until that connection is lost.
 import { Code } from "../../core/errors/index.ts";
 import { type ConnectionOptions, GrpcConnection } from "./connection.ts";
 import { dialErrorText } from "./dial-error.ts";
@@ -29,7 +29,10 @@ export class GrpcChannel {
     return this.#endpoints;
   }
 
-  /** Later connections go to these; the one that stands stays, when its endpoint is still named. */
+  /**
+   * Sets the endpoints for later connections. The current connection stays if its endpoint is still
+   * listed.
+   */
   setEndpoints(endpoints: readonly Endpoint[]): void {
     this.#endpoints = endpoints;
     const current = this.#connection;
@@ -44,7 +47,7 @@ export class GrpcChannel {
     if (this.#endpoints.length > 1) this.#connection?.retire();
   }
 
-  /** Begins a call. Events come later, never before this returns. */
+  /** Starts a call. No event fires before this returns. */
   open(request: CallRequest, events: CallEvents): ClientCall {
     const call = new WaitingCall(request, events);
     if (this.#connection !== undefined) {
@@ -70,7 +73,7 @@ export class GrpcChannel {
     return this.#dialling;
   }
 
-  /** Each endpoint once, beginning with the one after the last that failed. */
+  /** Dials each endpoint at most once, starting after the last one that failed. */
   async #dialAny(): Promise<GrpcConnection> {
     let last: unknown = new Error("no endpoints available");
     for (let tries = this.#endpoints.length; tries > 0 && !this.#isClosed; tries--) {

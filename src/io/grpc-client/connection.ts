@@ -10,16 +10,16 @@ import { type CallEvents, type CallRequest, type ClientCall, StreamCall } from "
 import { after, nowMs, timeoutText } from "./timers.ts";
 
 export interface ConnectionOptions extends Pick<DialOptions, "signal" | "firstAddress"> {
-  /** Used where an endpoint demands TLS, or leaves it open. */
+  /** Used for endpoints that require or allow TLS. */
   readonly tls?: ClientTls | undefined;
   /** Used without `tls` where an endpoint demands TLS. Without both, Node's own roots are trusted. */
   readonly loadDefaultTls?: (() => Promise<ClientTls>) | undefined;
   /** Time limit for the server's first frame. */
   readonly dialTimeoutMs: number;
   readonly keepalive?: KeepaliveTimes | undefined;
-  /** The server ended the connection because of them. */
+  /** Called when the server ends the connection for too many pings. */
   readonly onTooManyPings?: (() => void) | undefined;
-  /** One message of an answer, at most. */
+  /** The size limit for one response message. */
   readonly receiveBytesMax: number;
 }
 
@@ -88,7 +88,7 @@ export class GrpcConnection {
     return this.#http2.streams;
   }
 
-  /** Begins a call. Events come later, never before this returns. */
+  /** Starts a call. No event fires before this returns. */
   open(request: CallRequest, events: CallEvents): ClientCall {
     const call = new StreamCall(this.#http2, this.#receiveBytesMax, events);
     if (!this.isUsable) {
@@ -113,7 +113,7 @@ export class GrpcConnection {
     this.#http2.leave("retired");
   }
 
-  /** Ends the calls under way, too. */
+  /** Closes the connection and ends its running calls. */
   close(): void {
     this.#http2.close("the connection was closed");
     this.#socket?.destroy();

@@ -1,4 +1,4 @@
-// Sockets to endpoints.
+// Opens sockets to endpoints.
 import { connect, isIP, type LookupFunction, type Socket } from "node:net";
 import type { ClientTls } from "../http/index.ts";
 import type { Endpoint } from "./endpoint.ts";
@@ -16,7 +16,7 @@ export interface DialOptions {
   readonly timeoutMs: number;
   /** An abort destroys the socket. */
   readonly signal?: AbortSignal | undefined;
-  /** Begins with this one of a name's addresses, counted in a circle. Default: 0. */
+  /** The index of the first resolved address to try. It wraps around. Default: 0. */
   readonly firstAddress?: number | undefined;
 }
 

@@ -1,10 +1,13 @@
-// An endpoint as etcd's client takes it (client/v3/internal/endpoint): a URL, or a bare host and port.
+// Parses an endpoint as etcd's client does (client/v3/internal/endpoint): a URL, or a bare host and port.
 
 export interface Endpoint {
   readonly text: string;
   /** A file for unix sockets. */
   readonly address: { readonly path: string } | { readonly host: string; readonly port: number };
-  /** https and unixs demand TLS, http refuses it, unix and a bare address use it where there is any. */
+  /**
+   * https and unixs require TLS, and http forbids it. unix and a bare address use TLS if it is
+   * configured.
+   */
   readonly security: "required" | "none" | "optional";
   /** The `:authority` of calls. */
   readonly authority: string;

@@ -16,7 +16,7 @@ const pingIntervalMsMin = 10_000;
 
 export interface KeepaliveHost {
   readonly after: After;
-  /** Counts what has come in; any change is a sign of life. */
+  /** Returns a counter of received data. Any change shows that the server is alive. */
   readonly received: () => number;
   readonly hasCalls: () => boolean;
   readonly ping: () => void;

@@ -1,4 +1,4 @@
-// Messages out of a stream of chunks: one octet of flags, four of length, the message.
+// Splits a stream of chunks into gRPC messages: one byte of flags, four of length, then the message.
 import { Code } from "../../core/errors/index.ts";
 import type { CallStatus } from "./status.ts";
 

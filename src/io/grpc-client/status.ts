@@ -5,7 +5,7 @@ import type { HeaderField } from "../http2/client/index.ts";
 export interface CallStatus {
   readonly code: number;
   readonly message: string;
-  /** The server has not begun the call, so that it may be made again whatever it does. */
+  /** The server has not begun the call, so it is safe to retry, even if it is a write. */
   readonly isUnseen?: boolean;
 }
 
@@ -38,7 +38,7 @@ export function statusOf(fields: readonly HeaderField[]): CallStatus | undefined
   };
 }
 
-/** What an HTTP answer without a gRPC status amounts to; undefined for a good one. */
+/** Maps an HTTP response without a gRPC status to an error. Returns undefined for a valid response. */
 export function httpFault(fields: readonly HeaderField[]): CallStatus | undefined {
   const status = valueOf(fields, ":status");
   if (status === "200") {

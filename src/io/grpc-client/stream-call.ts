@@ -1,4 +1,4 @@
-// One call on an HTTP/2 stream: messages out, messages and a status in.
+// One call on an HTTP/2 stream. It sends messages, and receives messages and a status.
 import { emptyBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import {
@@ -14,30 +14,30 @@ import { nowMs } from "./timers.ts";
 export interface CallRequest {
   /** `/package.Service/Method`. */
   readonly path: string;
-  /** Under lower-case names; one value or several. The same object for many calls costs least. */
+  /** Names are in lower case. Reusing one object for many calls is fastest. */
   readonly metadata?: Readonly<Record<string, string | string[]>> | undefined;
   /** The timeout is also sent to the server. */
   readonly timeoutMs?: number | undefined;
 }
 
 export interface CallEvents {
-  /** Borrowed until it returns. */
+  /** The bytes are borrowed until the callback returns. */
   onMessage(bytes: Uint8Array): void;
   /** Called when more can be sent, after a `send` that returned false. */
   onDrain?(): void;
-  /** The last event; comes once. */
+  /** The last event. It fires exactly once. */
   onEnd(status: CallStatus): void;
 }
 
 export interface ClientCall {
   /** Copies and sends a message. Returns false if the caller should wait for `onDrain`. */
   send(message: Uint8Array): boolean;
-  /** The only request, or the last one. */
+  /** Sends the last or only request. */
   sendLast(message: Uint8Array): void;
   halfClose(): void;
   /** Ends the call at once; `onEnd` comes with Canceled. */
   cancel(): void;
-  /** Messages stop coming, and in the end the server stops sending. */
+  /** Stops delivering messages. Flow control then stops the server. */
   pause(): void;
   resume(): void;
 }
@@ -98,7 +98,7 @@ export class StreamCall extends ClientStream implements ClientCall {
     this.#connection.setPaused(this, false);
   }
 
-  /** Ends the call; after its end nothing happens. */
+  /** Ends the call with `status`. Does nothing if it has ended. */
   fail(status: CallStatus): void {
     this.#connection.cancel(this);
     this.#end(status);
@@ -125,7 +125,7 @@ export class StreamCall extends ClientStream implements ClientCall {
   }
 
   override onReset(code: number, isUnseen: boolean): void {
-    // grpc-go's server resets a call at its deadline, which may be heard before the caller's timer.
+    // grpc-go's server resets a call at its deadline. That reset may arrive before our own timer fires.
     if (code === errorCode.cancel && nowMs() >= this.deadlineMs) {
       return this.#end({ code: Code.DeadlineExceeded, message: "context deadline exceeded" });
     }
@@ -150,7 +150,7 @@ const endWithoutStatus: CallStatus = {
   message: "server closed the stream without sending trailers",
 };
 
-/** grpc-go's internal/transport/http_util.go; all others are Internal. */
+/** The gRPC code for each HTTP/2 reset code (grpc-go's http_util.go). All others map to Internal. */
 const codeOfReset: Readonly<Record<number, Code>> = {
   [errorCode.flowControlError]: Code.ResourceExhausted,
   [errorCode.refusedStream]: Code.Unavailable,

@@ -5,7 +5,7 @@ export { type After, after, type Cancel } from "../timer/index.ts";
 /** A monotonic clock. The first `performance.now()` of a process loads ten modules of Node. */
 export const nowMs = (): number => process.uptime() * 1000;
 
-/** A header takes eight digits. */
+/** The `grpc-timeout` header allows at most eight digits. */
 const timeoutDigitsMax = 99_999_999;
 const units = [
   ["m", 1],

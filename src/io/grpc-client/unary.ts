@@ -3,7 +3,7 @@ import { Code, EtcdError } from "../../core/errors/index.ts";
 import { ownBytes } from "../../base/index.ts";
 import type { CallRequest, GrpcChannel } from "./channel.ts";
 
-/** The answer's bytes, the caller's own; rejects with an EtcdError that has the server's status. */
+/** Resolves with a copy of the response. Rejects with an EtcdError that has the server's status. */
 export function callUnary(
   channel: Pick<GrpcChannel, "open">,
   request: CallRequest,

@@ -1,4 +1,4 @@
-// A call that may begin before there is a connection, and ends by itself when its time is over.
+// A call that can start before there is a connection, and that enforces its own deadline.
 import { ownBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import type { GrpcConnection } from "./connection.ts";
@@ -70,7 +70,7 @@ export class WaitingCall implements ClientCall {
     this.#do((call) => call.resume());
   }
 
-  /** Ends the call; after its end nothing happens. */
+  /** Ends the call with `status`. Does nothing if it has ended. */
   fail(status: CallStatus): void {
     this.#end(status);
     this.#call?.cancel();

@@ -2,7 +2,7 @@ import { emptyBytes, ownBytes } from "../../base/index.ts";
 
 const keptBytes = 64;
 
-/** What the log of slow calls needs of an answer that is sent in parts. */
+/** Keeps the first and last bytes of an answer that is sent in parts, for the slow-call log. */
 export class AnswerEnds {
   readonly total: number;
   readonly head: Uint8Array;

@@ -4,10 +4,10 @@ import type { CallUsage } from "./method.ts";
 
 /** Waiting calls of one connection that continue in one round of the event loop. */
 const resumedPerRound = 64;
-/** Each connection may take one message beyond its share. At this multiple of the limit, that ends too. */
+/** A connection may exceed its share by one message, until the pool holds this multiple of its limit. */
 const exhaustedFactor = 3;
 const readerBytesMax = 1024 * 1024;
-/** While calls wait for an exhausted pool, a call that reads nothing for this long loses its bytes. */
+/** While calls wait for an exhausted pool, a call whose client reads nothing for this long is evicted. */
 const stalledSecondsMax = 5;
 
 /** A call whose client may leave bytes unread. */
@@ -26,7 +26,7 @@ type PoolClock = Pick<Clock, "later" | "after">;
 export class BacklogPool {
   readonly bytesMax: number;
   bytes = 0;
-  /** Connections that hold any. */
+  /** The number of connections that hold bytes of this pool. */
   holders = 0;
   /** How often bytes were added above the limit. */
   overflows = 0;
@@ -50,7 +50,7 @@ export class BacklogPool {
     return this.bytes > this.bytesMax;
   }
 
-  /** A stream should now stop at its first unread message, so that many fit. */
+  /** True when each stream should stop at its first unread message, so that many streams fit. */
   get isScarce(): boolean {
     return 2 * this.bytes > this.bytesMax;
   }
@@ -165,17 +165,17 @@ export class Backlog {
     if (call.usage !== undefined) call.usage.unreadBytes += now - before;
   }
 
-  /** Whether nothing more should be made for this call. */
+  /** Whether the call must stop producing responses. */
   holdsBack({ usage }: Holder): boolean {
     const { pool } = this;
     if (this.isFull) return true;
     if (!pool.isExhausted || usage?.goesFirst === true) return false;
-    // Clients that read their answers have as much room again.
+    // Clients that read their answers get twice the limit.
     const reads = usage !== undefined && usage.group.unreadBytes < readerBytesMax;
     return !reads || pool.bytes > 2 * exhaustedFactor * pool.bytesMax;
   }
 
-  /** Calls `resume` once the backlog is not full, in order of arrival. A call waits for one thing. */
+  /** Calls `resume` once the backlog is not full, in order of arrival. Each call has at most one wait. */
   wait(call: object, resume: () => void): void {
     if (!this.mustWait && this.pool.isExhausted) return this.pool.waitForRoom(call, resume);
     (this.#waiters ??= new Map()).set(call, resume);

@@ -1,6 +1,6 @@
-// What the header section of a call says, worked out once for all calls whose blocks are alike. The
-// refusals, their order and texts are grpc-go's (internal/transport/http2_server.go, operateHeaders;
-// server.go, handleStream).
+// Interprets a call's request headers, once for all calls with the same header block. The refusals, their
+// order and their texts are grpc-go's (internal/transport/http2_server.go, operateHeaders; server.go,
+// handleStream).
 import { Code } from "../../core/errors/index.ts";
 import type { FieldList, FieldToSend, RequestHead } from "../http2/index.ts";
 import { quoted, textOfOctets } from "./go-text.ts";
@@ -98,7 +98,7 @@ const base = "application/grpc";
 const isGrpc = (contentType: string): boolean =>
   contentType === base || /^application\/grpc[+;]/.test(contentType);
 
-/** grpc-go answers in the subtype it was asked in. */
+/** Returns the response's content type. Like grpc-go, it repeats the request's subtype. */
 function replyContentType(contentType: string | undefined): string {
   if (contentType === undefined || !isGrpc(contentType)) return base;
   const subtype = contentType.slice(base.length + 1);
@@ -134,14 +134,14 @@ function refusalOf(
     const what = `Received a HEADERS frame with :method ${quoted(head.method)}`;
     return internal(405, `${what} which should be POST`);
   }
-  // Before anything can be done a microsecond has passed: grpc-go answers the same.
+  // A timeout this short has expired before the call can start. grpc-go gives the same answer.
   if (typeof timeout === "number" && timeout < timeoutMsMin) {
     return { httpStatus: 200, code: Code.DeadlineExceeded, message: "context deadline exceeded" };
   }
   return undefined;
 }
 
-/** grpc-go's answer to a path that is no method here. */
+/** Returns grpc-go's refusal for an unknown method. */
 export function unknownMethod(path: string, methods: ReadonlyMap<string, MethodHandler>): Refusal {
   const unimplemented = (message: string): Refusal => ({
     httpStatus: 200,

@@ -17,7 +17,7 @@ export interface CallCounts {
 
 /** Receives reports of slow unary calls. */
 export interface SlowCalls {
-  /** From here on a call is slow. */
+  /** A call that takes this long is slow. */
   readonly thresholdMs: number;
   report(call: ServerCall, stats: CallStats): void;
 }
@@ -54,13 +54,13 @@ export interface ConnectionState {
   readonly answers: Backlog;
   /** Unread bytes of streams. */
   readonly streams: Backlog;
-  /** Bytes of long requests that wait for their answers. While it is full, further ones wait. */
+  /** Bytes of unanswered large requests. While it is full, further large requests wait. */
   readonly requests: Backlog;
-  /** Makes the streams of requests that are no gRPC; without it those are refused. */
+  /** Opens the stream of a request that is not gRPC. If it is undefined, such requests are refused. */
   readonly openOther: ConnectionHost["openStream"] | undefined;
 }
 
-/** What a call asks of its server. */
+/** What a call needs from its server. */
 export interface CallHost {
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly methodCounts: ReadonlyMap<string, MethodCounts> | undefined;

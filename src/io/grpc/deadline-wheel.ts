@@ -1,5 +1,5 @@
-// The deadlines of calls. Most calls end long before theirs, so adding and removing cost a few
-// stores: a wheel of slots, each a list of entries, and one timer for the nearest slot in use.
+// A timing wheel for the deadlines of calls. Most calls end long before their deadline, so adding and
+// removing must be cheap. Each slot is a list of entries, and one timer covers the nearest slot in use.
 import type { Cancel, Clock } from "../host/index.ts";
 
 const slotMs = 8;
@@ -68,7 +68,7 @@ export class DeadlineWheel {
     this.#cancelTimer = undefined;
     const nowMs = this.#clock.nowMs();
     const upTo = Math.floor(nowMs / slotMs);
-    // A long pause may have passed slots more than once around; once is enough.
+    // After a long pause the wheel may have wrapped several times. One pass over the slots is enough.
     const from = Math.max(this.#nextSlot, upTo - slots + 1);
     this.#nextSlot = upTo + 1;
     for (let slot = from; slot <= upTo; slot++) this.#expire(slot & (slots - 1), nowMs);
@@ -82,7 +82,7 @@ export class DeadlineWheel {
       if (entry.deadlineMs! <= nowMs) {
         this.remove(entry);
         entry.onDeadline();
-        // Whatever it ended may have been next: start over.
+        // The callback may have removed the next entry, so restart at the head of the list.
         entry = this.#heads[at];
       } else {
         entry = next;

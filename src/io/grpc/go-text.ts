@@ -1,4 +1,4 @@
-// How Go prints what a client sent: the texts of grpc-go are part of the contract.
+// Quotes client input as Go does, so that our error texts equal grpc-go's.
 
 const named: Readonly<Record<number, string>> = {
   7: "\\a",
@@ -26,7 +26,7 @@ export function quoted(octets: string): string {
 
 const utf8 = new TextDecoder();
 
-/** The text whose UTF-8 these octets are, one character each. */
+/** Decodes UTF-8 from a string that has one character per octet. */
 export const textOfOctets = (octets: string): string =>
   /^[ -~]*$/.test(octets)
     ? octets

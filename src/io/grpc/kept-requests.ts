@@ -1,4 +1,4 @@
-/** Requests are kept in pieces of this size, and none that is longer. */
+/** The size of each shared buffer. Longer requests are not kept. */
 const pieceBytes = 64 * 1024;
 const sparePiecesMax = 16;
 
@@ -6,15 +6,15 @@ const sparePiecesMax = 16;
 export interface Piece {
   readonly bytes: Uint8Array;
   used: number;
-  /** Requests in it that are not released. */
+  /** The number of its requests that are not released yet. */
   requests: number;
 }
 
 const newPiece = (): Piece => ({ bytes: new Uint8Array(pieceBytes), used: 0, requests: 0 });
 
 /**
- * Copies of requests whose calls wait for their answers. A piece is used again when none of its calls is
- * left, so a copy allocates nothing and goes to memory that the processor has cached.
+ * Copies of the requests of unanswered calls. A buffer is reused when all its calls have ended, so a
+ * copy allocates nothing and usually hits the processor's cache.
  */
 export class KeptRequests {
   #piece: Piece = newPiece();

@@ -1,5 +1,5 @@
-// Cuts a request body into gRPC messages: a flag, four bytes of length, the message. What lies whole
-// in a frame is handed on where it lies; only a message cut in two is copied together.
+// Splits a request body into gRPC messages: a flag, four bytes of length, then the message. Only a message
+// that spans frames is copied.
 import { assert, emptyBytes, releaseBuffer, takeBuffer } from "../../base/index.ts";
 
 export const prefixBytes = 5;
@@ -7,13 +7,13 @@ const firstBufferBytes = 4096;
 const firstWindowBytes = 65_535;
 
 export interface MessageSink {
-  /** May a message of this length come? Asked as soon as the length is known, maybe again. */
+  /** Whether a message of this length is allowed. It may be called more than once for one message. */
   admits(length: number): boolean;
   /** One message, bytes[start, end), borrowed. */
   onMessage(flag: number, bytes: Uint8Array, start: number, end: number): void;
-  /** False while messages shall be kept instead. */
+  /** While this is false, messages are buffered. */
   readonly wantsMessages: boolean;
-  /** Nothing more is wanted at all. */
+  /** True when no further input is needed. */
   readonly isDone: boolean;
 }
 
@@ -27,26 +27,26 @@ export class MessageReader {
     this.#sink = sink;
   }
 
-  /** Bytes kept here. */
+  /** The number of buffered bytes. */
   get held(): number {
     return this.#length;
   }
 
-  /** Bytes the message in arrival still lacks; 0 between messages. */
+  /** The bytes that the current message still lacks; 0 between messages. */
   get missing(): number {
     if (this.#length === 0) return 0;
     if (this.#length < prefixBytes) return prefixBytes - this.#length;
     return Math.max(0, prefixBytes + lengthAt(this.#buffer, 0) - this.#length);
   }
 
-  /** Whether the body ends here in the middle of a message (its prefix does not count: grpc-go). */
+  /** Whether the input so far ends inside a message. As in grpc-go, a partial prefix does not count. */
   get endsInMessage(): boolean {
     return this.#length >= prefixBytes;
   }
 
   push(bytes: Uint8Array, start: number, end: number): void {
     let at = start;
-    // Completing the message in arrival comes first; its rest is then read where it lies.
+    // Complete the buffered message first. The rest of the input is then read without a copy.
     while (at < end && this.#length > 0 && this.#sink.wantsMessages) {
       const part = Math.min(this.missing, end - at);
       this.#keep(bytes, at, at + part);
@@ -57,7 +57,7 @@ export class MessageReader {
     if (at < end && !this.#sink.isDone) this.#keep(bytes, at, end);
   }
 
-  /** Hands on what was kept and is whole, while it is wanted. */
+  /** Delivers the complete buffered messages, for as long as the sink wants them. */
   drain(): void {
     if (this.#length === 0) return;
     const buffer = this.#buffer;
@@ -70,7 +70,7 @@ export class MessageReader {
     releaseBuffer(buffer);
   }
 
-  /** Returns where the first byte not handed on is. */
+  /** Delivers complete messages, and returns the offset of the first byte that is left. */
   #readWhole(bytes: Uint8Array, start: number, end: number): number {
     let at = start;
     while (end - at >= prefixBytes && this.#sink.wantsMessages) {

@@ -10,7 +10,7 @@ export interface Metadata {
   getBinary(name: string): Uint8Array | undefined;
 }
 
-// grpc-go shows the application everything but these (internal/transport/http_util.go).
+// The headers that grpc-go hides from the application (internal/transport/http_util.go).
 const hidden = new Set([
   "grpc-message-type",
   "grpc-encoding",
@@ -49,7 +49,7 @@ export class FieldMetadata implements Metadata {
   }
 }
 
-/** What grpc-go says of the first `-bin` field that is not base64. */
+/** Returns grpc-go's error for the first `-bin` field that is not base64. */
 export function binaryFault(fields: readonly HeaderField[]): string | undefined {
   for (const { name, value } of fields) {
     if (!name.endsWith("-bin") || isHidden(name)) continue;
@@ -61,7 +61,7 @@ export function binaryFault(fields: readonly HeaderField[]): string | undefined 
   return undefined;
 }
 
-/** Padded or not, as gRPC allows; where it is malformed when it is. */
+/** Decodes base64, with or without padding. For malformed input, returns the position of the error. */
 function decodeBase64(value: string): Uint8Array | number {
   const body = value.length % 4 === 0 ? value.replace(/={1,2}$/, "") : value;
   const bad = body.search(/[^A-Za-z0-9+/]/);

@@ -23,8 +23,8 @@ export class MethodCounts {
   }
 
   /**
-   * A call ended. Codes outside the table count as Unknown. As go-grpc-middleware counts: the error of
-   * a unary call is a message sent, and the end of a stream's requests is one received.
+   * Counts the end of a call. Unknown codes count as Unknown. As in go-grpc-middleware, a unary call's
+   * error counts as a sent message, and the end of a request stream as a received one.
    */
   end(code: number): void {
     this.handled[code < codesMax ? code : 2]!++;

@@ -25,9 +25,9 @@ export interface CallUsage {
   watchers: number;
   /** The client has cost little lately, compared with others. */
   readonly isLight: boolean;
-  /** It still costs little at this moment, so its calls pass those that wait. */
+  /** The client is light right now, so its calls overtake those that wait. */
   readonly goesFirst: boolean;
-  /** The same object for the accounts of a client's like calls on other connections. */
+  /** Shared by the accounts of the same client and kind of call on all connections. */
   readonly group: { readonly unreadBytes: number };
 }
 
@@ -43,9 +43,9 @@ export interface ServerCall {
   /** The answer to a unary call: headers, message and OK in one go. The bytes are copied. */
   reply(message: Uint8Array): void;
   /**
-   * A part of the one answer to a unary call, for an answer too large to be copied at once; `total` is
-   * the whole answer's length and given with the first part. Then as `send`; `end` follows the last
-   * part. Where it is missing, `reply` takes answers of any size.
+   * Sends one part of a unary answer that is too large to copy at once. The first part comes with
+   * `total`, the whole length. Back-pressure works as for `send`, and `end` follows the last part.
+   * Without this method, `reply` accepts any size.
    */
   sendPart?(part: Uint8Array, total?: number): boolean;
   /**
@@ -55,27 +55,30 @@ export interface ServerCall {
   send(message: Uint8Array): boolean;
   /** Message bytes that wait for the client. */
   readonly bufferedBytes: number;
-  /** True while too much is unread, on this connection or on all. Nothing more should be made. */
+  /**
+   * True while too many bytes are unread, on this connection or on all. The handler should stop
+   * producing.
+   */
   readonly isBacklogged?: boolean;
   /** Calls `resume` once the connection is not backlogged, unless the call ends first. */
   afterBacklog?(resume: () => void): void;
   /** Drops what is unsent and resets the stream. Clients see ResourceExhausted. */
   abort?(): void;
-  /** Whether `keptRequest` works, which saves a handler that waits its own copy. */
+  /** Whether `keptRequest` is available, so that a waiting handler need not copy the request. */
   readonly keepsRequest?: boolean;
   /** The request of a unary call, valid until the call ends. */
   keptRequest?(): Uint8Array;
   /** Set where traffic is accounted. */
   usage?: CallUsage | undefined;
-  /** Ends the call after what was sent; a status alone when nothing was. */
+  /** Ends the call after the messages already sent. Without any, the response is trailers-only. */
   end(status: Status): void;
-  /** Stops the delivery of messages, and with it, once the windows are used, the client. */
+  /** Stops the delivery of messages. Flow control then stops the client. */
   pause(): void;
   resume(): void;
   /** The client, its connection or the deadline ended the call before its status was sent. */
   onCancel: ((reason: CancelReason) => void) | undefined;
   onDrain: (() => void) | undefined;
-  /** The handler's own. */
+  /** A slot for the handler's state. */
   context: unknown;
 }
 

@@ -1,4 +1,4 @@
-// One call: a stream of HTTP/2 that speaks gRPC.
+// One gRPC call on an HTTP/2 stream.
 import { emptyBytes, InvariantError, ownBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import {
@@ -33,7 +33,7 @@ import type { Metadata } from "./metadata.ts";
 import type { CallUsage, CancelReason, Peer, RequestSink, ServerCall } from "./method.ts";
 import { okTrailers, type Status, trailersOf, trailersOnly } from "./status.ts";
 
-/** What `send` lets wait for one client before it says false; below half of it `onDrain` comes. */
+/** `send` returns false above this many unread bytes. `onDrain` follows below half of it. */
 export const sendBufferBytesHigh = 1024 * 1024;
 
 /** A shorter request takes less memory than its call, and is not counted as pending. */
@@ -41,7 +41,7 @@ const countedRequestBytes = 2048;
 /** A longer request needed a grant of window, and has waited for that. */
 const grantedRequestBytes = 65_535;
 
-/** Timeouts below it are compared with the clock once more before a call begins. */
+/** A call with a shorter timeout checks the clock once more before its handler runs. */
 const shortTimeoutMs = 20;
 
 // The prefix of the message being sent; copied before the call that uses it returns.
@@ -70,7 +70,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
   #isStarted = false;
   #bodyEnded = false;
   #wantsDrain = false;
-  /** A whole request that waits for a backlog. */
+  /** The size of a complete request that waits for a full backlog to drain. */
   #parkedBytes = 0;
   #waitsFor: Backlog | undefined = undefined;
   /** What this call has added to its connection's backlogs. */
@@ -246,7 +246,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     if (this.isDone) return;
     const length = end - start - prefixBytes;
     const isWhole = length >= 0 && this.#reader === undefined && lengthAt(bytes, start) === length;
-    // A whole message in one frame: nearly every request.
+    // Fast path: nearly every request is one complete message in one frame.
     if (isWhole && this.wantsMessages) {
       if (this.admits(length)) this.onMessage(bytes[start]!, bytes, start + prefixBytes, end);
     } else if (start < end) {
@@ -319,7 +319,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     return this.connection.owner as ConnectionState;
   }
 
-  /** The wheel looks after long deadlines; a short one may be over before it has turned. */
+  /** Checks a short deadline directly, because it may expire before the wheel's next slot. */
   #isLate(): boolean {
     const { timeoutMs = Infinity } = this.#call;
     if (timeoutMs > shortTimeoutMs || this.#host.nowMs() < this.deadlineMs!) return false;
@@ -372,7 +372,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     this.#release();
   }
 
-  /** Once false, false until `onDrain`: a small message between the two marks must not forget it. */
+  /** Once false, it stays false until `onDrain`, even if the buffer falls below the high-water mark. */
   #isBelowMark(): boolean {
     this.#countUnread();
     if (this.queuedBytes === 0) return !this.#wantsDrain;
@@ -398,7 +398,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     backlog.wait(this, () => this.#guarded(resume));
   }
 
-  /** Nothing of the request matters from here on. */
+  /** Stops reading the request, and releases what it holds. */
   #finish(): void {
     this.#wantsNoMore = true;
     this.awaitsBody = false;
@@ -485,7 +485,7 @@ export class GrpcCall extends Http2Stream implements ServerCall, MessageSink, De
     }
   }
 
-  /** A handler threw: its call fails and the process lives, unless the program contradicts itself. */
+  /** Fails the call whose handler threw. Only a failed assertion ends the process. */
   #onFault(error: unknown): void {
     if (error instanceof InvariantError) throw error;
     this.#host.onFault(this, error);

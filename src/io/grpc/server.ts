@@ -29,13 +29,16 @@ export interface GrpcServerOptions {
   /** The largest request message; etcd: --max-request-bytes and 512 KiB more. */
   readonly maxReceiveBytes: number;
   readonly clock: Clock;
-  /** Streams a client may have open at once; values above `concurrentStreamsMax` mean that. */
+  /** The most concurrent streams of one client. It is capped at `concurrentStreamsMax`. */
   readonly maxConcurrentStreams?: number;
   /** Timeouts, keepalive and protocol limits, where they differ from the defaults. */
   readonly connection?: Partial<ConnectionOptions>;
   /** Without it, compressed requests are refused as grpc-go without a compressor does. */
   readonly gunzip?: Gunzip;
-  /** Asked before the handler of every call (unary: when the request is whole). */
+  /**
+   * Runs before each handler, and may refuse the call. For a unary call, it runs when the request is
+   * complete.
+   */
   readonly intercept?: (call: ServerCall) => Status | undefined;
   readonly slowCalls?: SlowCalls;
   /** A handler threw something; the call has failed with Internal. */

@@ -1,4 +1,4 @@
-// A status on the wire: grpc-status and a percent-encoded grpc-message, as grpc-go writes them
+// Encodes grpc-status and the percent-encoded grpc-message, as grpc-go does
 // (internal/transport/http_util.go).
 import { Code } from "../../core/errors/index.ts";
 import { FieldList, type FieldToSend } from "../http2/index.ts";

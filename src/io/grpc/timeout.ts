@@ -10,7 +10,7 @@ const unitMs: Readonly<Record<string, number>> = {
   n: 1e-6,
 };
 
-/** Milliseconds, or grpc-go's text for what is wrong. */
+/** Returns the timeout in milliseconds, or grpc-go's error text. */
 export function parseTimeout(value: string): number | { readonly error: string } {
   if (value.length < 2) {
     return { error: `transport: timeout string is too short: ${quoted(value)}` };
@@ -22,7 +22,7 @@ export function parseTimeout(value: string): number | { readonly error: string }
   if (unit === undefined) {
     return { error: `transport: timeout unit is not recognized: ${quoted(value)}` };
   }
-  // By hand: many clients give every call a deadline, and no two are alike.
+  // Parse without a regular expression. Many clients send a different timeout with every call.
   let number = 0;
   for (let at = 0; at < value.length - 1; at++) {
     const digit = value.charCodeAt(at) - 0x30;

@@ -1,5 +1,5 @@
-// A clock and a disk that can be taken away. For the code that uses them, `close` is the end of the process:
-// its files and locks are released, and it is never called back. The real process goes on.
+// A clock and a disk that can be revoked. To the code that uses them, `close` looks like the end of the
+// process: its files and locks are released, and no callback runs. The real process continues.
 import type { Clock } from "./clock.ts";
 import { DiskError } from "./disk-error.ts";
 import type { Disk, DiskFile, DiskLock } from "./disk.ts";

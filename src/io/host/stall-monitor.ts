@@ -9,7 +9,7 @@ const everyMs = 20;
 const idleEveryMs = 100;
 const idleShare = 0.05;
 const idleSamplesMax = 50;
-/** A heartbeat is due every 100 ms by default: a stall of this length is worth a line. */
+/** A stall of this length is logged, because by default a heartbeat is due every 100 ms. */
 const warnFromMs = 150;
 /** Shortest interval between two warnings. */
 const warnEveryMs = 10_000;

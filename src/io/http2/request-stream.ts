@@ -45,7 +45,7 @@ class StreamRequest extends Readable {
   readonly headers: Record<string, string>;
   readonly rawHeaders: readonly string[];
   complete = false;
-  /** Says that up to so many more bytes will be read, so that they get window like a message. */
+  /** Announces that up to `bytes` more will be read, so that they are granted window like a message. */
   expectBytes: (bytes: number) => void = () => {};
   readonly #taken: (unread: number) => void;
 

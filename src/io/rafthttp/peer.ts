@@ -124,7 +124,10 @@ export class Peer {
     log.info("stopped remote peer", { "remote-peer-id": id64Hex(this.#id) });
   }
 
-  /** A snapshot would keep others waiting in a stream, so it never takes one. */
+  /**
+   * Chooses the channel for a message type. A snapshot never uses a stream, because it would block
+   * others.
+   */
   channelOf(type: number): Channel {
     if (type === MessageType.MsgSnap) return "pipeline";
     if (type === MessageType.MsgApp && this.#msgAppWriter.isWorking) return "msgapp";

@@ -36,7 +36,7 @@ export class Transport {
     this.#handlers = new Handlers(this.#context, this.#table());
   }
 
-  /** For metrics: by hex id of the member, or where an unknown one calls from. */
+  /** The metrics' counters, by member id in hex, or by address for an unknown caller. */
   get counters(): TransportCounters {
     return this.#context.counters;
   }

@@ -27,12 +27,12 @@ export interface DatabaseReceiverOptions {
 /** Syncing during the transfer keeps the final sync short. */
 const syncEveryBytes = 32 * 1024 * 1024;
 
-/** One call at a time: the next begins when `done` of the last was called. */
+/** Writes one received database. Each call must wait for the `done` of the previous one. */
 export class DatabaseReceiver {
   readonly #options: DatabaseReceiverOptions;
   readonly #file: DiskFile;
   #received = 0;
-  /** Bytes that a sync was begun for. */
+  /** The bytes covered by the syncs started so far. */
   #synced = 0;
   #isSyncing = false;
   /** Remembered because the disk reports a failed sync only once. */
@@ -52,7 +52,7 @@ export class DatabaseReceiver {
     return this.#received;
   }
 
-  /** Appends. `bytes` must stay as they are until `done`; after an error only `abort` is left. */
+  /** Appends `bytes`, which must not change until `done`. After an error, only `abort` may be called. */
   write(bytes: Uint8Array, done: Synced): void {
     assert(!this.#over, "a finished database takes no more bytes");
     const position = this.#received;
@@ -81,9 +81,9 @@ export class DatabaseReceiver {
   }
 
   /**
-   * Makes the database durable under its name. One that is there already is kept, but its name is
-   * synced: an earlier attempt may have died before it did. After an error nothing is left behind,
-   * except where the rename itself could not be made durable.
+   * Makes the database durable under its final name. An existing file is kept, but its directory is
+   * synced, because an earlier attempt may have died before that. An error leaves no file behind, unless
+   * the directory sync failed.
    */
   finish(done: Synced): void {
     assert(!this.#over, "a database is finished once");
@@ -100,7 +100,7 @@ export class DatabaseReceiver {
     this.#afterSync(() => this.#file.sync(synced));
   }
 
-  /** Gives up and removes what came. */
+  /** Aborts the transfer, and removes the temporary file. */
   abort(): void {
     this.#over = true;
     unlinkIfThere(this.#options.disk, this.#options.temporaryPath);

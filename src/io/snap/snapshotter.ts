@@ -51,8 +51,8 @@ export class Snapshotter {
   }
 
   /**
-   * Writes the `.snap` file of a snapshot; `done` comes when file and name are durable. The one of
-   * index 0 is never written. On an error no half file is left.
+   * Writes a snapshot's `.snap` file, and calls `done` when file and name are durable. Index 0 is never
+   * written. An error leaves no partial file.
    */
   saveSnap(snapshot: Snapshot, done: Synced): void {
     const { metadata } = snapshot;
@@ -98,7 +98,7 @@ export class Snapshotter {
     return this.#loadMatching(() => true);
   }
 
-  /** The newest one that the log knows of: `known` are its valid snapshot entries. */
+  /** Returns the newest snapshot among `known`, the WAL's valid snapshot entries. */
   loadNewestAvailable(
     known: readonly { readonly index: number; readonly term: number }[],
   ): Snapshot | undefined {
@@ -135,7 +135,7 @@ export class Snapshotter {
     throw new SnapError("noDatabase");
   }
 
-  /** Keeps the database of `index` whatever is released or purged, until it was installed. */
+  /** Protects the database of `index` from release and purge, until it is installed. */
   pinDatabase(index: number): void {
     this.#pinned.add(index);
   }
@@ -156,8 +156,8 @@ export class Snapshotter {
   }
 
   /**
-   * Keeps the newest `max` of the `.snap` files and of the databases, each by itself; 0 keeps all.
-   * Returns the names removed. Throws DiskError.
+   * Keeps the newest `max` `.snap` files and the newest `max` databases; 0 keeps all. Returns the
+   * removed names. Throws DiskError.
    */
   purge(max: number): string[] {
     assert(max >= 0, "a number of files to keep");
@@ -191,7 +191,7 @@ export class Snapshotter {
     return undefined;
   }
 
-  /** Newest term first, then newest index, which is the order of names backwards. */
+  /** Returns the names by descending term, then by descending index. */
   #snapNames(): string[] {
     const found: string[] = [];
     for (const name of this.#disk.readdir(this.#directory)) {

@@ -1,5 +1,5 @@
-// The data of a snapshot in etcd 3.7: the membership as a v2 store, for members of 3.6 that still
-// read it (etcdserver/cluster_util.go GetMembershipInfoInV2Format). 3.7 itself never does.
+// Encodes the membership as a v2 store, which is the data of a snapshot in etcd 3.7. Only members of 3.6
+// read it (etcdserver/cluster_util.go GetMembershipInfoInV2Format).
 import { type Id64, id64Hex } from "../../base/index.ts";
 
 /** A member as the v2 store has it. */
@@ -85,7 +85,7 @@ class V2Store {
     );
   }
 
-  /** A ring: with more events than places the newest overwrite the oldest. */
+  /** Encodes the event history. It is a ring buffer, in which the newest events overwrite the oldest. */
   #queueJson(): string {
     const slots = Array.from({ length: historyCapacity }, () => "null");
     for (const [at, event] of this.#events.entries()) slots[at % historyCapacity] = event;

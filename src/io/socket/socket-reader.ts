@@ -1,10 +1,10 @@
-// Reads sockets into a buffer that all share, since what is read is used before the next read. That
-// saves an allocation and the readable stream's work for each read.
+// Reads all sockets into one shared buffer, since each read is consumed before the next. That saves an
+// allocation and the readable stream's work for each read.
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 
 const sharedBytes = 64 * 1024;
-/** Not a Buffer, whose views are made by Node's own JavaScript around V8's. */
+/** A plain Uint8Array, because Buffer's `subarray` adds a slower JavaScript layer. */
 let shared: Uint8Array | undefined;
 const tlsRecordBytesMax = 16 * 1024;
 let sharedDecrypted: Uint8Array | undefined;

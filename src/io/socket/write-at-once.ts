@@ -7,9 +7,9 @@ interface SocketInternals {
 }
 
 /**
- * Gives bytes to the kernel, without the request object and the deferred callback of `socket.write`.
- * Returns what the caller must still write through the stream, or undefined when all has left.
- * It writes nothing with TLS, behind bytes that wait, or where a socket has no descriptor (Windows).
+ * Writes bytes straight to the kernel, without the overhead of `socket.write`. Returns what the caller
+ * must still write through the stream, or undefined if all was sent. It writes nothing with TLS, while
+ * earlier bytes are queued, or if the socket has no descriptor (Windows).
  */
 export function writeAtOnce(socket: Duplex, bytes: Uint8Array): Uint8Array | undefined {
   const { encrypted, _handle: handle } = socket as SocketInternals;

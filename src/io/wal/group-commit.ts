@@ -1,5 +1,5 @@
-// After a slow sync, its writers come back within a moment. If the next sync began without them, each
-// would wait for the rest of that one and then for its own.
+// After a slow sync, the acknowledged clients write again almost at once. If the next sync began without
+// them, each would wait for that sync and then for its own.
 import type { Cancel, Clock } from "../host/index.ts";
 
 /** A faster sync is followed by the next at once. */

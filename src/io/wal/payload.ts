@@ -12,7 +12,7 @@ import {
 import type { RecordDecoder } from "./record-decoder.ts";
 import { walErrors } from "./wal-error.ts";
 
-/** The entry's data is a view that stays good. */
+/** Decodes an entry. Its data is a view that stays valid. */
 export function readEntry(record: RecordDecoder): Entry {
   const entry = strictly("entry", record, decodeEntry);
   if (!(entry.term + entry.index < Infinity)) throw walErrors.malformed("entry");

@@ -10,7 +10,7 @@ import { listSegments, type SegmentName, segmentsFrom } from "./segment-name.ts"
 import { readSyncedMark } from "./synced-mark.ts";
 import { isWalError, WalError, walErrors } from "./wal-error.ts";
 
-/** A snapshot is seldom further from the end. */
+/** The most segments searched from the end for a snapshot. It is seldom further back. */
 const skimmedSegmentsMax = 4;
 
 /** The snapshot a reader starts from; (0, 0) for the whole log. */
@@ -26,13 +26,13 @@ const keptBytesMax = 32 * 1024 * 1024;
 
 /** What a log holds after its start. */
 export interface WalContent {
-  /** The bytes at the head of each segment; undefined when no record of them was read. */
+  /** The metadata at the head of each segment; undefined if no such record was read. */
   readonly metadata: Uint8Array | undefined;
   /** The last one saved; entries beyond its commit may still be overwritten. */
   readonly hardState: HardState;
   /**
-   * Ascending by one from `base`; what a later term overwrote is gone. Their data may be
-   * kept: it views pieces of 1 MiB that are never reused.
+   * Consecutive entries after `base`, without those that a later term overwrote. Their data may be kept,
+   * because it views 1 MiB buffers that are never reused.
    */
   readonly entries: Entry[];
   /** The entry before the first of `entries`: the start, or the last one that was dropped. */
@@ -50,8 +50,8 @@ export interface WalLocation {
 }
 
 /**
- * Reads every record of `decoder` by etcd's rules. An error of the decoder is passed on, with
- * `lenient` an `unexpectedEof` ends the reading instead.
+ * Reads every record of `decoder` by etcd's rules, and rethrows its errors. With `lenient`, an
+ * `unexpectedEof` only ends the reading.
  */
 export function readRecords(decoder: RecordDecoder, start: WalStart, lenient: boolean): WalContent {
   let metadata: Uint8Array | undefined;

@@ -10,7 +10,7 @@ import { WalError, walErrors } from "./wal-error.ts";
 /** A last record that ends in this many zero bytes was written only partly. */
 const zerosMin = 9;
 
-/** After `next()` said true, the fields describe the record; they change with the next call. */
+/** Decodes records. When `next()` returns true, the fields describe the record until the next call. */
 export class RecordDecoder {
   readonly #readers: SegmentReader[];
   readonly #mark: SyncedPosition | undefined;
@@ -21,7 +21,7 @@ export class RecordDecoder {
   #offset = 0;
 
   type = 0;
-  /** The sum the record carries. */
+  /** The checksum stored in the record. */
   recordCrc = 0;
   /** The payload is bytes[start, end); empty when the record has none. */
   bytes: Uint8Array = new Uint8Array(0);
@@ -35,17 +35,17 @@ export class RecordDecoder {
     this.#skims = skims;
   }
 
-  /** Where, in the file now read, the last good record ends. */
+  /** The end of the last valid record in the current file. */
   get lastOffset(): number {
     return this.#offset;
   }
 
-  /** The sum over all payloads so far, continued from the last crc record. */
+  /** The checksum of all payloads so far, continued from the last crc record. */
   get crc(): number {
     return this.#crc;
   }
 
-  /** The payload as a view that stays good. */
+  /** Returns the payload as a view that stays valid. */
   payload(): Uint8Array {
     return this.bytes.subarray(this.start, this.end);
   }
@@ -75,8 +75,8 @@ export class RecordDecoder {
   }
 
   /**
-   * Call this after a crc record: it must continue the chain, and starts one where reading began in the
-   * middle of the log.
+   * Call this after a crc record. It checks that the record continues the checksum chain, or starts the
+   * chain if reading began in the middle of the log.
    */
   acceptCrc(): void {
     if (this.#crc !== 0 && this.recordCrc !== this.#crc) throw walErrors.crcMismatch();
@@ -109,7 +109,7 @@ export class RecordDecoder {
     return crc32c(this.#crc, this.bytes, this.start, this.end);
   }
 
-  /** False when bytes[start, end) is no walpb.Record. */
+  /** Returns false if bytes[start, end) is not a walpb.Record. */
   #parse(bytes: Uint8Array, start: number, end: number): boolean {
     const cursor = this.#cursor;
     cursor.reset(bytes, start, end);

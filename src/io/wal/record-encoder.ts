@@ -49,7 +49,7 @@ export class RecordEncoder {
     return this.#firstAt + this.length;
   }
 
-  /** The bytes waiting, one piece behind the other; valid until the next `append` or `clear`. */
+  /** Returns the buffered bytes in order. They are valid until the next `append` or `clear`. */
   pieces(): readonly Uint8Array[] {
     const last = this.#bytes.subarray(this.#start, this.#length);
     return this.#pieces.length === 0 ? [last] : [...this.#pieces, last];
@@ -80,12 +80,12 @@ export class RecordEncoder {
     if (buffer.byteLength <= keptBytesMax) this.#spare = new Uint8Array(buffer as ArrayBuffer);
   }
 
-  /** Nothing waits, and the next record is the first of another file. */
+  /** Starts a new file. No bytes may be buffered. */
   beginFile(): void {
     this.#firstAt = 0;
   }
 
-  /** The record that carries the sum over from the segment before. */
+  /** Appends the record that carries the checksum over from the previous segment. */
   appendCrc(): void {
     this.#reserve(overheadMax);
     const start = this.#length + frameHeaderBytes;
@@ -110,8 +110,8 @@ export class RecordEncoder {
   }
 
   /**
-   * The type is absent for 0 and the data when empty, as etcd has them (docs/internals/wal.md). The
-   * data of an entry does not change, so that a large one need not be copied.
+   * Appends an entry. As in etcd, type 0 and empty data are omitted (docs/internals/wal.md). Large data
+   * is not copied, because an entry's data never changes.
    */
   appendEntry(entry: Entry): void {
     const data = entry.data;
@@ -160,7 +160,7 @@ export class RecordEncoder {
     return closed;
   }
 
-  /** Type and sum; returns the place after them. */
+  /** Writes the type and the checksum, and returns the offset after them. */
   #writePrefix(at: number, type: RecordType): number {
     const bytes = this.#bytes;
     bytes[at] = 0x08;

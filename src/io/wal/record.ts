@@ -9,7 +9,7 @@ export const frameHeaderBytes = 8;
 export const sectorBytes = 512;
 /** A segment is cut when it has grown to this size (etcd's SegmentSizeBytes). */
 export const segmentBytesDefault = 64_000_000;
-/** No record of ours is longer; longer ones of others are read as far as the file goes. */
+/** The size limit for records that we write. Longer records of other programs are still read. */
 export const recordBytesMax = 0x7fff_fff0;
 
 export const paddingOf = (recordBytes: number): number => -recordBytes & 7;

@@ -1,5 +1,5 @@
-// Cutting off what a crash left half written at the end of the last segment
-// (server/storage/wal/repair.go). A member does it once per start at most.
+// Truncates a torn write at the end of the last segment (server/storage/wal/repair.go). A member does this
+// at most once per start.
 import { type Disk, type DiskFile, silentLog } from "../host/index.ts";
 import type { WalLocation } from "./read.ts";
 import { RecordType } from "./record.ts";
@@ -9,8 +9,8 @@ import { readSyncedMark, type SyncedPosition } from "./synced-mark.ts";
 import { isWalError } from "./wal-error.ts";
 
 /**
- * Cuts the last segment behind its last good record and keeps the whole of it as `<name>.broken`.
- * False when that would not help: another holder has the lock, or the damage is not at the end.
+ * Truncates the last segment after its last valid record, and keeps a copy as `<name>.broken`. Returns
+ * false if another process has the lock, or if the damage is not at the end.
  */
 export function repairWal(location: WalLocation): boolean {
   const log = location.log ?? silentLog;

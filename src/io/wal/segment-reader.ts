@@ -2,14 +2,11 @@ import type { DiskFile } from "../host/index.ts";
 
 const windowBytes = 1024 * 1024;
 
-/**
- * A moving window over one file. Windows are never reused, so views into them stay good for as long
- * as someone keeps them.
- */
+/** A moving window over one file. Its buffers are never reused, so views into them stay valid. */
 export class SegmentReader {
   readonly file: DiskFile;
   readonly size: number;
-  /** The bytes at hand: file bytes [start, start + bytes.length). */
+  /** The current window: file bytes [start, start + bytes.length). */
   bytes: Uint8Array = new Uint8Array(0);
   start = 0;
 

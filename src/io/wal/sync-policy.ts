@@ -11,9 +11,9 @@ const penaltyEachMs = 32;
 const penaltyMax = 4096;
 
 /**
- * Decides whether the next sync may hold up the calling thread. Waking a pool thread and being woken
- * costs 17 to 20 µs where a sync itself takes 55 (bench/parts/wal.ts); a disk that once took long may take
- * long again, and a member must keep sending heartbeats.
+ * Decides whether the next sync may block the calling thread. A round trip to the thread pool costs 17
+ * to 20 µs, and a fast sync takes 55 µs (bench/parts/wal.ts). But a disk that was slow once may be slow
+ * again, and a member must keep sending heartbeats.
  */
 export class SyncPolicy {
   readonly #mode: "background" | "inline" | "adaptive";

@@ -32,7 +32,7 @@ export class SyncedMark {
   readonly #file: DiskFile;
   readonly #clock: Clock;
   readonly #onError: (error: Error) => void;
-  /** Not yet in the mark. */
+  /** The synced position that has not been written to the mark yet. */
   #ahead: SyncedPosition | undefined;
   #cancelWrite: Cancel | undefined;
   #slot = 0;
@@ -130,7 +130,7 @@ function decodeMark(bytes: Uint8Array): SyncedPosition | undefined {
   return sum === expected ? { segment, offset: Number(offset) } : undefined;
 }
 
-/** The furthest place that either slot reports; undefined when neither can be read. */
+/** Returns the later position of the two slots, or undefined if neither can be read. */
 export function readSyncedMark(disk: Disk, directory: string): SyncedPosition | undefined {
   const path = markPath(directory);
   if (disk.stat(path) === undefined) return undefined;
@@ -152,7 +152,7 @@ export function readSyncedMark(disk: Disk, directory: string): SyncedPosition | 
   return isBefore(first.segment, first.offset, second) ? second : first;
 }
 
-/** Whether a place lies before the mark. Names of segments sort as they follow each other. */
+/** Whether a position lies before the mark. Segment names sort in log order. */
 export const isBefore = (segment: string, offset: number, mark: SyncedPosition): boolean =>
   segment === mark.segment ? offset < mark.offset : segment < mark.segment;
 

@@ -1,4 +1,4 @@
-// Making a log and opening one for appending.
+// Creates a log, or opens one for appending.
 import { concatBytes } from "../../base/index.ts";
 import { encodeWalSnapshot } from "../../core/proto/index.ts";
 import { emptyHardState } from "./hard-state.ts";
@@ -17,12 +17,12 @@ import type { WalOptions } from "./wal-options.ts";
 const scannedBytes = 256 * 1024;
 const zeros = Buffer.alloc(scannedBytes);
 
-/** A longer end is not read again at a start. */
+/** The most bytes at the end of the log that a start rewrites. */
 const rewrittenBytesMax = 16 * 1024 * 1024;
 
 /**
- * Makes a log whose segments begin with `metadata`. It is complete or not there at all: it is made
- * beside its place as `<directory>.tmp` and renamed. Throws WalError `exists`, or a DiskError.
+ * Creates a log whose segments begin with `metadata`. It is built as `<directory>.tmp` and then renamed,
+ * so creation is atomic. Throws WalError `exists`, or a DiskError.
  */
 export function createWal(options: WalOptions, metadata: Uint8Array): Wal {
   const { disk, directory } = options;
@@ -151,9 +151,9 @@ function rewriteTail(file: DiskFile, mark: SyncedPosition | undefined, end: numb
 }
 
 /**
- * A zero length word ends the log, but a torn write may have left bytes behind it. They were never
- * acknowledged; records written over a part of them would read as damage. The cut is synced before
- * anything is appended, as a power loss may otherwise bring back only some of them.
+ * Clears what a torn write may have left after the end of the log. Those bytes were never acknowledged,
+ * and would look like damage behind new records. The truncation is synced before any append, or a power
+ * loss could bring some of them back.
  */
 function clearBehind(file: DiskFile, offset: number, segmentBytes: number): void {
   const fileBytes = file.size();

@@ -29,9 +29,8 @@ export interface WalTail {
 }
 
 /**
- * Appends in the order of its calls. What one call appends, and what further calls append while a
- * sync is under way, becomes one write and one fdatasync. The first write or sync that fails ends
- * the log: every `done` that waits and every later one gets that error, and no sync is tried again.
+ * An open log. All records appended during one sync share the next write and fdatasync. The first failed
+ * write or sync ends the log: every pending and later `done` gets that error, and no sync is retried.
  */
 export class Wal {
   /** The size of the entries saved since the log was opened. */
@@ -77,14 +76,14 @@ export class Wal {
     return this.#lastIndex;
   }
 
-  /** Bytes in front of the next record in its segment, those not yet written included. */
+  /** The next record's offset in its segment, counting bytes that are not written yet. */
   get offset(): number {
     return this.#writer.position;
   }
 
   /**
-   * Appends entries and, behind them, the hard state. `done` comes when they are durable; a hard
-   * state that moves the commit alone is not synced and goes to disk with what follows it.
+   * Appends entries, then the hard state, and calls `done` when they are durable. A hard state that only
+   * moves the commit index is not synced by itself.
    */
   save(hardState: HardState | undefined, entries: readonly Entry[], done: Synced): void {
     const state = hardState === undefined || isEmptyHardState(hardState) ? undefined : hardState;
@@ -176,7 +175,7 @@ export class Wal {
     return true;
   }
 
-  /** The records so far end their segment; the next one begins with sum, metadata and state. */
+  /** Ends the current segment. The next one begins with the checksum, the metadata and the hard state. */
   #cut(done: Synced): void {
     const last = this.#segments.at(-1)!;
     const next = segmentName(last.sequence + 1, this.#lastIndex + 1);

@@ -57,7 +57,7 @@ export class WireCursor {
     return this.#low;
   }
 
-  /** Up to 64 bits; from 2^53 on only about as large, which is enough to know no tag or type of ours. */
+  /** Reads up to 64 bits. Values from 2^53 on are inexact, but no valid tag or type is that large. */
   counter(): number {
     const first = this.at < this.end ? this.bytes[this.at]! : 0x80;
     if (first < 0x80) {
@@ -77,7 +77,7 @@ export class WireCursor {
     return start;
   }
 
-  /** Steps over the value of a field nobody asked for. */
+  /** Skips the value of an unknown field. */
   skip(tag: number): void {
     switch (tag & 7) {
       case 0:
@@ -100,7 +100,7 @@ export class WireCursor {
     }
   }
 
-  /** A tag; zero after a broken one. */
+  /** Reads a tag. Returns 0 after malformed input. */
   tag(): number {
     const tag = this.counter();
     if (tag >= twoTo32 || tag >>> 3 === 0) this.broken = true;

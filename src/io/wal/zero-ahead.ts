@@ -5,8 +5,8 @@ import type { Disk, DiskFile } from "../host/index.ts";
 /** Zeros written per sync. */
 const pieceBytes = 64 * 1024;
 /**
- * What one call writes. The page cache keeps what a write brought as one folio and writes the folio
- * out whole: zeros written 64 KiB at a time made every small sync write 64 KiB.
+ * The size of each write. The page cache keeps one write as one folio, and flushes a folio whole. With
+ * 64 KiB writes, every small sync would write 64 KiB.
  */
 const blockBytes = 4096;
 const zeros = new Uint8Array(blockBytes);
@@ -16,20 +16,19 @@ export interface ZeroAheadOptions {
   readonly path: string;
   /** No zeros at or behind this position. */
   readonly limit: number;
-  /** How far in front of the log there shall be zeros. */
+  /** How many bytes of zeros to keep ahead of the log. */
   readonly aheadBytes: number;
-  /** Where the log ends now: asked before each piece, since records come while one is synced. */
+  /** Returns the log's current end. It is read before each piece, because records arrive during a sync. */
   readonly position: () => number;
   /** Whether syncs are small now, so that a journal commit would cost more than the zeros do. */
   readonly isWorthIt: () => boolean;
-  /** The disk could not sync the zeros: no sync on this file is to be trusted any more. */
+  /** Called if the zeros could not be synced. No later sync of this file can be trusted. */
   readonly onError: (error: Error) => void;
 }
 
 /**
- * One segment's zeros. They are written on the calling thread, so they can never overtake a record,
- * and synced behind it, through a descriptor of their own: an error that this sync meets is then
- * still reported to the log's own sync.
+ * Writes one segment's zeros. The writes run on the calling thread, so they never overtake a record. The
+ * syncs run in the background on a separate descriptor, so the log's own sync still sees their errors.
  */
 export class ZeroAhead {
   readonly #file: DiskFile;
@@ -73,7 +72,7 @@ export class ZeroAhead {
     try {
       for (let at = from; at < from + length; at += blockBytes) this.#file.write(zeros, at);
     } catch {
-      // A full disk: the log itself will say so when it gets there.
+      // The disk is full. The log reports that when it reaches this position.
       this.stop();
       return;
     }

@@ -16,7 +16,7 @@ export interface Admission extends Founding {
   readonly isFounder: boolean;
 }
 
-/** The options with which `bootstrap` starts a member of the autopilot. It never founds by the flags. */
+/** Returns the options for `bootstrap`. Under the autopilot, the flags alone never found a cluster. */
 export function bootstrapOptionsOf(
   admission: Admission | undefined,
 ): Pick<BootstrapOptions, "initialClusterState" | "founders" | "joined"> {
@@ -26,10 +26,10 @@ export function bootstrapOptionsOf(
 }
 
 export type EmptyStep =
-  /** All are empty, and this member chooses the first voters. */
+  /** All members are empty, and this one chooses the first voters. */
   | { readonly kind: "propose"; readonly members: readonly Member[] }
   | { readonly kind: "found" | "join"; readonly cluster: Founding }
-  /** The id was added and removed again before the member took it up. */
+  /** The id was added and removed again before this member started under it. It needs a new one. */
   | { readonly kind: "renew" }
   | { readonly kind: "wait"; readonly wait: Wait };
 
@@ -65,7 +65,9 @@ export function decideEmpty(view: EmptyView): EmptyStep {
   return { kind: "propose", members };
 }
 
-/** Undefined if no running member has answered. */
+/**
+ * Explains why a running cluster has not added this member. Undefined if no running member has answered.
+ */
 function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): Wait | undefined {
   const running = reports.filter(({ cluster }) => cluster !== undefined);
   if (running.length === 0) return undefined;
@@ -82,7 +84,10 @@ function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): 
   return leaderlessWait(sightingsOf(newest!, self, answers));
 }
 
-/** Undefined only if every known address has answered that it has no data. */
+/**
+ * Explains why data may exist somewhere. Undefined only if every known address has answered that it has
+ * none.
+ */
 function dataWait({ self, answers, rules }: EmptyView): Wait | undefined {
   const unknown = (what: string, advice: string): Wait =>
     wait("founding", `no cluster is founded: ${what}`, advice);
@@ -128,7 +133,8 @@ function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undef
     const advice = "give all members the same --initial-cluster and --initial-cluster-token";
     return wait("lists-differ", what, advice);
   }
-  // Answers come at different times. If each was repeated after the last first one, all held at one instant.
+  // Answers arrive at different times. If each was confirmed after the last one changed, all were true at
+  // once.
   const allSeenMs = Math.max(...[...answers.values()].map(({ sinceMs }) => sinceMs));
   const isConfirmed = [...answers.values()].every(({ askedMs }) => askedMs > allSeenMs);
   const founder = self.list[0]!.name;

@@ -55,8 +55,8 @@ export class Autopilot {
   }
 
   /**
-   * Looks at the data directory, which the caller has made and locked. Returns false if it has set the
-   * files of a removed member aside; the caller must then begin its start again.
+   * Inspects the data directory, which the caller has created and locked. Returns false if it has set
+   * the files of a removed member aside; the caller must then restart from the beginning.
    */
   open(): boolean {
     const found = this.#memory.open();
@@ -78,7 +78,10 @@ export class Autopilot {
     if (this.#isEmpty) this.#survey.heard(callerUrls);
   }
 
-  /** Calls back when the member may open its files: with its cluster, unless its log names that. */
+  /**
+   * Calls `done` when the member may open its files. The admission is undefined if the member's log
+   * names its cluster.
+   */
   awaitAdmission(done: (admission: Admission | undefined) => void): void {
     const admit = (cluster: Founding, isFounder: boolean): void => {
       this.#isEmpty = false;
@@ -107,12 +110,12 @@ export class Autopilot {
     this.#repeat(() => this.#stepRunning(steering));
   }
 
-  /** The member serves clients. */
+  /** Call this when the member begins to serve clients. */
   ready(): void {
     this.#steering!.isReady = true;
   }
 
-  /** The member's Raft says that it was removed. It goes on voting until a peer confirms that. */
+  /** Call this when Raft reports the member's removal. It goes on voting until a peer confirms that. */
   removed(): void {
     this.#isRemoved = true;
   }

@@ -11,11 +11,11 @@ import { droppedWait, tokenWait, unlistedWait, type Wait } from "./waits.ts";
 const insists = (report: Report | undefined): boolean =>
   report !== undefined && report.rejoins && listsItself(report);
 
-/** A member that stays and has dropped this name. */
+/** Returns a remaining member that has taken this name off its list. */
 const dropperOf = (name: string, members: readonly Report[]): Report | undefined =>
   members.find((one) => listsItself(one) && one.dropped.includes(name));
 
-/** Why the members, of which the first decides, do not admit an empty process. */
+/** Returns why an empty process is not admitted, or undefined. The first member's token counts. */
 export function refusalOf(newcomer: Report, members: readonly Report[]): Wait | undefined {
   if (!listsItself(newcomer)) return unlistedWait(newcomer);
   const [first] = members;
@@ -27,7 +27,7 @@ export function refusalOf(newcomer: Report, members: readonly Report[]): Wait | 
 export class Lists {
   /** The reports of the cluster's members. */
   readonly reports: readonly Report[];
-  /** The list that all members which it names hold. Undefined if there is none, or more than one. */
+  /** The list on which all its named members agree. Undefined if there is none, or more than one. */
   readonly agreed: readonly Listed[] | undefined;
   readonly #rules: Rules;
 

@@ -1,4 +1,4 @@
-// The file `member/autopilot`: the id that an empty disk has drawn, and the member's last list.
+// The file `member/autopilot`: the random id of a member without data, and the member's last list.
 import { type Id64, zeroId } from "../../base/index.ts";
 import { existsOn, parentDirectory } from "../../io/host/index.ts";
 import { walExists } from "../../io/wal/index.ts";
@@ -20,7 +20,7 @@ interface Content {
 
 const fileName = "autopilot";
 const keptName = "removed";
-/** Older names are forgotten. */
+/** The most dropped names that are remembered. The oldest are forgotten first. */
 const droppedMax = 64;
 
 export class Memory {
@@ -77,8 +77,8 @@ export class Memory {
   }
 
   /**
-   * Call it when the log exists, and before Raft runs. If the list has changed, it drops those of the
-   * last list and of `memberNames` that `names` leaves out.
+   * Call this when the log exists, and before Raft runs. If the list has changed, it records as dropped
+   * every name of the last list and of `memberNames` that `names` lacks.
    */
   start(names: readonly string[], memberNames: readonly string[]): void {
     const { id, founding, names: last } = this.#content;
@@ -96,14 +96,14 @@ export class Memory {
     this.#save({ ...this.#content, id: undefined, founding: undefined });
   }
 
-  /** Takes over what a member with the same list has dropped, so that a wiped disk loses none of it. */
+  /** Copies the dropped names of a member with the same list, so that they survive a wiped disk. */
   inherit(dropped: readonly string[]): void {
     if (this.dropped.length >= droppedMax) return;
     if (dropped.every((name) => this.dropped.includes(name))) return;
     this.#save({ ...this.#content, dropped: this.#dropping(dropped, this.#content.names ?? []) });
   }
 
-  /** The next `open` sets the files aside, in place of those that are kept now. */
+  /** Makes the next `open` set the files aside. It deletes the files that were set aside earlier. */
   leave(): void {
     const { disk } = this.#options;
     for (const path of [this.#kept, this.#keptLog]) {
@@ -118,7 +118,7 @@ export class Memory {
     return `${this.#options.directory}/${keptName}`;
   }
 
-  /** For a log in a folder of its own, which may be on another file system. */
+  /** Where a separate WAL directory is set aside. It may be on another file system. */
   get #keptLog(): string {
     return `${this.#options.walDirectory.replace(/\/+$/, "")}.${keptName}`;
   }
@@ -128,7 +128,7 @@ export class Memory {
     return all.filter((name) => name !== "" && !names.includes(name)).slice(-droppedMax);
   }
 
-  /** It may be repeated after a crash. */
+  /** Moves the member's files to `member/removed`. It is safe to repeat after a crash. */
   #setAside(): void {
     const { disk, directory, walDirectory } = this.#options;
     disk.mkdir(this.#kept);

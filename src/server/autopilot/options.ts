@@ -32,7 +32,7 @@ export interface AutopilotOptions extends Host, Rules {
 
 /** Durations, in election timeouts. */
 export const timeouts = {
-  /** Between two questions to one address. */
+  /** The interval between two polls of one address. */
   poll: 0.5,
   answer: 2,
   /** An empty member listens this long for a cluster that knows its address, before it founds one. */
@@ -41,7 +41,7 @@ export const timeouts = {
   stable: 2,
   /** A member that was dropped from the list, or a learner, is silent this long before it is removed. */
   gone: 5,
-  /** An address that has called is asked this long. */
+  /** An address is polled for this long after its last request to us. */
   caller: 10,
   /** A wait is logged when it has lasted this long. */
   notice: 3,

@@ -60,7 +60,7 @@ class Reconciliation {
     this.#staying = this.#voters.filter((one) => this.#lists.surplusReason(one) === undefined);
   }
 
-  /** Members that give nothing go first, and working ones last, so that the cluster is never weaker. */
+  /** Removes dead members first and working ones last, so that no change weakens the cluster. */
   decide(): Decision {
     const changes = [
       this.#move(),
@@ -82,7 +82,7 @@ class Reconciliation {
     return report?.cluster?.isReady === true && report.cluster.leaderId === self.cluster!.leaderId;
   }
 
-  /** The removal, unless the healthy voters that remain would be no quorum. */
+  /** Returns the removal, unless the remaining healthy voters would not be a quorum. */
   #removal(target: Sighting, reason: string): Change | undefined {
     const rest = this.#voters.filter((one) => one !== target);
     const unhealthy = rest.filter((one) => !this.#isHealthy(one));

@@ -23,7 +23,7 @@ export interface ClusterView {
   readonly leaderId: Id64;
   /** The member has published itself and is not being repaired. */
   readonly isReady: boolean;
-  /** The end of its log. Both are 0 while it has a leader. */
+  /** The last entry of the member's log. Term and index are 0 while it has a leader. */
   readonly lastTerm: number;
   readonly lastIndex: number;
   /** The id of the member that asked, if that id was removed. Otherwise 0. */
@@ -121,7 +121,7 @@ const parsedIds = (key: string, value: unknown): unknown =>
     ? id64FromHex(value)
     : value;
 
-/** Undefined for anything but a whole report. Unknown fields are ignored. */
+/** Returns undefined unless the text is a complete report. Unknown fields are ignored. */
 export function parseReport(text: string): Report | undefined {
   try {
     const parsed: unknown = JSON.parse(text, parsedIds);

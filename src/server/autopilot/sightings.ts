@@ -26,7 +26,7 @@ export const isVoter = ({ member }: Sighting): boolean => !member.isLearner;
 export const namesOf = (all: readonly { name: string }[]): string =>
   all.map(({ name }) => name).join(", ");
 
-/** The members of `cluster`, by name. `self` is the report of the member that looks. */
+/** Returns what is known of each member of `cluster`, by name. `self` is this member's report. */
 export function sightingsOf(cluster: ClusterView, self: Report, answers: Answers): Sighting[] {
   const reports = [self, ...reportsOf(answers)];
   const sight = (member: Member): Sighting => {

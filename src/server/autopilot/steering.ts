@@ -58,7 +58,7 @@ export class Steering {
     };
   }
 
-  /** Makes the next change, if there is one and it is this member's turn. Returns what it waits for. */
+  /** Makes the next change, if one is due and this member decides. Returns what the autopilot waits for. */
   step(self: Report, answers: Answers): readonly Wait[] {
     const { member, peers } = this.#server;
     if (member.isStopped) return [];
@@ -89,7 +89,10 @@ export class Steering {
     return this.#refusal === undefined ? waits : [...waits, this.#refusal];
   }
 
-  /** Dials members where they are. If most have moved, no leader could record that otherwise. */
+  /**
+   * Dials members at the addresses where they answer. If most have moved, there is otherwise no quorum
+   * to record their new URLs.
+   */
   #redirect(sightings: readonly Sighting[]): void {
     for (const { member, presence, report } of sightings) {
       if (presence !== "reports" || member.id === this.id) continue;

@@ -14,14 +14,14 @@ export interface Answer {
   readonly problem?: string;
   /** When an answer of this kind, with this id, first arrived. */
   readonly sinceMs: number;
-  /** When the question for the last answer was sent. */
+  /** When the request for the last answer was sent. */
   readonly askedMs: number;
 }
 
 /** The last answer of every address that is asked. */
 export type Answers = ReadonlyMap<string, Answer>;
 
-/** Further callers are ignored until one of these has been quiet. */
+/** The most callers that are tracked. Further ones are ignored until one of these expires. */
 const callersMax = 64;
 /** Further addresses are not asked, and so stay unknown. */
 const addressesMax = 256;
@@ -47,7 +47,9 @@ export class Survey {
   readonly #options: Pick<AutopilotOptions, "clock" | "electionMs">;
   readonly #answers = new Map<string, Answer>();
   readonly #pending = new Set<string>();
-  /** When each address last called; Infinity for one that is asked for as long as this member is empty. */
+  /**
+   * When each address last called. Infinity means that it is polled for as long as this member is empty.
+   */
   readonly #callers = new Map<string, number>();
 
   constructor(options: Pick<AutopilotOptions, "clock" | "electionMs">) {
@@ -67,7 +69,7 @@ export class Survey {
     }
   }
 
-  /** Asks `known` and the recent callers, except where a question is still open. */
+  /** Polls `known` and the recent callers, except those with a request in flight. */
   poll(ask: AskPeer, self: Report, known: readonly string[]): void {
     const { clock, electionMs } = this.#options;
     const askedMs = clock.nowMs();
@@ -86,7 +88,8 @@ export class Survey {
       }
       if (this.#pending.has(url)) continue;
       this.#pending.add(url);
-      // A mere caller is not called in turn, or two strangers would ask each other for ever.
+      // Send our URLs only to known addresses. Otherwise two strangers would keep each other polling for
+      // ever.
       const headers = {
         "X-Server-From": id64Hex(self.id),
         ...(known.includes(url) && { "X-PeerURLs": self.peerUrls.join(",") }),

@@ -1,4 +1,4 @@
-// Keeps what the autopilot waits for, and logs each wait that lasts.
+// Tracks what the autopilot waits for, and logs each long wait.
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import type { Wait } from "./waits.ts";
 

@@ -105,7 +105,7 @@ function closeOnSignal(leasing: Leasing): void {
   }
 }
 
-/** TLS towards clients, made when asked for. */
+/** Returns the TLS settings for the proxy's clients, if the flags enable TLS. */
 async function listenTlsOf(flags: ProxyFlags, log: Log): Promise<TlsInfo | undefined> {
   const given = flags.listenTls;
   if (given === undefined) return undefined;
@@ -125,7 +125,9 @@ async function listenTlsOf(flags: ProxyFlags, log: Log): Promise<TlsInfo | undef
   return info;
 }
 
-/** Members may take a certificate with a common name for that user: the proxy's must have none. */
+/**
+ * A member may treat a certificate's common name as the user, so the proxy's certificate must have none.
+ */
 function upstreamOf(
   { upstreamTls }: ProxyFlags,
   log: Log,

@@ -40,7 +40,7 @@ export interface ProxyFlags {
   readonly isDebug: boolean;
 }
 
-/** grpc-go takes this for a timeout of zero. */
+/** grpc-go uses this default when the timeout is zero. */
 const pingTimeoutMsDefault = 20_000;
 
 type Kind = "string" | "strings" | "bool" | "int" | "duration";
@@ -121,7 +121,7 @@ ${flags
   })
   .join("")}`;
 
-/** Undefined when only help is asked for. Throws with the text that is to be printed. */
+/** Returns undefined if only help is requested. Throws an error with the text to print. */
 export function parseProxyFlags(argv: readonly string[]): ProxyFlags | undefined {
   const options: NonNullable<ParseArgsConfig["options"]> = {
     help: { type: "boolean", short: "h" },

@@ -9,11 +9,11 @@ import type { Upstream } from "./upstream.ts";
 export interface ForwardingOptions {
   readonly channel: Upstream;
   readonly nowMs: () => number;
-  /** The longest message handed on. */
+  /** The size limit for a forwarded message. */
   readonly sendBytesMax: number;
 }
 
-/** The methods with one request, by path. Health is each server's own. */
+/** Returns the handlers for methods with a single request, by path. Health checks are not forwarded. */
 export function forwardingMethods(options: ForwardingOptions): Map<string, MethodHandler> {
   const methods = new Map<string, MethodHandler>();
   for (const [service, all] of Object.entries({
@@ -76,7 +76,7 @@ const streamTo = (options: ForwardingOptions): MethodHandler => ({
   },
 });
 
-/** Ends the call as grpc-go's client does, when it is. */
+/** Ends the call with grpc-go's error if the message is too large, and returns whether it did. */
 function isTooLarge(
   call: ServerCall,
   bytes: Uint8Array,

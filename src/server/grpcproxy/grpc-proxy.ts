@@ -25,14 +25,14 @@ export interface GrpcProxyOptions {
   readonly uncached: Upstream;
   readonly meters: ProxyMeters;
   readonly methodCounts?: ReadonlyMap<string, MethodCounts>;
-  /** With it, every call is logged. */
+  /** If set, every call is logged here. */
   readonly callLog?: Log | undefined;
-  /** With it, MemberList names all registered proxies. */
+  /** If set, MemberList names all registered proxies. */
   readonly registration?: Registration | undefined;
   readonly http: RequestListener;
   readonly clock: Clock;
   readonly tls?: ServerTls | undefined;
-  /** What MemberList answers; empty leaves that to the cluster. */
+  /** The URL that MemberList returns. If it is empty, MemberList is forwarded to the cluster. */
   readonly advertiseClientUrl: string;
   readonly sendBytesMax: number;
   readonly maxConcurrentStreams: number;
@@ -89,7 +89,7 @@ export class GrpcProxy {
     });
   }
 
-  /** Rejects with Node's error when the address cannot be had; else says which it is. */
+  /** Resolves with the port. Rejects with Node's error if the address cannot be bound. */
   async listen(address: ListenAddress): Promise<number> {
     const bound = await this.#mux.listen(address);
     return typeof bound === "string" ? 0 : bound.port;

@@ -1,4 +1,4 @@
-// Puts the layers between the clients and the channel together.
+// Stacks the layers between the clients and the channel to the cluster.
 import { encodeUtf8 } from "../../base/index.ts";
 import type { GrpcChannel } from "../../io/grpc-client/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";

@@ -15,7 +15,9 @@ export function metadataOf(call: ServerCall): Metadata {
   return metadata;
 }
 
-/** Equal for two calls only if a member takes them for the same user. Empty without a token. */
+/**
+ * Returns a string that is equal for two calls only if they run as the same user. Empty without a token.
+ */
 export function credentialsOf({ token, authorization }: Metadata = {}): string {
   return token === undefined && authorization === undefined
     ? ""

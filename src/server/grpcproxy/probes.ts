@@ -15,7 +15,7 @@ export interface ProbeDeps {
   readonly cluster: GrpcChannel;
   /** A channel to this proxy's own address; undefined when it has none to advertise. */
   readonly self: GrpcChannel | undefined;
-  /** Asks members over HTTP. */
+  /** Makes HTTP requests to members. */
   readonly dialer: PeerDialer;
   /** Whether endpoints without a scheme use TLS. */
   readonly isTls?: boolean;
@@ -46,7 +46,7 @@ export function probes(deps: ProbeDeps): RequestListener {
   };
 }
 
-/** Empty when a linearizable read is answered, if only by a refusal. */
+/** Tries a linearizable read. Returns the problem, or "" if a member answered, even with a refusal. */
 async function readFault(channel: GrpcChannel): Promise<string> {
   const request = encodeRangeRequest(makeRangeRequest({ key: probeKey }));
   try {
@@ -59,7 +59,7 @@ async function readFault(channel: GrpcChannel): Promise<string> {
   }
 }
 
-/** Whether clients of this proxy can read and watch. */
+/** Returns why clients of this proxy cannot read or watch, or "" if they can. */
 async function selfFault(channel: GrpcChannel | undefined): Promise<string> {
   if (channel === undefined) return "no connection to proxy";
   const fault = await readFault(channel);

@@ -85,7 +85,7 @@ export const proxyMembers = (
   },
 });
 
-/** Keys that no proxy wrote are left out. */
+/** Decodes a registration. Keys that no proxy wrote are ignored. */
 function memberOf(record: Uint8Array): proto.Member[] {
   try {
     const text = new TextDecoder().decode(proto.decodeKeyValue(record).value);

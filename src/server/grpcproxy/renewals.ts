@@ -121,7 +121,7 @@ class KeepAliveStream implements RequestSink {
     const renewal = { lease, waiters: [this], sentMs: 0 };
     const { other } = lease;
     const isShared = other !== undefined && !other.stream.#call.ended && nowMs < other.atMs + ttlMs;
-    // Waiting never lets a lease pass half of its time.
+    // The delay never lets more than half of the TTL pass.
     const waitMs = Math.min(gatherMsMax, ttlMs / 8, lease.renewedMs + ttlMs / 2 - nowMs);
     if (!isShared || waitMs <= 0) return this.#dispatch(renewal);
     lease.gathering = renewal;

@@ -54,7 +54,7 @@ export async function runGateway(argv: readonly string[]): Promise<void> {
   }
 }
 
-/** Undefined when only help is asked for. */
+/** Parses the command line. Returns undefined if only help is requested. */
 function read(argv: readonly string[]): Command | undefined {
   const { values, positionals } = parseArgs({
     args: cobraArguments(argv, ["insecure-discovery"]),

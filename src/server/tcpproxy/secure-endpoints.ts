@@ -5,7 +5,7 @@ const handshakeTimeoutMs = 5000;
 
 export interface CheckedEndpoints {
   readonly trusted: string[];
-  /** One sentence for each of the others. */
+  /** The reason for each endpoint that was rejected. */
   readonly problems: string[];
 }
 

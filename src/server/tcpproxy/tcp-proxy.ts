@@ -21,14 +21,14 @@ export interface TcpProxyOptions {
 interface Remote extends Endpoint {
   readonly address: string;
   readonly priority: number;
-  /** An endpoint without weight gets a hundredth of what one with weight 1 gets. */
+  /** The relative share of connections. Weight 0 gets a hundredth of the share of weight 1. */
   readonly share: number;
-  /** The endpoint with the lowest one is next. */
+  /** The endpoint with the lowest value gets the next connection. */
   due: number;
   isActive: boolean;
 }
 
-/** Carries each connection to the next endpoint in turn that can be reached. */
+/** Forwards each connection to the next reachable endpoint, round-robin. */
 export class TcpProxy {
   readonly #server: Server;
   readonly #remotes: Remote[];
@@ -48,11 +48,11 @@ export class TcpProxy {
       address: joined(host, port),
       isActive: true,
     }));
-    // A side that has sent all may still have answers coming.
+    // A client that has finished sending may still expect answers.
     this.#server = createServer({ allowHalfOpen: true }, (client) => this.#serve(client));
   }
 
-  /** @throws what listening failed with */
+  /** @throws Node's error if the address cannot be bound */
   async listen(host: string, port: number): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       this.#server.once("error", reject);

@@ -39,7 +39,7 @@ export class Network {
     system(`ip address add ${bridgeAddress}/24 dev bridge0`);
   }
 
-  /** Each has an address that none had before. */
+  /** Creates a network namespace with a new address. */
   attach(): Attachment {
     const name = `net${++this.#count}`;
     const address = bridgeAddress.replace(/1$/, String(this.#count));

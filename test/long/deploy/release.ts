@@ -64,7 +64,7 @@ export class Release implements AsyncDisposable {
     await untilTrue("no pod is left", async () => (await this.namespace.list("pods")).length === 0);
   }
 
-  /** Waits until every pod has the newest template, and so many are ready. */
+  /** Waits until every pod has the newest template, and `readyCount` of them are ready. */
   async settles(readyCount: number): Promise<void> {
     await untilTrue(`${readyCount} pods are ready`, async () => {
       const { metadata, spec, status } =
@@ -119,7 +119,7 @@ export class Release implements AsyncDisposable {
     });
   }
 
-  /** No container has ended by itself or for a probe. */
+  /** Asserts that no container has exited or was killed by a probe. */
   assertNoRestarts(): void {
     for (const { exitCodes, containers } of this.runner.all)
       assert.deepEqual(exitCodes, [], containers[0]?.log.slice(-3000) ?? "");

@@ -20,7 +20,7 @@ export class RunningPod {
   /** As the API server last showed it. */
   pod: Pod;
   isReady = false;
-  /** Of each container that ended although the pod was not deleted. */
+  /** The exit codes of containers that ended although the pod was not deleted. */
   readonly exitCodes: unknown[] = [];
   /** The exit code at the pod's deletion. */
   finalCode: unknown;

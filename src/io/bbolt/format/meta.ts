@@ -9,7 +9,7 @@ const version = 2;
 const checksummedBytes = 56;
 /** The used bytes of a meta page: its header, 56 bytes of fields and their checksum. */
 export const metaBytes = headerBytes + checksummedBytes + 8;
-/** Our stamp follows, in bytes that other programs leave zero: three words and their checksum. */
+/** The offset of our stamp: three words and their checksum, in bytes that other programs leave zero. */
 const stampAt = metaBytes + 8;
 const stampMagic = 0x5153544d;
 export const stampEnd = stampAt + 16;

@@ -1,4 +1,4 @@
-// Has the system load pages off this thread, before they are read.
+// Loads pages into the OS page cache off this thread, before they are read.
 import { DiskError } from "../../host/index.ts";
 import { headerBytes, Page } from "../format/page.ts";
 import { extentsOf } from "./extents.ts";
@@ -7,16 +7,19 @@ import type { Pager } from "./pager.ts";
 /** Pages that are about to be read, in that order, each with its overflow. */
 export interface PageRequest {
   readonly ids: readonly number[];
-  /** The rest of `ids` is left out after about so many pages. */
+  /** An approximate limit on the pages to load. The rest of `ids` is skipped. */
   readonly pagesMax?: number;
-  /** Of a page that spans more, only the first is loaded. */
+  /** If a page spans more pages than this, only its first is loaded. */
   readonly spanMax?: number;
 }
 
 /** A damaged page may claim any length. */
 const pagesMaxDefault = 16_384;
 const guessedSpanMax = 16;
-/** Only a page's header tells its overflow. The second round loads that, the third what a guess left out. */
+/**
+ * Only a page's header tells its overflow. Round two loads the overflow, and round three corrects wrong
+ * guesses.
+ */
 const roundsMax = 3;
 
 export class PageLoader {
@@ -50,7 +53,7 @@ export class PageLoader {
   }: PageRequest): number[] {
     const cold: number[] = [];
     let pages = 0;
-    // A probe that fails makes the kernel start a read on this thread, so the first failure ends them.
+    // A failed probe makes the kernel start a read on this thread, so stop probing after the first.
     let isProbing = true;
     for (const id of ids) {
       if (pages >= pagesMax) break;
@@ -81,7 +84,7 @@ export class PageLoader {
     try {
       return file.readCached!(bytes.fill(0), 0, headerBytes, id * pageBytes) !== undefined;
     } catch (error) {
-      // The read that needs the page reports it.
+      // The read that needs the page reports the error.
       if (error instanceof DiskError) return true;
       throw error;
     }

@@ -13,7 +13,7 @@ const adviceOnDamage =
 /** Bytes a file grows by at once; etcd's files grow alike (bbolt/db.go, `AllocSize`). */
 const growBytes = 16 * 1024 * 1024;
 
-/** A new file is 16 MiB long. One that has never grown is not worth a thread for prefetching. */
+/** A new file is 16 MiB long. Until it has grown, prefetching is not worth a thread. */
 const prefetchedFileBytesMin = 2 * growBytes;
 /** Ends a read of `withoutWaiting`. One error serves all, because a stack is slow to capture. */
 const wouldWait = new Error("the read would wait for the disk");

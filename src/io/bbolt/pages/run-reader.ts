@@ -83,7 +83,7 @@ export class RunReader {
     let got = 0;
     const read = (bytes: number): unknown =>
       (got = this.#pager.read(this.#bytes, 0, bytes, first * pageBytes));
-    // A reader that must not wait is not stopped by pages that it may never need.
+    // When waiting is forbidden, read ahead only what is cached, because those pages may never be needed.
     if (this.#pager.mayWait) read(length);
     else if (this.#pager.withoutWaiting(() => read(length)) !== undefined) read(pageBytes);
     this.#first = first;

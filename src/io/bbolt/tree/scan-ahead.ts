@@ -7,12 +7,12 @@ import type { PageRequest } from "../pages/page-loader.ts";
 import type { Pager } from "../pages/pager.ts";
 import { pathTo } from "./walk.ts";
 
-/** Pages loaded ahead of a scan at a time. A step of a scan reads about half as many. */
+/** The pages loaded ahead of a scan at once. One step of a scan reads about half as many. */
 const aheadPages = 1024;
 /** Branch pages to load ahead of a scan. */
 const aheadBranches = 32;
 
-/** A page, and where its branch names it. */
+/** A page and its position in its parent branch. */
 interface Child {
   readonly id: number;
   readonly parent: number;

@@ -90,7 +90,7 @@ export class TreeUpdate {
     if (bucket.inline !== undefined) {
       yield* this.#mergeLeaf(bucket.inline, 0, this.#operations.count);
     } else {
-      // The way to the first change is read anyway.
+      // The path to the first change must be read anyway.
       const first = this.#operations.count > 0 ? this.#operations.key(0) : undefined;
       const height = yield* loadedHeightOf(this.#pager, bucket.root, first, this.#work);
       yield* this.#merge(bucket.root, height, 0, this.#operations.count, 0, this.#touch.count);

@@ -10,7 +10,7 @@ import type { Work } from "./work.ts";
 /** No valid tree is higher, because each level at least doubles the number of pages. */
 export const heightMax = 48;
 
-/** A longer leaf of ours has one element, and a commit reads only its first page. */
+/** We give a longer leaf only one element, and a commit reads only its first page. */
 export const sharedLeafPagesMax = 64;
 
 export interface WalkOptions {

@@ -7,10 +7,10 @@ type Callers = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 const sourceFrame = /([^/]+\/[^/]+\.ts):(\d+)/;
 const scriptFrame = /([^/]+\.js):(\d+)/;
-/** The modules that log for others. */
+/** The logging modules, whose stack frames are skipped. */
 const loggers = /\/(?:node-log|console-log|log-caller)\.ts:/;
 
-/** Logging is rare enough to look at the stack. */
+/** Returns the position of the code that is logging. It reads the stack, which is slow. */
 export function logCaller(): string {
   const [, ...frames] = new Error("caller").stack?.replaceAll("\\", "/").split("\n") ?? [];
   for (const frame of frames) {

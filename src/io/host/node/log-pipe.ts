@@ -1,5 +1,5 @@
-// Standard output and standard error as destinations of log lines. A reader that pauses neither stops the
-// process nor misses a line: what its pipe does not take waits here.
+// Writes log lines to standard output or standard error. Lines that the pipe does not take are buffered,
+// so a paused reader does not block the process.
 import { writeSync } from "node:fs";
 import { nodeClock } from "./node-clock.ts";
 

@@ -170,7 +170,7 @@ export class NodeDiskFile implements DiskFile {
     done(error);
   }
 
-  // The number may be given to another file at once, so it must not be used again by mistake.
+  // Invalidates the descriptor at once, because the system may reuse its number for another file.
   #release(): void {
     closeFile(this.#descriptor);
     this.#descriptor = -1;

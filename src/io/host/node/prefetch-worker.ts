@@ -16,7 +16,7 @@ function load(descriptor: number, { position, length }: Extent): void {
 
 parentPort?.on("message", ({ descriptor, extents }: PrefetchTask) => {
   try {
-    // The disk then works on all of them at once.
+    // Announce all ranges first, so that the disk reads them in parallel.
     for (const { position, length } of extents)
       linuxAddon()?.willNeed(descriptor, position, length);
     for (const extent of extents) load(descriptor, extent);

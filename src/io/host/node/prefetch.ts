@@ -39,7 +39,7 @@ export function prefetch(task: PrefetchTask, done: () => void): void {
     thread ??= new PrefetchThread();
     thread.run(task, done);
   } catch {
-    // The process may start no more threads. The caller reads by itself.
+    // No thread could be started. The caller then reads without prefetching.
     nodeClock.later(done);
   }
 }
@@ -52,7 +52,7 @@ class PrefetchThread {
 
   constructor() {
     this.#worker.on("message", () => this.#answered());
-    // An exit follows.
+    // The exit event follows, and is handled there.
     this.#worker.on("error", () => {});
     this.#worker.on("exit", () => {
       if (thread === this) thread = undefined;

@@ -124,6 +124,6 @@ async function compress(path: string): Promise<void> {
     await pipeline(createReadStream(path), createGzip(), target);
     unlinkSync(path);
   } catch {
-    // The log is whole, only larger than it might be.
+    // The uncompressed file stays, so nothing is lost.
   }
 }

@@ -4,7 +4,7 @@ import type { Extent } from "../disk.ts";
 /** A read from the system's cache takes a small part of this. */
 const slowMs = 0.08;
 const slowMsPerByte = 1e-6;
-/** One slow read may be the scheduler's doing. Two within so many reads are taken to be the disk's. */
+/** One slow read may be caused by the scheduler. Two within this many reads are blamed on the disk. */
 const nearReads = 16;
 const coldForMs = 1000;
 const chunkBytes = 4096;

@@ -1,5 +1,5 @@
-// Sends databases to a member that is too far behind for entries (snapshot_sender.go). A database
-// is read piece by piece as the connection takes it; it is never in memory as a whole.
+// Sends the database to a member that is too far behind for log entries (snapshot_sender.go). It is read
+// in chunks as the connection accepts them, and is never in memory as a whole.
 import { type Id64, id64Hex, humanSize } from "../../../base/index.ts";
 import { type Message, snapshotIndex } from "../../../core/raft/index.ts";
 import type { Cancel } from "../../host/index.ts";

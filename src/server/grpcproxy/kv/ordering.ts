@@ -21,7 +21,7 @@ const noGreaterRevision = new EtcdError(
 type Channel = Upstream & Pick<GrpcChannel, "endpoints" | "switchEndpoint">;
 
 export class Ordering {
-  /** The highest revision that a client was answered with. Zero until the cluster has named one. */
+  /** The highest revision sent to a client. Zero until the cluster has answered. */
   revision = 0;
   readonly upstream: Upstream;
   readonly #channel: Channel;
@@ -40,7 +40,7 @@ export class Ordering {
       [kvPaths.put]: linearizable,
       [kvPaths.deleteRange]: linearizable,
     };
-    // A stream has its header at the end, when it is too late to ask another member.
+    // A stream's header comes last, when it is too late to ask another member.
     const streams = rewriting(
       channel,
       new Map([

@@ -74,7 +74,7 @@ class RangeCache {
     bytesMax: cacheBytesMax,
     onEvict: (entry) => this.#delete(entry),
   });
-  /** The entries by their only key. Entries of longer ranges are under the empty text. */
+  /** Single-key entries, by their key. Entries for wider ranges are under the empty string. */
   readonly #index = new Map<string, Set<Entry>>();
 
   constructor(deps: CacheDeps) {
@@ -94,7 +94,7 @@ class RangeCache {
       }
       meters.cacheMisses++;
     }
-    // The reads of one range share an entry until one is answered, or a busy range would never be cached.
+    // Concurrent reads of one range share an entry. Otherwise a busy range would never be cached.
     const isShared = known !== undefined && known.answer === undefined;
     if (known !== undefined && !isShared) this.#delete(known);
     const entry = isShared ? known : this.#add(key, intervalOf(request), clock.nowMs());

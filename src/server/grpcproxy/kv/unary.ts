@@ -59,10 +59,10 @@ export class UnaryCall implements Upstream {
   }
 }
 
-/** It owns `message`. It may throw an EtcdError or a MalformedError. */
+/** A handler owns `message`. It may throw an EtcdError or a MalformedError. */
 export type UnaryHandler = (message: Uint8Array, call: UnaryCall) => Promise<Uint8Array>;
 
-/** Gives the calls that have a handler to it, and passes on the others. */
+/** Routes each call to its handler, and forwards the calls that have none. */
 export const handling = (
   upstream: Upstream,
   handlerOf: (path: string) => UnaryHandler | undefined,

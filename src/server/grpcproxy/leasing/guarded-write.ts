@@ -46,7 +46,7 @@ export async function guardedWrite(
     try {
       answer = proto.decodeTxnResponse(await call.forward(txn, kvPaths.txn));
     } catch (error) {
-      // The write may still be applied later. Its guard fails against any marker that is made anew.
+      // The write may still be applied later, but its guard fails against any new marker.
       for (const key of touched) keys.release(key);
       throw error;
     } finally {

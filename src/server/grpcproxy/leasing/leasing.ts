@@ -114,7 +114,7 @@ export class Leasing {
       return state;
     }
     this.#keys.release(owned);
-    // A marker of ours without a key is left from an attempt whose answer was lost.
+    // Our own marker on a key that we do not own comes from an attempt whose answer was lost.
     const [marker] = rangeAt(answer, 1).kvs.map((record) => proto.decodeKeyValue(record));
     const isLeftOver = marker?.lease === session.lease && this.#keys.get(key) === undefined;
     if (isLeftOver) void this.#keys.deleteMarker(marker);

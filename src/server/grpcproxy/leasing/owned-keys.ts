@@ -11,7 +11,7 @@ import { UpstreamStream } from "../watch/upstream-stream.ts";
 import { isRevoked, markerEvents, markersOf, releaseTxn } from "./markers.ts";
 import type { Session } from "./session.ts";
 
-/** The least recently read keys are given up. */
+/** The most owned keys. Beyond it, the least recently read are given up. */
 const ownedKeysMax = 10_000;
 const ownedBytesMax = 64 * 1024 * 1024;
 /** No key is taken while this many markers wait to be deleted. */
@@ -119,7 +119,10 @@ export class OwnedKeys {
     if (createRevision > 0) void this.deleteMarker({ key, createRevision });
   }
 
-  /** Deletes a marker of this proxy whose key it does not serve. It tries until the session ends. */
+  /**
+   * Deletes this proxy's marker for a key that it does not own any more. It retries until the session
+   * ends.
+   */
   async deleteMarker(marker: Pick<proto.KeyValue, "key" | "createRevision">): Promise<void> {
     const { session, clock } = this.#deps;
     const { createRevision } = marker;

@@ -101,6 +101,6 @@ export class Session {
   }
 }
 
-/** Whether a member refused a call because of who made it. */
+/** Whether a member refused a call for lack of authentication or permission. */
 export const isRefusal = ({ code, message }: EtcdError): boolean =>
   code === Code.PermissionDenied || message === errors.userEmpty().message;

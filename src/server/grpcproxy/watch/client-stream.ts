@@ -11,12 +11,12 @@ import { Outbox, watchIdField } from "./outbox.ts";
 import { UpstreamStream } from "./upstream-stream.ts";
 import { Watcher, type WatcherOwner } from "./watcher.ts";
 
-/** The pause before another look at watchers that are parked or behind. It doubles each time. */
+/** The interval for checking watchers that are parked or behind. It doubles each time. */
 const pollMsMin = 100;
 const pollMsMax = 2000;
-/** A stream ends when no member has taken its watchers for this long. */
+/** A stream ends when no member has accepted its watchers for this long. */
 const resumeMsMax = 10_000;
-/** Further progress requests that wait at the same time get no answer of their own. */
+/** The most pending progress requests. Further ones get no answer of their own. */
 const progressOwedMax = 100;
 
 const noWatcher = watchIdField(-1n);
@@ -99,7 +99,7 @@ export class ClientStream implements RequestSink, WatcherOwner {
   tryJoin(watcher: Watcher): void {
     const { source } = watcher;
     if (source.at !== "own" || source.upstream.createdRevision === undefined) return;
-    // A client that does not read would have to leave again at once.
+    // A blocked client does not join, because it would have to leave the group at once.
     const outcome = this.#outbox.isBlocked ? "behind" : this.#groups.join(watcher, source.upstream);
     if (outcome === "joined" || outcome === "alone") this.#joining.delete(watcher);
     else if (!this.#joining.has(watcher)) {
@@ -219,7 +219,10 @@ export class ClientStream implements RequestSink, WatcherOwner {
     else this.#groups.leaveShared(watcher);
   }
 
-  /** etcd answers no progress request while a watcher starts in its future, so we overlap by one. */
+  /**
+   * etcd ignores progress requests while a watcher starts at a future revision, so resume one revision
+   * early.
+   */
   #resumeParked(): void {
     for (const watcher of this.#parked) {
       const { nextRevision, request } = watcher;
@@ -227,7 +230,7 @@ export class ClientStream implements RequestSink, WatcherOwner {
     }
   }
 
-  /** The answer must not be older than the member's revision now, so that is asked for first. */
+  /** Asks for the member's revision first, because the progress response must not be older. */
   #requestProgress(): void {
     const watchers = this.#live();
     if (watchers.length === 0) return;
@@ -312,7 +315,7 @@ export class ClientStream implements RequestSink, WatcherOwner {
     this.#setBusy(this.#isBusy);
   }
 
-  /** Requests wait while one is under way, and while the client does not read. */
+  /** Holds requests back while one is being handled, or while the client does not read. */
   #setBusy(isBusy: boolean): void {
     this.#isBusy = isBusy;
     if (isBusy || this.#outbox.isBlocked) this.#call.pause();

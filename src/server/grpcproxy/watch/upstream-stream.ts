@@ -32,7 +32,7 @@ export interface UpstreamWatcher {
   readonly id: number;
   readonly stream: UpstreamStream;
   readonly events: WatcherEvents;
-  /** How many progress requests the stream had sent before this watcher's request. */
+  /** The number of progress requests that the stream sent before it requested this watcher. */
   readonly progressRequestsBefore: number;
   /** The member's revision when it created the watcher. */
   createdRevision: number | undefined;
@@ -47,7 +47,7 @@ export class UpstreamStream {
   readonly #metadata: Metadata;
   readonly #onIdle: (() => void) | undefined;
   readonly #watchers = new Map<number, UpstreamWatcher>();
-  /** Ids that wait for their `created` response. A refusal has no id, but comes in its turn. */
+  /** Ids that wait for their `created` response. A refusal has no id, but arrives in request order. */
   readonly #unanswered = new Set<number>();
   readonly #progressListeners = new Set<() => void>();
   #call: ClientCall | undefined;
@@ -80,7 +80,7 @@ export class UpstreamStream {
     return watcher;
   }
 
-  /** The watcher gets no further event. */
+  /** Cancels the watcher. It gets no further event. */
   cancel({ id }: UpstreamWatcher): void {
     if (!this.#watchers.delete(id)) return;
     if (this.#watchers.size > 0) this.#send({ case: "cancelRequest", value: { watchId: id } });

@@ -9,7 +9,7 @@ type WatcherSource =
   /** From a watcher that the member created for this client, with this client's token. */
   | { readonly at: "own"; readonly upstream: UpstreamWatcher }
   | { readonly at: "shared"; readonly upstream: UpstreamWatcher }
-  /** From nowhere, until its client reads again or a member answers. */
+  /** No source, until its client reads again or a member answers. */
   | { readonly at: "parked" }
   | { readonly at: "ended" };
 
