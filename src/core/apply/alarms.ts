@@ -24,7 +24,7 @@ export class Alarms {
   }
 
   isRaised(alarm: number): boolean {
-    // Every request asks, and nearly always no alarm was ever raised.
+    // Fast path: every request checks this, and usually no alarm was ever raised.
     return this.#raised.size > 0 && (this.#raised.get(alarm)?.size ?? 0) > 0;
   }
 

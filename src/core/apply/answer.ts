@@ -6,7 +6,7 @@ import type { KvResponse, PiecedResponse } from "./response.ts";
 
 export type Outcome = Response | EtcdError;
 
-/** An answer of a rare request, made when it is sent. */
+/** The answer to a rare request, such as a lease grant. It is encoded only when it is sent. */
 export interface Answer {
   /** For the header: the store's revision after this request. */
   readonly revision: number;

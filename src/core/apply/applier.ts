@@ -65,7 +65,7 @@ export interface EntryOutcome {
    * another entry's effect at this index (applyEntryNormal).
    */
   readonly outcome: Outcome | undefined;
-  /** What the request was; undefined when nothing was done for it. */
+  /** The kind of request; undefined if it was not run. */
   readonly kind?: InternalRaftRequestRequest["case"] | undefined;
 }
 
@@ -81,7 +81,7 @@ interface Unfinished extends Omit<EntryOutcome, "outcome"> {
   readonly term: number;
 }
 
-/** A request needs records that are not loaded. Nothing has changed. */
+/** The result of a request whose records are not in memory yet. Nothing has changed. */
 const cold = Symbol("cold");
 
 export class Applier {
@@ -147,7 +147,10 @@ export class Applier {
     return { requestId, outcome, kind };
   }
 
-  /** Members publish their attributes at each start, and the cluster's version is kept by its leader. */
+  /**
+   * Drops a legacy request. That is safe: members publish their attributes at each start, and the leader
+   * sets the cluster version.
+   */
   #drop(request: LegacyRequest, index: number, term: number): EntryOutcome {
     const text = legacyText(request);
     if (!isLegacyMetadata(request)) {
@@ -184,7 +187,7 @@ export class Applier {
   ): EntryOutcome {
     const change = decodeConfChange(data);
     const requestId = change.id;
-    // Raft began with the configuration that the backend's members make, this change included.
+    // Skip a change that the backend already holds. Raft started from that configuration.
     if (!this.#isNew(index)) return { requestId, outcome: undefined };
     const membership = changeOf(change);
     try {

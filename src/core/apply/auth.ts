@@ -40,7 +40,7 @@ import {
   type ResponseHeader,
 } from "../proto/index.ts";
 
-/** The whole response, made when it is sent. */
+/** Encodes the whole response, when it is sent. */
 export type Encode = (header: ResponseHeader) => Uint8Array;
 
 /** An Auth request in a log entry. */
@@ -163,6 +163,6 @@ const handlers = {
 
 export type AuthRequestCase = keyof typeof handlers;
 
-/** Applies one. With an error nothing has changed. @throws what the auth store does */
+/** Applies an Auth request. After an error nothing has changed. @throws the auth store's errors */
 export const applyAuth = (auth: AuthStore, kind: AuthRequestCase, entry: AuthEntry): Encode =>
   (handlers[kind] as Handler)(auth, entry);

@@ -61,7 +61,7 @@ function contextOf(change: ConfChange): ConfChangeContext {
   return context;
 }
 
-/** Makes a validated change and keeps it. */
+/** Applies a validated membership change, and stores it. */
 export function applyMembership(machine: Machine, change: MembershipChange): void {
   const { cluster, records, effects } = machine;
   const id: Id64 = change.kind === "remove" ? change.id : change.context.member.id;

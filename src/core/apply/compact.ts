@@ -14,7 +14,7 @@ export interface AppliedCompaction {
  */
 export function applyCompaction(store: Store, request: CompactionRequest): AppliedCompaction {
   const compaction = store.compact(request.revision);
-  // etcd learns the header's revision by a range, and counts it.
+  // etcd reads the header's revision with a range, which its metrics count.
   store.counts.ranges++;
   return { response: { revision: store.currentRevision, body: undefined }, compaction };
 }

@@ -8,7 +8,7 @@ import type { AlarmMember } from "../proto/index.ts";
 import type { Alarms } from "./alarms.ts";
 import type { ClusterRecords } from "./cluster-records.ts";
 
-/** The keys from `key` to `end`; undefined is the end of all. */
+/** The keys from `key` to `end`. Without an `end`, all keys from `key` on. */
 export interface KeyRange {
   readonly key: Uint8Array;
   readonly end: Uint8Array | undefined;

@@ -18,8 +18,8 @@ const recordCost = 8;
 const reserveBytes = 64 * 1024;
 
 /**
- * Returns the steps that write a range's records, as they are now, as fields of `tag`. What `body` does not
- * hold is read again when it is sent, so whoever keeps it must pin the store.
+ * Returns the steps that write a range's current records as fields of `tag`. Records that `body` does
+ * not hold are read again when it is sent, so the caller must pin the store until then.
  */
 export function previousValues(
   store: Store,
@@ -30,7 +30,7 @@ export function previousValues(
   const { ranges } = store;
   const most = { keys: Math.ceil(stepKeys / recordCost), bytes: stepBytes };
   const reserved = end === "single" ? 0 : reserveBytes;
-  // An answer outlives its log entry.
+  // Copy the keys, because the answer outlives its log entry.
   const range = {
     ...store.momentToRead(),
     end: end === "single" ? keyAfter(key) : end && ownBytes(end),

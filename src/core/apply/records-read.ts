@@ -1,4 +1,4 @@
-// Finds the stored records that a request reads. A write cannot be given up halfway, so its records are
+// Finds the stored records that a request reads. A write cannot be abandoned halfway, so its records are
 // loaded before it begins.
 import { choosePath, type Store, visitRecordsOf } from "../mvcc/index.ts";
 import {
@@ -16,7 +16,7 @@ import { PathReader } from "./txn-path.ts";
 export type Operation = NonNullable<RequestOp["request"]>;
 type Visit = (main: number, sub: number) => boolean;
 
-/** Whether the request's shape allows that it reads a record. */
+/** Whether a request of this shape can read any record. */
 export function mayReadRecords(operation: Operation): boolean {
   if (operation.case === "requestDeleteRange") return operation.value.prevKv;
   if (operation.case !== "requestPut") return true;
@@ -42,7 +42,7 @@ export function readRecordsOf(store: Store, operation: Operation): void {
 class RecordsRead {
   readonly #store: Store;
   readonly #visit: Visit;
-  /** Whether to visit all records among which a sort with a limit picks. */
+  /** Whether to visit every candidate of a sort with a limit. */
   readonly #visitsCandidates: boolean;
   #wantsMore = true;
 
@@ -55,7 +55,7 @@ class RecordsRead {
   request(operation: Operation): void {
     if (operation.case !== "requestTxn") return this.#single(operation);
     const txn = operation.value;
-    // A comparison of a range may take long, so it is not evaluated one more time.
+    // Comparing a range may be slow, so visit both branches instead of evaluating it an extra time.
     if (this.#compares(txn)) return this.#branch(txn, undefined);
     const { counts } = this.#store;
     const { ranges } = counts;
@@ -66,7 +66,7 @@ class RecordsRead {
     }
   }
 
-  /** Returns true if one of them is of a range. */
+  /** Visits the records of the comparisons. Returns true if any comparison covers a range. */
   #compares({ compare, success, failure }: TxnRequest): boolean {
     let hasRange = false;
     for (const { target, key, rangeEnd } of compare) {

@@ -47,7 +47,7 @@ export function checkDeleteRangeRequest(request: DeleteRangeRequest): void {
 /** @throws tooManyOps, duplicateKey, keyNotFound for an empty op, and what its ops throw */
 export function checkTxnRequest(request: TxnRequest, operationsMax: number): void {
   checkShape(request, operationsMax);
-  // After the limit, so that comparing keys stays cheap.
+  // Check this after the limit on operations, so that comparing keys stays cheap.
   checkIntervals(request.success);
   checkIntervals(request.failure);
 }
@@ -106,7 +106,7 @@ function checkIntervals(operations: readonly RequestOp[]): Footprint {
       if (puts.has(text) || isDeleted(key, deletes)) throw errors.duplicateKey();
     }
     for (const [text, key] of failure.puts) {
-      // Only one of the two arms runs, so both may write a key.
+      // Only one of the two branches runs, so both may write the same key.
       if (puts.has(text) && !success.puts.has(text)) throw errors.duplicateKey();
       if (isDeleted(key, deletes)) throw errors.duplicateKey();
     }

@@ -20,7 +20,7 @@ export interface KvResponse {
 
 const headerTag = 0x0a;
 const revisionTag = 0x18;
-/** The field of RangeStreamResponse that a chunk is. */
+/** The tag of the RangeStreamResponse field that holds a chunk. */
 const streamedTag = 0x0a;
 
 /** A member's ResponseHeader, all but the revision already encoded. */
@@ -58,14 +58,14 @@ export class HeaderTemplate {
     return copyFew(this.#after, target, at);
   }
 
-  /** At most 44 bytes, so its length takes one. */
+  /** The header's length. It is at most 44 bytes, so its length prefix is one byte. */
   #length(revision: number): number {
     const revisionBytes = revision === 0 ? 0 : 1 + sizeCount(revision);
     return this.#before.length + revisionBytes + this.#after.length;
   }
 }
 
-/** The whole response message. It takes over the body's memory: use the response no more. */
+/** Encodes the whole response. It takes over the body's memory, so `response` must not be used again. */
 export function encodeResponse(response: KvResponse, header: HeaderTemplate): Uint8Array {
   const size = header.size(response.revision);
   const { body } = response;

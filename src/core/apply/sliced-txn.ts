@@ -17,7 +17,7 @@ export class SlicedTxn {
   readonly headerRevision: number;
   readonly #store: Store;
   readonly #plans: readonly (() => SlicedRange | SlicedSort)[];
-  /** Those that have begun. */
+  /** The ranges that have been started. */
   readonly #ranges: (SlicedRange | SlicedSort)[] = [];
   #read = 0;
   #isClosed = false;
@@ -37,7 +37,10 @@ export class SlicedTxn {
     return this.#ranges.flatMap(({ counts }) => counts);
   }
 
-  /** Reads on, up to a limit or a cold record, or until `isLate`. Returns true when the answer is whole. */
+  /**
+   * Continues reading until a limit, a cold record or `isLate`. Returns true when the answer is
+   * complete.
+   */
   step(isLate?: () => boolean): boolean {
     if (this.#isClosed) return true;
     let bytesLeft = stepBytesMax;

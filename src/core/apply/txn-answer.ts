@@ -9,7 +9,7 @@ const stepResponsesMax = 16;
 
 /**
  * The answer of a large transaction. Its ranges are read from history after it is applied, so later
- * entries do not wait for them, and a member that nobody asked does not read them at all.
+ * entries do not wait for them. A member with no waiting client does not read them at all.
  */
 export class TxnAnswer {
   /** Where the next response is written. */

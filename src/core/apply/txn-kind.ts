@@ -1,7 +1,7 @@
 // Which transactions can be answered without the log.
 import type { RequestOp, TxnRequest } from "../proto/index.ts";
 
-/** Whether every operation of both arms is a range; a nested transaction is none. */
+/** Whether both branches contain only ranges. A nested transaction does not count as one. */
 export const isReadOnlyTxn = (request: TxnRequest): boolean =>
   request.success.every(isRange) && request.failure.every(isRange);
 

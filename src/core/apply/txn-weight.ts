@@ -41,7 +41,7 @@ function mayBeLargeIn(operations: readonly RequestOp[], keys: number): boolean {
 }
 
 export interface TxnWeight {
-  /** Keys changed at most, and a share of those read. */
+  /** An upper bound on the changed keys, plus a share of those read. */
   keys: number;
   /** Roughly the bytes of records in the answer. Counting stops above `stepBytes`. */
   bytes: number;

@@ -73,10 +73,7 @@ export function applyTxn(
   return { response: { revision: changes.revision, body }, changes };
 }
 
-/**
- * A transaction in steps; undefined when it touches few keys and answers little.
- * @throws as `applyTxn`
- */
+/** Returns a transaction that runs in steps, or undefined if it is small. @throws as `applyTxn` */
 export function largeTxn(
   machine: Machine,
   request: TxnRequest,
@@ -221,8 +218,8 @@ function appendOperation(body: PiecedWriter, tag: number, answer: PiecedWriter):
 }
 
 /**
- * The ranges that a read-only transaction runs, and which arm they are.
- * @throws futureRev, compacted
+ * Returns the ranges that a read-only transaction runs, and which branch was chosen. @throws futureRev,
+ * compacted
  */
 export function chosenRanges(
   store: Store,
@@ -275,10 +272,10 @@ export function readShortTxn(
 export const writeSucceeded = (body: ByteWriter, succeeded: boolean): void =>
   body.countField(succeededTag, succeeded ? 1 : 0);
 
-/** Bytes of one operation's response before its range, at most. */
+/** The most bytes that an operation's response has before its range. */
 export const rangeHeadBytes = 64;
 
-/** Runs the arm and writes every field of the response behind its header. */
+/** Runs the chosen branch, and writes every field of the response after the header. */
 function runTxn(
   store: Store,
   tx: WriteTx | undefined,
@@ -325,7 +322,7 @@ function beginNested(body: ByteWriter): number {
   return start;
 }
 
-/** A nested transaction's header is there and empty. */
+/** A nested transaction's header is present but empty. */
 const writeEmptyHeader = (body: ByteWriter): void => body.endMessage(body.beginMessage(headerTag));
 
 function runPutOperation(

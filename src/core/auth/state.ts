@@ -12,7 +12,8 @@ const textOf = (name: Uint8Array): string => decodeUtf8(name) ?? latin1FromBytes
 
 /** Go's order of strings, which is that of their bytes. */
 export function compareNames(a: string, b: string): number {
-  // UTF-8 sorts as its code points do. Encoding for each comparison would make a long list stop the member.
+  // UTF-8 sorts by code point, so compare without encoding. Encoding would make long lists block the
+  // member.
   const shared = Math.min(a.length, b.length);
   for (let at = 0; at < shared; at++) {
     if (a.charCodeAt(at) !== b.charCodeAt(at)) return a.codePointAt(at)! - b.codePointAt(at)!;

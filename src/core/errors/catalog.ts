@@ -1,11 +1,11 @@
-// Every public error of etcd once. Clients compare these texts; the codes are those that really go
-// over the wire (api/v3rpc/rpctypes/error.go, server/etcdserver/api/v3rpc/util.go).
+// Defines each public error of etcd once. Clients compare these texts. The codes are those that etcd
+// really sends (api/v3rpc/rpctypes/error.go, server/etcdserver/api/v3rpc/util.go).
 import { Code } from "./code.ts";
 import { EtcdError, statusText } from "./etcd-error.ts";
 
 const shared: EtcdError[] = [];
 
-/** One shared error; making it for each throw would record a stack nobody reads. */
+/** Defines one shared error. Creating it for each throw would capture a stack for nothing. */
 function row(code: Code, message: string): () => EtcdError {
   const error = Object.freeze(new EtcdError(code, message));
   shared.push(error);
@@ -145,7 +145,7 @@ export const errors = {
   lostWatcher: row(Code.Unknown, "lost watcher waiting for delete"),
   invalidDowngradeTarget: row(Code.Unknown, "invalid downgrade target"),
 
-  // What stops a member with a wrong --auth-token from starting.
+  // Errors for an invalid --auth-token, which stop the member's start.
   invalidAuthOptions: row(Code.Unknown, "auth: invalid auth options"),
   invalidAuthMethod: row(Code.Unknown, "auth: invalid auth signature method"),
   missingAuthKey: row(Code.Unknown, "auth: missing key data"),
@@ -169,7 +169,7 @@ const byMessage = new Map<string, EtcdError>(
     .map((error) => [error.message, error]),
 );
 
-/** The error that clients make of this status message; undefined for a text they do not know. */
+/** Returns the error with this status message, or undefined if there is none. */
 export const errorByMessage = (message: string): EtcdError | undefined => byMessage.get(message);
 
 /** Why a watch was refused or ended, word for word (WatchResponse.cancel_reason). */

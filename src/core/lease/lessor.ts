@@ -66,7 +66,7 @@ interface Run {
   at: number;
 }
 
-/** Sorted, or listed, in one step. */
+/** The leases that one step sorts or lists. */
 const stepLeases = 2048;
 
 function compareExpiry(a: Expiry, b: Expiry): number {
@@ -145,7 +145,7 @@ export class Lessor {
     return lease;
   }
 
-  /** Takes over what the backend holds; keys are attached afterwards. */
+  /** Loads the leases from the backend's records. Their keys are attached afterwards. */
   restore(records: Iterable<LeaseRecord>): void {
     this.#leases.clear();
     this.#leaseOfKey.clear();
@@ -354,7 +354,7 @@ export class Lessor {
     }
   }
 
-  /** This member is no leader any more: it does not know when leases expire. */
+  /** Forgets all expiry times, because this member has lost the leadership. */
   demote(): void {
     this.#primary = false;
     this.#forgetTimes();
@@ -366,7 +366,10 @@ export class Lessor {
     this.#standstillMs += ms;
   }
 
-  /** Up to `limit` leases past their time, for the leader to revoke; each again after `retryMs`. */
+  /**
+   * Returns up to `limit` expired leases for the leader to revoke. Each is returned again after
+   * `retryMs`.
+   */
   expired(nowMs: number, limit: number, retryMs: number): Id64[] {
     const now = this.#own(nowMs);
     const due: Id64[] = [];

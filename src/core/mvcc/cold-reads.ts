@@ -1,5 +1,5 @@
-// Reads of records that may have to come from the disk (docs/adr/0031-prefetch.md). Such a read is given
-// up at the first cold page. Its driver has the pages loaded, and runs it again.
+// Reads of records that may be cold, meaning not in memory (docs/adr/0031-prefetch.md). Such a read stops
+// at the first cold page. Its caller has the pages loaded, and runs it again.
 
 /** The revision of a record, such as the one at which a scan continues. */
 export interface ScanPosition {
@@ -9,7 +9,7 @@ export interface ScanPosition {
 
 /** Records loaded after a read's first miss. Its next three misses each multiply that by four. */
 const firstRecords = 256;
-/** After so many misses in a row a read waits for the disk itself, so that it ends under any pressure. */
+/** After this many misses in a row a read blocks on the disk, so that it ends under any memory pressure. */
 const missesMax = 8;
 
 /** The records that a read will need when it runs again. They are only a hint. */
@@ -30,13 +30,13 @@ export class WantedRecords {
 
 export interface RecordLoader {
   /**
-   * Runs `read`. At a record that is not in memory, `read` is ended by an exception, `want` is asked what
-   * else to load, and the result is false. `want` may read records too, and is ended likewise.
+   * Runs `read`, and returns true if it finished. At a cold record an exception stops it, and `want`
+   * names further records to load. `want` may read records too, and is stopped in the same way.
    */
   attempt(read: () => void, want: (wanted: WantedRecords) => void, misses: number): boolean;
   /** Like `attempt`, for a read that is not run again. Nothing is loaded for it. */
   isLoaded(read: () => void): boolean;
-  /** Loads what the last attempt lacked, then calls `go`. If nothing was lacking, that is at once. */
+  /** Loads what the last attempt lacked, then calls `go`. If nothing was missing, it calls `go` at once. */
   whenLoaded(go: () => void): void;
 }
 
@@ -66,7 +66,7 @@ export class ReadAttempts {
     return true;
   }
 
-  /** The last miss left part of the job done, so it does not count. */
+  /** Resets the count of misses, because the last attempt made progress. */
   progressed(): void {
     this.#misses = 0;
   }

@@ -34,7 +34,7 @@ const chunkBytes = 256 * 1024;
 /** Longer records get memory of their own, so that one kept event never pins much more than it. */
 const sharedBytesMax = chunkBytes / 4;
 
-/** Memory for events: pieces of chunks that are left to the collector when they are full. */
+/** Allocates events from shared chunks. A full chunk is left to the garbage collector. */
 export class EventMemory {
   buffer: Uint8Array = new Uint8Array(0);
   /** The offset of the latest allocation in `buffer`. */

@@ -62,7 +62,7 @@ export class WriteTx {
     this.#countsBefore = puts + deletes + ranges;
   }
 
-  /** The revision reads see: the one being made once something changed. */
+  /** The revision that reads see. After the first change, it is the new one. */
   get revision(): number {
     return this.#changes > 0 ? this.#main : this.#main - 1;
   }

@@ -7,10 +7,10 @@ import { isRevisionKey, mainOfKey, revisionKey } from "../record/revision-key.ts
 const scheduledKey = bytesFromLatin1("scheduledCompactRev");
 const finishedKey = bytesFromLatin1("finishedCompactRev");
 
-/** The revision of the compaction accepted last; -1 when there was none. */
+/** Returns the revision of the last accepted compaction, or -1. */
 export const scheduledCompaction = (backend: BackendReader): number => read(backend, scheduledKey);
 
-/** The revision of the compaction that deleted its records last; -1 when there was none. */
+/** Returns the revision of the last finished compaction, or -1. */
 export const finishedCompaction = (backend: BackendReader): number => read(backend, finishedKey);
 
 export function setScheduledCompaction(backend: Backend, revision: number): void {

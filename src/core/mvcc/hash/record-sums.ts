@@ -2,7 +2,7 @@ import { crc32c } from "../../../base/index.ts";
 import type { ScanPosition } from "../backend.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 
-/** Each entry takes 20 bytes, so it is kept only while the records average this size. */
+/** Each entry takes 20 bytes, so checksums are cached only while records average at least this size. */
 const averageBytesMin = 640;
 /**
  * This many entries are kept whatever their size, because a large database may begin with small records.

@@ -27,7 +27,7 @@ export class RevisionHash {
   readonly #index: TreeIndex;
   readonly #compactRevision: number;
   readonly #revision: number;
-  /** Without a kept revision etcd leaves out nothing but tombstones. */
+  /** If the compaction keeps no revision, etcd's hash skips only tombstones. */
   readonly #keepsNothing: boolean;
   readonly #skipped = new Set<number | string>();
   #collected = 0;
@@ -158,7 +158,7 @@ function nameOf(main: number, sub: number): number | string {
 
 const hashesKept = 10;
 
-/** The hashes compactions left behind, newest ten by revision, in memory only. */
+/** The hashes of the last ten compactions. They are kept in memory only. */
 export class HashStorage {
   readonly #hashes: KeyValueHash[] = [];
 

@@ -1,5 +1,5 @@
-// Memory in which short pieces are copied without a view made for each: of 150 bytes at random
-// places, `set(subarray)` takes 70 ns, half of it for the view, and WebAssembly's memory.copy 14.
+// WebAssembly memory for copying short byte ranges without creating views. For 150 bytes at random
+// offsets, `set(subarray)` takes 70 ns, half of it for the view, and memory.copy takes 14 ns.
 import { op, type WasmExports, wasmModule, wasmPageBytes } from "../../../base/index.ts";
 
 // (func (param $to i32) (param $from i32) (param $length i32)
@@ -12,7 +12,7 @@ export class CopyMemory {
   readonly #memory: WasmExports["memory"];
   /** Copies [from, from + length) to `to`, all within `bytes`. */
   readonly copy: (to: number, from: number, length: number) => void;
-  /** All there is; another one after `ensure`. */
+  /** A view of the whole memory. `ensure` may replace it. */
   bytes: Uint8Array;
 
   constructor() {

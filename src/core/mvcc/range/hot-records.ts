@@ -1,9 +1,9 @@
-// Records that lists ask for again and again, ready as fields of an answer. Keys that change at random
-// have their records on pages all over bucket `key`: a search each costs ten times the copy.
+// A cache of records that lists read repeatedly, encoded as response fields. Keys that change at random
+// have their records all over bucket `key`, and searching for one costs ten times as much as copying it.
 import { writeCount } from "../../../base/index.ts";
 import { CopyMemory } from "./copy-memory.ts";
 
-/** Below the fields kept, a place where others are put together before they go to a writer. */
+/** The size of the staging area below the ring, where fields are assembled before they are written. */
 export const stageBytes = 1 << 16;
 /**
  * The capacity of the ring, which evicts its oldest fields. Ring and staging area add up to a power of
@@ -12,27 +12,27 @@ export const stageBytes = 1 << 16;
 const bytesMax = (32 << 20) - stageBytes;
 /** A longer field is not kept. */
 const fieldBytesMax = 1 << 14;
-/** Two names in each set, with the position of each. */
+/** The most sets in the lookup table. Each holds two revisions with their positions. */
 const setsMax = 1 << 16;
 const setNumbers = 4;
-/** A revision is one number below these. */
+/** A revision below these limits is packed into one number. */
 const mainMax = 2 ** 43;
 const subMax = 1024;
-/** Positions: nothing is known of the name; it was asked for once. */
+/** Special positions: the revision is unknown, or it was requested once. */
 const unknown = 0;
 const seenOnce = -1;
 
 /**
- * A ring of fields by revision. A record is kept when it is offered the second time, so that a list
- * that is asked for once leaves only names. Records never change, so nothing here is ever wrong.
+ * A ring buffer of fields, by revision. A record is cached the second time it is offered, so a single
+ * list does not fill the cache. Records never change, so no invalidation is needed.
  */
 export class HotRecords {
-  /** The stage, then the ring. */
+  /** The staging area, followed by the ring. */
   readonly memory = new CopyMemory();
   readonly #tag: number;
   readonly #bytesMax: number;
   readonly #sets = new Float64Array(setsMax * setNumbers);
-  /** Where the next field goes, counted from 1 and without the ring's turns. */
+  /** The position of the next field. It starts at 1 and does not wrap around. */
   #head = 1;
 
   constructor(tag: number, limit = bytesMax) {
@@ -50,13 +50,13 @@ export class HotRecords {
     return sets[at + 2] === name ? sets[at + 3]! : unknown;
   }
 
-  /** Where in `memory` the field at a position begins; 0 when others have taken its place. */
+  /** Returns the offset in `memory` of the field at a position, or 0 if it was overwritten. */
   startOf(position: number): number {
     if (position <= 0 || position < this.#head - this.#bytesMax) return 0;
     return stageBytes + ((position - 1) % this.#bytesMax);
   }
 
-  /** How long the field is that begins there. */
+  /** Returns the length of the field at `start`. */
   lengthAt(start: number): number {
     const { bytes } = this.memory;
     let at = start + 1;
@@ -68,7 +68,7 @@ export class HotRecords {
     }
   }
 
-  /** Takes bytes[from, to) for the record of a revision, which was not found. */
+  /** Offers bytes[from, to) as the record of a revision that `find` missed. */
   offer(main: number, sub: number, bytes: Uint8Array, from: number, to: number): void {
     if (main >= mainMax || sub >= subMax || to - from > fieldBytesMax) return;
     const name = main * subMax + sub;
@@ -87,7 +87,7 @@ export class HotRecords {
   #keep(bytes: Uint8Array, from: number, to: number): number {
     const needed = to - from + 4;
     const inRing = (this.#head - 1) % this.#bytesMax;
-    // A field lies in one piece: what is too short for it at the ring's end stays empty.
+    // A field is contiguous, so skip the end of the ring if it is too short.
     if (inRing + needed > this.#bytesMax) this.#head += this.#bytesMax - inRing;
     const position = this.#head;
     const start = stageBytes + ((position - 1) % this.#bytesMax);
@@ -102,7 +102,7 @@ export class HotRecords {
   }
 }
 
-/** Revisions that follow one another have sets that do, as have those of one transaction. */
+/** Maps consecutive revisions, and those of one transaction, to consecutive sets. */
 function setOf(main: number, sub: number): number {
   return ((main + Math.imul(sub, 40503)) & (setsMax - 1)) * setNumbers;
 }

@@ -2,7 +2,7 @@
 import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import type { KeyState } from "../tree/index.ts";
 
-/** KEY in either default order: what the index gives without sorting. */
+/** Whether the request has no sort order (with any target), or sorts ascending by key. */
 export function isDefaultOrdering(request: RangeRequest): boolean {
   return (
     request.sortOrder === SortOrder.NONE ||

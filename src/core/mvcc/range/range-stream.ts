@@ -21,10 +21,10 @@ const moreTag = 0x18;
 const countTag = 0x20;
 
 /**
- * RangeStream: a range in chunks that aim at a size, all read at the revision of the first
- * (etcdserver/v3_server.go rangeStream). Without an order, but with a target, each chunk is sorted by
- * it; etcd then resumes after the wrong key, but here every key comes once. Between chunks the store
- * may change; a compaction that overtakes the revision ends the stream with `compacted`.
+ * RangeStream: reads a range in chunks of a target size, all at one revision (etcdserver/v3_server.go
+ * rangeStream). With a sort target but no order, each chunk is sorted by itself. etcd then resumes after
+ * the wrong key; here every key comes once. A compaction past the revision ends the stream with
+ * `compacted`.
  */
 export class RangeStream {
   readonly #store: Store;
@@ -94,7 +94,7 @@ export class RangeStream {
     const bytesMax = request.limit > 1 ? chunkBytesMax : Infinity;
     const outcome = this.#ranges.write(request, writer, true, undefined, bytesMax);
     if (outcome.isCut) {
-      // Long values follow many short ones.
+      // The chunk is too long, because large values followed small ones. Retry with fewer keys.
       writer.release();
       request.limit = Math.max(1, Math.floor(Math.min(outcome.written, request.limit) / 2));
       return this.#keyChunk();

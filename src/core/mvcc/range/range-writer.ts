@@ -17,7 +17,7 @@ const kvsTag = 0x12;
 const moreTag = 0x18;
 const countTag = 0x20;
 
-/** Keys from `from` to `end`, undefined being the end of all, as they were at a moment. */
+/** The keys from `from` to `end` at one moment. Without an `end`, all keys from `from` on. */
 interface ItemRange extends Moment {
   readonly from: Uint8Array;
   readonly end: Uint8Array | undefined;
@@ -36,7 +36,7 @@ export interface ItemLimits {
 
 export interface GatheredItems {
   readonly items: RangeItem[];
-  /** How many there were, if not all are held. */
+  /** The number of keys found, if not all are held. */
   readonly found: number;
   /** The next key, a copy. */
   readonly next: Uint8Array | undefined;
@@ -81,12 +81,11 @@ export class RangeWriter {
   }
 
   /**
-   * Writes the fields `kvs`, `more` and `count` of the response. A chunk of a stream is only `kvs`, and
-   * is sorted within itself: its limit cuts in key order, so that the next chunk can continue. The
-   * revision read is the request's, or what the store shows at this moment; a chunk may be of a moment
-   * that was readable when the store was `pinned`. The range ends early where the writer is `lengthMax`
-   * long; only one in key order can be resumed.
-   * @throws futureRev, compacted; then nothing is written
+   * Writes the fields `kvs`, `more` and `count` of the response. A stream's chunk has only `kvs`: its
+   * limit applies in key order, and it is sorted by itself. The range is read at the request's revision,
+   * or at the current one. With `pinned`, it is read at a moment that was readable when the store was
+   * pinned. It stops early when the writer reaches `lengthMax`; only a range in key order can then be
+   * resumed. @throws futureRev, compacted; then nothing is written
    */
   write(
     request: RangeRequest,
@@ -180,7 +179,7 @@ export class RangeWriter {
     return this.#record.end - this.#record.start;
   }
 
-  /** How long the records of a range are, as it is now, or of its first keys: no further than asked. */
+  /** Sums the sizes of a range's current records. It stops early at the given limit. */
   recordBytes(
     key: Uint8Array,
     end: RangeEnd,
@@ -205,7 +204,7 @@ export class RangeWriter {
     return bytes;
   }
 
-  /** Where the first `keys` keys of a range, as it is now, end: the next key, a copy, or `end`. */
+  /** Returns a copy of the key after the first `keys` keys of a range, or `end` if there is none. */
   partEnd(key: Uint8Array, end: Uint8Array | undefined, keys: number): Uint8Array | undefined {
     const { index, keyCursor } = this.#store;
     keyCursor.start(key, end);
@@ -214,7 +213,7 @@ export class RangeWriter {
     return next === 0 ? end : ownBytes(index.keys.key(next));
   }
 
-  /** Keys of a range at a revision that was found readable. */
+  /** Counts the keys of a range at a revision that is known to be readable. */
   count(key: Uint8Array, end: RangeEnd, at: number): number {
     const { index, liveRevision } = this.#store;
     if (end === "single") return index.get(key, at, this.#state) ? 1 : 0;
@@ -426,7 +425,7 @@ export class RangeWriter {
     writer.endMessage(start);
   }
 
-  /** keys_only sorted by value read the record; only the value goes. */
+  /** keys_only with a sort by value has read the record, so only the value is left out. */
   #writeWithoutValue(state: KeyState, writer: ByteWriter): void {
     this.#seek(state);
     const { buffer, start, end } = this.#record;
@@ -468,5 +467,5 @@ const valuesBytes = 2 << 20;
 const guessKeys = 2;
 /** Longer records share their page with few others. Gathering them would only copy them twice. */
 const gatheredBytesMax = 4096;
-/** No more than this is set aside on a guess. */
+/** The most memory that is reserved from an estimate. */
 const expectedBytesMax = 1 << 26;

@@ -1,5 +1,5 @@
-// Records of many keys: keys come in key order, their records lie in revision order. Read in that
-// order neighbours share a page, so most need no search from the root of the tree.
+// Reads the records of many keys. Keys come in key order, but records are stored in revision order.
+// Reading them in stored order finds neighbours on the same page, and avoids most searches from the root.
 import { assert, writeCount } from "../../../base/index.ts";
 import { type RecordBucket, type RecordCursor, RecordRun } from "../backend.ts";
 import type { ByteWriter } from "../record/byte-writer.ts";
@@ -12,11 +12,11 @@ export const gatherKeysMin = 32;
 /** Keys read together. */
 export const gatherKeysMax = 8192;
 
-/** Revisions further apart than this on average share no pages: they are read as they come. */
+/** Revisions further apart than this on average share no pages, so they are read in key order. */
 const spreadMax = 16;
 /** Most bytes of records buffered before they are written in key order. */
 const heldBytesMax = 4 << 20;
-/** The fields of records are put together here, below what is held, before they go to the writer. */
+/** The size of the staging area in which fields are assembled before they are written. */
 const fieldsBytes = 1 << 16;
 /** A longer record goes to the writer alone. */
 const fieldBytesMax = fieldsBytes / 4;
@@ -68,7 +68,7 @@ export class RecordGather {
     this.#hot = new HotWriter(tag, gatherKeysMax);
   }
 
-  /** Forgets what a range added that ended with an error. */
+  /** Discards what was added, after a range has failed. */
   clear(): void {
     this.count = 0;
     this.#ascends = true;
@@ -106,14 +106,14 @@ export class RecordGather {
       return count;
     }
     const missing = this.#hot.find(this.#mains, this.#subs, count);
-    // Many that are not hot are quicker read in the order they lie in.
+    // If many records are not cached, reading them in revision order is faster.
     if (asTheyCome || missing * 2 <= count) return this.#writeHot(count, writer, lengthMax);
     if (!this.#hold(count)) return this.#writeAsTheyCome(count, writer, lengthMax);
     this.#writeHeld(count, writer, true);
     return count;
   }
 
-  /** Writes what is hot from there, what is not as it comes. */
+  /** Writes in key order: cached records from the cache, and the others from the backend. */
   #writeHot(count: number, writer: ByteWriter, lengthMax: number): number {
     const cursor = this.#cursor;
     const hot = this.#hot;
@@ -194,7 +194,8 @@ export class RecordGather {
     for (let at = 0; at < count;) {
       this.#seek(this.#sorted[at]!, false);
       let before: number;
-      // A run without a wanted record ends the passing, because revisions may have thousands of records.
+      // Stop skipping at a run without a wanted record, because one revision may have thousands of
+      // records.
       do {
         before = at;
         cursor.takeRun(this.#run);
@@ -205,7 +206,7 @@ export class RecordGather {
     return true;
   }
 
-  /** Whether the record of a slot lies shortly behind the run. */
+  /** Whether a slot's record lies shortly after the current run. */
   #isNear(slot: number): boolean {
     const { mains, count, starts, ends } = this.#run;
     if (ends[0]! - starts[0]! > passedBytesMax) return false;
@@ -213,7 +214,7 @@ export class RecordGather {
     return distance >= 0 && distance <= nearMax;
   }
 
-  /** Copies what is wanted of the run, from `#sorted[at]` on; returns how far in that it came. */
+  /** Copies the run's wanted records, from `#sorted[at]` on. Returns the next index in `#sorted`. */
   #holdFromRun(at: number, countSorted: number): number {
     const { mains, subs, starts, ends, count } = this.#run;
     const from = at;
@@ -228,14 +229,14 @@ export class RecordGather {
     }
     if (wanted === 0) return at;
     if (bytes > wanted * fieldBytesMax) {
-      // Long ones are copied once, from where they lie.
+      // Long records are not buffered, so that they are copied only once.
       this.#longBytes += bytes;
       for (let slot = from; slot < at; slot++) this.#starts[this.#sorted[slot]!] = 0;
       return at;
     }
     const first = starts[this.#wanted[0]!]!;
     const last = ends[this.#wanted[wanted - 1]!]!;
-    // One copy with what lies between is quicker than many.
+    // One copy that includes the gaps is faster than many small ones.
     if (last - first <= 2 * bytes) this.#holdBlock(from, wanted, first, last);
     else for (let index = 0; index < wanted; index++) this.#holdOne(from + index, index);
     return at;
@@ -308,7 +309,7 @@ export class RecordGather {
     return sorted;
   }
 
-  /** Goes to a record, by steps where the cursor stands shortly before it: then true. */
+  /** Moves the cursor to a record. Returns true if it was near enough to step there without a search. */
   #seek(at: number, isPositioned: boolean): boolean {
     const cursor = this.#cursor;
     const main = this.#mains[at]!;

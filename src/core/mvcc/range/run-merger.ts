@@ -48,7 +48,7 @@ export class RunMerger {
     this.#push({ items, number: this.#runs++, valueHead, at: 0, next: items.at(0) });
   }
 
-  /** Reads the value that `take` will read, if any. That is the moment to find it cold. */
+  /** Reads the value that `take` will need, so that a cold record is noticed before anything changes. */
   readNextValue(): void {
     const run = this.#isByValue ? this.#heap.peek() : undefined;
     if (run !== undefined && run.at + 1 < run.items.length) this.#valueOf(run.items.at(run.at + 1));

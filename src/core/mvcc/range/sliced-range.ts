@@ -11,14 +11,14 @@ import { rangeEndBytes, type RangeOutcome, writeRangeEnd } from "./range-writer.
 import { SlicedSort } from "./sliced-sort.ts";
 import { isSorted, visitedKeysMax } from "./range-options.ts";
 
-/** A range of no more keys is read at once. */
+/** A range with at most this many keys is read at once. */
 const slicedFromKeys = 512;
 /** Limits of one step of 1 to 2 ms. */
 const stepKeysMax = 4096;
 const stepBytesMax = 1024 * 1024;
 /** The time is checked after this many keys. Code that V8 has not compiled yet is much slower. */
 const partKeysMax = 1024;
-/** Until the size of a key is known. */
+/** The keys in the first step, before their size is known. */
 const firstKeys = 256;
 
 /**
@@ -91,12 +91,15 @@ export class SlicedRange {
     store.pin();
   }
 
-  /** Keys written, of this one range. */
+  /** The number of keys written, as a list with one element. */
   get counts(): readonly number[] {
     return [this.#written];
   }
 
-  /** Reads on, up to a limit or a cold record, or until `isLate`. Returns true when the answer is whole. */
+  /**
+   * Continues reading until a limit, a cold record or `isLate`. Returns true when the answer is
+   * complete.
+   */
   step(isLate?: () => boolean): boolean {
     let keysLeft = stepKeysMax;
     let bytesLeft = stepBytesMax;
@@ -111,7 +114,7 @@ export class SlicedRange {
     return this.#isRead || this.#isClosed;
   }
 
-  /** Gives it up, or what is left of it when it is sent; compaction may delete again. */
+  /** Releases the range, whether or not it has finished, and lets compaction continue. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -163,7 +166,7 @@ export class SlicedRange {
     return outcome;
   }
 
-  /** Only its length is needed until it is sent. */
+  /** Adds a piece that is read again when it is sent. Only its length is kept. */
   #addLate(request: RangeRequest, first: ByteWriter): void {
     const { ranges } = this.#store;
     const write = (writer: ByteWriter): unknown =>

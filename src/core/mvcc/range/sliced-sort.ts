@@ -29,9 +29,8 @@ const itemBytes = 1024;
 const surplusItemsMax = 8192;
 
 /**
- * A large range in another order than by key, read in steps as `SlicedRange` reads one in key order:
- * runs of some thousand keys are gathered and sorted one by one, then merged into the answer. Values are
- * held only while their run is sorted.
+ * A large range that is not in key order, read in steps like `SlicedRange`. Runs of a few thousand keys
+ * are sorted one by one, then merged into the answer. Values are held only while their run is sorted.
  */
 export class SlicedSort {
   readonly body = new PiecedWriter();
@@ -78,12 +77,12 @@ export class SlicedSort {
     store.pin();
   }
 
-  /** Keys written, of this one range. */
+  /** The number of keys written, as a list with one element. */
   get counts(): readonly number[] {
     return [this.#written];
   }
 
-  /** Reads on; true when the answer is whole. Merging ends early when `isLate` says so. */
+  /** Continues reading, and returns true when the answer is complete. Merging also stops at `isLate`. */
   step(isLate?: () => boolean): boolean {
     if (this.#isRead || this.#isClosed) return true;
     if (this.#kept !== undefined) this.#prune(this.#kept, isLate);
@@ -92,7 +91,7 @@ export class SlicedSort {
     return this.#isRead;
   }
 
-  /** Gives it up, or what is left of it when it is sent; compaction may delete again. */
+  /** Releases the range, whether or not it has finished, and lets compaction continue. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -195,7 +194,7 @@ export class SlicedSort {
     for (const { main, sub } of this.#ahead.toReversed()) add(main, sub);
   };
 
-  /** Only its length is needed until it is sent. */
+  /** Adds a piece that is read again when it is sent. Only its length is kept. */
   #addLate(items: ItemList, first: ByteWriter): void {
     const write = (writer: ByteWriter): void => {
       assert(this.#store.isPinned, "history is kept until it has been sent");

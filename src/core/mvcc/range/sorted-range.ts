@@ -63,7 +63,7 @@ function compareValues(a: RangeItem, b: RangeItem): number {
 
 type Numbers = Pick<RangeItem, "main" | "createRevision" | "version">;
 
-/** What keys are sorted by, where that is a number. */
+/** Returns the accessor for a numeric sort target, or undefined for other targets. */
 export function numberBy(target: number): ((key: Numbers) => number) | undefined {
   if (target === SortTarget.VERSION) return (key) => key.version;
   if (target === SortTarget.CREATE) return (key) => key.createRevision;

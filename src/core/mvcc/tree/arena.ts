@@ -10,9 +10,8 @@ export const chunkMask = chunkUnits - 1;
 const smallUnitsMax = 512;
 
 /**
- * Memory outside the JavaScript heap for what the index keeps of each key: the collector sees a
- * few typed arrays however many keys there are. Blocks never move, so a ref stays good until it is
- * freed. A reference of 32 bits reaches 32 GiB.
+ * Off-heap memory for the index, so that the garbage collector sees only a few typed arrays. Blocks
+ * never move, so a ref stays valid until it is freed. A 32-bit ref can address 32 GiB.
  */
 export class Arena {
   /** Three views of each chunk; a reader takes the one whose unit it needs. */
@@ -90,7 +89,7 @@ export class Arena {
   }
 
   #openChunk(): void {
-    // What is left of the open chunk still serves small blocks.
+    // The rest of the open chunk can still be used for small blocks.
     const left = Math.min(chunkUnits - this.#next, smallUnitsMax);
     if (this.#open >= 0 && left > 0) {
       const ref = ((this.#open << chunkShift) | this.#next) >>> 0;

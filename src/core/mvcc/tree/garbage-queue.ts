@@ -15,7 +15,7 @@ class Block {
  */
 export class GarbageQueue {
   readonly #blocks: Block[] = [];
-  /** Blocks taken out so far; positions are absolute and stay good. */
+  /** The number of blocks removed so far. Positions are absolute, so they stay valid. */
   #dropped = 0;
   #head = 0;
   #tail = 0;
@@ -36,7 +36,7 @@ export class GarbageQueue {
     this.#tail++;
   }
 
-  /** The first one's main revision; Infinity when there is none. */
+  /** The main revision of the first entry; Infinity if the queue is empty. */
   headMain(): number {
     return this.size === 0 ? Infinity : this.mainAt(0);
   }

@@ -5,7 +5,7 @@ import type { Ref } from "./arena.ts";
  * allocates nothing.
  */
 export class KeyState {
-  /** The key's entry; stays good while the key is in the index. */
+  /** The key's entry. It stays valid while the key is in the index. */
   entry: Ref = 0;
   /** The revision of the newest record at the time asked about; 0 when there is none. */
   main = 0;

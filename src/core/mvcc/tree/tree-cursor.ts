@@ -5,8 +5,8 @@ import { isLive, leafRefs } from "./leaf-pool.ts";
 import { TreePath } from "./tree-path.ts";
 
 /**
- * Walks the entries of a key range in key order. Good until the tree's shape changes (a tombstone does
- * not change it); a walk that must survive changes starts again behind its last key.
+ * Iterates over a key range in key order. It is valid until the tree's shape changes, which a tombstone
+ * does not do. To survive other changes, restart after the last key.
  */
 export class TreeCursor {
   readonly #tree: BTree;

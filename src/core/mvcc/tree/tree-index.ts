@@ -20,7 +20,7 @@ export interface Change {
 export class TreeIndex {
   readonly keys = new KeyIndex(new Arena());
   readonly tree = new BTree(this.keys);
-  /** Revisions another one replaced: removable once the compacted revision reaches `main`. */
+  /** Superseded revisions. They can be removed once the compacted revision reaches `main`. */
   readonly superseded = new GarbageQueue();
   /** Tombstones: removable once the compacted revision is above `main`. */
   readonly tombstones = new GarbageQueue();
@@ -29,7 +29,7 @@ export class TreeIndex {
   #size = 0;
   #live = 0;
 
-  /** Keys in the index, deleted ones that are not yet compacted among them. */
+  /** The number of keys in the index, including deleted ones that are not compacted yet. */
   get size(): number {
     return this.#size;
   }
@@ -102,7 +102,7 @@ export class TreeIndex {
     return this.tree.find(key, this.#path) ? this.tree.entryAt(this.#path) : 0;
   }
 
-  /** Keys of [key, end) that existed at `at`; `end` undefined is the end of all keys. */
+  /** Counts the keys of [key, end) that existed at `at`. Without an `end`, all keys from `key` on. */
   count(key: Uint8Array, end: Uint8Array | undefined, at: number, current: number): number {
     if (end !== undefined && compareBytes(key, end) >= 0) return 0;
     if (at >= current) return countLive(this.tree, key, end, this.#live);

@@ -205,7 +205,7 @@ export class CatchUp {
     return this.#records + (sweep.sub > 0 ? 0 : sweep.fanout.deliver(sweep.position - 1));
   }
 
-  /** Names the history that follows, and the previous values of as much of it as is loaded. */
+  /** Names the records to load: the next history, and the previous values of the part that is loaded. */
   #want({ position, sub, watchers }: Sweep, wanted: WantedRecords): void {
     wanted.scanFrom = { main: position, sub };
     let bytes = 0;
@@ -225,7 +225,7 @@ export class CatchUp {
   }
 
   #load(sweep: Sweep): void {
-    // A sweep that got somewhere is not starving.
+    // Reset the count of misses if the sweep made progress.
     if (this.#records > 0) sweep.attempts.progressed();
     sweep.isLoading = true;
     whenLoaded(this.#source, () => {

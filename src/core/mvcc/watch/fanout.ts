@@ -95,9 +95,8 @@ export class Fanout {
   }
 
   /**
-   * Delivers what was gathered. A watcher whose stream takes nothing is parked at the first
-   * revision it misses. `coveredRevision`: all history up to it has been gathered. Returns the
-   * number of watchers looked at.
+   * Delivers what was gathered, and returns the number of watchers visited. A watcher whose sink is full
+   * is parked at the first revision it misses. All history up to `coveredRevision` has been gathered.
    */
   deliver(coveredRevision: number | undefined): number {
     const dirty = this.#dirty;

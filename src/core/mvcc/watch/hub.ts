@@ -45,7 +45,7 @@ export class WatchHub {
   #revision: number;
   #extraBudget = 0;
   #nowMs = 0;
-  /** When the first of all streams is due. */
+  /** The earliest time at which any stream's progress notification is due. */
   #progressDueMs = Infinity;
   #delivering = false;
   readonly #afterDelivery: (() => void)[] = [];
@@ -168,7 +168,7 @@ export class WatchHub {
     this.#sendBehind(this.#synced.take(Number.MAX_SAFE_INTEGER), from);
   }
 
-  /** Watchers that were synced have everything below `from`. */
+  /** Marks synced watchers as unsynced. They already have every event below `from`. */
   #sendBehind(watchers: readonly Watcher[], from: number): void {
     this.#deliver(() => {
       for (const watcher of watchers) {

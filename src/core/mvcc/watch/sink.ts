@@ -10,8 +10,8 @@ export interface WatchSink {
   /** Whether the sink takes more events now. */
   readonly ready: boolean;
   /**
-   * Events for one watcher. Never refused; `run` and its bytes are borrowed, unless it is long: then they
-   * may be kept.
+   * Sends events to one watcher, and never refuses. `run` and its bytes are borrowed, unless
+   * `run.isLong`.
    */
   events(watchId: number, run: EventRun, fragment: boolean): void;
   /** Sends a response without events: the sink has received every event up to `revision`. */

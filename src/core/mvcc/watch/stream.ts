@@ -31,11 +31,11 @@ const duplicateId: WatchCreated = { watchId: -1, refused: watchCancelReasons.dup
 
 /** What a stream needs of its hub. */
 export interface StreamHost {
-  /** The newest revision, of which everything was published; undefined while publishing lags. */
+  /** The newest revision, if it is fully published; otherwise undefined. */
   progressRevision(): number | undefined;
   /** Adds a new watcher as synced or unsynced, depending on its start revision. */
   admit(watcher: Watcher, startRevision: number): void;
-  /** Takes up again a watcher that was parked. */
+  /** Resumes a parked watcher. */
   resume(watcher: Watcher): void;
   /** Takes a watcher out of whatever list of the hub it is in. */
   dismiss(watcher: Watcher): void;
@@ -104,8 +104,8 @@ export class WatchStream {
   }
 
   /**
-   * Answers with a progress response for id -1 when every watcher is synced and has reached its
-   * start; otherwise not at all. A sink that takes nothing just now is asked again when drained.
+   * Sends a progress response with id -1, if every watcher is synced and has reached its start revision.
+   * If the sink is full, this is retried when it drains.
    */
   requestProgress(): void {
     this.#host.assertQuiet();
@@ -128,7 +128,7 @@ export class WatchStream {
     if (live > 0) this.sink.progress(-1, revision);
   }
 
-  /** The sink takes events again. */
+  /** Call this when the sink is ready for events again. */
   drained(): void {
     this.#host.whenQuiet(() => this.#resume());
   }

@@ -83,7 +83,7 @@ export class WatcherIndex {
     return taken;
   }
 
-  /** Removes the watchers of all keys from `key` to `end`, undefined being the end of all. */
+  /** Removes the watchers of the keys from `key` to `end`. Without an `end`, of all keys from `key` on. */
   takeWithin(key: Uint8Array, end: Uint8Array | undefined): Watcher[] {
     const from = keyText(key);
     const to = end === undefined ? openEnd : keyText(end);

@@ -11,7 +11,7 @@ export const WatcherState = {
   catchingUp: 1,
   /** Unsynced, and no sweep is available yet. */
   waiting: 2,
-  /** Behind, and its stream takes nothing now: only `nextRevision` is kept. */
+  /** Unsynced, and its sink is full. Only `nextRevision` is kept. */
   parked: 3,
   /** Ended by compaction; its id stays taken until the client cancels it, as in etcd. */
   ended: 4,
@@ -27,7 +27,7 @@ export const option = {
   noDelete: 4,
   fragment: 8,
   progress: 16,
-  /** The next progress tick sends: nothing was sent since the last. */
+  /** No event was sent since the last progress tick, so the next tick sends a notification. */
   progressDue: 32,
   /** The store had not reached the start revision when this watcher was created. */
   awaitsStart: 64,
