@@ -68,7 +68,7 @@ export class AuditFile {
     this.#flushSoon();
   }
 
-  /** Writes what waits. A disk that hangs does not keep the member from stopping. */
+  /** Writes the queued lines. A hung disk does not keep the member from stopping. */
   close(): Promise<void> {
     this.#isClosed = true;
     this.#cancelFlush?.();

@@ -30,7 +30,7 @@ export class AuditLog {
     this.#file = file;
   }
 
-  /** The handler of a method, with a line for each call. Methods that only read stay as they are. */
+  /** Wraps a method's handler so that each call is logged. Read-only methods are not wrapped. */
   wrap(path: string, handler: MethodHandler): MethodHandler {
     const method = path.slice(path.lastIndexOf("/") + 1);
     const describe = auditedMethods[method];
@@ -54,7 +54,7 @@ export class AuditLog {
     };
   }
 
-  /** To be called before the leader revokes an expired lease. The result takes the outcome. */
+  /** Call this before the leader revokes an expired lease. Pass the outcome to the returned function. */
   expiring(id: Id64): (outcome: Settled) => void {
     const { lessor, options } = this.#server;
     const fields = { member: options.name, method: "LeaseExpire", ...leaseFields(lessor, id) };
@@ -112,7 +112,7 @@ export class AuditLog {
   }
 }
 
-/** Every answer begins with the header, and a CompactionResponse is nothing else. */
+/** Every answer begins with its header, so decoding it as a CompactionResponse reads just that. */
 const success = (answer: Uint8Array | undefined): Fields => ({
   result: "ok",
   revision: (answer && decodeCompactionResponse(answer).header?.revision) || undefined,

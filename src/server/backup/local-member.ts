@@ -1,4 +1,4 @@
-// What a backup inside a member reads without a call.
+// What a backup inside a member reads directly, without an RPC.
 import { authVersionOf, type LocalMember } from "../../backup/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 

@@ -4,7 +4,7 @@ import type { MemberHold } from "./member-hold.ts";
 
 export interface Failpoints {
   readonly failpoint: Failpoint | undefined;
-  /** The member's clock where failpoints may hold it up. */
+  /** The member's clock, if failpoints may pause it. */
   readonly hold: MemberHold | undefined;
   /** The failpoint for the Watch service, where a sleep delays one stream. */
   readonly watchFailpoints: WatchFailpoints | undefined;
@@ -12,7 +12,7 @@ export interface Failpoints {
 
 const none: Failpoints = { failpoint: undefined, hold: undefined, watchFailpoints: undefined };
 
-/** gofail's runtime when the environment asks for it; else it is not even loaded. */
+/** Loads gofail's runtime, but only if the environment enables it. */
 export async function loadFailpoints(
   environment: NodeJS.ProcessEnv,
   clock: Clock,

@@ -70,7 +70,7 @@ export interface GofailHost {
   readonly random: () => number;
   /** Ends the process at once. */
   readonly die: (text: string) => void;
-  /** Stops the process, as where etcd sleeps with a lock that everybody needs. */
+  /** Blocks the whole process, as when etcd sleeps while it holds a global lock. */
   readonly sleep: (ms: number) => void;
   /** Stops the member; requests that do not need it are still answered. */
   readonly hold: (ms: number) => void;
@@ -198,7 +198,7 @@ function pairsOf(text: string): (readonly [string, string])[] {
     });
 }
 
-/** The failpoints that the environment asks for; undefined, as nearly always, when it asks for none. */
+/** Returns the failpoints that the environment enables, or undefined if there are none. */
 export function gofailFrom(
   environment: NodeJS.ProcessEnv,
   hold: (ms: number) => void,

@@ -1,4 +1,4 @@
-// The backup duty of a member. Its code is loaded only when a flag asks for it.
+// Starts a member's backup. Its code is loaded only if a flag enables it.
 import type { Log } from "../../io/host/index.ts";
 import type { MemberBackup } from "../backup/index.ts";
 import type { Config } from "../config/index.ts";

@@ -80,7 +80,7 @@ export function clientHttpOf({ access, gateway, others }: ClientHttpDeps): Clien
   };
 }
 
-/** Requests that one connection may send ahead of an answer. One more closes it. */
+/** The most pipelined requests on one connection. One more closes it. */
 const pipelinedMax = 1024;
 const pipelinedCounts = new WeakMap<object, number>();
 

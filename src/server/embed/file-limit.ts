@@ -1,10 +1,10 @@
-// How many connections the open files of this process allow (embed/etcd.go: 150 are kept for itself).
+// Derives the connection limit from the limit on open files. As in embed/etcd.go, 150 files are reserved.
 import { readFileSync } from "node:fs";
 import type { Log } from "../../io/host/index.ts";
 
 const reservedFiles = 150;
 
-/** Connections of one client listener. Throws when the process may open too few files to work. */
+/** Returns the connection limit of one client listener. Throws if the limit on open files is too low. */
 export function connectionsMax(log: Log): number {
   const limit = openFilesMax();
   if (limit > reservedFiles) return limit - reservedFiles;

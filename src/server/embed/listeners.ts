@@ -209,7 +209,7 @@ export async function listenForProbes(
 
 function listenAddressOf({ scheme, host, port }: ListenUrl, config: Config): ListenAddress {
   if (scheme.startsWith("unix")) return { path: host };
-  // Node would take ::1 for localhost where it comes first; etcd listens on 127.0.0.1.
+  // Node may resolve localhost to ::1, but etcd listens on 127.0.0.1.
   const address = host === "localhost" ? "127.0.0.1" : host;
   return { host: address, port, reusePort: config.socketReusePort };
 }

@@ -1,5 +1,5 @@
-// The feature gate SetMemberLocalAddr: peers are called from the address they know this member by, which
-// must be the one its certificate names (embed.Config.InferLocalAddr).
+// The feature gate SetMemberLocalAddr: dials peers from this member's advertised address, which is the one
+// in its certificate (embed.Config.InferLocalAddr).
 import { isIP } from "node:net";
 import type { Log } from "../../io/host/index.ts";
 import type { Config } from "../config/index.ts";

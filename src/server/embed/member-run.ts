@@ -9,7 +9,7 @@ export interface RunDeps {
   readonly config: Config;
   readonly log: Log;
   readonly host: Host;
-  /** The member has stopped for good. */
+  /** Called when the member has stopped permanently. */
   readonly fail: (error: Error) => void;
 }
 

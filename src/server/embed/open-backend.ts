@@ -22,7 +22,7 @@ const lockWarningMs = 10_000;
 const retireMs = 60_000;
 const retireStepMs = 50;
 
-/** A database that came with a snapshot gets checksums when it is put in place. */
+/** Opens a database. One received with a snapshot gets its checksums when it is installed. */
 type Open = (origin: "own" | "received", path?: string) => FileBackend;
 
 /** The member's database: the file at this path, or the one that replaced it. */
@@ -59,7 +59,7 @@ export class OpenedBackend {
     this.#file.setBeforeCommit(hook);
   }
 
-  /** Opens the file `received` where it lies, to be read and closed before it is put in place. */
+  /** Opens the file `received` at its temporary path. It must be closed before it is installed. */
   openReceived(received: string): ReceivedReader {
     const backend = this.#open("received", received);
     return { backend, prefetcher: backend.prefetcher(), close: () => backend.close() };
@@ -134,7 +134,9 @@ export async function openBackend(
   return new OpenedBackend(path, host, log, open, file);
 }
 
-/** As in etcd, no tool ever finds a member's database without its buckets (mvcc NewStore). */
+/**
+ * Commits the empty buckets first, so that no tool finds a database without them (etcd's mvcc.NewStore).
+ */
 async function commitBuckets(file: FileBackend, clock: Clock): Promise<void> {
   let isDone = false;
   let failure: Error | undefined;

@@ -14,7 +14,7 @@ interface Counts {
   readonly responses: number;
 }
 
-/** What is counted of a method, and the type its content is printed as. */
+/** What the log counts for a method, and the message type for printing its request. */
 interface Counted {
   readonly type: string;
   count(stats: CallStats): Counts;

@@ -1,5 +1,5 @@
-// The addresses of peers' hosts. DNS may know a member only some time after it has started, as in
-// Kubernetes: it is asked again every second, for half a minute in all (pkg/netutil's resolveURL).
+// Resolves peers' host names. DNS may list a member only some time after its start, as in Kubernetes, so a
+// lookup is retried every second for 30 seconds (pkg/netutil's resolveURL).
 import { lookup } from "node:dns/promises";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Log } from "../../io/host/index.ts";

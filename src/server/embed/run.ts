@@ -82,7 +82,7 @@ export async function runServer(
       removed: () => end(),
     });
     shutdown.running = running;
-    // Removed from its cluster: nothing is wrong with the process.
+    // Removal from the cluster is not an error, so stop cleanly.
     end = (): void => void running.stop().then(() => process.exit(0));
     notifyReady(log);
     const hasConsole = config.console === undefined ? offersConsole : config.console !== "off";
@@ -96,7 +96,7 @@ export async function runServer(
   }
 }
 
-/** DNS is asked by a member that has no log yet, or that joins (embed.StartEtcd). */
+/** Runs DNS discovery, if the member has no log yet or is joining (embed.StartEtcd). */
 async function withMembersByDns(config: Config, log: Log): Promise<Config> {
   if (config.dns.domain === "") return config;
   const { isInitialized } = await import("./cluster.ts");
@@ -118,7 +118,7 @@ function refuseToken(log: Log, { token, endpoints }: DiscoveryConfig, error: Err
   process.exit(1);
 }
 
-/** Undefined when the process is to end now; its exit code is set. */
+/** Parses the flags. Returns undefined if the process should exit now; its exit code is then set. */
 function readFlags(argv: readonly string[], log: Log): FlagValues | undefined {
   try {
     const values = parseFlags(argv, process.env);

@@ -1,5 +1,5 @@
-// What a running member serves with: gRPC, the JSON gateway and plain HTTP on one table of methods, one
-// interceptor and one set of counters.
+// Builds a running member's servers: gRPC, the JSON gateway and plain HTTP. They share one table of
+// methods, one interceptor and one set of counters.
 import { errors } from "../../core/errors/index.ts";
 import {
   GrpcServer,

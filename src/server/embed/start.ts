@@ -44,7 +44,7 @@ import { type RunningServer, Supervisor } from "./supervisor.ts";
 import { etcdVersion } from "./version.ts";
 
 export interface StartOptions {
-  /** The member stopped by itself: its disk failed, or its state contradicts itself. */
+  /** Called when the member stops after a disk failure or a broken invariant. */
   readonly fail: (error: Error) => void;
   /** The member is no longer in its cluster. With the autopilot it waits instead. */
   readonly removed: () => void;
@@ -58,7 +58,7 @@ export interface StartOptions {
   readonly intercept?: ((call: ServerCall) => Status | undefined) | undefined;
 }
 
-// Calls under way get this long; with closing the log a stop stays under a second.
+// The grace period for running calls. With closing the log, a stop then takes under a second.
 const drainGraceMs = 700;
 
 /** Starts a member and serves clients; resolves when it is ready. */

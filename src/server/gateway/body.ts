@@ -1,5 +1,5 @@
-// The body of a request that is one value. A long one is scanned as it arrives, not when it is
-// whole: 32 MiB at once would hold up everybody else.
+// Collects a request body that holds one JSON value. A long body is scanned as it arrives, because
+// scanning 32 MiB at once would block other clients.
 import { emptyBytes } from "../../base/index.ts";
 import { JsonError } from "./json-error.ts";
 import { JsonValues } from "./json-values.ts";
@@ -7,7 +7,7 @@ import { JsonValues } from "./json-values.ts";
 const noValue = new Uint8Array([0x7b, 0x7d]);
 
 export class Body {
-  /** Bytes that have come. */
+  /** The number of bytes received. */
   length = 0;
   readonly #expectedBytes: number;
   /** Nearly every body comes in one piece. */
@@ -16,7 +16,7 @@ export class Body {
   #value: Uint8Array | undefined;
   #error: JsonError | undefined;
 
-  /** `expectedBytes`: what the client says will come. */
+  /** `expectedBytes` is the length that the client has announced. */
   constructor(expectedBytes: number) {
     this.#expectedBytes = expectedBytes;
   }

@@ -1,9 +1,9 @@
-// What carries a call to the gateway and its answer back: HTTP, or a WebSocket.
+// The gateway's transport for one call: HTTP or a WebSocket.
 import type { Headers } from "./header-metadata.ts";
 
 export interface BodyEvents {
   bytes(chunk: Uint8Array): void;
-  /** The transport holds so many bytes of a chunk that is not whole yet. */
+  /** Reports how many bytes of an incomplete chunk the transport holds. */
   partial(bytes: number): void;
   end(): void;
 }
@@ -15,27 +15,27 @@ export type HeaderFields = readonly string[];
 export interface Exchange {
   readonly headers: Headers;
   readonly remoteAddress: string;
-  /** The body has no end of its own: the first value of it is all of a request. */
+  /** True if the body has no end, so that its first value is the whole request. */
   readonly isEndless: boolean;
   /** Delivers the body from here on. */
   read(events: BodyEvents): void;
-  /** Up to so many more bytes will be read. HTTP/2 needs to know while its windows are scarce. */
+  /** Announces that up to `bytes` more will be read. HTTP/2 needs this to grant window under pressure. */
   expect?(bytes: number): void;
   pause(): void;
   resume(): void;
-  /** The whole answer. */
+  /** Sends a complete answer. */
   answer(status: number, fields: HeaderFields, json: string): void;
   /** Begins an answer of many lines. */
   begin(status: number, fields: HeaderFields): void;
-  /** One line of it, flushed at once. */
+  /** Sends one line, and flushes it. */
   line(json: string): void;
-  /** A piece of a line that is too long to be made at once; it is the exchange's from here on. */
+  /** Sends a part of a very long line. The exchange takes ownership of the bytes. */
   part(json: Uint8Array, isLast: boolean): void;
-  /** After the lines. */
+  /** Ends an answer of many lines. */
   finish(): void;
   /** Aborts the answer so that the client sees it is incomplete. */
   abort(): void;
-  /** Calls `done` when a whole answer has left, or its client has. Absent where it leaves at once. */
+  /** Calls `done` when a complete answer is sent or its client is gone. Absent if sending is immediate. */
   whenSent?(done: () => void): void;
   /** Bytes that wait for the client. */
   readonly waitingBytes: number;

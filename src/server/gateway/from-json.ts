@@ -1,6 +1,6 @@
-// JSON to protobuf bytes by the message's descriptor: protojson.Unmarshal with DiscardUnknown, in its
-// order of checks and its words (encoding/protojson/decode.go). The bytes are what Go would send: fields
-// by number, zero values left out.
+// Converts JSON to protobuf bytes, like protojson.Unmarshal with DiscardUnknown. It has the same order of
+// checks and the same errors (encoding/protojson/decode.go). As in Go, fields are ordered by number and
+// zero values are omitted.
 import {
   enumDescriptors,
   type FieldDescriptor,
@@ -165,7 +165,7 @@ function scalarOf(
     case "enum": {
       if (token === "number") return integerOf(tokens.raw, integerRanges["int32"]!) ?? "invalid";
       if (token !== "string") return "invalid";
-      // DiscardUnknown takes a name that is unknown for no value at all.
+      // With DiscardUnknown, an unknown enum name counts as no value.
       const name = tokens.text();
       const { values } = enumDescriptors[field.type]!;
       return Object.hasOwn(values, name) ? BigInt(values[name]!) : undefined;
@@ -207,7 +207,7 @@ function bytesOf(text: string): Uint8Array | undefined {
   return bytes.length === Math.floor((length * 3) / 4) ? bytes : undefined;
 }
 
-/** Signs of equality at the end: at most two. */
+/** Counts the `=` characters at the end, up to two. */
 function paddingOf(text: string): number {
   if (!text.endsWith("=")) return 0;
   return text.endsWith("==") ? 2 : 1;

@@ -1,4 +1,4 @@
-// One call by JSON: what a method's handler sees is the same as of a gRPC call.
+// One call through the JSON gateway. To a method's handler it looks like a gRPC call.
 import { Code } from "../../core/errors/index.ts";
 import {
   Backlog,
@@ -22,10 +22,10 @@ import { escapeHtml } from "./json-bytes.ts";
 import { toJson } from "./to-json.ts";
 
 const jsonType: HeaderFields = ["Content-Type", "application/json"];
-/** Go's client saw these response headers of gRPC and the gateway passes them on. */
+/** etcd's gateway forwards these gRPC response headers, so we send them too. */
 const answeredFields = [...jsonType, "Grpc-Metadata-Content-Type", "application/grpc"];
 
-/** JSON of one part of an answer, about. */
+/** The estimated size of the JSON for one part of an answer. */
 const partBytesExpected = 384 * 1024;
 /** With this much unread, every transport reports when it has drained. Less is not counted. */
 const drainedFromBytes = 65 * 1024;
@@ -35,7 +35,7 @@ const countedAnswerBytes = 4096;
 interface CallOptions {
   readonly clock: Clock;
   readonly deadlineMs: number | undefined;
-  /** Where its unread bytes count. */
+  /** The pool in which its unread bytes are counted. */
   readonly pool?: BacklogPool | undefined;
 }
 
@@ -188,7 +188,7 @@ export class GatewayCall implements ServerCall {
     this.#exchange.begin(200, answeredFields);
   }
 
-  /** Once false, false until `onDrain`. */
+  /** Once false, it stays false until `onDrain`. */
   #isBelowMark(): boolean {
     const { waitingBytes } = this.#exchange;
     if (waitingBytes < drainedFromBytes) return !this.#wantsDrain;
@@ -211,7 +211,7 @@ export class GatewayCall implements ServerCall {
   }
 
   #endStream(status: Status): void {
-    // A stream that ends well without a message has no type of content.
+    // A successful stream without messages has no content type.
     if (status.code === Code.OK && !this.#hasBegun) this.#exchange.begin(200, []);
     if (status.code !== Code.OK) {
       const line = `{"error":${escapeHtml(statusJson(status))}}\n`;

@@ -32,9 +32,9 @@ export interface GatewayOptions {
   readonly clock: Clock;
   /** Bytes of long requests that may be read or wait for their answers. Further ones wait unread. */
   readonly uploadBytesMax?: number;
-  /** Where answers count that clients have not read. */
+  /** The pools that count unread answers. */
   readonly unreadPools?: UnreadPools;
-  /** Asked before the handler of every call, as gRPC's. */
+  /** Runs before each handler, and may refuse the call, as in the gRPC server. */
   readonly intercept?: (call: ServerCall) => Status | undefined;
   /** A handler threw something; the call has failed with Internal. */
   readonly onFault?: (call: ServerCall, error: unknown) => void;
@@ -44,7 +44,7 @@ export interface GatewayOptions {
 const bodyOverheadBytes = 64 * 1024;
 /** A request this long is carried out in a turn of its own. */
 const longRequestBytes = 1024 * 1024;
-/** What base64 makes of three octets. */
+/** Base64 turns three bytes into four. */
 const base64Growth = 4 / 3;
 const uploadBytesDefault = 16 * 1024 * 1024;
 const tooSlow = { code: Code.ResourceExhausted, message: "the request was not sent in time" };
@@ -53,7 +53,7 @@ export class Gateway {
   readonly #options: GatewayOptions;
   /** Size limit of one request's JSON; checked before any of it is parsed. */
   readonly bodyBytesMax: number;
-  /** Long requests that are taken apart, each a step at a time. */
+  /** The next steps of the long requests that are being parsed. */
   readonly #waiting: (() => void)[] = [];
   readonly #uploadHost: UploadHost;
 
@@ -164,7 +164,7 @@ export class Gateway {
     const counts = this.#options.counts?.get(route.method);
     if (counts !== undefined) counts.received++;
     const serve = (): void => this.#guarded(call, () => this.#handle(handler, call, request));
-    // Reading a long one was enough for a turn: what is waiting goes first.
+    // Parsing a long request has used up this turn, so let waiting work run first.
     if (request.length < longRequestBytes) serve();
     else clock.after(0, () => call.ended || serve());
   }
@@ -382,7 +382,7 @@ class RequestStream {
       }
     } catch (error) {
       if (!(error instanceof JsonError)) throw error;
-      // etcd's gateway closes its sending side, and says nothing.
+      // etcd's gateway closes its sending side without reporting an error.
       this.#close();
     } finally {
       this.#isDelivering = false;

@@ -1,4 +1,4 @@
-// Request headers as the metadata etcd's gateway makes of them (grpc-gateway runtime/context.go).
+// Converts request headers to gRPC metadata, as etcd's gateway does (grpc-gateway runtime/context.go).
 import type { Metadata } from "../../io/grpc/index.ts";
 
 export type Headers = Readonly<Record<string, string | string[] | undefined>>;

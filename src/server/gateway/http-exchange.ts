@@ -13,7 +13,7 @@ export class HttpExchange implements Exchange {
   readonly #response: ServerResponse;
   readonly #fields: HeaderFields;
 
-  /** `fields` every answer begins with. Nothing may have been set on the response: see `answer`. */
+  /** Every answer begins with `fields`. No header may have been set on the response: see `answer`. */
   constructor(request: IncomingMessage, response: ServerResponse, fields: HeaderFields) {
     this.#request = request;
     this.#response = response;

@@ -1,10 +1,13 @@
-// JSON as bytes while it is written: text that is known, numbers, base64 and strings, without a string
-// in between where that is dearer.
+// Writes JSON straight into a buffer: fixed text, numbers, base64 and strings. It avoids intermediate
+// strings where they would be slower.
 
 const quote = 0x22;
 const digitZero = 0x30;
 const equalSign = 0x3d;
-/** Longer bytes are quicker made into text by the engine, in pieces that stay in the processor's cache. */
+/**
+ * Above this length, native encoding is faster than a loop. It runs in pieces that fit the processor's
+ * cache.
+ */
 const loopBytesMax = 256;
 const pieceBytes = 48 * 1024;
 /** Largest buffer that is reused after its text was taken. */
@@ -41,7 +44,7 @@ export class JsonBytes {
     this.buffer[this.at++] = value;
   }
 
-  /** Short bytes as they are. */
+  /** Appends a few bytes unchanged. */
   plain(bytes: Uint8Array): void {
     const { length } = bytes;
     this.ensure(length);
@@ -152,7 +155,7 @@ export class JsonBytes {
     const { buffer } = this;
     const taken = buffer.subarray(0, this.at);
     this.at = 0;
-    // Little is copied, so that it does not keep much.
+    // Copy short content, so that it does not keep a large buffer alive.
     if (taken.length * 2 < buffer.length) return Buffer.from(taken);
     this.buffer = Buffer.allocUnsafeSlow(buffer.length);
     return taken;
@@ -169,7 +172,7 @@ const isPlain = (octet: number): boolean =>
   octet !== 0x3e &&
   octet !== 0x26;
 
-/** Within a stream encoding/json goes over the JSON once more and escapes what HTML may misread. */
+/** Escapes characters that are special in HTML, as encoding/json does for the lines of a stream. */
 export const escapeHtml = (json: string): string =>
   json.replaceAll(/[<>&\u2028\u2029]/g, (character) => {
     return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;

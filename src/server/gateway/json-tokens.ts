@@ -9,7 +9,7 @@ const loneSurrogate =
   /\\u(?:d[c-f][\da-f]{2}|d[89ab][\da-f]{2}(?!\\ud[c-f][\da-f]{2}))([\s\S]{0,6})/i;
 const loose = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** Names and keys are short; what is longer is left to the decoder, which is faster at it. */
+/** Longer text goes to the native decoder, which is faster for it. */
 const plainTextBytesMax = 256;
 
 /** Short text in ASCII without escapes; undefined for any other. */
@@ -28,7 +28,7 @@ const cutOff = (): JsonError => new JsonError("proto: unexpected EOF");
 export class JsonTokens {
   readonly #bytes: Buffer;
   #at = 0;
-  /** The first backslash at or behind the place it was last looked for from. */
+  /** The offset of the next backslash, cached from the last search. */
   #backslash = -1;
   /** The token read last: its first octet and the one after its last. */
   start = 0;
@@ -96,7 +96,7 @@ export class JsonTokens {
     if (!content.includes(0x5c)) return text;
     const parsed = JSON.parse(`"${text}"`) as string;
     if (parsed.isWellFormed()) return parsed;
-    // Go names what stands where the other half of the pair should.
+    // Go's error shows the text that stands in place of the second surrogate.
     const [, shown = ""] = loneSurrogate.exec(text) ?? [];
     throw this.syntaxError(this.start, `invalid escape code ${JSON.stringify(shown)} in string`);
   }
@@ -154,7 +154,10 @@ export class JsonTokens {
     }
   }
 
-  /** A value may be megabytes of base64: the quotes and the backslashes are looked for, not each octet. */
+  /**
+   * Finds the closing quote by searching for quotes and backslashes, because a value may be megabytes
+   * long.
+   */
   #endOfString(): number {
     const bytes = this.#bytes;
     let at = this.#at + 1;

@@ -1,5 +1,5 @@
-// A body that is one JSON value after the other, cut into these values as Go's json.Decoder cuts it.
-// The refusals are encoding/json's (scanner.go), because gateways pass them on.
+// Splits a body into consecutive JSON values, as Go's json.Decoder does. The errors are encoding/json's
+// (scanner.go), because etcd's gateway passes them on.
 import { JsonError, quotedOctet } from "./json-error.ts";
 
 /** Values nested deeper than this are refused; the deepest transaction etcd takes has 400 levels. */
@@ -37,16 +37,16 @@ const isHex = (octet: number): boolean =>
   isDigit(octet) || (octet >= 0x61 && octet <= 0x66) || (octet >= 0x41 && octet <= 0x46);
 const escapable = new Set(Array.from(String.raw`"\/bfnrt`, (character) => character.charCodeAt(0)));
 
-/** Cuts. What it holds of a value that is not whole yet is its caller's to bound: `heldBytes`. */
+/** Splits bytes into JSON values. The caller must limit `heldBytes`, the size of the incomplete value. */
 export class JsonValues {
   #buffer: Uint8Array = new Uint8Array(0);
-  /** Bytes in use, and how far they were looked at. */
+  /** The end of the buffered bytes, and how far they are scanned. */
   #end = 0;
   #at = 0;
   #start = -1;
   #state: number = State.value;
   #stack: number[] = [];
-  /** A string that is a key. */
+  /** Whether the current string is an object key. */
   #isKey = false;
   #hexLeft = 0;
   #literal = "";
@@ -81,7 +81,7 @@ export class JsonValues {
     if (this.#start > 0) this.#start = 0;
   }
 
-  /** A length that was only claimed takes no memory. */
+  /** Chooses the buffer size. An announced length alone must not allocate memory. */
   #capacityFor(bytes: number): number {
     return bytes > believedFromBytes ? Math.max(2 * bytes, this.#expectedBytes) : 2 * bytes;
   }
@@ -113,7 +113,7 @@ export class JsonValues {
     return undefined;
   }
 
-  /** Goes to the next octet of a string that is more than itself; false when none has come yet. */
+  /** Skips a string's ordinary characters. Returns false if the input ends before a special one. */
   #passText(): boolean {
     const buffer = this.#buffer;
     const end = this.#end;
@@ -126,7 +126,7 @@ export class JsonValues {
     return at < end;
   }
 
-  /** No more bytes will come: a number may have ended, and what is begun is cut short. */
+  /** Ends the input. That completes a number; any other unfinished value is an error. */
   finish(): Uint8Array | undefined {
     if (this.#start < 0 || this.#isBroken) return undefined;
     const isNumber =

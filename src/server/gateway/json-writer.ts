@@ -1,5 +1,5 @@
-// Protobuf bytes to JSON bytes, with no object in between, as the bytes come: an answer may be gigabytes,
-// and nothing of it is held but a field's beginning that was cut in two.
+// Converts protobuf bytes to JSON bytes as they arrive, without decoding to objects. An answer may be
+// gigabytes, so only the start of a field that spans two parts is buffered.
 import { emptyBytes } from "../../base/index.ts";
 import { JsonBytes } from "./json-bytes.ts";
 import { type FieldShape, type MessageShape, print, shapeOf } from "./message-shape.ts";
@@ -29,7 +29,7 @@ const int32Max = 0x7fff_ffff;
 /** A message that is being written. */
 interface Level {
   shape: MessageShape;
-  /** Counted from the beginning of the whole. */
+  /** Its end offset, counted from the start of the outermost message. */
   end: number;
   /** The number of the field written last; 0 before the first. */
   last: number;
@@ -38,11 +38,11 @@ interface Level {
 
 export class JsonWriter {
   readonly json: JsonBytes;
-  /** Fields came out of order, or one came twice: only a decoder can tell what that means. */
+  /** Set if fields are out of order or repeated. The message must then go through a full decoder. */
   isOdd = false;
   readonly #levels: Level[] = [];
   #depth = -1;
-  /** Bytes of the whole that came before `#bytes`. */
+  /** The bytes of the message that came before `#bytes`. */
   #before = 0;
   #bytes: Uint8Array = emptyBytes;
   #at = 0;
@@ -69,7 +69,7 @@ export class JsonWriter {
     this.#open(shapeOf(type), total);
   }
 
-  /** Writes what the next bytes of the message give; they are borrowed until this returns. */
+  /** Converts the next bytes of the message. They are borrowed until this returns. */
   push(part: Uint8Array): void {
     const left = this.#bytes.length - this.#at;
     this.#before += this.#at;
@@ -185,7 +185,7 @@ export class JsonWriter {
     const isAll = here >= this.#valueLeft;
     let length = isAll ? this.#valueLeft : here;
     if (this.#isPrinted) {
-      // Three bytes are four characters: what is cut within three waits.
+      // Base64 encodes groups of three bytes, so an incomplete group waits for the next part.
       if (!isAll) length -= length % 3;
       this.json.base64(this.#bytes, this.#at, this.#at + length);
       if (isAll) this.json.octet(mark.quote);
@@ -228,7 +228,7 @@ export class JsonWriter {
     }
   }
 
-  /** A varint; above 2^53 only about. */
+  /** Reads a varint. Values above 2^53 are inexact. */
   #number(): number {
     const bytes = this.#bytes;
     let at = this.#at;
@@ -261,13 +261,13 @@ interface LongText {
   readonly text: Uint8Array;
 }
 
-/** Members and clusters: every answer names the same few, and large numbers take long to divide. */
+/** A cache of formatted ids. Every answer has the same member and cluster ids, which are slow to format. */
 let longTexts: LongText[] = [];
 const longTextsMax = 8;
 
-/** A decimal of 64 bits. */
+/** Formats a 64-bit varint as a decimal. */
 function longText(bytes: Uint8Array, from: number, isSigned: boolean): Uint8Array {
-  // Any two numbers that name it will do.
+  // The cache key only has to be unique, so any split into two numbers works.
   const low = bits(bytes, from, from + 4);
   const high = bits(bytes, from + 4, from + 10);
   for (const known of longTexts) {
@@ -280,7 +280,7 @@ function longText(bytes: Uint8Array, from: number, isSigned: boolean): Uint8Arra
   return text;
 }
 
-/** What the octets of a varint say from one to another, or to its end. */
+/** Decodes the bytes [from, to) of a varint, or up to its end. */
 function bits(bytes: Uint8Array, from: number, to: number): number {
   let value = 0;
   for (let at = from, factor = 1; at < to; at++, factor *= 0x80) {

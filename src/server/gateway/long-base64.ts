@@ -1,8 +1,8 @@
 // Base64 of megabytes, decoded in pieces that stay in the processor's cache.
 
-/** Shorter text is as well read as a string. */
+/** Shorter text is decoded as a string, which is just as fast. */
 export const longBytesMin = 64 * 1024;
-/** Sixteen octets of text are twelve of bytes. */
+/** A multiple of 16, so that each piece decodes to whole bytes. */
 const pieceBytes = 64 * 1024;
 const stepBytes = 8 * pieceBytes;
 const equalSign = 0x3d;

@@ -1,4 +1,4 @@
-// What the JSON writer knows of a message before any is seen: fields by number, their labels as bytes.
+// Precomputed data for the JSON writer: a message's fields by number, with their labels as bytes.
 import {
   enumDescriptors,
   type FieldDescriptor,
@@ -66,7 +66,7 @@ const printedAs = ({ kind, type }: FieldDescriptor): number => {
   }
 };
 
-/** Strings bring their own quotation marks, for some need a closer look. */
+/** Whether the label ends in a quote. Strings write their own, because they may need escaping. */
 const isQuoted = (printed: number): boolean =>
   printed === print.bytes || printed === print.signed64 || printed === print.unsigned64;
 
@@ -95,7 +95,7 @@ function makeShape(descriptor: MessageDescriptor): MessageShape {
       nextItem: Buffer.from(`,${opener}`),
       repeated: field.repeated,
       isChoice: field.oneof !== "",
-      // Messages may hold their own kind: theirs is looked up when it is first met.
+      // Messages can be recursive, so a field's shape is looked up on first use.
       shape: undefined,
       names: field.kind === "enum" ? namesOf(field.type) : undefined,
       type: field.type,

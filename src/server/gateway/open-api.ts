@@ -80,7 +80,7 @@ function operation({
   };
 }
 
-/** The type and every type within. */
+/** Adds the type and all types that it refers to. */
 function collect(type: string, types: Set<string>): void {
   if (types.has(type)) return;
   types.add(type);

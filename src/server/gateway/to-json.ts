@@ -1,5 +1,5 @@
-// Protobuf messages to JSON as etcd's gateway prints them: protojson with the names of the .proto files,
-// zero values left out, 64-bit numbers as strings. Without the blanks Go sprinkles in per build.
+// Converts protobuf messages to JSON as etcd's gateway does: field names from the .proto files, zero
+// values omitted, and 64-bit numbers as strings. It omits the random spaces that Go's protojson adds.
 import { id64Signed } from "../../base/index.ts";
 import {
   enumDescriptors,
@@ -22,10 +22,10 @@ interface Printed {
 }
 
 const bytesExpected = 64 * 1024;
-/** One for all messages that are written at once. */
+/** One writer serves all messages that are converted in a single step. */
 let writer: JsonWriter | undefined;
 
-/** The JSON of an encoded message; `isLine` as encoding/json passes it on within a stream. */
+/** Converts an encoded message to JSON. With `isLine`, it is escaped as a line of a stream. */
 export function toJson(type: string, bytes: Uint8Array, isLine = false): string {
   writer ??= new JsonWriter(bytesExpected);
   writer.begin(type, bytes.length, isLine);
@@ -117,7 +117,7 @@ function scalarJson(field: FieldDescriptor, value: unknown): string {
   }
 }
 
-/** Numbers beyond our reach were taken as infinite when they were decoded. */
+/** Numbers beyond the safe integer range were decoded as ±Infinity. */
 function wholeText(value: number | bigint, type: string): string {
   if (value === Infinity) return type === "uint64" ? "18446744073709551615" : "9223372036854775807";
   if (value === -Infinity) return "-9223372036854775808";

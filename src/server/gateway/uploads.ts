@@ -6,7 +6,7 @@ import type { Exchange } from "./exchange.ts";
 /** A request of this length needs no reservation. */
 export const freeUploadBytes = 64 * 1024;
 const checkMs = 1000;
-/** While others wait, an upload is slow after so many silent checks, or below this rate. */
+/** While others wait, an upload is slow after this many silent checks, or below this rate. */
 const silentChecksMax = 2;
 const slowestBytesPerCheck = 256 * 1024;
 const graceChecks = 10;
@@ -21,7 +21,7 @@ export class Uploads {
   readonly #clock: Pick<Clock, "after">;
   readonly #waiting = new Set<Upload>();
   readonly #admitted = new Set<Upload>();
-  /** The shortest and the oldest go in turn. */
+  /** Grants alternate between the shortest and the oldest upload. */
   #prefersShort = true;
   #next: Upload | undefined;
   #isCheckDue = false;
@@ -100,7 +100,7 @@ export interface UploadHost {
 
 /** Decides when one exchange is read from. */
 export class Upload {
-  /** What it reserves. */
+  /** The reserved bytes. */
   bytes = 0;
   readonly #host: UploadHost;
   readonly #exchange: Exchange;
@@ -157,7 +157,7 @@ export class Upload {
     this.#update();
   }
 
-  /** The handler takes no requests for now, or does again. */
+  /** Pauses or resumes reading, when the handler stops or starts taking requests. */
   holdBack(isHeldBack: boolean): void {
     this.#isHeldBack = isHeldBack;
     this.#update();

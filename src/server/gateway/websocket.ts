@@ -13,7 +13,7 @@ import type { Headers } from "./header-metadata.ts";
 
 const newline = new Uint8Array([0x0a]);
 
-/** Shakes hands and serves one call for the path; whatever is no WebSocket is refused. */
+/** Performs the handshake and serves one call. A request that is not a WebSocket is refused. */
 export function serveWebSocket(
   gateway: Gateway,
   path: string,

@@ -1,5 +1,5 @@
-// Protobuf bytes as they are put together from the inside out: lengths come before what they measure, so
-// pieces gather in a tree and are copied once.
+// Builds protobuf bytes from the inside out. A length precedes its content, so the pieces are collected in
+// a tree and copied once.
 import { encodeVarint } from "../../base/index.ts";
 
 export interface WirePart {
@@ -19,7 +19,10 @@ const sizeOf = (piece: Uint8Array | WirePart): number =>
 /** Copied between two pauses. */
 const stepBytes = 1024 * 1024;
 
-/** The bytes of a tree, with pauses when they are many. It may be deep: no recursion. */
+/**
+ * Concatenates a tree's bytes, and yields between steps. It does not recurse, because the tree may be
+ * deep.
+ */
 export function* flatten(root: WirePart): Generator<void, Uint8Array> {
   // From Node's pool: V8 moves a short Uint8Array off its heap when a decoder first takes a view of it.
   const { buffer, byteOffset } = Buffer.allocUnsafe(root.bytes);

@@ -22,7 +22,10 @@ export type Verdict = "all agree" | "outvoted" | "diverged" | "unclear";
 
 /** Election timeouts between two comparisons. A peer that only lagged has caught up by then. */
 const pauseTimeouts = 10;
-/** A hash reads the whole database, so the pause doubles up to this factor while nothing follows from it. */
+/**
+ * A hash reads the whole database, so the pause doubles up to this factor while comparisons are
+ * inconclusive.
+ */
 const pauseFactorMax = 64;
 
 const revisionsOf = ({ revision, compactRevision }: HashAnswer): string =>

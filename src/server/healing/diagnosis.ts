@@ -1,4 +1,5 @@
-// Which failures are damage to stored data. A refused write, a full disk or a bug is none: no peer can help.
+// Decides which failures mean damaged data. A refused write, a full disk and a bug do not: no peer can
+// help.
 import { LostEntriesError } from "../../core/raft/index.ts";
 import { CorruptFileError, InvalidDatabaseError } from "../../io/bbolt/index.ts";
 import { DiskError } from "../../io/host/index.ts";

@@ -35,7 +35,10 @@ export interface Repair {
   readonly roster: Roster;
   /** Votes and entries of terms up to this one may be forgotten; 0 while that term is not known. */
   readonly forgottenTerm: number;
-  /** An earlier repair was not finished: the files that it set aside are worth more than the present ones. */
+  /**
+   * An earlier repair was not finished, so the files that it set aside are kept instead of the present
+   * ones.
+   */
   readonly isRepeated: boolean;
 }
 

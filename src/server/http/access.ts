@@ -29,7 +29,10 @@ interface Refusal {
   readonly host?: string;
 }
 
-/** Host names are compared on plain connections only: a certificate tells the same. */
+/**
+ * Checks host names and origins. Host names are checked only without TLS, where no certificate proves
+ * them.
+ */
 export class AccessController {
   readonly #origins: ReadonlySet<string>;
   readonly #hosts: ReadonlySet<string>;
@@ -150,7 +153,7 @@ const corsFields = (origin: string): readonly string[] => [
 ];
 const anyOrigin = corsFields("*");
 
-/** Names and values in turn, on an answer that is still to be written. */
+/** Sets headers from a flat list of names and values, before the response is written. */
 export function setFields(response: ServerResponse, fields: readonly string[]): void {
   for (let at = 0; at + 1 < fields.length; at += 2)
     response.setHeader(fields[at]!, fields[at + 1]!);

@@ -1,4 +1,4 @@
-// /debug/vars: what Go programs show of themselves (expvar), under etcd's names.
+// /debug/vars: Go's expvar page, with etcd's variable names.
 import { id64Hex } from "../../base/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import type { Handler } from "./reply.ts";

@@ -3,7 +3,7 @@ import { concatBytes, decodeUtf8, id64Hex } from "../../base/index.ts";
 import { hashAt, type EtcdMember } from "../member/index.ts";
 import { type Handler, onlyGet, replyError, replyJson } from "./reply.ts";
 
-/** A revision in JSON is not longer. */
+/** The size limit of the request, which holds only a revision. */
 const bodyBytesMax = 64 * 1024;
 
 export const hashKv = (server: EtcdMember): Handler =>

@@ -7,7 +7,7 @@ import { type Handler, onlyGet, replyError } from "./reply.ts";
 
 type Done = (failure: string | undefined) => void;
 
-/** Calls back with what is wrong, or undefined. What it throws is wrong, too. */
+/** Calls back with the problem, or undefined. An exception also counts as a failure. */
 type Check = (server: EtcdMember, done: Done) => void;
 
 const serializableRead: Check = (server, done) => {

@@ -44,7 +44,7 @@ const metricsRoutes = (
   { health, metrics }: HttpOptions,
 ): [string, Handler][] => [["/metrics", metrics], ...healthRoutes(server, health)];
 
-/** The paths of a peer port below which the transport has nothing to say. */
+/** The paths of a peer port that the raft transport does not handle. */
 export const peerHttp = (server: EtcdMember): Listener =>
   router(
     new Map([

@@ -15,7 +15,7 @@ export const clusterRoutes = (server: EtcdMember): [string, Handler][] => [
   [promotePath, promote(server)],
 ];
 
-/** The path of the route that a URL goes to: the ids below a path are its own to read. */
+/** Returns the route for a URL, without a trailing member id. */
 export const routeOf = (url: string): string => (url.startsWith(promotePath) ? promotePath : url);
 
 function tellCluster(server: EtcdMember, response: ServerResponse): void {
@@ -83,7 +83,7 @@ const promote =
       server.log.warn("failed to promote a member", fields);
       const refusal = refusals.get(error);
       if (refusal !== undefined) return replyError(response, ...refusal);
-      // The only answer of a peer port that is wrapped so (httptypes.HTTPError).
+      // Only this answer of the peer port is wrapped in httptypes.HTTPError.
       response.statusCode = 500;
       replyJson(response, '{"message":"Internal Server Error"}');
     };

@@ -11,7 +11,7 @@ const alive: Handler = (_request, response) => {
 export const isProbeUrl = (url = ""): boolean =>
   /^\/(?:livez|readyz|health|metrics)(?:[/?]|$)/.test(url);
 
-/** `/livez` passes, because a restart would not help. All but `/metrics` is otherwise unavailable. */
+/** `/livez` passes, because a restart would not help. Everything else except `/metrics` is unavailable. */
 export function repairingHttp(
   metrics: RequestListener,
   reason = (): string => "this member is being repaired",

@@ -1,5 +1,5 @@
-// One member with its state: log, store, watches, leases, cluster. It starts them in order, keeps the
-// cluster informed of itself, and is what every service talks to (etcdserver.EtcdServer).
+// One member and its state: log, store, watches, leases and membership. It starts these in order,
+// publishes itself to the cluster, and serves every RPC service (etcdserver.EtcdServer).
 import { type Id64, seededRandom } from "../../base/index.ts";
 import {
   Alarms,

@@ -79,6 +79,6 @@ export interface MemberDeps {
   readonly send: (messages: readonly Message[]) => void;
   /** Called at the end of each turn, so that connections flush. */
   readonly endTurn: () => void;
-  /** The member stopped for good. */
+  /** Called when the member has stopped permanently. */
   readonly fail: (error: Error) => void;
 }

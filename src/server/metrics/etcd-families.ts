@@ -1,5 +1,5 @@
-// Every metric of an etcd server: its name, its kind, its labels and its buckets are etcd's, so that
-// dashboards and alerts find them. What is measured where, `server-metrics.ts` says.
+// Declares every metric of an etcd server, with etcd's name, type, labels and buckets, so that dashboards
+// and alerts find them. `server-metrics.ts` supplies their values.
 import { counter, type Family, gauge, histogram } from "./family.ts";
 
 export const etcdFamilies: readonly Family[] = [

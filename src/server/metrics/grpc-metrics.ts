@@ -1,4 +1,4 @@
-// grpc_server_*: what became of the calls of each method (go-grpc-middleware's prometheus provider).
+// grpc_server_*: call counts and results by method (go-grpc-middleware's prometheus provider).
 import { codeName } from "../../core/errors/index.ts";
 import { type MethodDescriptor, serviceDescriptors } from "../../core/proto/index.ts";
 import { MethodCounts } from "../../io/grpc/index.ts";

@@ -1,4 +1,4 @@
-// TLS handshakes by listener and end. etcd has no such metric: there they are lines of the log alone.
+// TLS handshakes by listener and outcome. etcd only logs them, and has no such metric.
 import { counter } from "./family.ts";
 import type { MetricsRegistry } from "./registry.ts";
 

@@ -1,4 +1,4 @@
-// server/metrics: the content of /metrics. Rooms count in plain fields, which are read at each scrape,
+// server/metrics: the content of /metrics. Modules count in plain fields, which are read at each scrape,
 // so requests allocate nothing. All of etcd's names, kinds, labels and buckets exist from the start. A
 // family is zero until `MetricsRegistry.feed` gives it a source.
 export { addAlarmMetrics } from "./alarm-metrics.ts";

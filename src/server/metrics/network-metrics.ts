@@ -1,4 +1,4 @@
-// What goes between this member and the others: etcd_network_* of peers and snapshots.
+// Metrics of peer traffic and snapshot transfers: etcd_network_*.
 import { exponentialBounds, Histogram, type Id64, id64Hex } from "../../base/index.ts";
 import type {
   PeerCounters,
@@ -75,7 +75,10 @@ export class NetworkMeters implements TransportObserver {
     this.#counters = counters;
   }
 
-  /** `isMember` of a hex id: their figures are there from the start, other labels' when they count. */
+  /**
+   * `isMember` takes a hex id. Members' samples exist from the start, and other labels appear on first
+   * use.
+   */
   feed(registry: MetricsRegistry, localId: Id64, isMember: (hex: string) => boolean): void {
     const local = id64Hex(localId);
     for (const [name, field] of Object.entries(rows)) {

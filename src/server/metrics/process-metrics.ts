@@ -1,5 +1,5 @@
-// process_*, go_*, os_fd_* and promhttp_*: of the process. Dashboards made for etcd read Go's names, so
-// each has the nearest figure Node has; what has no counterpart is zero. Ours are quorate_*.
+// Process metrics: process_*, go_*, os_fd_* and promhttp_*. Dashboards for etcd read Go's names, so each
+// gets the nearest figure that Node has, or zero. Our own metrics are named quorate_*.
 import { gcBoundsSeconds, type ProcessStats, stallBoundsSeconds } from "../../io/host/index.ts";
 import { counter, type Family, gauge, histogram, summary } from "./family.ts";
 import type { MetricsRegistry } from "./registry.ts";

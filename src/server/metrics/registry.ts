@@ -1,4 +1,4 @@
-// All families by name, and who reads them.
+// The registry of metric families and their readers.
 import { assert, Histogram } from "../../base/index.ts";
 import type { Family, Reader, Sample } from "./family.ts";
 import { familyText, type TextFormat } from "./text-format.ts";
@@ -6,8 +6,8 @@ import { familyText, type TextFormat } from "./text-format.ts";
 const noLabels: readonly string[] = [];
 
 /**
- * The metrics of one process. Nothing is pushed here: readers are asked at each scrape. A family
- * nobody feeds shows zero when it has no labels, and nothing when it has.
+ * The metrics of one process. Readers are called at each scrape. A family without a reader shows zero,
+ * or no samples if it has labels.
  */
 export class MetricsRegistry {
   readonly #families = new Map<string, { family: Family; read: Reader }>();
@@ -27,7 +27,7 @@ export class MetricsRegistry {
     this.#order = undefined;
   }
 
-  /** Says where the samples of a family come from. A module that is built later takes its own over. */
+  /** Sets the reader of a family's samples. A later call replaces it. */
   feed(name: string, read: Reader): void {
     const entry = this.#families.get(name);
     assert(entry !== undefined, "only known metrics are fed");

@@ -1,4 +1,4 @@
-// Where the figures of a running member stand.
+// Connects each metric to its source in a running member.
 import { exponentialBounds, Histogram, id64Hex } from "../../base/index.ts";
 import { AlarmType } from "../../core/proto/index.ts";
 import type { GrpcStats } from "../../io/grpc/index.ts";

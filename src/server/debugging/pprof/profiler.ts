@@ -1,4 +1,4 @@
-// V8's profilers, asked through Node's inspector inside this process.
+// Runs V8's profilers through Node's inspector, inside this process.
 import type { HeapProfiler, Profiler } from "node:inspector";
 import { Session } from "node:inspector/promises";
 import { setTimeout as pause } from "node:timers/promises";
@@ -14,7 +14,7 @@ export class ProcessProfiler {
   readonly #nowMs: () => number;
   #isTaking = false;
 
-  /** Begins to sample what is allocated: one allocation in half a MiB, as Go does. */
+  /** Starts sampling allocations: one per 512 KiB, as in Go. */
   static async start(nowMs: () => number): Promise<ProcessProfiler> {
     const profiler = new ProcessProfiler(nowMs);
     profiler.#session.connect();

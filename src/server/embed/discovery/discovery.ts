@@ -1,5 +1,5 @@
-// How the members of a new cluster find each other through another etcd: each puts its URLs under the
-// cluster's token, and waits until as many have come as the token is for (etcdserver/api/v3discovery).
+// Discovery through another etcd (etcdserver/api/v3discovery). Each member of a new cluster registers its
+// URLs under the cluster's token, and waits until the expected number has registered.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Id64, id64Hex } from "../../../base/index.ts";
 import type { Log } from "../../../io/host/index.ts";
@@ -26,7 +26,7 @@ export interface JoinOptions {
 
 const backoffMs = (retry: number): number => 2 ** Math.min(retry, 8) * 1000;
 
-/** The first members as `--initial-cluster` would name them; rejects with a DiscoveryError. */
+/** Returns the first members in the form of `--initial-cluster`. Rejects with a DiscoveryError. */
 export async function joinThroughDiscovery(options: JoinOptions): Promise<string> {
   const discovery = new Discovery(options);
   try {

@@ -1,4 +1,4 @@
-// The first members by DNS: SRV records _etcd-server-ssl._tcp and _etcd-server._tcp of a domain
+// Discovers the first members from a domain's SRV records, _etcd-server-ssl._tcp and _etcd-server._tcp
 // (embed.Config.GetDNSClusterNames, client/pkg/srv).
 import { errorText } from "../../../base/index.ts";
 import type { Resolver } from "../../../io/dns/index.ts";
@@ -14,7 +14,10 @@ export interface DnsCluster {
   readonly advertisePeerUrls: readonly string[];
 }
 
-/** `name=URL` of every member found, with commas. Throws when none was, or this one is not there. */
+/**
+ * Returns the members as comma-separated `name=URL`. Throws if there are none, or if this member is
+ * missing.
+ */
 export async function dnsCluster(
   options: DnsCluster,
   resolver: Resolver,
@@ -61,7 +64,7 @@ interface Service {
   readonly service: string;
 }
 
-/** Members of one service: those at our own addresses have our name, others are numbered. */
+/** Looks up one service. A member at one of our addresses gets our name, and the others get numbers. */
 async function nodesOf(
   options: DnsCluster,
   resolver: Resolver,
@@ -100,7 +103,7 @@ async function nodesOf(
 const mismatch = (url: string, service: string, mine: string): string =>
   `bootstrap at ${url} from DNS for ${service} has scheme mismatch with expected peer ${mine}`;
 
-/** Our URLs by the address and port that their host stands for. */
+/** Maps the resolved `address:port` of each of our URLs to that URL. */
 async function ownAddresses(
   urls: readonly string[],
   resolver: Resolver,

@@ -26,7 +26,7 @@ export interface RegistryClient {
   /** Returns all keys below the prefix, and the revision of the read. */
   list(prefix: string): Promise<{ readonly found: Registration[]; readonly revision: number }>;
   put(key: string, value: string): Promise<void>;
-  /** Reports puts below the prefix from a revision on, until `onPut` has enough. */
+  /** Reports puts below the prefix from a revision on, until `onPut` ends the watch. */
   watch(prefix: string, revision: number, onPut: (peer: Registration) => boolean): Promise<void>;
   close(): void;
 }
@@ -38,7 +38,7 @@ export interface RegistryOptions {
   readonly password: string;
 }
 
-/** Speaks to a real etcd. */
+/** The client for a real discovery etcd. */
 export class EtcdRegistryClient implements RegistryClient {
   readonly #options: RegistryOptions;
   #token: string | undefined;
@@ -107,7 +107,7 @@ export class EtcdRegistryClient implements RegistryClient {
     return { path: `/etcdserverpb.${method}`, metadata };
   }
 
-  /** The empty token when there is no user, or the service knows none. */
+  /** Logs in. Returns an empty token if no user is configured, or if the service has auth off. */
   async #authenticate(): Promise<string> {
     const { user: name, password, channel, requestTimeoutMs: timeoutMs } = this.#options;
     if (name === "" || password === "") return "";
@@ -131,7 +131,7 @@ function registrationOf(bytes: Uint8Array): Registration {
 /** Bytes that are not UTF-8 give an empty text, which is no valid registration. */
 const textOf = (bytes: Uint8Array): string => decodeUtf8(bytes)?.trim() ?? "";
 
-/** All keys that begin with `prefix`, which ends in no 0xff. */
+/** Returns the range of all keys that begin with `prefix`, which must not end in 0xff. */
 function rangeOf(prefix: string): { key: Uint8Array; rangeEnd: Uint8Array } {
   const key = encodeUtf8(prefix);
   const rangeEnd = Uint8Array.from(key);

@@ -30,7 +30,7 @@ export class ElectionAdvance {
 
   start(peers: Peers, members: readonly ClusterMember[]): void {
     const { log, electionTicks, isWanted } = this.#deps;
-    // A member alone begins its term at once.
+    // A single member starts its term at once anyway.
     if (members.length === 1) return;
     if (!isWanted) {
       log.info("skipping initial election tick advance", { "election-ticks": electionTicks });

@@ -17,7 +17,7 @@ export interface HungDiskDeps {
 
 export class HungDisk {
   readonly #deps: HungDiskDeps;
-  /** The length of our own log when it last grew, or last held all committed entries. */
+  /** The length of our log when it last grew, or last held all committed entries. */
   #written = 0;
   #sinceMs = 0;
   #cancel: Cancel = () => {};

@@ -149,7 +149,7 @@ export class Peers implements RaftPort {
 
   // Connection state.
 
-  /** Connects to the members known at the start; `remotes` may be asked for a snapshot by us. */
+  /** Connects to the members known at the start. `remotes` are members of a cluster that we are joining. */
   begin(members: readonly ClusterMember[], remotes: readonly ClusterMember[]): void {
     const { memberId } = this.#deps;
     for (const { id, peerUrls } of remotes) {

@@ -11,7 +11,7 @@ import {
 import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
 import { askAboutLease } from "./lease-question.ts";
 
-/** Leases asked for at once. Others wait, in order. */
+/** The most leases whose renewals are in flight. Others wait, in order. */
 const askedMax = 128;
 
 interface Waiting {

@@ -19,7 +19,9 @@ import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 const intervalMs = 500;
 /** A tick this much late means that the member stalled, and nobody could renew. */
 const lateMs = 500;
-/** Revocations proposed and not applied. More follow when half of them are. */
+/**
+ * The most revocations that are proposed and not yet applied. More follow when half of them are applied.
+ */
 const pendingMax = 500;
 /** A revocation that was lost is proposed again after this. */
 const retryMs = 3000;

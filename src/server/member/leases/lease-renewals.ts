@@ -82,7 +82,7 @@ export class LeaseRenewals {
     return this.#lessor.renew(id, nowMs)?.ttl ?? 0;
   }
 
-  /** Has its own timeout, because a held member never times out reads and its caller would wait forever. */
+  /** It has its own timeout, because a member paused by a failpoint never times out reads. */
   #ensureLeadership(done: (isLeader: boolean) => void): void {
     let isAnswered = false;
     const answer = (isLeader: boolean): void => {

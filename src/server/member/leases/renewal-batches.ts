@@ -1,5 +1,5 @@
 // etcd forwards each renewal to the leader in its own HTTP request. A busy follower of ours sends many in
-// one (docs/adr/0030-short-paths.md). Whatever the leader does not renew at once then goes etcd's way.
+// one (docs/adr/0030-short-paths.md). Those that the leader does not renew at once are forwarded singly.
 import type { Id64 } from "../../../base/index.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
 import {

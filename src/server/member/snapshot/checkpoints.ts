@@ -1,5 +1,5 @@
-// Keeps a checkpoint of the index beside the database, so that the next start need not read every record:
-// made at a stop, while little is going on, and often enough that a start after a kill reads little.
+// Keeps a checkpoint of the index beside the database, so that the next start need not read every record.
+// One is written at a stop, when the member is idle, and often enough to keep a start after a kill short.
 import { CheckpointJob } from "../../../core/mvcc/index.ts";
 import type { Cancel } from "../../../io/host/index.ts";
 import type { CheckpointWriter } from "../backend-host.ts";
@@ -11,10 +11,10 @@ const keysMin = 20_000;
 const databaseBytesMin = 256 * MiB;
 /** A start without a checkpoint would read a larger database for many seconds. */
 const largeBytesMin = 1024 * MiB;
-/** A checkpoint is due after so many bytes were put, or this multiple of its own size if that is more. */
+/** A checkpoint is due after this many bytes were put, or this multiple of its own size if that is more. */
 const putBytesMax = 256 * MiB;
 const putBytesPerIndexByte = 8;
-/** A checkpoint that is behind by less is as good as a new one. */
+/** A checkpoint that is fewer revisions behind is not rewritten. */
 const revisionsBehindMax = 1000;
 const bytesBehindMax = 32 * MiB;
 const intervalMs = 5000;

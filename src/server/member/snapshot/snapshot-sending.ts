@@ -23,8 +23,8 @@ export interface SnapshotSendingDeps {
 const waitingMax = 16;
 // How long the log is kept after a snapshot was sent, so that its receiver can catch up.
 const releaseDelayMs = 30_000;
-// The receiver first reads the whole database for its keys. That delay begins when it has, or when it
-// would have at this many bytes for each check.
+// The receiver first indexes the whole database. `releaseDelayMs` starts when it has, or when it would
+// have at this many bytes per check.
 const installCheckMs = 1000;
 const installedBytesPerCheck = 20_000_000;
 

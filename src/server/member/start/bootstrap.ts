@@ -41,7 +41,7 @@ export interface BootstrapOptions {
   readonly initialClusterState: "new" | "existing";
   readonly token: string;
   readonly unsafeNoFsync: boolean;
-  /** How syncs run; a simulator has them come back when its disk says so. */
+  /** How syncs run. The simulator uses "background", so that its disk decides when they complete. */
   readonly syncing: "adaptive" | "background";
   /** Sizes of the log's files where they are not etcd's: a simulator cuts segments early. */
   readonly walSizes?: Pick<WalOptions, "segmentBytes" | "zeroAheadBytes" | "largeWriteBytes">;
@@ -75,7 +75,7 @@ export interface Booted {
   readonly needsSnapshot?: boolean;
 }
 
-/** Opens or makes the log; throws with the reason when this directory or these flags will not do. */
+/** Opens or creates the log. Throws if the data directory or the flags are unusable. */
 export function bootstrap(options: BootstrapOptions): Booted {
   const walOptions: WalOptions = {
     disk: options.disk,
@@ -211,7 +211,10 @@ function restart(options: BootstrapOptions, walOptions: WalOptions): Booted {
   };
 }
 
-/** The entries between would be missing for ever (bootstrapWALFromSnapshot). */
+/**
+ * Throws if the commit index is beyond the log, whose missing entries could never be applied
+ * (bootstrapWALFromSnapshot).
+ */
 function checkCommitIsLogged(
   log: Log,
   committed: number,

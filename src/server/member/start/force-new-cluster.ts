@@ -27,7 +27,7 @@ export function forceNewCluster(
   log: { readonly hardState: HardState; readonly entries: readonly Entry[] },
   consistentIndex: number,
 ): Forced {
-  // A commit alone is not synced: the database may know of more.
+  // A change of only the commit index is not synced, so the database may be further ahead.
   const committed = Math.max(log.hardState.commit, consistentIndex);
   const kept = log.entries.filter(({ index }) => index <= committed);
   const ids = membersAt(base, kept);

@@ -97,7 +97,7 @@ const urlsOfOthers = (members: readonly Member[], name: string): string[] =>
     .flatMap(({ peerUrls }) => peerUrls)
     .toSorted();
 
-/** The first that answers counts. */
+/** Asks the peers for their cluster, and returns the first answer. */
 async function remoteCluster(
   { ask, log }: JoinOptions,
   urls: readonly string[],
@@ -215,7 +215,7 @@ async function isCompatible(options: JoinOptions, others: readonly Member[]): Pr
   return isSomebodyThere;
 }
 
-/** The first that answers counts: its answer is linearizable. */
+/** Asks whether a downgrade is enabled. The first answer counts, because it is linearizable. */
 async function downgradeEnabled(
   { ask, log, requestTimeoutMs }: JoinOptions,
   others: readonly Member[],

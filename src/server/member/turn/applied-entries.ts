@@ -120,7 +120,7 @@ export class AppliedEntries {
       case EntryType.EntryNormal: {
         this.#deps.failpoint?.("beforeApplyOneEntryNormal");
         if (entry.data.length === 0) {
-          // The first entry of a leader: reads asked for before it were not answered.
+          // This is a leader's first entry. Reads requested before it were not answered, so ask again.
           this.#reads.askAgain();
           applier.applyEmpty(entry.index, entry.term);
           this.#deps.termBegan();

@@ -20,7 +20,7 @@ const applyBounds = exponentialBounds(0.0001, 2, 20);
 const hashBounds = exponentialBounds(0.01, 2, 15);
 const requestBounds = exponentialBounds(0.001, 2, 14);
 
-/** Histograms by the kind of a request and whether it went well. */
+/** Histograms by request type and success. */
 export class KindSeconds {
   readonly #bounds: readonly number[];
   readonly ok = new Map<string, Histogram>();

@@ -330,8 +330,9 @@ export class RaftLoop {
   }
 
   /**
-   * Whether the commit index is current. A new leader's is only after an entry of its term is committed.
-   * Raft skips that check for a single voter, whose unsynced commit index a crash may have set back.
+   * Whether the commit index is current. On a new leader, it is only once an entry of its term is
+   * committed. Raft skips that check for a single voter, whose unsynced commit index a crash may have
+   * set back.
    */
   #knowsCommit(): boolean {
     return !this.isLeader || this.#applied.term === this.#deps.raft.term;

@@ -1,6 +1,6 @@
-// Requests as etcd's log lines show them: values by their size, passwords not at all
-// (api/etcdserverpb/raft_internal_stringer.go). Two styles meet there: protobuf-go's text, whose spaces
-// Go varies by build and which are single here, and the older compact text with octal escapes.
+// Formats requests as etcd's log lines do, with values by their size and no passwords
+// (api/etcdserverpb/raft_internal_stringer.go). etcd uses two styles: protobuf-go's text, here with single
+// spaces, and the older compact text with octal escapes.
 import { decodeUtf8, hexOf, id64Hex, type Id64 } from "../../../base/index.ts";
 import {
   decodeInternalRaftRequest,
@@ -11,7 +11,7 @@ import {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Longer ones are cut: a line must not be as long as a request. */
+/** Longer texts are truncated, so that a large request does not make a large log line. */
 const textLengthMax = 4096;
 const secrets = new Set(["password", "hashedPassword", "simple_token", "token"]);
 const named = new Map([
@@ -66,7 +66,7 @@ const entryTexts: Readonly<Record<string, (message: Fields) => string>> = {
   "etcdserverpb.LeaseGrantRequest": ({ TTL, ID }) =>
     `ttl:${String(TTL)}-second id:${id64Hex(ID as Id64).padStart(16, "0")}`,
   "etcdserverpb.LeaseRevokeRequest": ({ ID }) => `id:${id64Hex(ID as Id64).padStart(16, "0")}`,
-  // etcd prints the token, and whoever reads the log is then that user.
+  // etcd prints the token here. We do not, because any reader of the log could then act as that user.
   "etcdserverpb.InternalAuthenticateRequest": ({ name }) =>
     `name:${String(name)} simple_token:<redacted>`,
   "etcdserverpb.AuthUserAddRequest": ({ name }) => `name:${String(name)}`,

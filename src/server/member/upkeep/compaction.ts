@@ -165,7 +165,7 @@ export function startAutoCompaction(
   const periodic = options.mode === "periodic";
   const intervalMs = periodic ? Math.min(options.retention, hourMs) : revisionModeIntervalMs;
   const stepMs = periodic ? intervalMs / samplesPerInterval : intervalMs;
-  // Revisions seen, one a step from the start on, newest last; as many as cover the retention.
+  // How many sampled revisions cover the retention. One is sampled at each step.
   const keep = periodic ? Math.ceil(options.retention / stepMs) : 0;
   const seen = [options.currentRevision()];
   let last = 0;

@@ -318,7 +318,7 @@ function skipReason(leader: KeyValueHash, answer: HashAnswer | Error): string | 
   );
 }
 
-/** Runs a check again and again while this member leads; a check that still runs is waited for. */
+/** Repeats a check while this member leads. A check never overlaps the previous one. */
 export function checkEvery(
   clock: Clock,
   intervalMs: number,
