@@ -10,6 +10,7 @@ export interface Shrunk {
   readonly message: string;
 }
 
+/** Returns the smallest plan found that still violates `invariant`, and its message. */
 export function shrink(plan: Plan, invariant: string, print: (line: string) => void): Shrunk {
   let best: Shrunk = { plan, message: "" };
   let runs = 0;

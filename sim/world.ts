@@ -72,11 +72,11 @@ export class World implements Stage {
       this.addMember(index, `m${index}`, local.id, { kind: "founder" });
     }
     const random = seededRandom(seedFor(plan.seed, "network"));
-    const endpoints = this.#endpoints.map((place) => ({
+    const endpoints = this.#endpoints.map((endpoint) => ({
       get process() {
-        return place.member?.process;
+        return endpoint.member?.process;
       },
-      receive: (message: Message) => place.member?.receive(message),
+      receive: (message: Message) => endpoint.member?.receive(message),
     }));
     this.network =
       plan.bytes === undefined
@@ -85,9 +85,9 @@ export class World implements Stage {
     this.connections = new Connections({
       isByBytes: plan.bytes !== undefined,
       loop: this.loop,
-      places: endpoints.length,
+      hostCount: endpoints.length,
       isBlocked: (from, to) => this.network.isBlocked(from, to),
-      processAt: (place) => this.#endpoints[place]!.member?.process,
+      processAt: (hostIndex) => this.#endpoints[hostIndex]!.member?.process,
       lost: (at, other) => this.#connectionLost(at, other),
     });
     this.history = plan.isHistoryKept === true ? new History() : undefined;
@@ -106,7 +106,7 @@ export class World implements Stage {
         trace: this.trace,
         checks: this.checks,
         carrier: this.#carrier,
-        connect: this.plan.bytes && ((place) => connectByBytes(this, place)),
+        connect: this.plan.bytes && ((deps) => connectByBytes(this, deps)),
         beforeCut: (cut) => {
           this.checks.observe(cut.witness);
           this.#reportApplied(cut);

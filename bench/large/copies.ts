@@ -93,18 +93,18 @@ async function snapshot(source: Source): Promise<void> {
 
 async function backup(source: Source): Promise<void> {
   const { server, folder, note } = source;
-  const place = [`dir=${folder}/store`, `scratch-dir=${folder}/scratch`];
-  const duty = [...place, `snapshot-schedule-cron=${rarely}`];
+  const storeFlags = [`dir=${folder}/store`, `scratch-dir=${folder}/scratch`];
+  const backupFlags = [...storeFlags, `snapshot-schedule-cron=${rarely}`];
   await server.end("SIGTERM", waitMs);
   const took = await timed(async () => {
-    await server.restart(...duty.map((flag) => `--quorate-backup-${flag}`));
+    await server.restart(...backupFlags.map((flag) => `--quorate-backup-${flag}`));
     for (let waitedMs = 0; !server.log.includes("backup stored a snapshot"); waitedMs += 100) {
       assert.ok(waitedMs < waitMs && server.usage().residentBytes > 0, "no snapshot was stored");
       await pause(100);
     }
   });
   note("start and first backup", `${took}, ${peakOf(server)}`);
-  const args = ["restore", ...place.map((flag) => `--${flag}`), `--data-dir=${folder}/restored`];
+  const args = ["restore", ...storeFlags.map((flag) => `--${flag}`), `--data-dir=${folder}/restored`];
   note("restore of the backup", await command(folder, "quorate", args));
   await checkRestored(source);
 }

@@ -14,7 +14,7 @@ const rounds = 5;
 const handshakesPerSecond = 500;
 const handshakeSeconds = 10;
 
-/** bcrypt at etcd's own cost. */
+/** Measures the event loop's stalls during concurrent logins, at etcd's default bcrypt cost. */
 export async function authentications(name: string): Promise<Stalls> {
   await using server = await ServerProcess.start({ kind: "quorate" });
   for (const command of ["user add root:word", "user grant-role root root", "auth enable"]) {
@@ -53,6 +53,7 @@ function handshake(port: number): Promise<void> {
   });
 }
 
+/** Measures the event loop's stalls under a steady rate of TLS handshakes. */
 export async function handshakes(name: string): Promise<Stalls> {
   const [port = 0] = await freePorts(1);
   using folder = new CertificateFolder();
@@ -69,16 +70,16 @@ export async function handshakes(name: string): Promise<Stalls> {
   });
   // Await here, because the server is disposed of when this function returns.
   return await metered(name, server, async () => {
-    const under: Promise<void>[] = [];
+    const pending: Promise<void>[] = [];
     let dueMs = performance.now();
     for (let at = 0; at < handshakesPerSecond * handshakeSeconds; at++) {
-      under.push(handshake(port));
+      pending.push(handshake(port));
       dueMs += 1000 / handshakesPerSecond;
       const aheadMs = dueMs - performance.now();
       // Do not catch up after a delay: the burst would load the machine that runs the server too.
       if (aheadMs < 0) dueMs -= aheadMs;
       if (aheadMs < 0 || aheadMs > 1) await pause(Math.max(aheadMs, 0));
     }
-    await Promise.all(under);
+    await Promise.all(pending);
   });
 }

@@ -37,6 +37,7 @@ const stoppedClock: Clock = {
   later: immediateIo.defer,
 };
 
+/** Builds the context for a restore from `store` onto a simulated disk. */
 export function restoreContext(
   { keys }: { readonly keys: readonly Uint8Array[] },
   store: ObjectStore,
@@ -72,6 +73,7 @@ export async function checkRestore(
   return revision;
 }
 
+/** Compares the restored keys, leases and users with the model at `revision`. */
 export async function checkDatabase(
   stage: BackedUpWorld,
   disk: Disk,

@@ -15,7 +15,7 @@ import { hold } from "../judge/violation.ts";
 const askTimeoutMs = 5000;
 
 export interface HealingLife {
-  readonly place: HealingOptions;
+  readonly options: HealingOptions;
   readonly connect: RepairLink["connect"];
   /** The peer, if it runs and can be reached. */
   readonly reach: (id: Id64) => EtcdMember | undefined;
@@ -30,7 +30,7 @@ export class SimHealing {
   /** A crash that is planned for the next repair. */
   interruption: (Interruption & { readonly crash: () => void }) | undefined;
   repairs = 0;
-  #place: HealingOptions | undefined;
+  #options: HealingOptions | undefined;
   #found: Repair | undefined;
   #wasDiagnosed = false;
   #isRefilling = false;
@@ -41,11 +41,11 @@ export class SimHealing {
   }
 
   /** Calls `done` when the member's files may be opened. */
-  begin({ place, connect, reach }: HealingLife, done: Synced): void {
+  begin({ options, connect, reach }: HealingLife, done: Synced): void {
     const found = this.#found;
     this.#found = undefined;
-    this.#place = place;
-    this.healer = new Healer(place, found);
+    this.#options = options;
+    this.healer = new Healer(options, found);
     const link: RepairLink = {
       connect: (port) => connect((this.inquiry = port)),
       askMembers: ({ id }, told) => {
@@ -54,10 +54,10 @@ export class SimHealing {
           told(members);
         };
         const peer = reach(id);
-        place.clock.after(peer === undefined ? 1 : askTimeoutMs, () => answer(undefined));
+        options.clock.after(peer === undefined ? 1 : askTimeoutMs, () => answer(undefined));
         peer?.member.readIndex((error) => {
           const members = error === undefined ? peer.cluster.members() : undefined;
-          place.clock.after(1, () => answer(members));
+          options.clock.after(1, () => answer(members));
         });
       },
     };
@@ -76,7 +76,7 @@ export class SimHealing {
   /** Whether this is the first start on the empty files of a repair. True once. */
   takeCleared(): boolean {
     if (!this.#wasDiagnosed) return false;
-    const { disk, directory } = this.#place!;
+    const { disk, directory } = this.#options!;
     this.#isRefilling = existsOn(disk, `${directory}/repair`);
     this.#wasDiagnosed = false;
     return this.#isRefilling;

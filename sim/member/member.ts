@@ -52,7 +52,7 @@ export interface MemberScope {
   /** Required unless the plan uses byte streams. */
   readonly carrier?: DatabaseCarrier;
   /** Creates the real transport if the plan uses byte streams. */
-  readonly connect?: ((place: TransportDeps) => PeerTransport) | undefined;
+  readonly connect?: ((deps: TransportDeps) => PeerTransport) | undefined;
   /** Called before the log drops entries, so that the applied ones can be reported to the oracle. */
   readonly beforeCut: (member: SimMember) => void;
   /** The member with this id, if it runs and `from` can reach it. */
@@ -195,7 +195,7 @@ export class SimMember implements Endpoint {
     }
     const random = repeatableRandom(seedFor(plan.seed, `repair ${this.name} ${this.lives}`));
     const life: HealingLife = {
-      place: healingOptions(plan, { disk, clock, random }),
+      options: healingOptions(plan, { disk, clock, random }),
       connect: (port) => new SimTransport(this, carrier!, port),
       reach: (id) => reach?.(this, id),
     };
@@ -342,10 +342,10 @@ export class SimMember implements Endpoint {
     });
   }
 
-  #connect(place: Omit<TransportDeps, "member" | "snapshotter">): PeerTransport {
+  #connect(deps: Omit<TransportDeps, "member" | "snapshotter">): PeerTransport {
     const { connect, carrier } = this.#scope;
-    const whole = { ...place, member: this, snapshotter: this.#snapshotter };
-    return connect?.(whole) ?? new SimTransport(this, carrier!, place.port);
+    const whole = { ...deps, member: this, snapshotter: this.#snapshotter };
+    return connect?.(whole) ?? new SimTransport(this, carrier!, deps.port);
   }
 
   #makeServer(

@@ -10,10 +10,10 @@ export interface ConnectionScope {
   /** With byte streams, the real transport tracks connections instead. */
   readonly isByBytes: boolean;
   readonly loop: Loop;
-  readonly places: number;
+  readonly hostCount: number;
   readonly isBlocked: (from: number, to: number) => boolean;
   /** Undefined while nothing runs there. */
-  readonly processAt: (place: number) => Process | undefined;
+  readonly processAt: (hostIndex: number) => Process | undefined;
   /** Notifies member `at` that its connection to `other` was reset. */
   readonly lost: (at: number, other: number) => void;
 }
@@ -44,14 +44,14 @@ export class Connections {
   }
 
   /** The kernel closes the connections of a dead process. A power loss closes none. */
-  processEnded(place: number): void {
-    for (let other = 0; other < this.#scope.places; other++) {
-      if (this.#scope.processAt(other) !== undefined) this.reset(place, other);
+  processEnded(hostIndex: number): void {
+    for (let other = 0; other < this.#scope.hostCount; other++) {
+      if (this.#scope.processAt(other) !== undefined) this.reset(hostIndex, other);
     }
   }
 
   #pair(a: number, b: number): number {
-    return Math.min(a, b) * this.#scope.places + Math.max(a, b);
+    return Math.min(a, b) * this.#scope.hostCount + Math.max(a, b);
   }
 
   #notice(at: number, other: number): void {

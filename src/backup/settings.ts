@@ -44,6 +44,7 @@ export function openStore(settings: Settings, { inThread = false } = {}): Backup
   };
 }
 
+/** Opens the folder or the S3 bucket. Throws unless the flags name exactly one of them. */
 export function openObjectStore(settings: Settings): ObjectStore & { close?(): void } {
   const { text, prefix } = settings;
   const isS3 = text("s3") === "true" || text("s3-bucket") !== "" || text("s3-endpoint") !== "";
@@ -56,6 +57,7 @@ export function openObjectStore(settings: Settings): ObjectStore & { close?(): v
     : new FolderStore(nodeFiles(), resolve(text("dir")));
 }
 
+/** Reads the schedule, the retention and the upload interval. Throws for an invalid value. */
 export function readPolicy(settings: Settings): Policy {
   const name = "snapshot-schedule-cron";
   const schedule =
@@ -68,6 +70,7 @@ export function readPolicy(settings: Settings): Policy {
   };
 }
 
+/** Reads how many snapshots are kept, and for how long. Throws for an invalid value. */
 export function readRetention(settings: Settings): Retention {
   const count = settings.text("snapshot-retention");
   if (!/^\d+$/.test(count)) refuse(settings, "snapshot-retention", "a number of snapshots");

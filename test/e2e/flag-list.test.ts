@@ -13,7 +13,7 @@ import {
   UsageError,
 } from "../../src/server/embed/index.ts";
 import { peer } from "../peers/peers.ts";
-import { ended, isOurs, nowhere, ourVerdict, verdictOf } from "./flag-verdicts.ts";
+import { ended, isOurs, unbindablePeerFlag, ourVerdict, verdictOf } from "./flag-verdicts.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -107,7 +107,7 @@ test("each flag has its variable, which may not be set beside it", async () => {
     const variables = { [variable]: wrong[kind] };
     const good = { ...right, [name]: right[name] ?? right[kind] }[name]!;
     for (const args of [[], [`--${name}=${good}`]]) {
-      const all = name === "listen-peer-urls" ? args : [nowhere, ...args];
+      const all = name === "listen-peer-urls" ? args : [unbindablePeerFlag, ...args];
       const theirs = verdictOf(await ended(peer("etcd"), all, folder, variables));
       const ours = ourVerdict(all, variables);
       if (ours !== theirs)
@@ -153,7 +153,7 @@ test("each flag has the key and the type that etcd's configuration file has for 
   let count = 0;
   await onEach(texts, async (text) => {
     const isPeers = text.startsWith("listen-peer-urls");
-    const file = isPeers ? text : `listen-peer-urls: ${nowhere.split("=")[1]}\n${text}`;
+    const file = isPeers ? text : `listen-peer-urls: ${unbindablePeerFlag.split("=")[1]}\n${text}`;
     const path = join(folder, `${count++}.yml`);
     writeFileSync(path, file);
     const theirs = verdictOf(await ended(peer("etcd"), [`--config-file=${path}`], folder));

@@ -9,7 +9,7 @@ export type Verdict = string;
 export const isOurs = (name: string): boolean => name.startsWith("quorate-");
 
 /** No machine has this address, so an etcd that accepts its flags exits when it tries to listen. */
-export const nowhere = "--listen-peer-urls=http://192.0.2.77:2380";
+export const unbindablePeerFlag = "--listen-peer-urls=http://192.0.2.77:2380";
 
 interface Ended {
   readonly code: number | null;

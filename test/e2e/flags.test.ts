@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { type FlagKind, flagTable } from "../../src/server/embed/index.ts";
 import { peer } from "../peers/peers.ts";
-import { ended, isOurs, nowhere, ourVerdict, verdictOf } from "./flag-verdicts.ts";
+import { ended, isOurs, unbindablePeerFlag, ourVerdict, verdictOf } from "./flag-verdicts.ts";
 import { executable } from "./server-process.ts";
 
 const values: Readonly<Record<FlagKind, readonly string[]>> = {
@@ -21,7 +21,7 @@ const values: Readonly<Record<FlagKind, readonly string[]>> = {
 };
 
 /** Extra values for particular flags. */
-const more: Readonly<Record<string, readonly string[]>> = {
+const extraValues: Readonly<Record<string, readonly string[]>> = {
   "advertise-client-urls": ["http://a:1,https://b:2", "unix:///tmp/x", "http://:1", "http://a:1/p"],
   "auth-token": ["simple", "jwt"],
   "auto-compaction-mode": ["revision", "periodic"],
@@ -54,7 +54,7 @@ const more: Readonly<Record<string, readonly string[]>> = {
   "v2-deprecation": ["gone", "not-yet", "write-only,gone"],
 };
 
-const together: readonly (readonly string[])[] = [
+const combinations: readonly (readonly string[])[] = [
   ["--listen-client-urls=http://127.0.0.1:1"],
   ["--listen-client-urls=http://[::1%25lo]:1", "--advertise-client-urls=http://a:1"],
   ["--listen-peer-urls=http://[fe80::1%25lo]:1"],
@@ -82,7 +82,7 @@ const together: readonly (readonly string[])[] = [
 // The intended differences, with their reasons.
 const early = "refused at once; etcd finds out while it starts, and ends with the same words";
 const noPanic = "the same words and exit code 1, where etcd panics";
-const otherwise: Readonly<Record<string, string>> = {
+const intendedDifferences: Readonly<Record<string, string>> = {
   "--auto-compaction-retention=": early,
   "--auto-compaction-retention=-1": early,
   "--auto-compaction-retention=1.5": early,
@@ -93,13 +93,13 @@ const otherwise: Readonly<Record<string, string>> = {
 };
 
 // Flags that end the process early, or that every command line here already has.
-const apart = new Set(["version", "config-file", "listen-peer-urls"]);
+const skippedFlags = new Set(["version", "config-file", "listen-peer-urls"]);
 
 function cases(): (readonly string[])[] {
-  const found: (readonly string[])[] = [...together];
+  const found: (readonly string[])[] = [...combinations];
   for (const { name, kind, ignored } of flagTable.values()) {
-    if (isOurs(name) || apart.has(name) || name.startsWith("test.")) continue;
-    const all = ignored ? ["x"] : [...values[kind], ...(more[name] ?? [])];
+    if (isOurs(name) || skippedFlags.has(name) || name.startsWith("test.")) continue;
+    const all = ignored ? ["x"] : [...values[kind], ...(extraValues[name] ?? [])];
     for (const value of new Set(all)) found.push([`--${name}=${value}`]);
   }
   return found;
@@ -111,10 +111,10 @@ test("each flag is accepted and refused as by etcd, with the same messages", asy
   const differences: string[] = [];
   const work = async (): Promise<void> => {
     for (let args = queue.pop(); args !== undefined; args = queue.pop()) {
-      const theirs = verdictOf(await ended(peer("etcd"), [nowhere, ...args], folder));
-      const ours = ourVerdict([nowhere, ...args]);
+      const theirs = verdictOf(await ended(peer("etcd"), [unbindablePeerFlag, ...args], folder));
+      const ours = ourVerdict([unbindablePeerFlag, ...args]);
       const command = args.join(" ");
-      if (ours !== theirs && otherwise[command] === undefined) {
+      if (ours !== theirs && intendedDifferences[command] === undefined) {
         differences.push(`${command}\n  etcd: ${theirs}\n  ours: ${ours}`);
       }
     }
@@ -132,8 +132,8 @@ test("the real process gives the same verdicts as the flag parser", async () => 
     ["stray"],
     ["--name=a"],
   ]) {
-    const ours = await ended(executable("quorate"), [nowhere, ...args], folder);
-    assert.equal(verdictOf(ours), ourVerdict([nowhere, ...args]), args.join(" "));
+    const ours = await ended(executable("quorate"), [unbindablePeerFlag, ...args], folder);
+    assert.equal(verdictOf(ours), ourVerdict([unbindablePeerFlag, ...args]), args.join(" "));
   }
   rmSync(folder, { recursive: true });
 });

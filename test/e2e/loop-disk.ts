@@ -23,7 +23,7 @@ export class LoopDisk {
     mkdirSync(this.directory);
     writeFileSync(this.#image, "");
     truncateSync(this.#image, imageBytes);
-    return (await tried("mkfs.ext4", "-q", this.#image)) ?? (await this.#mount());
+    return (await failureOf("mkfs.ext4", "-q", this.#image)) ?? (await this.#mount());
   }
 
   get #image(): string {
@@ -31,21 +31,21 @@ export class LoopDisk {
   }
 
   async #mount(): Promise<string | undefined> {
-    const refused = await tried("mount", "-o", "loop", this.#image, this.directory);
+    const refused = await failureOf("mount", "-o", "loop", this.#image, this.directory);
     this.#isMounted = refused === undefined;
     return refused;
   }
 
   async cutPower(): Promise<void> {
-    assert.equal(await tried(peer("powercut"), this.directory), undefined);
+    assert.equal(await failureOf(peer("powercut"), this.directory), undefined);
   }
 
-  /** Mounts a copy of what the device held. The first may stay mounted in somebody's namespace. */
+  /** Mounts a copy of the image, because another mount namespace may still hold the original. */
   async mountCopy(): Promise<void> {
     await this.#unmount();
     const image = this.#image;
     this.#images++;
-    assert.equal(await tried("cp", "--sparse=always", image, this.#image), undefined);
+    assert.equal(await failureOf("cp", "--sparse=always", image, this.#image), undefined);
     rmSync(image);
     assert.equal(await this.#mount(), undefined);
   }
@@ -53,7 +53,7 @@ export class LoopDisk {
   async #unmount(): Promise<void> {
     const end = performance.now() + waitMillisecondsMax;
     for (;;) {
-      const refused = await tried("umount", this.directory);
+      const refused = await failureOf("umount", this.directory);
       if (refused === undefined) break;
       assert.ok(performance.now() < end, refused);
       await pause(20);
@@ -67,12 +67,14 @@ export class LoopDisk {
   }
 }
 
-async function tried(file: string, ...args: string[]): Promise<string | undefined> {
+/** Runs a program. Returns its error text, or undefined on success. */
+async function failureOf(file: string, ...args: string[]): Promise<string | undefined> {
   const done = await run(file, args, { waitMillisecondsMax }).catch((error: Error) => error);
   if (done instanceof Error) return done.message;
   return done.code === 0 ? undefined : `${file}: ${done.stderr.trim()}${done.stdout.trim()}`;
 }
 
+/** Returns a mounted disk. If that is impossible here, it skips the test and returns undefined. */
 export async function diskFor(t: TestContext): Promise<LoopDisk | undefined> {
   const disk = new LoopDisk();
   const refused = await disk.make();

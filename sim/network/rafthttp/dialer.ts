@@ -19,7 +19,7 @@ import { headBytes, HttpParser } from "./parser.ts";
 
 export interface DialerDeps {
   readonly network: ByteNetwork;
-  readonly place: number;
+  readonly hostIndex: number;
   readonly process: Process;
   readonly clock: SimClock;
   readonly dialTimeoutMs: number;
@@ -29,12 +29,12 @@ export interface DialerDeps {
 const idleTimeoutMs = 4000;
 
 export class SimPeerDialer implements PeerDialer {
-  readonly place: DialerDeps;
+  readonly deps: DialerDeps;
   readonly #idle = new Map<string, ClientConnection[]>();
   readonly #all = new Set<ClientConnection>();
 
-  constructor(place: DialerDeps) {
-    this.place = place;
+  constructor(deps: DialerDeps) {
+    this.deps = deps;
   }
 
   open(request: PeerCallRequest, events: PeerCallEvents): PeerCall {
@@ -83,7 +83,7 @@ class ClientConnection {
   #cancelIdle: Cancel = () => {};
 
   constructor(dialer: SimPeerDialer, host: string) {
-    const { network, place, process, clock, dialTimeoutMs } = dialer.place;
+    const { network, hostIndex, process, clock, dialTimeoutMs } = dialer.deps;
     this.#dialer = dialer;
     this.host = host;
     this.#parser = new HttpParser({
@@ -96,7 +96,7 @@ class ClientConnection {
       onMessageEnd: () => this.#answered(),
     });
     this.#end = network.dial(
-      { place, process, target: host },
+      { hostIndex, process, target: host },
       {
         onBytes: (bytes) => {
           this.#parser.feed(bytes, () => !this.#isGone);
@@ -134,7 +134,7 @@ class ClientConnection {
     if (this.#isGone) return;
     this.#gone();
     this.#end.destroy();
-    const { network, process } = this.#dialer.place;
+    const { network, process } = this.#dialer.deps;
     const call = this.#call;
     if (call === undefined) return;
     network.loop.after(0, process, "call fails", () => call.broke(error, !this.#isHeard));
@@ -164,7 +164,7 @@ class ClientConnection {
       this.#end.destroy();
     } else {
       this.isReused = true;
-      this.#cancelIdle = this.#dialer.place.clock.after(idleTimeoutMs, () => {
+      this.#cancelIdle = this.#dialer.deps.clock.after(idleTimeoutMs, () => {
         this.destroy(new Error("idle"));
       });
       this.#dialer.keep(this);
@@ -234,7 +234,7 @@ class SimPeerCall implements PeerCall {
     this.#isOver = true;
     const { method, url } = this.#request;
     const path = method === "POST" ? url.slice(url.indexOf("/raft")) : "";
-    this.#dialer.place.reports.during(path, () => this.events.onError(error));
+    this.#dialer.deps.reports.during(path, () => this.events.onError(error));
   }
 
   #begin(): ClientConnection {

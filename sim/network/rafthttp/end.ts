@@ -47,7 +47,7 @@ const sizeOf = (segment: Segment): number => segment.bytes?.length ?? 0;
 
 export class ByteEnd {
   /** The index of its host in the network. */
-  readonly place: number;
+  readonly hostIndex: number;
   readonly #network: Medium;
   readonly #process: Process;
   #events: EndEvents | undefined;
@@ -77,9 +77,9 @@ export class ByteEnd {
   #isReading = false;
   #unacknowledged = 0;
 
-  constructor(network: Medium, place: number, process: Process) {
+  constructor(network: Medium, hostIndex: number, process: Process) {
     this.#network = network;
-    this.place = place;
+    this.hostIndex = hostIndex;
     this.#process = process;
   }
 
@@ -222,7 +222,7 @@ export class ByteEnd {
 
   #launch(kind: Segment["kind"], bytes?: Uint8Array): void {
     if (kind === "fin") this.#isFinSent = true;
-    const link = { from: this.place, to: this.#peer!.place };
+    const link = { from: this.hostIndex, to: this.#peer!.hostIndex };
     const readyUs = Math.max(
       this.#lastReadyUs + 1,
       this.#network.arrivalUs(link, bytes?.length ?? 0),
@@ -242,7 +242,7 @@ export class ByteEnd {
     this.#isUnderWay = false;
     const peer = this.#peer!;
     const network = this.#network;
-    if (!network.isOpen(this.place, peer.place)) {
+    if (!network.isOpen(this.hostIndex, peer.hostIndex)) {
       // Resets are never retransmitted. Neither is anything else once both ends are closed.
       while (this.#flight[0]?.kind === "rst") this.#flight.shift();
       if (this.isClosed && peer.isClosed) this.#flight = [];
@@ -323,7 +323,7 @@ export class ByteEnd {
     const read = this.#unacknowledged;
     this.#unacknowledged = 0;
     const peer = this.#peer!;
-    const link = { from: this.place, to: peer.place };
+    const link = { from: this.hostIndex, to: peer.hostIndex };
     const notify = (): void => {
       if (peer.isClosed) return;
       if (!this.#network.isOpen(link.from, link.to)) {

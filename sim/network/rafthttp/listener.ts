@@ -19,15 +19,15 @@ export interface ListenerDeps {
 
 /** One connection that another member has dialled. */
 export class ServerConnection {
-  readonly place: ListenerDeps;
+  readonly deps: ListenerDeps;
   readonly end: ByteEnd;
   readonly #parser: HttpParser;
   #request: SimPeerRequest | undefined;
   #response: SimPeerResponse | undefined;
   #isGone = false;
 
-  constructor(place: ListenerDeps, end: ByteEnd) {
-    this.place = place;
+  constructor(deps: ListenerDeps, end: ByteEnd) {
+    this.deps = deps;
     this.end = end;
     this.#parser = new HttpParser({
       onHead: (head) => this.#asked(head),
@@ -60,13 +60,13 @@ export class ServerConnection {
       this.end.endThenDestroy();
     };
     if (isLast) leave();
-    else this.place.loop.after(0, this.place.process, "answered", leave);
+    else this.deps.loop.after(0, this.deps.process, "answered", leave);
   }
 
   #asked(head: HttpHead): void {
     this.#request = new SimPeerRequest(head, this.end);
     this.#response = new SimPeerResponse(this, this.#request);
-    this.place.handle(this.#request, this.#response);
+    this.deps.handle(this.#request, this.#response);
   }
 }
 
@@ -82,7 +82,7 @@ class SimPeerRequest implements PeerRequest {
 
   constructor(head: HttpHead, end: ByteEnd) {
     [this.method, this.path] = head.start;
-    this.remoteAddress = `m${end.peer!.place}:4711`;
+    this.remoteAddress = `m${end.peer!.hostIndex}:4711`;
     this.#head = head;
     this.#end = end;
   }
@@ -175,12 +175,12 @@ class SimPeerResponse implements PeerResponse {
     this.#isOver = true;
     const { watcher } = this;
     if (watcher === undefined) return;
-    this.#connection.place.reports.during(this.#request.path, () => watcher.onClose());
+    this.#connection.deps.reports.during(this.#request.path, () => watcher.onClose());
   }
 
   /** Calls `onClose` asynchronously, also after a normal end. */
   #emitClose(): void {
-    const { loop, process } = this.#connection.place;
+    const { loop, process } = this.#connection.deps;
     if (this.watcher !== undefined) {
       loop.after(0, process, "closed", () => this.watcher!.onClose());
     }

@@ -7,7 +7,7 @@ import type { BytesPlan, NetworkPlan } from "../../plan.ts";
 import { ByteEnd, type EndEvents, errorOf, type Way } from "./end.ts";
 
 interface Host {
-  readonly place: number;
+  readonly hostIndex: number;
   /** The listening process, if there is one. */
   process: Process | undefined;
   accept: (end: ByteEnd) => void;
@@ -22,7 +22,7 @@ interface ByteLink {
 }
 
 export interface Dial {
-  readonly place: number;
+  readonly hostIndex: number;
   readonly process: Process;
   /** The host's name. */
   readonly target: string;
@@ -63,9 +63,9 @@ export class ByteNetwork extends Network {
   // Hosts ---------------------------------------------------------------------------------------
 
   /** A process begins to listen on its host. */
-  listen(name: string, place: number, process: Process, accept: (end: ByteEnd) => void): void {
-    for (const [other, host] of this.#hosts) if (host.place === place) this.#hosts.delete(other);
-    this.#hosts.set(name, { place, process, accept, hasPower: true });
+  listen(name: string, hostIndex: number, process: Process, accept: (end: ByteEnd) => void): void {
+    for (const [other, host] of this.#hosts) if (host.hostIndex === hostIndex) this.#hosts.delete(other);
+    this.#hosts.set(name, { hostIndex, process, accept, hasPower: true });
   }
 
   /** Closes the host's connections. After a power loss, their peers are not notified. */
@@ -76,7 +76,7 @@ export class ByteNetwork extends Network {
     host.hasPower = !isPowerLoss;
     for (const dialled of this.#ends) {
       for (const end of [dialled, dialled.peer!]) {
-        if (end.place !== host.place) continue;
+        if (end.hostIndex !== host.hostIndex) continue;
         if (isPowerLoss) end.vanish();
         else end.destroy();
         this.tidy(end);
@@ -111,7 +111,7 @@ export class ByteNetwork extends Network {
   override reset(from: number, to: number): void {
     const isForAll = this.random.below(2) === 0;
     for (const dialled of this.#ends) {
-      if (dialled.place !== from || dialled.peer!.place !== to) continue;
+      if (dialled.hostIndex !== from || dialled.peer!.hostIndex !== to) continue;
       if (!isForAll && this.random.below(2) === 0) continue;
       this.dials.reset++;
       for (const end of [dialled, dialled.peer!]) {
@@ -135,7 +135,7 @@ export class ByteNetwork extends Network {
   /** Whether something that is sent now arrives. */
   isOpen(from: number, to: number): boolean {
     if (this.#links[from]![to]!.blocked > 0) return false;
-    for (const host of this.#hosts.values()) if (host.place === to && !host.hasPower) return false;
+    for (const host of this.#hosts.values()) if (host.hostIndex === to && !host.hasPower) return false;
     return true;
   }
 
@@ -156,28 +156,28 @@ export class ByteNetwork extends Network {
 
   /** Dials until there is an answer, or the end is destroyed. */
   dial(dial: Dial, events: EndEvents): ByteEnd {
-    const end = new ByteEnd(this, dial.place, dial.process);
+    const end = new ByteEnd(this, dial.hostIndex, dial.process);
     end.listen(events);
     this.dials.asked++;
-    this.#knock(dial, end, dialAgainUs);
+    this.#attemptDial(dial, end, dialAgainUs);
     return end;
   }
 
-  #knock(dial: Dial, end: ByteEnd, againUs: number): void {
+  #attemptDial(dial: Dial, end: ByteEnd, againUs: number): void {
     const host = this.#hosts.get(dial.target);
     const arriveUs =
       host === undefined
         ? this.loop.nowUs
-        : this.arrivalUs({ from: dial.place, to: host.place }, 0);
+        : this.arrivalUs({ from: dial.hostIndex, to: host.hostIndex }, 0);
     this.loop.at(arriveUs, undefined, "dial", () => {
       if (end.isClosed || dial.process.isDead) return;
       const to = this.#hosts.get(dial.target);
       const isHeard =
-        to !== undefined && this.isOpen(dial.place, to.place) && this.isOpen(to.place, dial.place);
+        to !== undefined && this.isOpen(dial.hostIndex, to.hostIndex) && this.isOpen(to.hostIndex, dial.hostIndex);
       if (isHeard) this.#answer(dial, end, to);
       else {
         this.loop.after(againUs, undefined, "dial again", () => {
-          this.#knock(dial, end, 2 * againUs);
+          this.#attemptDial(dial, end, 2 * againUs);
         });
       }
     });
@@ -185,7 +185,7 @@ export class ByteNetwork extends Network {
 
   #answer(dial: Dial, end: ByteEnd, host: Host): void {
     const { loop } = this;
-    const backUs = this.arrivalUs({ from: host.place, to: dial.place }, 0);
+    const backUs = this.arrivalUs({ from: host.hostIndex, to: dial.hostIndex }, 0);
     const { process, accept } = host;
     if (process === undefined || process.isDead || this.happens(this.bytes.refusePpm)) {
       this.dials.refused++;
@@ -193,7 +193,7 @@ export class ByteNetwork extends Network {
       loop.at(backUs, dial.process, "refused", () => end.fail(error));
       return;
     }
-    const other = new ByteEnd(this, host.place, process);
+    const other = new ByteEnd(this, host.hostIndex, process);
     loop.after(0, process, "accept", () => {
       if (!other.isClosed) accept(other);
     });

@@ -60,7 +60,7 @@ function pair(seed = 1): Pair {
   const there = new Noted();
   const here = new Noted();
   network.listen("m1", 1, new Process("m1"), (end) => end.listen(there));
-  const client = network.dial({ place: 0, process: new Process("m0"), target: "m1" }, here);
+  const client = network.dial({ hostIndex: 0, process: new Process("m0"), target: "m1" }, here);
   const run = (untilUs = 1e9): void => {
     for (let event = loop.next(untilUs); event !== undefined; event = loop.next(untilUs)) {
       runEvent(event);
@@ -119,7 +119,7 @@ test("a killed process closes its connections, and new ones are refused", () => 
   run();
   assert.equal(here.notes.length, 1);
   const again = new Noted();
-  network.dial({ place: 0, process: new Process("m0"), target: "m1" }, again);
+  network.dial({ hostIndex: 0, process: new Process("m0"), target: "m1" }, again);
   run();
   assert.deepEqual(again.notes, ["connect ECONNREFUSED m1"]);
 });

@@ -39,26 +39,26 @@ export interface ByteWorld {
 }
 
 /** Creates the transport for one start of a member. It listens and dials on the member's host. */
-export function byteTransport(world: ByteWorld, place: TransportDeps): Transport {
+export function byteTransport(world: ByteWorld, deps: TransportDeps): Transport {
   const { network, electionMs } = world;
-  const { member, process, clock, booted, snapshotter, port } = place;
+  const { member, process, clock, booted, snapshotter, port } = deps;
   const { name, index } = member;
   const reports = new Reports();
   const dialTimeoutMs = 1000 + electionMs;
   const dialer = new SimPeerDialer({
     network,
-    place: index,
+    hostIndex: index,
     process,
     clock,
     dialTimeoutMs,
     reports,
   });
   const { readTimeoutMs, writeTimeoutMs, postTimeoutMs, snapshotStallMs } = network.bytes;
-  const transport = new ToldTransport((message) => world.sends(member, message), {
+  const transport = new ObservedTransport((message) => world.sends(member, message), {
     id: booted.id,
     clusterId: booted.clusterId,
     urls: [`http://${name}:2380`],
-    raft: toldPort(port, reports, (message) => world.brings(member, message)),
+    raft: observedPort(port, reports, (message) => world.brings(member, message)),
     dialer,
     clock,
     log: silentLog,
@@ -81,7 +81,7 @@ export function byteTransport(world: ByteWorld, place: TransportDeps): Transport
   return transport;
 }
 
-class ToldTransport extends Transport {
+class ObservedTransport extends Transport {
   readonly #sends: (message: Message) => void;
 
   constructor(sends: (message: Message) => void, options: TransportOptions) {
@@ -100,7 +100,7 @@ class ToldTransport extends Transport {
   }
 }
 
-function toldPort(port: RaftPort, reports: Reports, brings: (message: Message) => void): RaftPort {
+function observedPort(port: RaftPort, reports: Reports, brings: (message: Message) => void): RaftPort {
   return {
     process: (message, settled) => {
       brings(message);

@@ -6,7 +6,7 @@ import { discard, download } from "./download.ts";
 import type { Journal } from "./journal.ts";
 
 const idlePollMs = 500;
-/** Reading the users takes a member's thread. The pause grows by a millisecond for this many records. */
+/** Reading the users blocks the member, so the next read waits a millisecond per this many records. */
 const recordsPerPauseMs = 20;
 
 export class AuthTracker {
@@ -21,7 +21,7 @@ export class AuthTracker {
     this.#journal = journal;
   }
 
-  /** Inside a member this costs nothing, so it follows every write. */
+  /** Checks the users inside a member. That is cheap, so it runs after every write. */
   checkLocal(): void {
     const { local, host } = this.#context;
     if (local === undefined) return;
@@ -38,8 +38,8 @@ export class AuthTracker {
   /** Asks the cluster if there were writes since the last time, and otherwise twice a second. */
   async pollIfDue(): Promise<void> {
     const { revision, auth } = this.#journal;
-    const isIdle = this.#context.host.clock.nowMs() - this.#polledAtMs < idlePollMs;
-    if (!isIdle || revision > auth.knownUntil) await this.poll();
+    const wasPolledRecently = this.#context.host.clock.nowMs() - this.#polledAtMs < idlePollMs;
+    if (!wasPolledRecently || revision > auth.knownUntil) await this.poll();
   }
 
   /** Calls take turns, because they share a scratch file. */

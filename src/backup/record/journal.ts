@@ -30,11 +30,11 @@ export class Journal {
   storedRevision: number;
   /** All batches before this one are in the store. */
   storedSequence: number;
-  /** Before compression. */
+  /** The size of the stored batches before compression. */
   storedBytes = 0;
   /** The newest users that were read, and the last revision at which they are known to be right. */
   readonly auth: { version: number; knownUntil: number; noticedVersion: number };
-  /** The run has no base yet. Its first snapshot will bring the users. */
+  /** True until the run has a snapshot, which also supplies the first users. */
   awaitsFirstSnapshot: boolean;
   readonly head: HeadKeeper;
   readonly #context: Context;
@@ -47,7 +47,7 @@ export class Journal {
   #closedAuthKnownUntil: number;
   #compacted: number | undefined;
   #hash: KeyValueHash | undefined;
-  #headBytes = 0;
+  #metadataBytes = 0;
   #isDirty = false;
   #closedAtMs = -Infinity;
   #uploading = Promise.resolve();
@@ -69,7 +69,7 @@ export class Journal {
   }
 
   get isFull(): boolean {
-    return this.#writer.bytes + this.#headBytes >= this.#context.sizes.batchBytesMax;
+    return this.#writer.bytes + this.#metadataBytes >= this.#context.sizes.batchBytesMax;
   }
 
   /** Makes the open batch worth an upload. */
@@ -97,14 +97,14 @@ export class Journal {
     if (last?.revision !== now.revision || Math.abs(now.timeMs - last.timeMs) > leaseStampMs)
       this.#leaseChanges.push((last = { ...now, ttls: {} }));
     last.ttls[id64Hex(id)] = ttl;
-    this.#headBytes += leaseBytes;
+    this.#metadataBytes += leaseBytes;
     this.touch();
   }
 
   /** Records that every other lease has ended. */
   keepOnlyLeases(ids: readonly Id64[]): void {
     this.#leaseChanges.push({ ...this.#now(), only: ids.map((id) => id64Hex(id)), ttls: {} });
-    this.#headBytes += ids.length * leaseBytes;
+    this.#metadataBytes += ids.length * leaseBytes;
     this.touch();
   }
 
@@ -127,7 +127,7 @@ export class Journal {
     const replaced = held.length < heldAuthChangesMax ? undefined : this.#authChanges.pop();
     const after = replaced?.after ?? Math.min(this.auth.knownUntil, revision);
     this.#authChanges.push({ after, revision, timeMs, image });
-    for (const [, key, value] of image.records) this.#headBytes += key.length + value.length;
+    for (const [, key, value] of image.records) this.#metadataBytes += key.length + value.length;
     this.auth.version = image.version;
     this.confirmAuth(revision);
     this.touch();
@@ -192,7 +192,7 @@ export class Journal {
     // While nothing is written, every batch repeats the hash. The next writer needs it as its proof.
     if (this.#hash?.revision !== end.revision) this.#hash = undefined;
     [this.#authChanges, this.#leaseChanges] = [held, []];
-    [this.#compacted, this.#headBytes, this.#isDirty] = [undefined, 0, false];
+    [this.#compacted, this.#metadataBytes, this.#isDirty] = [undefined, 0, false];
     this.#closedAtMs = this.#context.host.clock.nowMs();
     return pieces;
   }

@@ -2,6 +2,7 @@
 import type { Clock } from "../../io/host/index.ts";
 import { backoffMs, sleep } from "../waiting.ts";
 
+/** One object in the listing of a store. */
 export interface Listed {
   /** A path with slashes, relative to the store. */
   readonly name: string;

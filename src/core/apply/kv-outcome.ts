@@ -13,6 +13,7 @@ export interface LeaseLookup {
   leaseExists(lease: Id64): boolean;
 }
 
+/** The changes of a request that wrote nothing. */
 export const noChanges = (revision: number): Changes => ({
   revision,
   events: [],

@@ -1,5 +1,5 @@
-// Any bytes, taken for any message: a decoder gives a message that survives being written and read
-// again, or throws MalformedError.
+// Fuzzes the decoders. For any bytes, a decoder must either return a message that survives encoding
+// and decoding, or throw MalformedError.
 import assert from "node:assert/strict";
 import { mutate } from "../../../test/fuzz/mutation.ts";
 import { equalBytes, type RandomSource, seededRandom } from "../../base/index.ts";
@@ -10,8 +10,8 @@ const descriptors: readonly MessageDescriptor[] = Object.values(messageDescripto
 
 const isKv = /^(mvccpb|.*\.(Range|Put|Delete|Txn|Compact|Compare|RequestOp|ResponseOp|HashKV))/;
 
-/** Every message is in one group; the first that takes a name has it. */
-const takes: readonly (readonly [group: string, takes: RegExp])[] = [
+/** A message belongs to the first group whose pattern matches its name. */
+const groupPatterns: readonly (readonly [group: string, pattern: RegExp])[] = [
   ["internal", /InternalRaft|InternalAuth|RequestHeader|EmptyResponse|Metadata$/],
   ["watch", /\.Watch|mvccpb\.Event/],
   ["lease", /\.Lease[A-Z]|leasepb/],
@@ -28,14 +28,14 @@ const takes: readonly (readonly [group: string, takes: RegExp])[] = [
 
 /** The names of the messages of each group, in the order of their schemas. */
 export const messageGroups: ReadonlyMap<string, readonly MessageDescriptor[]> = new Map(
-  takes.map(([group]) => [
+  groupPatterns.map(([group]) => [
     group,
     descriptors.filter(({ fullName }) => groupOf(fullName) === group),
   ]),
 );
 
 function groupOf(fullName: string): string {
-  return takes.find(([, pattern]) => pattern.test(fullName))![0];
+  return groupPatterns.find(([, pattern]) => pattern.test(fullName))![0];
 }
 
 /** A message of the group as its schema shapes it, one time in three with changed bytes. */
@@ -48,7 +48,7 @@ export function groupInput(
   return { descriptor, bytes: random.below(3) === 0 ? mutate(random, bytes) : bytes };
 }
 
-/** How one input of a group ended; throws only when a promise was broken. */
+/** Decodes one input, and returns "message" or "refused". Throws if the round trip fails. */
 export function fuzzGroup(group: readonly MessageDescriptor[], seed: number): string {
   const { descriptor, bytes } = groupInput(seededRandom(seed), group);
   const message = decoded(descriptor, bytes);
@@ -68,6 +68,7 @@ export function fuzzMessages(input: Uint8Array): void {
   assert.deepEqual(descriptor.decode(bytes), message, descriptor.fullName);
 }
 
+/** Returns undefined for malformed bytes. */
 export function decoded(descriptor: MessageDescriptor, bytes: Uint8Array): object | undefined {
   try {
     return descriptor.decode(bytes);

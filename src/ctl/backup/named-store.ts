@@ -13,6 +13,7 @@ import type { Call } from "../command-line/index.ts";
 import { Progress } from "../printing/index.ts";
 import { momentOf, withWorkspace } from "./workspace.ts";
 
+/** Reports on each timeline of the store. A failed request is not retried. */
 export const inspectNamedStore = (call: Call): Promise<TimelineReport[]> =>
   withWorkspace(call, "restore", ({ bareArchive }) => inspectStore(bareArchive));
 
@@ -23,6 +24,7 @@ export interface StoredMoment {
   readonly keys: readonly StoredKey[];
 }
 
+/** Reads the wanted keys as of `--to`. Rejects if that flag is missing, or the backup does not reach it. */
 export const readNamedStore = (
   call: Call,
   isWanted: (key: Uint8Array) => boolean,

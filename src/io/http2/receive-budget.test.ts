@@ -13,8 +13,8 @@ const limits: BudgetLimits = {
   overdueBytesMax: 0,
   scarceBytes: 512 * KiB,
   scarceHeldBytes: 64 * KiB,
-  looseBytesMax: 2048 * KiB,
-  looseBytesEver: 8192 * KiB,
+  ungrantedBytesMax: 2048 * KiB,
+  ungrantedBytesHardMax: 8192 * KiB,
 };
 
 /** A stream that buffers bytes until its message is complete. */
@@ -50,7 +50,7 @@ class Sender {
   constructor(budget: ReceiveBudget) {
     this.peer = new HoldingConnection({ budget });
     this.peer.receive(this.#client.preface, settingsAck);
-    this.listen();
+    this.readOutput();
   }
 
   get windows(): ReceiveWindows {
@@ -79,7 +79,7 @@ class Sender {
   }
 
   /** Reads the server's output, and optionally acknowledges its SETTINGS. */
-  listen(acknowledges = true): void {
+  readOutput(acknowledges = true): void {
     for (const { type, flags, streamId, payload } of this.peer.written()) {
       if (type === frameType.windowUpdate) {
         const more = payload.readUInt32BE(0);
@@ -106,12 +106,12 @@ test("messages of many connections that never end stay within the budget of all"
   for (let round = 0; round < 60; round++) {
     for (const sender of senders) {
       sender.push(sender.open(2 * round + 1, 2_000_000), 16_000);
-      sender.listen(round % 2 === 0);
+      sender.readOutput(round % 2 === 0);
     }
-    assert.ok(budget.loose <= limits.looseBytesMax, `${budget.loose} in round ${round}`);
+    assert.ok(budget.ungranted <= limits.ungrantedBytesMax, `${budget.ungranted} in round ${round}`);
   }
   for (const sender of senders) sender.peer.connection.close();
-  assert.deepEqual([budget.loose, budget.granted, budget.isAwaited], [0, 0, false]);
+  assert.deepEqual([budget.ungranted, budget.granted, budget.isAwaited], [0, 0, false]);
 });
 
 test("one large message of each of a hundred clients arrives whole, in turns", () => {
@@ -128,7 +128,7 @@ test("one large message of each of a hundred clients arrives whole, in turns", (
     assert.ok(turn < 50_000, `seed ${seed}: ${waiting.length} are stuck`);
     const { sender, stream } = waiting[random.below(waiting.length)]!;
     sender.push(stream, 1 + random.below(40_000));
-    sender.listen();
+    sender.readOutput();
     assert.equal(stream.events.length, 1, "nobody is refused");
     let held = 0;
     for (const { sender: one } of uploads) held += one.windows.held;
@@ -136,7 +136,7 @@ test("one large message of each of a hundred clients arrives whole, in turns", (
     waiting = waiting.filter(({ stream: { missing } }) => missing > 0);
   }
   assert.ok(most <= 100 * 65_535 + limits.grantedBytesMax, `${most}`);
-  assert.deepEqual([budget.loose, budget.granted, budget.isAwaited], [0, 0, false]);
+  assert.deepEqual([budget.ungranted, budget.granted, budget.isAwaited], [0, 0, false]);
 });
 
 test("a client that pauses in a message lets others pass, and finishes it later", () => {
@@ -148,7 +148,7 @@ test("a client that pauses in a message lets others pass, and finishes it later"
   other.push(waiting, 1_000);
   for (let nowMs = 1_000; nowMs <= 20_000; nowMs += 1_000) paused.peer.connection.tick(nowMs);
   assert.ok(waiting.granted > 0);
-  paused.listen();
+  paused.readOutput();
   paused.push(kept, 1e6);
   assert.deepEqual([kept.missing, kept.events, budget.overdue], [0, ["open"], 0]);
 });
@@ -161,7 +161,7 @@ test("a message that waits for window does not time out, however long that takes
   sender.push(second, 1_000);
   second.awaitsBody = true;
   for (let nowMs = 1_000; nowMs <= 120_000; nowMs += 1_000) {
-    sender.listen();
+    sender.readOutput();
     sender.peer.connection.tick(nowMs);
   }
   assert.deepEqual([second.waitsForGrant, second.events], [true, ["open"]]);
@@ -175,12 +175,12 @@ test("fifty clients that each upload twenty large messages at once lose none", (
   for (let round = 0; uploads.some(({ stream }) => stream.missing > 0); round++) {
     assert.ok(round < 1000, "the uploads are stuck");
     for (const { sender, stream } of uploads) sender.push(stream, 48 * KiB);
-    for (const { sender } of uploads) sender.listen();
+    for (const { sender } of uploads) sender.readOutput();
     assert.ok(uploads.every(({ stream }) => stream.events.length === 1));
   }
 });
 
-test("without a reserve, a silent message loses its grant to those that wait", () => {
+test("with no overdue budget, a silent message loses its grant to those that wait", () => {
   const budget = new ReceiveBudget(limits);
   const [lazy, other] = [new Sender(budget), new Sender(budget)];
   const kept = lazy.open(1, 900 * KiB);
@@ -190,13 +190,13 @@ test("without a reserve, a silent message loses its grant to those that wait", (
   assert.deepEqual([kept.granted > 0, waiting.granted], [true, 0]);
   lazy.peer.connection.tick(1_000);
   lazy.peer.connection.tick(9_000);
-  assert.deepEqual(kept.events, ["open"], "time that nobody looked does not count");
+  assert.deepEqual(kept.events, ["open"], "a gap between our own ticks is not the client's silence");
   lazy.peer.connection.tick(10_000);
   assert.deepEqual(kept.events, ["open", "reset 11"]);
   assert.ok(waiting.granted > 0);
 });
 
-test("without a reserve, a trickling message loses its grant, and its client the next turn", () => {
+test("with no overdue budget, a trickling message loses its grant, and its client goes last", () => {
   const budget = new ReceiveBudget(limits);
   const [slow, others] = [new Sender(budget), [new Sender(budget), new Sender(budget)]];
   const [kept, next] = [slow.open(1, 900 * KiB), slow.open(3, 900 * KiB)];
@@ -207,7 +207,7 @@ test("without a reserve, a trickling message loses its grant, and its client the
     other.push(stream, 60_000);
     return stream;
   });
-  slow.listen();
+  slow.readOutput();
   for (let nowMs = 1_000; kept.events.length === 1; nowMs += 1_000) {
     assert.ok(nowMs < 16_000);
     slow.peer.nowMs = nowMs;
@@ -215,7 +215,7 @@ test("without a reserve, a trickling message loses its grant, and its client the
     slow.peer.connection.tick(nowMs);
   }
   assert.deepEqual([next.granted, waiting[0]!.granted > 0, waiting[1]!.granted], [0, true, 0]);
-  others[0]!.listen();
+  others[0]!.readOutput();
   others[0]!.push(waiting[0]!, 1e6);
   assert.deepEqual([next.granted, waiting[1]!.granted > 0], [0, true]);
 });
@@ -236,24 +236,24 @@ test("the connection that holds the most loses its newest messages first, and sm
   const streams = Array.from({ length: 150 }, (_, at) => {
     const stream = large.open(2 * at + 1, 16_100);
     large.push(stream, 16_000);
-    large.listen();
+    large.readOutput();
     return stream;
   });
   assert.deepEqual(modest.events, ["open"]);
   assert.deepEqual(streams[0]!.events, ["open"]);
   assert.deepEqual(streams.at(-1)!.events, ["open", "reset 11"]);
-  assert.ok(budget.loose <= limits.looseBytesMax);
+  assert.ok(budget.ungranted <= limits.ungrantedBytesMax);
 });
 
 test("a connection that holds much is not starved by others that keep asking", () => {
   const budget = new ReceiveBudget({ ...limits, grantedBytesMax: 1 });
   const served: number[] = [];
-  const users = [1, 2, 3, 1000].map((loose) => ({
-    loose,
+  const users = [1, 2, 3, 1000].map((ungranted) => ({
+    ungranted,
     slowMessages: 0,
     giveUp: () => {},
     grantNext(): void {
-      while (budget.grant(this, 1)) served.push(loose);
+      while (budget.grant(this, 1)) served.push(ungranted);
     },
   }));
   for (const user of users) user.grantNext();

@@ -6,10 +6,10 @@
 // - While any wait, a granted message is slow after `silentTicksMax` silent seconds, or after
 //   `grantTimeoutMs` plus its transfer time at `slowestBytesPerMs`. It then counts as `overdue`
 //   instead, and is refused only if that would exceed `overdueBytesMax`.
-// - `loose` is data within first windows. Above `scarceBytes`, each connection is limited to
-//   `scarceHeldBytes` and `scarceWindowBytes`. Above `looseBytesMax`, the largest holder loses its
+// - `ungranted` is data within first windows. Above `scarceBytes`, each connection is limited to
+//   `scarceHeldBytes` and `scarceWindowBytes`. Above `ungrantedBytesMax`, the largest holder loses its
 //   newest messages, down to `sparedBytes`. That protects a thousand clients that each begin one large
-//   message. Above `looseBytesEver`, nothing is spared.
+//   message. Above `ungrantedBytesHardMax`, nothing is spared.
 import { assert } from "../../base/index.ts";
 
 export interface BudgetLimits {
@@ -21,8 +21,8 @@ export interface BudgetLimits {
   readonly scarceBytes: number;
   readonly scarceWindowBytes: number;
   readonly scarceHeldBytes: number;
-  readonly looseBytesMax: number;
-  readonly looseBytesEver: number;
+  readonly ungrantedBytesMax: number;
+  readonly ungrantedBytesHardMax: number;
   readonly sparedBytes: number;
   /** Budget for oversized header blocks, which must be read to keep the HPACK tables in step. */
   readonly longHeadBytesMax: number;
@@ -39,8 +39,8 @@ export const defaultBudgetLimits: BudgetLimits = {
   scarceBytes: 4 * MiB,
   scarceWindowBytes: 128 * KiB,
   scarceHeldBytes: 256 * KiB,
-  looseBytesMax: 96 * MiB,
-  looseBytesEver: 160 * MiB,
+  ungrantedBytesMax: 96 * MiB,
+  ungrantedBytesHardMax: 160 * MiB,
   sparedBytes: 128 * KiB,
   longHeadBytesMax: 16 * MiB,
 };
@@ -50,11 +50,11 @@ const rescanBytes = MiB;
 /** What the budget needs from a connection's receive windows. */
 export interface BudgetUser {
   /** Buffered bytes of messages that have no grant. */
-  readonly loose: number;
+  readonly ungranted: number;
   /** How many of its granted messages were slow. */
   readonly slowMessages: number;
-  /** Refuses its newest messages until `loose` is at most `looseBytesMax`. */
-  giveUp(looseBytesMax: number): void;
+  /** Refuses its newest messages until `ungranted` is at most `ungrantedBytesMax`. */
+  giveUp(ungrantedBytesMax: number): void;
   /** Called when this connection may be next for a grant. */
   grantNext(): void;
 }
@@ -68,7 +68,7 @@ export class ReceiveBudget {
   #scanAboveBytes: number;
   granted = 0;
   overdue = 0;
-  loose = 0;
+  ungranted = 0;
   /** Bytes of oversized header blocks. The header readers maintain it. */
   longHeads = 0;
   /** While this returns true, nothing is granted. `resume` must follow. */
@@ -76,7 +76,7 @@ export class ReceiveBudget {
 
   constructor(limits: BudgetLimits = defaultBudgetLimits) {
     this.limits = limits;
-    this.#scanAboveBytes = limits.looseBytesMax;
+    this.#scanAboveBytes = limits.ungrantedBytesMax;
   }
 
   join(user: BudgetUser): void {
@@ -84,7 +84,7 @@ export class ReceiveBudget {
   }
 
   leave(user: BudgetUser): void {
-    assert(user.loose === 0, "a connection without streams holds nothing of theirs");
+    assert(user.ungranted === 0, "a connection without streams holds nothing of theirs");
     this.#users.delete(user);
     this.#queue.delete(user);
     this.#serve();
@@ -92,7 +92,7 @@ export class ReceiveBudget {
 
   /** Whether every connection is held to `scarceHeldBytes`. */
   get isScarce(): boolean {
-    return this.loose >= this.limits.scarceBytes;
+    return this.ungranted >= this.limits.scarceBytes;
   }
 
   /** Whether any connection waits for a grant. */
@@ -136,25 +136,25 @@ export class ReceiveBudget {
     return true;
   }
 
-  addLoose(bytes: number): void {
-    this.loose += bytes;
+  addUngranted(bytes: number): void {
+    this.ungranted += bytes;
   }
 
   /** Ends messages of the largest holder if the total is over the limit. */
   relieve(): void {
-    const { looseBytesMax, looseBytesEver, sparedBytes } = this.limits;
-    if (this.loose <= looseBytesMax) this.#scanAboveBytes = looseBytesMax;
-    while (this.loose > this.#scanAboveBytes) {
+    const { ungrantedBytesMax, ungrantedBytesHardMax, sparedBytes } = this.limits;
+    if (this.ungranted <= ungrantedBytesMax) this.#scanAboveBytes = ungrantedBytesMax;
+    while (this.ungranted > this.#scanAboveBytes) {
       const worst = this.#worst();
-      const kept = this.loose > looseBytesEver ? 0 : sparedBytes;
-      if (worst === undefined || worst.loose <= kept) {
-        this.#scanAboveBytes = this.loose + rescanBytes;
+      const kept = this.ungranted > ungrantedBytesHardMax ? 0 : sparedBytes;
+      if (worst === undefined || worst.ungranted <= kept) {
+        this.#scanAboveBytes = this.ungranted + rescanBytes;
         return;
       }
-      const { loose } = worst;
-      worst.giveUp(Math.max(kept, loose - (this.loose - looseBytesMax)));
+      const { ungranted } = worst;
+      worst.giveUp(Math.max(kept, ungranted - (this.ungranted - ungrantedBytesMax)));
       // Complete messages that wait for their handler cannot be dropped.
-      if (worst.loose === loose) this.#scanAboveBytes = this.loose + rescanBytes;
+      if (worst.ungranted === ungranted) this.#scanAboveBytes = this.ungranted + rescanBytes;
     }
   }
 
@@ -176,7 +176,7 @@ export class ReceiveBudget {
       else if (
         this.#prefersSmall &&
         user.slowMessages === first.slowMessages &&
-        user.loose < first.loose
+        user.ungranted < first.ungranted
       )
         first = user;
     }
@@ -186,7 +186,7 @@ export class ReceiveBudget {
   #worst(): BudgetUser | undefined {
     let worst: BudgetUser | undefined;
     for (const user of this.#users) {
-      if (user.loose > (worst?.loose ?? 0)) worst = user;
+      if (user.ungranted > (worst?.ungranted ?? 0)) worst = user;
     }
     return worst;
   }

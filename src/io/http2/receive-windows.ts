@@ -50,7 +50,7 @@ export class ReceiveWindows implements BudgetUser {
   /** Bytes of all streams that are buffered for the layer above. */
   held = 0;
   /** The part of `held` that has no grant. */
-  loose = 0;
+  ungranted = 0;
   slowMessages = 0;
 
   constructor(sender: Sender, limits: ReceiveLimits, budget: ReceiveBudget, host: WindowsHost) {
@@ -88,7 +88,7 @@ export class ReceiveWindows implements BudgetUser {
     stream.retained += bytes;
     stream.needs = Math.max(0, stream.needs - bytes);
     this.held += bytes;
-    if (stream.granted === 0) this.#addLoose(bytes);
+    if (stream.granted === 0) this.#addUngranted(bytes);
     if (this.#pressure === "none" && this.held >= this.#heldBytesHigh) this.#press();
   }
 
@@ -96,7 +96,7 @@ export class ReceiveWindows implements BudgetUser {
   release(stream: Http2Stream, bytes: number): void {
     stream.retained -= bytes;
     this.held -= bytes;
-    if (stream.granted === 0) this.#addLoose(-bytes);
+    if (stream.granted === 0) this.#addUngranted(-bytes);
     if (this.#waiting.size > 0) this.grantNext();
     this.#liftWhenEased();
   }
@@ -137,7 +137,7 @@ export class ReceiveWindows implements BudgetUser {
     const freed = stream.granted + stream.retained > 0;
     if (stream.granted > 0) this.#endGrant(stream);
     if (stream.retained > 0) {
-      this.#addLoose(-stream.retained);
+      this.#addUngranted(-stream.retained);
       this.held -= stream.retained;
       stream.retained = 0;
     }
@@ -164,12 +164,12 @@ export class ReceiveWindows implements BudgetUser {
     }
   }
 
-  giveUp(looseBytesMax: number): void {
+  giveUp(ungrantedBytesMax: number): void {
     const newest = this.#host.all().toSorted((one, other) => other.id - one.id);
     for (const stream of newest) {
-      if (this.loose <= looseBytesMax) return;
-      const isLoose = stream.granted === 0 && stream.retained > 0;
-      if (isLoose && stream.needs > 0) this.#host.refuse(stream);
+      if (this.ungranted <= ungrantedBytesMax) return;
+      const isUngranted = stream.granted === 0 && stream.retained > 0;
+      if (isUngranted && stream.needs > 0) this.#host.refuse(stream);
     }
   }
 
@@ -184,7 +184,7 @@ export class ReceiveWindows implements BudgetUser {
         if (this.held > heldBytesHigh + 2 * grantBytesMax) return;
         if (!this.budget.grant(this, stream.needs)) return;
         this.#granted += stream.needs;
-        this.#addLoose(-stream.retained);
+        this.#addUngranted(-stream.retained);
         stream.granted = stream.needs;
         stream.silentTicks = 0;
         stream.grantedMs = stream.connection.nowMs;
@@ -232,9 +232,9 @@ export class ReceiveWindows implements BudgetUser {
     return Math.min(connectionWindowBytes, this.budget.limits.scarceWindowBytes);
   }
 
-  #addLoose(bytes: number): void {
-    this.loose += bytes;
-    this.budget.addLoose(bytes);
+  #addUngranted(bytes: number): void {
+    this.ungranted += bytes;
+    this.budget.addUngranted(bytes);
   }
 
   #endGrant(stream: Http2Stream): void {
@@ -242,7 +242,7 @@ export class ReceiveWindows implements BudgetUser {
     stream.granted = 0;
     stream.isOverdue = false;
     this.#granted -= granted;
-    this.#addLoose(stream.retained);
+    this.#addUngranted(stream.retained);
     if (isOverdue) this.budget.overdue -= granted;
     else this.budget.giveBack(granted);
   }

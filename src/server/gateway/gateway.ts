@@ -99,7 +99,7 @@ export class Gateway {
         else if (upload !== undefined) call.onEnd = () => upload.release();
         this.#serveOne(route, call, handler, request);
       };
-      this.#takeApart(
+      this.#parse(
         exchange,
         upload,
         () => fromJsonInSteps(route.request, body.firstValue()),
@@ -109,7 +109,7 @@ export class Gateway {
   }
 
   /** Parses a request's JSON. Long requests continue in later turns, one per turn. */
-  #takeApart(
+  #parse(
     exchange: Exchange,
     upload: Upload | undefined,
     begin: () => Iterator<void, Uint8Array>,

@@ -125,7 +125,7 @@ test("a full stream keeps only its revision, and resumes without gap or duplicat
   assert.equal(world.hub.hasWork, false, "a full stream asks for no turn");
   sink.capacity = 99;
   stream.drained();
-  assert.equal(world.works, 1);
+  assert.equal(world.wakeCount, 1);
   world.write("a=2");
   world.catchUp();
   world.write("a=3");
@@ -159,7 +159,7 @@ test("after the store is replaced every watcher resumes at its revision", () => 
   unpublished(1);
   unpublished(2);
   world.hub.storeReplaced();
-  assert.equal(world.works, 1);
+  assert.equal(world.wakeCount, 1);
   stream.requestProgress();
   world.catchUp();
   world.write("a=5");

@@ -120,7 +120,7 @@ export function specOf(key: string, more: RangeSpec = {}): WatchSpec {
 export class World {
   readonly history: MemoryHistory;
   readonly hub: WatchHub;
-  works = 0;
+  wakeCount = 0;
   /** In how many milliseconds the hub has last asked to be ticked. */
   tickInMs = 0;
 
@@ -131,7 +131,7 @@ export class World {
       random: seededRandom(1),
       progressIntervalMs,
       onWork: (inMs) => {
-        if (inMs === 0) this.works++;
+        if (inMs === 0) this.wakeCount++;
         else this.tickInMs = inMs;
       },
     });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { specOf, World } from "./hub.fixture.ts";
 
-test("ids begin at 0, explicit ones are kept, a taken one is refused and numbers do not come back", () => {
+test("ids begin at 0, explicit ones are kept, a taken one is refused and freed ones are not reassigned", () => {
   const { stream } = new World().open();
   assert.deepEqual(stream.create(specOf("a")), { watchId: 0 });
   assert.deepEqual(stream.create(specOf("a", { watchId: 1 })), { watchId: 1 });
@@ -75,9 +75,9 @@ test("a watcher started in the past sees every revision once, in order, then goe
   world.write("a=2", "b=2");
   world.write("a");
   world.write("c=4");
-  assert.equal(world.works, 0);
+  assert.equal(world.wakeCount, 0);
   stream.create(specOf("a", { rangeEnd: "c", startRevision: 3 }));
-  assert.equal(world.works, 1);
+  assert.equal(world.wakeCount, 1);
   assert.deepEqual(sink.take(), [], "nothing before the acknowledgement");
   world.write("a=5");
   world.catchUp();
@@ -126,7 +126,7 @@ test("revisions share a response up to 256 KiB, and a revision is never split", 
   ]);
 });
 
-test("a watcher of the future gets nothing below its start, neither events nor progress", () => {
+test("a watcher with a future start gets nothing before it, neither events nor progress", () => {
   const world = new World(1000);
   const { sink, stream } = world.open();
   stream.create(specOf("a", { startRevision: 4, progressNotify: true }));
@@ -144,7 +144,7 @@ test("a watcher of the future gets nothing below its start, neither events nor p
   assert.deepEqual(sink.take(), [{ kind: "progress", watchId: -1, revision: 4 }]);
 });
 
-test("a watcher of the future that started is like any other, across restores too", () => {
+test("a watcher that reached its future start is like any other, across restores too", () => {
   const world = new World();
   const { sink, stream } = world.open();
   stream.create(specOf("a", { startRevision: 3 }));
@@ -161,7 +161,7 @@ test("a watcher of the future that started is like any other, across restores to
   assert.deepEqual(sink.take(), [{ kind: "progress", watchId: -1, revision: 5 }]);
 });
 
-test("a watcher of the far future outlives a restore and still counts as synced", () => {
+test("a watcher with a far future start outlives a restore and still counts as synced", () => {
   const world = new World();
   const { sink, stream } = world.open();
   stream.create(specOf("a", { startRevision: Infinity }));

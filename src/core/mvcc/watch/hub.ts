@@ -89,7 +89,7 @@ export class WatchHub {
       // The writer does not wait for a cold previous value. The watchers read it from history.
       this.flush();
       const watchers = events.flatMap(({ key }) => this.#synced.takeMatching(key));
-      return this.#sendBehind(watchers, revision);
+      return this.#markUnsynced(watchers, revision);
     }
     const { pendingBytes, pendingCount } = this.#live;
     if (pendingBytes > pendingBytesMax || pendingCount > pendingCountMax) this.flush();
@@ -120,7 +120,7 @@ export class WatchHub {
     assert(revision > this.#revision, "revisions are published once, in order");
     this.flush();
     this.#revision = revision;
-    this.#sendBehind(this.#synced.takeWithin(range.key, range.end), revision);
+    this.#markUnsynced(this.#synced.takeWithin(range.key, range.end), revision);
   }
 
   /** Delivers what was published. Returns the number of watchers it looked at. */
@@ -165,24 +165,24 @@ export class WatchHub {
     this.flush();
     const from = this.#revision + 1;
     this.#revision = this.#source.currentRevision;
-    this.#sendBehind(this.#synced.take(Number.MAX_SAFE_INTEGER), from);
+    this.#markUnsynced(this.#synced.take(Number.MAX_SAFE_INTEGER), from);
   }
 
   /** Marks synced watchers as unsynced. They already have every event below `from`. */
-  #sendBehind(watchers: readonly Watcher[], from: number): void {
+  #markUnsynced(watchers: readonly Watcher[], from: number): void {
     this.#deliver(() => {
       for (const watcher of watchers) {
         watcher.reached(from);
         watcher.stream.behindCount++;
         this.counts.slowWatchers++;
-        this.#goBehind(watcher);
+        this.#queueCatchUp(watcher);
       }
     });
     if (this.#catchUp.active) this.#onWork?.(0);
   }
 
   /** Queues an unsynced watcher for catching up, or parks it if its sink is full. */
-  #goBehind(watcher: Watcher): void {
+  #queueCatchUp(watcher: Watcher): void {
     if (watcher.stream.sink.ready) this.#catchUp.enter(watcher);
     else {
       watcher.state = WatcherState.parked;
@@ -203,7 +203,7 @@ export class WatchHub {
     watcher.nextRevision = startRevision;
     watcher.stream.behindCount++;
     this.counts.slowWatchers++;
-    this.#waking(() => this.#goBehind(watcher));
+    this.#wakeIfNeeded(() => this.#queueCatchUp(watcher));
   }
 
   #dismiss(watcher: Watcher): void {
@@ -239,7 +239,7 @@ export class WatchHub {
     this.#onWork?.(Math.ceil(dueMs - this.#nowMs) + timerEarlyMs);
   }
 
-  #waking(change: () => void): void {
+  #wakeIfNeeded(change: () => void): void {
     const wasActive = this.#catchUp.active;
     change();
     if (!wasActive && this.#catchUp.active) this.#onWork?.(0);
@@ -259,7 +259,7 @@ export class WatchHub {
     return {
       progressRevision: () => this.#progressRevision(),
       admit: (watcher, startRevision) => this.#admit(watcher, startRevision),
-      resume: (watcher) => this.#waking(() => this.#goBehind(watcher)),
+      resume: (watcher) => this.#wakeIfNeeded(() => this.#queueCatchUp(watcher)),
       dismiss: (watcher) => this.#dismiss(watcher),
       flush: () => void this.flush(),
       assertQuiet: () =>

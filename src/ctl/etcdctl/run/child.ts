@@ -1,4 +1,4 @@
-// A command run for the user, with our own outputs; it reads nothing.
+// Runs a user's command with our stdout and stderr, and without stdin.
 // Unlike Node's spawn, this finds Windows's .cmd files, such as npm.
 import spawn from "cross-spawn";
 
@@ -19,6 +19,7 @@ const signalTexts: Readonly<Record<string, string>> = {
   SIGTERM: "terminated",
 };
 
+/** Resolves when the command has ended or could not start. It never rejects. */
 export function runChild(
   [program = "", ...argv]: readonly string[],
   variables: Readonly<Record<string, string>>,

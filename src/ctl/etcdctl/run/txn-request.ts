@@ -10,13 +10,14 @@ import { del, get, put } from "../commands/key-value.ts";
 import { curlyQuoteHint, opensWithCurlyQuote, wordsOf } from "../input/words.ts";
 import { deleteRequest, putRequest, rangeRequest } from "./key-value-requests.ts";
 
+/** Parses one line of `etcdctl txn`. @throws ExitError if it is not a valid get, put or del */
 export async function readRequest(call: Call, line: string): Promise<RequestOp> {
-  const wrong = (text: string): ExitError => new ExitError(3, text, curlyQuoteHint(line));
+  const invalid = (text: string): ExitError => new ExitError(3, text, curlyQuoteHint(line));
   const words = wordsOf(line);
-  if (words.length < 2) throw wrong(`invalid txn compare request: ${line}`);
-  if (words.some(opensWithCurlyQuote)) throw wrong(`invalid txn request: ${line}`);
+  if (words.length < 2) throw invalid(`invalid txn compare request: ${line}`);
+  if (words.some(opensWithCurlyQuote)) throw invalid(`invalid txn request: ${line}`);
   let request: RequestOp["request"];
-  const reading = (
+  const withReader = (
     spec: CommandSpec,
     read: (call: Call) => Promise<typeof request>,
   ): CommandSpec => {
@@ -24,14 +25,14 @@ export async function readRequest(call: Call, line: string): Promise<RequestOp> 
     return { ...rest, run: async (one) => void (request = await read(one)) };
   };
   const commands = [
-    reading(put, async (one) => {
+    withReader(put, async (one) => {
       const value = await putRequest(one, () => Promise.resolve(new Uint8Array(0)));
       return { case: "requestPut", value: makePutRequest(value) };
     }),
-    reading(get, (one) =>
+    withReader(get, (one) =>
       Promise.resolve({ case: "requestRange", value: makeRangeRequest(rangeRequest(one)) }),
     ),
-    reading(del, async (one) => {
+    withReader(del, async (one) => {
       const value = makeDeleteRangeRequest(await deleteRequest(one));
       return { case: "requestDeleteRange", value };
     }),
@@ -39,6 +40,6 @@ export async function readRequest(call: Call, line: string): Promise<RequestOp> 
   const program = { use: "", short: "", commands, isSilentAboutErrors: true };
   const status = await runProgram(program, words, call);
   if (status > 1) throw new ExitError(status, "");
-  if (request === undefined) throw wrong(`invalid txn request: ${line}`);
+  if (request === undefined) throw invalid(`invalid txn request: ${line}`);
   return { request };
 }

@@ -24,11 +24,11 @@ export function logCaller(): string {
 
 function callerAt(frame: string): string | undefined {
   const [, script = "", line = ""] = scriptFrame.exec(frame) ?? [];
-  return script === "" ? undefined : packed()[script]?.[line];
+  return script === "" ? undefined : callerTable()[script]?.[line];
 }
 
 let table: Callers | undefined;
-const packed = (): Callers => (table ??= readCallers());
+const callerTable = (): Callers => (table ??= readCallers());
 
 /** Reads the table in dist/. It is empty when the sources run. */
 function readCallers(): Callers {

@@ -1,5 +1,5 @@
-// The msgapp v2 encoding (rafthttp msgappv2_codec.go). A leader that replicates sends appends that
-// follow on each other, so that only entries and the commit index are news. First byte of a frame:
+// The msgapp v2 encoding (rafthttp msgappv2_codec.go). An append that continues the previous one
+// needs only its entries and the commit index. The first byte of a frame gives its kind:
 //   0  link heartbeat, nothing else
 //   1  linked entries: count | count × (size | raftpb.Entry) | commit, numbers in 8 bytes
 //   2  any message:    size | raftpb.Message

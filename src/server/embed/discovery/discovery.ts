@@ -41,7 +41,7 @@ export async function joinThroughDiscovery(options: JoinOptions): Promise<string
   }
 }
 
-interface Standing {
+interface RegistryState {
   readonly size: number;
   readonly found: FoundPeers;
   readonly revision: number;
@@ -59,21 +59,21 @@ class Discovery {
 
   async join(): Promise<string> {
     const { registry, ownUrls, log } = this.#options;
-    await this.#standing();
-    await this.#insistently("register member itself", async () => {
+    await this.#readRegistry();
+    await this.#withRetries("register member itself", async () => {
       await registry.put(this.#ownKey, ownUrls);
       const fields = { memberKey: this.#ownKey, memberInfo: ownUrls };
       log.info("register member itself successfully", fields);
     });
     for (;;) {
-      const standing = await this.#standing();
+      const standing = await this.#readRegistry();
       if (await this.#waitForPeers(standing)) return standing.found.initialCluster(standing.size);
     }
   }
 
   /** Reads the cluster's size and registered members. Rejects if the cluster is already full. */
-  #standing(): Promise<Standing> {
-    return this.#insistently("cluster status check", async () => {
+  #readRegistry(): Promise<RegistryState> {
+    return this.#withRetries("cluster status check", async () => {
       const { registry, token } = this.#options;
       const size = sizeOf(await registry.get(sizeKey(token)));
       const { found: registered, revision } = await registry.list(membersPrefix(token));
@@ -85,7 +85,7 @@ class Discovery {
   }
 
   /** Returns false if the watch broke before all members had registered. */
-  async #waitForPeers({ size, found, revision }: Standing): Promise<boolean> {
+  async #waitForPeers({ size, found, revision }: RegistryState): Promise<boolean> {
     if (found.count >= size) return true;
     const { registry, token, log } = this.#options;
     const fields = (): object => ({ clusterSize: size, "found-peers": found.count });
@@ -112,7 +112,7 @@ class Discovery {
   }
 
   /** Retries while the service cannot be reached. A DiscoveryError is not retried. */
-  async #insistently<T>(step: string, attempt: () => Promise<T>): Promise<T> {
+  async #withRetries<T>(step: string, attempt: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         const result = await attempt();

@@ -83,7 +83,7 @@ async function nodesOf(
       try {
         at = `${await resolver.address(name)}:${port}`;
       } catch (error) {
-        failure = textOf(error);
+        failure = errorText(error);
         continue;
       }
       const mine = own.get(at);
@@ -93,7 +93,7 @@ async function nodesOf(
       else failure = mismatch(url, service, mine);
     }
   } catch (error) {
-    failure = textOf(error);
+    failure = errorText(error);
   }
   if (nodes.length > 0) return { nodes, failure: undefined };
   if (failure === undefined) return { nodes, failure };
@@ -118,5 +118,3 @@ async function ownAddresses(
 
 const hostPort = (host: string, port: number): string =>
   host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-
-const textOf = (error: unknown): string => errorText(error);

@@ -61,7 +61,7 @@ export class ReceivedDatabase {
         lessor: newLessor(),
         members,
       };
-      this.#later(reader, this.#read(reader.backend, ready), done);
+      this.#scheduleStep(reader, this.#read(reader.backend, ready), done);
     } catch {
       // Installing the database will report the error.
       reader?.close();
@@ -86,7 +86,7 @@ export class ReceivedDatabase {
     this.#isStopped = true;
   }
 
-  #later(reader: ReceivedReader, steps: Steps, done: () => void): void {
+  #scheduleStep(reader: ReceivedReader, steps: Steps, done: () => void): void {
     this.#deps.clock.later(() => {
       let step: ReturnType<Steps["next"]> | undefined;
       try {
@@ -95,7 +95,7 @@ export class ReceivedDatabase {
         // Installing the database will report the error.
       }
       if (step?.done === false) {
-        const resume = (): void => this.#later(reader, steps, done);
+        const resume = (): void => this.#scheduleStep(reader, steps, done);
         return (reader.prefetcher ?? noPrefetcher).whenLoaded(step.value, resume);
       }
       reader.close();
