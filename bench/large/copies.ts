@@ -104,7 +104,11 @@ async function backup(source: Source): Promise<void> {
     }
   });
   note("start and first backup", `${took}, ${peakOf(server)}`);
-  const args = ["restore", ...storeFlags.map((flag) => `--${flag}`), `--data-dir=${folder}/restored`];
+  const args = [
+    "restore",
+    ...storeFlags.map((flag) => `--${flag}`),
+    `--data-dir=${folder}/restored`,
+  ];
   note("restore of the backup", await command(folder, "quorate", args));
   await checkRestored(source);
 }

@@ -64,7 +64,8 @@ export class ByteNetwork extends Network {
 
   /** A process begins to listen on its host. */
   listen(name: string, hostIndex: number, process: Process, accept: (end: ByteEnd) => void): void {
-    for (const [other, host] of this.#hosts) if (host.hostIndex === hostIndex) this.#hosts.delete(other);
+    for (const [other, host] of this.#hosts)
+      if (host.hostIndex === hostIndex) this.#hosts.delete(other);
     this.#hosts.set(name, { hostIndex, process, accept, hasPower: true });
   }
 
@@ -135,7 +136,8 @@ export class ByteNetwork extends Network {
   /** Whether something that is sent now arrives. */
   isOpen(from: number, to: number): boolean {
     if (this.#links[from]![to]!.blocked > 0) return false;
-    for (const host of this.#hosts.values()) if (host.hostIndex === to && !host.hasPower) return false;
+    for (const host of this.#hosts.values())
+      if (host.hostIndex === to && !host.hasPower) return false;
     return true;
   }
 
@@ -173,7 +175,9 @@ export class ByteNetwork extends Network {
       if (end.isClosed || dial.process.isDead) return;
       const to = this.#hosts.get(dial.target);
       const isHeard =
-        to !== undefined && this.isOpen(dial.hostIndex, to.hostIndex) && this.isOpen(to.hostIndex, dial.hostIndex);
+        to !== undefined &&
+        this.isOpen(dial.hostIndex, to.hostIndex) &&
+        this.isOpen(to.hostIndex, dial.hostIndex);
       if (isHeard) this.#answer(dial, end, to);
       else {
         this.loop.after(againUs, undefined, "dial again", () => {

@@ -100,7 +100,11 @@ class ObservedTransport extends Transport {
   }
 }
 
-function observedPort(port: RaftPort, reports: Reports, brings: (message: Message) => void): RaftPort {
+function observedPort(
+  port: RaftPort,
+  reports: Reports,
+  brings: (message: Message) => void,
+): RaftPort {
   return {
     process: (message, settled) => {
       brings(message);

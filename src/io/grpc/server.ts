@@ -168,14 +168,18 @@ export class GrpcServer {
 /** Makes the budget for uploads, which grants no window while too many requests are pending. */
 function receiveBudget(partialBytesMax: number | undefined, pending: BacklogPool): ReceiveBudget {
   const scale =
-    (partialBytesMax ?? defaultBudgetLimits.ungrantedBytesMax) / defaultBudgetLimits.ungrantedBytesMax;
+    (partialBytesMax ?? defaultBudgetLimits.ungrantedBytesMax) /
+    defaultBudgetLimits.ungrantedBytesMax;
   const budget = new ReceiveBudget({
     ...defaultBudgetLimits,
     // One connection alone never holds this much.
     ungrantedBytesMax: Math.max(8 * 1024 * 1024, scale * defaultBudgetLimits.ungrantedBytesMax),
     overdueBytesMax: scale * defaultBudgetLimits.overdueBytesMax,
     // A thousand clients may each begin one message, however small the budget is.
-    ungrantedBytesHardMax: Math.max(80 * 1024 * 1024, scale * defaultBudgetLimits.ungrantedBytesHardMax),
+    ungrantedBytesHardMax: Math.max(
+      80 * 1024 * 1024,
+      scale * defaultBudgetLimits.ungrantedBytesHardMax,
+    ),
   });
   budget.isPaused = () => pending.isOverLimit;
   pending.onRelieved = () => budget.resume();

@@ -108,7 +108,10 @@ test("messages of many connections that never end stay within the budget of all"
       sender.push(sender.open(2 * round + 1, 2_000_000), 16_000);
       sender.readOutput(round % 2 === 0);
     }
-    assert.ok(budget.ungranted <= limits.ungrantedBytesMax, `${budget.ungranted} in round ${round}`);
+    assert.ok(
+      budget.ungranted <= limits.ungrantedBytesMax,
+      `${budget.ungranted} in round ${round}`,
+    );
   }
   for (const sender of senders) sender.peer.connection.close();
   assert.deepEqual([budget.ungranted, budget.granted, budget.isAwaited], [0, 0, false]);
@@ -190,7 +193,11 @@ test("with no overdue budget, a silent message loses its grant to those that wai
   assert.deepEqual([kept.granted > 0, waiting.granted], [true, 0]);
   lazy.peer.connection.tick(1_000);
   lazy.peer.connection.tick(9_000);
-  assert.deepEqual(kept.events, ["open"], "a gap between our own ticks is not the client's silence");
+  assert.deepEqual(
+    kept.events,
+    ["open"],
+    "a gap between our own ticks is not the client's silence",
+  );
   lazy.peer.connection.tick(10_000);
   assert.deepEqual(kept.events, ["open", "reset 11"]);
   assert.ok(waiting.granted > 0);

@@ -99,12 +99,7 @@ export class Gateway {
         else if (upload !== undefined) call.onEnd = () => upload.release();
         this.#serveOne(route, call, handler, request);
       };
-      this.#parse(
-        exchange,
-        upload,
-        () => fromJsonInSteps(route.request, body.firstValue()),
-        serve,
-      );
+      this.#parse(exchange, upload, () => fromJsonInSteps(route.request, body.firstValue()), serve);
     });
   }
 

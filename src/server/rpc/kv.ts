@@ -1,5 +1,5 @@
-// etcdserverpb.KV. Requests are checked here by their shape alone; a write's own bytes go into the log
-// unchanged, and stored records come back unchanged.
+// etcdserverpb.KV. Only the shape of a request is checked here. A write's bytes go into the log unchanged,
+// and stored records are returned unchanged.
 import { ownBytes } from "../../base/index.ts";
 import type { AuthStore } from "../../core/auth/index.ts";
 import { EtcdError, errors } from "../../core/errors/index.ts";
@@ -51,7 +51,7 @@ export interface KvOptions {
   readonly maxTxnOps: number;
   readonly maxRequestBytes: number;
   readonly quotas?: {
-    /** Throws if a prefix is full. What it returns is to be called when the write is settled. */
+    /** Throws if a prefix is over its quota. Call the returned function when the write has completed. */
     reserve(write: PutRequest | TxnRequest): (() => void) | undefined;
   };
 }
@@ -166,7 +166,7 @@ type ReadOutcome = KvResponse | AnswerSize | EtcdError;
 
 interface ReadTimes {
   readonly startedMs: number;
-  /** When the state was fresh enough. */
+  /** When the read barrier passed. */
   readonly readFromMs: number;
 }
 
@@ -255,7 +255,7 @@ function rangeStream(context: RpcContext, options: KvOptions): MethodHandler {
   });
 }
 
-/** Reads on only while the client takes what was read: one chunk at a time is held. */
+/** Sends one chunk at a time, as fast as the client reads. */
 function sendChunks(
   context: RpcContext,
   call: ServerCall,
@@ -282,7 +282,7 @@ function sendChunks(
 
 type Settle = (outcome: Settled) => void;
 
-/** Holds a write's growth against the limits of its prefixes until it is settled. */
+/** Reserves a write's growth against the quotas of its prefixes until it has completed. */
 function withinQuotas(
   { quotas }: KvOptions,
   write: PutRequest | TxnRequest,
@@ -340,7 +340,7 @@ function writeWhenAdmitted(
   });
 }
 
-/** One that nests too deep for us has, for etcd, too many operations. */
+/** etcd refuses a transaction that is nested this deeply as having too many operations. */
 function decodeTxn(bytes: Uint8Array): TxnRequest {
   try {
     return decodeTxnRequest(bytes);

@@ -1,5 +1,5 @@
-// Answers too large to be made, or held, at once. They go to the client in parts, as it takes them, and
-// everybody else has a turn between: a part is bounded by bytes, and what is done in one turn by time.
+// Sends responses that are too large to build or hold at once. They go out in parts as the client reads,
+// and other requests run in between.
 import { emptyBytes } from "../../base/index.ts";
 import {
   encodePiece,
@@ -16,23 +16,23 @@ import type { Settled } from "../member/index.ts";
 import type { Permit } from "./admission.ts";
 import { fail, headerOf, type RpcContext } from "./context.ts";
 
-/** An answer that is whole, but for what is written when the client takes it. */
+/** A response whose length is known, and whose pieces may be read from the store on demand. */
 export interface LargeAnswer extends PiecedResponse {
-  /** Lets go of the store. */
+  /** Releases the store. */
   close(): void;
   /** The memory reserved for it, if it was admitted. */
   readonly permit?: Permit | undefined;
 }
 
-/** Copied into frames, or made into JSON, at once. */
+/** The bytes that are framed, or converted to JSON, in one step. */
 const partBytes = 128 * 1024;
-/** What one turn makes of an answer, at most. */
+/** The most bytes of a response that one turn produces. */
 const turnBytes = 1024 * 1024;
-/** An answer no longer is given to the client whole. */
+/** Responses up to this size are sent in one piece. */
 export const wholeBytesMax = 256 * 1024;
 /** An answer that is being sent is checked this often, for a stalled client or a waiting compaction. */
 const checkMs = 10_000;
-/** So many checks in a row may find it in the way. Then its call is reset. */
+/** The call is reset after failing this many checks in a row. */
 const checksMax = 6;
 
 /** Sends a large answer as the client takes it, and gives its memory back as it goes. */
@@ -89,7 +89,7 @@ export function replyBytes(context: RpcContext, call: ServerCall, message: Uint8
 interface AnswerSource {
   readonly answer: LargeAnswer;
   readonly total: number;
-  /** The bytes of one piece of the answer's body, and of what stands before the first. */
+  /** Returns the bytes of one piece of the body, or the head before the first. */
   readonly pieceAt: (at: number) => Uint8Array;
 }
 
@@ -107,7 +107,7 @@ class AnswerInParts {
   #stalledChecks = 0;
   #blockingChecks = 0;
   #sent = 0;
-  /** The piece being sent, and how much of it was. */
+  /** The index of the current piece, and how much of it has been sent. */
   #at = 0;
   #sentOfPiece = 0;
   #piece: Uint8Array = emptyBytes;
@@ -124,7 +124,7 @@ class AnswerInParts {
     this.#checkLater(context.server.store);
   }
 
-  /** One turn. */
+  /** Sends one turn's worth. */
   resume(): void {
     this.#orFail(() => this.#sendParts());
   }
@@ -219,7 +219,7 @@ class AnswerInParts {
     this.#call.end({ code: Code.ResourceExhausted, message: "the answer was not read in time" });
   }
 
-  /** Takes the rest into memory, piece by piece from one on, and lets the store go. */
+  /** Reads the pieces from `from` on into memory, and releases the store. */
   #hold(from: number): void {
     if (this.#isOver) return;
     const { body } = this.#answer;
@@ -238,7 +238,7 @@ class AnswerInParts {
   }
 }
 
-/** Answers a call with what its log entry came to. */
+/** Answers a call with the result of applying its entry. */
 export const replying =
   (context: RpcContext, call: ServerCall, permit?: Permit) =>
   (outcome: Settled): void => {
