@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { specOf, World } from "./hub.fixture.ts";
 
-test("ids begin at 0, explicit ones are kept, a taken one is refused and freed ones are not reassigned", () => {
+test("ids begin at 0, explicit ones are kept, a taken one is refused and none is reused", () => {
   const { stream } = new World().open();
   assert.deepEqual(stream.create(specOf("a")), { watchId: 0 });
   assert.deepEqual(stream.create(specOf("a", { watchId: 1 })), { watchId: 1 });
