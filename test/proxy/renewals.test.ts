@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import * as proto from "../../src/core/proto/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
+import { firstUnlessLong } from "../tier.ts";
 import { untilTrue } from "../until.ts";
 import { BareClient } from "./bare-client.ts";
 import { follow, renewalsOn, startProxy } from "./proxy-process.ts";
@@ -12,13 +13,16 @@ before(async () => (member = await ServerProcess.start({ kind: "etcd" })));
 after(() => member.dispose());
 
 test("clients that keep one lease alive share renewals, as with Go's proxy", async (t) => {
-  for (const kind of ["quorate", "etcd"] as const) {
+  // Go's proxy answers a client that joins only at the next renewal, a third of the TTL later.
+  // etcdctl gives up after 3 s, so the comparison needs a short TTL and a fast machine.
+  for (const kind of firstUnlessLong(1, ["quorate", "etcd"] as const)) {
     const proxy = await startProxy(t, kind, member.endpoint);
-    const lease = await new BareClient(t, proxy.address).grant(8);
+    const ttl = kind === "etcd" ? 4 : 8;
+    const lease = await new BareClient(t, proxy.address).grant(ttl);
     const args = ["lease", "keep-alive", lease.toString(16)];
     const clients = Array.from({ length: 8 }, () => follow(t, proxy.address, args));
     const answers = (): number[] =>
-      clients.map(({ printed }) => printed.split("TTL(8)").length - 1);
+      clients.map(({ printed }) => printed.split(`TTL(${ttl})`).length - 1);
     const total = (): number => answers().reduce((a, b) => a + b);
     await untilTrue("all have begun", () => answers().every((count) => count > 0));
     const [answered, renewed] = [total(), await renewalsOn(member.endpoint)];

@@ -34,6 +34,7 @@ const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/healing/repair.test.ts": {},
   "test/console/browser.test.ts": {},
   "test/package/git.test.ts": {},
+  "test/proxy/renewals.test.ts": {},
   "test/client/recipes.test.ts": { QUORATE_RECIPES: "all" },
   "test/operations/space.test.ts": { QUORATE_RECOVERY_STEPS: "all" },
 };
