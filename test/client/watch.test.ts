@@ -103,6 +103,7 @@ onEach("a compacted watch throws, with the oldest revision left", async (fixture
   );
   assert.ok(isCompacted(error));
   assert.equal(error.compactRevision, last);
+  assert.equal(await etcd.maintenance.oldestRevision(), last);
 });
 
 onEach("an abort ends the loop without an error, before and after it began", async (fixture) => {

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect, type Etcd } from "../../src/client/index.ts";
-import { oldestRevision } from "../../src/operations/history/index.ts";
 import { startTestCluster, startTestEtcd, type TestEtcd } from "../../src/testing/index.ts";
 import { waitMsMax as timeoutMs } from "../wait-limit.ts";
 import { until } from "../until.ts";
@@ -64,7 +63,7 @@ test("history that the flag keeps is not compacted", async () => {
   await fill(etcd);
   for (let round = 0; round < 20; round++) {
     await server.advance({ seconds: 1 });
-    assert.equal(await oldestRevision(etcd), 1);
+    assert.equal(await etcd.maintenance.oldestRevision(), 1);
   }
 });
 

@@ -1,6 +1,12 @@
 // What a backup asks of a cluster. All calls go to one member, so that their answers fit together.
 import { type Id64, id64Hex } from "../../base/index.ts";
-import { CallError, methods, type UnaryMethod, type Wire } from "../../client/wire/index.ts";
+import {
+  CallError,
+  compactedAfter,
+  methods,
+  type UnaryMethod,
+  type Wire,
+} from "../../client/wire/index.ts";
 import { errors } from "../../core/errors/index.ts";
 import type { KeyValueHash } from "../../core/mvcc/index.ts";
 import { makeWatchCreateRequest, type SnapshotResponse } from "../../core/proto/index.ts";
@@ -20,16 +26,10 @@ export interface Position {
   readonly raftIndex?: number;
 }
 
-class CompactedError extends Error {
-  readonly revision: number;
-
-  constructor(revision: number) {
-    super(
-      `the cluster compacted its history up to revision ${revision} before the backup had read it`,
-    );
-    this.revision = revision;
-  }
-}
+const compactedError = (revision: number): Error =>
+  new Error(
+    `the cluster compacted its history up to revision ${revision} before the backup had read it`,
+  );
 
 const isCompacted = (error: unknown): boolean =>
   error instanceof CallError && error.message === errors.compacted().message;
@@ -71,21 +71,9 @@ export class Source {
 
   /** The revision of the last compaction, if it is above `known`; else `known`. */
   async compacted(known: number): Promise<number> {
-    const revision = Math.max(known, 1);
-    try {
-      await this.#call(methods.range, { key: zero, countOnly: true, serializable: true, revision });
-      return known;
-    } catch (error) {
-      if (!isCompacted(error)) throw error;
-    }
-    // Only a refused watch names the revision.
-    try {
-      for await (const _ of this.changes(revision)) break;
-      return known;
-    } catch (error) {
-      if (error instanceof CompactedError) return error.revision;
-      throw error;
-    }
+    const probe = { key: zero, revision: Math.max(known, 1), serializable: true };
+    const options = { endpoint: this.endpoint, timeoutMs: this.#timeoutMs };
+    return (await compactedAfter(this.#wire, probe, options)) ?? known;
   }
 
   /** Yields all changes from a revision on, in whole revisions. It ends only by throwing. */
@@ -100,7 +88,7 @@ export class Source {
     stream.send({ requestUnion: { case: "createRequest", value } });
     const held: Change[] = [];
     for await (const { compactRevision, canceled, cancelReason, events, fragment } of stream) {
-      if (compactRevision > 0) throw new CompactedError(compactRevision);
+      if (compactRevision > 0) throw compactedError(compactRevision);
       if (canceled) throw new Error(`${this.endpoint} cancelled the watch: ${cancelReason}`);
       for (const event of events) held.push(changeOf(event));
       const last = held.at(-1)?.revision;

@@ -1,8 +1,9 @@
 // What operators do with members. Calls with an `endpoint` ask that member, the others any.
 import { AlarmAction, AlarmType, DowngradeAction } from "../../core/proto/codecs/index.ts";
+import { type Bytes, toBytes } from "../keys.ts";
 import { type CallOptions, callRules, checkArgument, checkOptions, oneOf } from "../options.ts";
 import type { Session } from "../session.ts";
-import { methods } from "../wire/index.ts";
+import { compactedAfter, methods } from "../wire/index.ts";
 
 /** NOSPACE: the database has reached its quota. CORRUPT: members have different data. */
 export type Alarm = "NOSPACE" | "CORRUPT";
@@ -122,6 +123,18 @@ export class Maintenance {
       revision: answer.hashRevision,
       compactRevision: answer.compactRevision,
     };
+  }
+
+  /**
+   * Returns the oldest revision that can be read: that of the last compaction, or 1.
+   * @param key Any key that the user may read. It need not exist. It matters only with authentication.
+   * @throws {EtcdError} See `isPermissionDenied`.
+   */
+  async oldestRevision(key: Bytes = "", options: AtMember = {}): Promise<number> {
+    checkOptions("oldestRevision", options, callRules);
+    const probe = { key: toBytes(key.length === 0 ? "\0" : key), revision: 1 };
+    const timeoutMs = this.#session.limitOf(options.timeoutMs);
+    return (await compactedAfter(this.#session.wire, probe, { ...options, timeoutMs })) ?? 1;
   }
 
   /**

@@ -1,12 +1,13 @@
 // client/wire: raw calls to an etcd cluster, with clientv3's retry rules. A read is retried until its
 // deadline. A write is retried only if no server can have seen it. Calls go round-robin to reachable
 // endpoints, and tokens are renewed. With `failover`, members that cannot serve are found and avoided.
-// Each call ends exactly once, even after an abort. This module knows nothing of keys, watches or leases.
+// Each call ends exactly once, even after an abort. This module keeps no state of keys, watches or leases.
 export { openEnd, prefixEnd } from "../../base/index.ts";
 export { after } from "../../io/grpc-client/index.ts";
 export { abortable, abortScope, onAbort, sleep, timeoutError } from "./abort.ts";
 export type { AttemptFailure, WireCallOptions } from "./attempts.ts";
 export { abortedError, CallError, closedError, isClosed } from "./call-error.ts";
+export { compactedAfter } from "./compacted-revision.ts";
 export type { Login } from "./credentials.ts";
 export { type Cancel, type ClientHost, type Connection, type Host, unref } from "./host.ts";
 export { notify } from "./listeners.ts";

@@ -3,7 +3,6 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
 import { readSettings, type Settings } from "../etcdctl/cluster/index.ts";
-import { oldestRevision } from "../../operations/history/index.ts";
 import { connectWith, OperationError } from "../../operations/connection/index.ts";
 
 /** Runs `work` with a client. A failure prints one line, with advice where possible. */
@@ -19,7 +18,7 @@ export async function withEtcd(
     await using etcd = connectWith(settings);
     return await work(etcd, settings).catch(async (error: unknown) => {
       if (!isCompacted(error)) throw error;
-      const oldest = await oldestRevision(etcd, call.arguments.at(-1));
+      const oldest = await etcd.maintenance.oldestRevision(call.arguments.at(-1));
       throw new ExitError(1, `that history is compacted; the oldest revision left is ${oldest}`);
     });
   } catch (error) {

@@ -24,4 +24,4 @@ export type {
 } from "./plan.ts";
 export { contains, isOneKey, keyAfter, type KeyRange, rangeOf, scan } from "./ranges.ts";
 export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
-export { oldestRevision, storedVersions } from "./versions.ts";
+export { storedVersions } from "./versions.ts";

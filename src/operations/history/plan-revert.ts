@@ -4,7 +4,6 @@ import { otherKeysOf } from "./other-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, isOneKey, rangeOf } from "./ranges.ts";
-import { oldestRevision } from "./versions.ts";
 
 /**
  * Plans to make the keys of a target what they were at revision `to`, with their leases.
@@ -30,7 +29,7 @@ export async function planRevert(
       await builder.add(wantedAs((old ?? current)!.keyBytes, old), current);
   } catch (error) {
     if (!isCompacted(error) || !isOneKey(range)) throw error;
-    const oldest = await oldestRevision(etcd, range.from);
+    const oldest = await etcd.maintenance.oldestRevision(range.from);
     const kept: Pair | undefined = await etcd.get(range.from, { revision: oldest, signal });
     // A version that was written by `to` and outlived the compaction is the one of that time.
     if (kept === undefined || kept.modRevision > to) throw error;

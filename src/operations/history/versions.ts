@@ -1,8 +1,6 @@
 // What is left of history after compactions.
 import {
-  type Bytes,
   type Etcd,
-  type EtcdError,
   isCompacted,
   type Pair,
   type Target,
@@ -10,29 +8,6 @@ import {
 } from "../../client/index.ts";
 import { rangeOf, scan } from "./ranges.ts";
 import { kubernetesMetadata } from "../values/index.ts";
-
-/**
- * The oldest revision that can be read. Only a watch reports it, so `key` must be one that the
- * user may read.
- */
-export async function oldestRevision(etcd: Etcd, key: Bytes = ""): Promise<number> {
-  const readable = key.length === 0 ? "\0" : key;
-  try {
-    await etcd.get(readable, { revision: 1 });
-    return 1;
-  } catch (error) {
-    if (!isCompacted(error)) throw error;
-  }
-  const events = etcd.history(readable, { revision: 1 })[Symbol.asyncIterator]();
-  try {
-    await events.next();
-    await events.return?.();
-    return 1;
-  } catch (error) {
-    if (!isCompacted(error)) throw error;
-    return (error as EtcdError).compactRevision ?? 1;
-  }
-}
 
 interface EventOptions {
   /** The first revision of interest. Default: the oldest that is left. */
@@ -54,7 +29,8 @@ export async function* storedEvents(
       return yield* etcd.history(target, { revision, previous, signal });
     } catch (error) {
       if (!isCompacted(error)) throw error;
-      const oldest = error.compactRevision ?? (await oldestRevision(etcd, rangeOf(target).from));
+      const oldest =
+        error.compactRevision ?? (await etcd.maintenance.oldestRevision(rangeOf(target).from));
       // A watch is only compacted away before events that it has not sent, so none comes twice.
       if (oldest <= revision) throw error;
       onCompacted((revision = oldest));
@@ -72,7 +48,7 @@ export async function* storedVersions(
   options: EventOptions,
 ): AsyncGenerator<Pair | WatchEvent, void, undefined> {
   const { since = 0, signal, onCompacted } = options;
-  const oldest = await oldestRevision(etcd, rangeOf(target).from);
+  const oldest = await etcd.maintenance.oldestRevision(rangeOf(target).from);
   if (oldest > Math.max(1, since)) {
     onCompacted(oldest);
     for await (const pairs of scan(etcd, target, { revision: oldest, signal }))

@@ -1,7 +1,7 @@
 // What keys and their versions take in the database, by prefix.
 import { latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isCompacted } from "../../client/index.ts";
-import { oldestRevision, scan } from "../history/index.ts";
+import { scan } from "../history/index.ts";
 import { escapeBytes } from "../values/index.ts";
 
 export interface StoredSize {
@@ -59,7 +59,7 @@ async function measure(etcd: Etcd, grouping: Grouping): Promise<StoredSize[]> {
     size.liveBytes += bytes;
   };
   const target = { prefix: grouping.prefix };
-  const oldest = await oldestRevision(etcd, target.prefix);
+  const oldest = await etcd.maintenance.oldestRevision(target.prefix);
   // The last version of each key that changed after the compaction. Undefined for a deleted key.
   const changed = new Map<string, Version | undefined>();
   for await (const event of etcd.history(target, { revision: oldest, previous: false })) {

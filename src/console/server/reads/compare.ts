@@ -1,5 +1,5 @@
 // What differs between two revisions.
-import { changesBetween, oldestRevision } from "../../../operations/history/index.ts";
+import { changesBetween } from "../../../operations/history/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";
@@ -14,7 +14,7 @@ export async function compare(
   asked: { selection: Selection; from: string; to: string; cursor?: string | undefined },
 ) {
   const range = rangeOf(context, asked.selection);
-  const oldest = await oldestRevision(context.etcd, range.from);
+  const oldest = await context.etcd.maintenance.oldestRevision(range.from);
   const typedFrom = await moment(context, { text: asked.from });
   const typedTo = await moment(context, { text: asked.to });
   const to = typedTo?.revision ?? (await currentRevision(context, range));
