@@ -2,11 +2,10 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { after, before, test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
 import { peer } from "../peers/peers.ts";
 import { etcdctl } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
-import { untilTrue } from "../until.ts";
+import { until, untilTrue } from "../until.ts";
 
 /** The shortest TTL that a server with the default election timeout grants. */
 const shortestSeconds = 2;
@@ -63,18 +62,19 @@ async function listed(at = server): Promise<string[]> {
 }
 
 /** Grants a lease and puts keys with it in one revision. Starts anew if the lease ran out in between. */
-async function grantWith(
+function grantWith(
   keys: readonly string[],
   at = server,
   seconds = shortestSeconds,
 ): Promise<{ id: string; revision: number }> {
-  for (let attempt = 1; ; attempt++) {
+  return until("a lease has the keys", async () => {
     const id = await grant(seconds, at);
     const input = `\n${keys.map((key) => `put --lease=${id} ${key} 1\n`).join("")}\n\n`;
     const { code, stdout, stderr } = await etcdctl(at.endpoint, ["txn", "-w", "json"], { input });
     if (code === 0) return { id, revision: JSON.parse(stdout).header.revision };
-    assert.ok(notFound.test(stderr) && attempt < 10, stderr);
-  }
+    assert.match(stderr, notFound);
+    return undefined;
+  });
 }
 
 test("a lease is granted, listed with its keys, and revoked with them in one revision", async () => {
@@ -158,7 +158,7 @@ test("an expired lease deletes its keys in one revision, and a watcher sees it",
   }
 });
 
-/** Keeps a lease alive for twice its time. Returns its id, or undefined if it ran out. */
+/** Keeps a lease alive beyond its TTL. Returns its id, or undefined if it ran out. */
 async function keptAlive(seconds: number): Promise<string | undefined> {
   const { id } = await grantWith(["alive"], server, seconds);
   const args = [`--endpoints=${server.endpoint}`, "--dial-timeout=60s", "lease", "keep-alive", id];
@@ -167,12 +167,14 @@ async function keptAlive(seconds: number): Promise<string | undefined> {
   keeper.stdout.on("data", (chunk: Buffer) => (heard += chunk.toString("utf8")));
   const line = `lease ${id} keepalived with TTL(${seconds})\n`;
   try {
-    await pause(2 * seconds * 1000);
+    // etcdctl renews at once, and then after each third of the TTL. It exits if the lease ends.
+    const renewals = (): number => heard.split(line).length - 1;
+    await untilTrue("the TTL has passed", () => renewals() >= 5 || keeper.exitCode !== null);
     const held = await ctl(server, "get", "alive");
     const renewed = await etcdctl(server.endpoint, ["lease", "keep-alive", "--once", id]);
     if (notFound.test(renewed.stderr)) return undefined;
     assert.deepEqual([held, renewed.stdout], ["alive\n1\n", line]);
-    await untilTrue("two renewals are printed", () => heard.split(line).length > 2);
+    assert.ok(renewals() >= 5, heard);
     return id;
   } finally {
     keeper.kill("SIGKILL");
