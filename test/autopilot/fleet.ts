@@ -8,6 +8,7 @@ import { etcdctl } from "../e2e/command.ts";
 import { executable, type Kind } from "../e2e/server-process.ts";
 import { freePorts } from "../free-ports.ts";
 import { until, untilTrue } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 /** The autopilot's delays are multiples of the election timeout, so a short one speeds them all up. */
 export const quick = ["--heartbeat-interval=50", "--election-timeout=400"];
@@ -65,7 +66,7 @@ export class Machine {
   /** The answer to a GET on its client port; status 0 if there is none. */
   async get(path: string): Promise<{ status: number; text: string }> {
     try {
-      const signal = AbortSignal.timeout(3000);
+      const signal = AbortSignal.timeout(waitMsMax);
       const response = await fetch(`http://${this.endpoint}${path}`, { signal });
       return { status: response.status, text: await response.text() };
     } catch {

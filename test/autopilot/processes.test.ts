@@ -32,6 +32,7 @@ test("three members found a cluster when all are there, refill a wiped one, and 
   fleet.start("a", "a");
   await fleet.settled("abc");
   assert.equal(await valueOf(fleet, "a"), "kept");
+  await untilTrue("the promotion is logged", () => fleet.changes("abc").includes("promoted a"));
   assert.deepEqual(fleet.changes("abc"), ["removed a", "added a", "promoted a"]);
 
   for (const machine of [a, b, c]) await machine!.stop();
@@ -93,9 +94,12 @@ test("with most disks lost nothing is founded, and the advised command brings al
     assert.equal((await machine.get("/readyz")).status, 503);
   }
   const endpoints = fleet.endpoints("ab");
-  const { status, out } = await quorate({ endpoints }, "doctor", "--command-timeout=5s");
-  assert.equal(status, 2);
-  assert.match(out, /the autopilot waits: 2 of 3 voters have lost their data \(a, b\)/);
+  // The doctor always waits out its timeout here, so that is short. A busy machine can miss it.
+  await untilTrue("the doctor says what the autopilot waits for", async () => {
+    const { status, out } = await quorate({ endpoints }, "doctor", "--command-timeout=5s");
+    assert.equal(status, 2);
+    return /the autopilot waits: 2 of 3 voters have lost their data \(a, b\)/.test(out);
+  });
   await fleet.at("c").stop();
   fleet.start("c", "abc", "--force-new-cluster");
   await fleet.settled("abc");

@@ -35,10 +35,10 @@ test("a stale backup, a hole and an emptied store fail, and a saved snapshot is 
   await etcd.put("a", "not backed up");
   await site.refuses(/is 1 revisions behind: it ends at revision 6/, "backup", "verify", cluster);
   await site.refuses(
-    /the backup is \w+ old, which is more than 1s/,
+    /the backup is \w+ old, which is more than 1ms/,
     "backup",
     "verify",
-    "--max-age=1s",
+    "--max-age=1ms",
   );
   assert.match(await site.run("backup", "verify", cluster, "--max-age=1h"), /is 1 revisions ahead/);
   await site.refuses(/--max-age takes a duration/, "backup", "verify", "--max-age=5");

@@ -5,12 +5,14 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { test } from "node:test";
 import { type CallTrace, connect, type EtcdError } from "../../src/client/index.ts";
+import { nodeHost } from "../../src/client/wire/node-host.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { run } from "../e2e/command.ts";
+import { ManualClock } from "../manual-clock.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
-import { aborted, FaultyProxy, take } from "./servers.ts";
+import { FaultyProxy, take } from "./servers.ts";
 
 const addressOf = ({ endpoint }: { endpoint: string }): string => new URL(endpoint).host;
 const timeoutMs = waitMsMax;
@@ -136,13 +138,25 @@ test("a refused token and a failing credentials function are errors that say so"
 
 test("a lease that cannot be renewed is lost with the cause, and a check reads the clock", async () => {
   await using server = await startTestEtcd();
-  await using etcd = connect({ endpoints: server.endpoint, timeoutMs });
-  const lock = await etcd.lock("job", { ttlSeconds: 2 });
-  // No timer can fire while the event loop is blocked.
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2001);
-  assert.deepEqual([lock.isHeld, lock.lease.isAlive], [false, false]);
+  const clock = new ManualClock();
+  const network = nodeHost({ dialTimeoutMs: waitMsMax, receiveBytesMax: 1 << 20 });
+  const host = { ...network, nowMs: () => clock.now, after: clock.after.bind(clock) };
+  const failures: string[] = [];
+  await using etcd = connect({
+    endpoints: server.endpoint,
+    timeoutMs: Infinity,
+    host,
+    onAttemptFailed: ({ message }) => void failures.push(message),
+  });
   const lease = await etcd.lease({ ttlSeconds: 3 });
-  for (let attempt = 0; attempt < 20; attempt++)
-    server.fail({ nextLeaseKeepAlive: "permission denied" });
-  assert.match(String(((await aborted(lease.lost)) as EtcdError).cause), /permission denied/);
+  server.fail({ nextLeaseKeepAlive: "permission denied" });
+  clock.advance(1000);
+  await untilTrue("the renewal is refused", () => /permission denied/.test(failures.join()));
+  assert.equal(lease.isAlive, true);
+  // No timer fires, as when the event loop is blocked.
+  clock.pause(2000);
+  assert.match(String((lease.lost.reason as EtcdError).cause), /permission denied/);
+  const lock = await etcd.lock("job", { ttlSeconds: 3600 });
+  clock.pause(3_600_000);
+  assert.deepEqual([lock.isHeld, lock.lease.isAlive], [false, false]);
 });

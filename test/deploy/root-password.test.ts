@@ -69,8 +69,13 @@ test("the file replaces a root that was made while auth was off, and no other", 
   await restart("second");
   await assert.rejects(putAs(server, "second"), /authentication failed/);
   {
-    await using etcd = connect({ endpoints, username: "root", password: "first" });
-    await etcd.auth.disable({ timeoutMs: waitMsMax });
+    await using etcd = connect({
+      endpoints,
+      username: "root",
+      password: "first",
+      timeoutMs: waitMsMax,
+    });
+    await etcd.auth.disable();
   }
   await restart("second");
   await putAs(server, "second");

@@ -54,8 +54,11 @@ export function run(
   });
 }
 
-/** etcdctl's default of five seconds is too short on a busy machine. Later flags override these. */
-const longTimeouts = ["--command-timeout=60s", "--dial-timeout=60s"];
+/**
+ * etcdctl's defaults are too short on a busy machine. The dial timeout also limits its wait for the
+ * first renewal of a lease. Later flags override these.
+ */
+export const longTimeouts = ["--command-timeout=60s", "--dial-timeout=60s"];
 
 /** `etcdctl` against one endpoint. */
 export function etcdctl(

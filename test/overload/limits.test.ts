@@ -1,6 +1,6 @@
 // The limits of --quorate-limits-file, on a real member.
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -42,7 +42,9 @@ const post = async (method: string, request: object): Promise<string> => {
 async function rewrite(text: string, logged = "applied limits"): Promise<void> {
   const count = (): number => member.log.split(logged).length;
   const countBefore = count();
-  writeFileSync(path, text);
+  // The member must not read a file that is half written.
+  writeFileSync(`${path}.new`, text);
+  renameSync(`${path}.new`, path);
   await untilTrue("the file is read again", () => count() > countBefore);
 }
 

@@ -16,10 +16,11 @@ test("reads, writes and watchers are counted by prefix, over gRPC and JSON", asy
   await using member = await ServerProcess.start({ kind: "quorate" });
   await using etcd = connect({ endpoints: [member.endpoint], timeoutMs: waitMsMax });
   const stop = new AbortController();
-  for (const prefix of ["/app/quiet/", "/app/busy/"]) {
-    const watch = etcd.watch({ prefix }, { signal: stop.signal })[Symbol.asyncIterator]();
-    void watch.next().catch(() => {});
-  }
+  const [quiet, busy] = ["/app/quiet/", "/app/busy/"].map((prefix) =>
+    etcd.watch({ prefix }, { signal: stop.signal }),
+  );
+  await Promise.all([quiet!.ready, busy!.ready]);
+  const events = busy![Symbol.asyncIterator]();
   const rows = async () => (await etcd.traffic.report({ groupBy: ["method", "prefix"] })).rows;
   const row = async (method: string, prefix: string) =>
     (await rows()).find((one) => one.method === method && latin1FromBytes(one.prefix) === prefix);
@@ -29,6 +30,7 @@ test("reads, writes and watchers are counted by prefix, over gRPC and JSON", asy
   await Promise.all(times(10, (at) => etcd.put(`/app/busy/${at}`, new Uint8Array(1000))));
   const puts = (await row("Put", "/app/busy/"))!;
   assert.deepEqual([puts.calls, Math.floor(puts.receivedBytes / 1000)], [10, 10]);
+  for (let count = 0; count < 10; count++) await events.next();
   assert.ok((await row("Watch", "/app/busy/"))!.sentBytes > 10_000);
   assert.ok((await row("Watch", "/app/quiet/"))!.sentBytes < 1000);
   const body = JSON.stringify({ key: btoa("/app/busy/1") });
@@ -37,8 +39,11 @@ test("reads, writes and watchers are counted by prefix, over gRPC and JSON", asy
   stop.abort();
   await untilTrue("the watchers are gone", async () => (await watchers()) === 0);
 
-  await etcd.put("/\x1b[2J/k", "v");
-  assert.match(await outputOf(etcd, "traffic"), /127\.0\.0\.1 .* Put .*\\u\{1b\}\[2J\//);
+  // A report covers only the last 5 to 10 seconds, and the command may take longer to load.
+  await untilTrue("the command shows the put, escaped", async () => {
+    await etcd.put("/\x1b[2J/k", "v");
+    return /127\.0\.0\.1 .* Put .*\\u\{1b\}\[2J\//.test(await outputOf(etcd, "traffic"));
+  });
   assert.match(
     await metricsOf(member),
     /^quorate_traffic_client_calls_per_second{client="127.0.0.1"} /m,
@@ -86,11 +91,17 @@ test("a flood is named in the log and by the commands, and with auth on only to 
     await root.put("/registry/leases/node", "alive");
     const named =
       /is overloaded; its heaviest client is crawler \(127.0.0.1:\d+\), with Range under \/registry\/pods\//;
-    assert.match(await outputOf(root, "traffic", "--user=root:secret"), named);
-    assert.match((await quorate(root, "doctor", "--user=root:secret")).out, named);
-    const metrics = await metricsOf(member);
-    assert.match(metrics, /^quorate_traffic_overloaded 1$/m);
-    assert.doesNotMatch(metrics, /crawler/);
+    // The flood comes from this process. Whenever that is busy, the member recovers.
+    for (const command of ["traffic", "doctor"]) {
+      await untilTrue(`${command} names the client`, async () =>
+        named.test((await quorate(root, command, "--user=root:secret")).out),
+      );
+    }
+    await untilTrue("the metrics show the overload", async () => {
+      const metrics = await metricsOf(member);
+      assert.doesNotMatch(metrics, /crawler/);
+      return /^quorate_traffic_overloaded 1$/m.test(metrics);
+    });
     const refused = await quorate(root, "traffic", "--user=crawler:secret");
     assert.deepEqual([refused.status, refused.out], [1, ""]);
     assert.match(refused.err, /permission denied/);

@@ -1,6 +1,5 @@
 // `etcd grpc-proxy` beside Go's, in front of one member, and the discovery that both proxies use.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { after, before, test } from "node:test";
@@ -11,9 +10,8 @@ import { etcdctl, run } from "../e2e/command.ts";
 import { executable, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
-import { peer } from "../peers/peers.ts";
 import { untilTrue } from "../until.ts";
-import { output, startProxy } from "./proxy-process.ts";
+import { follow, output, startProxy } from "./proxy-process.ts";
 
 let member: ServerProcess;
 before(async () => (member = await ServerProcess.start({ kind: "etcd" })));
@@ -49,15 +47,9 @@ test("a namespace works as in Go's proxy", async (t) => {
   assert.deepEqual(printed, await session(theirs.address, "go/"));
   assert.deepEqual([printed[3], printed.at(-1)], ["a\n1\nb\n3\n", "namespace/a\n1\n"]);
 
-  const watch = spawn(peer("etcdctl"), [
-    `--endpoints=${ours.address}`,
-    ..."watch b --prefix --rev=1 --prev-kv".split(" "),
-  ]);
-  t.after(() => watch.kill("SIGKILL"));
-  let events = "";
-  watch.stdout.on("data", (text) => (events += String(text)));
-  await untilTrue("the deletion is seen", () => events.endsWith("DELETE\nb\n3\nb\n\n"));
-  assert.equal(events, "PUT\nb\n2\nPUT\nb\n2\nb\n3\nDELETE\nb\n3\nb\n\n");
+  const watch = follow(t, ours.address, "watch b --prefix --rev=1 --prev-kv".split(" "));
+  await untilTrue("the deletion is seen", () => watch.printed.endsWith("DELETE\nb\n3\nb\n\n"));
+  assert.equal(watch.printed, "PUT\nb\n2\nPUT\nb\n2\nb\n3\nDELETE\nb\n3\nb\n\n");
 
   assert.match((await etcdctl(ours.address, ["put", "", "v"])).stderr, /key is not provided/);
   const leasingFlags = ["--namespace=js/", "--experimental-leasing-prefix=own/"];

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import * as proto from "../../src/core/proto/index.ts";
-import { ServerProcess } from "../e2e/server-process.ts";
-import { firstUnlessLong } from "../tier.ts";
+import { type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { byTier } from "../tier.ts";
 import { untilTrue } from "../until.ts";
 import { BareClient } from "./bare-client.ts";
 import { follow, renewalsOn, startProxy } from "./proxy-process.ts";
@@ -12,27 +12,38 @@ let member: ServerProcess;
 before(async () => (member = await ServerProcess.start({ kind: "etcd" })));
 after(() => member.dispose());
 
-test("clients that keep one lease alive share renewals, as with Go's proxy", async (t) => {
-  // Go's proxy answers a client that joins only at the next renewal, a third of the TTL later.
-  // etcdctl gives up after 3 s, so the comparison needs a short TTL and a fast machine.
-  for (const kind of firstUnlessLong(1, ["quorate", "etcd"] as const)) {
+test("clients that renew one lease at the same time share a renewal", async (t) => {
+  const proxy = await startProxy(t, "quorate", member.endpoint);
+  const client = new BareClient(t, proxy.address);
+  const request = proto.encodeLeaseKeepAliveRequest({ ID: await client.grant(600) });
+  const streams = Array.from({ length: 8 }, () => client.stream("Lease/LeaseKeepAlive"));
+  const renew = () => Promise.all(streams.map((stream) => stream.exchange(request)));
+  // The proxy learns the TTL from the first answer.
+  await renew();
+  const renewed = await renewalsOn(member.endpoint);
+  await renew();
+  const renewals = (await renewalsOn(member.endpoint)) - renewed;
+  assert.ok(renewals > 0 && renewals < streams.length, `${renewals} renewals`);
+});
+
+// etcdctl renews after a third of the TTL. This needs a short TTL, which a busy machine can miss.
+for (const kind of byTier<readonly Kind[]>([], ["quorate", "etcd"])) {
+  test(`etcdctl's keep-alives of one lease share renewals (${kind})`, async (t) => {
     const proxy = await startProxy(t, kind, member.endpoint);
-    const ttl = kind === "etcd" ? 4 : 8;
-    const lease = await new BareClient(t, proxy.address).grant(ttl);
+    const lease = await new BareClient(t, proxy.address).grant(8);
     const args = ["lease", "keep-alive", lease.toString(16)];
     const clients = Array.from({ length: 8 }, () => follow(t, proxy.address, args));
     const answers = (): number[] =>
-      clients.map(({ printed }) => printed.split(`TTL(${ttl})`).length - 1);
+      clients.map(({ printed }) => printed.split("TTL(8)").length - 1);
     const total = (): number => answers().reduce((a, b) => a + b);
     await untilTrue("all have begun", () => answers().every((count) => count > 0));
     const [answered, renewed] = [total(), await renewalsOn(member.endpoint)];
     await untilTrue("they renew again", () => total() >= answered + 8);
     const renewals = (await renewalsOn(member.endpoint)) - renewed;
-    t.diagnostic(`${kind}: ${renewals} renewals for ${total() - answered} answers`);
-    assert.ok(renewals < total() - answered, `${kind} sent ${renewals} renewals`);
-    for (const client of clients) client.stop();
-  }
-});
+    t.diagnostic(`${renewals} renewals for ${total() - answered} answers`);
+    assert.ok(renewals < total() - answered, `${renewals} renewals`);
+  });
+}
 
 test("each answer is true, also after a revocation and a member's restart", async (t) => {
   const proxy = await startProxy(t, "quorate", member.endpoint);
