@@ -12,6 +12,7 @@ const usage = `npm run test:changed -- [FILE…] [FLAGS]
 Runs the unit tests that import these files. The default is the files that differ from the last commit.
 
   --all        also the tests in test/ that import them
+  --bail       stop after the first file that fails
   --name TEXT  only the tests whose name contains this text; without FILE, from any test file
   --watch      again for each file that is saved`;
 
@@ -19,6 +20,7 @@ const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     all: { type: "boolean" },
+    bail: { type: "boolean" },
     name: { type: "string" },
     watch: { type: "boolean" },
     help: { type: "boolean" },
@@ -60,7 +62,12 @@ async function run(changed: () => readonly string[]): Promise<void> {
   const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
   // One stage for each file keeps the order; `node --test` would sort them by name.
   const stages = files.map((file) => nodeTest(file, [file], ...filter));
-  conclude(stages.length, await runStages(stages, 2));
+  const bails = flags.bail === true;
+  console.log(`${files.length} test files, the nearest first`);
+  const failed = await runStages(stages, 2, { bails });
+  if (!bails || failed.length === 0) return conclude(stages.length, failed);
+  console.log(`stopped after the failure of ${failed.join(", ")}`);
+  process.exitCode = 1;
 }
 
 function editedFiles(): string[] {

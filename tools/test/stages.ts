@@ -52,12 +52,22 @@ async function runStage(stage: Stage): Promise<boolean> {
   return hasPassed;
 }
 
-/** Runs all stages in their order, `concurrency` at a time. Resolves to the names of those that failed. */
-export async function runStages(stages: readonly Stage[], concurrency = 1): Promise<string[]> {
+/**
+ * Runs the stages in their order, `concurrency` at a time. Resolves to the names of those that failed.
+ * With `bails`, no further stage begins after a failure.
+ */
+export async function runStages(
+  stages: readonly Stage[],
+  concurrency = 1,
+  { bails = false } = {},
+): Promise<string[]> {
   const failed: string[] = [];
   const waiting = stages.values();
   const work = async (): Promise<void> => {
-    for (const stage of waiting) if (!(await runStage(stage))) failed.push(stage.name);
+    for (const stage of waiting) {
+      if (bails && failed.length > 0) return;
+      if (!(await runStage(stage))) failed.push(stage.name);
+    }
   };
   await Promise.all(Array.from({ length: concurrency }, work));
   return failed;
