@@ -30,7 +30,7 @@ export class BoundedQueue<Item> {
     if (this.size === 0) return undefined;
     const item = this.#items[this.#head];
     this.#items[this.#head++] = undefined;
-    // Moving the rest down only when half is gone keeps take() O(1) on average.
+    // Shift the items only when half are taken, so that take() is O(1) on average.
     if (this.#head > 32 && this.#head * 2 > this.#items.length) {
       this.#items = this.#items.slice(this.#head);
       this.#head = 0;

@@ -19,7 +19,7 @@ const get = (local: number): number[] => [op.localGet, local];
 const set = (local: number): number[] => [op.localSet, local];
 const wordAlign = 2;
 
-/** The entry of a table for one byte of a word, shifted so that it is an offset at once. */
+/** Emits the table lookup for one byte of a word. The shift turns the byte directly into an offset. */
 const lookup = (byte: number, table: number): number[] =>
   together(
     get(word),
@@ -30,7 +30,7 @@ const lookup = (byte: number, table: number): number[] =>
     unsigned(table * tableBytes),
   );
 
-/** Four lookups for the word at `at + offset`; the first word takes the sum so far in. */
+/** Emits four lookups for the word at `at + offset`. The first word is XORed with the sum so far. */
 const wordLookups = (offset: number): number[] => {
   const isFirst = offset === 0;
   return together(
@@ -150,7 +150,7 @@ function multiply(left: number, right: number): number {
   return product;
 }
 
-/** At 256 × place + digit: x to the power of the bits in digit × 256^place bytes. */
+/** The entry at 256 × place + digit holds x^n, where n is the number of bits in digit × 256^place bytes. */
 let shifts: Int32Array | undefined;
 
 function makeShifts(): Int32Array {

@@ -1,4 +1,4 @@
-// Go's quoted text (`%q`, strconv.Quote): what etcd's tools print keys, values and arguments with.
+// Quotes text as Go's `%q` does (strconv.Quote). etcd's tools print keys, values and arguments this way.
 import { latin1FromBytes } from "./bytes.ts";
 
 const named: Readonly<Record<string, string>> = {
@@ -13,7 +13,7 @@ const named: Readonly<Record<string, string>> = {
   "\\": "\\\\",
 };
 
-/** What strconv.IsPrint calls printable: no space but the ASCII one. */
+/** Mirrors strconv.IsPrint, for which the ASCII space is the only printable space. */
 const isPrintable = (character: string): boolean =>
   /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u.test(character);
 

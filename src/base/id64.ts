@@ -7,7 +7,7 @@ export type Id64 = bigint;
 
 export const zeroId: Id64 = 0n;
 
-/** Joins halves with one allocation, where BigInt arithmetic makes four. */
+/** Joins two halves with one allocation. BigInt arithmetic would need four. */
 const halves = new DataView(new ArrayBuffer(8));
 
 /** Builds an id from two 32-bit halves. */

@@ -4,7 +4,7 @@ import type { CallOptions } from "./options.ts";
 import type { Session } from "./session.ts";
 import { abortedError, CallError, exponentialBackoffMs } from "./wire/index.ts";
 
-/** Writers that meet each other spread out, so that most of their attempts succeed. */
+/** After a conflict, writers wait for random times, so that most retries succeed. */
 const backoff = { minMs: 4, maxMs: 250 };
 
 export const conflict = Symbol("conflict");

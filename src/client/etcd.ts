@@ -201,7 +201,10 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
   return etcd;
 }
 
-/** Half a login is ignored, as in etcd's client. It may be meant for a cluster without authentication. */
+/**
+ * A user name without a password, or the reverse, is ignored as in etcd's client. The cluster may have
+ * no authentication.
+ */
 function warnOfHalfLogin({ username = "", password = "" }: Partial<ConnectOptions>): void {
   if ((username === "") === (password === "")) return;
   const [given, missing] = username === "" ? ["password", "username"] : ["username", "password"];
@@ -215,7 +218,7 @@ function syncLater(cluster: Cluster, wire: Wire, intervalMs: number): void {
   const again = (): void => syncLater(cluster, wire, intervalMs);
   const sync = (): void => {
     unsubscribe();
-    // After a failure the endpoints stay as they are. `onAttemptFailed` has heard of it.
+    // After a failure the endpoints stay as they are. `onAttemptFailed` has already reported it.
     cluster.sync().then(again, again);
   };
   const unsubscribe = onAbort(wire.closed, wire.host.after(intervalMs, sync, unref));

@@ -1,4 +1,5 @@
-// Generators whose subscription begins with the call. A generator's own code waits for the first `next()`.
+// Helps generators that subscribe when they are called. A generator's body runs only at the first
+// `next()`.
 
 /** Makes `return()` call `close`, even if the generator has not begun or is waiting for an item. */
 export function closing<Item>(

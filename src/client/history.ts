@@ -52,7 +52,7 @@ async function* readAll(
   if (oldest === undefined) return;
   if (revision !== undefined) throw compacted(oldest);
   const again = yield* read(session, scope, { ...asked, start: oldest }, options);
-  // More was compacted just now.
+  // Another compaction came between the two reads.
   if (again !== undefined) throw compacted(again);
 }
 

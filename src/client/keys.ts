@@ -27,7 +27,7 @@ export function toBytes(bytes: Bytes): Uint8Array {
 export const isOneKey = (target: Target): target is Bytes =>
   typeof target !== "object" || ArrayBuffer.isView(target);
 
-/** A misspelt `to` would leave the range open, and a delete would take every key behind `from`. */
+/** A misspelt `to` would leave the range open, and a delete would remove every key after `from`. */
 function checkRange(range: Range): void {
   const given = Object.entries(range ?? {}).filter(([, value]) => value !== undefined);
   const known = range !== null && "prefix" in range ? ["prefix"] : ["from", "to"];
@@ -71,7 +71,7 @@ export class Scope {
     return { key: from.length === 0 ? openEnd : from, rangeEnd };
   }
 
-  /** The key as this scope names it. */
+  /** Removes the scope's prefix from a key. */
   strip(key: Uint8Array): Uint8Array {
     return this.prefix.length === 0 ? key : key.subarray(this.prefix.length);
   }

@@ -132,7 +132,8 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     const response = await this.#session
       .send(method, request, { ...options, onUnknownOutcome })
       .catch((error: unknown) => {
-        // A caller that starts again would read the result of its own write, and build on it.
+        // Mark the error as not retryable. A caller that retried would read its own write, and apply its
+        // change twice.
         throw isOutcomeUnknown(error) && compare.length > 0
           ? error.with({ isRetryable: false })
           : error;

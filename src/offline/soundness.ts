@@ -4,7 +4,7 @@ import type { Disk } from "../io/host/index.ts";
 import { openDatabase } from "./database-file.ts";
 import { UnusableFileError } from "./foreign-file.ts";
 
-/** Throws with what is wrong, page by page. `name` is what the user calls the file. */
+/** Throws an error that lists the damaged pages. `name` is the file's name as the user gave it. */
 export function refuseUnsound(database: Database, name: string): void {
   const problems = database.check();
   for (const bucket of ["key", "meta"]) {

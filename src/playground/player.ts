@@ -23,7 +23,7 @@ const quietMs = 2000;
 interface Replay {
   readonly run: Run;
   readonly toMs: number;
-  /** To perform at `toMs`. */
+  /** The actions to perform at `toMs`. */
   readonly actions: Action[];
 }
 
@@ -134,7 +134,7 @@ export class Player {
     this.seek(notes[next]?.atMs ?? latestMs);
   }
 
-  /** Acts at the moment shown. In the past, a replay first brings new members to that moment. */
+  /** Performs an action at the moment shown. If that is in the past, the run is first replayed up to it. */
   act(action: Action): void {
     if (this.#replay !== undefined) return void this.#replay.actions.push(action);
     if (this.tour.value !== undefined) this.#leaveTour();

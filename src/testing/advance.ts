@@ -1,7 +1,6 @@
-// Moves the time of a test's members on, and waits for what follows from it.
-//
-// Leases get the whole duration at once, shortly before the end. Otherwise a waiter could win a lock in
-// the middle of an advance, and lose it again before the advance is over.
+// Advances the time of a test's members, and waits for the effects. Leases are aged by the whole duration
+// at once, shortly before the end. Otherwise a waiter could win a lock in the middle of an advance, and
+// lose it again before the advance is over.
 import { type Duration, millisecondsOf } from "./duration.ts";
 import type { TestMember } from "./test-member.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
@@ -17,7 +16,7 @@ const lastStepsMs = 2000;
 /** Expired leases are revoked in batches, and a member is idle for a moment between two of them. */
 const idleTurnsMin = 4;
 
-/** `turn` lets the members work and hear each other once. */
+/** `turn` lets the members run and exchange messages once. */
 export async function advance(
   { clock, members }: { readonly clock: VirtualClock; readonly members: readonly TestMember[] },
   duration: Duration,

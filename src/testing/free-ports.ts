@@ -23,7 +23,10 @@ async function reservePort(hold: (socket: Socket) => void): Promise<number> {
   }
 }
 
-/** What `start` makes releases the ports when it closes. They are released here if it fails. */
+/**
+ * Calls `start` with free ports. Its result must release them on closing. If `start` fails, they are
+ * released here.
+ */
 export async function withFreePorts<Started>(
   count: number,
   start: (reserved: ReservedPorts) => Promise<Started>,

@@ -22,7 +22,7 @@ import type { RunningMember } from "../server/embed/index.ts";
 
 type Server = RunningMember["server"];
 
-/** Goes through the log like any request, in the name of root. */
+/** Proposes a request through raft, as the user root. */
 function propose(
   server: Server,
   kind: InternalRaftRequestRequestCase,
@@ -38,7 +38,7 @@ function propose(
   });
 }
 
-/** Forgets everything older than now, and returns when it is gone. */
+/** Compacts at the current revision, and waits until the old versions are deleted. */
 export async function compactAll(server: Server): Promise<void> {
   const revision = server.store.currentRevision;
   if (revision <= server.store.compactedRevision) return;

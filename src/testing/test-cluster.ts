@@ -15,7 +15,7 @@ export interface TestClusterOptions {
   readonly flags?: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** Time for members to hear each other over the loopback. */
+/** The time that members get to exchange messages over loopback. */
 const exchangeMs = 2;
 const electionTimeoutMs = 30_000;
 

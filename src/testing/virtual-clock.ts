@@ -103,7 +103,7 @@ export class VirtualClock implements Clock {
     }
   }
 
-  /** One timer of Node serves all. */
+  /** Sets the one Node timer that serves all virtual timers. */
   #setAlarm(): void {
     this.#cancelAlarm();
     const untilShortMs = (this.#shortTimers.peek()?.dueMs ?? Infinity) - this.nowMs();

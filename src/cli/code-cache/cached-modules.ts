@@ -6,7 +6,7 @@ import { loaderOf, type Require } from "./loader.ts";
 
 type Define = (exports: object, require: Require, ...paths: string[]) => void;
 
-/** It adds no line, because the log finds its callers by line numbers. */
+/** The wrapper adds no line, because the log finds its callers by line numbers. */
 const opening = Buffer.from("(function (exports, require, __filename, __dirname) {");
 const closing = Buffer.from("\n})");
 

@@ -7,7 +7,10 @@ import { launch } from "../launch/index.ts";
 import type { runEtcd } from "./run-etcd.ts";
 import { tuneV8 } from "./tune-v8.ts";
 
-/** Requests are served between two scripts. A run that only prints its version has ended by then. */
+/**
+ * The server can serve requests in this pause between saving two scripts. `--version` exits before the
+ * first.
+ */
 const savePauseMs = 10;
 
 async function run(cacheFolder: string | undefined): Promise<void> {

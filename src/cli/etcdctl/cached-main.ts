@@ -5,7 +5,7 @@ import { Script } from "node:vm";
 import { compileCached, loaderOf, type Require } from "../code-cache/index.ts";
 import { launch } from "../launch/index.ts";
 
-/** What tools/package/one-script.mjs writes. */
+/** The bundle that tools/package/one-script.mjs writes. */
 type Modules = Readonly<Record<string, (exports: object, require: Require) => void>>;
 
 /** Each has a cache file of its own, because a small cache loads faster than a complete one. */

@@ -1,4 +1,4 @@
-// The commands that are etcd's programs under another name. They read their own arguments.
+// The commands that are etcd's programs under another name. They parse their own arguments.
 
 export const delegates = {
   serve: async (argv) => (await import("./serve.ts")).serve(argv),

@@ -1,4 +1,5 @@
-// What a person reads when the server is ready: where it is, where the data are, what to try, how to stop.
+// The text that a terminal shows when the server is ready: its address, its data directory, what to try
+// and how to stop.
 import { existsSync } from "node:fs";
 import { delimiter, join, relative, resolve } from "node:path";
 import { type Config, etcdVersion, quorateVersion } from "../../server/embed/index.ts";
@@ -20,7 +21,7 @@ export function greeting(config: Config, client: string, consoleUrl?: string): s
 `;
 }
 
-/** How this person calls etcdctl in another terminal. */
+/** Returns the command with which the user can run etcdctl in another terminal. */
 export function clientCommand(environment: NodeJS.ProcessEnv, program: string): string {
   if (environment["npm_command"] === "exec") return "npx quorate ctl";
   // npm puts folders of its own into the path, which another terminal does not have.

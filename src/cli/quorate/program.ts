@@ -34,7 +34,7 @@ const serve: CommandSpec = {
 const serverFlags = async (): Promise<string> =>
   (await import("../../server/embed/index.ts")).flagsText();
 
-/** A program with a tree of its own, which answers for its help and completion. */
+/** Declares a program that has its own command tree, help and completion. */
 const tool = (name: "ctl" | "utl", short: string): CommandSpec => ({
   use: `${name} [command]`,
   short,

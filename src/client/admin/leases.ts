@@ -1,4 +1,4 @@
-// Leases of others, by their ids.
+// Calls on any lease, given its id.
 import { leaseNotFoundError } from "../error.ts";
 import type { Scope } from "../keys.ts";
 import { type CallOptions, checkOptions, waitRules } from "../options.ts";

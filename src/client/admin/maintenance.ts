@@ -1,4 +1,4 @@
-// What operators do with members. Calls with an `endpoint` ask that member, the others any.
+// The Maintenance API. A call with an `endpoint` asks that member; otherwise any member answers.
 import { AlarmAction, AlarmType, DowngradeAction } from "../../core/proto/codecs/index.ts";
 import { type Bytes, toBytes } from "../keys.ts";
 import { type CallOptions, callRules, checkArgument, checkOptions, oneOf } from "../options.ts";
@@ -49,7 +49,10 @@ const downgradeActions = {
   cancel: DowngradeAction.CANCEL,
 } as const;
 
-/** What operators do. Each call throws an `EtcdError` if a member refuses it or does not answer. */
+/**
+ * Status, alarms, hashes, snapshots and defragmentation. Each call throws an `EtcdError` if a member
+ * refuses it or does not answer.
+ */
 export class Maintenance {
   readonly #session: Session;
 

@@ -16,7 +16,7 @@ export interface TrafficRow {
   readonly address: string;
   readonly connections: number;
   readonly method: string;
-  /** The first two segments of the keys, or `*` for prefixes that are not told apart. */
+  /** The first two segments of the keys, or `*` for all prefixes that have no row of their own. */
   readonly prefix: Uint8Array;
   readonly calls: number;
   readonly refusedCalls: number;
@@ -44,7 +44,7 @@ export interface TrafficReport {
   readonly windowMs: number;
   /** Heaviest first. */
   readonly rows: readonly TrafficRow[];
-  /** Rows were left out. */
+  /** True if rows were left out because of `limit`. */
   readonly more: boolean;
   /** Set while the member is overloaded: the heaviest method and prefix of its heaviest client. */
   readonly culprit: TrafficRow | undefined;
@@ -54,7 +54,7 @@ export interface TrafficReport {
 export interface TrafficOptions extends AtMember {
   /** What distinguishes rows. Default: all dimensions. */
   readonly groupBy?: readonly TrafficDimension[] | undefined;
-  /** The most rows. Default and maximum: 1000. */
+  /** The maximum number of rows. Default and upper bound: 1000. */
   readonly limit?: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-// Values of a type of one's own, and their bytes.
+// Codecs convert a keyspace's typed values to bytes and back.
 import { Code } from "../../core/errors/index.ts";
 import { type Bytes, toBytes } from "../keys.ts";
 import { textOf } from "../pair.ts";

@@ -76,7 +76,7 @@ export class Template<Text extends string> {
       const value = parameters[name];
       if (value === undefined) return { key, isWhole: false };
       if (value === "") throw invalid(`${name} is empty`);
-      // It would be read back as something else.
+      // A value that contains the following literal could not be parsed back from the key.
       if (literal !== "" && value.includes(literal)) {
         throw invalid(`${name} has a ${JSON.stringify(literal)} in it: ${JSON.stringify(value)}`);
       }

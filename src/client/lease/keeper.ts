@@ -34,9 +34,12 @@ interface LeaseRenewal {
   readonly lease: KeptLease;
   endsMs: number;
   renewsMs: number;
-  /** When the request was sent that has no answer yet. */
+  /** When the unanswered request was sent, if there is one. */
   sentMs: number | undefined;
-  /** When the keeper next attends to this lease. It orders the heap, so it is fixed while in there. */
+  /**
+   * When the keeper next looks at this lease. It is the heap's key, so it must not change while the
+   * lease is in the heap.
+   */
   dueMs: number;
 }
 
@@ -44,7 +47,7 @@ type Stream = WireStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>;
 
 /** A lease is renewed when a third of its time is over. */
 export const renewalsPerTtl = 3;
-/** Renewals that are due within one such step leave in one write. */
+/** Renewals that are due within one such interval are sent in one write. */
 const batchMs = 50;
 /** A stream is replaced after this silence, or after a quarter of the time that a lease has left. */
 const silenceMsMax = 2000;
@@ -65,7 +68,7 @@ export class LeaseKeeper {
   #timer: { readonly atMs: number; readonly ref: boolean; readonly cancel: Cancel } | undefined;
   #stream: Stream | undefined;
   #cancelReopen: Cancel | undefined;
-  /** Since when the stream has owed an answer without giving any. */
+  /** Since when the stream has had unanswered requests and sent nothing. */
   #silentSinceMs = 0;
   #failures = 0;
   #lastError: unknown;
@@ -172,7 +175,8 @@ export class LeaseKeeper {
     const leftMs = renewal.endsMs - nowMs;
     const waitMsMax = Math.max(silenceMsMin, Math.min(silenceMsMax, leftMs / 4));
     if (this.#unanswered.has(renewal)) {
-      // The wire finds a member that is down. This one may pass its probes and still not renew.
+      // The wire notices a member that is down. This handles one that passes its probes but does not
+      // renew.
       if (this.#stream?.isHealthy === true && nowMs - this.#silentSinceMs >= waitMsMax) {
         this.#stream.cancelAndAvoid();
         this.#openStream();

@@ -27,7 +27,10 @@ const lockRules = {
 
 const ttlSecondsDefault = 30;
 const retryMs = 250;
-/** A caller that gives up waits at most this long for its key to go. The removal then goes on alone. */
+/**
+ * A caller that gives up waits at most this long for its key's deletion. That then continues in the
+ * background.
+ */
 const leaveWaitMsMax = 1000;
 
 export class ClaimQueue {
@@ -98,7 +101,7 @@ export class ClaimQueue {
     }
   }
 
-  /** Waits for the removal of the key only while a member serves, so that a timeout is kept. */
+  /** Waits for the key's deletion only while a member is available, so that the caller's timeout holds. */
   async #leave(contender: Contender): Promise<void> {
     const { session } = this.deps;
     using waitLimit = session.abortScope([], leaveWaitMsMax);

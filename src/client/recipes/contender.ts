@@ -56,7 +56,10 @@ export class Contender {
     return { key: this.deps.scope.key(this.key), createRevision: this.createRevision };
   }
 
-  /** Puts the key. With `waits` it resolves when the key holds or is gone, and otherwise at once. */
+  /**
+   * Puts the key. With `waits` it resolves when the key has its turn or is deleted, and otherwise at
+   * once.
+   */
   async enter(
     value: Uint8Array,
     { signal, waits }: { readonly signal: AbortSignal; readonly waits: boolean },
@@ -89,7 +92,10 @@ export class Contender {
     this.lost.throwIfAborted();
   }
 
-  /** Removes the key. If that fails, it still goes: with its own lease, or by further attempts. */
+  /**
+   * Deletes the key. If that fails, the key still expires with its own lease, or the deletion is
+   * retried.
+   */
   async leave(options: CallOptions): Promise<void> {
     const { session } = this.deps;
     if (this.#ownsLease) return await this.lease.revoke(options);
@@ -141,7 +147,10 @@ export class Contender {
     this.#keepRemoving();
   }
 
-  /** A key that stayed behind on a lease that lives on would block the queue as long. */
+  /**
+   * Retries the deletion. A key on a shared lease would otherwise block the queue as long as that lease
+   * lives.
+   */
   #keepRemoving(): void {
     if (this.#isRemoving) return;
     this.#isRemoving = true;
@@ -156,7 +165,7 @@ export class Contender {
         await waitForChange(session.watches, request, { revision: header?.revision ?? 0, signal });
       }
     };
-    // It ends with an error when the lease or the client does, and the key goes with the lease.
+    // The retries fail when the lease ends or the client closes. The key then expires with the lease.
     remove().catch(() => {});
   }
 }

@@ -13,7 +13,7 @@ export class LeaseKeys {
   readonly #lease: Lease;
   /** The keys of holders and waiters. */
   readonly #inUse = new Set<string>();
-  /** The first key has no number, so only its whole name tells it from a key of the user's. */
+  /** The first key has no number suffix. Only its full name distinguishes it from the user's keys. */
   #first: string | undefined;
   #count = 0;
   #isFollowing = false;

@@ -29,7 +29,7 @@ interface Reader {
 
 const interruptedText = "the watch was interrupted";
 
-/** True if a feed has failed in a way that reading the keys again makes up for. */
+/** True if the owner can recover from this failure by reading the keys again. */
 export const needsReload = (error: unknown): boolean =>
   isCompacted(error) || isRolledBack(error) || (error as Error).message === interruptedText;
 

@@ -1,4 +1,5 @@
-// Assigns a client's watches to a stream. There is one, plus those whose token has expired since.
+// Assigns a client's watches to streams. New watches share one stream. Older streams stay open if their
+// token has expired.
 import type { Host, Wire } from "../wire/index.ts";
 import { WatchStream } from "./watch-stream.ts";
 import type { Watcher } from "./watcher.ts";

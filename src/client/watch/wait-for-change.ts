@@ -1,4 +1,4 @@
-// The wait of recipes that read some keys, and read them again when they have changed.
+// Waits for a change of keys, for recipes that then read those keys again.
 import type { WatchCreateRequest } from "../../core/proto/codecs/index.ts";
 import { abortedError, closedError, sleep } from "../wire/index.ts";
 import { Feed, needsReload } from "./feed.ts";

@@ -1,4 +1,4 @@
-// One watch as a program has it: events in order, each once, however often the stream below breaks.
+// The public watch. It delivers events in order, each once, however often its stream breaks.
 import { Code } from "../../core/errors/index.ts";
 import { FilterType } from "../../core/proto/codecs/index.ts";
 import type { Scope, Target } from "../keys.ts";

@@ -11,7 +11,7 @@ export interface Watcher {
   /** The first revision that it has not seen, or 0 for the next one. The stream advances it. */
   nextRevision: number;
   onCreated(revision: number): void;
-  /** Returns false if it holds enough. It is then removed, and adds itself again later. */
+  /** Returns false if the watcher's buffer is full. It is then removed, and adds itself again later. */
   onEvents(response: WatchResponse): boolean;
   onProgress(response: WatchResponse): void;
   /** The stream has broken. The watch goes on with the next one, unless it removes itself. */

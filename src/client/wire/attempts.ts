@@ -141,7 +141,7 @@ export abstract class Attempts implements Movable {
   protected interrupt(): void {
     const { call, health } = this;
     if (call === undefined || health === undefined) return;
-    // Outside a quorum the next member may be stuck as well, so it has to show that it serves.
+    // Without a quorum the next member may be stuck too, so it must first prove that it serves.
     if (this.#requirement === "ready") this.#requirement = "proven";
     this.#detach();
     call.cancel();
@@ -296,7 +296,7 @@ export abstract class Attempts implements Movable {
 type Metadata = Readonly<Record<string, string>>;
 const mergedMetadata = new WeakMap<Metadata, WeakMap<Metadata, Metadata>>();
 
-/** Returns the same object for the same two, because a connection encodes each object only once. */
+/** Merges metadata, and caches the result, because a connection encodes each object only once. */
 function merged(own: Metadata, more: Metadata): Metadata {
   let byMore = mergedMetadata.get(own);
   if (byMore === undefined) mergedMetadata.set(own, (byMore = new WeakMap()));

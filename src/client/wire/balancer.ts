@@ -71,7 +71,7 @@ export class Balancer {
     this.#queueChange();
   }
 
-  /** Returns the connection for a call, or undefined. Members that it passes are dialled or probed. */
+  /** Returns the connection for a call, or undefined. It dials or probes the members that it skips. */
   pick(requirement: Requirement, timeoutMs?: number): Health | undefined {
     let fallback: Health | undefined;
     for (let tries = this.size; tries > 0; tries--) {
@@ -79,7 +79,8 @@ export class Balancer {
       const { health } = subchannel;
       if (health?.state === "ready") {
         if (requirement !== "proven" || health.isProven) return health;
-        // One probe is enough unless it stalls, and then its member is not ready any more.
+        // Probe one member at a time. If that probe stalls, its member stops being ready, and the next is
+        // probed.
         if (!this.#subchannels.some(isBeingProven)) health.probe(timeoutMs);
         continue;
       }
@@ -103,7 +104,7 @@ export class Balancer {
     for (const subchannel of this.#subchannels) subchannel.shutDown("close");
   }
 
-  /** Changes are handled after the code that caused them, so that no call is entered twice. */
+  /** Handles changes after the current code has returned, so that no call is re-entered. */
   #queueChange(): void {
     if (this.#isChangeQueued) return;
     this.#isChangeQueued = true;

@@ -42,7 +42,7 @@ export interface Connection {
   readonly openCalls: number;
   /** Called once, when `isUsable` becomes false. */
   onLeave: () => void;
-  /** Events come later, never before this returns. */
+  /** Starts a call. No event fires before this returns. */
   open(request: CallRequest, events: CallEvents): ClientCall;
   /** Accepts no more calls. Running ones finish. */
   retire(): void;

@@ -17,7 +17,7 @@ export interface UnaryMethod<Request, Response> extends Method<Request, Response
 }
 
 export interface StreamMethod<Request, Response> extends Method<Request, Response> {
-  /** `oneToMany` ends its requests by itself after the first. */
+  /** A `oneToMany` stream half-closes by itself after its one request. */
   readonly kind: "oneToMany" | "manyToMany";
 }
 

@@ -11,7 +11,10 @@ import type { StreamMethod } from "./methods.ts";
 const waitingBytesMax = 1 << 20;
 /** Requests are kept for a retry until the first answer. Beyond this size there is no retry. */
 const keptBytesMax = 1 << 20;
-/** After an election the members recover one by one. A stream gives its own this long before it moves. */
+/**
+ * After an election the members recover one by one. A stream waits this long for its member before it
+ * moves.
+ */
 const moveDelayMs = 500;
 
 export interface WireStream<Request, Response> extends AsyncIterable<Response>, AsyncDisposable {
@@ -40,7 +43,7 @@ export class StreamAttempts<Request, Response>
   protected override readonly events: Pick<CallEvents, "onMessage">;
   protected override isCommitted = false;
   readonly #method: StreamMethod<Request, Response>;
-  /** Undefined when they cannot be sent another time. */
+  /** The requests to resend on a retry. Undefined once a retry is impossible. */
   #requests: Uint8Array[] | undefined = [];
   #requestBytes = 0;
   #isHalfClosed = false;

@@ -5,7 +5,10 @@ import { Attempts, type CallDeps, type CallKind, type WireCallOptions } from "./
 import { CallError } from "./call-error.ts";
 import type { Health } from "./health.ts";
 
-/** In a cluster where every member is slow, a call has to stay somewhere to get its answer. */
+/**
+ * A call moves to another member only this often. If all members are slow, it must stay to get an
+ * answer.
+ */
 const movesMax = 3;
 
 export class UnaryCall extends Attempts {

@@ -17,7 +17,7 @@ import { UnaryCall } from "./unary-call.ts";
 export interface WireOptions extends CredentialOptions {
   /** `http://host:port`, `https://…`, `unix:///file`, or a bare `host:port`. At least one. */
   readonly endpoints: readonly string[];
-  /** Used for `https`, and for bare addresses where it is there. */
+  /** Used for `https`, and for addresses without a scheme. */
   readonly tls?: ClientTls | undefined;
   /** Used for `https` when there is no `tls`. */
   readonly loadDefaultTls?: (() => Promise<ClientTls>) | undefined;
@@ -25,9 +25,9 @@ export interface WireOptions extends CredentialOptions {
   readonly dialTimeoutMs?: number | undefined;
   /** Pings while calls are open and nothing comes in; without it a silent member is not noticed. */
   readonly keepalive?: { readonly timeMs: number; readonly timeoutMs: number } | undefined;
-  /** One message of an answer, at most; 2^31 − 1 like clientv3's. */
+  /** The size limit of one response message. Default: 2^31 − 1, as in clientv3. */
   readonly receiveBytesMax?: number | undefined;
-  /** One request, at most; 2 MiB like clientv3's. */
+  /** The size limit of one request. Default: 2 MiB, as in clientv3. */
   readonly sendBytesMax?: number | undefined;
   /** The default of the call option `failover`, for unary calls that name no endpoint. */
   readonly failover?: boolean | undefined;
@@ -36,7 +36,7 @@ export interface WireOptions extends CredentialOptions {
   readonly host?: ClientHost | undefined;
 }
 
-/** Connections kept to endpoints asked by name. */
+/** The most endpoints outside the configured list whose connections are kept. */
 const othersMax = 64;
 const dialTimeoutMsDefault = 20_000;
 const receiveBytesMaxDefault = 2 ** 31 - 1;
@@ -110,7 +110,10 @@ export class Wire implements AsyncDisposable {
     this.#balancer.setEndpoints(parseAll(endpoints));
   }
 
-  /** Rejects with a CallError: the server's code and texts, or how far the call came. */
+  /**
+   * Makes a unary call. Rejects with a CallError that has the server's status, or says why there was no
+   * answer.
+   */
   async call<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
@@ -119,7 +122,7 @@ export class Wire implements AsyncDisposable {
     return await unary(this.#depsFor(options.endpoint), method, request, options);
   }
 
-  /** Begins at once; `oneToMany` methods want one `send`. */
+  /** Opens a stream at once. A `oneToMany` method needs exactly one `send`. */
   stream<Request, Response>(
     method: StreamMethod<Request, Response>,
     options: WireCallOptions = {},
@@ -205,7 +208,7 @@ async function unary<Request, Response>(
   const outcome = await new Promise<Uint8Array | CallError>((done) => {
     new UnaryCall(deps, kind, options, bytes, done).start();
   });
-  // The stack is taken here, so that it names who called.
+  // Capture the stack here, so that it shows the caller.
   if (outcome instanceof CallError) throw located(outcome);
   return method.decode(outcome);
 }

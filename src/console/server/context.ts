@@ -1,5 +1,5 @@
-// What a call of the page works with.
-// The page names keys as `escapeBytes` writes them, and ids in hexadecimal.
+// The context of a call from the page. The page names keys as `escapeBytes` writes them, and ids in
+// hexadecimal.
 import { emptyBytes, equalBytes, isOpenEnd, openEnd, prefixEnd } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";

@@ -91,7 +91,7 @@ function formatYaml(text: string): string {
   return formatted;
 }
 
-/** Programs read YAML by either version. */
+/** Parses the text as YAML 1.1 and as 1.2, because programs use both. */
 const meaningsOf = (text: string): unknown[] =>
   (["1.1", "1.2"] as const).flatMap((version) =>
     parseAllDocuments(text, {

@@ -32,11 +32,11 @@ export interface CommandSpec {
   readonly commands?: readonly CommandSpec[];
   /** Returns the exit code, or nothing for 0. It should import its code itself, so that starts stay fast. */
   readonly run?: (call: Call) => Promise<number | void> | number | void;
-  /** In place of `run`, for a command that is another program and reads its own arguments. */
+  /** Used instead of `run` by a command that is another program and parses its own arguments. */
   readonly delegate?: Delegate;
 }
 
-/** Each function gets the words behind the command's name. */
+/** Each function gets the arguments after the command's name. */
 interface Delegate {
   readonly run: (argv: readonly string[]) => Promise<number | void>;
   readonly help: (topics: readonly string[], io: Surroundings) => Promise<number | void>;
@@ -74,7 +74,7 @@ export interface Call extends Surroundings {
   readonly command: Command;
   readonly flags: FlagSet;
   readonly arguments: readonly string[];
-  /** How many of the arguments stood before a `--`; undefined without one. */
+  /** The number of arguments before `--`, or undefined if there is no `--`. */
   readonly countAtDash: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-// The command that prints scripts for shells, the same in every program.
+// The `completion` command, which every program has. It prints a script for a shell.
 import { all, exactly, offered } from "./argument-rules.ts";
 import type { CommandSpec } from "./command.ts";
 import { type Shell, shells } from "./shells.ts";

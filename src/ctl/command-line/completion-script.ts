@@ -6,8 +6,8 @@ import type { Shell } from "./shells.ts";
 export const completionScript = (shell: Shell, program: string): string =>
   scripts[shell].replaceAll("NAME", program).replaceAll("@{", "${").trimStart();
 
-// Bash cuts words at `=` and `:`; they are put together again before the program sees them, and only
-// what follows the last cut is replaced.
+// Bash splits words at `=` and `:`. The script joins them again before it asks the program, and replaces
+// only the text after the last split.
 const bash = String.raw`
 # bash completion for NAME
 _NAME_complete() {

@@ -33,7 +33,7 @@ export function setFlagsFromEnvironment(
       const error = flag.set(value);
       if (error === undefined) continue;
       unreadable.push({ variable, error });
-      // A timeout of zero would fail every command at once.
+      // Keep the default, because a timeout of zero would fail every command at once.
       if (flag.spec.kind === "duration") flag.value = flag.default;
     }
   }

@@ -1,6 +1,6 @@
 // The errors that end a command with a message and an exit code.
 
-/** Ends the program with a status of its own, after `Error: …` on standard error unless that is empty. */
+/** Ends the program with this exit code. Unless the message is empty, it is printed after `Error: `. */
 export class ExitError extends Error {
   readonly exitCode: number;
   /** Advice on what to do, printed after the error. */

@@ -68,7 +68,7 @@ function positionalOf(flags: FlagSet, given: readonly string[]): string[] {
     const argument = given[at]!;
     if (argument === "--") break;
     if (takesNext(flags, argument)) {
-      // Go's cobra reads no further where a flag's value would be the last argument.
+      // Like cobra, stop if the flag's value would be the last argument.
       if (given.length - at <= 2) break;
       at++;
     } else if (argument !== "" && !argument.startsWith("-")) found.push(argument);

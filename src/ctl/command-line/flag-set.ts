@@ -68,7 +68,7 @@ export class FlagSet {
 /** What remains of a command line when its flags are taken out. */
 export interface ParsedArguments {
   readonly positional: readonly string[];
-  /** How many of them stood before a `--`; undefined without one. */
+  /** The number of arguments before `--`, or undefined if there is no `--`. */
   readonly countAtDash: number | undefined;
   /** Lines about deprecated flags. */
   readonly notices: readonly string[];
@@ -143,7 +143,7 @@ function parseLong(flags: FlagSet, argument: string, queue: string[], set: SetFl
   set(flag, text);
 }
 
-/** `-iw json`, `-wjson` and `-w=json`: boolean letters, then one whose value is the rest. */
+/** Parses `-iw json`, `-wjson` or `-w=json`: boolean letters, and then one letter that takes a value. */
 function parseShort(flags: FlagSet, letters: string, queue: string[], set: SetFlag): void {
   for (let rest = letters; rest !== "";) {
     const letter = String.fromCharCode(encodeUtf8(rest)[0]!);

@@ -24,7 +24,8 @@ export function addHelpCommand(root: Command, options: HelpOptions): void {
         if (error === undefined) return options.explain(command);
         const topics = call.arguments.map(plainlyQuoted).join(" ");
         call.err(`Unknown help topic [${topics}]\n${usageText(root)}`);
-        // As in cobra, this is no failure, unless the program has a code for wrong command lines.
+        // As in cobra, an unknown topic exits with 0, unless the program has an exit code for usage
+        // errors.
         return root.spec.usageExitCode;
       },
     },

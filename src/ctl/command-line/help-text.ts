@@ -48,7 +48,7 @@ export function usageText(command: Command): string {
   return `${text}\n`;
 }
 
-/** What the command is for, then its usage. */
+/** Returns the command's description, followed by its usage. */
 export function helpText(command: Command): string {
   const about = (command.spec.long ?? command.spec.short).trimEnd();
   return `${about === "" ? "" : `${about}\n\n`}${usageText(command)}`;

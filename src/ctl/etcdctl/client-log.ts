@@ -3,7 +3,7 @@ import { type GoJson, goJson } from "./print/go-json.ts";
 
 export interface LogLine {
   readonly level: "info" | "warn" | "fatal";
-  /** `etcd-client` for the client's own; none for the program's. */
+  /** `etcd-client` for lines of the client library. The program's own lines have none. */
   readonly logger?: string;
   /** The part of this program that logs. Go prints a file and a line here. */
   readonly caller: string;

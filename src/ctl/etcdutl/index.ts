@@ -4,7 +4,7 @@ import { runProgram } from "../command-line/index.ts";
 import { standardOutput } from "../printing/index.ts";
 import { program } from "./program.ts";
 
-/** Runs one command line, without the program's name; resolves with the status to end with. */
+/** Runs one command line, without the program's name, and returns the exit code. */
 export async function runEtcdutl(argv: readonly string[]): Promise<number> {
   const status = await runProgram(program, argv, standardOutput);
   await standardOutput.written();

@@ -1,7 +1,7 @@
 // The program's default input and output.
 import type { Shield, Surroundings } from "../command-line/index.ts";
 
-/** Once work was shielded, its exit code says how it went, whatever became of the output. */
+/** After `shield`, a failed write must not change the exit code. */
 let isShielded = false;
 const failed = new Set<NodeJS.WriteStream>();
 

@@ -14,8 +14,9 @@ export const exclusionsOf = ({ flags }: Call): Exclusion[] =>
     );
 
 /**
- * Refuses an exclusion that names no key, because the key that it was meant for would be overwritten.
- * A prefix may be empty for a while, so it is refused only if it is a part of a key that would change.
+ * Refuses an exclusion that matches no key: it is probably a typo, and the intended key would be
+ * overwritten. A prefix may be empty for a while, so it is refused only if it is a part of a key that
+ * would change.
  */
 export async function checkExclusions(call: Call, etcd: Etcd, plan: Plan): Promise<void> {
   if (plan.changes.length === 0) return;

@@ -26,13 +26,13 @@ export async function neededRevisionOf(call: Call, etcd: Etcd, flag: string): Pr
   return revision;
 }
 
-/** The first revision that `--since` includes. The revision at a time was made before that time. */
+/** Returns the first revision that `--since` includes. For a time, that is the first revision after it. */
 export async function sinceOf(call: Call, etcd: Etcd): Promise<number> {
   const since = await resolve(call, etcd, "since");
   return since === undefined ? 0 : since.revision + Number(since.isTime);
 }
 
-/** The keys below the command's prefix, at `--at` or now. Only "now" can outlive a compaction. */
+/** Lists the keys below the command's prefix, at `--at` or now. Without `--at` it survives a compaction. */
 export async function* pagesAt(call: Call, etcd: Etcd): AsyncGenerator<readonly Pair[]> {
   const target = { prefix: call.arguments[0] ?? "" };
   const revision = await revisionOf(call, etcd, "at");

@@ -21,7 +21,7 @@ import { checkExclusions, exclusionsOf } from "./exclusions.ts";
 import { planJson } from "./json.ts";
 import { isJson, jsonLine } from "../printing/index.ts";
 
-/** What the flags that all writing commands share ask for. */
+/** Reads the flags that all writing commands share. */
 export const planOptionsOf = (call: Call): PlanOptions => ({
   includeLeased: call.flags.isChanged("leased") ? call.flags.bool("leased") : undefined,
   exclude: exclusionsOf(call),

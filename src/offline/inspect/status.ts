@@ -25,7 +25,7 @@ import { refuseUnsound } from "../soundness.ts";
 export interface SnapshotStatus {
   /** CRC-32C over the names of all buckets, their keys and values. */
   readonly hash: number;
-  /** The newest one; 0 for a database without records. */
+  /** The newest revision; 0 for a database without records. */
   readonly revision: number;
   /** Keys that exist at that revision. */
   readonly totalKeys: number;

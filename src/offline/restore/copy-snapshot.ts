@@ -7,7 +7,10 @@ import { settled } from "../settled.ts";
 const digestBytes = 32;
 /** Pages fill whole sectors, so any remainder is the digest (v3_snapshot.go hasChecksum). */
 const sectorBytes = 512;
-/** Small enough to stay in the processor's cache from reading to writing: half the time of 8 MiB. */
+/**
+ * A piece this small stays in the processor's cache between read and write. That takes half the time of
+ * 8 MiB.
+ */
 const pieceBytes = 256 * 1024;
 /** Bytes written between background syncs, which shorten the final sync. */
 const syncedBytes = 64 * 1024 * 1024;

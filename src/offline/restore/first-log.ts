@@ -1,4 +1,5 @@
-// The log and the raft snapshot a restored member begins with: an entry for each founder, all committed.
+// Writes the WAL and raft snapshot that a restored member starts with. They hold a committed entry for
+// each initial member.
 import { encodeConfChangeContext, type Member } from "../../core/membership/index.ts";
 import {
   ConfChangeType,

@@ -152,7 +152,10 @@ test("a copy of a member's database is restored only with the flag, and only if 
   assert.deepEqual(nodeDisk.readdir(dataDirectory), []);
 });
 
-/** The machine's disk; `onChange` is called before each change: a process killed then leaves what it sees. */
+/**
+ * Wraps the real disk, and calls `onChange` before each change. It sees what a kill at that moment would
+ * leave.
+ */
 function watched(onChange: () => void): Disk {
   const changing = new Set([
     "open",
@@ -211,7 +214,7 @@ test("a disk that fails at the last step leaves both directories free", async ()
   const [dataDirectory, walDirectory] = [newFolder(), newFolder()];
   let renames = 0;
   const rename: Disk["rename"] = (from, to) => {
-    // The log's own first, then the member's, then the segment's over its guard.
+    // The third rename is the one that replaces the guard with the real WAL segment.
     if (from.includes(".restoring") && ++renames === 3) throw new DiskError("rename", from, "EIO");
     nodeDisk.rename(from, to);
   };

@@ -17,7 +17,7 @@ export interface RestoreOptions extends FounderOptions {
   readonly random: Random;
   readonly log: Log;
   readonly snapshotPath: string;
-  /** Does not exist, or is empty. */
+  /** Must be missing or empty. */
   readonly dataDirectory: string;
   /** Default: `member/wal` in the data directory. It must not exist yet. */
   readonly walDirectory?: string | undefined;
@@ -82,7 +82,7 @@ async function restoreInto(
   founders: InitialMembers,
 ): Promise<void> {
   const { disk, log, snapshotPath, skipHashCheck = false, revisionBump = 0 } = options;
-  // Before gigabytes are copied: the first pages show whether the file is truncated.
+  // Open the snapshot before gigabytes are copied. Its first pages show whether it is truncated.
   (await openDatabase({ disk, path: snapshotPath, readOnly: true, isLocked: true })).close();
   const path = `${snapDirectory}/db`;
   const { progress } = options;

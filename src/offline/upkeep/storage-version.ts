@@ -28,7 +28,7 @@ export function stepsBetween(current: StorageVersion, target: StorageVersion): S
   const steps: StorageVersion[] = [];
   const direction = current.minor < target.minor ? 1 : -1;
   for (let { minor } = current; minor !== target.minor; minor += direction) {
-    // What changes between two versions belongs to the higher one.
+    // The schema changes between two versions are listed under the higher one.
     const changed = { ...current, minor: direction > 0 ? minor + 1 : minor, patch: 0 };
     if (changed.minor < firstNamedMinor || changed.minor > newestMinor) {
       throw new Error(`version "${versionText(changed)}" is not supported`);

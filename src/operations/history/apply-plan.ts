@@ -115,6 +115,6 @@ async function write(
   const changed = batch.filter(
     (change, at) => (answer.results[at]?.[0]?.modRevision ?? 0) !== expected(change),
   );
-  // Sending the same transaction again could go on for ever.
+  // If no changed key is found, report the whole batch as conflicts. A retry could loop forever.
   return changed.length > 0 ? changed : [...batch];
 }

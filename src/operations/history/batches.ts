@@ -8,7 +8,7 @@ export const changesMax = 128;
 /** Well below the default of --max-request-bytes. A larger change goes alone. */
 const bytesMax = 1024 * 1024;
 
-/** The key is in the condition and in both branches. */
+/** Estimates a change's size. Its key appears three times: in the condition and in both branches. */
 export const requestBytesOf = ({ key, wanted }: Change): number =>
   3 * key.length + (wanted?.value.length ?? 0);
 

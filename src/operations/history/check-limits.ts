@@ -6,7 +6,7 @@ import { escapeBytes } from "../values/index.ts";
 import { isTooLarge, requestBytesOf } from "./batches.ts";
 import type { Change, Plan } from "./plan.ts";
 
-/** Smaller requests and plans are not worth a question to the server. */
+/** Requests and plans below these sizes are not checked with the server. */
 const probedRequestBytesMin = 8 * 1024;
 const quotaCheckBytesMin = 1024 * 1024;
 
@@ -27,7 +27,8 @@ export async function checkLimits(etcd: Etcd, { changes }: Plan): Promise<void> 
 }
 
 async function checkQuota(etcd: Etcd, bytes: number): Promise<void> {
-  // Without a status the quota stays unchecked. The write that meets it ends the work with a report.
+  // Without a status the quota stays unchecked. A write that exceeds it then stops the work, with a
+  // report.
   const status = await etcd.maintenance.status().catch(() => undefined);
   if (status === undefined || status.databaseBytesMax <= 0) return;
   const free = Math.max(0, status.databaseBytesMax - status.databaseBytesInUse);

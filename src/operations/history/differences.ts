@@ -37,7 +37,7 @@ export async function* changesBetween(
 
 type Revisions = readonly [from: number, to: number];
 
-/** Undefined where listing both states is the cheaper way. */
+/** Returns the keys that changed between the revisions, or undefined if listing both states is cheaper. */
 async function touchedKeys(
   etcd: Etcd,
   target: Target,
@@ -72,7 +72,7 @@ export async function* readAtBoth(
   }
 }
 
-/** Walks both states in key order, and holds neither whole. */
+/** Merges both states in key order, without holding either in memory. */
 export async function* sideBySide(
   etcd: Etcd,
   target: Target,

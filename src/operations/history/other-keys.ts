@@ -1,4 +1,4 @@
-// Finds the transactions that a plan takes back only in part.
+// Finds the transactions that a plan undoes only in part.
 import { isOpenEnd, latin1FromBytes } from "../../base/index.ts";
 import {
   type Etcd,
@@ -19,10 +19,10 @@ const bytesMax = 64 * 1024 * 1024;
 interface Search {
   readonly range: KeyRange;
   readonly changes: readonly Change[];
-  /** The plan takes back what happened to its keys from revision `first` to `last`. */
+  /** The plan undoes the changes to its keys from revision `first` to `last`. */
   readonly first: number;
   readonly last: number;
-  /** The revision for each key, by its Latin-1 text, if the plan takes back no other. */
+  /** Set if the plan undoes one revision for each key. It maps the key's Latin-1 text to that revision. */
   readonly revisionOf?: ReadonlyMap<string, number>;
   readonly signal: AbortSignal | undefined;
 }
@@ -31,7 +31,8 @@ export async function otherKeysOf(etcd: Etcd, search: Search): Promise<OtherKeys
   const { range, changes, revisionOf } = search;
   if (changes.length === 0 || (isOpenEnd(range.from) && isOpenEnd(range.to))) return noOtherKeys;
   const planned = new Set(changes.map(({ key }) => latin1FromBytes(key)));
-  // The target's own history names the transactions. Only the time between them is read for all keys.
+  // The target's own history gives the revisions to look at. All keys are read only from the first to the
+  // last of them.
   const revisions = new Set(revisionOf && [...planned].map((key) => revisionOf.get(key)!));
   const knowsAllRevisions =
     revisionOf !== undefined ||

@@ -56,7 +56,7 @@ export class PlanBuilder {
   async add(asked: WantedKey, pair: Pair | undefined, isChangedSince = false): Promise<void> {
     const { key, value, origin } = asked;
     const current = pair && { value: pair.bytes, lease: pair.lease, modRevision: pair.modRevision };
-    // The lease that is at stake is the wanted one, or else the one that the key has now.
+    // Use the wanted lease, or else the one that the key has now.
     const lease = (value === undefined ? undefined : asked.lease) ?? current?.lease ?? 0n;
     if (isSameState(current, value && { value, lease })) return void this.#unchanged++;
     if (this.#excluded.some((range) => contains(range, key))) return this.leaveOut(key, "excluded");
@@ -71,7 +71,7 @@ export class PlanBuilder {
   }
 
   leaveOut(key: Uint8Array, reason: LeftOutReason): void {
-    // A copy, so that the plan does not keep the whole answer that the key is a view of.
+    // Copy the key, because a view would keep the whole response in memory.
     this.#leftOut.push({ key: Uint8Array.from(key), reason });
     this.#count(key.length);
   }

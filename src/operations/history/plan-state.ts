@@ -39,7 +39,7 @@ export async function planState(
   for await (const [asked, current] of withPairs(etcd, keys, { revision, signal }))
     await add(asked, current);
   if (replace === undefined) return builder.finish(at);
-  // `scan` outlives a compaction, which is right only if the caller named no revision.
+  // `scan` moves to a newer revision after a compaction, so it is used only if the caller named none.
   const pages =
     revision === undefined
       ? scan(etcd, replace, { signal })

@@ -26,9 +26,9 @@ export interface Change {
 }
 
 export type LeftOutReason =
-  /** It has or had a lease, as a lock does. `includeLeased` takes it in. */
+  /** The key has or had a lease, as a lock does. `includeLeased` includes it. */
   | "leased"
-  /** `exclude` names it. */
+  /** The key matches `exclude`. */
   | "excluded"
   /** It exists, and only absent keys are written: by `planUndelete`, or with `ifAbsent`. */
   | "exists"

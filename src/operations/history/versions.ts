@@ -18,7 +18,10 @@ interface EventOptions {
   readonly onCompacted: (oldest: number) => void;
 }
 
-/** The events of a target until now. It goes on behind a compaction, also one that overtakes it. */
+/**
+ * Yields the events of a target up to now. If a compaction overtakes it, it continues at the oldest
+ * revision left.
+ */
 export async function* storedEvents(
   etcd: Etcd,
   target: Target,
@@ -31,7 +34,8 @@ export async function* storedEvents(
       if (!isCompacted(error)) throw error;
       const oldest =
         error.compactRevision ?? (await etcd.maintenance.oldestRevision(rangeOf(target).from));
-      // A watch is only compacted away before events that it has not sent, so none comes twice.
+      // A watch is cancelled as compacted only before events that it has not sent, so no event comes
+      // twice.
       if (oldest <= revision) throw error;
       onCompacted((revision = oldest));
     }

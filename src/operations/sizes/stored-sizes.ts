@@ -29,8 +29,8 @@ const recordBytes = 40;
 const attemptsMax = 10;
 
 /**
- * The largest prefix comes first. Each stored version is downloaded once. If a compaction comes after the
- * history was read, the old versions are those from before it.
+ * Returns the sizes by prefix, the largest first. It downloads each stored version once. A compaction
+ * after the history was read does not show in the result.
  */
 export async function storedSizes(etcd: Etcd, grouping: Grouping): Promise<StoredSize[]> {
   for (let attempt = 1; ; attempt++) {
@@ -76,7 +76,7 @@ async function measure(etcd: Etcd, grouping: Grouping): Promise<StoredSize[]> {
   return [...sizes.values()].toSorted((a, b) => b.bytes - a.bytes);
 }
 
-/** The first `depth` parts of a key. A separator at its very beginning ends no part. */
+/** Returns the first `depth` segments of a key. A leading separator does not count. */
 function groupOf(key: Uint8Array, { separator, depth }: Grouping): string {
   const bytes = Buffer.from(key.buffer, key.byteOffset, key.length);
   let end = 1;

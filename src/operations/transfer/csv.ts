@@ -25,7 +25,10 @@ export function findHeader(text: string): { line: number; separator: string } | 
   return undefined;
 }
 
-/** Our own CSV has escapes such as `\n`. Unless `isEscaped` says, its further columns identify it. */
+/**
+ * Our own CSV has escapes such as `\n`. If `isEscaped` is undefined, such a file is recognized by its
+ * extra columns.
+ */
 export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv" | "plain-csv" {
   const header =
     findHeader(file.text) ??

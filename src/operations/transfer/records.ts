@@ -8,7 +8,7 @@ export type RecordFormat = "list" | "etcdctl" | "consul";
 const knownFields: Readonly<Record<RecordFormat, readonly string[]>> = {
   list: ["key", "value", "base64"],
   etcdctl: ["key", "value", "create_revision", "mod_revision", "version", "lease"],
-  // The last four are in the answers of Consul's HTTP API.
+  // The last four fields come from Consul's HTTP API.
   consul: [
     "key",
     "value",
@@ -55,7 +55,7 @@ export function recordFormatOf(trees: readonly Tree[], isJson: boolean): RecordF
   return has("flags") ? "consul" : "list";
 }
 
-/** `isGuessed` refuses the files that fit the format and may well mean something else. */
+/** With `isGuessed`, it refuses files that fit the format but could also mean something else. */
 export function readRecords(
   file: ImportFile,
   trees: readonly Tree[],
@@ -116,7 +116,7 @@ const readers: Readonly<Record<RecordFormat, (file: ImportFile, record: KeyRecor
     if (!/^-?\d{1,19}$/.test(lease))
       record.refuse(`the lease ${quoted(lease)} is not a decimal number`);
     const value = record.has("value") ? record.base64("value") : "";
-    // Only a lease is taken from the dump. Its lack is no reason to detach a key that has one here.
+    // If the dump has no lease for a key, the key keeps the lease that it has here.
     file.add(record.line, record.base64("key"), value, BigInt(lease) || undefined);
   },
   consul(file, record) {
@@ -155,7 +155,9 @@ class KeyRecord {
   readonly #expected: string;
   readonly #fields = new Map<string, Tree>();
 
-  /** A record that `isAlone` may instead be a map of names and values. */
+  /**
+   * `isAlone` marks a file's only record. Errors then suggest the nested format, which it may really be.
+   */
   constructor(file: ImportFile, tree: Tree, format: RecordFormat, isAlone: boolean) {
     this.line = tree.line;
     this.#file = file;

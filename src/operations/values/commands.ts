@@ -1,4 +1,4 @@
-// Text that leaves the page: commands to paste into bash or a program, and lines of CSV.
+// Builds text that users copy out of the console: commands for bash or a program, and lines of CSV.
 import { textOf } from "./escape.ts";
 
 /** One request, as each tool names it. */
@@ -9,11 +9,11 @@ interface Request {
   /** The JSON gateway's path below /v3/, and its body. */
   readonly gateway: readonly [string, object];
   readonly typescript: string;
-  /** The member to ask, where not any will do. */
+  /** The member to ask, if it must be a particular one. */
   readonly endpoint?: string | undefined;
 }
 
-/** Work of many requests has a command of `quorate` only. */
+/** Work that takes many requests is offered only as a `quorate` command. */
 export type Recipe = Request | { readonly quorate: readonly string[]; readonly endpoint?: never };
 
 export type Commands = Readonly<Record<string, string>>;
@@ -44,7 +44,7 @@ export function commandsOf(recipe: Recipe, { endpoints, tls, user }: Connection)
     ...files,
     ...insecure("--insecure-skip-tls-verify"),
   ];
-  // With a pipe on its input, etcdctl cannot ask.
+  // etcdctl cannot prompt for a password when its input is a pipe.
   const password = "input" in recipe ? ' --password "$PASSWORD"' : "";
   const login = user === "" ? "" : ` --user ${shellWord(user)}${password}`;
   if ("quorate" in recipe)

@@ -1,4 +1,4 @@
-// The ways to look at a value.
+// The formats in which a value can be shown.
 import { Document, isCollection, isMap, parseDocument, visit } from "yaml";
 import { escapeForTerminal } from "../../base/index.ts";
 import { textOf } from "./escape.ts";
@@ -42,7 +42,8 @@ const renderers: Readonly<Record<Format, (bytes: Uint8Array) => (() => string) |
   YAML(bytes) {
     if (bytes.length > yamlBytesMax) return undefined;
     const source = textOf(bytes) ?? "";
-    // The quotes of JSON go unless they matter. Those of stored YAML stay as they are.
+    // JSON that is converted to YAML keeps only the quotes that matter. Stored YAML keeps all of its
+    // quotes.
     const isConverted = isJsonCollection(source.trim());
     const options = { intAsBigInt: true, uniqueKeys: false, ...(isConverted && quotedForKubectl) };
     const document = parseDocument(source, options);

@@ -70,7 +70,7 @@ function objectSummary(
   return escapeForTerminal(title) + (fields.length === 0 ? "" : `: ${fields.join(", ")}`);
 }
 
-/** What people set comes before what Kubernetes sets. */
+/** Sorts fields that people set before those that Kubernetes sets. */
 function rankOf(path: string): number {
   if (/^metadata\.deletionTimestamp|\.image$|^spec\.replicas$/.test(path)) return 0;
   if (/^(?:apiVersion|kind)$/.test(path)) return 4;

@@ -6,7 +6,7 @@ import type { Fault } from "./actions.ts";
 export interface LogEntry {
   readonly index: number;
   readonly term: number;
-  /** A word for its cell, empty for entries that set up the cluster. */
+  /** A short label for its cell. Empty for entries that set up the cluster. */
   readonly label: string;
   readonly text: string;
 }
@@ -52,7 +52,7 @@ export interface Flight {
   readonly label: string;
   /** The delay of its link. */
   readonly delayMs: number;
-  /** Since when a fault stands in its way. TCP may still deliver it later. */
+  /** Since when a fault has blocked it. TCP may still deliver it later. */
   blockedMs?: number;
   arrivedMs?: number;
 }
@@ -97,7 +97,7 @@ export function countUntil(items: readonly { readonly atMs: number }[], atMs: nu
   return low;
 }
 
-/** A value through time. */
+/** A value that changes over time. */
 export class Track<Value> {
   readonly changes: { readonly atMs: number; readonly value: Value }[];
 

@@ -58,7 +58,7 @@ export function LogPanel({ player }: Props) {
   );
 }
 
-/** Scrolls the column up to the two that are pinned on the right. */
+/** Scrolls until the column is next to the two columns that are pinned on the right. */
 function showColumn(table: HTMLTableElement, column: number): void {
   const edges = (cell: Element): DOMRect => cell.getBoundingClientRect();
   const hidden =

@@ -20,7 +20,7 @@ interface Caption {
   readonly member: number;
 }
 
-/** A stretch of the run. Its caption is true at `toMs`. */
+/** A part of the run. Its caption is true at `toMs`. */
 export interface Step extends Caption {
   readonly fromMs: number;
   readonly toMs: number;

@@ -7,7 +7,7 @@ import { openControl, type Target } from "./control.ts";
 
 const membersMax = 9;
 
-/** Under the names that harnesses of several languages look for. */
+/** Returns the endpoints under the variable names that test tools of several languages read. */
 function variablesOf(endpoints: readonly string[], controlUrl: string): Record<string, string> {
   const addresses = endpoints.map((endpoint) => endpoint.replace("http://", ""));
   const [first = ""] = endpoints;
@@ -23,7 +23,7 @@ function variablesOf(endpoints: readonly string[], controlUrl: string): Record<s
 }
 
 interface TestServerOptions {
-  /** As it was typed. */
+  /** The flag's text, not yet parsed. */
   readonly members: string;
   readonly command: readonly string[];
 }
@@ -55,7 +55,7 @@ const interrupted = (): Promise<number> =>
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => resolve(0));
   });
 
-/** Signals that reach us are the command's: it ends, and we with it. */
+/** Runs the command and forwards signals to it. This process ends when the command does. */
 function run(command: readonly string[], variables: Record<string, string>): Promise<number> {
   const [program = "", ...args] = command;
   const child = spawn(program, args, { stdio: "inherit", env: { ...process.env, ...variables } });

@@ -117,7 +117,7 @@ export function Dialog({
         event.preventDefault();
         onCancel?.();
       }}
-      // Browsers close a dialog at the second Escape, whatever it says.
+      // Browsers close a dialog at the second Escape, even if the cancel event is prevented.
       onClose={({ currentTarget }) => currentTarget.isConnected && currentTarget.showModal()}
     >
       <form

@@ -61,7 +61,10 @@ const keys = keymap.of([
   ...searchKeymap,
 ]);
 
-/** Typing over coloured text makes Chromium write a style attribute, so the editor replaces it itself. */
+/**
+ * When the user types over highlighted text, Chromium writes a style attribute. So the editor replaces
+ * the text itself.
+ */
 const typingOverSelection = EditorView.domEventHandlers({
   beforeinput({ inputType, data }, view) {
     if (inputType !== "insertText" || data === null || view.state.selection.main.empty)
@@ -104,7 +107,7 @@ export class CodeEditor {
     return this.#view.state.sliceDoc();
   }
 
-  /** Replaces the text as one step that Ctrl-Z takes back. */
+  /** Replaces the text in one step that Ctrl-Z undoes. */
   replace(text: string): void {
     this.#view.dispatch({ changes: { from: 0, to: this.#view.state.doc.length, insert: text } });
   }

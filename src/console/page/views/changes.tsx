@@ -43,7 +43,7 @@ const Filters = ({ children }: { children?: ComponentChildren }) => (
   </div>
 );
 
-/** The revision that the list jumps to, and a line that says what was understood. */
+/** Returns the revision that the list jumps to, and a line that says how the input was understood. */
 function useJump() {
   const text = useSettled(setting("until"));
   const { data, error } = useCall(

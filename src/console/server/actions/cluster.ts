@@ -10,7 +10,10 @@ export interface MemberArguments {
   readonly id: string;
 }
 
-/** The page names members by id, never by address: the console connects only to what the cluster names. */
+/**
+ * The page sends member ids, never addresses. So the console connects only to URLs that the cluster
+ * lists.
+ */
 async function endpointOf(
   { etcd, access }: Context,
   what: string,
@@ -119,7 +122,8 @@ async function snapshot(context: Context): Promise<Plan> {
       typescript: 'await pipeline(etcd.maintenance.snapshot(), createWriteStream("snapshot.db"));',
     },
     async *run() {
-      // A failed download cannot say why. So a first piece shows whether the user may have it.
+      // A browser shows no reason for a failed download. So read the first piece now, to report a missing
+      // permission.
       const trial = maintenance.snapshot({ endpoint });
       await trial.next();
       await trial.return();

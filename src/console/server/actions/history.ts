@@ -1,4 +1,4 @@
-// Taking changes back. Each of these is a new, guarded write, so it can be undone too.
+// Undoing and reverting changes. Each is a new, guarded write, so it can be undone too.
 import { latin1FromBytes } from "../../../base/index.ts";
 import {
   type KeyRange,

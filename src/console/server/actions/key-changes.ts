@@ -27,7 +27,7 @@ export interface PlanArguments {
   readonly includeLeased?: boolean;
 }
 
-/** A box that is not ticked leaves the default, by which a single key may have a lease. */
+/** An unticked box keeps the default, which includes a leased key only if it is the single target. */
 export const planOptions = (
   { signal }: Context,
   { at, includeLeased }: PlanArguments,
@@ -44,7 +44,7 @@ const sentenceOf = ({ kind, text }: PlanNote): string =>
 
 interface Extras extends Pick<ApplyOptions, "onConflict"> {
   readonly warnings?: readonly string[];
-  /** The label of the option `isWhole`, which takes in the other keys of the transaction. */
+  /** The label of the option `isWhole`, which includes the other keys of the transaction. */
   readonly wholeLabel?: string;
 }
 

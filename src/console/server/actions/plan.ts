@@ -5,7 +5,7 @@ export const previewedKeysMax = 20;
 
 /** What an action will do. Making a plan changes nothing. */
 export interface Plan {
-  /** The revision that was looked at. The page sends it back, to get exactly the previewed change. */
+  /** The revision of the preview. The page sends it back, to apply exactly the previewed change. */
   readonly at?: number;
   /** How many keys change, and the first of them. */
   readonly count?: number;

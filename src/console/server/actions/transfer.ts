@@ -100,7 +100,7 @@ const moveAction =
     const warnings = overwriteWarnings(plan);
     if ("prefix" in selection && source.endsWith("/") && !target.endsWith("/"))
       warnings.push("The old prefix ends with a slash, and the new one does not.");
-    // Skipping a copy that met a conflict would delete its original.
+    // Stop at a conflict. If a copy were skipped, a rename would still delete its original.
     return actionPlanOf(context, plan, args, {
       warnings,
       onConflict: isRename ? "stop" : undefined,

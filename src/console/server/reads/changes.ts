@@ -129,7 +129,10 @@ async function isStillDeleted(
   return lacksOne(batch);
 }
 
-/** Changes up to revision `cursor`. etcd reads history only forwards, so growing windows go back. */
+/**
+ * Returns changes up to revision `cursor`. etcd reads history only forwards, so this reads ever larger
+ * windows further back.
+ */
 export async function changes(
   context: Context,
   { cursor, ...filter }: ChangeFilter & { cursor?: number | undefined },

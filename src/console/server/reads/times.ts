@@ -67,8 +67,8 @@ export interface TypedMoment {
 const futureMsMax = 60_000;
 
 /**
- * Reads a revision, or a time in the browser's zone. Undefined for "now" and for no text. With
- * `includesSecond`, the changes that the page lists with that very second count as made.
+ * Parses a revision, or a time in the browser's zone. Returns undefined for "now" and for no text. With
+ * `includesSecond`, the revision also covers the changes made during the named second.
  */
 export async function moment(
   { etcd, clock, timeZone }: Context,

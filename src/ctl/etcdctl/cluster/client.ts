@@ -22,11 +22,11 @@ export interface AskOptions {
   readonly signal?: AbortSignal | undefined;
   /** Retries a write even if an earlier attempt may have been applied. */
   readonly idempotent?: boolean;
-  /** Asks this one and no other. */
+  /** Sends the call to this endpoint only. */
   readonly endpoint?: string;
   /** Exit code when the call fails. Default: 1. */
   readonly exitCode?: number;
-  /** Puts the failure's text into a sentence. */
+  /** Wraps the error's text in a longer message. */
   readonly say?: (failure: string) => string;
 }
 
@@ -37,7 +37,7 @@ export class Client implements Disposable {
   style: Style;
   /** The logger's name. Go's client uses another in some commands. */
   logger = "etcd-client";
-  /** A login that reaches nobody ends the program before any other call is made. */
+  /** Aborts if the login reaches no member. The program then ends before any other call. */
   readonly #loginFailed = new AbortController();
 
   constructor(call: Call, settings: Settings, wire: WireSettings) {
@@ -54,7 +54,7 @@ export class Client implements Disposable {
     });
   }
 
-  /** Rejects with an ExitError that says what etcdctl says. */
+  /** Makes a call. Rejects with an ExitError that has etcdctl's text. */
   async ask<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,

@@ -3,7 +3,7 @@ import { type FlagSpec, flags } from "../../command-line/index.ts";
 
 const { bool, duration, string } = flags;
 
-/** Every command takes them; help texts leave them to `etcdctl options`. */
+/** Every command takes these flags. Only `etcdctl options` lists them. */
 export const connectionFlags: readonly FlagSpec[] = [
   {
     name: "endpoints",

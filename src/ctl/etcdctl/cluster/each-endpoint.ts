@@ -1,10 +1,10 @@
-// Commands that ask several members one by one: those of `--endpoints`, or all there are.
+// Helps commands that ask members one by one: those of `--endpoints`, or all of the cluster.
 import { methods } from "../../../client/wire/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { type Client, clientFor } from "./client.ts";
 import { readSettings, type Settings } from "./settings.ts";
 
-/** A client that knows one member and no other. */
+/** A client that is connected to a single member. */
 export interface Single {
   readonly endpoint: string;
   readonly connect: () => Promise<Client>;

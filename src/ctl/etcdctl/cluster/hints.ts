@@ -1,4 +1,4 @@
-// What to do about an error, for people: a line after etcd's own.
+// Advice that is printed on a line of its own after etcd's error.
 import { errors } from "../../../core/errors/index.ts";
 
 const hints: ReadonlyMap<string, string> = new Map([

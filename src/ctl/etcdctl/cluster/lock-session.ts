@@ -1,4 +1,5 @@
-// A turn in the client's wait queue, as `lock` and `elect` hold it (client/v3/concurrency).
+// Acquires the lock or leadership of `lock` and `elect`, with the client's wait queue
+// (client/v3/concurrency).
 import { id64Hex } from "../../../base/index.ts";
 import { WaitQueue, WatchHub } from "../../../client/primitives/index.ts";
 import { CallError, methods, onAbort } from "../../../client/wire/index.ts";
@@ -12,13 +13,13 @@ export interface TurnRequest {
   readonly name: string;
   readonly value: Uint8Array;
   readonly ttlSeconds: number;
-  /** An abort ends the wait, and takes the key back. */
+  /** An abort ends the wait, and deletes the waiter's key. */
   readonly signal: AbortSignal;
 }
 
 export interface Turn {
   readonly key: Uint8Array;
-  /** The revision of the answer that showed that it was our turn. */
+  /** The revision at which the lock or leadership was acquired. */
   readonly revision: number;
   /** Aborts when the lease or the key is gone. */
   readonly lost: AbortSignal;

@@ -1,4 +1,4 @@
-// Waits of commands. They keep the process alive.
+// Sleeping and waiting for signals. Both keep the process alive.
 import { after, onAbort, sleep } from "../../../client/wire/index.ts";
 
 /** Waits for any duration, or until the signal aborts. */

@@ -102,7 +102,7 @@ async function endpointsOf({ flags, err }: Call): Promise<readonly string[]> {
   });
   const secure = found.filter((endpoint) => {
     if (flags.bool("insecure-discovery") || !endpoint.startsWith("http://")) return true;
-    // Go prints the host with its last dot.
+    // Go prints the host with its trailing dot.
     err(`ignoring discovered insecure endpoint "${endpoint.replace(/:\d+$/, ".$&")}"\n`);
     return false;
   });
@@ -136,7 +136,7 @@ async function loginOf(call: Call): Promise<Login> {
   });
 }
 
-/** `name:password`, or a name and a password of its own, or a question on the terminal. */
+/** Reads the login from `name:password`, from a separate password flag, or from a prompt. */
 export async function userAndPassword(
   call: Call,
   user: string,

@@ -1,4 +1,4 @@
-// TLS as the flags ask for it (client/v3 newTLSConfig). Loaded only when there is any.
+// Builds the TLS options from the flags (client/v3 newTLSConfig). It is loaded only when TLS is used.
 import { errorText } from "../../../base/index.ts";
 import { type ClientTls, clientTls, noTls } from "../../../io/http/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
@@ -8,7 +8,7 @@ export interface TlsFiles {
   readonly cert: string;
   readonly key: string;
   readonly cacert: string;
-  /** A name the server must prove, instead of the one that is dialled. */
+  /** The name that the server's certificate must have, instead of the host that is dialled. */
   readonly serverName: string;
   readonly skipsVerification: boolean;
 }

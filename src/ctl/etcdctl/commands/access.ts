@@ -1,4 +1,4 @@
-// auth, user, role, lock and elect: what their help texts say.
+// The flags and help texts of auth, user, role, lock and elect.
 import { type CommandSpec, flags } from "../../command-line/index.ts";
 
 const { bool, string } = flags;

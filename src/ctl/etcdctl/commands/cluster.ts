@@ -1,4 +1,4 @@
-// alarm, defrag, endpoint, move-leader, member, snapshot and downgrade: what their help texts say.
+// The flags and help texts of alarm, defrag, endpoint, move-leader, member, snapshot and downgrade.
 import { type CommandSpec, flags } from "../../command-line/index.ts";
 
 const { bool, int64, string } = flags;

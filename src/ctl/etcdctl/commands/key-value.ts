@@ -1,4 +1,4 @@
-// get, put, del, txn, compaction, watch and lease: what their help texts say, word for word as etcd's.
+// The flags and help texts of get, put, del, txn, compaction, watch and lease. They match etcdctl's.
 import { type CommandSpec, flags } from "../../command-line/index.ts";
 
 const { bool, int64, string } = flags;

@@ -1,4 +1,4 @@
-// make-mirror, check, options, completion and version: what their help texts say.
+// The flags and help texts of make-mirror, check, options, completion and version.
 import { apiVersion, etcdVersion } from "../../../release/index.ts";
 import {
   type CommandSpec,

@@ -1,6 +1,5 @@
-// Keys and values on the command line are octets, and Node hands them out as text: invalid UTF-8 would
-// be lost. Octets that belong to no character travel in the text as lone surrogates, U+DC80 for 0x80
-// and so on, and become themselves again here.
+// Keys and values on the command line are bytes, but Node decodes them as UTF-8 and loses invalid ones. So
+// each invalid byte is kept in the text as a lone surrogate (U+DC80 for 0x80), and is converted back here.
 import { readFileSync } from "node:fs";
 
 const lost = "\ufffd";

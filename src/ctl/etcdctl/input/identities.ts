@@ -1,4 +1,4 @@
-// Identities and revisions as arguments, refused with the texts of Go's strconv.
+// Parses ids and revisions in arguments. The errors are those of Go's strconv.
 import { quoteText } from "../../../base/index.ts";
 import { ExitError } from "../../command-line/index.ts";
 
@@ -31,7 +31,7 @@ export function counterOf(value: bigint): number {
   return Number(value > most ? most : value < -most ? -most : value);
 }
 
-/** A lease's id in hexadecimal; the same 64 bits whatever their sign. */
+/** Parses a lease id in hexadecimal. A negative and an unsigned form give the same 64 bits. */
 export function hexLease(text: string, complaint: string): bigint {
   const { value, error } = readInteger(text, { name: "ParseInt", base: 16 });
   if (error !== undefined) throw new ExitError(128, `${complaint} (${error}), expecting ID in Hex`);

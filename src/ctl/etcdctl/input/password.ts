@@ -1,4 +1,4 @@
-// Passwords asked for on the terminal, which does not show them; from a pipe they are read as lines.
+// Reads passwords: from a terminal without echo, or as lines from a pipe.
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { inputOf } from "./standard-input.ts";
 
@@ -31,7 +31,7 @@ export async function readPassword(call: Call): Promise<string> {
 
 const signals = ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const;
 
-/** The terminal shows what is typed again afterwards, also when a signal ends the program. */
+/** Turns the terminal's echo off, and returns a function that turns it on. A signal also turns it on. */
 function hideTyping({ input }: Call): () => void {
   if (input?.() !== process.stdin || !process.stdin.isTTY) return () => {};
   const echo = (argument: string): void => {

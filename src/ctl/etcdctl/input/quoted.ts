@@ -1,5 +1,5 @@
-// A string as Go quotes it (strconv.Unquote): escapes for characters and for single octets, which
-// travel as lone surrogates (argument-bytes.ts).
+// Parses a Go string literal (strconv.Unquote). An escaped byte that is not UTF-8 becomes a lone surrogate
+// (argument-bytes.ts).
 
 export interface Quoted {
   readonly text: string;

@@ -1,11 +1,11 @@
-// Standard input, for everybody in one run who reads from it: a password, then a transaction.
+// Buffers standard input, so that several readers can share it: first a password, then a transaction.
 import { ExitError, type Surroundings } from "../../command-line/index.ts";
 import { exactText } from "./argument-bytes.ts";
 
 export interface InputLine {
   /** Without its line end. */
   readonly text: string;
-  /** The input ended before the line did. */
+  /** True if the input ended without a line end. */
   readonly isCut: boolean;
 }
 

@@ -1,5 +1,5 @@
-// Lines that are cut into words as etcdctl cuts them: 'single quotes' take all as it is, "double
-// quotes" read Go's escapes.
+// Splits a line into words as etcdctl does. 'Single quotes' are literal, and "double quotes" allow Go's
+// escapes.
 import { ExitError } from "../../command-line/index.ts";
 import { readQuoted } from "./quoted.ts";
 
@@ -15,7 +15,7 @@ export function wordsOf(line: string): string[] {
   });
 }
 
-/** Quotes that word processors write; they delimit nothing. */
+/** The curly quotes of word processors. They do not quote anything here. */
 const curly = /[\u201c\u201d\u201e\u2018\u2019\u00ab\u00bb]/;
 
 /** Returns the hint for a line whose quotes could not be parsed. */
@@ -26,5 +26,5 @@ export function curlyQuoteHint(line: string): string | undefined {
     : `the line has the typographic quote ${found}, which delimits nothing; write "`;
 }
 
-/** A word that such a quote opens was meant to continue to the closing one. */
+/** True if a word starts with a curly quote. The user probably meant it as a real quote. */
 export const opensWithCurlyQuote = (text: string): boolean => /^[\u201c\u201e\u2018]/.test(text);

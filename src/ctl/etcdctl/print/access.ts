@@ -116,7 +116,7 @@ export const userListView: View<AuthUserListResponse> = messageView(
   },
 );
 
-/** What `role revoke-permission` took away. */
+/** Prints the permission that `role revoke-permission` removed. */
 export const revokedView = (
   { key, rangeEnd }: Pick<Permission, "key" | "rangeEnd">,
   role: string,

@@ -20,7 +20,7 @@ const forHtml = (text: string): string =>
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
 
-/** Fields that are undefined are left out. Logs write strings as JSON.stringify does. */
+/** Omits undefined fields. Logs pass `quoted`, to write strings as JSON.stringify does. */
 export function goJson(value: GoJson, quoted: (text: string) => string = forHtml): string {
   if (typeof value === "string") return quoted(value);
   if (typeof value !== "object" || value === null) return String(value);

@@ -1,4 +1,4 @@
-// The header that every answer has, in the formats that take it apart.
+// Prints the response header in the formats that show its fields.
 import { id64Hex } from "../../../base/index.ts";
 import type { ResponseHeader } from "../../../core/proto/index.ts";
 import type { GoJson } from "./go-json.ts";
@@ -24,7 +24,7 @@ export function headerFields(page: Page, { header }: Headed, style: Style): void
 export const headerJson = ({ header }: Headed): { [name: string]: GoJson } =>
   header === undefined ? {} : messageJson("etcdserverpb.ResponseHeader", header);
 
-/** With `--hex`: identities as text. */
+/** Returns the header for `--hex`, which prints ids as hexadecimal strings. */
 export const hexHeaderJson = ({ header }: Headed): GoJson =>
   header === undefined
     ? null

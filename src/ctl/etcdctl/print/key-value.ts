@@ -27,7 +27,7 @@ function pair(page: Page, encoded: Uint8Array, { isHex, isValueOnly }: Style): v
   }
 }
 
-/** With a prefix for the pair that was there before: `"PrevKey" : …`. */
+/** Prints a pair's fields. Those of a previous pair have a prefix: `"PrevKey" : …`. */
 function pairFields(page: Page, encoded: Uint8Array, { isHex }: Style, prefix = ""): void {
   const pair = decodeKeyValue(encoded);
   const field = (name: string, value: unknown): void =>
@@ -79,7 +79,7 @@ export const deleteView: View<DeleteRangeResponse> = messageView(
   },
 );
 
-/** Each request of a transaction is printed as it is alone. */
+/** Prints each response of a transaction as its own command would. */
 function printResponses(
   page: Page,
   { responses }: TxnResponse,

@@ -24,7 +24,7 @@ const padded = (id: bigint): string => id64Hex(id).padStart(16);
 const clusterOf = ({ header }: Pick<MemberListResponse, "header">): string =>
   padded(header?.clusterId ?? 0n);
 
-/** With `--hex` Go prints identities as text, and lists of members even when they are empty. */
+/** With `--hex`, Go prints ids as strings, and prints a member list even if it is empty. */
 const hexMember = (member: Member): GoJson => ({
   ...messageJson("etcdserverpb.Member", member),
   ID: id64Hex(member.ID),

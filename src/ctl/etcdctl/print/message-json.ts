@@ -1,5 +1,5 @@
-// A message of etcd's API as Go prints its struct: the fields in their order under their names in the
-// .proto file, those that say nothing left out, enums as numbers.
+// Prints an API message as Go marshals its struct: fields in order under their .proto names, without zero
+// values, and enums as numbers.
 import { id64Signed } from "../../../base/index.ts";
 import { type FieldDescriptor, messageDescriptors } from "../../../core/proto/index.ts";
 import type { GoJson } from "./go-json.ts";
@@ -36,13 +36,13 @@ function fieldJson(field: FieldDescriptor, value: unknown): GoJson {
   if (field.kind === "raw") {
     return messageJson(field.type, messageDescriptors[field.type]!.decode(value as Uint8Array));
   }
-  // Leases are signed in Go, members and clusters are not.
+  // In Go, lease ids are signed. Member and cluster ids are unsigned.
   return field.type === "int64" && typeof value === "bigint"
     ? id64Signed(value)
     : (value as GoJson);
 }
 
-/** `{"response_range":{…}}`: the one field that is there. */
+/** Prints the field of a oneof that is set, such as `{"response_range":{…}}`. */
 function oneofJson(oneof: string, fullName: string, message: Message): GoJson {
   const chosen = message[oneof] as { readonly case: string; readonly value: object } | undefined;
   const field = messageDescriptors[fullName]?.fields.find(

@@ -1,11 +1,11 @@
-// What a command prints, gathered before it is written: text, and keys and values as they are stored.
+// Buffers a command's output. It mixes text with the raw bytes of keys and values.
 import { latin1FromBytes } from "../../../base/index.ts";
 
 export class Page {
-  /** One character an octet: joining strings is far cheaper than joining many small buffers. */
+  /** Holds one character for each byte. Joining strings is far cheaper than joining many small buffers. */
   #octets = "";
 
-  /** Text, in UTF-8. */
+  /** Appends text as UTF-8. */
   text(text: string): void {
     this.#octets += isAscii.test(text) ? text : Buffer.from(text).toString("latin1");
   }
@@ -15,7 +15,7 @@ export class Page {
     this.#octets += "\n";
   }
 
-  /** Octets as they are. */
+  /** Appends raw bytes. */
   octets(bytes: Uint8Array): void {
     this.#octets += latin1FromBytes(bytes);
   }

@@ -10,7 +10,7 @@ export type Format = (typeof formats)[number];
 
 export interface Style {
   readonly format: Format;
-  /** `--hex`: octets and identities in hexadecimal, where the format has them. */
+  /** True with `--hex`, which prints bytes and ids in hexadecimal in the formats that support it. */
   readonly isHex: boolean;
   readonly isValueOnly?: boolean;
 }

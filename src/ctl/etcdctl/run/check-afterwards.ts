@@ -1,4 +1,5 @@
-// What both checks have in common: their sizes, a prefix that must be empty, and the cleanup.
+// What `check perf` and `check datascale` share: their load sizes, the check for an empty prefix, and the
+// cleanup.
 import { quoteText } from "../../../base/index.ts";
 import { methods, prefixEnd } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";

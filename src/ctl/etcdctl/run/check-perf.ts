@@ -27,7 +27,7 @@ const workloads: Readonly<Record<Load, Workload>> = {
   xl: { perSecond: 15_000, clients: 1000 },
 };
 const durationMs = 60_000;
-/** At most this many writes are caught up after a late timer. */
+/** After a late timer, the load catches up on this much time at most. */
 const catchUpMs = 100;
 const slowestSecondsMax = 0.5;
 const deviationSecondsMax = 0.1;

@@ -73,7 +73,7 @@ async function observe(client: Client, name: string): Promise<void> {
   }
 }
 
-/** False when its key was deleted. */
+/** Prints the leader in a watch response. Returns false if its key was deleted. */
 function showLeader(client: Client, { header, events, canceled }: WatchUpdate): boolean {
   if (canceled) throw new ExitError(1, "elect: observer lost");
   for (const { type, kv } of events.map((event) => decodeEvent(event))) {

@@ -9,7 +9,7 @@ import { render, type View } from "../print/view.ts";
 interface Question<Answer> {
   readonly ask: (client: Client) => Promise<Answer>;
   readonly view: View<readonly Answered<Answer>[]>;
-  /** "Failed to get the … of endpoint". */
+  /** The missing words in "Failed to get the … of endpoint". */
   readonly what: string;
 }
 

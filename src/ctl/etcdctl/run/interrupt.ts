@@ -1,4 +1,4 @@
-/** Aborts at the first of these signals, which then do not end the program by themselves. */
+/** Returns an AbortSignal for the first of these signals. They then do not end the process. */
 export function interruption(
   signals: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM"],
 ): AbortSignal {

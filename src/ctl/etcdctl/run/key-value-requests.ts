@@ -1,4 +1,4 @@
-// What get, put and del ask for; transactions read the same flags line by line.
+// Builds the requests of get, put and del. The lines of a transaction use the same flags.
 import { quoteText } from "../../../base/index.ts";
 import { openEnd, prefixEnd } from "../../../client/wire/index.ts";
 import {
@@ -91,7 +91,7 @@ function sortOf(flags: FlagSet): Pick<RangeRequest, "sortOrder" | "sortTarget"> 
   };
   const sortOrder = read(orders, "order", "order");
   const sortTarget = read(targets, "sort-by", "target");
-  // Keys come in this order anyway; asked for it, the server would read them all before it sorts.
+  // Keys come in this order anyway. An explicit sort would make the server read them all first.
   const isNatural = sortTarget === SortTarget.KEY && sortOrder === SortOrder.ASCEND;
   return { sortTarget, sortOrder: isNatural ? SortOrder.NONE : sortOrder };
 }
@@ -108,7 +108,7 @@ function revisionsOf(flags: FlagSet): Partial<RangeRequest> {
   return { minCreateRevision, maxCreateRevision, minModRevision, maxModRevision };
 }
 
-/** Where a value comes from that is not among the arguments. */
+/** Reads a value that is not among the arguments. */
 export type ValueSource = () => Promise<Uint8Array>;
 
 export async function putRequest(

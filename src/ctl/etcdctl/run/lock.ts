@@ -16,7 +16,7 @@ export async function lock(call: Call): Promise<number | void> {
   if (name === undefined) {
     throw new ExitError(128, "lock takes a lock name argument and an optional command to execute");
   }
-  // From the start: a signal that comes before there is a connection ends a wait, too.
+  // Listen before connecting, so that an early signal also ends the wait.
   const interrupted = interruption();
   using client = await connect(call);
   const request = { name, value: new Uint8Array(0), ttlSeconds: ttlOf(call), signal: interrupted };
@@ -39,7 +39,7 @@ function ttlOf({ flags, err }: Call): number {
   return defaultTtl;
 }
 
-/** The lock is released however the command ends; its status becomes ours. */
+/** Runs the command, and returns its exit code. The lock is released however the command ends. */
 async function runLocked(turn: Turn, command: readonly string[]): Promise<number> {
   const variables = {
     ETCD_LOCK_KEY: Buffer.from(turn.key).toString(),

@@ -1,4 +1,4 @@
-// make-mirror: copies what stands below a prefix to another cluster, then follows each change.
+// make-mirror: copies the keys below a prefix to another cluster, and then follows each change.
 import { methods, openEnd, prefixEnd } from "../../../client/wire/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import {
@@ -91,7 +91,7 @@ class Mirror {
 
   /** Ends only with an error. */
   async run(): Promise<never> {
-    // With a revision to begin at, what was there before is at the destination already.
+    // With `--rev`, the destination is assumed to have all earlier changes.
     const given = this.#source.call.flags.integer("rev") - 1;
     const copied = given > 0 ? given : await this.#copyAll();
     const request = { ...this.#range, startRevision: copied + 1 };
@@ -133,7 +133,7 @@ class Mirror {
     }
   }
 
-  /** Changes of one revision arrive together, unless there are more than a transaction may have. */
+  /** Applies each revision in one transaction, unless it has more changes than a transaction may have. */
   async #apply(events: readonly Uint8Array[]): Promise<void> {
     let ops: RequestOp[] = [];
     let revision = 0;

@@ -85,7 +85,7 @@ function permittedRange({ flags }: Call, [first = "", end]: readonly string[]): 
   if (isPrefix && isFromKey && (first === "" || end === undefined)) {
     throw new ExitError(128, "--from-key and --prefix flags are mutually exclusive");
   }
-  // An empty key stands for the first there can be.
+  // An empty key stands for the smallest possible key.
   if (first === "") return { key: openEnd, rangeEnd: isPrefix || isFromKey ? openEnd : nothing };
   const key = bytesOf(first);
   if (end !== undefined && (isPrefix || isFromKey)) {

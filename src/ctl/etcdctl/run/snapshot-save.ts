@@ -92,7 +92,7 @@ async function fetch(
     const { blob, remainingBytes } = next.value;
     version ||= next.value.version;
     size += blob.length;
-    // Nothing else waits for this thread, and a trip to the thread pool costs more than the write.
+    // Write synchronously. Nothing else needs this thread, and the thread pool costs more than the write.
     for (let at = 0; at < blob.length;) at += writeSync(file.fd, blob, at);
     tail = hashUpToChecksum(hash, tail, blob);
     progress.show(`${humanSize(size)} of ${humanSize(size + remainingBytes)}`);
@@ -116,7 +116,7 @@ function hashUpToChecksum(hash: Hash, tail: Uint8Array, blob: Uint8Array): Uint8
   return rest.subarray(-checksumBytes);
 }
 
-/** Go's client hands out the first answer of this stream as it is, with its code. */
+/** Go's client does not convert this stream's first error, so its text includes the gRPC code. */
 const refusalText = (error: unknown): string =>
   error instanceof EtcdError && errorByMessage(error.message) !== undefined
     ? statusText(error)

@@ -11,7 +11,10 @@ interface NewUser {
   readonly password: string;
 }
 
-/** `--new-user-password`, then `name:password`, then a question or standard input. */
+/**
+ * Takes the password from `--new-user-password`, or else `name:password`, or else a prompt or standard
+ * input.
+ */
 async function newUser(call: Call, given: string): Promise<NewUser> {
   const { flags } = call;
   if (flags.bool("no-password")) return { name: given, password: "" };

@@ -1,4 +1,4 @@
-// watch -i: watches are begun line by line, and all of them print.
+// watch -i: starts a watch for each line of input, and prints the events of all.
 import {
   type Call,
   type CommandSpec,
@@ -21,7 +21,7 @@ export async function watchInteractively(
 ): Promise<never> {
   using client = await connect(call);
   const watches: Watch[] = [];
-  // A watch whose command fails ends the program, though nobody types.
+  // If a watch's command fails, the program must end even while it waits for input.
   let fail: (error: unknown) => void = () => {};
   const failure = new Promise<never>((_, reject) => (fail = reject));
   for (;;) {

@@ -1,4 +1,4 @@
-// What `watch` is to follow, read from its arguments or from ETCDCTL_WATCH_KEY and _RANGE_END.
+// Reads the range and command of `watch` from its arguments, or from ETCDCTL_WATCH_KEY and _RANGE_END.
 import { quoteText } from "../../../base/index.ts";
 import { openEnd, prefixEnd } from "../../../client/wire/index.ts";
 import type { WatchCreateRequest } from "../../../core/proto/index.ts";
@@ -11,7 +11,7 @@ export interface WatchOrder {
   readonly command: readonly string[] | undefined;
 }
 
-/** A key and perhaps the end of a range; empty when the environment says nothing. */
+/** Returns the key and the optional range end, or an empty list if the variables are not set. */
 export function environmentRange(environment: Call["environment"]): readonly string[] {
   const { ETCDCTL_WATCH_KEY: key = "", ETCDCTL_WATCH_RANGE_END: end = "" } = environment;
   if (key === "" && end !== "") {

@@ -40,7 +40,7 @@ export async function follow(client: Client, watch: Watch, { command }: WatchOrd
 function cancelText({ header, created, compactRevision, cancelReason }: WatchUpdate): string {
   if (compactRevision !== 0) return errors.compacted().message;
   if (cancelReason === "") return errors.futureRev().message;
-  // The reason is already complete if the watch was refused at once or ended with its stream.
+  // Go adds the gRPC code to the reason, unless the watch was refused at once or ended with its stream.
   if (created || header === undefined || errorByMessage(cancelReason) !== undefined)
     return cancelReason;
   return `rpc error: code = FailedPrecondition desc = ${cancelReason}`;

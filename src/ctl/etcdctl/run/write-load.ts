@@ -1,4 +1,4 @@
-// Writes by many clients at once, as the checks make them, and how long they took.
+// Runs the concurrent writes of `check`, and measures how long they take.
 import { randomBytes } from "node:crypto";
 import { methods } from "../../../client/wire/index.ts";
 import { type Client, clientFor, failureText } from "../cluster/client.ts";
@@ -24,7 +24,7 @@ export interface LoadResult {
   readonly errors: ReadonlyMap<string, number>;
 }
 
-/** Each has a connection of its own. */
+/** Makes clients that each have a connection of their own. */
 export async function manyClients(
   call: Call,
   settings: Settings,

@@ -1,5 +1,5 @@
-// Lines for people on standard error, as zap's console encoder writes them: time, level, place, message
-// and fields, separated by tabs.
+// Logs to standard error like zap's console encoder: time, level, caller, message and fields, separated by
+// tabs.
 import { logCaller } from "../../../io/host/node/index.ts";
 import type { Log, LogFields, LogLevel } from "../../../io/host/index.ts";
 

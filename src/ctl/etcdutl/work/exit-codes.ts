@@ -1,11 +1,11 @@
-// How a command ends (pkg/cobrautl/error.go).
+// The exit codes of etcdutl (pkg/cobrautl/error.go).
 import { EtcdError } from "../../../core/errors/index.ts";
 import { ExitError } from "../../command-line/index.ts";
 
 export const exitBadFeature = 4;
 export const exitBadArguments = 128;
 
-/** What files, the disk or flags are to blame for ends the command with status 1 and the reason. */
+/** Runs `work`. An error that a file, the disk or a flag caused becomes exit code 1 with its message. */
 export async function ending<Result>(work: () => Promise<Result>, prefix = ""): Promise<Result> {
   try {
     return await work();
@@ -17,5 +17,5 @@ export async function ending<Result>(work: () => Promise<Result>, prefix = ""): 
   }
 }
 
-/** A mistake of the program shows where it was made. */
+/** A bug of ours is thrown on with its stack. */
 const isOurs = (error: Error): boolean => error instanceof TypeError || error instanceof RangeError;

@@ -5,11 +5,11 @@ import { exitBadFeature } from "./exit-codes.ts";
 
 type Value = number | string;
 
-/** A result under the names that each format has for its parts. */
+/** A result, with the field names that each format uses. */
 export interface Result {
   readonly json: Readonly<Record<string, Value>>;
   readonly fields: Readonly<Record<string, Value>>;
-  /** For people: `simple` has the values alone. */
+  /** The columns of `table`. `simple` prints only their values. */
   readonly columns: Readonly<Record<string, Value>>;
 }
 

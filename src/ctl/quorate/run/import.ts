@@ -23,7 +23,7 @@ export const importKeys = (call: Call): Promise<number | void> =>
       (existing + appeared > 0 ? `, ${existing + appeared} were there and are left alone` : "") +
       (plan.unchanged > 0 ? `, ${plan.unchanged} had their values already` : "");
     const status = await runPlan(call, etcd, plan, {
-      // The file says what the values shall be, whatever they are now.
+      // An import sets the file's values, even if a key has changed meanwhile.
       onConflict: ifAbsent ? "skip" : "overwrite",
       isQuiet: true,
       acceptsConflicts: true,

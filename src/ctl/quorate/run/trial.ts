@@ -34,7 +34,7 @@ export const trial = (call: Call): Promise<number | void> =>
     using _ = call.shield?.();
     const signal = interruption(["SIGINT", "SIGTERM", "SIGHUP"]);
     const hooks = { signal, progress: (text: string) => call.err(`${text}\n`) };
-    // A learner that never became ready cannot be stopped. Only then does this timer come to fire.
+    // A learner that never became ready cannot be stopped. This timer fires only in that case.
     const report = await runTrial(etcd, plan, options, hooks).finally(() =>
       nodeClock.after(2000, () => process.exit(process.exitCode ?? 1)),
     );
