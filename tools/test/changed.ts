@@ -1,7 +1,7 @@
 // npm run test:changed: the tests that import what is being edited, the nearest first.
 import { execFileSync } from "node:child_process";
 import { readFileSync, watch } from "node:fs";
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { dependentsOf, projectImports } from "./import-graph.ts";
@@ -41,7 +41,13 @@ function testsFor(changed: readonly string[]): string[] {
     ...(flags.all ? integrationTests() : []),
     ...allTests().filter((file) => changed.includes(file)),
   ]);
-  return [...dependentsOf(changed, projectImports())].filter((file) => candidates.has(file));
+  const tests = [...dependentsOf(changed, projectImports())].filter((file) => candidates.has(file));
+  // Most tests import a module's entry point, so they are all equally far from the changed file.
+  const folders = new Set(changed.map((file) => dirname(file)));
+  const ownTests = new Set(changed.map((file) => file.replace(/(\.test)?\.tsx?$/, ".test.ts")));
+  const rank = (file: string): number =>
+    ownTests.has(file) ? 0 : folders.has(dirname(file)) ? 1 : 2;
+  return tests.toSorted((a, b) => rank(a) - rank(b));
 }
 
 function chosenTests(changed: () => readonly string[]): string[] {
