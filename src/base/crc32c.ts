@@ -14,14 +14,14 @@ const bytesAt = wasmPageBytes;
 
 /** The indexes of the WebAssembly function's locals. */
 const [crc, at, end, word] = [0, 1, 2, 3];
-const together = (...parts: readonly number[][]): number[] => parts.flat();
+const concat = (...parts: readonly number[][]): number[] => parts.flat();
 const get = (local: number): number[] => [op.localGet, local];
 const set = (local: number): number[] => [op.localSet, local];
 const wordAlign = 2;
 
 /** Emits the table lookup for one byte of a word. The shift turns the byte directly into an offset. */
 const lookup = (byte: number, table: number): number[] =>
-  together(
+  concat(
     get(word),
     constant(byte === 0 ? 2 : 8 * byte - 2),
     [byte === 0 ? op.shl : op.shrU],
@@ -33,20 +33,20 @@ const lookup = (byte: number, table: number): number[] =>
 /** Emits four lookups for the word at `at + offset`. The first word is XORed with the sum so far. */
 const wordLookups = (offset: number): number[] => {
   const isFirst = offset === 0;
-  return together(
+  return concat(
     get(at),
     [op.load, 0],
     unsigned(offset),
-    isFirst ? together(get(crc), [op.xor]) : [],
+    isFirst ? concat(get(crc), [op.xor]) : [],
     set(word),
     ...[0, 1, 2, 3].map((byte) =>
-      together(lookup(byte, tableCount - 1 - offset - byte), isFirst && byte === 0 ? [] : [op.xor]),
+      concat(lookup(byte, tableCount - 1 - offset - byte), isFirst && byte === 0 ? [] : [op.xor]),
     ),
   );
 };
 
 const advance = (bytes: number): number[] =>
-  together(get(at), constant(bytes), [op.add], set(at), [op.br, 0, op.end, op.end]);
+  concat(get(at), constant(bytes), [op.add], set(at), [op.br, 0, op.end, op.end]);
 const whileTrue = [op.block, op.empty, op.loop, op.empty];
 
 /**
@@ -67,16 +67,16 @@ const whileTrue = [op.block, op.empty, op.loop, op.empty];
  *         (br 0)))
  *       (local.get $crc))
  */
-const code = together(
+const code = concat(
   whileTrue,
-  together(get(at), constant(tableCount), [op.add], get(end), [op.gtU, op.brIf, 1]),
+  concat(get(at), constant(tableCount), [op.add], get(end), [op.gtU, op.brIf, 1]),
   ...[0, 4, 8, 12].map(wordLookups),
   set(crc),
   advance(tableCount),
   whileTrue,
-  together(get(at), get(end), [op.geU, op.brIf, 1]),
-  together(get(crc), get(at), [op.load8u, 0, 0, op.xor], set(word)),
-  together(lookup(0, 0), get(crc), constant(8), [op.shrU, op.xor], set(crc)),
+  concat(get(at), get(end), [op.geU, op.brIf, 1]),
+  concat(get(crc), get(at), [op.load8u, 0, 0, op.xor], set(word)),
+  concat(lookup(0, 0), get(crc), constant(8), [op.shrU, op.xor], set(crc)),
   advance(1),
   get(crc),
 );

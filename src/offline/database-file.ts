@@ -9,7 +9,7 @@ import {
   InvalidDatabaseError,
 } from "../io/bbolt/index.ts";
 import { isDiskError } from "../io/host/index.ts";
-import { refuseForeign, UnusableFileError } from "./foreign-file.ts";
+import { checkFileType, UnusableFileError } from "./foreign-file.ts";
 
 /** The pause between attempts to get the lock; bbolt uses the same. */
 const lockRetryMs = 50;
@@ -24,24 +24,24 @@ export type DatabaseFileOptions = Pick<DatabaseOptions, "disk" | "path" | "readO
 
 /** Throws DiskError or UnusableFileError; it never creates a missing file. */
 export async function openDatabase(options: DatabaseFileOptions): Promise<Database> {
-  refuseForeign(options.disk, options.path);
-  return whenUnlocked(options, () => named(options.path, () => Database.open(options)));
+  checkFileType(options.disk, options.path);
+  return whenUnlocked(options, () => withFileName(options.path, () => Database.open(options)));
 }
 
 /** Like `openDatabase`, with etcd's buckets. */
 export async function openBackend(
   options: Omit<BackendOptions, "onFailure"> & LockOptions,
 ): Promise<FileBackend> {
-  refuseForeign(options.disk, options.path);
+  checkFileType(options.disk, options.path);
   // A failed commit is reported to its caller, and damage throws at the read.
   const onFailure = (): void => {};
   return whenUnlocked(options, () =>
-    named(options.path, () => FileBackend.open({ ...options, onFailure })),
+    withFileName(options.path, () => FileBackend.open({ ...options, onFailure })),
   );
 }
 
 /** Runs `read`, and reports any damage with the file's name and offset. */
-export function named<Result>(path: string, read: () => Result): Result {
+export function withFileName<Result>(path: string, read: () => Result): Result {
   try {
     return read();
   } catch (error) {

@@ -6,14 +6,14 @@ export class UnusableFileError extends Error {
   override readonly name = "UnusableFileError";
 }
 
-interface Packing {
+interface ArchiveFormat {
   readonly at: number;
   readonly magic: readonly number[];
   readonly what: string;
   readonly remedy: string;
 }
 
-const packings: readonly Packing[] = [
+const archiveFormats: readonly ArchiveFormat[] = [
   { at: 0, magic: [0x1f, 0x8b], what: "compressed with gzip", remedy: "gunzip" },
   { at: 0, magic: [0x28, 0xb5, 0x2f, 0xfd], what: "compressed with zstd", remedy: "unzstd" },
   {
@@ -34,7 +34,7 @@ const headBytes = 512;
  * Throws DiskError, naming `operation` as etcd does, when there is no such file. Throws
  * UnusableFileError when it is a directory, empty or compressed.
  */
-export function refuseForeign(disk: Disk, path: string, operation = "stat"): void {
+export function checkFileType(disk: Disk, path: string, operation = "stat"): void {
   const found = disk.stat(path);
   if (found === undefined) throw new DiskError(operation, path, "ENOENT");
   if (found.isDirectory) {
@@ -48,7 +48,7 @@ export function refuseForeign(disk: Disk, path: string, operation = "stat"): voi
   } finally {
     file.close();
   }
-  for (const { at, magic, what, remedy } of packings) {
+  for (const { at, magic, what, remedy } of archiveFormats) {
     if (!magic.every((byte, offset) => head[at + offset] === byte)) continue;
     throw new UnusableFileError(
       `invalid database: ${path} is ${what}; unpack it first (${remedy} ${path})`,

@@ -9,4 +9,4 @@ export * from "./restore/index.ts";
 export * from "./upkeep/index.ts";
 export { clearBucket, newestRevision } from "./buckets.ts";
 export { openBackend } from "./database-file.ts";
-export { commitAll, settled } from "./settled.ts";
+export { commitAll, settled } from "./durability.ts";

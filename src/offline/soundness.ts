@@ -5,7 +5,7 @@ import { openDatabase } from "./database-file.ts";
 import { UnusableFileError } from "./foreign-file.ts";
 
 /** Throws an error that lists the damaged pages. `name` is the file's name as the user gave it. */
-export function refuseUnsound(database: Database, name: string): void {
+export function checkPages(database: Database, name: string): void {
   const problems = database.check();
   for (const bucket of ["key", "meta"]) {
     if (problems.length > 0 || database.view.bucket(bucket) !== undefined) continue;
@@ -16,7 +16,7 @@ export function refuseUnsound(database: Database, name: string): void {
   throw new UnusableFileError([head, ...problems, `${name} is damaged`].join("\n"));
 }
 
-/** Like `refuseUnsound`, for an internal copy of the user's file. */
+/** Like `checkPages`, for an internal copy of the user's file. */
 export async function assertSound(file: {
   readonly disk: Disk;
   readonly path: string;
@@ -24,7 +24,7 @@ export async function assertSound(file: {
 }): Promise<void> {
   const database = await openDatabase({ ...file, readOnly: true });
   try {
-    refuseUnsound(database, file.name);
+    checkPages(database, file.name);
   } catch (error) {
     if (!(error instanceof UnusableFileError)) throw error;
     throw new UnusableFileError(error.message.replaceAll(file.path, file.name));

@@ -166,12 +166,12 @@ export class LeaseKeeper {
     while ((this.#heap.peek()?.dueMs ?? Infinity) <= nowMs) {
       const renewal = this.#heap.pop()!;
       if (renewal.endsMs <= nowMs && this.#isKept(renewal)) this.checkExpiry(renewal.lease.id);
-      if (this.#isKept(renewal)) this.#attend(renewal, nowMs);
+      if (this.#isKept(renewal)) this.#handleDue(renewal, nowMs);
     }
     this.#setTimer();
   }
 
-  #attend(renewal: LeaseRenewal, nowMs: number): void {
+  #handleDue(renewal: LeaseRenewal, nowMs: number): void {
     const leftMs = renewal.endsMs - nowMs;
     const waitMsMax = Math.max(silenceMsMin, Math.min(silenceMsMax, leftMs / 4));
     if (this.#unanswered.has(renewal)) {

@@ -49,8 +49,8 @@ export class CallError extends EtcdError {
 }
 
 /** Gives an error the caller's stack. */
-export function located(error: CallError): CallError {
-  Error.captureStackTrace(error, located);
+export function withCallerStack(error: CallError): CallError {
+  Error.captureStackTrace(error, withCallerStack);
   return error;
 }
 

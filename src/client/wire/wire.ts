@@ -4,7 +4,7 @@ import { type Endpoint, parseEndpoint } from "../../io/grpc-client/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
 import type { AttemptFailure, WireCallOptions, CallDeps } from "./attempts.ts";
 import { Balancer } from "./balancer.ts";
-import { CallError, closedError, located } from "./call-error.ts";
+import { CallError, closedError, withCallerStack } from "./call-error.ts";
 import { type CredentialOptions, Credentials, noCredentials } from "./credentials.ts";
 import { type Cancel, type ClientHost, type Host, hostFrom } from "./host.ts";
 import { methods, type StreamMethod, type UnaryMethod } from "./methods.ts";
@@ -209,7 +209,7 @@ async function unary<Request, Response>(
     new UnaryCall(deps, kind, options, bytes, done).start();
   });
   // Capture the stack here, so that it shows the caller.
-  if (outcome instanceof CallError) throw located(outcome);
+  if (outcome instanceof CallError) throw withCallerStack(outcome);
   return method.decode(outcome);
 }
 

@@ -11,12 +11,12 @@ export interface Reading {
   readonly error?: string;
 }
 
-const truths = /^(?:1|t|T|true|TRUE|True)$/;
-const lies = /^(?:0|f|F|false|FALSE|False)$/;
+const trueWords = /^(?:1|t|T|true|TRUE|True)$/;
+const falseWords = /^(?:0|f|F|false|FALSE|False)$/;
 
 function readBool(text: string): Reading {
-  const value = truths.test(text);
-  if (value || lies.test(text)) return { value };
+  const value = trueWords.test(text);
+  if (value || falseWords.test(text)) return { value };
   return { value: false, error: `strconv.ParseBool: parsing ${quoteText(text)}: invalid syntax` };
 }
 

@@ -22,7 +22,7 @@ export function addHelpCommand(root: Command, options: HelpOptions): void {
         const { command, rest, error } = findCommand(root, call.arguments);
         if (command.spec.delegate !== undefined) return command.spec.delegate.help(rest, call);
         if (error === undefined) return options.explain(command);
-        const topics = call.arguments.map(plainlyQuoted).join(" ");
+        const topics = call.arguments.map(backquoted).join(" ");
         call.err(`Unknown help topic [${topics}]\n${usageText(root)}`);
         // As in cobra, an unknown topic exits with 0, unless the program has an exit code for usage
         // errors.
@@ -36,5 +36,5 @@ export function addHelpCommand(root: Command, options: HelpOptions): void {
 }
 
 /** Quotes like Go's `%#q`: in backquotes where possible. */
-const plainlyQuoted = (text: string): string =>
+const backquoted = (text: string): string =>
   /^[^`\p{Cc}\ufeff]*$/u.test(text.replaceAll("\t", " ")) ? `\`${text}\`` : quoteText(text);

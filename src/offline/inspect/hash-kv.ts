@@ -1,7 +1,7 @@
 // HashKV of a database file, as its members would answer it (etcdutl's hashkv).
 import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import type { Disk } from "../../io/host/index.ts";
-import { type LockOptions, named, openBackend } from "../database-file.ts";
+import { type LockOptions, withFileName, openBackend } from "../database-file.ts";
 
 /**
  * The hash of all records up to `revision`, 0 being the newest one. The file stays as it is. Throws
@@ -12,7 +12,7 @@ export async function hashFile(
 ): Promise<KeyValueHash> {
   const backend = await openBackend({ ...file, readOnly: true });
   try {
-    return named(file.path, () => {
+    return withFileName(file.path, () => {
       const job = new Store(backend).hashByRevision(file.revision);
       for (;;) {
         const hash = job.step(Number.POSITIVE_INFINITY);

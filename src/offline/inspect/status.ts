@@ -18,9 +18,9 @@ import {
 } from "../../core/mvcc/index.ts";
 import type { Database, View } from "../../io/bbolt/index.ts";
 import type { Disk } from "../../io/host/index.ts";
-import { type LockOptions, named, openDatabase } from "../database-file.ts";
+import { type LockOptions, withFileName, openDatabase } from "../database-file.ts";
 import { UnusableFileError } from "../foreign-file.ts";
-import { refuseUnsound } from "../soundness.ts";
+import { checkPages } from "../soundness.ts";
 
 export interface SnapshotStatus {
   /** CRC-32C over the names of all buckets, their keys and values. */
@@ -41,14 +41,14 @@ export async function snapshotStatus(
 ): Promise<SnapshotStatus> {
   const database = await openDatabase({ ...file, readOnly: true });
   try {
-    return named(file.path, () => statusOf(database, file.path));
+    return withFileName(file.path, () => statusOf(database, file.path));
   } finally {
     database.close();
   }
 }
 
 function statusOf(database: Database, path: string): SnapshotStatus {
-  refuseUnsound(database, path);
+  checkPages(database, path);
   const { view } = database;
   const records = new Records(path);
   let hash = 0;

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { Disk, DiskFile } from "../../io/host/index.ts";
 import { UnusableFileError } from "../foreign-file.ts";
-import { settled } from "../settled.ts";
+import { settled } from "../durability.ts";
 
 const digestBytes = 32;
 /** Pages fill whole sectors, so any remainder is the digest (v3_snapshot.go hasChecksum). */

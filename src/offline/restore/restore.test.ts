@@ -11,7 +11,7 @@ import { nodeClock, nodeDisk, nodeRandom } from "../../io/host/node/index.ts";
 import { readWal, validSnapshotEntries } from "../../io/wal/index.ts";
 import { openBackend } from "../database-file.ts";
 import { hashFile, type RestoreOptions, restoreSnapshot, snapshotStatus } from "../index.ts";
-import { commitAll } from "../settled.ts";
+import { commitAll } from "../durability.ts";
 
 let folder: string;
 let snapshotPath: string;

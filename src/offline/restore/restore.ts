@@ -3,7 +3,7 @@ import { id64Hex } from "../../base/index.ts";
 import type { Clock, Disk, Log, Random } from "../../io/host/index.ts";
 import type { InitialMembers } from "../../io/initial-cluster/index.ts";
 import { openDatabase } from "../database-file.ts";
-import { refuseForeign } from "../foreign-file.ts";
+import { checkFileType } from "../foreign-file.ts";
 import { assertSound } from "../soundness.ts";
 import { copySnapshot } from "./copy-snapshot.ts";
 import { writeFirstLog } from "./first-log.ts";
@@ -38,7 +38,7 @@ export async function restoreSnapshot(options: RestoreOptions): Promise<void> {
   const { disk, log, snapshotPath, dataDirectory } = options;
   const founders = await foundersOf(options);
   const walDirectory = options.walDirectory ?? `${dataDirectory}/member/wal`;
-  refuseForeign(disk, snapshotPath, "open");
+  checkFileType(disk, snapshotPath, "open");
   const staging = new Staging({ disk, dataDirectory, walDirectory });
   const fields = {
     path: snapshotPath,

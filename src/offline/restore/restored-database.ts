@@ -7,7 +7,7 @@ import type { Disk, Log } from "../../io/host/index.ts";
 import type { InitialMembers } from "../../io/initial-cluster/index.ts";
 import { clearBucket, newestRevision } from "../buckets.ts";
 import { openBackend } from "../database-file.ts";
-import { commitAll } from "../settled.ts";
+import { commitAll } from "../durability.ts";
 import { firstTerm } from "./first-log.ts";
 
 export interface FoundingOptions {

@@ -28,7 +28,7 @@ export class Staging {
   readonly #options: StagingOptions;
   readonly #member: string;
   /** The WAL directory, if it lies outside the member's directory. */
-  readonly #apart: string | undefined;
+  readonly #separateWalDirectory: string | undefined;
   readonly #lock: DiskLock;
   #isPlacing = false;
 
@@ -39,9 +39,11 @@ export class Staging {
     this.#member = `${dataDirectory}/${stagedName}`;
     this.snapDirectory = `${this.#member}/snap`;
     const within = relative(resolve(dataDirectory, "member"), resolve(options.walDirectory));
-    const isApart = within === "" || within.startsWith("..") || isAbsolute(within);
-    this.#apart = isApart ? resolve(options.walDirectory) : undefined;
-    this.walDirectory = isApart ? `${this.#apart}.restoring` : `${this.#member}/${within}`;
+    const isWalSeparate = within === "" || within.startsWith("..") || isAbsolute(within);
+    this.#separateWalDirectory = isWalSeparate ? resolve(options.walDirectory) : undefined;
+    this.walDirectory = isWalSeparate
+      ? `${this.#separateWalDirectory}.restoring`
+      : `${this.#member}/${within}`;
     this.#refuseTaken();
     disk.mkdir(dataDirectory);
     const lock = disk.tryLock(dataDirectory);
@@ -54,7 +56,7 @@ export class Staging {
   /** Renames the directories to their final names, durably. Their files must be synced first. */
   commit(): void {
     const { disk, dataDirectory } = this.#options;
-    const apart = this.#apart;
+    const apart = this.#separateWalDirectory;
     disk.syncDirectoryNow(this.#member);
     this.#isPlacing = true;
     if (apart !== undefined) this.#guard(apart);
@@ -74,7 +76,7 @@ export class Staging {
     const { disk, dataDirectory } = this.#options;
     if (this.#isPlacing) {
       disk.rmtree(`${dataDirectory}/member`);
-      if (this.#apart !== undefined) disk.rmtree(this.#apart);
+      if (this.#separateWalDirectory !== undefined) disk.rmtree(this.#separateWalDirectory);
     }
     this.#clear();
     this.#lock.release();

@@ -7,7 +7,7 @@ import {
 } from "../../io/backend/index.ts";
 import { Batch, type Database } from "../../io/bbolt/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
-import { type LockOptions, named, openDatabase } from "../database-file.ts";
+import { type LockOptions, withFileName, openDatabase } from "../database-file.ts";
 
 /** Safe to interrupt: each step is a commit, and the progress is kept. */
 export async function defragmentFile(
@@ -21,11 +21,11 @@ export async function defragmentFile(
     inUseBytes: () => database.sizeInUse,
   };
   try {
-    named(path, () => database.listFreePages(Number.POSITIVE_INFINITY));
+    withFileName(path, () => database.listFreePages(Number.POSITIVE_INFINITY));
     const before = { size: database.size, inUse: database.sizeInUse };
     log.info("defragmenting", defragmentingFields(size));
     const startedMs = performance.now();
-    named(path, () => pack(database));
+    withFileName(path, () => pack(database));
     const tookMs = performance.now() - startedMs;
     log.info("finished defragmenting directory", defragmentedFields(size, before, tookMs));
   } finally {

@@ -13,7 +13,7 @@ import {
 } from "../../core/proto/index.ts";
 import { nodeClock, nodeDisk } from "../../io/host/node/index.ts";
 import { createWal } from "../../io/wal/index.ts";
-import { settled } from "../settled.ts";
+import { settled } from "../durability.ts";
 import { oldestReaderOf } from "./log-version.ts";
 
 test("the oldest reader of a log is the etcd that knows its newest kind of request", async () => {

@@ -3,12 +3,12 @@ import { bytesFromLatin1, parseVersion } from "../../base/index.ts";
 import { ClusterRecords } from "../../core/apply/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
-import { type LockOptions, named, openBackend } from "../database-file.ts";
-import { commitAll } from "../settled.ts";
+import { type LockOptions, withFileName, openBackend } from "../database-file.ts";
+import { commitAll } from "../durability.ts";
 import { oldestReaderOf } from "./log-version.ts";
 import {
   isLess,
-  saysItsVersion,
+  recordsItsVersion,
   stepsBetween,
   type StorageVersion,
   versionText,
@@ -31,7 +31,7 @@ export async function migrateStorage(options: MigrateOptions): Promise<void> {
   const path = `${dataDirectory}/member/snap/db`;
   const backend = await openBackend({ ...options, path });
   try {
-    const current = named(path, () => versionOf(backend));
+    const current = withFileName(path, () => versionOf(backend));
     if (current === undefined) {
       log.error(
         "failed to detect storage version. Please make sure you are using data dir from etcd v3.5 and older",
@@ -99,14 +99,15 @@ function planned(current: StorageVersion, target: StorageVersion): StorageVersio
 
 function force(backend: FileBackend, { log, target }: MigrateOptions): void {
   setVersion(backend, target);
-  if (!saysItsVersion(target)) log.warn("forcefully cleared storage version");
+  if (!recordsItsVersion(target)) log.warn("forcefully cleared storage version");
   else {
     log.warn("forcefully set storage version", { "storage-version": shortText(target) });
   }
 }
 
 function setVersion(backend: FileBackend, version: StorageVersion): void {
-  if (saysItsVersion(version)) new ClusterRecords(backend).saveStorageVersion(versionText(version));
+  if (recordsItsVersion(version))
+    new ClusterRecords(backend).saveStorageVersion(versionText(version));
   else backend.delete("meta", storageVersionKey);
 }
 

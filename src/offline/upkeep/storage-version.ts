@@ -17,7 +17,7 @@ export const isLess = (left: StorageVersion, right: StorageVersion): boolean =>
   (left.major - right.major || left.minor - right.minor || left.patch - right.patch) < 0;
 
 /** Whether a database of this version records its storage version. */
-export const saysItsVersion = ({ major, minor }: StorageVersion): boolean =>
+export const recordsItsVersion = ({ major, minor }: StorageVersion): boolean =>
   major > 3 || minor >= firstNamedMinor;
 
 /** The versions that a migration passes, without the current one. Throws for an unknown version. */

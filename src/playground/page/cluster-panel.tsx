@@ -60,7 +60,7 @@ export function ClusterPanel({ player }: Props) {
     >
       <Faults player={player} />
       <svg class="stage" viewBox={viewBoxOf(count)} role="group" aria-label="Members">
-        <FarSide members={members} />
+        <PartitionShade members={members} />
         {members.map((_view, a) =>
           members.slice(0, a).map((_other, b) => <Link members={members} a={a} b={b} />),
         )}
@@ -88,7 +88,7 @@ function LatestNote({ player }: Props) {
 }
 
 /** Shades the members that are cut off together. */
-function FarSide({ members }: { members: readonly MemberView[] }) {
+function PartitionShade({ members }: { members: readonly MemberView[] }) {
   const points = [...members.keys()]
     .filter((member) => members[member]!.faults.includes("partitioned"))
     .map((member) => positionOf(member, members.length))

@@ -26,7 +26,7 @@ export function Compare() {
         title="Compare revisions"
         hint={`Enter revisions, or times such as “14:30” or “10m ago”. Times are in ${timeZone}.`}
       >
-        {page && !loaded.isLoading && <TakeBack page={page} selection={selection} />}
+        {page && !loaded.isLoading && <UndoButtons page={page} selection={selection} />}
       </Heading>
       <div class="fields">
         <label class="field">
@@ -87,7 +87,7 @@ interface PageProps {
 }
 
 /** A user who looks at one revision means to undo that one, and not everything since. */
-const TakeBack = ({ page: { from, to, sides }, selection }: PageProps) =>
+const UndoButtons = ({ page: { from, to, sides }, selection }: PageProps) =>
   to === from + 1 && sides[0]?.typedMs === undefined ? (
     <Action
       action="undo"

@@ -27,7 +27,7 @@ export interface AskOptions {
   /** Exit code when the call fails. Default: 1. */
   readonly exitCode?: number;
   /** Wraps the error's text in a longer message. */
-  readonly say?: (failure: string) => string;
+  readonly wrapError?: (failure: string) => string;
 }
 
 export class Client implements Disposable {
@@ -60,7 +60,7 @@ export class Client implements Disposable {
     request: Partial<Request>,
     options: AskOptions = {},
   ): Promise<Response> {
-    const { exitCode = 1, say = (failure: string) => failure, signal, endpoint } = options;
+    const { exitCode = 1, wrapError = (failure: string) => failure, signal, endpoint } = options;
     const { timeoutMs } = { timeoutMs: this.settings.commandTimeoutMs, ...options };
     this.#checkSize(method, request);
     const signals = this.settings.login.username === "" ? [] : [this.#loginFailed.signal];
@@ -79,7 +79,7 @@ export class Client implements Disposable {
       if (path === methods.authenticate.path || this.#loginFailed.signal.aborted) {
         throw new ExitError(2, this.#loginFailed.signal.aborted ? deadlineText : text);
       }
-      throw new ExitError(exitCode, say(text), hintFor(error));
+      throw new ExitError(exitCode, wrapError(text), hintFor(error));
     }
   }
 

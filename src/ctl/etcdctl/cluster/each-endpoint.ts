@@ -5,12 +5,12 @@ import { type Client, clientFor } from "./client.ts";
 import { readSettings, type Settings } from "./settings.ts";
 
 /** A client that is connected to a single member. */
-export interface Single {
+export interface EndpointClient {
   readonly endpoint: string;
   readonly connect: () => Promise<Client>;
 }
 
-export async function eachEndpoint(call: Call): Promise<readonly Single[]> {
+export async function eachEndpoint(call: Call): Promise<readonly EndpointClient[]> {
   const settings = await readSettings(call);
   const endpoints =
     call.flags.get("cluster")?.value === true
@@ -24,8 +24,8 @@ export async function eachEndpoint(call: Call): Promise<readonly Single[]> {
 
 async function clusterEndpoints(call: Call, settings: Settings): Promise<readonly string[]> {
   using client = await clientFor(call, settings);
-  const say = (failure: string): string =>
+  const wrapError = (failure: string): string =>
     `failed to fetch endpoints from etcd cluster member list: ${failure}`;
-  const { members } = await client.ask(methods.memberList, { linearizable: true }, { say });
+  const { members } = await client.ask(methods.memberList, { linearizable: true }, { wrapError });
   return members.flatMap(({ clientURLs }) => clientURLs);
 }

@@ -34,8 +34,8 @@ export function readQuoted(source: string): Quoted | undefined {
     const [, name, hex, octal, short, long] = found;
     if (name !== undefined) return plain[name]!;
     if (hex !== undefined || octal !== undefined) {
-      const octet = hex === undefined ? Number.parseInt(octal!, 8) : Number.parseInt(hex, 16);
-      return String.fromCharCode(octet < 0x80 ? octet : 0xdc00 + octet);
+      const byte = hex === undefined ? Number.parseInt(octal!, 8) : Number.parseInt(hex, 16);
+      return String.fromCharCode(byte < 0x80 ? byte : 0xdc00 + byte);
     }
     const code = Number.parseInt(short ?? long ?? "", 16);
     if (Number.isNaN(code) || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) {

@@ -6,7 +6,7 @@ export interface InputLine {
   /** Without its line end. */
   readonly text: string;
   /** True if the input ended without a line end. */
-  readonly isCut: boolean;
+  readonly lacksLineEnd: boolean;
 }
 
 /** Far above what any server takes in a request. */
@@ -35,13 +35,13 @@ class StandardInput {
       await this.#more();
       end = this.#held.indexOf(0x0a, from);
     }
-    const isCut = end < 0;
-    if (isCut && this.#held.length === 0) return undefined;
-    const text = exactText(isCut ? this.#held : this.#held.subarray(0, end));
-    this.#held = this.#held.subarray(isCut ? this.#held.length : end + 1);
+    const lacksLineEnd = end < 0;
+    if (lacksLineEnd && this.#held.length === 0) return undefined;
+    const text = exactText(lacksLineEnd ? this.#held : this.#held.subarray(0, end));
+    this.#held = this.#held.subarray(lacksLineEnd ? this.#held.length : end + 1);
     const clean = this.#isAtStart ? text.replace(/^\ufeff/, "") : text;
     this.#isAtStart = false;
-    return { text: clean, isCut };
+    return { text: clean, lacksLineEnd };
   }
 
   /** Returns the remaining bytes unchanged. */

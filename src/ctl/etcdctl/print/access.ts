@@ -33,11 +33,11 @@ export const authStatusView: View<AuthStatusResponse> = messageView(
 
 /** The text after the bracket: `a`, `a, b)`, `a, <open ended>`. */
 function rangeText(page: Page, key: Uint8Array, rangeEnd: Uint8Array): void {
-  page.octets(key);
+  page.rawBytes(key);
   if (isOpenEnd(rangeEnd)) page.text(", <open ended>");
   else if (rangeEnd.length > 0) {
     page.text(", ");
-    page.octets(rangeEnd);
+    page.rawBytes(rangeEnd);
     page.text(")");
   }
 }
@@ -49,7 +49,7 @@ function permissionLine(page: Page, { key, rangeEnd }: Permission): void {
   rangeText(page, key, rangeEnd);
   if (rangeEnd.length > 0 && key.length > 0 && equalBytes(prefixEnd(key), rangeEnd)) {
     page.text(" (prefix ");
-    page.octets(key);
+    page.rawBytes(key);
     page.text(")");
   }
   page.line();

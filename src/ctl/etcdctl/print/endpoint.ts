@@ -14,7 +14,7 @@ export interface Health {
 }
 
 /** What one endpoint answered. */
-export interface Answered<Answer> {
+export interface EndpointAnswer<Answer> {
   readonly endpoint: string;
   readonly answer: Answer;
 }
@@ -51,7 +51,7 @@ export const healthView: View<readonly Health[]> = {
         })),
 };
 
-const statusTable = (list: readonly Answered<StatusResponse>[]): Table => ({
+const statusTable = (list: readonly EndpointAnswer<StatusResponse>[]): Table => ({
   columns: [
     "endpoint",
     "ID",
@@ -95,7 +95,7 @@ const statusTable = (list: readonly Answered<StatusResponse>[]): Table => ({
   }),
 });
 
-export const statusView: View<readonly Answered<StatusResponse>[]> = {
+export const statusView: View<readonly EndpointAnswer<StatusResponse>[]> = {
   simple: (page, list) => {
     for (const row of statusTable(list).rows) page.line(row.join(", "));
   },
@@ -129,14 +129,14 @@ export const statusView: View<readonly Answered<StatusResponse>[]> = {
         })),
 };
 
-const hashTable = (list: readonly Answered<HashKVResponse>[]): Table => ({
+const hashTable = (list: readonly EndpointAnswer<HashKVResponse>[]): Table => ({
   columns: ["endpoint", "hash", "hash revision"],
   rows: list.map(({ endpoint, answer: { hash, hashRevision } }) =>
     [endpoint, hash, hashRevision].map(String),
   ),
 });
 
-export const hashView: View<readonly Answered<HashKVResponse>[]> = {
+export const hashView: View<readonly EndpointAnswer<HashKVResponse>[]> = {
   simple: (page, list) => {
     for (const row of hashTable(list).rows) page.line(row.join(", "));
   },

@@ -22,7 +22,7 @@ function pair(page: Page, encoded: Uint8Array, { isHex, isValueOnly }: Style): v
   const { key, value } = decodeKeyValue(encoded);
   for (const part of isValueOnly === true ? [value] : [key, value]) {
     if (isHex) page.text(escapedHex(part));
-    else page.octets(part);
+    else page.rawBytes(part);
     page.line();
   }
 }

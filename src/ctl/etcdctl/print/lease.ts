@@ -74,7 +74,7 @@ export const timeToLiveView: View<TimeToLive> = {
       page.text(", attached keys([");
       for (const [at, key] of keys.entries()) {
         if (at > 0) page.text(" ");
-        page.octets(key);
+        page.rawBytes(key);
       }
       page.text("])");
     }

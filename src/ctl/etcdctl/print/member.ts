@@ -14,7 +14,7 @@ import { messageJson } from "./descriptions.ts";
 import { messageView, type Style, type Table, type View } from "./view.ts";
 
 /** An answer that may include the member that the request changed. */
-interface About<Answer> {
+interface MemberAnswer<Answer> {
   readonly id: bigint;
   readonly answer: Answer;
 }
@@ -56,7 +56,7 @@ export const memberAddView: View<MemberAddResponse> = messageView(
   },
 );
 
-const changedView = (fullName: string, said: string): View<About<Changed>> => {
+const changedView = (fullName: string, said: string): View<MemberAnswer<Changed>> => {
   const view = messageView<Changed>(fullName, { simple: () => {} });
   const json = membersJson(fullName);
   return {

@@ -3,25 +3,25 @@ import { latin1FromBytes } from "../../../base/index.ts";
 
 export class Page {
   /** Holds one character for each byte. Joining strings is far cheaper than joining many small buffers. */
-  #octets = "";
+  #latin1 = "";
 
   /** Appends text as UTF-8. */
   text(text: string): void {
-    this.#octets += isAscii.test(text) ? text : Buffer.from(text).toString("latin1");
+    this.#latin1 += isAscii.test(text) ? text : Buffer.from(text).toString("latin1");
   }
 
   line(text = ""): void {
     this.text(text);
-    this.#octets += "\n";
+    this.#latin1 += "\n";
   }
 
   /** Appends raw bytes. */
-  octets(bytes: Uint8Array): void {
-    this.#octets += latin1FromBytes(bytes);
+  rawBytes(bytes: Uint8Array): void {
+    this.#latin1 += latin1FromBytes(bytes);
   }
 
   get bytes(): Uint8Array {
-    return Buffer.from(this.#octets, "latin1");
+    return Buffer.from(this.#latin1, "latin1");
   }
 }
 

@@ -10,7 +10,7 @@ import {
   type Load,
   loadOf,
   mustBeEmpty,
-} from "./check-afterwards.ts";
+} from "./check-common.ts";
 import { residentBytes } from "./resident-bytes.ts";
 import { manyClients, writeLoad } from "./write-load.ts";
 
@@ -39,7 +39,7 @@ export async function checkDatascale(call: Call): Promise<number> {
       prefix,
       keyBytes: pairBytes / 2,
       valueBytes: pairBytes / 2,
-      ...counted(keys),
+      ...countedWrites(keys),
     });
     const after = await memoryOf(call, settings, "after");
     const { header } = await first.ask(methods.deleteRange, belowPrefix(prefix), {
@@ -69,7 +69,7 @@ async function memoryOf(call: Call, settings: Settings, when: string): Promise<n
 }
 
 /** Limits the load to a number of writes and tracks its progress. */
-function counted(keys: number): {
+function countedWrites(keys: number): {
   readonly next: () => Promise<boolean>;
   readonly onWritten: () => void;
 } {

@@ -12,7 +12,7 @@ import {
   type Load,
   loadOf,
   mustBeEmpty,
-} from "./check-afterwards.ts";
+} from "./check-common.ts";
 import { type LoadResult, manyClients, writeLoad } from "./write-load.ts";
 
 interface Workload {
@@ -43,7 +43,7 @@ export async function checkPerf(call: Call): Promise<number> {
   process.once("SIGINT", onInterrupt);
   try {
     await mustBeEmpty(first, prefix, `Delete with 'etcdctl del --prefix ${prefix}' first`);
-    const next = steadily(workload.perSecond, interrupted.signal);
+    const next = pacedWrites(workload.perSecond, interrupted.signal);
     const sizes = { keyBytes: 256, valueBytes: 1024 };
     const result = await writeLoad(clients, { prefix, ...sizes, next });
     await cleanUp(first, prefix);
@@ -56,7 +56,7 @@ export async function checkPerf(call: Call): Promise<number> {
 }
 
 /** Paces the writes for a minute. */
-function steadily(perSecond: number, signal: AbortSignal): () => Promise<boolean> {
+function pacedWrites(perSecond: number, signal: AbortSignal): () => Promise<boolean> {
   const startMs = performance.now();
   const progress = new Progress();
   let dueMs = startMs;

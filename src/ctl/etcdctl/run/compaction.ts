@@ -1,7 +1,7 @@
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { connect } from "../cluster/client.ts";
-import { counterOf, readInteger } from "../input/identities.ts";
+import { counterOf, readInteger } from "../input/integers.ts";
 
 export async function compaction(call: Call): Promise<void> {
   const [text, ...more] = call.arguments;

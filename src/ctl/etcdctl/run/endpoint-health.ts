@@ -4,7 +4,7 @@ import { methods } from "../../../client/wire/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
-import { eachEndpoint, type Single } from "../cluster/each-endpoint.ts";
+import { eachEndpoint, type EndpointClient } from "../cluster/each-endpoint.ts";
 import { alarmName } from "../print/cluster.ts";
 import { type Health, healthView } from "../print/endpoint.ts";
 import { render, type Style } from "../print/view.ts";
@@ -25,7 +25,10 @@ export async function health(call: Call): Promise<void> {
   if (list.some(({ error }) => error !== "")) throw new ExitError(1, "unhealthy cluster");
 }
 
-async function check({ endpoint, connect }: Single): Promise<{ health: Health; style: Style }> {
+async function check({
+  endpoint,
+  connect,
+}: EndpointClient): Promise<{ health: Health; style: Style }> {
   using client = await connect();
   const { style } = client;
   client.logger = "client";

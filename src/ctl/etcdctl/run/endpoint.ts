@@ -3,12 +3,12 @@ import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
 import { eachEndpoint } from "../cluster/each-endpoint.ts";
-import { type Answered, hashView, statusView } from "../print/endpoint.ts";
+import { type EndpointAnswer, hashView, statusView } from "../print/endpoint.ts";
 import { render, type View } from "../print/view.ts";
 
 interface Question<Answer> {
   readonly ask: (client: Client) => Promise<Answer>;
-  readonly view: View<readonly Answered<Answer>[]>;
+  readonly view: View<readonly EndpointAnswer<Answer>[]>;
   /** The missing words in "Failed to get the … of endpoint". */
   readonly what: string;
 }
@@ -18,7 +18,7 @@ async function askAll<Answer>(
   call: Call,
   { ask, view, what }: Question<Answer>,
 ): Promise<string | undefined> {
-  const answers: Answered<Answer>[] = [];
+  const answers: EndpointAnswer<Answer>[] = [];
   let failure: string | undefined;
   const endpoints = await eachEndpoint(call);
   let last: Client | undefined;

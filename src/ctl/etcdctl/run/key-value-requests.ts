@@ -11,7 +11,7 @@ import {
 import { type Call, ExitError, type FlagSet } from "../../command-line/index.ts";
 import { pause } from "../cluster/pause.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
-import { hexLease } from "../input/identities.ts";
+import { hexLease } from "../input/integers.ts";
 
 const badArguments = (message: string): ExitError => new ExitError(128, message);
 const chooseOne = (a: string, b: string): ExitError =>

@@ -2,12 +2,12 @@
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { connect } from "../cluster/client.ts";
-import { counterOf, hexLease, readInteger } from "../input/identities.ts";
+import { counterOf, hexLease, readInteger } from "../input/integers.ts";
 import { grantView, leasesView, revokeView, timeToLiveView } from "../print/lease.ts";
 
-export function onlyArgument({ arguments: given }: Call, complaint: string): string {
+export function onlyArgument({ arguments: given }: Call, errorPrefix: string): string {
   const [argument, ...more] = given;
-  if (argument === undefined || more.length > 0) throw new ExitError(128, complaint);
+  if (argument === undefined || more.length > 0) throw new ExitError(128, errorPrefix);
   return argument;
 }
 
@@ -18,16 +18,16 @@ export async function grant(call: Call): Promise<void> {
   const { value, error } = readInteger(text, { name: "ParseInt", base: 10 });
   if (error !== undefined) throw new ExitError(128, `bad TTL (${error})`);
   using client = await connect(call);
-  const say = (failure: string): string => `failed to grant lease (${failure})`;
+  const wrapError = (failure: string): string => `failed to grant lease (${failure})`;
   const request = { TTL: counterOf(value) };
-  client.show(grantView, await client.ask(methods.leaseGrant, request, { say }));
+  client.show(grantView, await client.ask(methods.leaseGrant, request, { wrapError }));
 }
 
 export async function revoke(call: Call): Promise<void> {
   const id = leaseArgument(onlyArgument(call, "lease revoke command needs 1 argument"));
   using client = await connect(call);
-  const say = (failure: string): string => `failed to revoke lease (${failure})`;
-  const answer = await client.ask(methods.leaseRevoke, { ID: id }, { say });
+  const wrapError = (failure: string): string => `failed to revoke lease (${failure})`;
+  const answer = await client.ask(methods.leaseRevoke, { ID: id }, { wrapError });
   client.show(revokeView, { id, answer });
 }
 

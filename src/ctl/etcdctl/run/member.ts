@@ -3,7 +3,7 @@ import { methods } from "../../../client/wire/index.ts";
 import { quoteText } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { connect } from "../cluster/client.ts";
-import { hexMember } from "../input/identities.ts";
+import { hexMember } from "../input/integers.ts";
 import {
   memberAddView,
   memberListView,

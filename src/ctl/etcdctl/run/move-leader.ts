@@ -1,7 +1,7 @@
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { eachEndpoint } from "../cluster/each-endpoint.ts";
-import { readInteger } from "../input/identities.ts";
+import { readInteger } from "../input/integers.ts";
 import { moveLeaderView } from "../print/cluster.ts";
 import { onlyArgument } from "./lease.ts";
 

@@ -9,7 +9,7 @@ import {
 } from "../../../core/proto/index.ts";
 import { ExitError } from "../../command-line/index.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
-import { counterOf, hexLease, readInteger } from "../input/identities.ts";
+import { counterOf, hexLease, readInteger } from "../input/integers.ts";
 import { readQuoted } from "../input/quoted.ts";
 import { curlyQuoteHint } from "../input/words.ts";
 

@@ -37,9 +37,10 @@ async function readPart<Item>(
   const items: Item[] = [];
   for (;;) {
     const line = await inputOf(call).line();
-    if ((line === undefined || line.isCut) && !isLast) throw new ExitError(3, "EOF", partsHint);
+    if ((line === undefined || line.lacksLineEnd) && !isLast)
+      throw new ExitError(3, "EOF", partsHint);
     const text = line?.text.trim() ?? "";
     if (text !== "") items.push(await read(text));
-    if (text === "" || line?.isCut === true) return items;
+    if (text === "" || line?.lacksLineEnd === true) return items;
   }
 }

@@ -73,10 +73,10 @@ export async function changePassword(call: Call): Promise<void> {
   client.show(doneView("etcdserverpb.AuthUserChangePasswordResponse", "Password updated"), answer);
 }
 
-function userAndRole(call: Call, complaint: string): { user: string; role: string } {
+function userAndRole(call: Call, errorPrefix: string): { user: string; role: string } {
   const [user, role, ...more] = call.arguments;
   if (user !== undefined && role !== undefined && more.length === 0) return { user, role };
-  throw new ExitError(128, complaint);
+  throw new ExitError(128, errorPrefix);
 }
 
 export async function grantRole(call: Call): Promise<void> {

@@ -13,7 +13,7 @@ import { Watch } from "../cluster/watch.ts";
 import { inputOf } from "../input/standard-input.ts";
 import { wordsOf } from "../input/words.ts";
 import { follow } from "./watch.ts";
-import { watchOrder, type WatchOrder } from "./watch-order.ts";
+import { parseWatchArguments, type WatchArguments } from "./watch-arguments.ts";
 
 export async function watchInteractively(
   call: Call,
@@ -26,7 +26,7 @@ export async function watchInteractively(
   const failure = new Promise<never>((_, reject) => (fail = reject));
   for (;;) {
     const line = await Promise.race([inputOf(call).line(), failure]);
-    if (line === undefined || line.isCut) {
+    if (line === undefined || line.lacksLineEnd) {
       throw new ExitError(3, "error reading watch request line: EOF");
     }
     const text = line.text.replace(/\r$/, "");
@@ -42,27 +42,27 @@ export async function watchInteractively(
     } else if (words.length === 0 && environment.length === 0) {
       call.err(`Invalid command ${text} (command type or key is not provided)\n`);
     } else {
-      const order = orderOf(watchCommand, words, environment);
-      watches.push(begin(client, order, fail));
+      const asked = argumentsOf(watchCommand, words, environment);
+      watches.push(begin(client, asked, fail));
     }
   }
 }
 
-function begin(client: Client, order: WatchOrder, failed: (error: unknown) => void): Watch {
-  const watch = new Watch(client, order.request);
-  follow(client, watch, order).catch(failed);
+function begin(client: Client, asked: WatchArguments, failed: (error: unknown) => void): Watch {
+  const watch = new Watch(client, asked.request);
+  follow(client, watch, asked).catch(failed);
   return watch;
 }
 
-function orderOf(
+function argumentsOf(
   command: CommandSpec,
   words: readonly string[],
   environment: readonly string[],
-): WatchOrder {
+): WatchArguments {
   const flags = flagSetOf(command.flags ?? []);
   try {
     const { positional, countAtDash } = parseArguments(flags, words);
-    return watchOrder({ arguments: positional, countAtDash, flags }, environment);
+    return parseWatchArguments({ arguments: positional, countAtDash, flags }, environment);
   } catch (error) {
     throw error instanceof UsageError ? new ExitError(128, error.message) : error;
   }

@@ -7,7 +7,7 @@ import { type Client, connect } from "../cluster/client.ts";
 import { Watch, type WatchUpdate } from "../cluster/watch.ts";
 import { watchView } from "../print/key-value.ts";
 import { runChild } from "./child.ts";
-import { environmentRange, watchOrder, type WatchOrder } from "./watch-order.ts";
+import { environmentRange, parseWatchArguments, type WatchArguments } from "./watch-arguments.ts";
 
 export async function watch(call: Call): Promise<void> {
   const range = environmentRange(call.environment);
@@ -15,13 +15,17 @@ export async function watch(call: Call): Promise<void> {
     const { watchInteractively } = await import("./watch-interactive.ts");
     return await watchInteractively(call, range);
   }
-  const order = watchOrder(call, range);
+  const asked = parseWatchArguments(call, range);
   using client = await connect(call);
-  await follow(client, new Watch(client, order.request), order);
+  await follow(client, new Watch(client, asked.request), asked);
   throw new ExitError(5, "watch is canceled by the server");
 }
 
-export async function follow(client: Client, watch: Watch, { command }: WatchOrder): Promise<void> {
+export async function follow(
+  client: Client,
+  watch: Watch,
+  { command }: WatchArguments,
+): Promise<void> {
   const { call } = client;
   for await (const update of watch.updates()) {
     const { events, canceled, compactRevision, header } = update;

@@ -2,7 +2,7 @@ import { nodeDisk } from "../../../io/host/node/index.ts";
 import { defragmentFile } from "../../../offline/upkeep/index.ts";
 import type { Call } from "../../command-line/index.ts";
 import { consoleLog } from "./console-log.ts";
-import { ending } from "./exit-codes.ts";
+import { exitOnFailure } from "./exit-codes.ts";
 
 export async function defrag({ flags, err }: Call): Promise<void> {
   const dataDirectory = flags.string("data-dir");
@@ -12,5 +12,8 @@ export async function defrag({ flags, err }: Call): Promise<void> {
     path: `${dataDirectory}/member/snap/db`,
     lockTimeoutMs: flags.durationMs("timeout"),
   };
-  await ending(() => defragmentFile(file), `Failed to defragment etcd data[${dataDirectory}]`);
+  await exitOnFailure(
+    () => defragmentFile(file),
+    `Failed to defragment etcd data[${dataDirectory}]`,
+  );
 }

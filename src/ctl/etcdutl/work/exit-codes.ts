@@ -6,11 +6,14 @@ export const exitBadFeature = 4;
 export const exitBadArguments = 128;
 
 /** Runs `work`. An error that a file, the disk or a flag caused becomes exit code 1 with its message. */
-export async function ending<Result>(work: () => Promise<Result>, prefix = ""): Promise<Result> {
+export async function exitOnFailure<Result>(
+  work: () => Promise<Result>,
+  prefix = "",
+): Promise<Result> {
   try {
     return await work();
   } catch (error) {
-    if (!(error instanceof Error) || error instanceof ExitError || isOurs(error)) throw error;
+    if (!(error instanceof Error) || error instanceof ExitError || isBug(error)) throw error;
     const reason =
       error instanceof EtcdError ? error.message.replace("etcdserver: ", "") : error.message;
     throw new ExitError(1, prefix === "" ? reason : `${prefix} (${reason})`);
@@ -18,4 +21,4 @@ export async function ending<Result>(work: () => Promise<Result>, prefix = ""): 
 }
 
 /** A bug of ours is thrown on with its stack. */
-const isOurs = (error: Error): boolean => error instanceof TypeError || error instanceof RangeError;
+const isBug = (error: Error): boolean => error instanceof TypeError || error instanceof RangeError;

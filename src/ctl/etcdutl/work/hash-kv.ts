@@ -1,14 +1,14 @@
 import { nodeDisk } from "../../../io/host/node/index.ts";
 import { hashFile } from "../../../offline/inspect/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { ending } from "./exit-codes.ts";
+import { exitOnFailure } from "./exit-codes.ts";
 import { printerOf } from "./printer.ts";
 
 export async function hashKv(call: Call): Promise<void> {
   const print = printerOf(call);
   const { flags } = call;
   const [path = ""] = call.arguments;
-  const { hash, revision, compactRevision } = await ending(() =>
+  const { hash, revision, compactRevision } = await exitOnFailure(() =>
     hashFile({
       disk: nodeDisk,
       path,

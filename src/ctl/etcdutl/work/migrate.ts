@@ -8,11 +8,11 @@ import {
 } from "../../../offline/upkeep/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { consoleLog } from "./console-log.ts";
-import { ending, exitBadArguments } from "./exit-codes.ts";
+import { exitOnFailure, exitBadArguments } from "./exit-codes.ts";
 
 export async function migrate({ flags, err }: Call): Promise<void> {
   const target = targetOf(flags.string("target-version"));
-  await ending(() =>
+  await exitOnFailure(() =>
     migrateStorage({
       disk: nodeDisk,
       log: consoleLog(err),

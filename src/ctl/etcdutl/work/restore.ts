@@ -4,7 +4,7 @@ import { restoreSnapshot } from "../../../offline/restore/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { Progress } from "../../printing/index.ts";
 import { consoleLog } from "./console-log.ts";
-import { ending, exitBadArguments } from "./exit-codes.ts";
+import { exitOnFailure, exitBadArguments } from "./exit-codes.ts";
 
 export async function restore(call: Call): Promise<void> {
   const { flags, err } = call;
@@ -39,5 +39,5 @@ export async function restore(call: Call): Promise<void> {
     progress: (done, total) =>
       progress.show(`restoring: ${humanSize(done)} of ${humanSize(total)}`),
   });
-  await ending(() => restored);
+  await exitOnFailure(() => restored);
 }

@@ -3,7 +3,7 @@ import { DiskError } from "../../../io/host/index.ts";
 import { nodeDisk } from "../../../io/host/node/index.ts";
 import { snapshotStatus } from "../../../offline/inspect/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
-import { ending, exitBadArguments } from "./exit-codes.ts";
+import { exitOnFailure, exitBadArguments } from "./exit-codes.ts";
 import { printerOf } from "./printer.ts";
 
 export async function status(call: Call): Promise<void> {
@@ -11,7 +11,7 @@ export async function status(call: Call): Promise<void> {
   if (path === undefined || call.arguments.length > 1) {
     throw new ExitError(exitBadArguments, "snapshot status requires exactly one argument");
   }
-  await ending(async () => {
+  await exitOnFailure(async () => {
     // A missing file is reported before an invalid format.
     if (nodeDisk.stat(path) === undefined) throw new DiskError("stat", path, "ENOENT");
     const print = printerOf(call);

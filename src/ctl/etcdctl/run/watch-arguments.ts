@@ -5,7 +5,7 @@ import type { WatchCreateRequest } from "../../../core/proto/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 
-export interface WatchOrder {
+export interface WatchArguments {
   readonly request: Partial<WatchCreateRequest>;
   /** To run for each event. */
   readonly command: readonly string[] | undefined;
@@ -23,10 +23,10 @@ export function environmentRange(environment: Call["environment"]): readonly str
 
 const wrongCount = "bad number of arguments";
 
-export function watchOrder(
+export function parseWatchArguments(
   { arguments: given, countAtDash, flags }: Pick<Call, "arguments" | "countAtDash" | "flags">,
   environment: readonly string[],
-): WatchOrder {
+): WatchArguments {
   const command = countAtDash === undefined ? undefined : given.slice(countAtDash);
   if (command?.length === 0) {
     throw new ExitError(128, `${wrongCount} (found separator --, but no commands)`);

@@ -32,9 +32,10 @@ export function counterOf(value: bigint): number {
 }
 
 /** Parses a lease id in hexadecimal. A negative and an unsigned form give the same 64 bits. */
-export function hexLease(text: string, complaint: string): bigint {
+export function hexLease(text: string, errorPrefix: string): bigint {
   const { value, error } = readInteger(text, { name: "ParseInt", base: 16 });
-  if (error !== undefined) throw new ExitError(128, `${complaint} (${error}), expecting ID in Hex`);
+  if (error !== undefined)
+    throw new ExitError(128, `${errorPrefix} (${error}), expecting ID in Hex`);
   return BigInt.asUintN(64, value);
 }
 
