@@ -1,5 +1,5 @@
-// Reuses buffers that hold bytes only for a moment. V8 collects the whole heap after every few dozen
-// megabytes of new buffers, so under large values each avoided one saves more than its allocation.
+// A pool of short-lived buffers. V8 runs a full collection after every few dozen megabytes of new
+// buffers, so reusing them also saves collections.
 
 /** Buffers come in powers of two, plus space for a frame's header. */
 const headerBytes = 32;
@@ -19,7 +19,7 @@ export function takeBuffer(length: number): Uint8Array {
   return spares[exponent]!.pop() ?? new Uint8Array((1 << exponent) + headerBytes);
 }
 
-/** Gives back a buffer of `takeBuffer`, of which no view is in use. Calling it is optional. */
+/** Returns a buffer to the pool. No view of it may be used afterwards. Calling this is optional. */
 export function releaseBuffer(buffer: Uint8Array): void {
   const exponent = exponentOf(buffer.length);
   if (exponent > exponentMax || buffer.length !== (1 << exponent) + headerBytes) return;

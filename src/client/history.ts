@@ -82,14 +82,14 @@ async function* read(
   let next = start;
   try {
     for await (const response of stream) {
-      if (response.canceled) return refused(response);
+      if (response.canceled) return compactRevisionOrThrow(response);
       waitingSinceMs = Infinity;
       for (const encoded of response.events) {
         if (revisionOf(encoded) <= end) yield eventOf(encoded, scope);
       }
       waitingSinceMs = host.nowMs();
-      if (reached(response) >= end) return undefined;
-      next = Math.max(next, reached(response) + 1);
+      if (revisionReached(response) >= end) return undefined;
+      next = Math.max(next, revisionReached(response) + 1);
     }
   } catch (error) {
     if (limit.signal.aborted || !failover || !isTransient(error)) throw error;
@@ -105,13 +105,13 @@ async function* read(
   return oldest;
 }
 
-function reached({ created, events, header }: WatchResponse): number {
+function revisionReached({ created, events, header }: WatchResponse): number {
   const last = events.at(-1);
   if (last !== undefined) return revisionOf(last);
   return created ? 0 : (header?.revision ?? 0);
 }
 
-function refused({ compactRevision, cancelReason }: WatchResponse): number {
+function compactRevisionOrThrow({ compactRevision, cancelReason }: WatchResponse): number {
   if (compactRevision > 0) return compactRevision;
   throw new CallError(errors.permissionDenied().code, cancelReason);
 }

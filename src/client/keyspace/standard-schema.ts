@@ -1,5 +1,5 @@
-// The interface that validators agree on (standardschema.dev), as far as it is used here: zod, valibot,
-// arktype and others have it, and none is needed.
+// The part of the Standard Schema interface (standardschema.dev) that keyspaces use. zod, valibot and
+// arktype implement it. The client depends on none of them.
 
 /** A validator with the Standard Schema interface, such as those of zod, valibot and arktype. */
 export interface StandardSchema<Input = unknown, Output = Input> {

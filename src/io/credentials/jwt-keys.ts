@@ -32,10 +32,10 @@ export function jwtKeys(method: JwtMethod, files: JwtKeyFiles): JwtKeys {
     if (files.privateKey.length === 0) throw errors.missingAuthKey();
     return { signingKey: files.privateKey, verifyingKey: files.privateKey };
   }
-  const isPrivate = files.privateKey.length > 0;
-  const isPublic = files.publicKey.length > 0;
-  const signingKey = isPrivate ? createPrivateKey(Buffer.from(files.privateKey)) : undefined;
-  const publicKey = isPublic ? publicKeyOf(files.publicKey) : undefined;
+  const hasPrivateKey = files.privateKey.length > 0;
+  const hasPublicKey = files.publicKey.length > 0;
+  const signingKey = hasPrivateKey ? createPrivateKey(Buffer.from(files.privateKey)) : undefined;
+  const publicKey = hasPublicKey ? publicKeyOf(files.publicKey) : undefined;
   const derived = signingKey === undefined ? publicKey : createPublicKey(signingKey);
   if (derived === undefined) throw errors.missingAuthKey();
   for (const key of [signingKey, publicKey]) if (key !== undefined) checkKind(method, key);

@@ -32,10 +32,10 @@ export function searchRules(text: string, hostname: string): SearchRules {
 /** Returns the fully qualified names to try, in order. */
 export function namesToTry(name: string, { search, dotsMin }: SearchRules): string[] {
   if (name.endsWith(".")) return [name];
-  const asItStands = `${name}.`;
+  const absolute = `${name}.`;
   const searched = search.map((suffix) => `${name}.${suffix}.`);
   const isFirst = name.split(".").length - 1 >= dotsMin;
-  return isFirst ? [asItStands, ...searched] : [...searched, asItStands];
+  return isFirst ? [absolute, ...searched] : [...searched, absolute];
 }
 
 /** The address of a host in /etc/hosts, an IPv4 one if there is any. */

@@ -1,6 +1,6 @@
 // Redacts secrets in flags and variables before they appear in logs, /debug/vars or profiles.
 
-const blank = "<redacted>";
+const placeholder = "<redacted>";
 /** Also matches misspelt names. `initial-cluster-token` is not a secret. */
 const secret = /pass|pwd|secret|credential|(discovery|session)[-_]token|access[-_]key/i;
 /** `name:password`. */
@@ -9,10 +9,10 @@ const userAndPassword = /[-_]user$/i;
 /** Returns the value of a flag or variable, without its secrets. */
 export function redactValue(name: string, value: string): string {
   if (value === "") return value;
-  if (secret.test(name)) return blank;
-  if (userAndPassword.test(name)) return value.replace(/:[\s\S]*$/, `:${blank}`);
+  if (secret.test(name)) return placeholder;
+  if (userAndPassword.test(name)) return value.replace(/:[\s\S]*$/, `:${placeholder}`);
   // Redacts the user info of every URL in the value.
-  return value.replaceAll(/(:\/\/)[^/?#,]*@/g, `$1${blank}@`);
+  return value.replaceAll(/(:\/\/)[^/?#,]*@/g, `$1${placeholder}@`);
 }
 
 /** Redacts a command line, in both forms: `--flag=value` and `--flag value`. */

@@ -8,7 +8,7 @@ import { assertSound } from "../soundness.ts";
 import { copySnapshot } from "./copy-snapshot.ts";
 import { writeFirstLog } from "./first-log.ts";
 import { type FounderOptions, foundersOf } from "./founders.ts";
-import { foundCluster } from "./restored-database.ts";
+import { writeInitialMembers } from "./restored-database.ts";
 import { Staging } from "./staging.ts";
 
 export interface RestoreOptions extends FounderOptions {
@@ -88,6 +88,6 @@ async function restoreInto(
   const { progress } = options;
   await copySnapshot({ disk, from: snapshotPath, to: path, skipHashCheck, progress });
   if (skipHashCheck) await assertSound({ disk, path, name: snapshotPath });
-  await foundCluster({ disk, log, path, founders, revisionBump });
+  await writeInitialMembers({ disk, log, path, founders, revisionBump });
   await writeFirstLog({ ...options, founders, snapDirectory, walDirectory });
 }

@@ -20,7 +20,7 @@ export interface FoundingOptions {
 }
 
 /** Replaces the members, and sets the consistent index to the last founding entry. */
-export async function foundCluster(options: FoundingOptions): Promise<void> {
+export async function writeInitialMembers(options: FoundingOptions): Promise<void> {
   const { disk, path, log, founders, revisionBump } = options;
   const newest = revisionBump > 0 ? await newestRevision(disk, path) : 0;
   const backend = await openBackend({ disk, path, onlyGrows: true });

@@ -30,7 +30,7 @@ export class Staging {
   /** The WAL directory, if it lies outside the member's directory. */
   readonly #separateWalDirectory: string | undefined;
   readonly #lock: DiskLock;
-  #isPlacing = false;
+  #isRenaming = false;
 
   /** Throws when one of the directories is in use. What an interrupted restore left is removed. */
   constructor(options: StagingOptions) {
@@ -56,16 +56,16 @@ export class Staging {
   /** Renames the directories to their final names, durably. Their files must be synced first. */
   commit(): void {
     const { disk, dataDirectory } = this.#options;
-    const apart = this.#separateWalDirectory;
+    const walDirectory = this.#separateWalDirectory;
     disk.syncDirectoryNow(this.#member);
-    this.#isPlacing = true;
-    if (apart !== undefined) this.#guard(apart);
+    this.#isRenaming = true;
+    if (walDirectory !== undefined) this.#guard(walDirectory);
     disk.rename(this.#member, `${dataDirectory}/member`);
     disk.syncDirectoryNow(dataDirectory);
     disk.syncDirectoryNow(parentDirectory(resolve(dataDirectory)));
-    if (apart !== undefined) {
-      disk.rename(`${this.walDirectory}/${firstSegment}`, `${apart}/${firstSegment}`);
-      disk.syncDirectoryNow(apart);
+    if (walDirectory !== undefined) {
+      disk.rename(`${this.walDirectory}/${firstSegment}`, `${walDirectory}/${firstSegment}`);
+      disk.syncDirectoryNow(walDirectory);
       disk.rmtree(this.walDirectory);
     }
     this.#lock.release();
@@ -74,7 +74,7 @@ export class Staging {
   /** Removes everything that this restore created, even after a rename. */
   discard(): void {
     const { disk, dataDirectory } = this.#options;
-    if (this.#isPlacing) {
+    if (this.#isRenaming) {
       disk.rmtree(`${dataDirectory}/member`);
       if (this.#separateWalDirectory !== undefined) disk.rmtree(this.#separateWalDirectory);
     }

@@ -15,7 +15,7 @@ import {
 import type { BackendHost, ReceivedReader } from "../member/index.ts";
 import type { Config } from "../config/index.ts";
 
-// etcd tries every 50 ms and says so after ten seconds (etcdserver/storage OpenBackend).
+// etcd retries the lock every 50 ms, and logs the wait after ten seconds (etcdserver/storage OpenBackend).
 const lockRetryMs = 50;
 const lockWarningMs = 10_000;
 // How long a replaced database stays open for ranges that still read from it.
@@ -100,7 +100,7 @@ export class OpenedBackend {
       path,
       sizeBytes: () => file.sizeBytes(),
       inUseBytes: () => file.inUseBytes(),
-      isDiskFull: fullnessOf(file, path, { disk: this.#disk, clock: this.#clock }),
+      isDiskFull: diskFullCheck(file, path, { disk: this.#disk, clock: this.#clock }),
       openReaders: () => file.openReaders,
       durable: file,
       checkpoints: this.#indexFile,
@@ -154,10 +154,10 @@ async function commitBuckets(file: FileBackend, clock: Clock): Promise<void> {
 
 /** Writes are refused below this free space. It is reserved for the member's own records. */
 const reservedBytes = 16 * 1024 * 1024;
-const fullnessAgeMsMax = 200;
+const freeSpaceAgeMsMax = 200;
 
 /** Returns a check for a full disk, which caches the file system's answer briefly. */
-function fullnessOf(
+function diskFullCheck(
   file: FileBackend,
   path: string,
   { disk, clock }: Pick<Host, "disk" | "clock">,
@@ -166,7 +166,7 @@ function fullnessOf(
   let isLow = false;
   return () => {
     const nowMs = clock.nowMs();
-    if (nowMs - askedMs > fullnessAgeMsMax) {
+    if (nowMs - askedMs > freeSpaceAgeMsMax) {
       askedMs = nowMs;
       isLow = disk.freeBytes(path) < reservedBytes;
     }

@@ -2,7 +2,7 @@
 import { counter } from "./family.ts";
 import type { MetricsRegistry } from "./registry.ts";
 
-interface Ends {
+interface HandshakeCounts {
   readonly completed: number;
   readonly failed: number;
   readonly crowdedOut: number;
@@ -11,7 +11,7 @@ interface Ends {
 /** Adds `quorate_tls_handshakes_total`, by the names of the listeners. */
 export function addHandshakeMetrics(
   registry: MetricsRegistry,
-  byListener: Readonly<Record<string, Ends>>,
+  byListener: Readonly<Record<string, HandshakeCounts>>,
 ): void {
   const name = "quorate_tls_handshakes_total";
   registry.add([

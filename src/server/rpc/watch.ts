@@ -3,15 +3,15 @@ import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import { WatchCall } from "./watch-call.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
 
-/** What a stream may hold unread beyond io/grpc's own mark before its watchers are parked. */
+/** A stream's watchers pause when its unsent bytes exceed io/grpc's high-water mark by this much. */
 const streamBytesMax = 1024 * 1024;
 const heldBytesDefault = 256 * 1024 * 1024;
 const recountEvery = 64;
 
 /**
- * All Watch streams of a member. Memory: a stream holds at most `streamBytesMax` (io/grpc's mark,
- * once all together hold `heldBytesMax`) and one response, which is at most 256 KiB or one revision.
- * A client that asks without reading the answers is not read from any more.
+ * All Watch streams of a member. Beyond io/grpc's high-water mark, a stream buffers `streamBytesMax`
+ * and one response, which is at most 256 KiB or one revision. Once all streams together hold
+ * `heldBytesMax`, only that one response is allowed. If a client does not read, its requests wait.
  */
 export class WatchService {
   readonly options: WatchServiceOptions;

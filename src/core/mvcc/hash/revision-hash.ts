@@ -36,7 +36,7 @@ export class RevisionHash {
   /** The next record to read; undefined after the last. */
   #next: ScanPosition | undefined = { main: 0, sub: 0 };
   /** The known sums, until they are all combined. */
-  #unread: RecordSums | undefined;
+  #sumsToCombine: RecordSums | undefined;
   /** Takes the sums of the records that are read, until it is full. */
   #sums: RecordSums | undefined;
 
@@ -53,20 +53,20 @@ export class RevisionHash {
     this.#compactRevision = about.compactRevision;
     this.#revision = about.revision;
     this.#keepsNothing = about.keepsNothing;
-    this.#unread = sums;
+    this.#sumsToCombine = sums;
     this.#sums = sums;
   }
 
   /** The revision that the next step reads; undefined if it reads nothing. */
   get position(): ScanPosition | undefined {
-    return this.#unread === undefined ? this.#next : this.#unread.end;
+    return this.#sumsToCombine === undefined ? this.#next : this.#sumsToCombine.end;
   }
 
   /** Continues for about `budget` µs. Returns the unused budget, which is positive only at the end. */
   step(budget: number): number {
     let left = budget;
     if (this.#collecting) left = this.#collect(left);
-    if (left > 0 && this.#unread !== undefined) left = this.#combine(this.#unread, left);
+    if (left > 0 && this.#sumsToCombine !== undefined) left = this.#combine(this.#sumsToCombine, left);
     if (left <= 0) return 0;
     return this.#next === undefined ? left : this.#hash(this.#next, left);
   }
@@ -90,7 +90,7 @@ export class RevisionHash {
       if (superseded.mainAt(this.#collected) > upTo) break;
       const node = superseded.refAt(this.#collected++);
       const main = keys.main(node);
-      if (main <= this.#compactRevision) this.#skipped.add(nameOf(main, keys.sub(node)));
+      if (main <= this.#compactRevision) this.#skipped.add(revisionKeyOf(main, keys.sub(node)));
       left--;
     }
     if (left > 0) this.#collecting = false;
@@ -107,11 +107,11 @@ export class RevisionHash {
     );
     if (!isDone) return 0;
     this.#next = sums.end;
-    this.#unread = undefined;
+    this.#sumsToCombine = undefined;
     return budget;
   }
 
-  /** Reads up to the revision, and on to the newest record while the sums take them. */
+  /** Hashes records up to the revision. While `#sums` has space, it reads on to store later records' sums. */
   #hash(from: ScanPosition, budget: number): number {
     const cursor = this.#cursor;
     let left = budget;
@@ -146,12 +146,12 @@ export class RevisionHash {
   #isSkipped(main: number, sub: number, tombstone: boolean): boolean {
     if (main > this.#revision) return true;
     if (main > this.#compactRevision) return false;
-    return tombstone || this.#skipped.has(nameOf(main, sub));
+    return tombstone || this.#skipped.has(revisionKeyOf(main, sub));
   }
 }
 
 /** Packs a revision into one number if it fits into a double, and otherwise into a string. */
-function nameOf(main: number, sub: number): number | string {
+function revisionKeyOf(main: number, sub: number): number | string {
   const inDouble = main < 0x8000_0000 && sub < 0x20_0000;
   return inDouble ? main * 0x20_0000 + sub : `${main}_${sub}`;
 }

@@ -45,8 +45,8 @@ async function planFromBackup(call: Call, etcd: Etcd): Promise<Plan> {
 }
 
 /**
- * Says why the stored moment is not in this cluster's past. Clusters with equal founding flags share an id,
- * so it also compares the keys that the cluster has had since that revision.
+ * Says why the backup is not from this cluster's past, if it is not. Clusters that were bootstrapped with
+ * equal flags share an id, so it also compares the keys that have existed since the backup's revision.
  */
 async function mismatchOf(
   etcd: Etcd,

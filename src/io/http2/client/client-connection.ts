@@ -55,7 +55,7 @@ export class ClientConnection implements FrameSink {
 
   constructor(events: ClientConnectionEvents) {
     this.#events = events;
-    this.#sender.greet({ stream: streamWindowBytes, connection: connectionWindowBytes });
+    this.#sender.sendPreface({ stream: streamWindowBytes, connection: connectionWindowBytes });
   }
 
   get wantsFrames(): boolean {
@@ -333,7 +333,7 @@ export class ClientConnection implements FrameSink {
   #onWindowUpdate(id: number, increment: number): void {
     const stream = id === 0 ? undefined : this.#streams.get(id);
     if (id !== 0 && stream === undefined) return this.#checkKnown(id);
-    if (!this.#sender.widen(stream, increment)) {
+    if (!this.#sender.increaseWindow(stream, increment)) {
       throw new ConnectionError(flowControlError, "a window beyond 2^31-1");
     }
     this.#events.wake();

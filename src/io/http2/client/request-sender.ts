@@ -43,7 +43,7 @@ export class RequestSender {
   #waiting = new Set<ClientStream>();
 
   /** Writes the connection preface and our SETTINGS. */
-  greet(windows: { readonly stream: number; readonly connection: number }): void {
+  sendPreface(windows: { readonly stream: number; readonly connection: number }): void {
     this.output.append(clientPreface);
     const settings = [
       [setting.enablePush, 0],
@@ -157,7 +157,7 @@ export class RequestSender {
   }
 
   /** Applies a WINDOW_UPDATE. Returns false if the window overflows (RFC 9113 §6.9.1). */
-  widen(stream: ClientStream | undefined, bytes: number): boolean {
+  increaseWindow(stream: ClientStream | undefined, bytes: number): boolean {
     if (stream === undefined) {
       this.#window += bytes;
       return this.#window <= windowBytesMax;
@@ -172,7 +172,7 @@ export class RequestSender {
     if (settings.initialWindowSize === undefined) return;
     const change = settings.initialWindowSize - this.#streamWindow;
     this.#streamWindow = settings.initialWindowSize;
-    for (const stream of streams) this.widen(stream, change);
+    for (const stream of streams) this.increaseWindow(stream, change);
   }
 
   /** Writes a frame header, and returns the payload's offset. */

@@ -26,7 +26,7 @@ export class ByteAssembler {
   }
 
   /** True unless a `claim` has received only part of its bytes. */
-  get isBetweenRuns(): boolean {
+  get isAtBoundary(): boolean {
     return this.#filled === 0 && this.#at === this.#chunk.length;
   }
 

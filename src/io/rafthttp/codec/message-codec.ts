@@ -39,7 +39,7 @@ export class MessageDecoder implements StreamDecoder {
 
   /** What Go's readers say when the input ends here. */
   get errorAtEnd(): string {
-    return this.#input.isBetweenRuns ? "EOF" : "unexpected EOF";
+    return this.#input.isAtBoundary ? "EOF" : "unexpected EOF";
   }
 
   feed(chunk: Uint8Array): void {

@@ -5,7 +5,7 @@ import { MalformedError } from "../../../core/proto/index.ts";
 import type { PeerAnswer } from "../../../io/rafthttp/index.ts";
 import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
 
-interface LeaseQuestion<Outcome> {
+interface LeaseRequest<Outcome> {
   readonly path: string;
   readonly body: Uint8Array;
   readonly decode: (answer: Uint8Array) => Outcome | undefined;
@@ -18,7 +18,7 @@ const headers = { "Content-Type": "application/protobuf" };
 /** Asks until the leader gives a readable answer, time is up, or `isOver` says that nobody waits. */
 export function askAboutLease<Outcome>(
   forwarding: LeaderForwarding,
-  { path, body, decode, notFound }: LeaseQuestion<Outcome>,
+  { path, body, decode, notFound }: LeaseRequest<Outcome>,
   done: (outcome: Outcome | EtcdError) => void,
   isOver?: () => boolean,
 ): void {

@@ -6,7 +6,7 @@ import type { Booted } from "../start/bootstrap.ts";
 import type { Member } from "../../../core/membership/index.ts";
 import { encodeV2Store, type StoredMembership } from "../../../io/snap/index.ts";
 
-/** Where the database stood at a commit. */
+/** The last entry and the membership that a commit of the database includes. */
 export interface CommittedState {
   readonly index: number;
   readonly term: number;
