@@ -66,7 +66,8 @@ export class RevisionHash {
   step(budget: number): number {
     let left = budget;
     if (this.#collecting) left = this.#collect(left);
-    if (left > 0 && this.#sumsToCombine !== undefined) left = this.#combine(this.#sumsToCombine, left);
+    if (left > 0 && this.#sumsToCombine !== undefined)
+      left = this.#combine(this.#sumsToCombine, left);
     if (left <= 0) return 0;
     return this.#next === undefined ? left : this.#hash(this.#next, left);
   }
