@@ -76,7 +76,7 @@ func run(a, b string, forms int, seed uint64) error {
 			var got [2]answer
 			var both sync.WaitGroup
 			for at, s := range sides {
-				both.Go(func() { got[at] = ask(s, user.name, c, quietAtMost) })
+				both.Go(func() { got[at] = ask(s, user.name, c) })
 			}
 			both.Wait()
 			if took := time.Since(begun); took > 2*time.Second {
@@ -87,10 +87,10 @@ func run(a, b string, forms int, seed uint64) error {
 				continue
 			}
 			cells++
-			// A late answer to Observe looks like silence. If the other side has answered, wait for it.
-			for at, s := range sides {
-				if got[at].saw == "quiet" && got[1-at].saw != "quiet" {
-					got[at] = ask(s, user.name, c, time.Minute)
+			// A refusal of Observe that comes late looks like permission.
+			for tries := 0; tries < 30 && (got[0].saw == "quiet") != (got[1].saw == "quiet"); tries++ {
+				for at, s := range sides {
+					got[at] = ask(s, user.name, c)
 				}
 			}
 			if got[0] == got[1] {
@@ -135,14 +135,8 @@ func isKnown(c cell, got [2]answer) bool {
 	return false
 }
 
-// ask makes the cell's call. A call of Observe counts as quiet after quietFor.
-func ask(s *side, user string, c cell, quietFor time.Duration) answer {
-	timeout := time.Minute
-	if strings.Contains(c.name, "Election/Observe ") {
-		// A permitted observer receives nothing while there is no leader.
-		timeout = quietFor
-	}
-	ctx, cancel := context.WithTimeout(as(context.Background(), s, user), timeout)
+func ask(s *side, user string, c cell) answer {
+	ctx, cancel := context.WithTimeout(as(context.Background(), s, user), time.Minute)
 	defer cancel()
 	saw, err := c.call(ctx, s)
 	if err != nil {

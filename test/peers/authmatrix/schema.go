@@ -241,6 +241,12 @@ func call(ctx context.Context, s *side, method methodOf, request proto.Message) 
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	if strings.HasSuffix(method.path, "/Observe") {
+		// A permitted observer receives nothing while there is no leader.
+		var stop context.CancelFunc
+		ctx, stop = context.WithTimeout(ctx, quietAtMost)
+		defer stop()
+	}
 	stream, err := s.conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, method.path)
 	if err != nil {
 		return "", err
