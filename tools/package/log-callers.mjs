@@ -2,7 +2,8 @@
 // lines in dist/ back to the sources. src/io/host/node/log-caller.ts reads it.
 import { SourceMap } from "node:module";
 
-const logging = /\.(?:debug|info|warn|error|fatal)\(/g;
+/** A call such as `log.warn(` or `log[level](`. */
+const logging = /\.(?:debug|info|warn|error|fatal)\(|\blog\[[^\]]+\]\(/g;
 
 /** Logging wrappers are skipped. */
 const loggers = /\/node-log\.ts$/;
