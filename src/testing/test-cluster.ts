@@ -38,6 +38,7 @@ export class TestCluster implements AsyncDisposable {
     this.#links = links;
   }
 
+  /** @internal */
   static open(count: number, { flags = {} }: TestClusterOptions): Promise<TestCluster> {
     return withFreePorts(2 * count, async ({ ports, release }) => {
       const clock = new VirtualClock();

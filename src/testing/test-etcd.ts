@@ -32,6 +32,7 @@ export class TestEtcd implements AsyncDisposable {
     this.#clock = clock;
   }
 
+  /** @internal */
   static open({ flags = {}, socket, port }: TestEtcdOptions): Promise<TestEtcd> {
     return withFreePorts(socket === undefined ? 2 : 0, async ({ ports, release }) => {
       const [clientPort = 0, peerPort = 0] = ports;

@@ -18,6 +18,7 @@ const entryPoints = [
     file: "client/index",
     target: "api-client.md",
     guide: "[Client](../client.md)",
+    hint: "Begin with [`connect`](#connect), and the [`Etcd`](#etcd) that it returns.",
   },
   {
     name: "quorate/testing",
@@ -35,6 +36,7 @@ const typedocOptions = {
   disableSources: true,
   skipErrorChecking: true,
   excludeExternals: true,
+  excludeInternal: true,
   excludePrivate: true,
   excludeProtected: true,
   sort: ["kind", "alphabetical"],
@@ -98,7 +100,9 @@ const bareSections = [
 function withoutRepetitions(text: string): string {
   const run = new RegExp(`(?:${bareSections.map(({ source }) => source).join("|")})+`, "gm");
   return text
-    .replaceAll(/^(\*\*\*|#+ Inherited from\n\n.+)\n\n/gm, "")
+    .replaceAll(/^(\*\*\*|#+ Get Signature)\n\n/gm, "")
+    .replaceAll(/^#+ (Inherited from|Implementation of|Overrides)\n\n.+\n\n/gm, "")
+    .replaceAll(/^#+ Extends\n\n- `EtcdError`\n\n/gm, "")
     .replaceAll(run, (sections) => {
       const links = new Set(sections.match(/\[`\w+`\]\([^)]+\)/g));
       const kept = [...links].filter((link) => !link.includes("#type-parameter"));
@@ -136,7 +140,7 @@ export async function apiPages(): Promise<Record<string, string>> {
     const moduleOf = (file: string): string => `${file.replace("/index", "")}.md`;
     return withTypeAnchors(
       Object.fromEntries(
-        entryPoints.map(({ name, file, target, guide }) => {
+        entryPoints.map(({ name, file, target, guide, hint = "" }) => {
           let text = readFileSync(join(folder, "pages", moduleOf(file)), "utf8");
           for (const other of entryPoints)
             text = text.replaceAll(`](${moduleOf(other.file)}`, `](${other.target}`);
@@ -144,7 +148,7 @@ export async function apiPages(): Promise<Record<string, string>> {
             target,
             page(
               `API of \`${name}\``,
-              `${guide} shows how to use this entry point.`,
+              `${guide} shows how to use this entry point. ${hint}`.trim(),
               withoutRepetitions(text).trim(),
             ),
           ];

@@ -165,7 +165,7 @@ export const etcdFamilies: readonly Family[] = [
   }),
   counter(
     "etcd_network_server_stream_failures_total",
-    "Streams that ended by a failure of our own.",
+    "Streams that ended because of an error in the server.",
     { labels: ["Type", "API"] },
   ),
   counter("etcd_network_snapshot_receive_failures", "Snapshots received without success.", {

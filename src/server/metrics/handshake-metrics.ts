@@ -15,7 +15,7 @@ export function addHandshakeMetrics(
 ): void {
   const name = "quorate_tls_handshakes_total";
   registry.add([
-    counter(name, "TLS handshakes; crowded_out ones were too many for us.", {
+    counter(name, "TLS handshakes; crowded_out ones exceeded the listener's limit.", {
       labels: ["listener", "result"],
     }),
   ]);
