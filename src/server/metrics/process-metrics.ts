@@ -72,7 +72,9 @@ const others: readonly Family[] = [
   },
   counter("quorate_event_loop_active_seconds_total", "Time the event loop had something to do."),
   {
-    ...histogram("quorate_gc_pause_seconds", "Pauses of the garbage collector.", { labels: ["kind"] }),
+    ...histogram("quorate_gc_pause_seconds", "Pauses of the garbage collector.", {
+      labels: ["kind"],
+    }),
     bounds: gcBoundsSeconds,
   },
   gauge("promhttp_metric_handler_requests_in_flight", "Scrapes under way."),
