@@ -104,7 +104,7 @@ export class Machine {
       this.start();
     };
     const pilot = new Autopilot(
-      { ...serverOptions, ...settings, ...host, ...names, ...files, mayFound: true },
+      { ...serverOptions, ...settings, ...host, ...names, ...files, mayFound: true, forceNewCluster },
       { ask: askerOf(this.#site, this, life), restart, fail: this.#failureOf(life) },
     );
     life.pilot = pilot;
@@ -113,7 +113,7 @@ export class Machine {
       for (const path of [directory, "/"]) host.disk.syncDirectoryNow(path);
       if (!pilot.open()) return restart();
       pilot.awaitAdmission((admission) => {
-        clock.after(random.below(300), () => this.#run(life, host, admission, forceNewCluster));
+        clock.after(random.below(300), () => this.#run(life, host, admission));
       });
     });
   }
@@ -153,7 +153,7 @@ export class Machine {
     };
   }
 
-  #run(life: Life, host: Host, admission: Admission | undefined, forceNewCluster: boolean): void {
+  #run(life: Life, host: Host, admission: Admission | undefined): void {
     const { clock } = host;
     const pilot = life.pilot!;
     const fail = this.#failureOf(life);
@@ -178,7 +178,7 @@ export class Machine {
       unsafeNoFsync: false,
       syncing: "background",
       walSizes: { segmentBytes: 16_384, zeroAheadBytes: 0, largeWriteBytes: 1024 },
-      forceNewCluster,
+      forceNewCluster: pilot.forces,
       recoverDatabase: (logBegins) => database.recover(logBegins),
     });
     // A call that swallows errors may return normally after a power loss.

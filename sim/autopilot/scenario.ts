@@ -27,6 +27,8 @@ const lossyNetwork = {
 class Scenario {
   readonly fleet: Fleet;
   readonly #mishaps: Mishaps;
+  /** The member that was just started with --force-new-cluster. */
+  #forced: Machine | undefined;
   forcedStarts = 0;
 
   constructor(seed: number, trace: Trace) {
@@ -162,6 +164,8 @@ class Scenario {
     fleet.passUntil(isOver, settleMsMax);
     if (!this.#hasMembers(list) && this.#followsAdvice()) {
       fleet.passUntil(() => this.#hasMembers(list), settleMsMax);
+      this.#forgetsFlag();
+      fleet.passUntil(() => this.#hasMembers(list), settleMsMax);
     }
     const state = (): string =>
       `wanted ${list}, voters ${namesOf(judge.voters)}, members ${namesOf(judge.members)}`;
@@ -203,7 +207,24 @@ class Scenario {
     survivor!.kill({ power: false });
     judge.forced();
     survivor!.start({ forceNewCluster: true });
+    this.#forced = survivor;
     return true;
+  }
+
+  /** The forced member misses some writes, and then starts first, with the flag still there. */
+  #forgetsFlag(): void {
+    const { fleet } = this;
+    const forced = this.#forced;
+    if (forced === undefined) return;
+    this.#forced = undefined;
+    fleet.note(`${forced.name} starts with --force-new-cluster again`);
+    forced.kill({ power: true });
+    fleet.pass(5000);
+    const others = fleet.machines.filter(({ life }) => life !== undefined);
+    for (const other of others) other.kill({ power: true });
+    forced.start({ forceNewCluster: true });
+    fleet.pass(5000);
+    for (const other of others) other.start();
   }
 }
 

@@ -79,6 +79,13 @@ export const autopilotMutants: readonly Mutant[] = mutantsOf(
       "isLeftOut && this.agreed",
       "this.agreed",
     ],
+    [
+      "autopilot-forces-twice",
+      "a forgotten --force-new-cluster counts at every start",
+      "memory.ts",
+      "this.#content.isForceSpent === true",
+      "false",
+    ],
   ],
   "src/server/autopilot/",
 );

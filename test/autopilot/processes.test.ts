@@ -104,6 +104,25 @@ test("with most disks lost nothing is founded, and the advised command brings al
   fleet.start("c", "abc", "--force-new-cluster");
   await fleet.settled("abc");
   assert.equal(await valueOf(fleet, "a"), "kept");
+
+  // The flag is forgotten, and c starts first after it has missed a write.
+  await fleet.at("c").stop();
+  await fleet.ctl("a", "put", "key", "newer");
+  for (const machine of fleet.all("ab")) await machine.stop();
+  fleet.start("c", "abc", "--force-new-cluster");
+  await fleet.at("c").waitsFor(/restart c without its --force-new-cluster/);
+  fleet.start("ab", "abc");
+  await fleet.settled("abc");
+  assert.equal(await valueOf(fleet, "c"), "newer");
+  assert.equal(fleet.linesOf("c", /ignores --force-new-cluster.*last start had it/).length, 1);
+
+  // The flag is given to a member whose cluster has a quorum.
+  await fleet.at("a").stop();
+  await fleet.ctl("b", "put", "key", "newest");
+  fleet.start("a", "abc", "--force-new-cluster", "--election-timeout=10000");
+  await fleet.settled("abc");
+  assert.equal(await valueOf(fleet, "a"), "newest");
+  assert.equal(fleet.linesOf("a", /ignores --force-new-cluster.*has a leader/).length, 1);
 });
 
 test("a spare replaces a dead voter, which returns as the spare", async () => {

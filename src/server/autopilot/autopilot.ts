@@ -7,7 +7,7 @@ import type { Booted, EtcdMember } from "../member/index.ts";
 import { type Admission, decideEmpty } from "./admission.ts";
 import { Memory } from "./memory.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
-import { encodeReport, type Founding, type Listed, listText, type Report } from "./report.ts";
+import { encodeReport, type Founding, isListed, type Listed, listText, type Report } from "./report.ts";
 import { Steering } from "./steering.ts";
 import { bareUrl, byName, reportsOf, Survey } from "./survey.ts";
 import { WaitLog } from "./wait-log.ts";
@@ -34,6 +34,7 @@ export class Autopilot {
   readonly #survey: Survey;
   readonly #waits: WaitLog;
   #isEmpty = false;
+  #forces = false;
   #steering: Steering | undefined;
   #stopPolling: Cancel = () => {};
   /** This member's own Raft has learned of its removal. */
@@ -52,6 +53,11 @@ export class Autopilot {
 
   get status(): AutopilotStatus {
     return { waits: this.#waits.current, changes: this.#steering?.changes ?? new Map() };
+  }
+
+  /** Whether this start removes all other members. It is known when `awaitAdmission` is done. */
+  get forces(): boolean {
+    return this.#forces;
   }
 
   /**
@@ -83,7 +89,9 @@ export class Autopilot {
    * names its cluster.
    */
   awaitAdmission(done: (admission: Admission | undefined) => void): void {
+    const { clock, forceNewCluster } = this.#options;
     const admit = (cluster: Founding, isFounder: boolean): void => {
+      if (this.#isEmpty) this.#memory.setForceSpent(forceNewCluster);
       this.#isEmpty = false;
       this.stop();
       this.#waits.update([]);
@@ -93,11 +101,15 @@ export class Autopilot {
       this.#options.log.info(`autopilot ${isFounder ? "founds" : "joins"} a cluster`, fields);
       done({ clusterId, members, local, isFounder });
     };
-    if (this.#memory.founding !== undefined) return admit(this.#memory.founding, true);
-    if (!this.#isEmpty) return done(undefined);
-    const { clock } = this.#options;
+    const { founding } = this.#memory;
+    const resume = (): void => (founding === undefined ? done(undefined) : admit(founding, true));
     const startMs = clock.nowMs();
-    this.#repeat(() => this.#stepEmpty(clock.nowMs() - startMs, admit));
+    if (!forceNewCluster) this.#memory.setForceSpent(false);
+    if (this.#isEmpty && founding === undefined) {
+      this.#repeat(() => this.#stepEmpty(clock.nowMs() - startMs, admit));
+    } else if (!this.#isEmpty && forceNewCluster) {
+      this.#repeat(() => this.#stepForced(clock.nowMs() - startMs, resume));
+    } else resume();
   }
 
   /** Call it before the member starts. */
@@ -134,7 +146,7 @@ export class Autopilot {
 
   #report(askerId = zeroId): Report {
     const { name, peerUrls, token, voters, rejoins } = this.#options;
-    const { id, dropped, hasOldData, founding } = this.#memory;
+    const { id, dropped, hasOldData, isForceSpent, founding } = this.#memory;
     return {
       name,
       peerUrls,
@@ -146,6 +158,7 @@ export class Autopilot {
       isEmpty: this.#isEmpty,
       id: this.#steering?.id ?? id,
       hasOldData,
+      isForceSpent,
       founding,
       cluster: this.#steering?.view(askerId),
     };
@@ -211,7 +224,34 @@ export class Autopilot {
     }
   }
 
+  /**
+   * Decides whether --force-new-cluster counts. Members that it removes set their data aside, so a
+   * forgotten flag would lose every write that this member has missed.
+   */
+  #stepForced(listenedMs: number, resume: () => void): void {
+    const { name, electionMs, log } = this.#options;
+    const led = reportsOf(this.#survey.answers).find(
+      ({ list, cluster }) =>
+        cluster !== undefined &&
+        cluster.leaderId !== zeroId &&
+        isListed([...list, ...cluster.members], name),
+    );
+    const objection = this.#memory.isForceSpent
+      ? "the last start had it too"
+      : led && `the cluster of ${led.name} has a leader`;
+    if (objection !== undefined) {
+      this.#memory.setForceSpent(true);
+      const advice = "take the flag away; it counts again after a start without it";
+      log.warn("autopilot ignores --force-new-cluster", { reason: objection, advice });
+    } else if (listenedMs < timeouts.listen * electionMs) return;
+    this.#forces = objection === undefined;
+    this.stop();
+    resume();
+  }
+
   #stepRunning(steering: Steering): void {
+    // The removals are on the disk once the member is ready. Nobody is added before this is stored.
+    if (this.#forces && steering.isReady) this.#memory.setForceSpent(true);
     const self = this.#report();
     const { answers } = this.#survey;
     const reports = reportsOf(answers);

@@ -16,6 +16,8 @@ interface Content {
   readonly dropped?: readonly string[];
   /** The member was removed, and its files are being set aside. */
   readonly isLeaving?: boolean;
+  /** The last start had --force-new-cluster, and has used or ignored it. */
+  readonly isForceSpent?: boolean;
 }
 
 const fileName = "autopilot";
@@ -42,6 +44,9 @@ export class Memory {
   }
   get dropped(): readonly string[] {
     return this.#content.dropped ?? [];
+  }
+  get isForceSpent(): boolean {
+    return this.#content.isForceSpent === true;
   }
   get hasOldData(): boolean {
     return this.#hasOldData;
@@ -90,6 +95,10 @@ export class Memory {
       names,
       dropped: this.#dropping(left, names),
     });
+  }
+
+  setForceSpent(isForceSpent: boolean): void {
+    if (isForceSpent !== this.isForceSpent) this.#save({ ...this.#content, isForceSpent });
   }
 
   served(): void {

@@ -28,6 +28,8 @@ export interface AutopilotOptions extends Host, Rules {
   readonly peerUrls: readonly string[];
   readonly initialCluster: string;
   readonly token: string;
+  /** --force-new-cluster is given. `Autopilot.forces` says whether it counts. */
+  readonly forceNewCluster: boolean;
 }
 
 /** Durations, in election timeouts. */
@@ -35,7 +37,7 @@ export const timeouts = {
   /** The interval between two polls of one address. */
   poll: 0.5,
   answer: 2,
-  /** An empty member listens this long for a cluster that knows its address, before it founds one. */
+  /** A member listens this long for a running cluster, before it founds or forces one. */
   listen: 2,
   /** A learner keeps up this long before it is promoted. */
   stable: 2,

@@ -46,6 +46,8 @@ export interface Report {
   readonly id: Id64;
   /** The disk holds the files of an earlier membership. */
   readonly hasOldData: boolean;
+  /** The member runs with a --force-new-cluster that its next start would ignore. */
+  readonly isForceSpent?: boolean;
   /** Set until the cluster that this member helps to found has served. */
   readonly founding?: Founding | undefined;
   /** Set while the member runs. */
@@ -103,6 +105,7 @@ const isReport = shape({
   isEmpty: isFlag,
   id: isId,
   hasOldData: isFlag,
+  isForceSpent: optional(isFlag),
   founding: optional(shape(membership)),
   cluster: optional(
     shape({

@@ -38,8 +38,11 @@ export function leaderlessWait(sightings: readonly Sighting[]): Wait {
   const silent = voters.filter(({ presence }) => presence === "silent");
   const [newest] = sightings.filter((one) => isVoter(one) && logEnd(one)).toSorted(newestFirst);
   const survivor = newest === undefined ? "a member that has data" : newest.name;
+  const rearm = newest?.report?.isForceSpent
+    ? `restart ${survivor} without its --force-new-cluster, which counts only once; then `
+    : "";
   const force =
-    `copy the data directory of ${survivor}, and start it once with --force-new-cluster; the ` +
+    `${rearm}copy the data directory of ${survivor}, and start it once with --force-new-cluster; the ` +
     "others then join it. Its newest writes may be missing. Or restore a backup";
   if (wiped.length > 0 && voters.length - wiped.length < quorumOf(voters.length)) {
     const first =

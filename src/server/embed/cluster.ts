@@ -93,6 +93,8 @@ export interface BootDeps {
   readonly healer: Healer;
   /** The cluster that the autopilot has found for a member without data. */
   readonly admission: Admission | undefined;
+  /** --force-new-cluster, unless the autopilot ignores it. */
+  readonly forceNewCluster: boolean;
 }
 
 /** Founds a cluster, joins one, or restarts from the data directory. */
@@ -108,10 +110,8 @@ export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> 
   }
 }
 
-async function begin(
-  { config, host, log, backend, snapshotter, failpoint, walMeter, healer, admission }: BootDeps,
-  ask: AskPeer,
-): Promise<Booted> {
+async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
+  const { config, host, log, backend, snapshotter, failpoint, walMeter, healer, admission } = deps;
   requireKnownStorage(backend, log);
   const walDirectory = walDirectoryOf(config);
   const isNew = !walExists(host.disk, walDirectory);
@@ -140,7 +140,7 @@ async function begin(
     syncing: "adaptive",
     joined,
     ...(config.autopilot && bootstrapOptionsOf(admission)),
-    forceNewCluster: config.forceNewCluster,
+    forceNewCluster: deps.forceNewCluster,
     recoverDatabase: (logBegins) => recoverDatabase(log, backend, snapshotter, logBegins),
   });
 }

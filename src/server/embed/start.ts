@@ -99,7 +99,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const login = run.owned(openCredentials(config, options.tokenClock ?? host.clock, log));
   const link = linkOfRun(run, listening, dialer);
   const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
-  const booted = await bootMember({ ...boot, admission }, link.ask);
+  const forceNewCluster = pilot?.forces ?? config.forceNewCluster;
+  const booted = await bootMember({ ...boot, admission, forceNewCluster }, link.ask);
   const deps = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
   const times = openRevisionTimes(deps);
