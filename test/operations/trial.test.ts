@@ -75,6 +75,18 @@ test("different data raises no alarm, and Ctrl-C removes the learner", async () 
   assert.equal((await trial.report(2)).problem, "it was interrupted");
 });
 
+test("the learner leaves although the member at the only endpoint has stopped", async () => {
+  await using cluster = await TestCluster.start(["etcd", "etcd", "etcd"], { flags });
+  const [given, other] = cluster.members;
+  const countMembers = async (): Promise<number> => (await cluster.list(other)).length;
+  const { start } = await trialAt(folder, [`--endpoints=${given!.endpoint}`], countMembers);
+  const trial = start("--duration=1h");
+  await trial.says(/^equal/m);
+  await given!.end("SIGTERM");
+  trial.child.kill("SIGINT");
+  assert.equal((await trial.report(1)).problem, "it was interrupted");
+});
+
 test("a learner that somebody promotes leaves at once", async () => {
   await using cluster = await TestCluster.start(["etcd"], { flags });
   const trial = (await trialBeside(cluster)).start("--duration=1h");

@@ -50,7 +50,7 @@ export async function planTrial(etcd: Etcd, options: TrialOptions): Promise<Tria
       : `need a place beside ${namesOf(learners)}; by default a cluster has only one (--max-learners)`,
     `receive the database (${humanSize(bytes)}) from the leader into ${dataDirectory}`,
     `follow the cluster for ${formatDuration(durationMs)}`,
-    "before and after, ask one member for HashKV and for some keys",
+    "before and after, ask one member for HashKV, and read some keys",
     `remove the learner, and delete ${dataDirectory}`,
   ];
   return { steps, leftover, members };

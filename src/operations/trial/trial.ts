@@ -3,7 +3,7 @@ import { errorText, escapeForTerminal, formatDuration } from "../../base/index.t
 import type { Etcd } from "../../client/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import type { RunningMember } from "../../server/embed/index.ts";
-import { OperationError } from "../connection/index.ts";
+import { connectWith, OperationError } from "../connection/index.ts";
 import { nextPoll } from "../members/index.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { learnerName, removeDirectory, startLearner } from "./learner.ts";
@@ -37,14 +37,16 @@ interface Hooks {
 
 /** @throws OperationError as `checkTrial` does, or when the learner cannot be added or removed. */
 export async function runTrial(
-  etcd: Etcd,
+  given: Etcd,
   plan: TrialPlan,
   options: TrialOptions,
   hooks: Hooks,
 ): Promise<TrialReport> {
-  if (plan.leftover !== undefined) await removeLearner(etcd, options);
+  if (plan.leftover !== undefined) await removeLearner(given, options);
   removeDirectory(options);
-  await checkTrial(etcd, plan, options);
+  await checkTrial(given, plan, options);
+  // The learner must also leave when the member at the given endpoint has stopped.
+  await using etcd = connectWith({ ...options.access, endpoints: voterEndpoints(plan) });
   const flags = await checkFlags(plan.members, options.access);
   if (hooks.signal.aborted) throw new OperationError("the trial was interrupted before it began");
   const run = new TrialRun(etcd, plan, options, hooks);
@@ -71,6 +73,13 @@ export async function runTrial(
     problem,
   };
 }
+
+/** Where the voters have answered. A hash reads the whole database, so the leader comes last. */
+const voterEndpoints = ({ members }: TrialPlan): string[] =>
+  members
+    .filter(({ member, status }) => !member.isLearner && status !== undefined)
+    .toSorted((a, b) => Number(a.isLeader) - Number(b.isLeader))
+    .map(({ endpoint }) => endpoint!);
 
 class TrialRun {
   readonly comparisons: Comparison[] = [];
@@ -99,13 +108,7 @@ class TrialRun {
     const { server } = await this.#join();
     // Even if somebody promotes it.
     server.raft.abstains = true;
-    const voters = members.filter(
-      ({ member, status }) => !member.isLearner && status !== undefined,
-    );
-    // A hash reads the whole database, so the leader is asked last.
-    const endpoints = voters
-      .toSorted((a, b) => Number(a.isLeader) - Number(b.isLeader))
-      .map(({ endpoint }) => endpoint!);
+    const endpoints = voterEndpoints(this.#plan);
     const limits = { signal, timeoutMs: access.commandTimeoutMs };
     const compareNow = async (): Promise<void> => {
       const comparison = await compare(this.#etcd, endpoints, server, limits);

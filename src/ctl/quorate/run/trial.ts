@@ -81,7 +81,7 @@ function textOf({ result, comparisons, flags, usage, problem }: TrialReport): st
       const memory = residentBytes === undefined ? "unknown" : humanSize(residentBytes);
       return `${member}: processor ${cpuSeconds?.toFixed(2) ?? "unknown"} s, memory ${memory}`;
     }),
-    `data: ${result}, after ${comparisons.length} comparisons`,
+    `data: ${result}, after ${comparisons.length} comparison${comparisons.length === 1 ? "" : "s"}`,
   ];
   return lines.map((line) => `${escapeForTerminal(line)}\n`).join("");
 }
