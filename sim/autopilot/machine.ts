@@ -104,7 +104,15 @@ export class Machine {
       this.start();
     };
     const pilot = new Autopilot(
-      { ...serverOptions, ...settings, ...host, ...names, ...files, mayFound: true, forceNewCluster },
+      {
+        ...serverOptions,
+        ...settings,
+        ...host,
+        ...names,
+        ...files,
+        mayFound: true,
+        forceNewCluster,
+      },
       { ask: askerOf(this.#site, this, life), restart, fail: this.#failureOf(life) },
     );
     life.pilot = pilot;

@@ -7,7 +7,14 @@ import type { Booted, EtcdMember } from "../member/index.ts";
 import { type Admission, decideEmpty } from "./admission.ts";
 import { Memory } from "./memory.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
-import { encodeReport, type Founding, isListed, type Listed, listText, type Report } from "./report.ts";
+import {
+  encodeReport,
+  type Founding,
+  isListed,
+  type Listed,
+  listText,
+  type Report,
+} from "./report.ts";
 import { Steering } from "./steering.ts";
 import { bareUrl, byName, reportsOf, Survey } from "./survey.ts";
 import { WaitLog } from "./wait-log.ts";

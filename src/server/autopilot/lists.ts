@@ -73,6 +73,21 @@ export class Lists {
     return undefined;
   }
 
+  /**
+   * The listed members that must join before this surplus member goes. A mistyped name never joins, so
+   * it costs no member.
+   */
+  successorsOf({ name, silentMs }: Sighting, joined: readonly Sighting[]): Listed[] {
+    if (silentMs >= this.#rules.deadAfterMs && !this.#isOnAnyList(name)) return [];
+    const [shortest] = this.reports
+      .filter((one) => listsItself(one) && !isListed(one.list, name))
+      .map(({ list }) => list)
+      .toSorted((a, b) => a.length - b.length);
+    const list = this.agreed ?? shortest ?? [];
+    if (joined.length > Math.min(this.votersMax, list.length)) return [];
+    return list.filter((listed) => !joined.some((one) => one.name === listed.name));
+  }
+
   #isOnAnyList(name: string): boolean {
     return this.reports.some(({ list }) => isListed(list, name));
   }

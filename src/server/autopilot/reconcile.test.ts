@@ -7,13 +7,16 @@ import type { Report } from "./report.ts";
 /** The leader's change, or else its waits. Its own report comes first. */
 function decided(
   [self, ...others]: Report[],
-  { silent = "", plain = "", caughtUp = "" } = {},
+  { silent = "", plain = "", caughtUp = "", unconnected = "" } = {},
 ): string {
   const { change, waits } = reconcile({
     self: self!,
     answers: answersOf(others, silent, plain),
     rules,
-    connected: new Set([...others.map(({ id }) => id), ...Array.from(plain, idOf)]),
+    connected: new Set([
+      ...others.filter(({ name }) => !unconnected.includes(name)).map(({ id }) => id),
+      ...Array.from(plain, idOf),
+    ]),
     caughtUp: new Set(Array.from(caughtUp, idOf)),
   });
   return change ? `${change.kind} ${change.name}` : waits.map(({ what }) => what).join("; ");
@@ -70,6 +73,23 @@ test("no removal costs the quorum, or comes before its replacement", () => {
   const weak = decided(all("ade", "abc", "abcde"), { silent: "bc" });
   assert.match(weak, /e is not removed yet, because that would cost the quorum/);
   assert.match(decided(all("abc", "abd", "abc"), { silent: "d" }), /c is removed when a listed/);
+});
+
+test("a mistyped name costs no member, also while that member restarts", () => {
+  const mistyped = running("a", "abx", "abc", { dropped: ["c"] });
+  const waiting = /^c is removed when a listed member takes its place/;
+  assert.match(decided([mistyped, running("b", "abc", "abc")], { silent: "cx" }), waiting);
+  const everywhere = all("abc", "abx", "abc", { dropped: ["c"] });
+  assert.match(decided(everywhere, { silent: "x" }), waiting);
+  assert.match(decided(everywhere, { silent: "x", unconnected: "c" }), waiting);
+});
+
+test("a surplus voter that is down goes when its successor has joined, or if it needs none", () => {
+  const replaced = running("a", "abd", "abcD", { dropped: ["c"] });
+  assert.equal(decided([replaced, ...all("bd", "abcd", "abcD")], { silent: "c" }), "remove c");
+  const shrunk = running("a", "ab", "abc", { dropped: ["c"] });
+  assert.equal(decided([shrunk, running("b", "abc", "abc")], { silent: "c" }), "remove c");
+  assert.equal(decided(all("ab", "abx", "abc", { dropped: ["c"] }), { silent: "cx" }), "remove c");
 });
 
 test("a member of Go's etcd stays while it is listed or was never dropped", () => {

@@ -1,11 +1,12 @@
 // Decides the next change of a running cluster's members. It is a pure function.
 import { formatDuration, type Id64 } from "../../base/index.ts";
 import { Lists, refusalOf } from "./lists.ts";
+import { observe } from "./observations.ts";
 import { type Rules, timeouts } from "./options.ts";
-import { isListed, listText, type Report } from "./report.ts";
+import type { Report } from "./report.ts";
 import { isVoter, namesOf, quorumOf, type Sighting, sightingsOf } from "./sightings.ts";
 import { type Answers, reportsOf } from "./survey.ts";
-import { foreignWait, wait, type Wait } from "./waits.ts";
+import { wait, type Wait } from "./waits.ts";
 
 export interface Change {
   /** "transfer" hands the leadership to the member. */
@@ -69,9 +70,10 @@ class Reconciliation {
       this.#admit(),
       this.#shrink(),
     ];
-    this.#noteAbsent();
-    this.#noteLists();
-    return { change: changes.find((change) => change !== undefined), waits: this.#waits };
+    const all = [...this.#waits, ...observe(this.#view.self, this.#view.answers, this.#members)];
+    // Two rules may wait for the same thing.
+    const waits = [...new Map(all.map((one) => [one.what, one])).values()];
+    return { change: changes.find((change) => change !== undefined), waits };
   }
 
   #isHealthy({ member, presence, report }: Sighting): boolean {
@@ -112,15 +114,26 @@ class Reconciliation {
   }
 
   #removeUseless(): Change | undefined {
+    const joined = this.#members.filter((one) => isVoter(one) || this.#lists.isWanted(one));
     for (const one of this.#members) {
       const isConnected = this.#view.connected.has(one.member.id);
       if (isVoter(one) && (isConnected || this.#isHealthy(one))) continue;
       const isWiped = one.presence === "wiped" && !isConnected;
       const reason = isWiped ? "it has lost its data" : this.#lists.surplusReason(one);
-      const change = reason && this.#removal(one, reason);
+      if (reason === undefined) continue;
+      if (!isWiped && isVoter(one) && this.#awaitsSuccessor(one, joined)) continue;
+      const change = this.#removal(one, reason);
       if (change) return change;
     }
     return undefined;
+  }
+
+  #awaitsSuccessor(surplus: Sighting, joined: readonly Sighting[]): boolean {
+    const missing = this.#lists.successorsOf(surplus, joined);
+    if (missing.length === 0) return false;
+    const what = `${surplus.name} is removed when a listed member takes its place`;
+    this.#waits.push(wait("surplus", what, `start ${namesOf(missing)}, or correct the list`));
+    return true;
   }
 
   #useLearner(): Change | undefined {
@@ -147,11 +160,7 @@ class Reconciliation {
   #newcomers(): Report[] {
     const { self, answers } = this.#view;
     return reportsOf(answers).filter((report) => {
-      const { id, name, isEmpty, cluster } = report;
-      if (cluster !== undefined && cluster.clusterId !== self.cluster!.clusterId) {
-        if (isListed(self.list, name)) this.#waits.push(foreignWait(report));
-        return false;
-      }
+      const { id, name, isEmpty } = report;
       if (!isEmpty || this.#members.some(({ member }) => member.id === id)) return false;
       const namesake = this.#members.find((one) => one.name === name);
       if (namesake !== undefined && namesake.presence !== "wiped") {
@@ -198,47 +207,10 @@ class Reconciliation {
       const reason = `only ${votersMax} members should vote, so it becomes a spare`;
       return this.#removal(this.#voters.findLast(isOther)!, reason);
     }
-    if (this.#voters.length <= Math.min(votersMax, agreed.length)) {
-      const missing = agreed.filter(({ name }) => !this.#voters.some((one) => one.name === name));
-      const what = `${target.name} is removed when a listed member votes in its place`;
-      this.#waits.push(wait("surplus", what, `start ${namesOf(missing)}`));
-      return undefined;
-    }
+    if (this.#awaitsSuccessor(target, this.#voters)) return undefined;
     const removal = this.#removal(target, this.#lists.surplusReason(target)!);
     if (removal === undefined || isOther(target)) return removal;
     const successor = this.#staying.find((one) => this.#isHealthy(one));
     return successor && changeOf("transfer", successor, `the leader ${target.name} is surplus`);
-  }
-
-  #noteAbsent(): void {
-    const { self, answers } = this.#view;
-    const reports = reportsOf(answers);
-    const isKnown = ({ name }: { name: string }): boolean =>
-      [...this.#members, ...reports].some((one) => one.name === name);
-    const absent = [
-      ...this.#members.filter(({ presence }) => presence === "silent"),
-      ...self.list.filter((one) => !isKnown(one)),
-    ];
-    if (absent.length > 0) {
-      const advice = "start them with --quorate-autopilot, or take them off the list";
-      this.#waits.push(
-        wait("member-absent", `these members do not answer: ${namesOf(absent)}`, advice),
-      );
-    }
-    for (const { name } of this.#members.filter(({ presence }) => presence === "twice")) {
-      const what = `two processes run on copies of the data of ${name}`;
-      this.#waits.push(wait("conflict", what, "stop one of them at once"));
-    }
-  }
-
-  #noteLists(): void {
-    const { self } = this.#view;
-    const others = this.#lists.reports.filter(({ list }) => listText(list) !== listText(self.list));
-    if (others.length > 0) {
-      const what = `the --initial-cluster of ${self.name} differs from that of ${namesOf(others)}`;
-      this.#waits.push(
-        wait("lists-differ", what, "restart each member with the list that you want"),
-      );
-    }
   }
 }

@@ -82,10 +82,3 @@ export const tokenWait = (newcomer: Report, member: Report): Wait =>
     `${newcomer.name} has another --initial-cluster-token than ${member.name}`,
     "give all members of one cluster the same token",
   );
-
-export const foreignWait = ({ name }: Report): Wait =>
-  wait(
-    "conflict",
-    `${name} holds the data of another cluster`,
-    "if that data is not needed, stop it and empty its data directory",
-  );

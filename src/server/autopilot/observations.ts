@@ -1,0 +1,81 @@
+// Finds what only an operator can mend: absent members, wrong flags, and other clusters.
+import { isListed, listText, type Report } from "./report.ts";
+import { namesOf, type Sighting } from "./sightings.ts";
+import { type Answers, reportsOf } from "./survey.ts";
+import { wait, type Wait } from "./waits.ts";
+
+/** `self` is the report of a running member, and `members` are those of its cluster. */
+export function observe(self: Report, answers: Answers, members: readonly Sighting[]): Wait[] {
+  const reports = reportsOf(answers);
+  return [
+    ...otherClusters(self, reports),
+    ...absentees(self, answers, members),
+    ...twins(members),
+    ...differingLists(self, members),
+  ];
+}
+
+function otherClusters(self: Report, reports: readonly Report[]): Wait[] {
+  return reports.flatMap(({ name, cluster }) => {
+    if (cluster === undefined || cluster.clusterId === self.cluster!.clusterId) return [];
+    if (isListed(self.list, name)) {
+      const advice = "if that data is not needed, stop it and empty its data directory";
+      return wait("conflict", `${name} holds the data of another cluster`, advice);
+    }
+    if (!isListed(cluster.members, self.name)) return [];
+    const what = `${name} belongs to another cluster, which counts ${self.name} as its member`;
+    const advice =
+      `if ${self.name} should be there, stop it, save what clients have written to it, ` +
+      "empty its data directory, and start it with the list of that cluster";
+    return wait("conflict", what, advice);
+  });
+}
+
+function absentees(self: Report, answers: Answers, members: readonly Sighting[]): Wait[] {
+  const reports = reportsOf(answers);
+  const misplaced = [...answers].flatMap(([url, { report }]) =>
+    report === undefined || [self, ...reports].some(({ id }) => id === report.id)
+      ? []
+      : { url, ...report },
+  );
+  const waits = misplaced.map(({ name, url, peerUrls }) => {
+    const what = `${name} answers at ${url}, but not at ${peerUrls.join(",")}, which it advertises`;
+    return wait("member-absent", what, "correct its --initial-advertise-peer-urls");
+  });
+  const absent = [
+    ...members.filter(({ presence }) => presence === "silent"),
+    ...self.list.filter(({ name }) => ![...members, ...reports].some((one) => one.name === name)),
+  ].filter(({ name }) => !misplaced.some((one) => one.name === name));
+  if (absent.length === 0) return waits;
+  const what = `these members do not answer: ${namesOf(absent)}`;
+  const advice = "start them with --quorate-autopilot, or take them off the list";
+  return [...waits, wait("member-absent", what, advice)];
+}
+
+function twins(members: readonly Sighting[]): Wait[] {
+  return members.flatMap((one) => {
+    const { name, presence, report } = one;
+    if (presence === "twice") {
+      const what = `two processes run on copies of the data of ${name}`;
+      return wait("conflict", what, "stop one of them at once");
+    }
+    const first = members.find((other) => other.report?.name === name);
+    if (report === undefined || first === one) return [];
+    const urls = [...first!.report!.peerUrls, ...report.peerUrls].join(", ");
+    return wait("conflict", `two members are named ${name}: ${urls}`, "correct the --name of one");
+  });
+}
+
+function differingLists(self: Report, members: readonly Sighting[]): Wait[] {
+  const reports = members.flatMap(({ report }) => report ?? []);
+  const others = reports.filter(({ list }) => listText(list) !== listText(self.list));
+  if (others.length === 0) return [];
+  const what = `the --initial-cluster of ${self.name} differs from that of ${namesOf(others)}`;
+  const alone = reports.find(({ name, list }) => list.every((one) => one.name === name));
+  const risk =
+    alone === undefined
+      ? ""
+      : `. ${alone.name} lists only itself: on an empty disk, ` +
+        "it founds a second cluster if the others are down";
+  return [wait("lists-differ", what, `restart each member with the list that you want${risk}`)];
+}
