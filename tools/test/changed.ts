@@ -69,7 +69,7 @@ async function run(changed: () => readonly string[]): Promise<void> {
   // One stage for each file keeps the order; `node --test` would sort them by name.
   const stages = files.map((file) => nodeTest(file, [file], ...filter));
   const bails = flags.bail === true;
-  console.log(`${files.length} test files, the nearest first`);
+  console.log(`test files to run: ${files.length}`);
   const failed = await runStages(stages, 2, { bails });
   if (!bails || failed.length === 0) return conclude(stages.length, failed);
   console.log(`stopped after the failure of ${failed.join(", ")}`);
