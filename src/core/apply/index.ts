@@ -4,7 +4,7 @@
 export { type Answer, isPieced, type Outcome, type Response } from "./answer.ts";
 export { Alarms } from "./alarms.ts";
 export { Applier, type ConfChangeTaker, type EntryOutcome } from "./applier.ts";
-export { checkLeaseRead, checkLeaseWrite, checkTxnAuth } from "./auth-check.ts";
+export { checkPutAuth, checkLeaseRead, checkLeaseWrite, checkTxnAuth } from "./auth-check.ts";
 export { ClusterRecords, type DowngradeRecord, leaseKey } from "./cluster-records.ts";
 export { leaseGrantBytes, putBytes, putCost } from "./gates.ts";
 export * from "./kv.ts";

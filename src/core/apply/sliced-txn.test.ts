@@ -109,3 +109,47 @@ test("small reads and refusals are not sliced; one given up holds nothing", () =
   given.close();
   assert.ok(store.compactStep(Infinity));
 });
+
+test("long comparisons take steps, and see the revision of the first", () => {
+  const all = { key: text("k/"), rangeEnd: text("k0") };
+  const holding = [
+    makeCompare({
+      ...all,
+      target: CompareTarget.VERSION,
+      targetUnion: { case: "version", value: 1 },
+    }),
+    makeCompare({
+      ...all,
+      target: CompareTarget.VALUE,
+      targetUnion: { case: "value", value: text("v") },
+    }),
+  ];
+  const failing = makeCompare({ ...all, target: CompareTarget.VERSION });
+  for (const compare of [
+    [...holding, ...holding],
+    [...holding, failing],
+  ]) {
+    const store = filled();
+    const request = makeTxnRequest({ compare, success: [single], failure: [range({ limit: 9 })] });
+    const { body } = applyTxn(store, request, noLeases).response;
+    const expected = ownBytes(body!.buffer.subarray(body!.start, body!.at));
+    assert.equal(readShortTxn(store, request, Infinity), undefined);
+    const sliced = new SlicedTxn(store, request);
+    let steps = 0;
+    for (; !sliced.step(); steps++) {
+      for (const key of ["k/00007", "k/08999", `k/04000-${steps}`]) put(store, key, "changed");
+      store.compact(store.currentRevision);
+      store.compactStep(Infinity);
+    }
+    assert.ok(steps > 5, `${steps} steps`);
+    assert.ok(equalBytes(bytesOf(sliced.body), expected));
+  }
+  const store = filled();
+  const future = [range({ revision: store.currentRevision + 1 })];
+  const finish = (success: RequestOp[], failure: RequestOp[]): void => {
+    const sliced = new SlicedTxn(store, makeTxnRequest({ compare: holding, success, failure }));
+    while (!sliced.step()) put(store, "other", "v");
+  };
+  assert.throws(() => finish(future, []), errors.futureRev());
+  finish([], [range({ revision: 10 * keys })]);
+});

@@ -1,14 +1,39 @@
-import { PiecedWriter, SlicedRange, type SlicedSort, type Store } from "../mvcc/index.ts";
+import { EtcdError } from "../errors/index.ts";
+import {
+  choosePathInSteps,
+  PiecedWriter,
+  SlicedRange,
+  type SlicedSort,
+  type Store,
+} from "../mvcc/index.ts";
 import type { TxnRequest } from "../proto/index.ts";
-import { appendRange, chosenRanges, rangeHeadBytes, writeSucceeded } from "./txn.ts";
+import { appendRange, rangeHeadBytes, rangesOf, writeSucceeded } from "./txn.ts";
 
 /** Bytes read in one step of 1 to 2 ms. */
 const stepBytesMax = 1024 * 1024;
 const stepRangesMax = 256;
 
+type Plans = readonly (() => SlicedRange | SlicedSort)[];
+
+const plansOf = (store: Store, request: TxnRequest, succeeded: boolean): Plans =>
+  rangesOf(store, request, succeeded).map((range) => SlicedRange.plan(store, range));
+
+/** Plans a branch that may not be chosen, so it neither counts nor fails yet. */
+function plansOrError(store: Store, request: TxnRequest, succeeded: boolean): Plans | EtcdError {
+  const { ranges } = store.counts;
+  try {
+    return plansOf(store, request, succeeded);
+  } catch (error) {
+    if (error instanceof EtcdError) return error;
+    throw error;
+  } finally {
+    store.counts.ranges = ranges;
+  }
+}
+
 /**
- * A read-only transaction with large ranges, read in steps between which the store may change, and
- * answered as if it had been read at once: every range is pinned to the revision of the first step.
+ * A read-only transaction with large ranges or comparisons, read in steps between which the store may
+ * change. It is answered as if it had been read at once, at the revision of the first step.
  */
 export class SlicedTxn {
   /** The answer's body, whole when `step` has returned true. */
@@ -16,7 +41,9 @@ export class SlicedTxn {
   /** For the header: the store's revision when the transaction began. */
   readonly headerRevision: number;
   readonly #store: Store;
-  readonly #plans: readonly (() => SlicedRange | SlicedSort)[];
+  #plans: Plans = [];
+  /** The remaining steps of long comparisons. */
+  #comparing: Generator<void, void> | undefined;
   /** The ranges that have been started. */
   readonly #ranges: (SlicedRange | SlicedSort)[] = [];
   #read = 0;
@@ -24,12 +51,32 @@ export class SlicedTxn {
 
   /** @throws futureRev, compacted */
   constructor(store: Store, request: TxnRequest) {
-    const { succeeded, ranges } = chosenRanges(store, request);
     this.#store = store;
     this.headerRevision = store.readRevision;
-    this.#plans = ranges.map((range) => SlicedRange.plan(store, range));
-    writeSucceeded(this.body.writerFor(rangeHeadBytes), succeeded);
+    const choosing = choosePathInSteps(store, request);
+    const succeeded = choosing.next().value?.[0];
+    if (succeeded === undefined) {
+      const success = plansOrError(store, request, true);
+      this.#comparing = this.#compare(choosing, success, plansOrError(store, request, false));
+    } else this.#choose(succeeded, plansOf(store, request, succeeded));
     store.pin();
+  }
+
+  *#compare(
+    choosing: Generator<void, boolean[]>,
+    success: Plans | EtcdError,
+    failure: Plans | EtcdError,
+  ): Generator<void, void> {
+    const succeeded = (yield* choosing)[0]!;
+    const plans = succeeded ? success : failure;
+    if (plans instanceof EtcdError) throw plans;
+    this.#store.counts.ranges += plans.length;
+    this.#choose(succeeded, plans);
+  }
+
+  #choose(succeeded: boolean, plans: Plans): void {
+    this.#plans = plans;
+    writeSucceeded(this.body.writerFor(rangeHeadBytes), succeeded);
   }
 
   /** Keys written, range by range. */
@@ -40,9 +87,12 @@ export class SlicedTxn {
   /**
    * Continues reading until a limit, a cold record or `isLate`. Returns true when the answer is
    * complete.
+   * @throws futureRev, compacted, for a branch that long comparisons have chosen
    */
   step(isLate?: () => boolean): boolean {
     if (this.#isClosed) return true;
+    if (this.#comparing?.next().done === false) return false;
+    this.#comparing = undefined;
     let bytesLeft = stepBytesMax;
     for (let left = stepRangesMax; left > 0 && bytesLeft > 0; left--) {
       const begin = this.#plans[this.#read];

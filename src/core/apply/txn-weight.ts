@@ -7,7 +7,7 @@ import type { PathReader } from "./txn-path.ts";
 /** Up to this many single records are answered without checking their size. */
 const recordsUnseen = 4;
 /** Reading this many keys counts as one change. A lock with thousands of waiters thus stays one step. */
-const readsPerChange = 8;
+export const readsPerChange = 8;
 
 /** Whether the request could be large. Only `weightOf` can tell for sure. */
 export const mayBeLarge = ({ success, failure }: TxnRequest, keys: number): boolean =>

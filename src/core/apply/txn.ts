@@ -1,10 +1,12 @@
 // Applies a Txn. It chooses the branches and checks all their operations before the first change
 // (etcdserver/txn/txn.go).
 import { sizeCount } from "../../base/index.ts";
-import { errors } from "../errors/index.ts";
+import { EtcdError, errors } from "../errors/index.ts";
 import {
   ByteWriter,
   choosePath,
+  choosePathInSteps,
+  comparesRange,
   PiecedWriter,
   rangeEndOf,
   SlicedRange,
@@ -27,7 +29,7 @@ import { type LargeWork, stepBytes, stepKeysDefault } from "./large-change.ts";
 import type { Machine } from "./machine.ts";
 import { prevKvTag, runPut } from "./put.ts";
 import { previousValues } from "./previous-values.ts";
-import { mayBeLarge, weightOf } from "./txn-weight.ts";
+import { mayBeLarge, readsPerChange, weightOf } from "./txn-weight.ts";
 import { PathReader } from "./txn-path.ts";
 import { writtenRange } from "./txn-range.ts";
 import { type KvResponse, writeInnerHeader } from "./response.ts";
@@ -73,36 +75,47 @@ export function applyTxn(
   return { response: { revision: changes.revision, body }, changes };
 }
 
-/** Returns a transaction that runs in steps, or undefined if it is small. @throws as `applyTxn` */
+/** Returns a transaction that runs in steps, or undefined if it is small. */
 export function largeTxn(
   machine: Machine,
   request: TxnRequest,
   leases: LeaseLookup,
 ): LargeWork | undefined {
   const { store, stepKeys = stepKeysDefault } = machine;
-  if (isReadOnlyTxn(request) || !mayBeLarge(request, stepKeys)) return undefined;
+  if (isReadOnlyTxn(request)) return undefined;
+  if (!mayBeLarge(request, stepKeys) && !comparesRange(request)) return undefined;
   const { ranges } = store.counts;
-  const path = new PathReader(choosePath(store, request));
-  const { keys, bytes: answered } = weightOf(store, request, path);
-  if (keys <= stepKeys && answered <= stepBytes) {
-    // The caller will evaluate the comparisons again.
-    store.counts.ranges = ranges;
-    return undefined;
+  const choosing = choosePathInSteps(store, request, stepKeys * readsPerChange);
+  const { value: chosen } = choosing.next();
+  if (chosen !== undefined) {
+    const { keys, bytes } = weightOf(store, request, new PathReader(chosen));
+    if (keys <= stepKeys && bytes <= stepBytes) {
+      // The caller will evaluate the comparisons again.
+      store.counts.ranges = ranges;
+      return undefined;
+    }
   }
-  path.rewind();
-  checkTxn(store, request, leases, path);
-  path.rewind();
   const bytes = putBytes(request);
-  const isOver = bytes > 0 && machine.isOverQuota(bytes);
+  let failure = bytes > 0 && machine.isOverQuota(bytes) ? errors.noSpace() : undefined;
   const body = new PiecedWriter();
   body.heldBytesMax = machine.heldBytesMax ?? body.heldBytesMax;
   const answer = new TxnAnswer(body);
-  const run = (tx: WriteTx): Generator<void, void> =>
-    runInSteps({ store, tx, path, stepKeys, pauseAt: stepKeys, bytes: 0 }, request, answer);
+  function* run(tx: WriteTx): Generator<void, void> {
+    const path = new PathReader(chosen ?? (yield* choosing));
+    try {
+      checkTxn(store, request, leases, path);
+    } catch (error) {
+      if (!(error instanceof EtcdError)) throw error;
+      failure = error;
+      return;
+    }
+    path.rewind();
+    yield* runInSteps({ store, tx, path, stepKeys, pauseAt: stepKeys, bytes: 0 }, request, answer);
+  }
   return {
     range: writtenRange(request),
     run,
-    finish: (revision) => (isOver ? errors.noSpace() : { revision, body, rest: answer.rest() }),
+    finish: (revision) => failure ?? { revision, body, rest: answer.rest() },
   };
 }
 
@@ -217,22 +230,14 @@ function appendOperation(body: PiecedWriter, tag: number, answer: PiecedWriter):
   body.append(answer);
 }
 
-/**
- * Returns the ranges that a read-only transaction runs, and which branch was chosen. @throws futureRev,
- * compacted
- */
-export function chosenRanges(
-  store: Store,
-  request: TxnRequest,
-): { succeeded: boolean; ranges: RangeRequest[] } {
-  const path = choosePath(store, request);
-  checkTxn(store, request, { leaseExists: () => false }, new PathReader(path));
-  const succeeded = path[0]!;
+/** Returns the ranges of one branch of a read-only transaction. @throws futureRev, compacted */
+export function rangesOf(store: Store, request: TxnRequest, succeeded: boolean): RangeRequest[] {
+  checkTxn(store, request, { leaseExists: () => false }, new PathReader([succeeded]));
   const ranges: RangeRequest[] = [];
   for (const { request: operation } of succeeded ? request.success : request.failure) {
     if (operation?.case === "requestRange") ranges.push(operation.value);
   }
-  return { succeeded, ranges };
+  return ranges;
 }
 
 /** A transaction with more scans is read in steps. */
@@ -243,8 +248,8 @@ const isScan = ({ rangeEnd, revision, sortTarget }: RangeRequest): boolean =>
   rangeEnd.length > 0 && (revision > 0 || sortTarget !== SortTarget.KEY);
 
 /**
- * Runs a read-only transaction at once. Returns undefined if the answer is too long; the caller then
- * starts over in steps.
+ * Runs a read-only transaction at once. Returns undefined if its comparisons or its answer are too long;
+ * the caller then starts over in steps.
  * @throws futureRev, compacted
  */
 export function readShortTxn(
@@ -252,7 +257,9 @@ export function readShortTxn(
   request: TxnRequest,
   lengthMax: number,
 ): KvResponse | undefined {
-  const { succeeded, ranges } = chosenRanges(store, request);
+  const succeeded = choosePathInSteps(store, request).next().value?.[0];
+  if (succeeded === undefined) return undefined;
+  const ranges = rangesOf(store, request, succeeded);
   if (ranges.length > scansMax && ranges.filter(isScan).length > scansMax) return undefined;
   if (ranges.some((range) => SlicedRange.isNeeded(store, range))) return undefined;
   const body = new ByteWriter(256);

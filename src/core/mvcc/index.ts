@@ -54,6 +54,6 @@ export {
 export { Store } from "./store.ts";
 export type { Changes, LeaseChange, StoreEvent } from "./store-event.ts";
 export { imageBlockBytes, KeyState, TreeIndex } from "./tree/index.ts";
-export { choosePath } from "./txn-compare.ts";
+export { choosePath, choosePathInSteps, comparesRange, comparisonSteps } from "./txn-compare.ts";
 export type { WriteTx } from "./write-tx.ts";
 export { type BucketName, bucketNames } from "./buckets.ts";

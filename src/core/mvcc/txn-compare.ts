@@ -1,10 +1,22 @@
 // Evaluates a transaction's comparisons, which choose its branch (etcdserver/txn/txn.go applyCompare).
-import { assert, compareBytes, id64Signed, zeroId } from "../../base/index.ts";
-import { type Compare, CompareResult, CompareTarget, type TxnRequest } from "../proto/index.ts";
+import { assert, compareBytes, id64Signed, ownBytes, zeroId } from "../../base/index.ts";
+import {
+  type Compare,
+  CompareResult,
+  CompareTarget,
+  type RequestOp,
+  type TxnRequest,
+} from "../proto/index.ts";
 import { rangeEndOf } from "./key.ts";
 import { KeyValueView } from "./record/key-value.ts";
 import type { Store } from "./store.ts";
 import { KeyState } from "./tree/index.ts";
+
+/** Keys compared in one step of about a millisecond. */
+const comparedKeysPerStep = 16_384;
+/** Reading a record costs as much as visiting this many keys, and one more for every `bytesPerKey`. */
+const keysPerRecord = 16;
+const bytesPerKey = 64;
 
 const state = new KeyState();
 const view = new KeyValueView();
@@ -22,25 +34,116 @@ export function choosePath(store: Store, request: TxnRequest, path: boolean[] = 
   return path;
 }
 
+/** Whether the transaction, or one nested in it, compares a range of keys. */
+export const comparesRange = ({ compare, success, failure }: TxnRequest): boolean =>
+  compare.some(hasRange) || success.some(nestsRange) || failure.some(nestsRange);
+
+const hasRange = ({ rangeEnd }: Compare): boolean => rangeEnd.length > 0;
+const nestsRange = ({ request }: RequestOp): boolean =>
+  request?.case === "requestTxn" && comparesRange(request.value);
+
+/**
+ * Like `choosePath`, with a pause after about `stepKeys` keys. All steps see the present revision, so
+ * the caller must pin the store before it lets others run.
+ */
+export const choosePathInSteps = (
+  store: Store,
+  request: TxnRequest,
+  stepKeys = comparedKeysPerStep,
+): Generator<void, boolean[]> =>
+  chooseInSteps({ store, revision: store.readRevision, stepKeys, left: stepKeys }, request, []);
+
+interface Steps {
+  readonly store: Store;
+  readonly revision: number;
+  readonly stepKeys: number;
+  /** Keys that this step may still visit. */
+  left: number;
+}
+
+function* chooseInSteps(
+  steps: Steps,
+  request: TxnRequest,
+  path: boolean[],
+): Generator<void, boolean[]> {
+  let succeeded = true;
+  for (const compare of request.compare) {
+    steps.store.counts.ranges++;
+    const scan = { compare, from: compare.key, found: false };
+    let outcome: boolean | undefined;
+    while ((outcome = continueScan(steps, scan)) === undefined) {
+      yield;
+      steps.left = steps.stepKeys;
+    }
+    succeeded = outcome;
+    if (!succeeded) break;
+  }
+  path.push(succeeded);
+  for (const { request: inner } of succeeded ? request.success : request.failure) {
+    if (inner?.case === "requestTxn") yield* chooseInSteps(steps, inner.value, path);
+  }
+  return path;
+}
+
 /** Whether the comparison holds for every key of its range. An empty range compares as a missing key. */
 function holds(store: Store, compare: Compare): boolean {
   store.counts.ranges++;
-  const { index, keyCursor, readRevision, liveRevision } = store;
+  const revision = store.readRevision;
+  if (!hasRange(compare)) return holdsForOne(store, compare, revision);
+  const steps = { store, revision, stepKeys: Infinity, left: Infinity };
+  return continueScan(steps, { compare, from: compare.key, found: false })!;
+}
+
+const holdsForOne = (store: Store, compare: Compare, revision: number): boolean =>
+  store.index.get(compare.key, revision, state)
+    ? holdsForKey(store, compare)
+    : holdsWithoutKey(compare);
+
+interface Scan {
+  readonly compare: Compare;
+  from: Uint8Array;
+  found: boolean;
+}
+
+/** Returns whether the comparison holds, or undefined if the step ended first. */
+function continueScan(steps: Steps, scan: Scan): boolean | undefined {
+  const { store, revision } = steps;
+  const { index, keyCursor, recordCursor } = store;
+  const { compare } = scan;
   const end = rangeEndOf(compare.rangeEnd);
-  if (end === "single") {
-    if (!index.get(compare.key, readRevision, state)) return holdsWithoutKey(compare);
-    return holdsForKey(store, compare);
-  }
-  keyCursor.start(compare.key, end);
-  const isLive = readRevision >= liveRevision;
-  let found = false;
+  if (end === "single") return holdsForOne(store, compare, revision);
+  keyCursor.start(scan.from, end);
+  const isLive = revision >= store.liveRevision;
+  const readsRecords = comparesRecords(compare);
   for (;;) {
     const entry = isLive ? keyCursor.nextLive() : keyCursor.next();
-    if (entry === 0) return found || holdsWithoutKey(compare);
-    if (!index.keys.getAt(entry, readRevision, state)) continue;
-    found = true;
+    if (entry === 0) return scan.found || holdsWithoutKey(compare);
+    if (steps.left-- <= 0) {
+      scan.from = ownBytes(index.keys.key(entry));
+      return undefined;
+    }
+    if (!index.keys.getAt(entry, revision, state)) continue;
+    scan.found = true;
     if (!holdsForKey(store, compare)) return false;
+    if (!readsRecords) continue;
+    steps.left -= keysPerRecord + (recordCursor.end - recordCursor.start) / bytesPerKey;
   }
+}
+
+const comparesRecords = ({ target }: Compare): boolean =>
+  target === CompareTarget.VALUE || target === CompareTarget.LEASE;
+
+/** Roughly how many steps the comparisons of all branches take at most. */
+export function comparisonSteps(store: Store, { compare, success, failure }: TxnRequest): number {
+  let steps = 0;
+  for (const one of compare) {
+    const keys = store.ranges.count(one.key, rangeEndOf(one.rangeEnd), store.liveRevision);
+    steps += (keys * (comparesRecords(one) ? keysPerRecord : 1)) / comparedKeysPerStep;
+  }
+  for (const { request } of [...success, ...failure]) {
+    if (request?.case === "requestTxn") steps += comparisonSteps(store, request.value);
+  }
+  return steps;
 }
 
 function holdsWithoutKey(compare: Compare): boolean {
