@@ -1,24 +1,26 @@
 // Refuses writes that would take a prefix past its limit. It acts before a write is proposed and never
 // when one is applied, so all members, Go's included, still apply the same log in the same way.
-import { encodeUtf8, humanSize } from "../../base/index.ts";
+import { encodeUtf8, humanSize, latin1FromBytes } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import {
-  decodeKeyValue,
   type PrefixQuota,
   type PutRequest,
   type RequestOp,
   type TxnRequest,
 } from "../../core/proto/index.ts";
 import type { PrefixLimit } from "./limits.ts";
+import { type Growth, larger, type PendingGrowth } from "./pending-growth.ts";
 import { PrefixUsage, sizeOfRecord, type UsageDeps } from "./prefix-usage.ts";
 
 interface Quota extends PrefixLimit {
   readonly usage: PrefixUsage;
 }
 
-interface Growth {
-  keys: number;
-  bytes: number;
+/** What a write does to one key below one prefix. */
+interface Change {
+  readonly pending: PendingGrowth;
+  readonly key: string;
+  readonly growth: Growth;
 }
 
 type Growths = Map<Quota, Growth>;
@@ -60,55 +62,60 @@ export class PrefixQuotas {
   reserve(write: PutRequest | TxnRequest): (() => void) | undefined {
     if (this.#quotas.length === 0) return undefined;
     const growths: Growths = new Map();
-    if ("success" in write) this.#addTxn(growths, write);
-    else this.#addPut(growths, write);
-    if (growths.size === 0) return undefined;
+    const changes: Change[] = [];
+    if ("success" in write) this.#addTxn(growths, changes, write);
+    else this.#addPut(growths, changes, write);
+    if (changes.length === 0) return undefined;
     for (const [quota, growth] of growths) check(quota, growth);
-    const addPending = (sign: number): void => {
-      for (const [{ usage }, { keys, bytes }] of growths) {
-        usage.pending.keys += sign * Math.max(0, keys);
-        usage.pending.bytes += sign * Math.max(0, bytes);
+    for (const { pending, key, growth } of changes) {
+      if (growth.bytes > 0) pending.add(key, growth);
+      else pending.reusedKeys.add(key);
+    }
+    return () => {
+      for (const { pending, key, growth } of changes) {
+        if (growth.bytes > 0) pending.delete(key, growth);
+        else pending.reusedKeys.delete(key);
       }
     };
-    addPending(1);
-    return () => addPending(-1);
   }
 
   /** Which branch will run is not known yet, so the larger growth counts. */
-  #addTxn(growths: Growths, { success, failure }: TxnRequest): void {
-    const [one, other] = [this.#growthsOf(success), this.#growthsOf(failure)];
+  #addTxn(growths: Growths, changes: Change[], { success, failure }: TxnRequest): void {
+    const [one, other] = [this.#growthsOf(success, changes), this.#growthsOf(failure, changes)];
     for (const quota of new Set([...one.keys(), ...other.keys()])) {
-      const larger = (name: keyof Growth): number =>
-        Math.max(one.get(quota)?.[name] ?? 0, other.get(quota)?.[name] ?? 0);
-      add(growths, quota, larger("keys"), larger("bytes"));
+      add(growths, quota, larger(one.get(quota), other.get(quota)));
     }
   }
 
-  #growthsOf(operations: readonly RequestOp[]): Growths {
+  #growthsOf(operations: readonly RequestOp[], changes: Change[]): Growths {
     const growths: Growths = new Map();
     const deleted = new Set<string>();
     for (const { request } of operations) {
-      if (request?.case === "requestPut") this.#addPut(growths, request.value);
-      if (request?.case === "requestTxn") this.#addTxn(growths, request.value);
+      if (request?.case === "requestPut") this.#addPut(growths, changes, request.value);
+      if (request?.case === "requestTxn") this.#addTxn(growths, changes, request.value);
       if (request?.case !== "requestDeleteRange" || request.value.rangeEnd.length > 0) continue;
       // Deleting a key frees quota for a put in the same transaction, but only once.
       const { key } = request.value;
+      const name = latin1FromBytes(key);
+      if (deleted.has(name)) continue;
+      deleted.add(name);
       for (const quota of this.#quotasOf(key)) {
-        const [name, record] = [`${quota.prefix} ${key.join()}`, this.#recordOf(key)];
-        if (record !== undefined && !deleted.has(name))
-          add(growths, quota, -1, -sizeOfRecord(record));
-        deleted.add(name);
+        const record = this.#recordOf(key);
+        if (record === undefined) continue;
+        addChange(growths, changes, quota, name, { keys: -1, bytes: -sizeOfRecord(record) });
       }
     }
     return growths;
   }
 
-  #addPut(growths: Growths, { key, value, ignoreValue }: PutRequest): void {
+  #addPut(growths: Growths, changes: Change[], { key, value, ignoreValue }: PutRequest): void {
     if (ignoreValue) return;
     for (const quota of this.#quotasOf(key)) {
       const record = this.#recordOf(key);
-      if (record === undefined) add(growths, quota, 1, key.length + value.length);
-      else add(growths, quota, 0, value.length - decodeKeyValue(record).value.length);
+      const bytes = key.length + value.length - (record === undefined ? 0 : sizeOfRecord(record));
+      if (bytes === 0) continue;
+      const growth = { keys: record === undefined ? 1 : 0, bytes };
+      addChange(growths, changes, quota, latin1FromBytes(key), growth);
     }
   }
 
@@ -122,7 +129,24 @@ export class PrefixQuotas {
   }
 }
 
-function add(growths: Growths, quota: Quota, keys: number, bytes: number): void {
+/** Counts the part of a key's growth, or of the space that it frees, that no other write has counted. */
+function addChange(
+  growths: Growths,
+  changes: Change[],
+  quota: Quota,
+  key: string,
+  growth: Growth,
+): void {
+  const { pending } = quota.usage;
+  if (growth.bytes < 0 && pending.reusedKeys.has(key)) return;
+  changes.push({ pending, key, growth });
+  if (growth.bytes < 0) return add(growths, quota, growth);
+  const reserved = pending.of(key);
+  const most = larger(growth, reserved);
+  add(growths, quota, { keys: most.keys - reserved.keys, bytes: most.bytes - reserved.bytes });
+}
+
+function add(growths: Growths, quota: Quota, { keys, bytes }: Growth): void {
   const before = growths.get(quota) ?? { keys: 0, bytes: 0 };
   growths.set(quota, { keys: before.keys + keys, bytes: before.bytes + bytes });
 }

@@ -10,6 +10,7 @@ import {
   makeRangeRequest,
 } from "../../core/proto/index.ts";
 import type { EtcdMember } from "../member/index.ts";
+import { PendingGrowth } from "./pending-growth.ts";
 
 export type UsageDeps = Pick<EtcdMember, "store" | "hub" | "clock" | "log">;
 
@@ -29,7 +30,7 @@ export class PrefixUsage implements WatchSink {
   /** While this is false, `keys` and `bytes` are too low. */
   isCounted = false;
   /** Growth that proposed writes may bring. */
-  readonly pending = { keys: 0, bytes: 0 };
+  readonly pending = new PendingGrowth();
   readonly #server: UsageDeps;
   #scan: RangeStream | undefined;
   #watchers: WatchStream | undefined;
