@@ -120,6 +120,13 @@ test("a user over its rate is refused, and can still keep its leases", async () 
   assert.equal((await root.call("Lease/LeaseGrant", Uint8Array.of(8, 60))).code, Code.OK);
 });
 
+test("who may not write below a full prefix is not told about its limit", async () => {
+  await rewrite("prefixes: { /few/: { keys: 0 } }");
+  const put = { key: btoa("/few/anonymous") };
+  assert.match(await post("kv/put", put), /user name is empty/);
+  assert.match(await post("kv/txn", { success: [{ request_put: put }] }), /user name is empty/);
+});
+
 test("a member does not start with a file that it cannot use", async () => {
   writeFileSync(path, "prefixes: { /a/: { bytes: lots } }");
   await assert.rejects(

@@ -18,6 +18,8 @@ export interface AnswerNeeds {
   readonly kind: "read" | "write";
   /** The memory that it needs, apart from the pieces being sent. */
   readonly bytes: number;
+  /** Called instead of `start` if the call ends while it waits. */
+  readonly onDropped?: (() => void) | undefined;
 }
 
 interface Waiter extends AnswerNeeds {
@@ -85,7 +87,7 @@ export class Admission {
     if (call.usage !== undefined) call.usage.waitingCalls++;
     call.onCancel = () => {
       this.#dequeue(client, waiter);
-      this.#forgetIfIdle(client);
+      this.#drop(client, waiter);
       this.#admitLater();
     };
     this.#admitLater();
@@ -129,7 +131,7 @@ export class Admission {
       this.#dequeue(client, waiter);
       this.#clients.delete(client.key);
       this.#clients.set(client.key, client);
-      if (waiter.call.ended) this.#forgetIfIdle(client);
+      if (waiter.call.ended) this.#drop(client, waiter);
       else this.#start(client, waiter);
       return true;
     }
@@ -142,6 +144,11 @@ export class Admission {
     const { call } = waiter;
     call.onCancel = undefined;
     if (call.usage !== undefined) call.usage.waitingCalls--;
+  }
+
+  #drop(client: Client, { onDropped }: Waiter): void {
+    this.#forgetIfIdle(client);
+    if (onDropped !== undefined) this.#clock.later(onDropped);
   }
 
   #forgetIfIdle(client: Client): void {

@@ -1,5 +1,5 @@
 // Estimates the memory of an answer before it is made, for admission.
-import { equalBytes } from "../../base/index.ts";
+import { emptyBytes, equalBytes } from "../../base/index.ts";
 import { KeyState, rangeEndOf, SlicedSort, type Store } from "../../core/mvcc/index.ts";
 import {
   CompareResult,
@@ -16,6 +16,10 @@ import type { EtcdMember } from "../member/index.ts";
 const heldBytesMax = 32 * 1024 * 1024;
 /** The records of longer ranges are extrapolated from this many. */
 const sampledKeys = 64;
+/** Fewer are sampled if they are long. */
+const sampledLongKeys = 2;
+/** Measuring reads the records, so it stops after about this many bytes. */
+const measuredBytesMax = 2 * 1024 * 1024;
 /** Approximate size of a record without its value. */
 const keyOnlyBytes = 128;
 /** Up to this many single keys of a write are not looked up, unless many proposals wait. */
@@ -44,10 +48,20 @@ export function rangeBytes(store: Store, { key, rangeEnd, limit = 0, keysOnly }:
   const found = end === "single" ? 1 : store.ranges.count(key, end, store.currentRevision);
   const count = limit > 0 ? Math.min(limit, found) : found;
   if (count === 0 || keysOnly === true) return Math.min(heldBytesMax, count * keyOnlyBytes);
+  const few = Math.min(count, sampledLongKeys);
+  const first = store.ranges.recordBytes(key, end, { keys: few, bytes: Infinity });
+  if (few === count || first * (sampledKeys / few) > measuredBytesMax) {
+    return Math.min(heldBytesMax, Math.ceil((first * count) / few));
+  }
   const keys = Math.min(count, sampledKeys);
-  const sampled = store.ranges.recordBytes(key, end, { keys, bytes: heldBytesMax });
+  const sampled = store.ranges.recordBytes(key, end, { keys, bytes: measuredBytesMax });
+  if (sampled > measuredBytesMax) return heldBytesMax;
   return Math.min(heldBytesMax, Math.ceil((sampled * count) / keys));
 }
+
+/** The bytes of the stored record that a put answers or copies. */
+export const storedBytesOf = (store: Store, { key, prevKv, ignoreValue }: PutRequest): number =>
+  prevKv || ignoreValue ? rangeBytes(store, { key, rangeEnd: emptyBytes }) : 0;
 
 const state = new KeyState();
 
@@ -92,13 +106,14 @@ export function txnAnswerBytes({ store, member }: EtcdMember, txn: TxnRequest): 
   const bytesOf = (operations: readonly RequestOp[], isNested: boolean): number => {
     const checksKeys = isBusy || isNested || operations.length > uncheckedKeysMax;
     let bytes = 0;
-    for (const { request } of operations) {
-      if (request === undefined || bytes >= heldBytesMax) break;
+    for (let at = 0; at < operations.length; at++) {
+      if (bytes > measuredBytesMax) return Math.ceil((bytes * operations.length) / at);
+      const { request } = operations[at]!;
+      if (request === undefined) break;
       if (request.case === "requestTxn") {
         bytes += bytesOf(request.value.success, true) + bytesOf(request.value.failure, true);
       } else if (request.case === "requestPut") {
-        if (!checksKeys || !request.value.prevKv) continue;
-        bytes += rangeBytes(store, { key: request.value.key, rangeEnd: new Uint8Array(0) });
+        if (checksKeys) bytes += storedBytesOf(store, request.value);
       } else if (checksKeys || request.value.rangeEnd.length > 0) {
         const isRange = request.case === "requestRange";
         const hasRecords = isRange ? !request.value.countOnly : request.value.prevKv;

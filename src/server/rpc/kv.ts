@@ -1,11 +1,8 @@
-// etcdserverpb.KV. Only the shape of a request is checked here. A write's bytes go into the log unchanged,
-// and stored records are returned unchanged.
+// etcdserverpb.KV. Only the shape of a request is checked here. Stored records are returned unchanged.
 import { ownBytes } from "../../base/index.ts";
 import type { AuthStore } from "../../core/auth/index.ts";
 import { EtcdError, errors } from "../../core/errors/index.ts";
 import {
-  checkDeleteRangeRequest,
-  checkPutRequest,
   checkRangeRequest,
   checkRangeStreamRequest,
   checkTxnRequest,
@@ -28,44 +25,40 @@ import {
 } from "../../core/mvcc/index.ts";
 import {
   decodeCompactionRequest,
-  decodeDeleteRangeRequest,
-  decodePutRequest,
   decodeRangeRequest,
   decodeTxnRequest,
-  type PutRequest,
   type RangeRequest,
   TooDeepError,
   type TxnRequest,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import type { Permit } from "./admission.ts";
-import { rangeBytes, sortBytesOf, txnAnswerBytes } from "./answer-size.ts";
+import { sortBytesOf } from "./answer-size.ts";
 import { attemptRead, cold, unaryWrite } from "./cold-reads.ts";
 import { isDecodedByGo } from "./deep-txn.ts";
 import type { LargeAnswer as AnswerSize, Settled } from "../member/index.ts";
 import { fail, type RpcContext, serverStream, unary } from "./context.ts";
-import { identify, requireAdmin, requireRange, requireReadTxn } from "./identity.ts";
+import { requireAdmin, requireRange, requireReadTxn } from "./identity.ts";
+import { KvWrites, type Quotas } from "./kv-writes.ts";
 import { replying, replyLarge, replyWhenMade, wholeBytesMax } from "./large-answer.ts";
 
 export interface KvOptions {
   readonly maxTxnOps: number;
   readonly maxRequestBytes: number;
-  readonly quotas?: {
-    /** Throws if a prefix is over its quota. Call the returned function when the write has completed. */
-    reserve(write: PutRequest | TxnRequest): (() => void) | undefined;
-  };
+  readonly quotas?: Quotas;
 }
 
 /** The time of reading a longer value counts against its round. */
 const shortValueBytesMax = 16 * 1024;
 
 export function kvMethods(context: RpcContext, options: KvOptions): [string, MethodHandler][] {
+  const writes = new KvWrites(context, options.quotas);
   return [
     ["/etcdserverpb.KV/Range", unary(context, decodeRangeRequest, range(context))],
     ["/etcdserverpb.KV/RangeStream", rangeStream(context, options)],
-    ["/etcdserverpb.KV/Put", put(context, options)],
-    ["/etcdserverpb.KV/DeleteRange", deleteRange(context)],
-    ["/etcdserverpb.KV/Txn", txn(context, options)],
+    ["/etcdserverpb.KV/Put", writes.put()],
+    ["/etcdserverpb.KV/DeleteRange", writes.deleteRange()],
+    ["/etcdserverpb.KV/Txn", txn(context, options, writes)],
     ["/etcdserverpb.KV/Compact", compact(context)],
   ];
 }
@@ -280,66 +273,6 @@ function sendChunks(
   }
 }
 
-type Settle = (outcome: Settled) => void;
-
-/** Reserves a write's growth against the quotas of its prefixes until it has completed. */
-function withinQuotas(
-  { quotas }: KvOptions,
-  write: PutRequest | TxnRequest,
-  settle: Settle,
-): Settle {
-  const release = quotas?.reserve(write);
-  if (release === undefined) return settle;
-  return (outcome) => {
-    release();
-    settle(outcome);
-  };
-}
-
-const put = (context: RpcContext, options: KvOptions): MethodHandler =>
-  unaryWrite(context, decodePutRequest, (call, request, bytes, load) => {
-    checkPutRequest(request);
-    const info = identify(context, call);
-    if (load({ case: "requestPut", value: request }, () => {}) === cold) return;
-    const settle = withinQuotas(options, request, replying(context, call));
-    context.server.writes.put(request, bytes, settle, info);
-  });
-
-const deleteRange = (context: RpcContext): MethodHandler =>
-  unaryWrite(context, decodeDeleteRangeRequest, (call, request, bytes, load) => {
-    checkDeleteRangeRequest(request);
-    const info = identify(context, call);
-    const { store, member } = context.server;
-    const answerBytes = load({ case: "requestDeleteRange", value: request }, () =>
-      request.prevKv ? rangeBytes(store, request) : 0,
-    );
-    if (answerBytes === cold) return;
-    if (answerBytes <= wholeBytesMax) {
-      return member.propose("deleteRange", bytes, replying(context, call), info);
-    }
-    const own = ownBytes(bytes);
-    writeWhenAdmitted(context, call, answerBytes, (settle) =>
-      member.propose("deleteRange", own, settle, info),
-    );
-  });
-
-/** A write's answer is made when it is applied, so a large one is admitted before it is proposed. */
-function writeWhenAdmitted(
-  context: RpcContext,
-  call: ServerCall,
-  bytes: number,
-  propose: (settle: Settle) => void,
-): void {
-  context.admission.admit(call, { kind: "write", bytes }, (permit) => {
-    try {
-      propose(replying(context, call, permit));
-    } catch (error) {
-      permit.release();
-      fail(context, call, error);
-    }
-  });
-}
-
 /** etcd refuses a transaction that is nested this deeply as having too many operations. */
 function decodeTxn(bytes: Uint8Array): TxnRequest {
   try {
@@ -350,26 +283,11 @@ function decodeTxn(bytes: Uint8Array): TxnRequest {
   }
 }
 
-function txn(context: RpcContext, options: KvOptions): MethodHandler {
+function txn(context: RpcContext, options: KvOptions, writes: KvWrites): MethodHandler {
   const { server, pace } = context;
   return unaryWrite(context, decodeTxn, (call, request, bytes, load) => {
     checkTxnRequest(request, options.maxTxnOps);
-    if (!isReadOnlyTxn(request)) {
-      const info = identify(context, call);
-      const answerBytes = load({ case: "requestTxn", value: request }, () =>
-        txnAnswerBytes(server, request),
-      );
-      if (answerBytes === cold) return;
-      if (answerBytes <= wholeBytesMax) {
-        const settle = withinQuotas(options, request, replying(context, call));
-        return server.writes.txn(request, bytes, settle, info);
-      }
-      const own = ownBytes(bytes);
-      return writeWhenAdmitted(context, call, answerBytes, (settle) => {
-        const kept = decodeTxnRequest(own);
-        server.writes.txn(kept, own, withinQuotas(options, kept, settle), info);
-      });
-    }
+    if (!isReadOnlyTxn(request)) return writes.txn(call, request, bytes, load);
     const isSerializable = isSerializableTxn(request);
     const own = decodeTxnRequest(ownBytes(bytes));
     const startedMs = server.clock.nowMs();

@@ -5,6 +5,10 @@ import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { concatBytes, encodeUtf8, ownBytes } from "../../base/index.ts";
 import {
+  CompareResult,
+  CompareTarget,
+  encodePutRequest,
+  makeCompare,
   type RangeRequest,
   SortOrder,
   SortTarget,
@@ -446,4 +450,47 @@ test("a response that is unread for a minute is aborted, and releases the store"
   assert.deepEqual([end.mock.callCount(), server.store.isPinned], [0, true]);
   clock.advance(2_000);
   assert.deepEqual([end.mock.calls[0]?.arguments[0]?.code, server.store.isPinned], [8, false]);
+});
+
+/** Begins calls of one client together. Returns their positions in the order of their answers. */
+function together(turns: Turns, requests: [method: string, request: Uint8Array][]): number[] {
+  const answered: number[] = [];
+  for (const [at, [method, request]] of requests.entries()) {
+    const path = `/etcdserverpb.KV/${method}`;
+    const handler = turns.all.methods.get(path)!;
+    assert.ok(handler.kind === "unary");
+    const call = turns.call(path, []);
+    call.reply = () => void answered.push(at);
+    call.end = ({ code }) => void answered.push(code === 0 ? at : -1);
+    handler.handle(call, request);
+  }
+  turns.test.clock.settle();
+  return answered;
+}
+
+const smallPut = makePutRequest({ key: encodeUtf8("small") });
+
+test("a small write waits for one transaction with long comparisons, not for all", () => {
+  const turns = new Turns();
+  turns.put(10_000, 1);
+  const exists = makeCompare({ ...span, target: CompareTarget.MOD, result: CompareResult.GREATER });
+  const success = [makeRequestOp({ request: { case: "requestPut", value: smallPut } })];
+  const long = encodeTxnRequest(makeTxnRequest({ compare: [exists, exists, exists], success }));
+  const answered = together(turns, [
+    ["Txn", long],
+    ["Txn", long],
+    ["Txn", long],
+    ["Put", encodePutRequest(smallPut)],
+  ]);
+  assert.deepEqual(answered, [0, 3, 1, 2]);
+});
+
+test("a small write passes puts that copy long stored values", () => {
+  const turns = new Turns();
+  turns.put(1, MiB);
+  const copy = encodePutRequest(makePutRequest({ key: encodeUtf8("k100000"), ignoreValue: true }));
+  const copies = Array.from({ length: 20 }, (): [string, Uint8Array] => ["Put", copy]);
+  const answered = together(turns, [...copies, ["Put", encodePutRequest(smallPut)]]);
+  assert.equal(answered.length, 21);
+  assert.equal(answered.indexOf(20), 4);
 });

@@ -30,6 +30,9 @@ const invalidWatchId = -1;
 /** Bytes of a long response sent before yielding. */
 const turnBytes = 512 * 1024;
 
+/** Requests of one stream that are handled before yielding. */
+const turnRequests = 128;
+
 const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
 
 /** One Watch stream of a client. */
@@ -42,6 +45,7 @@ export class WatchCall implements WatchSink {
   #full = false;
   /** Requests wait, because the client does not read our answers. */
   #paused = false;
+  #requestsLeft = turnRequests;
   #closed = false;
   /** What waits while a failpoint holds the stream up. */
   #held: Uint8Array[] | undefined;
@@ -79,6 +83,7 @@ export class WatchCall implements WatchSink {
   /** Handles one request. An invalid one ends at most this stream. */
   message(bytes: Uint8Array): void {
     if (this.#closed) return;
+    if (--this.#requestsLeft === 0) this.#yield();
     let request: WatchRequest;
     try {
       request = decodeWatchRequest(bytes);
@@ -162,6 +167,15 @@ export class WatchCall implements WatchSink {
     this.#watchers.close();
     this.#accounts?.clear();
     if (!this.call.ended) this.call.end({ code: status.code, message: status.message });
+  }
+
+  /** Leaves further requests for a later round. A client may send thousands in one packet. */
+  #yield(): void {
+    this.call.pause();
+    this.#service.options.pace.later(() => {
+      this.#requestsLeft = turnRequests;
+      if (!this.#closed && !this.#paused) this.call.resume();
+    }, this.call);
   }
 
   #create(request: WatchCreateRequest): void {
@@ -266,6 +280,6 @@ export class WatchCall implements WatchSink {
     this.#watchers.drained();
     if (!this.#paused) return;
     this.#paused = false;
-    this.call.resume();
+    if (this.#requestsLeft > 0) this.call.resume();
   }
 }

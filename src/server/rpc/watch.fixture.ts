@@ -23,6 +23,7 @@ import type { WatchServiceOptions } from "./watch-options.ts";
 /** A client stream. While it does not read, what it is sent counts as buffered. */
 class FakeCall {
   readonly path = "/etcdserverpb.Watch/Watch";
+  readonly peer = { address: "client" };
   ended = false;
   status: { code: number; message: string } | undefined;
   bufferedBytes = 0;

@@ -6,6 +6,8 @@ import { World } from "../../core/mvcc/watch/hub.fixture.ts";
 import { type Client, eventTexts, serve } from "./watch.fixture.ts";
 import type { WatchService } from "./watch.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
+import { ReadPace } from "./read-pace.ts";
+import { TimeSlices } from "./time-slices.ts";
 import { LeaderStreams } from "./leader-streams.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -352,4 +354,15 @@ test("a stream that a failpoint delays sends everything later, in order", () => 
   assert.ok(!slow.call.paused);
   assert.deepEqual(closed.call.take(), []);
   assert.deepEqual(timers, []);
+});
+
+test("a burst of requests on one stream is spread over rounds", () => {
+  const rounds: (() => void)[] = [];
+  const slices = new TimeSlices({ nowMs: () => 0, later: (run) => rounds.push(run) });
+  const client = start({ pace: new ReadPace(slices) }).connect();
+  for (let round = 0; round < 3; round++) {
+    for (let at = 0; at < 1000 && !client.call.paused; at++) client.create("a");
+    assert.equal(client.call.take().length, 128);
+    rounds.shift()!();
+  }
 });

@@ -80,8 +80,12 @@ export class FairQueue {
     if (this.#state === "open" && this.#window?.isFull === true) this.#waitForWindow();
     if (this.#state === "open") {
       this.#spentMs += costMs;
-      if (this.#spentMs >= roundCostMs) this.#askForRound();
-    } else if (
+      const moreMs = this.#run(flow, call, handler, request, costMs);
+      this.#spentMs += moreMs;
+      if (this.#spentMs >= roundCostMs && this.#state === "open") this.#askForRound();
+      return;
+    }
+    if (
       flow.goesFirst &&
       this.#firstMs < roundCostMs &&
       this.#queues.get(flow)?.first === undefined
@@ -92,7 +96,7 @@ export class FairQueue {
       const sinceMs = this.#state === "roundIsDue" ? this.#closedMs : this.#clock.nowMs();
       return this.#enqueue(flow, { call, handler, request: own, costMs, sinceMs, next: undefined });
     }
-    this.#run(call, handler, request);
+    this.#run(flow, call, handler, request, costMs);
   }
 
   /** To be called when the window may have room. */
@@ -100,9 +104,18 @@ export class FairQueue {
     if (this.#state === "windowIsFull") this.#askForRound();
   }
 
-  #run(call: ServerCall, handler: Handler, request: Uint8Array): void {
+  /** Returns how much more than `costMs` the handler has booked. A new flow's cost is not known before. */
+  #run(
+    flow: Flow,
+    call: ServerCall,
+    handler: Handler,
+    request: Uint8Array,
+    costMs: number,
+  ): number {
+    const { readMs } = flow;
     this.#window?.add(call, request.length);
     handler.handle(call, request);
+    return Math.max(0, flow.readMs - readMs - costMs);
   }
 
   #enqueue(flow: Flow, queued: QueuedCall): void {
@@ -187,7 +200,8 @@ export class FairQueue {
       queue.flow.waitMs += nowMs - sinceMs;
       if (call.ended) continue;
       this.#spentMs += costMs;
-      this.#run(call, handler, request ?? call.keptRequest!());
+      const moreMs = this.#run(queue.flow, call, handler, request ?? call.keptRequest!(), costMs);
+      this.#spentMs += moreMs;
     } while (queue.first !== undefined && this.#spentMs - startMs < quantumMs && this.#mayRun);
     return this.#spentMs - startMs;
   }
