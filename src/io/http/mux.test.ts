@@ -320,3 +320,21 @@ test("a socket in a folder that is missing is refused for that", async () => {
     message: `listen unix ${path}: bind: no such file or directory`,
   });
 });
+
+test("connections that begin together are all served, and those that have left are closed", async (context) => {
+  const { mux, http2, port } = await serve(context);
+  const together = async (bytes: string): Promise<string[]> => {
+    const sockets = Array.from({ length: 40 }, () => connect(port, "127.0.0.1"));
+    await Promise.all(sockets.map((socket) => once(socket, "connect")));
+    await untilTrue("all are accepted", () => mux.connections === sockets.length);
+    const answers = sockets.map(async (socket) => Buffer.concat(await socket.end(bytes).toArray()));
+    const texts = (await Promise.all(answers)).map(String);
+    await untilTrue("all are closed", () => mux.connections === 0);
+    return texts;
+  };
+  for (const answer of await together("GET /a HTTP/1.1\r\nHost: h\r\n\r\n")) assert.match(answer, /h1 \/a$/);
+  await together("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+  await untilTrue("HTTP/2 has closed its own", () => http2.stats.openConnections === 0);
+  const answers = await Promise.all(Array.from({ length: 40 }, () => http2Get(`http://127.0.0.1:${port}`)));
+  assert.deepEqual(new Set(answers), new Set(["h2 /x"]));
+});

@@ -9,6 +9,7 @@ import { remoteAddressOf } from "./remote-address.ts";
 import { withNormalizedRequests, normalizeRequest } from "./normalize-request.ts";
 import { type ListenAddress, listenError } from "./listen-error.ts";
 import { type Protocol, sniff, sniffTls } from "./sniff.ts";
+import { StartQueue } from "./start-queue.ts";
 import { createServer as createHttp1Server } from "./node-http.ts";
 import { upgradeChoice } from "./upgrade-choice.ts";
 import { commonNameOf } from "./tls/common-name.ts";
@@ -68,6 +69,7 @@ export class Mux {
   readonly #http1: Http1Server | undefined;
   readonly #tls: TlsAcceptor | undefined;
   readonly #open = new Set<Duplex>();
+  readonly #starts = new StartQueue();
 
   constructor(options: MuxOptions) {
     this.#options = options;
@@ -208,8 +210,24 @@ export class Mux {
     const peer = { address: remoteAddressOf(stream), commonName: commonNameOf(stream) };
     this.#own(stream);
     sniff(stream, this.#limits.sniffTimeoutMs, (protocol, first) =>
-      this.#hand(protocol, stream, peer, first),
+      this.#start(protocol, stream, peer, first),
     );
+  }
+
+  #start(protocol: Protocol, stream: Socket, peer: RemotePeer, first: Uint8Array): void {
+    if (!this.#starts.isFull) return this.#starts.run(() => this.#hand(protocol, stream, peer, first));
+    // A socket with unread bytes does not end, even if its client has closed its side.
+    stream.unshift(first);
+    this.#starts.run(() => {
+      if (stream.destroyed) return;
+      const bytes = stream.read() as Buffer;
+      if (protocol === "http1") return this.#hand(protocol, stream, peer, bytes);
+      // HTTP/2 takes the socket over, and would miss an end that has already arrived.
+      process.nextTick(() => {
+        if (stream.readableEnded) stream.destroy();
+        else this.#hand(protocol, stream, peer, bytes);
+      });
+    });
   }
 
   #hand(protocol: Protocol, stream: Socket, peer: RemotePeer, first: Uint8Array): void {

@@ -48,7 +48,7 @@ export class PlainConnection {
     socket.on("drain", () => this.#answer?.onDrain?.());
     socket.on("close", () => this.#answer?.onGone?.());
     socket.on("data", this.#onData);
-    this.#onData(Buffer.from(first));
+    this.#onData(Buffer.from(first.buffer, first.byteOffset, first.length));
   }
 
   readonly #onData = (chunk: Buffer): void => {

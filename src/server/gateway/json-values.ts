@@ -5,7 +5,7 @@ import { JsonError, quotedOctet } from "./json-error.ts";
 /** Values nested deeper than this are refused; the deepest transaction etcd takes has 400 levels. */
 const jsonDepthMax = 1000;
 /** After this many bytes have arrived, the announced length is trusted. */
-const trustLengthFromBytes = 1024 * 1024;
+const trustLengthFromBytes = 128 * 1024;
 
 const State = {
   value: 0,
@@ -83,7 +83,8 @@ export class JsonValues {
 
   /** Chooses the buffer size. An announced length alone must not allocate memory. */
   #capacityFor(bytes: number): number {
-    return bytes > trustLengthFromBytes ? Math.max(2 * bytes, this.#expectedBytes) : 2 * bytes;
+    const isTrusted = bytes > trustLengthFromBytes && bytes <= this.#expectedBytes;
+    return isTrusted ? this.#expectedBytes : 2 * bytes;
   }
 
   /** Bytes of a value that is not whole yet. */
