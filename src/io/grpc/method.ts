@@ -64,6 +64,8 @@ export interface ServerCall {
   afterBacklog?(resume: () => void): void;
   /** Drops what is unsent and resets the stream. Clients see ResourceExhausted. */
   abort?(): void;
+  /** Like `abort`, but clients see Internal, after which they resume a watch. */
+  evict?(): void;
   /** Whether `keptRequest` is available, so that a waiting handler need not copy the request. */
   readonly keepsRequest?: boolean;
   /** The request of a unary call, valid until the call ends. */

@@ -17,6 +17,7 @@ import { coalescedRenewals, keepAlivePath } from "./renewals.ts";
 import type { Upstream } from "./upstream.ts";
 import { ClientStream } from "./watch/client-stream.ts";
 import { WatchGroups } from "./watch/groups.ts";
+import { UnreadEvents } from "./watch/unread-events.ts";
 import { watchPath } from "./watch/upstream-stream.ts";
 
 export interface GrpcProxyOptions {
@@ -29,6 +30,8 @@ export interface GrpcProxyOptions {
   readonly callLog?: Log | undefined;
   /** If set, MemberList names all registered proxies. */
   readonly registration?: Registration | undefined;
+  /** Counts the watch responses that clients have not read. */
+  readonly unreadEvents?: UnreadEvents;
   readonly http: RequestListener;
   readonly clock: Clock;
   readonly tls?: ServerTls | undefined;
@@ -62,7 +65,8 @@ export class GrpcProxy {
     } = options;
     const nowMs = (): number => clock.nowMs();
     const methods = forwardingMethods({ channel, nowMs, sendBytesMax });
-    const watching = { upstream, clock, groups: new WatchGroups(upstream, meters) };
+    const unread = options.unreadEvents ?? new UnreadEvents(clock);
+    const watching = { upstream, clock, unread, groups: new WatchGroups(upstream, meters) };
     methods.set(watchPath, { kind: "stream", open: (call) => new ClientStream(watching, call) });
     methods.set(keepAlivePath, coalescedRenewals({ upstream, clock, meters }));
     const { registration, methodCounts, callLog } = options;

@@ -8,6 +8,7 @@ import { isMemberLost, statusOf, type Upstream } from "../upstream.ts";
 import type { Batch } from "./batch.ts";
 import type { WatchGroups } from "./groups.ts";
 import { Outbox, watchIdField } from "./outbox.ts";
+import type { UnreadEvents } from "./unread-events.ts";
 import { UpstreamStream } from "./upstream-stream.ts";
 import { Watcher, type WatcherOwner } from "./watcher.ts";
 
@@ -28,6 +29,7 @@ const memberBehind = {
 export interface WatchDeps {
   readonly upstream: Upstream;
   readonly groups: WatchGroups;
+  readonly unread: UnreadEvents;
   readonly clock: Clock;
 }
 
@@ -40,6 +42,7 @@ export class ClientStream implements RequestSink, WatcherOwner {
   readonly metadata: Metadata;
   readonly #call: ServerCall;
   readonly #groups: WatchGroups;
+  readonly #unread: UnreadEvents;
   readonly #clock: Clock;
   readonly #own: UpstreamStream;
   readonly #outbox: Outbox;
@@ -57,14 +60,18 @@ export class ClientStream implements RequestSink, WatcherOwner {
   #poll: { readonly atMs: number; readonly cancel: Cancel } | undefined;
   #pollMs = pollMsMin;
 
-  constructor({ upstream, groups, clock }: WatchDeps, call: ServerCall) {
+  constructor({ upstream, groups, unread, clock }: WatchDeps, call: ServerCall) {
     this.#call = call;
     this.#groups = groups;
+    this.#unread = unread;
     this.#clock = clock;
     this.metadata = metadataOf(call);
     this.#own = new UpstreamStream(upstream, this.metadata);
-    this.#outbox = new Outbox(call, () => this.#onFlowChange());
-    call.onCancel = () => this.#close();
+    this.#outbox = new Outbox(call, unread, () => this.#onFlowChange());
+    call.onCancel = () => {
+      this.#close();
+      this.#outbox.clear();
+    };
   }
 
   message(bytes: Uint8Array): void {
@@ -82,11 +89,15 @@ export class ClientStream implements RequestSink, WatcherOwner {
   halfClose(): void {}
 
   deliver(watcher: Watcher, batch: Batch): void {
-    if (watcher.source.at === "shared" && this.#outbox.isFull) {
-      watcher.nextRevision = Math.max(watcher.nextRevision, batch.firstRevision);
-      return this.#park(watcher);
-    }
     const fragments = batch.from(watcher.nextRevision);
+    const hasRoom = !this.#outbox.isFull && this.#outbox.hasRoomFor(fragments);
+    // The search for room may have evicted this client.
+    if (this.#isClosed) return;
+    if (!hasRoom) {
+      watcher.nextRevision = Math.max(watcher.nextRevision, batch.firstRevision);
+      this.#park(watcher);
+      return this.#schedulePoll();
+    }
     watcher.nextRevision = Math.max(watcher.nextRevision, batch.lastRevision + 1);
     for (const body of fragments) this.#outbox.send(watcher.idField!, body);
   }
@@ -308,11 +319,20 @@ export class ClientStream implements RequestSink, WatcherOwner {
 
   #onFlowChange(): void {
     this.#own.setPaused(this.#outbox.isBlocked);
+    if (this.#outbox.isBlocked && !this.#unread.allowsPause) this.#clock.soon(() => this.#parkOwn());
     if (!this.#outbox.isBlocked && !this.#isClosed) {
       if (this.#failingSinceMs === undefined) this.#resumeParked();
       this.#pollSoon();
     }
     this.#setBusy(this.#isBusy);
+  }
+
+  /** Closes a paused stream to a member, which frees what it has buffered. */
+  #parkOwn(): void {
+    if (!this.#outbox.isBlocked) return;
+    for (const watcher of this.#watchers.values()) {
+      if (watcher.source.at === "own") this.#park(watcher);
+    }
   }
 
   /** Holds requests back while one is being handled, or while the client does not read. */
