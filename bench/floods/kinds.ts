@@ -118,6 +118,14 @@ const leaseKeys = proto.encodeLeaseTimeToLiveRequest({ ID: crowdedLease.ID, keys
 const { key: podsKey, rangeEnd: podsEnd } = prefixRange(pods);
 const jsonPods = { key: base64(podsKey), range_end: base64(podsEnd) };
 
+function comparing(count: number, success: proto.RequestOp[]): Uint8Array {
+  const exists = { target: proto.CompareTarget.MOD, result: proto.CompareResult.GREATER };
+  const compare = times(count, () =>
+    proto.makeCompare({ key: podsKey, rangeEnd: podsEnd, ...exists }),
+  );
+  return proto.encodeTxnRequest({ compare, success, failure: [] });
+}
+
 export const floods: Readonly<Record<string, Flood>> = {
   ...mainFloods,
   gets: {
@@ -137,6 +145,11 @@ export const floods: Readonly<Record<string, Flood>> = {
       20,
       calls("KV/Txn", txn([putOp(put("/marker", 0)), ...manyRanges({ ...byValue, limit: 1 })])),
     ),
+  },
+  comparisons: { method: /^Txn$/, run: loops(1, 50, calls("KV/Txn", comparing(128, []))) },
+  "writing-comparisons": {
+    method: /^Txn$/,
+    run: loops(1, 50, calls("KV/Txn", comparing(16, [putOp(put("/marker", 0))]))),
   },
   deletes: { method: /^(Txn|DeleteRange)$/, run: loops(1, 50, putAndDelete) },
   "range-streams": {

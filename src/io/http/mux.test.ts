@@ -332,9 +332,12 @@ test("connections that begin together are all served, and those that have left a
     await untilTrue("all are closed", () => mux.connections === 0);
     return texts;
   };
-  for (const answer of await together("GET /a HTTP/1.1\r\nHost: h\r\n\r\n")) assert.match(answer, /h1 \/a$/);
+  for (const answer of await together("GET /a HTTP/1.1\r\nHost: h\r\n\r\n"))
+    assert.match(answer, /h1 \/a$/);
   await together("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
   await untilTrue("HTTP/2 has closed its own", () => http2.stats.openConnections === 0);
-  const answers = await Promise.all(Array.from({ length: 40 }, () => http2Get(`http://127.0.0.1:${port}`)));
+  const answers = await Promise.all(
+    Array.from({ length: 40 }, () => http2Get(`http://127.0.0.1:${port}`)),
+  );
   assert.deepEqual(new Set(answers), new Set(["h2 /x"]));
 });

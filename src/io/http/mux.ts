@@ -215,7 +215,8 @@ export class Mux {
   }
 
   #start(protocol: Protocol, stream: Socket, peer: RemotePeer, first: Uint8Array): void {
-    if (!this.#starts.isFull) return this.#starts.run(() => this.#hand(protocol, stream, peer, first));
+    if (!this.#starts.isFull)
+      return this.#starts.run(() => this.#hand(protocol, stream, peer, first));
     // A socket with unread bytes does not end, even if its client has closed its side.
     stream.unshift(first);
     this.#starts.run(() => {

@@ -59,13 +59,15 @@ export function unaryWrite<Request>(
       });
       if (result !== cold) return result;
       const own = made === undefined ? ownBytes(bytes) : bytes;
-      whenLoaded(store, () => {
+      const again = (): void => {
         try {
           if (!call.ended) run(call, decode(own), own, attempts);
         } catch (error) {
           fail(context, call, error);
         }
-      });
+      };
+      // One load may wake thousands of writes, and each reads its records.
+      whenLoaded(store, () => context.keyPace.run(again, call));
       return cold;
     });
   return unary(context, decode, run);

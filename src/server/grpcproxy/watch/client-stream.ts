@@ -319,7 +319,8 @@ export class ClientStream implements RequestSink, WatcherOwner {
 
   #onFlowChange(): void {
     this.#own.setPaused(this.#outbox.isBlocked);
-    if (this.#outbox.isBlocked && !this.#unread.allowsPause) this.#clock.soon(() => this.#parkOwn());
+    if (this.#outbox.isBlocked && !this.#unread.allowsPause)
+      this.#clock.soon(() => this.#parkOwn());
     if (!this.#outbox.isBlocked && !this.#isClosed) {
       if (this.#failingSinceMs === undefined) this.#resumeParked();
       this.#pollSoon();
