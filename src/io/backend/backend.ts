@@ -155,6 +155,12 @@ export class FileBackend implements Backend {
   get isBacklogged(): boolean {
     return this.#buffer.committing !== undefined && this.#buffer.active.bytes > backlogBytesMax;
   }
+
+  /** Whether three quarters of that backlog are used. */
+  get isNearBacklog(): boolean {
+    const { committing, active } = this.#buffer;
+    return committing !== undefined && active.bytes > 0.75 * backlogBytesMax;
+  }
   /** The out-of-space error of the last commit. A successful commit clears it. */
   get fullError(): Error | undefined {
     return this.#fullError;

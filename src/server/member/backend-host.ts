@@ -35,6 +35,8 @@ export const noPrefetcher: Prefetcher = { whenLoaded: (_next, go) => go() };
 export interface DurableBackend {
   /** Whether so much waits for a commit that the member must take no more writes. */
   readonly isBacklogged: boolean;
+  /** Whether it soon will be. */
+  readonly isNearBacklog?: boolean;
   /** Call this once a turn; true when it has more to do at once. */
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;

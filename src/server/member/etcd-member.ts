@@ -386,6 +386,11 @@ export class EtcdMember implements MemberState {
     if (this.backend.durable.maybeCommit(nowMs)) this.member.wake();
   }
 
+  /** Whether a few more megabytes would make all writes wait for the database's commit. */
+  get isNearBacklog(): boolean {
+    return this.backend.durable.isNearBacklog === true && !this.#fullDisk.refusesWrites();
+  }
+
   /** A member that refuses writes for lack of space must still take the entries that raise the alarm. */
   #isBacklogged(): boolean {
     return this.backend.durable.isBacklogged && !this.#fullDisk.refusesWrites();

@@ -10,12 +10,13 @@ class Rounds {
   readonly #due: (() => void)[] = [];
   /** Calls that have begun and are not answered. */
   pending: { ended: boolean }[] = [];
+  isNearBacklog = false;
   readonly queue: FairQueue;
   readonly served = new Map<Flow, number>();
 
   constructor({ hasWindow = false } = {}) {
     const later = (run: () => void): void => void this.#due.push(run);
-    const window = hasWindow ? new WriteWindow(() => this.pending.length) : undefined;
+    const window = hasWindow ? new WriteWindow(() => this.pending.length, () => this.isNearBacklog) : undefined;
     this.queue = new FairQueue({ nowMs: () => 0, later, after: () => () => {} }, window);
   }
 
@@ -123,4 +124,17 @@ test("heavy writes wait while many proposals or bytes are pending, and a light o
     rounds.pass(20);
     assert.equal(rounds.servedOf(heavy), 2 * pendingMax);
   }
+});
+
+test("heavy writes leave the end of the database's backlog to light ones", () => {
+  const rounds = new Rounds({ hasWindow: true });
+  const [heavy, light] = [flowOf(), flowOf(undefined, { isLight: true })];
+  rounds.isNearBacklog = true;
+  rounds.ask(heavy, 3, 1 / 64);
+  rounds.ask(light, 1, 1 / 64);
+  assert.deepEqual([rounds.servedOf(heavy), rounds.servedOf(light)], [0, 1]);
+  rounds.isNearBacklog = false;
+  rounds.queue.wake();
+  rounds.pass(1);
+  assert.equal(rounds.servedOf(heavy), 3);
 });

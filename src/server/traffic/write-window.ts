@@ -9,16 +9,19 @@ const countedBytes = bytesMax / proposalsMax;
 /** The writes that heavy clients may have proposed and not yet answered, under contention. */
 export class WriteWindow {
   readonly #pendingProposals: () => number;
+  readonly #isNearBacklog: () => boolean;
   #long: { readonly call: Pick<ServerCall, "ended">; readonly bytes: number }[] = [];
   #bytes = 0;
 
-  constructor(pendingProposals: () => number) {
+  /** While `isNearBacklog`, the database's remaining room is kept for light clients. */
+  constructor(pendingProposals: () => number, isNearBacklog: () => boolean) {
+    this.#isNearBacklog = isNearBacklog;
     this.#pendingProposals = pendingProposals;
   }
 
   get isFull(): boolean {
     const pending = this.#pendingProposals();
-    if (pending >= proposalsMax) return true;
+    if (pending >= proposalsMax || this.#isNearBacklog()) return true;
     if (this.#bytes < bytesMax) return false;
     // Without a proposal, whatever is left are transactions that only read.
     this.#long = pending === 0 ? [] : this.#long.filter(({ call }) => !call.ended);
