@@ -321,7 +321,7 @@ test("a socket in a folder that is missing is refused for that", async () => {
   });
 });
 
-test("connections that begin together are all served, and those that have left are closed", async (context) => {
+test("a burst of connections is served, and those that have left are closed", async (context) => {
   const { mux, http2, port } = await serve(context);
   const together = async (bytes: string): Promise<string[]> => {
     const sockets = Array.from({ length: 40 }, () => connect(port, "127.0.0.1"));

@@ -16,7 +16,12 @@ class Rounds {
 
   constructor({ hasWindow = false } = {}) {
     const later = (run: () => void): void => void this.#due.push(run);
-    const window = hasWindow ? new WriteWindow(() => this.pending.length, () => this.isNearBacklog) : undefined;
+    const window = hasWindow
+      ? new WriteWindow(
+          () => this.pending.length,
+          () => this.isNearBacklog,
+        )
+      : undefined;
     this.queue = new FairQueue({ nowMs: () => 0, later, after: () => () => {} }, window);
   }
 

@@ -104,7 +104,10 @@ export class Traffic {
       later: (run: () => void) => slices.later(run),
       after: (ms: number, run: () => void) => server.clock.after(ms, run),
     };
-    const window = new WriteWindow(() => server.member.pendingProposals, () => server.isNearBacklog);
+    const window = new WriteWindow(
+      () => server.member.pendingProposals,
+      () => server.isNearBacklog,
+    );
     this.#queues = { reads: new FairQueue(clock), writes: new FairQueue(clock, window) };
     slices.onSettled = () => this.#queues.writes.wake();
     this.slices = slices;
