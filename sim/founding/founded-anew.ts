@@ -12,6 +12,8 @@ const meetings = ["control", "starts after", "is damaged", "starts before", "was
 type Meeting = (typeof meetings)[number];
 
 const settleMs = 10_000;
+/** An elected member waits for two unanswered reads before it ends. */
+const stallMs = 20_000;
 
 const has = ({ server }: SimMember, key: string): boolean =>
   server?.store.recordAt(Buffer.from(key), server.store.currentRevision) !== undefined;
@@ -60,6 +62,7 @@ export async function runFoundedAnew(seed: number): Promise<string> {
   } else if (meeting === "was cut off") cluster.reconnect();
   else survivor.start();
   await cluster.run(settleMs);
+  if (meeting !== "control") await cluster.run(stallMs, () => endings.has(survivor));
 
   const ending = endings.get(survivor);
   const story = (): string => `seed ${seed}: it ${meeting}, and ends with ${String(ending)}`;
@@ -73,20 +76,17 @@ export async function runFoundedAnew(seed: number): Promise<string> {
     "the only true copy is not set aside",
     story,
   );
-  const serving = members.filter(({ isReady }) => isReady);
-  const sides = new Set(serving.map((member) => `${has(member, "old0")} ${has(member, "new0")}`));
-  // With the newest log it may be elected. Nothing commits then, so it cannot get its proof.
-  const isSplit = survivor.isReady && sides.size > 1;
   const outcome = ending === undefined ? "runs" : ending.name;
-  if (meeting === "starts before" || meeting === "was cut off") {
-    hold(
-      !isSplit || !(await cluster.put(survivor, "probe")),
-      "members with different data take no write together",
-      story,
-    );
-  } else {
-    hold(outcome === "FoundedAnewError", "a member refuses peers that were founded anew", story);
-  }
+  // If it is elected, its snapshot may replace the peers' data. All members then agree again.
+  const hasPrevailed =
+    (meeting === "starts before" || meeting === "was cut off") &&
+    members.every((member) => has(member, "old0") && !has(member, "new0")) &&
+    (await cluster.put(survivor, "probe"));
+  hold(
+    outcome === "FoundedAnewError" || hasPrevailed,
+    "a member refuses peers that were founded anew",
+    story,
+  );
   if (meeting === "is damaged") return `${meeting}: ${outcome}`;
 
   // Restart that member alone, to see what its files hold.

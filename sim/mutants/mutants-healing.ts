@@ -54,4 +54,11 @@ export const foundingMutants: readonly Mutant[] = mutantsOf("foundings", [
     'if (founding === "anew" && !member.isStopped) fail(new FoundedAnewError());',
     "",
   ],
+  [
+    "founding-unchecked-as-leader",
+    "a member that such peers have elected keeps running, and commits nothing",
+    "server/healing/founding-monitor.ts",
+    'if (member.isLeader && this.#isQuorumUnaware) return done("anew");',
+    "",
+  ],
 ]);

@@ -1,4 +1,5 @@
 // Runs the check of founding.ts before a member joins Raft, under each new leader, and on each snapshot.
+import type { Member } from "../../core/membership/index.ts";
 import { every, type Synced } from "../../io/host/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { EtcdMember } from "../member/index.ts";
@@ -10,16 +11,25 @@ import {
   foundingOf,
   type MemberLists,
 } from "./founding.ts";
-import type { Roster } from "./records.ts";
+import { quorumOf, type Roster } from "./records.ts";
+import { logUnawarePeers } from "./reports.ts";
 
 /** Election timeouts under a leader after which a member publishes itself without an answer. */
 const unansweredTimeoutsMax = 3;
+/** Election timeouts without a commit after which peers that lack our record are not merely behind. */
+const stalledTimeoutsMax = 5;
+const logIntervalMs = 60_000;
 
 export class FoundingMonitor {
   readonly #server: EtcdMember;
   readonly #lists: MemberLists;
   #isConfirmed = false;
   #isAsking = false;
+  /** The peers that had no record of this member at the last check, if that check proved nothing. */
+  #unaware: readonly Member[] = [];
+  /** The leader, term, commit index and number of such peers, and since when these are unchanged. */
+  #stall: { state: string; sinceMs: number } | undefined;
+  #loggedAtMs = -Infinity;
 
   constructor(server: EtcdMember, ask: AskPeer) {
     const { clusterId, options } = server;
@@ -49,7 +59,8 @@ export class FoundingMonitor {
       if (member.lead !== 0n) unansweredMs += options.heartbeatMs;
       if (this.#isAsking) return;
       this.#check((founding) => {
-        const isOverdue = unansweredMs >= unansweredTimeoutsMax * options.electionMs;
+        const isOverdue =
+          unansweredMs >= unansweredTimeoutsMax * options.electionMs && !this.#isQuorumUnaware;
         if (member.isStopped || (founding === "unknown" && !isOverdue)) return;
         cancel();
         if (founding === "anew") return fail(new FoundedAnewError());
@@ -66,7 +77,7 @@ export class FoundingMonitor {
     let checkedLeader = member.lead;
     const cancel = every(clock, options.heartbeatMs, () => {
       if (member.isStopped) return cancel();
-      if (this.#isAsking || member.lead === checkedLeader) return;
+      if (this.#isAsking || (member.lead === checkedLeader && this.#unaware.length === 0)) return;
       checkedLeader = member.lead;
       if (checkedLeader === 0n) return;
       this.#check((founding) => {
@@ -83,10 +94,34 @@ export class FoundingMonitor {
 
   #check(done: (founding: Founding) => void): void {
     this.#isAsking = true;
-    checkFounding(this.#own(), this.#lists, (founding) => {
+    checkFounding(this.#own(), this.#lists, (founding, unaware = []) => {
       this.#isAsking = false;
       this.#isConfirmed = founding === "same";
+      this.#unaware = unaware;
+      const { member, clock, log } = this.#server;
+      if (!this.#updateStall()) return done(founding);
+      // Such peers may elect this member, and then reject its entries, so no linearizable list ever comes.
+      // Ending costs nothing: no write commits under this leader, and they are a quorum without it.
+      if (member.isLeader && this.#isQuorumUnaware) return done("anew");
+      if (clock.nowMs() - this.#loggedAtMs >= logIntervalMs) {
+        this.#loggedAtMs = clock.nowMs();
+        logUnawarePeers(log, unaware);
+      }
       done(founding);
     });
+  }
+
+  get #isQuorumUnaware(): boolean {
+    return this.#unaware.length >= quorumOf(this.#own());
+  }
+
+  /** Returns whether peers have lacked this member's record for long, with nothing committed. */
+  #updateStall(): boolean {
+    const { member, clock, options } = this.#server;
+    const count = this.#unaware.length;
+    const state = `${member.lead} ${member.term} ${member.committedIndex} ${count}`;
+    if (this.#stall?.state !== state) this.#stall = { state, sinceMs: clock.nowMs() };
+    const stalledMs = clock.nowMs() - this.#stall.sinceMs;
+    return count > 0 && stalledMs >= stalledTimeoutsMax * options.electionMs;
   }
 }

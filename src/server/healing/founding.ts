@@ -45,12 +45,13 @@ export interface MemberLists {
 
 /**
  * Asks every other voter once. A stale list can prove "same", so a normal start needs no quorum and
- * waits only for the fastest peers. Only a linearizable list proves "anew".
+ * waits only for the fastest peers. Only a linearizable list proves "anew". With "unknown", `unaware` has
+ * the voters whose stale list has their own client URLs and lacks this member's.
  */
 export function checkFounding(
   own: Roster,
   lists: MemberLists,
-  done: (founding: Founding) => void,
+  done: (founding: Founding, unaware?: readonly Member[]) => void,
 ): void {
   const voters = otherVoters(own);
   // Peers that remember this member are subtracted. The rest can do harm only as a quorum.
@@ -59,16 +60,22 @@ export function checkFounding(
   if (isSame() || hasPublished(own.members, own.id) !== true) return done("same");
   let pending = voters.length;
   let unknownMember: Member | undefined;
+  const unaware: Member[] = [];
   for (const voter of voters) {
     lists.stale(voter, (members) => {
       if (isSame()) return;
       const isKnown = hasPublished(members, own.id);
       if (isKnown === true) suspects--;
       else if (isKnown === false) unknownMember = voter;
+      // A peer that has not even applied its own URLs may be waiting for this member's snapshot.
+      if (isKnown === false && hasPublished(members, voter.id) === true) unaware.push(voter);
       if (isSame()) return done("same");
       if (--pending > 0) return;
       if (unknownMember === undefined) return done("unknown");
-      lists.linearizable(unknownMember, (current) => done(foundingOf(own, current)));
+      lists.linearizable(unknownMember, (current) => {
+        const founding = foundingOf(own, current);
+        done(founding, founding === "unknown" ? unaware : []);
+      });
     });
   }
 }

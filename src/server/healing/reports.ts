@@ -39,6 +39,15 @@ export function logRepaired(options: HealingOptions, repair: Repair, revision: n
   });
 }
 
+export function logUnawarePeers(log: Log, peers: readonly Member[]): void {
+  log.error("peers have no record that this member ever ran, and no write is committed", {
+    peers: peers.map(({ id, name }) => name || id64Hex(id)),
+    advice:
+      "they may have been started on empty volumes, and this member may hold the only copy of the " +
+      "earlier data: do not empty its data directory, and see docs/recovery.md",
+  });
+}
+
 const notReplaced = {
   diverged: {
     reason: "it is at another revision, so it may hold writes that the others lack",
