@@ -56,7 +56,7 @@ export interface NetworkPlan {
   readonly dropPpm: number;
   readonly duplicatePpm: number;
   /** The chance that a message bypasses the streams, so that it can be reordered. */
-  readonly besidePpm: number;
+  readonly reorderPpm: number;
 }
 
 /** A network that only delays messages, for tests that add their own faults. */
@@ -66,7 +66,7 @@ export const faultlessNetwork: NetworkPlan = {
   heavyTailPpm: 0,
   dropPpm: 0,
   duplicatePpm: 0,
-  besidePpm: 0,
+  reorderPpm: 0,
 };
 
 export interface DiskPlan {

@@ -33,7 +33,7 @@ export function shrink(plan: Plan, invariant: string, print: (line: string) => v
     );
     print(`${name}: ${plan[name].length} to ${best.plan[name].length} in ${runs} runs`);
   }
-  const calm = { heavyTailPpm: 0, dropPpm: 0, duplicatePpm: 0, besidePpm: 0 };
+  const calm = { heavyTailPpm: 0, dropPpm: 0, duplicatePpm: 0, reorderPpm: 0 };
   breaks({ ...best.plan, network: { ...best.plan.network, ...calm } });
   return best;
 }

@@ -211,7 +211,7 @@ function planNetwork(random: RandomSource, isFaulty: boolean): NetworkPlan {
     heavyTailPpm: some([1000, 10_000]),
     dropPpm: some([1000, 20_000, 100_000, 300_000]),
     duplicatePpm: some([1000, 50_000]),
-    besidePpm: some([10_000, 300_000]),
+    reorderPpm: some([10_000, 300_000]),
   };
 }
 

@@ -120,7 +120,7 @@ test("the model reads the past, refuses the compacted and the future", () => {
 test("a quiet cluster of each size answers, and its members agree", () => {
   for (const members of [1, 3, 5]) {
     const drawn = planFrom({ seed: 1, members, seconds: 20 });
-    const quiet = { heavyTailPpm: 0, dropPpm: 0, duplicatePpm: 0, besidePpm: 0 };
+    const quiet = { heavyTailPpm: 0, dropPpm: 0, duplicatePpm: 0, reorderPpm: 0 };
     const plan = { ...drawn, faults: [], network: { ...drawn.network, ...quiet } };
     const { violation, counts } = runPlan(plan);
     assert.equal(violation, undefined);

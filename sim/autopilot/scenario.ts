@@ -21,7 +21,7 @@ const lossyNetwork = {
   heavyTailPpm: 2000,
   dropPpm: 10_000,
   duplicatePpm: 10_000,
-  besidePpm: 20_000,
+  reorderPpm: 20_000,
 };
 
 class Scenario {

@@ -19,7 +19,7 @@ import {
   repeatableRandom,
   silentLog,
 } from "../../src/io/host/index.ts";
-import { BackupDuty } from "../../src/server/backup/duty.ts";
+import { LeaderBackup } from "../../src/server/backup/leader-backup.ts";
 import { localWire, type Methods } from "../../src/server/backup/local-wire.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
 import { services } from "../../src/server/rpc/index.ts";
@@ -91,9 +91,9 @@ export class BackedUpWorld {
   }
 
   /** Starts backups inside a running member, as its flags would. */
-  startDuty({ server }: SimMember, machine: Machine): BackupStatus {
+  startInMember({ server }: SimMember, machine: Machine): BackupStatus {
     const options = this.#optionsOn(machine);
-    new BackupDuty({
+    new LeaderBackup({
       ...options,
       server: server!,
       methods: methodsOf(server!),

@@ -37,18 +37,18 @@ export async function runBackupSeed(seed: number, restores: number): Promise<Bac
     retention: { count: seed % 4 === 0 ? 4 : 0 },
     intervalMs: 500,
   };
-  const stage = new BackedUpWorld(plan, policy);
+  const sim = new BackedUpWorld(plan, policy);
   const store = folderOn(new SimDisk(immediateIo));
-  const statuses = startWriters(stage, store);
-  await stage.run(plan.healAtMs);
-  stage.world.heal();
-  await settle(stage, statuses);
-  const timelines = await usableTimelines(restoreContext(stage, store).archive);
-  const { revision } = stage.world.oracle.model;
+  const statuses = startWriters(sim, store);
+  await sim.run(plan.healAtMs);
+  sim.world.heal();
+  await settle(sim, statuses);
+  const timelines = await usableTimelines(restoreContext(sim, store).archive);
+  const { revision } = sim.world.oracle.model;
   const timeline = timelines.findLast(({ newest }) => newest.revision === revision)!;
-  assert.equal(await checkRestore(stage, { store, timeline, at: {}, isSettled: true }), revision);
-  await restoreAtRandom(stage, { store, timelines, restores });
-  const context = restoreContext(stage, store);
+  assert.equal(await checkRestore(sim, { store, timeline, at: {}, isSettled: true }), revision);
+  await restoreAtRandom(sim, { store, timelines, restores });
+  const context = restoreContext(sim, store);
   const { matches } = await verifyBackup(context, await planRestore(context, [timeline], {}));
   return {
     revisions: revision,
@@ -63,8 +63,8 @@ export async function runBackupSeed(seed: number, restores: number): Promise<Bac
   };
 }
 
-function startWriters(stage: BackedUpWorld, store: ObjectStore): BackupStatus[] {
-  const { world, random } = stage;
+function startWriters(sim: BackedUpWorld, store: ObjectStore): BackupStatus[] {
+  const { world, random } = sim;
   const { loop, plan } = world;
   const outageAtMs = random.below(plan.healAtMs);
   const failurePercent = (): number => {
@@ -73,7 +73,7 @@ function startWriters(stage: BackedUpWorld, store: ObjectStore): BackupStatus[] 
   };
   const machines = new Map<string, Machine & { disk: SimDisk }>();
   const boot = (process: Process): Machine => {
-    const options = stage.diskOptions(process);
+    const options = sim.diskOptions(process);
     const disk = machines.get(process.name)?.disk.crash(random, options) ?? new SimDisk(options);
     const machine = {
       process,
@@ -84,15 +84,15 @@ function startWriters(stage: BackedUpWorld, store: ObjectStore): BackupStatus[] 
     return machine;
   };
   const statuses: BackupStatus[] = [];
-  stage.observe = () => {
+  sim.observe = () => {
     for (const member of world.members) {
       if (!member.isReady || member.process === machines.get(member.name)?.process) continue;
-      statuses.push(stage.startDuty(member, boot(member.process!)));
+      statuses.push(sim.startInMember(member, boot(member.process!)));
     }
   };
   const startCommand = (): void => {
     const process = new Process("command");
-    statuses.push(stage.startCommand(boot(process)));
+    statuses.push(sim.startCommand(boot(process)));
     loop.after(random.below(8_000_000), undefined, "kill backup", () => {
       if (world.isHealed) return;
       process.isDead = true;
@@ -105,24 +105,24 @@ function startWriters(stage: BackedUpWorld, store: ObjectStore): BackupStatus[] 
 }
 
 /** Runs until the cluster has not changed for a while, and the backup says that it is current. */
-async function settle(stage: BackedUpWorld, statuses: readonly BackupStatus[]): Promise<void> {
-  const { model } = stage.world.oracle;
+async function settle(sim: BackedUpWorld, statuses: readonly BackupStatus[]): Promise<void> {
+  const { model } = sim.world.oracle;
   const state = (): string =>
     [model.revision, model.compacted, model.leases.size, model.auth.now.index].join();
   for (let rounds = 0; ; rounds++) {
     assert.ok(
       rounds < 60,
-      `the backup catches up after the faults:\n${stage.lines.slice(-10).join("\n")}`,
+      `the backup catches up after the faults:\n${sim.lines.slice(-10).join("\n")}`,
     );
-    const [before, sinceMs] = [state(), stage.clock.wallMs()];
+    const [before, sinceMs] = [state(), sim.clock.wallMs()];
     const wasCurrent = statuses.some(({ safeUntilMs }) => safeUntilMs > sinceMs - 2000);
-    await stage.run(settleMs);
+    await sim.run(settleMs);
     if (wasCurrent && state() === before) return;
   }
 }
 
 async function restoreAtRandom(
-  stage: BackedUpWorld,
+  sim: BackedUpWorld,
   {
     store,
     timelines,
@@ -130,18 +130,18 @@ async function restoreAtRandom(
   }: { store: ObjectStore; timelines: readonly Timeline[]; restores: number },
 ): Promise<void> {
   const between = (low: number, high: number): number =>
-    low + stage.random.below(Math.max(0, high - low) + 1);
+    low + sim.random.below(Math.max(0, high - low) + 1);
   const spans = timelines.flatMap((timeline) =>
     timeline.longestSpans().map((span) => ({ ...span, timeline })),
   );
   const eventful = spans.filter(({ snapshot, end }) => end.revision > snapshot.revision);
   const chosen = eventful.length > 0 ? eventful : spans;
   for (let count = 0; count < restores; count++) {
-    const { timeline, snapshot, end } = chosen[stage.random.below(chosen.length)]!;
+    const { timeline, snapshot, end } = chosen[sim.random.below(chosen.length)]!;
     const at =
       count % 2 === 0
         ? { revision: between(snapshot.revision, end.revision) }
         : { timeMs: between(snapshot.timeMs, end.timeMs) };
-    await checkRestore(stage, { store, timeline, at });
+    await checkRestore(sim, { store, timeline, at });
   }
 }

@@ -57,14 +57,14 @@ export class Holdings<Owner> {
       );
       return (
         [object.name, ...partNames(object)].every((name) => stored.has(name)) &&
-        this.#lead(changes, object, moment)
+        this.#changesReach(changes, object, moment)
       );
     });
     return [...new Set(bases.map(({ object }) => object.run.timeline))];
   }
 
   /** Whether a writer that ran at the moment has passed it, and nothing since `base` has vanished. */
-  #lead(changes: readonly Upload<Owner>[], base: Named, moment: Moment<Owner>): boolean {
+  #changesReach(changes: readonly Upload<Owner>[], base: Named, moment: Moment<Owner>): boolean {
     const hasRun = (id: string): boolean =>
       changes.some(({ object, atMs }) => object.run.id === id && atMs <= moment.timeMs);
     // A batch is closed shortly before it is stored.

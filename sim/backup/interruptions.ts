@@ -32,16 +32,16 @@ export async function steadyWorld(
   { count = 1, intervalMs = 200 } = {},
 ): Promise<BackedUpWorld> {
   const policy = { schedule: parseSchedule("@every 1s", 0)!, retention: { count }, intervalMs };
-  const stage = new BackedUpWorld({ ...basePlan, seed, ops, faults: [] }, policy);
-  assert.ok(await stage.run(10_000, () => stage.world.oracle.model.revision > 1));
-  return stage;
+  const sim = new BackedUpWorld({ ...basePlan, seed, ops, faults: [] }, policy);
+  assert.ok(await sim.run(10_000, () => sim.world.oracle.model.revision > 1));
+  return sim;
 }
 
 /**
  * A disk that refuses everything from its change number `step` on. Reads change nothing, and do not
  * count.
  */
-function doomed(options: SimDiskOptions, step: number, onCut: () => void): SimDisk {
+function diskFailingFrom(options: SimDiskOptions, step: number, onCut: () => void): SimDisk {
   let steps = 0;
   const fault: SimDiskOptions["fault"] = (operation) => {
     if (operation !== "read" && steps++ === step) onCut();
@@ -59,24 +59,24 @@ export async function interruptBackup(
   step: number,
   how: Interruption,
 ): Promise<boolean> {
-  const stage = await steadyWorld(seed);
+  const sim = await steadyWorld(seed);
   const [first, second] = [new Process("backup"), new Process("backup")];
-  const cut = doomed(stage.diskOptions(first), step, () => (first.isDead = true));
-  const promised = stage.startCommand({ process: first, disk: cut, store: folderOn(cut) });
-  if (!(await stage.run(1500, () => first.isDead))) return false;
-  const options = stage.diskOptions(second);
-  const disk = how === "kill" ? cut.reopened(options) : cut.crash(stage.random, options);
+  const cut = diskFailingFrom(sim.diskOptions(first), step, () => (first.isDead = true));
+  const promised = sim.startCommand({ process: first, disk: cut, store: folderOn(cut) });
+  if (!(await sim.run(1500, () => first.isDead))) return false;
+  const options = sim.diskOptions(second);
+  const disk = how === "kill" ? cut.reopened(options) : cut.crash(sim.random, options);
   const store = folderOn(disk);
   const restoreNewest = async (): Promise<number> => {
-    const timelines = await usableTimelines(restoreContext(stage, store).archive);
+    const timelines = await usableTimelines(restoreContext(sim, store).archive);
     assert.equal(timelines.length, 1, "an interruption begins no new timeline");
-    return await checkRestore(stage, { store, timeline: timelines[0]!, at: {} });
+    return await checkRestore(sim, { store, timeline: timelines[0]!, at: {} });
   };
   if (promised.revision > 0)
     assert.ok((await restoreNewest()) >= promised.revision, "what was reported as stored is there");
-  const wanted = stage.world.oracle.model.revision + 2;
-  const status = stage.startCommand({ process: second, disk, store });
-  assert.ok(await stage.run(10_000, () => status.revision >= wanted), "the next backup catches up");
+  const wanted = sim.world.oracle.model.revision + 2;
+  const status = sim.startCommand({ process: second, disk, store });
+  assert.ok(await sim.run(10_000, () => status.revision >= wanted), "the next backup catches up");
   assert.ok((await restoreNewest()) >= wanted);
   return true;
 }
@@ -86,19 +86,19 @@ export async function interruptBackup(
  * complete it. Returns false if the restore has fewer steps.
  */
 export async function interruptRestore(
-  stage: BackedUpWorld,
+  sim: BackedUpWorld,
   { store, step, how }: { store: ObjectStore; step: number; how: Interruption },
 ): Promise<boolean> {
-  const context = restoreContext(stage, store);
+  const context = restoreContext(sim, store);
   const plan = await planRestore(context, await usableTimelines(context.archive), {});
   const restoreOn = (disk: SimDisk): Promise<unknown> =>
-    restoreCluster(restoreContext(stage, store, disk), plan, newCluster);
+    restoreCluster(restoreContext(sim, store, disk), plan, newCluster);
   const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<true>();
-  const cut = doomed(immediateIo, step, () => interrupt(true));
+  const cut = diskFailingFrom(immediateIo, step, () => interrupt(true));
   const wasCut = await Promise.race([interrupted, restoreOn(cut).then(() => false)]);
-  const disk = how === "kill" ? cut.reopened(immediateIo) : cut.crash(stage.random, immediateIo);
+  const disk = how === "kill" ? cut.reopened(immediateIo) : cut.crash(sim.random, immediateIo);
   if (wasCut && !existsOn(disk, "/data/member")) await restoreOn(disk);
-  await checkDatabase(stage, disk, plan.spans[0]!.end);
+  await checkDatabase(sim, disk, plan.spans[0]!.end);
   const undisturbed = new SimDisk(immediateIo);
   await restoreOn(undisturbed);
   assert.deepEqual(raftFilesOf(disk), raftFilesOf(undisturbed));

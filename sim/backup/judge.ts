@@ -16,7 +16,7 @@ const sampledMoments = 6;
 const text = (value: unknown): string => JSON.stringify(value);
 
 /** The leases are polled, so only those of keys are certain at any revision. */
-const wasIn = ({ history }: Cluster, { leases, ...rest }: State): boolean =>
+const hadState = ({ history }: Cluster, { leases, ...rest }: State): boolean =>
   Object.values(rest.keys).every(([, lease]) => lease === 0 || leases.includes(lease)) &&
   history.some((state) => isDeepStrictEqual({ ...state, leases }, { ...rest, leases }));
 
@@ -71,10 +71,10 @@ async function judgeTimeline(
   for (const revision of sample(script, held, sampledRevisions)) {
     const restored = await tryRestore(script, [timeline], { revision });
     if (typeof restored === "string") {
-      const isFair =
+      const isJustified =
         isAboutUsers(script, restored) ||
         (restored.startsWith("two clusters wrote") && holdings.isShared(timeline.id));
-      hold(isFair, "a listed revision is restored", () => `revision ${revision}: ${restored}`);
+      hold(isJustified, "a listed revision is restored", () => `revision ${revision}: ${restored}`);
     } else {
       hold(restored.state.revision === revision, "a restore gives its revision", () =>
         text(restored.state),
@@ -85,7 +85,7 @@ async function judgeTimeline(
   // Twins that joined while both were empty share revision 1, each with its own users.
   const own = hasForked(script) ? states.filter(({ revision }) => revision > 1) : states;
   hold(
-    script.clusters.some((cluster) => own.every((state) => wasIn(cluster, state))),
+    script.clusters.some((cluster) => own.every((state) => hadState(cluster, state))),
     "a timeline holds states of one cluster",
     () => `${timeline.id} gives ${text(states)}`,
   );
@@ -112,27 +112,27 @@ function isAboutUsers({ clusters }: Script, refusal: string): boolean {
   );
 }
 
-/** The timelines of one cluster that must give the moment. */
-async function boundTo(script: Script, moment: QuietMoment): Promise<string[]> {
+/** The timelines that hold all that the moment needs, and that only its cluster wrote to. */
+async function timelinesThatMustRestore(script: Script, moment: QuietMoment): Promise<string[]> {
   const stored = new Set((await script.store.list()).map(({ name }) => name));
   return script.holdings
     .timelinesWith(moment, stored)
     .filter((id) => !script.holdings.isShared(id));
 }
 
-/** Each timeline gives what some cluster held at a quiet moment. It may refuse only if it lacks something. */
+/** Restores quiet moments by time. A timeline may refuse only if it lacks something. */
 async function judgeMoments(script: Script, timelines: readonly Timeline[]): Promise<number> {
   const moments = sample(script, script.quietMoments, sampledMoments);
   for (const moment of moments) {
     const { timeMs, cluster, state } = moment;
-    const bound = await boundTo(script, moment);
+    const required = await timelinesThatMustRestore(script, moment);
     const results: (State | string)[] = [];
     for (const timeline of timelines) {
       const restored = await tryRestore(script, [timeline], { timeMs });
       const result = typeof restored === "string" ? restored : restored.state;
       results.push(result);
-      if (!bound.includes(timeline.id)) continue;
-      script.demanded++;
+      if (!required.includes(timeline.id)) continue;
+      script.requiredRestores++;
       const isExcused = typeof result === "string" && script.isBeforeLeap(moment);
       hold(
         isExcused || isDeepStrictEqual(result, state),
@@ -154,7 +154,7 @@ async function judgeMoments(script: Script, timelines: readonly Timeline[]): Pro
     const isWrong = (result: State | string): boolean =>
       typeof result !== "string" &&
       !isDeepStrictEqual(result, state) &&
-      script.clusters.every((other) => wasIn(other, result) === (other === cluster));
+      script.clusters.every((other) => hadState(other, result) === (other === cluster));
     const isRefused = results.every((result) => typeof result === "string");
     hold(
       results.some((result) => isDeepStrictEqual(result, state)) ||

@@ -1,4 +1,4 @@
-// What a cluster has acknowledged, kept by its only client. It shares no code with the backup.
+// The state that a cluster has acknowledged to its only client. It shares no code with the backup.
 import { latin1FromBytes } from "../../src/base/index.ts";
 import { ClusterRecords } from "../../src/core/apply/index.ts";
 import { AuthRecords } from "../../src/core/auth/index.ts";

@@ -50,7 +50,7 @@ export function restoreContext(
 
 /** Returns the restored revision. `isSettled`: the backup has had time to see the last leases and users. */
 export async function checkRestore(
-  stage: BackedUpWorld,
+  sim: BackedUpWorld,
   {
     store,
     timeline,
@@ -58,7 +58,7 @@ export async function checkRestore(
     isSettled = false,
   }: { store: ObjectStore; timeline: Timeline; at: Moment; isSettled?: boolean },
 ): Promise<number> {
-  const context = { ...restoreContext(stage, store), users: "before" as const };
+  const context = { ...restoreContext(sim, store), users: "before" as const };
   const { revision } = await restoreCluster(
     context,
     await planRestore(context, [timeline], at),
@@ -66,20 +66,20 @@ export async function checkRestore(
   );
   assert.equal(revision, at.revision ?? revision);
   assert.ok(
-    stage.madeAtMs[revision]! <= (at.timeMs ?? Infinity),
+    sim.madeAtMs[revision]! <= (at.timeMs ?? Infinity),
     "a restore holds no write from after its time",
   );
-  await checkDatabase(stage, context.host.disk, { revision, isSettled });
+  await checkDatabase(sim, context.host.disk, { revision, isSettled });
   return revision;
 }
 
 /** Compares the restored keys, leases and users with the model at `revision`. */
 export async function checkDatabase(
-  stage: BackedUpWorld,
+  sim: BackedUpWorld,
   disk: Disk,
   { revision, isSettled = false }: { revision: number; isSettled?: boolean },
 ): Promise<void> {
-  const { model, lastIndex } = stage.world.oracle;
+  const { model, lastIndex } = sim.world.oracle;
   const backend = await openBackend({ disk, path: "/data/member/snap/db", readOnly: true });
   try {
     const store = new Store(backend);

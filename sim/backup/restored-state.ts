@@ -17,7 +17,7 @@ import type { Site } from "./site.ts";
 
 export interface Restored {
   readonly state: State;
-  /** It derives from the cluster's token. */
+  /** It is derived from the cluster's token, so it tells restored clusters apart. */
   readonly memberId: bigint;
   readonly disk: SimDisk;
 }

@@ -25,8 +25,8 @@ export class Script extends Site {
   readonly quietMoments: QuietMoment[] = [];
   /** When the clocks of a cluster's writers leapt. */
   readonly #leaps: { cluster: Cluster; timeMs: number; revision: number }[] = [];
-  /** How many moments the judge did not allow to be refused. */
-  demanded = 0;
+  /** How many restores the judge required to succeed. */
+  requiredRestores = 0;
   #count = 0;
 
   /** Whether a wrong stamp may be the first one after a moment. Its time may then be refused. */

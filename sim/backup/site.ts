@@ -62,7 +62,7 @@ export interface Cluster {
 
 export interface WriterOptions {
   readonly intervalMs?: number;
-  /** It runs beside the cluster, and so cannot see the member's state. */
+  /** The writer is `quorate backup`, which cannot read the member's state directly. */
   readonly isCommand?: boolean;
   readonly wallOffsetMs?: number;
 }

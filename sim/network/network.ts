@@ -116,7 +116,7 @@ export class Network {
     const bytes = encodeMessage(message);
     const number = ++stream.sent;
     let atUs = this.#loop.nowUs + this.#delayUs() + link.extraDelayUs;
-    if (!this.#happens(this.#plan.besidePpm)) {
+    if (!this.#happens(this.#plan.reorderPpm)) {
       atUs = Math.max(atUs, stream.lastArrivalUs + 1);
       stream.lastArrivalUs = atUs;
     }

@@ -29,7 +29,7 @@ export type StoreAnswer = { readonly id: number } & (
 export class StoreThread implements ObjectStore {
   readonly location: string;
   readonly #data: StoreThreadData;
-  /** A recorder's tasks each wait for their calls, which bounds this. */
+  /** Calls that have no answer yet. Each task of a recorder waits for its call, so there are few. */
   readonly #waiting = new Map<
     number,
     { resolve(result: unknown): void; reject(error: Error): void }

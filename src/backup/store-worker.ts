@@ -1,4 +1,4 @@
-// The thread of store-thread.ts.
+// The worker thread that runs the calls of a `StoreThread`.
 import { constants, getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { errorText } from "../base/index.ts";
@@ -13,7 +13,7 @@ import {
   type StoreThreadData,
 } from "./store-thread.ts";
 
-/** The member goes first. On a saturated machine this thread still gets a third of a normal share. */
+/** Lower than the member's threads. On a saturated machine it still gets a third of a normal share. */
 const niceness = 5;
 
 const { flags, keys, compresses, ...settings } = workerData as StoreThreadData;

@@ -31,37 +31,34 @@ test("restores to random moments of faulty runs equal the history", async (conte
 
 /** Five simulated seconds of backup, over a link with delays and without failures. */
 async function steadyBackup() {
-  const stage = await steadyWorld(1, { count: 0, intervalMs: 500 });
+  const sim = await steadyWorld(1, { count: 0, intervalMs: 500 });
   const [process, store] = [new Process("backup"), folderOn(new SimDisk(immediateIo))];
-  const link = { loop: stage.world.loop, random: stage.random, failurePercent: () => 0 };
-  const status = stage.startCommand({
+  const link = { loop: sim.world.loop, random: sim.random, failurePercent: () => 0 };
+  const status = sim.startCommand({
     process,
-    disk: new SimDisk(stage.diskOptions(process)),
+    disk: new SimDisk(sim.diskOptions(process)),
     store: remote(store, process, link),
   });
-  await stage.run(2000);
+  await sim.run(2000);
   let lagMs = 0;
-  stage.observe = () => {
-    lagMs = Math.max(
-      lagMs,
-      stage.clock.wallMs() - (stage.madeAtMs[status.revision + 1] ?? Infinity),
-    );
+  sim.observe = () => {
+    lagMs = Math.max(lagMs, sim.clock.wallMs() - (sim.madeAtMs[status.revision + 1] ?? Infinity));
   };
-  await stage.run(3000);
-  return { stage, store, lagMs };
+  await sim.run(3000);
+  return { sim, store, lagMs };
 }
 
 test("a write is stored within a simulated second, and a time names its revision", async () => {
-  const { stage, store, lagMs } = await steadyBackup();
+  const { sim, store, lagMs } = await steadyBackup();
   assert.ok(lagMs > 0 && lagMs < 1000, `${lagMs} ms`);
-  const timeline = (await usableTimelines(restoreContext(stage, store).archive))[0]!;
+  const timeline = (await usableTimelines(restoreContext(sim, store).archive))[0]!;
   for (
     let timeMs = timeline.snapshots[0]!.timeMs + 100;
     timeMs < timeline.changes.at(-1)!.timeMs;
     timeMs += 173
   ) {
-    const revision = await checkRestore(stage, { store, timeline, at: { timeMs } });
-    assert.ok(stage.madeAtMs[revision + 1]! >= timeMs - 1, "every earlier write is restored");
+    const revision = await checkRestore(sim, { store, timeline, at: { timeMs } });
+    assert.ok(sim.madeAtMs[revision + 1]! >= timeMs - 1, "every earlier write is restored");
   }
 });
 
@@ -77,10 +74,9 @@ for (const [seed, how] of [
   });
 
   test(`a ${how} at any step of a restore leaves a whole member or none`, async (context) => {
-    const { stage, store } = await steadyBackup();
+    const { sim, store } = await steadyBackup();
     let step = 0;
-    while (await named(`step ${step}`, interruptRestore(stage, { store, step, how })))
-      step += stride;
+    while (await named(`step ${step}`, interruptRestore(sim, { store, step, how }))) step += stride;
     context.diagnostic(`${step / stride} interruptions`);
     assert.ok(step > 30);
   });

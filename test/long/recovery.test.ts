@@ -143,7 +143,7 @@ test("the runbook brings a cluster through every kind of loss", { skip }, (conte
   const { status } = spawnSync("unshare", [...alone, `exec > drill.out 2>&1\n${drill}`], {
     cwd: home,
     encoding: "utf8",
-    timeout: 4 * waitMsMax,
+    timeout: 10 * waitMsMax,
     killSignal: "SIGKILL",
     env: {
       HOME: home,

@@ -1,4 +1,4 @@
-// A store of backups, read and written through envelopes.
+// Reads and writes the objects of a store, with their compression, checksums and encryption.
 import { type ObjectStore, repeat, retrying, type RetryPolicy } from "../store/object-store.ts";
 import { forEachConcurrently } from "../waiting.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
@@ -13,7 +13,7 @@ export class Archive {
   readonly write: Upload;
   readonly #store: ObjectStore;
   readonly #options: ArchiveOptions;
-  /** The neighbours of a merged batch are usually asked for next. */
+  /** The last merged object that was read. Its other batches are usually asked for next. */
   #lastMerged: { changes: Changes; content: Buffer } | undefined;
 
   constructor(store: ObjectStore, options: ArchiveOptions, upload = uploadTo(store, options)) {
@@ -78,7 +78,7 @@ export class Archive {
   }
 
   /**
-   * Heads and snapshots go first, so that an interrupted removal leaves none that promises what is gone.
+   * Removes heads and snapshot marks first, so that an interruption leaves none whose data is gone.
    */
   async removeAll(objects: readonly Stored[]): Promise<void> {
     const isMark = ({ kind, ending }: Stored): boolean =>

@@ -25,15 +25,15 @@ export interface Mark {
   readonly hash?: KeyValueHash | undefined;
 }
 
-/** What the writer learned about leases while the cluster was at this point. Ids are in hex. */
+/** The changes of leases that the writer saw at this revision and time. Ids are in hex. */
 export interface LeaseChange extends Point {
-  /** Every other lease has ended. It takes effect before `ttls`. */
+  /** If present, all leases but these have ended. It is applied before `ttls`. */
   readonly only?: readonly string[];
   /** Granted TTL in seconds; 0 for a lease that has ended. */
   readonly ttls: Record<string, number>;
 }
 
-/** The users changed later than the write of revision `after`, and were `image` at this point. */
+/** The users changed after the write of revision `after`, and were `image` at this revision and time. */
 export interface AuthChange extends Point {
   readonly after: number;
   readonly image: AuthImage;

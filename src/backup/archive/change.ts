@@ -1,4 +1,4 @@
-// One watch event, as far as a backup looks into it.
+// Decodes the fields of a watch event that a backup needs.
 import { emptyBytes, type Id64 } from "../../base/index.ts";
 import { KeyValueView } from "../../core/mvcc/index.ts";
 import { decodeEvent, encodeKeyValue, EventType, makeKeyValue } from "../../core/proto/index.ts";

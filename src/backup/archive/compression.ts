@@ -11,12 +11,12 @@ import {
 
 /** The limit of one object's content. */
 const contentBytesMax = 2 ** 31 - 1;
-/** It holds a full batch. */
+/** The largest output buffer of a decompression. A full batch fits into it. */
 const chunkBytesMax = 10 << 20;
 
 export interface Codec {
   compress(pieces: readonly Uint8Array[]): Promise<Uint8Array[]>;
-  /** Content of up to `expectedBytes` is not copied. */
+  /** `expectedBytes` sizes the output buffer. Content that fits into it needs no extra copy. */
   decompress(compressed: Uint8Array, expectedBytes?: number): Promise<Buffer>;
 }
 

@@ -8,6 +8,7 @@
 import { hexOf } from "../../base/index.ts";
 import type { Random } from "../../io/host/index.ts";
 
+/** A revision, and the writer's wall time when it saw it. */
 export interface Point {
   readonly revision: number;
   readonly timeMs: number;
@@ -48,15 +49,15 @@ export interface ManifestName extends Point {
 
 /**
  * Written after the batches before `sequence`, or after a saved snapshot; the point is where they end. It
- * lies outside its run's folder, and so outlasts that. Its name sorts first, so a listing reads it before
- * them.
+ * lies outside its run's folder, so it survives the loss of that folder. Its name sorts first, so a listing
+ * that has the head also has those batches.
  */
 export interface Head extends Point {
   readonly run: Run;
   readonly sequence: number;
 }
 
-/** The clocks of two machines may differ by this much without anybody being wrong. */
+/** The clocks of two machines may differ by this much before a stamp counts as wrong. */
 const clockSkewMsMax = 60_000;
 
 /** Stamps may run backwards by this much, as they do when another machine takes over. */

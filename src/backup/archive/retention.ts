@@ -115,10 +115,13 @@ export function expiredTimelines(
 function withManifests({ objects }: Timeline, expired: readonly Stored[]): Stored[] {
   const gone = new Set(expired);
   const emptied = new Set(expired.map(({ run }) => run.id));
-  const isNote = ({ kind }: Stored): boolean => kind === "manifest" || kind === "head";
+  const isManifestOrHead = ({ kind }: Stored): boolean => kind === "manifest" || kind === "head";
   for (const object of objects)
-    if (!isNote(object) && !gone.has(object)) emptied.delete(object.run.id);
-  return [...expired, ...objects.filter((object) => isNote(object) && emptied.has(object.run.id))];
+    if (!isManifestOrHead(object) && !gone.has(object)) emptied.delete(object.run.id);
+  return [
+    ...expired,
+    ...objects.filter((object) => isManifestOrHead(object) && emptied.has(object.run.id)),
+  ];
 }
 
 /** True for the objects of old snapshots, and of uploads that were given up. */

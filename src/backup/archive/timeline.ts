@@ -52,7 +52,7 @@ export interface Hole {
 
 export class Timeline {
   readonly id: string;
-  /** Oldest first, as are the next four. */
+  /** This list and the next four are sorted oldest first. */
   readonly objects: readonly Stored[];
   /** Snapshots whose upload is complete. */
   readonly snapshots: readonly Snapshot[];
@@ -162,8 +162,8 @@ export class Timeline {
   }
 
   /**
-   * What cannot be restored between the oldest scheduled snapshot and the newest stored change. Snapshots on
-   * demand promise nothing about the revisions around them.
+   * What cannot be restored between the oldest scheduled snapshot and the newest stored change. Gaps around
+   * saved snapshots are expected, and are no holes.
    */
   holes(): Hole[] {
     const scheduled = this.snapshots.filter(({ period }) => period !== onDemand);
@@ -233,7 +233,7 @@ export class Timeline {
     return children.some(({ sequence }) => sequence === nextSequence(span));
   }
 
-  /** These objects are stored after a snapshot's parts, so they also tell of one that has lost some. */
+  /** Marks, and heads of saved snapshots. They show that a snapshot was complete, even if parts are lost. */
   #marks(): Point[] {
     return [
       ...this.objects.filter(({ kind, ending }) => kind === "snapshot" && ending === ""),

@@ -1,5 +1,5 @@
-// Users and roles for the journal. A watch does not report them, so they are polled. Each change is recorded
-// with the revisions between which it happened.
+// Records users and roles in the journal. A watch does not report them, so they are polled. Each change is
+// recorded with the revisions between which it happened.
 import { readAuth } from "../archive/auth-image.ts";
 import type { Context } from "./context.ts";
 import { discard, download } from "./download.ts";
@@ -42,7 +42,7 @@ export class AuthTracker {
     if (!wasPolledRecently || revision > auth.knownUntil) await this.poll();
   }
 
-  /** Calls take turns, because they share a scratch file. */
+  /** Calls run one at a time, because they share a scratch file. */
   poll(): Promise<void> {
     const poll = (): Promise<void> => this.#poll();
     return (this.#polling = this.#polling.then(poll, poll));

@@ -34,12 +34,12 @@ export interface DatabaseCopy {
   readonly size: number;
   /** Returns true if the next bytes are still on the disk. `done` is called when they are loaded. */
   prefetch(done: () => void): boolean;
-  /** Some of the next bytes, borrowed until the next call; none at the end. */
+  /** Returns up to `bytesMax` bytes, which are valid until the next call. Empty at the end. */
   next(bytesMax: number): Uint8Array;
   close(): void;
 }
 
-/** The member in which the backup runs. It gives users without a snapshot, and a snapshot without a call. */
+/** The member in which the backup runs. Its users and its database are read directly, without an RPC. */
 export interface LocalMember {
   backend(): Backend;
   revision(): number;
@@ -63,7 +63,7 @@ export interface BackupOptions {
   readonly local?: LocalMember;
   /** Inside a member: how long bulk work pauses after each slice, so that clients go first. */
   readonly pauseMs?: () => number;
-  /** Tests use small ones. */
+  /** Default: `defaultSizes`. Tests use smaller sizes. */
   readonly sizes?: typeof defaultSizes;
 }
 

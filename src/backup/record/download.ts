@@ -1,4 +1,4 @@
-// A snapshot's way from the member into the scratch folder. A slow store then keeps no transaction open in
+// Copies a snapshot from the member into the scratch folder. A slow store then keeps no transaction open in
 // the member, and an upload can be resumed.
 import { createHash } from "node:crypto";
 import { humanSize } from "../../base/index.ts";
@@ -10,13 +10,13 @@ import type { Point } from "../archive/names.ts";
 import { sleep } from "../waiting.ts";
 import type { Context, LocalMember } from "./context.ts";
 
-/** The scratch folder may share its disk with a member, whose log needs space to grow. */
+/** The scratch folder may share its disk with a member, whose WAL needs space to grow. */
 const spareBytes = 256 << 20;
-/** Small syncs do not hold up the syncs of that log. */
+/** The copy is synced in steps of this size, because a large sync would delay those of the WAL. */
 const syncedBytes = 2 << 20;
-/** A disk may discard the freed blocks at once, and makes that log wait meanwhile. */
+/** A file is truncated in steps of this size, because the WAL waits while a disk discards blocks. */
 const freedBytes = 16 << 20;
-/** One pause is due for so many bytes. */
+/** Bulk work pauses once for every this many bytes. */
 const pausedBytes = 128 * 1024;
 const pieceBytes = 256 * 1024;
 
@@ -62,7 +62,7 @@ export async function discard(context: Context, path: string): Promise<void> {
   disk.unlink(path);
 }
 
-/** Lets the member's clients go first, after work on so many bytes. */
+/** Pauses in proportion to `bytes` while the member's clients are writing. */
 export async function yieldToClients({ host, pauseMs }: Context, bytes: number): Promise<void> {
   const ms = (pauseMs?.() ?? 0) * Math.ceil(bytes / pausedBytes);
   if (ms > 0) await sleep(host.clock, ms);

@@ -3,17 +3,17 @@
 import { type Head, headName } from "../archive/names.ts";
 import type { Context } from "./context.ts";
 
-/** While changes keep coming, the head follows this often. One for each batch would double the requests. */
+/** While changes keep coming, the head is written this often. One per batch would double the requests. */
 const busyMs = 5000;
 /** Heads pile up in a store that forbids removal, so they are rare there. */
 const unremovedMs = 300_000;
 
 export class HeadKeeper {
   readonly #context: Pick<Context, "archive" | "host">;
-  /** The head that is not stored yet, and when its batch was. */
+  /** The head that is not stored yet, and when its batch was stored. */
   #next: { head: Head; sinceMs: number } | undefined;
   #writtenAtMs = -Infinity;
-  /** The last two stay. A listing under way could otherwise miss both the old and the new one. */
+  /** The last two heads are kept. A listing under way could otherwise miss both the old and the new one. */
   readonly #names: string[] = [];
   #canRemove = true;
   #writing = Promise.resolve();
@@ -27,7 +27,7 @@ export class HeadKeeper {
     this.#next = { head, sinceMs: this.#context.host.clock.nowMs() };
   }
 
-  /** Stores the head if it is old, or if an upload has been left out since the last batch. */
+  /** Stores the head if it is old, or if no batch has followed the last one for over an interval. */
   async writeIfDue(intervalMs: number): Promise<void> {
     const nowMs = this.#context.host.clock.nowMs();
     const isIdle = nowMs - (this.#next?.sinceMs ?? nowMs) > 1.5 * intervalMs;

@@ -72,7 +72,7 @@ export class Journal {
     return this.#writer.bytes + this.#metadataBytes >= this.#context.sizes.batchBytesMax;
   }
 
-  /** Makes the open batch worth an upload. */
+  /** Marks the open batch as changed, so that the next flush uploads it. */
   touch(): void {
     this.#isDirty = true;
   }

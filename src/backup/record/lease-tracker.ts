@@ -1,4 +1,4 @@
-// Leases for the journal. A watch names the lease of each key, but reports no grant, TTL or revocation.
+// Records leases in the journal. A watch names each key's lease, but reports no grant, TTL or revocation.
 import { type Id64 } from "../../base/index.ts";
 import { forEachConcurrently } from "../waiting.ts";
 import type { Journal } from "./journal.ts";
@@ -30,7 +30,7 @@ export class LeaseTracker {
     return this.#known.size;
   }
 
-  /** A key was put with this lease. */
+  /** Notes that a key was put with this lease. */
   use(id: Id64): void {
     if (!this.#known.has(id) || this.#listed.delete(id)) this.#used.add(id);
     this.#known.set(id, this.#listings);
@@ -64,7 +64,7 @@ export class LeaseTracker {
    * changes made so far: the end of a lease must be recorded after the deletion of its keys.
    */
   list(catchUp: () => Promise<void>): Promise<void> {
-    // Listings take turns: an older one would end the leases that only a newer one has seen.
+    // One listing at a time: an older one would end the leases that only a newer one has seen.
     const list = (): Promise<void> => this.#list(catchUp);
     return (this.#listing = this.#listing.then(list, list));
   }

@@ -23,7 +23,7 @@ import type { Context } from "./context.ts";
 import type { Position } from "./source.ts";
 import { reportFailure } from "./status.ts";
 
-/** Writers that begin a timeline at the same moment step back and try again, this many times at most. */
+/** Writers that begin a timeline at the same moment back off and try again, this many times at most. */
 const foundingAttemptsMax = 6;
 const foundingPauseMsMax = 500;
 
@@ -36,7 +36,7 @@ export interface Beginning {
   readonly authKnownUntil: number;
   /** The newest snapshot from which the run can be restored. */
   readonly base: Snapshot | undefined;
-  /** It is already stored. */
+  /** `findBeginning` has stored it. */
   readonly manifest: Manifest;
   /** A timeline with this cluster's id that was left because it could not be compared. */
   readonly unproved: Timeline | undefined;
@@ -97,10 +97,10 @@ async function chooseBeginning(
   const live = { ...position, authVersion: (await source.authStatus()).version };
   const own = { members: await source.memberNames(), writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), parent: noParent, sequence: 0 };
-  const apart = { position, authVersion: 0, base: undefined, unproved: undefined };
+  const unlinked = { position, authVersion: 0, base: undefined, unproved: undefined };
   let newest: { timeline: Timeline; verdict: Verdict } | undefined;
   for (const timeline of timelines.toReversed()) {
-    const verdict = await judge(context, timeline, live);
+    const verdict = await compareTimeline(context, timeline, live);
     if (verdict.is !== "another cluster") newest ??= { timeline, verdict };
     if (verdict.is !== "same") continue;
     const { stored, revision } = verdict;
@@ -113,13 +113,13 @@ async function chooseBeginning(
       holes: stored.manifest?.holes ?? [],
     };
     const joined = { ...run, timeline: timeline.id, revision };
-    const beginning = { ...apart, run: joined, manifest, authKnownUntil: revision };
+    const beginning = { ...unlinked, run: joined, manifest, authKnownUntil: revision };
     return intervalMs === undefined ? beginning : continuing(beginning, stored);
   }
   const isGap = newest?.verdict.is === "unknown" && newest.timeline.changes.length > 0;
   const { revision } = position;
   return {
-    ...apart,
+    ...unlinked,
     run: { ...run, timeline: newTimeline(host.clock.wallMs(), host.random), revision },
     authKnownUntil: revision,
     unproved: isGap ? newest?.timeline : undefined,
@@ -133,7 +133,7 @@ async function chooseBeginning(
   };
 }
 
-/** Links the run to the last stored batch, if the proof ends there. */
+/** Links the run to the last stored batch, if the comparison covered that batch's revision. */
 function continuing(beginning: Beginning, { timeline, marks }: Stored): Beginning {
   const tip = timeline.changes.at(-1);
   if (tip?.revision !== beginning.run.revision) return beginning;
@@ -143,7 +143,7 @@ function continuing(beginning: Beginning, { timeline, marks }: Stored): Beginnin
   return { ...beginning, run, base, authVersion, authKnownUntil };
 }
 
-async function judge(context: Context, timeline: Timeline, live: Mark): Promise<Verdict> {
+async function compareTimeline(context: Context, timeline: Timeline, live: Mark): Promise<Verdict> {
   const { archive, host, log } = context;
   try {
     return await compare(context, await readStored(context, timeline), live);
@@ -183,7 +183,7 @@ async function compare(context: Context, stored: Stored, live: Mark): Promise<Ve
     return { is: "different" };
   if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
   const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
-  // Every cluster begins with the same empty revision. Only the users can tell two of them apart there.
+  // Every cluster begins with the same empty revision. Only the users can tell two of them unlinked there.
   const authVersion = Math.max(...marks.map((mark) => mark.authVersion));
   const hasOtherUsers = authVersion > firstAuthVersion && authVersion !== live.authVersion;
   if (hasOtherUsers && (tip?.revision ?? 1) === 1 && (snapshot?.revision ?? 1) === 1)

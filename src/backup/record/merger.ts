@@ -8,11 +8,11 @@ interface Uploaded {
   readonly bytes: number;
 }
 
-/** Nothing depends on a merge. One that fails, or finds another under way, is left out. */
+/** Nothing depends on a merge. It is skipped if it fails, or if another is under way. */
 export class Merger {
   readonly #context: Context;
   readonly #small: Uploaded[] = [];
-  /** They stay until the next merge. A listing under way could otherwise miss both them and their copy. */
+  /** Merged objects are removed at the next merge. A listing could otherwise miss them and their copy. */
   #replaced: string[] = [];
   #isMerging = false;
 

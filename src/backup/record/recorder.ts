@@ -13,9 +13,9 @@ import { reportFailure } from "./status.ts";
 export class Recorder {
   readonly #options: BackupOptions;
   readonly #policy: Policy;
-  /** No further session begins. */
+  /** After it aborts, no new session begins. */
   readonly #stopping = new AbortController();
-  /** No further request goes to the store. */
+  /** After it aborts, no request goes to the store. */
   readonly #stopped = new AbortController();
   #sessionEnd = new AbortController();
   #session: Session | undefined;

@@ -28,7 +28,7 @@ export class Session {
   readonly #end: AbortController;
   #compacted = 0;
   #hashAtMs: number;
-  /** The oldest position that the store has not reached yet, and when it was asked for. */
+  /** The oldest polled revision that is not stored yet, and when it was polled. */
   #awaited: { revision: number; timeMs: number } | undefined;
 
   /** `end` is aborted from outside to stop the session, and from inside when the connection fails. */
@@ -60,7 +60,7 @@ export class Session {
   async run(): Promise<void> {
     const { intervalMs } = this.#policy;
     const leases = this.#leases;
-    const vital = [
+    const essential = [
       this.#follow(),
       this.#repeat(
         () => intervalMs,
@@ -76,33 +76,33 @@ export class Session {
       ),
     ].map((task) => task.catch((error: unknown) => this.#end.abort(error)));
     const others = [
-      this.#persist(
+      this.#repeatDespiteFailures(
         () => Math.min(intervalMs, pollMs),
         () => this.#journal.head.writeIfDue(intervalMs),
       ),
       // A long list is asked for less often: 100,000 leases every 100 seconds.
-      this.#persist(
+      this.#repeatDespiteFailures(
         () => Math.max(pollMs, leases.count),
         () => leases.list(() => this.#catchUp()),
       ),
-      this.#persist(
+      this.#repeatDespiteFailures(
         () => Math.min(intervalMs, authPollMs),
         () => this.#auth.pollIfDue().then(() => this.#flushIfFull()),
       ),
-      this.#persist(
+      this.#repeatDespiteFailures(
         () => baseCheckMs,
         () => this.#snapshots.checkBase(),
       ),
-      this.#persist(
+      this.#repeatDespiteFailures(
         () => pollMs,
         () => this.#snapshots.step(),
       ),
-      this.#persist(
+      this.#repeatDespiteFailures(
         () => Math.min(intervalMs, pollMs),
         () => this.#recordHashIfDue(),
       ),
     ];
-    await Promise.all(vital);
+    await Promise.all(essential);
     // The cluster may be gone for good, so the last changes do not wait for the other tasks.
     await this.#journal
       .flush()
@@ -198,8 +198,8 @@ export class Session {
     }
   }
 
-  /** Like `repeat`, for a task whose failure must not stop the recording of changes. */
-  #persist(periodMs: () => number, task: () => Promise<void>): Promise<void> {
+  /** Like `#repeat`, but a failure is logged and does not end the session. */
+  #repeatDespiteFailures(periodMs: () => number, task: () => Promise<void>): Promise<void> {
     const { signal } = this.#end;
     return this.#repeat(periodMs, () =>
       task().catch(async (error: unknown) => {

@@ -46,7 +46,7 @@ export class SnapshotKeeper {
   /** The snapshots that lead to the journal's end; the newest comes last. */
   #bases: Snapshot[];
   readonly #damaged = new Set<string>();
-  /** What has been compared, and need not be read again. */
+  /** Pairs of runs, and objects, that showed no fork and need not be read again. */
   readonly #agreedPairs = new Set<string>();
   #reviewAtMs = 0;
   /** The journal's stored bytes when the last snapshot was taken. */
@@ -76,7 +76,7 @@ export class SnapshotKeeper {
     return this.#bases.at(-1);
   }
 
-  /** Does what is due. @throws ForkError */
+  /** Reviews the store and takes a snapshot, if either is due. @throws ForkError */
   async step(): Promise<void> {
     const context = this.#context;
     if (this.#hasClockLeapt() && this.base !== undefined) return;
@@ -146,7 +146,7 @@ export class SnapshotKeeper {
     const { archive, host } = this.#context;
     const journal = this.#journal;
     let found = await this.#list();
-    // A listing is no snapshot of the store: it may overlap with another writer's removals.
+    // A listing is not atomic: it may overlap with another writer's removals.
     if (this.#lossIn(found) !== undefined) found = await this.#list();
     const { timelines, timeline, bases } = found;
     if (timeline !== undefined) await this.#refuseFork(timeline);

@@ -1,5 +1,5 @@
-// Taking a snapshot and uploading it in parts. A note beside the local copy lets the next process finish an
-// interrupted upload.
+// Taking a snapshot and uploading it in parts. A record beside the local copy lets the next process finish
+// an interrupted upload.
 import { humanSize } from "../../base/index.ts";
 import { existsOn, readWholeFile, unlinkIfThere, writeWholeFile } from "../../io/host/index.ts";
 import type { AuthImage } from "../archive/auth-image.ts";
@@ -19,7 +19,7 @@ export interface Upload {
 }
 
 const copyPath = ({ scratch }: Context): string => `${scratch.folder}/snapshot.db`;
-const notePath = ({ scratch }: Context): string => `${scratch.folder}/upload.json`;
+const uploadRecordPath = ({ scratch }: Context): string => `${scratch.folder}/upload.json`;
 
 /** Copies the database into the scratch folder. */
 export async function prepareUpload(
@@ -28,7 +28,7 @@ export async function prepareUpload(
 ): Promise<Upload & { auth: AuthImage }> {
   const { source, host, scratch } = context;
   const { partBytes } = context.sizes;
-  await forget(context);
+  await removeLocalCopy(context);
   const position = { ...(await source.position()), raftIndex: await source.raftIndex() };
   const { revision, timeMs, bytes, auth } = await download(context, copyPath(context));
   const parts = Math.ceil(bytes / partBytes);
@@ -40,13 +40,17 @@ export async function prepareUpload(
     hash: await source.hash(revision),
   };
   const upload = { snapshot, mark, bytes, partBytes };
-  writeWholeFile(host.disk, `${notePath(context)}.new`, Buffer.from(JSON.stringify(upload)));
-  host.disk.rename(`${notePath(context)}.new`, notePath(context));
+  writeWholeFile(
+    host.disk,
+    `${uploadRecordPath(context)}.new`,
+    Buffer.from(JSON.stringify(upload)),
+  );
+  host.disk.rename(`${uploadRecordPath(context)}.new`, uploadRecordPath(context));
   host.disk.syncDirectoryNow(scratch.folder);
   return { ...upload, auth };
 }
 
-/** Uploads the parts that are not `stored` yet, and then the mark that makes the snapshot count. */
+/** Uploads the parts that are not `stored` yet, and then the mark that completes the snapshot. */
 export async function finishUpload(
   context: Context,
   { snapshot, mark, bytes, partBytes }: Upload,
@@ -61,7 +65,7 @@ export async function finishUpload(
     await yieldToClients(context, written.bytes);
   });
   await archive.write(snapshotName(snapshot), [Buffer.from(JSON.stringify(mark))]);
-  await forget(context);
+  await removeLocalCopy(context);
   log.info("backup stored a snapshot", {
     revision: snapshot.revision,
     size: humanSize(bytes),
@@ -71,23 +75,24 @@ export async function finishUpload(
 
 /** Finishes the upload that an earlier run left, unless a newer snapshot has made it useless. */
 export async function resumeUpload(context: Context): Promise<void> {
-  const upload = readNote(context);
-  if (upload === undefined) return await forget(context);
+  const upload = readUploadRecord(context);
+  if (upload === undefined) return await removeLocalCopy(context);
   const { run, timeMs } = upload.snapshot;
   const timeline = await context.archive.timeline(run.timeline);
   if (timeline === undefined || timeline.snapshots.some((snapshot) => snapshot.timeMs >= timeMs))
-    return await forget(context);
+    return await removeLocalCopy(context);
   await finishUpload(context, upload, new Set(timeline.objects.map(({ name }) => name)));
 }
 
-export const hasUnfinishedUpload = (context: Context): boolean => readNote(context) !== undefined;
+export const hasUnfinishedUpload = (context: Context): boolean =>
+  readUploadRecord(context) !== undefined;
 
-/** Undefined when there is no note, or it does not fit the copy. */
-function readNote(context: Context): Upload | undefined {
+/** Undefined when there is no record, or it does not match the copy. */
+function readUploadRecord(context: Context): Upload | undefined {
   const { disk } = context.host;
   try {
     const upload = JSON.parse(
-      Buffer.from(readWholeFile(disk, notePath(context))).toString(),
+      Buffer.from(readWholeFile(disk, uploadRecordPath(context))).toString(),
     ) as Upload;
     return disk.stat(copyPath(context))!.size === upload.bytes ? upload : undefined;
   } catch {
@@ -95,11 +100,11 @@ function readNote(context: Context): Upload | undefined {
   }
 }
 
-/** The note goes first, and durably: it must never describe another copy. */
-async function forget(context: Context): Promise<void> {
+/** Removes the record first, and durably, so that it never describes another copy. */
+async function removeLocalCopy(context: Context): Promise<void> {
   const { disk } = context.host;
-  if (!existsOn(disk, notePath(context)) && !existsOn(disk, copyPath(context))) return;
-  unlinkIfThere(disk, notePath(context));
+  if (!existsOn(disk, uploadRecordPath(context)) && !existsOn(disk, copyPath(context))) return;
+  unlinkIfThere(disk, uploadRecordPath(context));
   disk.syncDirectoryNow(context.scratch.folder);
   await discard(context, copyPath(context));
 }

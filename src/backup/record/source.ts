@@ -3,6 +3,7 @@ import { type Id64, id64Hex } from "../../base/index.ts";
 import {
   CallError,
   compactedAfter,
+  hashTimeoutMs,
   methods,
   type UnaryMethod,
   type Wire,
@@ -15,9 +16,6 @@ import { type Change, changeOf } from "../archive/change.ts";
 
 /** The lowest key. At the end of a range it means all keys. */
 const zero = Uint8Array.of(0);
-const hashTimeoutMs = 300_000;
-/** A hash reads the whole database, perhaps from a slow and busy disk. Its size adds to the time limit. */
-const hashedBytesPerMs = 10_000;
 
 export interface Position {
   readonly clusterId: string;
@@ -111,7 +109,7 @@ export class Source {
       const { hash, compactRevision } = await this.#call(
         methods.hashKV,
         { revision },
-        hashTimeoutMs + Math.floor(dbSize / hashedBytesPerMs),
+        hashTimeoutMs(dbSize),
       );
       return { hash, compactRevision, revision };
     } catch (error) {

@@ -43,7 +43,7 @@ export class AuthReplay {
     this.#knownUntil = this.#lastRevision = snapshot.revision;
   }
 
-  /** Whether later batches can say nothing more about the moment. */
+  /** Whether later batches cannot change the result. */
   get isDone(): boolean {
     return this.#isSettled && (this.#late?.batchesLeft ?? 0) <= 0;
   }

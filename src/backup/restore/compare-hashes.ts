@@ -16,7 +16,7 @@ export interface LiveMember {
 
 export interface MemberHash {
   readonly name: string;
-  /** A text says why there is none. */
+  /** The hash, or the reason why there is none. */
   readonly hash: KeyValueHash | string;
 }
 

@@ -10,7 +10,7 @@ import type { Span, Timeline } from "../archive/timeline.ts";
 import { inspectTimeline, timelineText } from "../inspect.ts";
 import { revisionAt } from "./times.ts";
 
-/** Neither field means the newest moment. */
+/** A revision or a time. With neither, it is the newest moment. */
 export interface Moment {
   readonly revision?: number;
   readonly timeMs?: number;
@@ -104,7 +104,7 @@ export async function planRestore(
   };
   const isNewest = at.revision === undefined && at.timeMs === undefined;
   const exact = await plansWithin(0);
-  // The backup of an idle cluster writes only once in a heartbeat.
+  // The backup of an idle cluster uploads only once in `heartbeatMs`.
   const mayBeIdle = at.timeMs !== undefined && (exact.length === 0 || timelines.length > 1);
   const plans = mayBeIdle ? await plansWithin(heartbeatMs) : exact;
   // A timeline whose writer stopped before the time does not compete with one that began after that.

@@ -97,7 +97,7 @@ async function rebuildFrom(
     const replay = new Replay(backend, snapshot, plan.target);
     await replayAll(context, span, replay, backend).catch((error: unknown) => {
       if (!(error instanceof DamageError)) throw error;
-      // Damage behind the wanted moment does not matter.
+      // Damage after the wanted moment does not matter.
       if (replay.isPast || replay.revision === plan.at.revision) return;
       throw new ReplayError(error, replay);
     });

@@ -1,4 +1,4 @@
-// From a backup to the data directories of a new cluster.
+// Makes the data directories of a new cluster from a backup.
 import { Store } from "../../core/mvcc/index.ts";
 import { type Disk, silentLog } from "../../io/host/index.ts";
 import {
@@ -12,7 +12,7 @@ import { Scratch } from "../scratch.ts";
 import type { Plan } from "./plan.ts";
 import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
 
-/** About microseconds of compaction between two commits. */
+/** Compaction work between two commits, in about a microsecond per unit. */
 const compactionBudget = 500_000;
 
 export interface NewMember {
@@ -83,7 +83,7 @@ export async function writeMembers(
   }
 }
 
-/** Without it the file would hold all history since the snapshot, and could exceed the quota. */
+/** Repeats the cluster's compaction. With all history since the snapshot, the file could exceed the quota. */
 async function compact(disk: Disk, path: string, revision: number): Promise<void> {
   const backend = await openBackend({ disk, path, noSync: true });
   try {

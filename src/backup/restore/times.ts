@@ -118,7 +118,7 @@ async function stampsIn(
     ]);
 }
 
-/** The one place where the stamps pass the time, leaving out those where a wrong clock leaps over it. */
+/** Finds the two stamps between which the time lies. Pairs that a wrong clock caused do not count. */
 function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pair | undefined {
   const crossings: Pair[] = [];
   const jumpsBack: Pair[] = [];

@@ -56,6 +56,6 @@ export const retrying = (store: ObjectStore, policy: RetryPolicy): ObjectStore =
   put: (name, pieces) => repeat(policy, () => store.put(name, pieces)),
   get: (name) => repeat(policy, () => store.get(name)),
   list: () => repeat(policy, () => store.list()),
-  // A store may forbid removal for good. That must not hold up the next snapshot.
+  // A store may never allow removal. That must not hold up the next snapshot.
   remove: (name) => repeat(policy, () => store.remove(name), removalAttemptsMax),
 });

@@ -9,7 +9,7 @@ import { textOf, xmlOf } from "./xml.ts";
 const credentialBytesMax = 64 * 1024;
 /** Credentials are renewed this long before they expire. */
 const renewalMs = 300_000;
-/** A renewal is tried no more often than this while the old credentials still hold. */
+/** A renewal is tried no more often than this while the old credentials are valid. */
 const renewalPauseMs = 10_000;
 const containerOrigin = "http://169.254.170.2";
 /** The agents of ECS and EKS, and the loopback. The token goes to no other host without TLS. */

@@ -30,7 +30,7 @@ export interface S3Request {
 export class S3Requests {
   readonly #connection: S3Connection;
   readonly #agent: http.Agent;
-  /** Holds the one signing key of the day and the secret. */
+  /** Caches the signing key, which depends on the date and the secret. */
   readonly #signingKeys = new Map<string, ArrayBuffer>();
 
   constructor(endpoint: URL, connection: S3Connection) {

@@ -9,6 +9,7 @@ export type { AttemptFailure, WireCallOptions } from "./attempts.ts";
 export { abortedError, CallError, closedError, isClosed } from "./call-error.ts";
 export { compactedAfter } from "./compacted-revision.ts";
 export type { Login } from "./credentials.ts";
+export { hashTimeoutMs } from "./hash-timeout.ts";
 export { type Cancel, type ClientHost, type Connection, type Host, unref } from "./host.ts";
 export { notify } from "./listeners.ts";
 export { type Method, methods, type StreamMethod, type UnaryMethod } from "./methods.ts";

@@ -1,10 +1,8 @@
 // The members with which `quorate backup verify --live` compares the backup.
 import type { LiveMember } from "../../backup/index.ts";
 import { type Etcd, isCompacted } from "../../client/index.ts";
+import { hashTimeoutMs } from "../../client/wire/index.ts";
 import { nameOf, nextPoll, pollMs, seenMembers } from "../../operations/members/index.ts";
-
-/** A hash reads the whole database. */
-const hashTimeoutMs = 300_000;
 
 /** All voters, also those that the endpoints leave out. A learner refuses HashKV. */
 export async function liveMembers(etcd: Etcd, timeoutMs: number): Promise<LiveMember[]> {
@@ -19,7 +17,7 @@ export async function liveMembers(etcd: Etcd, timeoutMs: number): Promise<LiveMe
         reached = (await etcd.maintenance.status({ endpoint: endpoint! })).revision;
       }
       const { hash, compactRevision } = await etcd.maintenance
-        .hashKv(revision, { endpoint: endpoint!, timeoutMs: hashTimeoutMs })
+        .hashKv(revision, { endpoint: endpoint!, timeoutMs: hashTimeoutMs(status.databaseBytes) })
         .catch((error: unknown) => {
           throw isCompacted(error) ? new Error(`it has compacted revision ${revision}`) : error;
         });

@@ -15,7 +15,9 @@ import { momentOf, withWorkspace } from "./workspace.ts";
 
 /** Reports on each timeline of the store. A failed request is not retried. */
 export const inspectNamedStore = (call: Call): Promise<TimelineReport[]> =>
-  withWorkspace(call, "restore", ({ bareArchive }) => inspectStore(bareArchive));
+  withWorkspace(call, "restore", ({ archiveWithoutRetries }) =>
+    inspectStore(archiveWithoutRetries),
+  );
 
 export interface StoredMoment {
   readonly timeline: string;

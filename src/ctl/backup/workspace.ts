@@ -26,8 +26,7 @@ const attemptsMax = 7;
 export interface Workspace extends RestoreContext {
   readonly settings: Settings;
   readonly writer: string;
-  /** Like `archive`, but a failed request is not repeated. */
-  readonly bareArchive: Archive;
+  readonly archiveWithoutRetries: Archive;
 }
 
 /** Runs `work`, and turns its failure into a message. `purpose` names its scratch folder. */
@@ -63,7 +62,7 @@ export async function withWorkspace<Result>(
       log,
       writer,
       archive,
-      bareArchive: store.archive,
+      archiveWithoutRetries: store.archive,
       scratchStem,
       settings,
     });
@@ -74,7 +73,7 @@ export async function withWorkspace<Result>(
   }
 }
 
-/** A flag on the command line goes before its variable. */
+/** A flag on the command line overrides its variable. */
 function flagText({ flags, environment }: Call, name: string): string {
   const flag = flags.get(name)!;
   const variable = variableOf("QUORATE_BACKUP", name);

@@ -1,14 +1,12 @@
 // Whether the members hold the same data: equal revisions at an equal index, HashKV and auth revisions.
 import { errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
+import { hashTimeoutMs } from "../../client/wire/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import { nameOf, namesOf, refreshMembers } from "../members/index.ts";
 import { type Finding, notApplicable, type Outcome, splitAdvice, unchecked } from "./finding.ts";
 import { answering, type AnsweringMember, type Observation, observe } from "./observation.ts";
 import { type MemberMetrics, readMetrics } from "./pages.ts";
-
-/** A hash reads the whole database. It may take the command's timeout, plus its size at this speed. */
-const hashBytesPerMsMin = 10_000;
 
 export async function checkData(
   etcd: Etcd,
@@ -139,10 +137,7 @@ const hashAll = (
   Promise.all(
     members.map(async (seen) => {
       const { endpoint, status, member } = seen;
-      const options = {
-        endpoint,
-        timeoutMs: timeoutMs + Math.ceil(status.databaseBytes / hashBytesPerMsMin),
-      };
+      const options = { endpoint, timeoutMs: hashTimeoutMs(status.databaseBytes, timeoutMs) };
       try {
         return { ...seen, ...(await etcd.maintenance.hashKv(revision, options)) };
       } catch (error) {

@@ -1,6 +1,7 @@
 // Compares the learner's data with one member's, at one revision.
 import { equalBytes, errorText } from "../../base/index.ts";
 import type { CallOptions, Etcd, Pair } from "../../client/index.ts";
+import { hashTimeoutMs } from "../../client/wire/index.ts";
 import { ByteWriter } from "../../core/mvcc/index.ts";
 import { decodeKeyValue, decodeRangeResponse, makeRangeRequest } from "../../core/proto/index.ts";
 import { type EtcdMember, hashAt } from "../../server/member/index.ts";
@@ -9,7 +10,7 @@ import { summarizeValue } from "../values/index.ts";
 
 const samplesMax = 200;
 const attemptsMax = 3;
-const hashTimeoutMs = 10 * 60_000;
+const catchUpTimeoutMs = 10 * 60_000;
 
 export interface Comparison {
   readonly result: "equal" | "different" | "unknown";
@@ -58,11 +59,13 @@ async function compareOnce(
   learner: EtcdMember,
   signal: AbortSignal,
 ): Promise<Comparison> {
-  const theirs = await etcd.maintenance.hashKv(0, { endpoint, signal, timeoutMs: hashTimeoutMs });
+  const { databaseBytes } = await etcd.maintenance.status({ endpoint, signal });
+  const timeoutMs = hashTimeoutMs(databaseBytes);
+  const theirs = await etcd.maintenance.hashKv(0, { endpoint, signal, timeoutMs });
   const { raftIndex } = await etcd.maintenance.status({ endpoint, signal });
   if (theirs.revision === 0) throw new Error("the member does not say which revision it hashed");
   const { revision } = theirs;
-  const endMs = performance.now() + hashTimeoutMs;
+  const endMs = performance.now() + catchUpTimeoutMs;
   while (learner.member.appliedIndex < raftIndex) {
     signal.throwIfAborted();
     if (performance.now() > endMs)

@@ -35,7 +35,7 @@ export function localWire(
   });
 }
 
-/** More than a watch may leave unread, so that it waits for `onDrain`. */
+/** Reported as buffered while the reader is paused. It exceeds a watch's limit, so the watch waits. */
 const pausedReaderBytes = 2 << 20;
 
 /**

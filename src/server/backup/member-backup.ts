@@ -10,7 +10,7 @@ import {
 import type { Log } from "../../io/host/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import type { MetricsRegistry } from "../metrics/index.ts";
-import { BackupDuty } from "./duty.ts";
+import { LeaderBackup } from "./leader-backup.ts";
 import type { Methods } from "./local-wire.ts";
 
 export interface MemberBackup {
@@ -32,11 +32,11 @@ export function memberBackup(
   status.intervalMs = policy.intervalMs;
   const scratchStem = `${text("scratch-dir") || `${dataDirectory}/member`}/backup`;
   const close = (): void => store[Symbol.dispose]();
-  let duty: BackupDuty | undefined;
+  let leaderBackup: LeaderBackup | undefined;
   return {
     start(server, methods, registry) {
       addBackupMetrics(registry, status);
-      duty = new BackupDuty({
+      leaderBackup = new LeaderBackup({
         server,
         methods,
         host,
@@ -47,7 +47,7 @@ export function memberBackup(
         archive: store.archive,
       });
     },
-    stop: async () => await duty?.stop().finally(close),
+    stop: async () => await leaderBackup?.stop().finally(close),
     close,
   };
 }

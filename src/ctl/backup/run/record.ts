@@ -24,7 +24,7 @@ const metricsConnectionsMax = 64;
 
 export const record = (call: Call): Promise<void> =>
   withWorkspace(call, "backup", async (workspace) => {
-    const { settings, log, bareArchive } = workspace;
+    const { settings, log, archiveWithoutRetries } = workspace;
     const [policy, cluster, status] = [
       readPolicy(settings),
       await clusterOf(call),
@@ -35,7 +35,7 @@ export const record = (call: Call): Promise<void> =>
     const metricsUrl = settings.text("listen-metrics-url");
     const metrics = metricsUrl === "" ? undefined : await serveMetrics(metricsUrl, status, log);
     const recorder = new Recorder(
-      { ...workspace, ...cluster, status, archive: bareArchive },
+      { ...workspace, ...cluster, status, archive: archiveWithoutRetries },
       policy,
     );
     await once(interruption(), "abort");

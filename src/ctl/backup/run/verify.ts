@@ -104,17 +104,17 @@ async function currentTimeline(
   const candidates = own.length > 0 ? own : all;
   const last = candidates.at(-1)!;
   // Another timeline that went on after this one began has a cluster of its own.
-  const rivals = candidates.filter(
+  const concurrent = candidates.filter(
     ({ timeline, report }) =>
       timeline !== last.timeline &&
       isBeingWritten(report, nowMs) &&
       (report.clusterId !== last.report.clusterId ||
         report.lastWriteMs > last.timeline.objects[0]!.timeMs),
   );
-  if (rivals.length === 0) return last;
+  if (concurrent.length === 0) return last;
   const choices = await choicesText(
     archive,
-    [...rivals, last].map(({ timeline }) => timeline),
+    [...concurrent, last].map(({ timeline }) => timeline),
   );
   throw new Error(
     `several timelines were written in the last minutes; choose one with --timeline:${choices}`,

@@ -9,7 +9,7 @@ import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
 import { until, untilTrue } from "../until.ts";
 import { clientOf, metricAt, quick, quorate, rarely, Site } from "./site.ts";
 
-const dutyIn = (folder: string): string[] => [
+const backupFlags = (folder: string): string[] => [
   `--quorate-backup-dir=${folder}`,
   `--quorate-backup-snapshot-schedule-cron=${rarely}`,
 ];
@@ -26,7 +26,7 @@ const retryCtl = ({ endpoint }: ServerProcess, command: string): Promise<string>
 
 test("another member takes over with auth enabled, and a mixed cluster starts from the backup", async () => {
   await using site = new Site();
-  const flags = ["--bcrypt-cost=4", steadyLeader, ...dutyIn(site.folder)];
+  const flags = ["--bcrypt-cost=4", steadyLeader, ...backupFlags(site.folder)];
   await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], { flags });
   const { members } = cluster;
   await site.reaches(1);
@@ -75,7 +75,7 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
 test("a member serves while its store fails, and stores its last write when it stops", async () => {
   await using site = new Site();
   const obstacle = site.file("backups", "");
-  const flags = [...quick, ...dutyIn(site.folder), "--quorate-backup-interval=1h"];
+  const flags = [...quick, ...backupFlags(site.folder), "--quorate-backup-interval=1h"];
   await using server = await ServerProcess.start({ kind: "quorate", flags });
   await using etcd = clientOf(server);
   await etcd.put("a", "1");

@@ -10,19 +10,22 @@ const callTimeoutMs = 10_000;
 /** How long the last upload may delay a member's stop. */
 const stopGraceMs = 4000;
 
-export interface DutyOptions extends Omit<BackupOptions, "connect" | "timeoutMs" | "writer"> {
+export interface LeaderBackupOptions extends Omit<
+  BackupOptions,
+  "connect" | "timeoutMs" | "writer"
+> {
   readonly server: EtcdMember;
   readonly methods: Methods;
   readonly policy: Policy;
 }
 
-export class BackupDuty {
-  readonly #options: DutyOptions;
+export class LeaderBackup {
+  readonly #options: LeaderBackupOptions;
   readonly #cancel: Cancel;
   #recorder: Recorder | undefined;
   #stopping: Promise<void> | undefined;
 
-  constructor(options: DutyOptions) {
+  constructor(options: LeaderBackupOptions) {
     this.#options = options;
     this.#cancel = every(options.host.clock, leadershipPollMs, () => this.#followLeadership());
   }
@@ -30,16 +33,16 @@ export class BackupDuty {
   /** Stores the last changes first. */
   async stop(): Promise<void> {
     this.#cancel();
-    this.#resign();
+    this.#stopRecorder();
     await this.#stopping;
   }
 
   #followLeadership(): void {
-    if (!this.#options.server.member.isLeader) this.#resign();
-    else if (this.#stopping === undefined) this.#recorder ??= this.#begin();
+    if (!this.#options.server.member.isLeader) this.#stopRecorder();
+    else if (this.#stopping === undefined) this.#recorder ??= this.#startRecorder();
   }
 
-  #begin(): Recorder {
+  #startRecorder(): Recorder {
     const { server, methods, host, policy } = this.#options;
     const pace = new SnapshotPace(() => server.member, host.clock);
     const options = {
@@ -53,7 +56,7 @@ export class BackupDuty {
     return new Recorder(options, policy);
   }
 
-  #resign(): void {
+  #stopRecorder(): void {
     this.#stopping ??= this.#recorder?.stop(stopGraceMs).then(() => (this.#stopping = undefined));
     this.#recorder = undefined;
   }
