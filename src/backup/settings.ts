@@ -9,6 +9,7 @@ import { storeFlags } from "./flags/index.ts";
 import type { Policy } from "./record/context.ts";
 import { parseSchedule } from "./record/schedule.ts";
 import { readS3Options } from "./s3-settings.ts";
+import type { FsCalls } from "./store/blocking-fs.ts";
 import { FolderStore } from "./store/folder-store.ts";
 import { nodeFiles } from "./store/node-files.ts";
 import type { ObjectStore } from "./store/object-store.ts";
@@ -45,7 +46,10 @@ export function openStore(settings: Settings, { inThread = false } = {}): Backup
 }
 
 /** Opens the folder or the S3 bucket. Throws unless the flags name exactly one of them. */
-export function openObjectStore(settings: Settings): ObjectStore & { close?(): void } {
+export function openObjectStore(
+  settings: Settings,
+  fs?: FsCalls,
+): ObjectStore & { close?(): void } {
   const { text, prefix } = settings;
   const isS3 = text("s3") === "true" || text("s3-bucket") !== "" || text("s3-endpoint") !== "";
   if (isS3 === (text("dir") !== "")) {
@@ -54,7 +58,7 @@ export function openObjectStore(settings: Settings): ObjectStore & { close?(): v
   if (/^\w+:\/\//.test(text("dir"))) refuse(settings, "dir", "a folder, not a URL");
   return isS3
     ? new S3Store(readS3Options(settings))
-    : new FolderStore(nodeFiles(), resolve(text("dir")));
+    : new FolderStore(nodeFiles(fs), resolve(text("dir")));
 }
 
 /** Reads the schedule, the retention and the upload interval. Throws for an invalid value. */

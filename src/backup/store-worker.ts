@@ -6,6 +6,7 @@ import { nodeHost as host } from "../io/host/node/index.ts";
 import { blockingCodec } from "./archive/compression.ts";
 import { uploadTo } from "./archive/upload.ts";
 import { openObjectStore } from "./settings.ts";
+import { blockingFs } from "./store/blocking-fs.ts";
 import {
   errorClasses,
   type StoreAnswer,
@@ -17,7 +18,7 @@ import {
 const niceness = 5;
 
 const { flags, keys, compresses, ...settings } = workerData as StoreThreadData;
-const store = openObjectStore({ ...settings, host, text: (name) => flags[name]! });
+const store = openObjectStore({ ...settings, host, text: (name) => flags[name]! }, blockingFs);
 const upload = uploadTo(store, { host, keys, compresses, codec: blockingCodec });
 
 function run(call: StoreCall): Promise<unknown> {

@@ -1,6 +1,7 @@
 // Tests the backups that the leader of a Quorate cluster takes.
 import assert from "node:assert/strict";
-import { renameSync, rmSync } from "node:fs";
+import { mkdirSync, renameSync, rmSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl, run } from "../e2e/command.ts";
@@ -92,6 +93,22 @@ test("a member serves while its store fails, and stores its last write when it s
   const { revision } = await etcd.put("a", "last");
   await server.end("SIGTERM");
   assert.match(await site.run("backup", "verify"), new RegExp(`restored revision ${revision} `));
+});
+
+test("a member serves and stops while its store hangs", async () => {
+  await using site = new Site();
+  const folder = `${site.folder}/20260101T000000Z-000000/0-1-aa-0`;
+  mkdirSync(folder, { recursive: true });
+  // Reading a named pipe blocks, as a call to a lost network mount does.
+  assert.equal((await run("mkfifo", [`${folder}/manifest-1-1`])).code, 0);
+  const flags = [...quick, ...backupFlags(site.folder)];
+  await using server = await ServerProcess.start({ kind: "quorate", flags });
+  await using etcd = clientOf(server);
+  // This open succeeds once the member has the other end open. Its read then never ends.
+  await using pipe = await open(`${folder}/manifest-1-1`, "w");
+  await pipe.write("QBK2");
+  assert.equal((await etcd.put("a", "1")).revision, 2);
+  assert.equal((await server.end("SIGTERM")).signal, "SIGTERM");
 });
 
 test("a member with a wrong backup flag does not start", async () => {

@@ -39,8 +39,14 @@ export function parseKeys(lines: readonly string[], file: string): Uint8Array[] 
   });
 }
 
-const idOf = (key: Uint8Array): Buffer =>
-  Buffer.from(hkdfSync("sha256", key, "", "quorate backup key id", keyIdBytes));
+const keyIds = new WeakMap<Uint8Array, Buffer>();
+
+function idOf(key: Uint8Array): Buffer {
+  if (!keyIds.has(key))
+    keyIds.set(key, Buffer.from(hkdfSync("sha256", key, "", "quorate backup key id", keyIdBytes)));
+  return keyIds.get(key)!;
+}
+
 const objectKey = (key: Uint8Array, salt: Uint8Array): Buffer =>
   Buffer.from(hkdfSync("sha256", key, salt, "quorate backup object", keyBytes));
 

@@ -1,6 +1,6 @@
 // The options of a running backup, which all its tasks share.
 import type { Wire } from "../../client/wire/index.ts";
-import type { Backend } from "../../core/mvcc/index.ts";
+import type { Backend, KeyValueHash } from "../../core/mvcc/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import type { Retention } from "../archive/retention.ts";
@@ -45,6 +45,8 @@ export interface LocalMember {
   revision(): number;
   authVersion(): number;
   copy(): Promise<DatabaseCopy>;
+  /** HashKV, in steps that let writes go first. Rejects as that call does, and when `signal` aborts. */
+  hash(revision: number, signal: AbortSignal): Promise<KeyValueHash>;
 }
 
 export interface BackupOptions {

@@ -62,7 +62,9 @@ export class Recorder {
     const end = (this.#sessionEnd = new AbortController());
     end.signal.addEventListener("abort", () => wire.close());
     try {
-      const source = await Source.open(wire, options.timeoutMs);
+      const { local } = options;
+      const localHash = local && ((revision: number) => local.hash(revision, end.signal));
+      const source = await Source.open(wire, options.timeoutMs, localHash);
       const context = {
         sizes: defaultSizes,
         ...options,

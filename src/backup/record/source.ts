@@ -1,7 +1,6 @@
 // What a backup asks of a cluster. All calls go to one member, so that their answers fit together.
 import { type Id64, id64Hex } from "../../base/index.ts";
 import {
-  CallError,
   compactedAfter,
   hashTimeoutMs,
   methods,
@@ -30,23 +29,30 @@ const compactedError = (revision: number): Error =>
   );
 
 const isCompacted = (error: unknown): boolean =>
-  error instanceof CallError && error.message === errors.compacted().message;
+  error instanceof Error && error.message === errors.compacted().message;
+
+type LocalHash = (revision: number) => Promise<KeyValueHash>;
 
 export class Source {
   readonly endpoint: string;
   readonly #wire: Wire;
   readonly #timeoutMs: number;
+  readonly #localHash: LocalHash | undefined;
 
-  private constructor(wire: Wire, endpoint: string, timeoutMs: number) {
+  private constructor(wire: Wire, endpoint: string, timeoutMs: number, localHash?: LocalHash) {
     this.#wire = wire;
     this.endpoint = endpoint;
     this.#timeoutMs = timeoutMs;
+    this.#localHash = localHash;
   }
 
-  /** Chooses the member that first answers a linearizable read. Closing the wire ends all calls. */
-  static async open(wire: Wire, timeoutMs: number): Promise<Source> {
+  /**
+   * Chooses the member that first answers a linearizable read. Closing the wire ends all calls. Inside a
+   * member, `localHash` replaces the call HashKV.
+   */
+  static async open(wire: Wire, timeoutMs: number, localHash?: LocalHash): Promise<Source> {
     const attempts = wire.endpoints.map(async (endpoint) => {
-      const source = new Source(wire, endpoint, timeoutMs);
+      const source = new Source(wire, endpoint, timeoutMs, localHash);
       await source.position();
       return source;
     });
@@ -104,13 +110,9 @@ export class Source {
 
   /** Undefined when the revision is compacted. */
   async hash(revision: number): Promise<KeyValueHash | undefined> {
-    const { dbSize } = await this.#call(methods.status, {});
     try {
-      const { hash, compactRevision } = await this.#call(
-        methods.hashKV,
-        { revision },
-        hashTimeoutMs(dbSize),
-      );
+      const { hash, compactRevision } = await (this.#localHash?.(revision) ??
+        this.#hashKv(revision));
       return { hash, compactRevision, revision };
     } catch (error) {
       if (isCompacted(error)) return undefined;
@@ -144,6 +146,11 @@ export class Source {
   async memberNames(): Promise<string[]> {
     const { members } = await this.#call(methods.memberList, {});
     return members.map(({ name, ID }) => name || id64Hex(ID)).toSorted();
+  }
+
+  async #hashKv(revision: number): Promise<Omit<KeyValueHash, "revision">> {
+    const { dbSize } = await this.#call(methods.status, {});
+    return await this.#call(methods.hashKV, { revision }, hashTimeoutMs(dbSize));
   }
 
   #call<Request, Response>(

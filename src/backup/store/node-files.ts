@@ -1,7 +1,8 @@
 // The Files port on Node.
-import * as fs from "node:fs/promises";
+import * as pooledFs from "node:fs/promises";
 import { dirname } from "node:path";
 import { DiskError } from "../../io/host/index.ts";
+import type { FsCalls } from "./blocking-fs.ts";
 import type { FileEntry, Files } from "./files.ts";
 
 /** The folder may share its disk with a member, whose log would wait behind a large sync. */
@@ -10,10 +11,10 @@ const syncedBytes = 1 << 20;
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? "EIO";
 
 /**
- * Calls run one at a time. A mount that hangs then holds one thread of Node's pool, and the member's log
- * keeps the others for its syncs.
+ * Calls run one at a time, so a mount that hangs holds only one thread. By default that is a thread of
+ * libuv's pool.
  */
-export function nodeFiles(): Files {
+export function nodeFiles(fs: FsCalls = pooledFs): Files {
   let last: Promise<unknown> = Promise.resolve();
   function queued<Result>(
     operation: string,
@@ -28,21 +29,21 @@ export function nodeFiles(): Files {
   }
   return {
     read: (path) => queued("read", path, () => fs.readFile(path)),
-    write: (path, pieces) => queued("write", path, () => write(path, pieces)),
+    write: (path, pieces) => queued("write", path, () => write(fs, path, pieces)),
     rename: (from, to) => queued("rename", from, () => fs.rename(from, to)),
     unlink: (path) => queued("remove", path, () => fs.unlink(path)),
-    list: (path) => queued("open", path, () => list(path)),
-    mkdir: (path) => queued("mkdir", path, () => mkdir(path)),
+    list: (path) => queued("open", path, () => list(fs, path)),
+    mkdir: (path) => queued("mkdir", path, () => mkdir(fs, path)),
     removeIfEmpty: (path) =>
       queued("remove", path, () => fs.rmdir(path)).then(
         () => true,
         () => false,
       ),
-    syncDirectory: (path) => queued("sync", path, () => syncDirectory(path)),
+    syncDirectory: (path) => queued("sync", path, () => syncDirectory(fs, path)),
   };
 }
 
-async function write(path: string, pieces: readonly Uint8Array[]): Promise<void> {
+async function write(fs: FsCalls, path: string, pieces: readonly Uint8Array[]): Promise<void> {
   const file = await fs.open(path, "w", 0o600);
   try {
     let unsynced = 0;
@@ -60,22 +61,22 @@ async function write(path: string, pieces: readonly Uint8Array[]): Promise<void>
   }
 }
 
-async function syncDirectory(path: string): Promise<void> {
+async function syncDirectory(fs: FsCalls, path: string): Promise<void> {
   // Windows flushes only handles that may write.
   const directory = await fs.open(path, process.platform === "win32" ? "r+" : "r");
   await directory.sync().finally(() => directory.close());
 }
 
 /** Node's recursive mkdir never returns on some file systems that refuse new names. */
-async function mkdir(path: string): Promise<void> {
+async function mkdir(fs: FsCalls, path: string): Promise<void> {
   if ((await fs.stat(path).catch(() => undefined)) !== undefined) return;
-  if (dirname(path) !== path) await mkdir(dirname(path));
+  if (dirname(path) !== path) await mkdir(fs, dirname(path));
   await fs.mkdir(path, 0o700).catch((error: unknown) => {
     if (codeOf(error) !== "EEXIST") throw error;
   });
 }
 
-async function list(directory: string): Promise<FileEntry[]> {
+async function list(fs: FsCalls, directory: string): Promise<FileEntry[]> {
   const entries: FileEntry[] = [];
   for (const name of await fs.readdir(directory)) {
     try {

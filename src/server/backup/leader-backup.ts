@@ -45,13 +45,14 @@ export class LeaderBackup {
   #startRecorder(): Recorder {
     const { server, methods, host, policy } = this.#options;
     const pace = new SnapshotPace(() => server.member, host.clock);
+    const pauseMs = (): number => pace.pauseMs();
     const options = {
       ...this.#options,
       connect: () => localWire(methods, host),
       timeoutMs: callTimeoutMs,
       writer: `member ${server.options.name}`,
-      local: localMember(server),
-      pauseMs: () => pace.pauseMs(),
+      local: localMember(server, pauseMs),
+      pauseMs,
     };
     return new Recorder(options, policy);
   }

@@ -1,8 +1,15 @@
 // What a backup inside a member reads directly, without an RPC.
 import { authVersionOf, type LocalMember } from "../../backup/index.ts";
-import type { EtcdMember } from "../member/index.ts";
+import { abortable } from "../../client/wire/index.ts";
+import { type EtcdMember, hashAt } from "../member/index.ts";
 
-export const localMember = (server: EtcdMember): LocalMember => ({
+/** The length of one step of a hash, in about µs. A put may wait for several steps. */
+const stepBudget = { idle: 2000, besideWrites: 400 };
+/** After this time a hash makes no more pauses, so that it ends before its revision is compacted. */
+const pausingMsMax = 30_000;
+
+/** `pauseMs` gives the pause after each step of a hash; it is 0 while nobody writes. */
+export const localMember = (server: EtcdMember, pauseMs = (): number => 0): LocalMember => ({
   backend: () => server.backend.backend,
   revision: () => server.store.currentRevision,
   authVersion: () => authVersionOf(server.auth),
@@ -12,4 +19,27 @@ export const localMember = (server: EtcdMember): LocalMember => ({
         copy instanceof Error ? reject(copy) : resolve(copy),
       );
     }),
+  hash: (revision, signal) => abortable(pacedHash(server, revision, { signal, pauseMs }), signal),
 });
+
+function pacedHash(
+  server: EtcdMember,
+  revision: number,
+  { signal, pauseMs }: { signal: AbortSignal; pauseMs: () => number },
+): ReturnType<LocalMember["hash"]> {
+  const { clock } = server;
+  const pausesUntilMs = clock.nowMs() + pausingMsMax;
+  return new Promise((resolve, reject) => {
+    hashAt(server, revision, (hash) => (hash instanceof Error ? reject(hash) : resolve(hash)), {
+      get ended() {
+        return signal.aborted;
+      },
+      pace(step) {
+        const ms = pauseMs();
+        const next = (): void => step(ms === 0 ? stepBudget.idle : stepBudget.besideWrites);
+        if (ms > 0 && clock.nowMs() < pausesUntilMs) clock.after(ms, next);
+        else clock.later(next);
+      },
+    });
+  });
+}
