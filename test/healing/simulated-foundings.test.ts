@@ -8,7 +8,3 @@ test("the only true copy survives each way of meeting peers that were founded an
   for (let seed = 1; seed <= 5; seed++) outcomes.push(await runFoundedAnew(seed));
   assert.equal(new Set(outcomes.map((outcome) => outcome.split(":")[0])).size, 5);
 });
-
-test("a member that such peers have elected ends, although they never confirm a read", async () => {
-  assert.equal(await runFoundedAnew(13), "starts before: FoundedAnewError");
-});

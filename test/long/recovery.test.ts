@@ -41,8 +41,9 @@ on() {
 }
 etcd() { command etcd "$@" >> $name.log 2>&1 & echo $! > $name.pid; }
 start() { for n in "$@"; do on $n; etcd $flags; done; }
-stop() { for n in "$@"; do kill -9 $(cat m$n.pid); wait $(cat m$n.pid) || true; done 2> /dev/null; }
-lose() { stop "$@"; for n in "$@"; do rm -r m$n.etcd; done; }
+signal() { how=$1; shift; for n in "$@"; do kill -$how $(cat m$n.pid); wait $(cat m$n.pid) || true; done 2> /dev/null; }
+stop() { signal TERM "$@"; }
+lose() { signal KILL "$@"; for n in "$@"; do rm -r m$n.etcd; done; }
 retry() { for _ in $(seq 30); do "$@" > retry.log 2>&1 && return; sleep 1; done; return 1; }
 # As the page says, a change of members is repeated while the cluster is called unhealthy.
 etcdctl() {
@@ -119,9 +120,10 @@ mv restored/* .; start 1 2 3
 ends restore
 
 stop 1 2 3; mv m2.etcd m2.lost; mv m3.etcd m3.lost; start 2 3
-write other-side
+write other-side; retry keysOf 2
 stop 2 3; on 2; name=m-side
 ${block("Members hold different data 1")}
+test -s saved.ndjson
 stop -side; rm -r m1.etcd.copy m2.etcd m3.etcd; on 1
 ${block("The quorum 2")}
 ETCDCTL_ENDPOINTS=m1:2379 retry etcdctl endpoint health; on 2
