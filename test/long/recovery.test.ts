@@ -41,7 +41,10 @@ on() {
 }
 etcd() { command etcd "$@" >> $name.log 2>&1 & echo $! > $name.pid; }
 start() { for n in "$@"; do on $n; etcd $flags; done; }
-signal() { how=$1; shift; for n in "$@"; do kill -$how $(cat m$n.pid); wait $(cat m$n.pid) || true; done 2> /dev/null; }
+signal() {
+  how=$1; shift
+  for n in "$@"; do kill -$how $(cat m$n.pid); wait $(cat m$n.pid) || true; done 2> /dev/null
+}
 stop() { signal TERM "$@"; }
 lose() { signal KILL "$@"; for n in "$@"; do rm -r m$n.etcd; done; }
 retry() { for _ in $(seq 30); do "$@" > retry.log 2>&1 && return; sleep 1; done; return 1; }

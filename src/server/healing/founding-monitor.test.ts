@@ -33,7 +33,11 @@ function run(context: TestContext, { lead = 1n, running = [2n, 3n], published = 
     log: { warn() {}, error: () => events.push("logs") },
     checkSnapshotsWith() {},
   };
-  const body = Buffer.from(`[${membersWith(published).map((one) => memberJson(one)).join()}]`);
+  const body = Buffer.from(
+    `[${membersWith(published)
+      .map((one) => memberJson(one))
+      .join()}]`,
+  );
   const ask: AskPeer = ({ url }, done) => {
     const answers = running.some((id) => url === `http://m${id}/members`);
     done(answers ? { status: 200, header: () => id64Hex(1n), body } : new Error("no answer"));
