@@ -13,7 +13,7 @@ import { SimDisk } from "../disk/disk.ts";
 import { Process } from "../loop.ts";
 import { planFrom } from "../swarm.ts";
 import { BackedUpWorld, type Machine } from "./backed-up-world.ts";
-import { checkRestore, immediateIo, restoreContext } from "./restore-checks.ts";
+import { checkRefusal, checkRestore, immediateIo, restoreContext } from "./restore-checks.ts";
 import { folderOn, remote } from "./stores.ts";
 
 const seconds = 20;
@@ -142,6 +142,8 @@ async function restoreAtRandom(
       count % 2 === 0
         ? { revision: between(snapshot.revision, end.revision) }
         : { timeMs: between(snapshot.timeMs, end.timeMs) };
-    await checkRestore(sim, { store, timeline, at });
+    await checkRestore(sim, { store, timeline, at }).catch((error: Error) =>
+      checkRefusal(sim, at, error),
+    );
   }
 }

@@ -73,6 +73,18 @@ export async function checkRestore(
   return revision;
 }
 
+/** A time without a backup may be refused, with two revisions that enclose it. Rethrows other errors. */
+export function checkRefusal(sim: BackedUpWorld, { timeMs }: Moment, error: Error): void {
+  const named = /^the backup was not running .* between revision (\d+) .* and revision (\d+) /;
+  const [, before, after] = named.exec(error.message) ?? [];
+  if (timeMs === undefined || before === undefined) throw error;
+  const revision = sim.madeAtMs.findLastIndex((madeMs) => madeMs <= timeMs);
+  assert.ok(
+    Number(before) <= revision && revision <= Number(after),
+    `the cluster was at revision ${revision}: ${error.message}`,
+  );
+}
+
 /** Compares the restored keys, leases and users with the model at `revision`. */
 export async function checkDatabase(
   sim: BackedUpWorld,
