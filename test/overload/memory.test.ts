@@ -5,9 +5,11 @@ import { request as httpRequest } from "node:http";
 import { after, before, test } from "node:test";
 import { encodeUtf8 } from "../../src/base/index.ts";
 import {
+  CompareTarget,
   encodeRangeRequest,
   encodeTxnRequest,
   encodeWatchRequest,
+  makeCompare,
   makePutRequest,
   makeRangeRequest,
   makeRequestOp,
@@ -100,6 +102,30 @@ test("reads of a long value wait for a client that does not read, and come when 
   assertWhole(await Promise.all(answers), MiB);
   assertBounded(t);
 });
+
+for (const [key, bytes, count] of [
+  ["large", MiB, 400],
+  ["medium", 200_000, 2000],
+] as const) {
+  test(`failed updates of a ${key} value wait for a client that does not read`, async (t) => {
+    using client = new Connection(member.endpoint);
+    await client.put(key, randomBytes(bytes));
+    const range = makeRangeRequest({ key: encodeUtf8(key) });
+    const put = makePutRequest({ key: range.key });
+    const targetUnion = { case: "modRevision", value: 1 } as const;
+    const update = makeTxnRequest({
+      compare: [makeCompare({ key: range.key, target: CompareTarget.MOD, targetUnion })],
+      success: [makeRequestOp({ request: { case: "requestPut", value: put } })],
+      failure: [makeRequestOp({ request: { case: "requestRange", value: range } })],
+    });
+    const streams = times(count, () => client.open("KV/Txn", encodeTxnRequest(update)));
+    const answers = streams.map((stream) => answerOf(stream.pause()));
+    await assertServed();
+    for (const stream of streams) stream.resume();
+    assertWhole(await Promise.all(answers), bytes);
+    assertBounded(t);
+  });
+}
 
 test("transactions that write and list wait before they are proposed", async (t) => {
   using client = new Connection(member.endpoint);

@@ -11,6 +11,7 @@ import {
   type TxnRequest,
 } from "../../core/proto/index.ts";
 import type { EtcdMember } from "../member/index.ts";
+import { wholeBytesMax } from "./large-answer.ts";
 
 /** A write's answer holds no more than this (`heldBytesDefault`). */
 const heldBytesMax = 32 * 1024 * 1024;
@@ -98,11 +99,18 @@ function longSortBytes(store: Store, range: RangeRequest): number {
   return bytes + Math.min(sortedValueBytes, rangeBytes(store, { key, rangeEnd }));
 }
 
-/** Estimates the bytes of a writing transaction's response. */
-export function txnAnswerBytes({ store, member }: EtcdMember, txn: TxnRequest): number {
-  const updated = currentUpdateOf(store, txn);
-  if (updated !== undefined) return updated.value.length;
-  const isBusy = member.pendingProposals > uncheckedProposalsMax;
+/**
+ * Estimates the bytes of a writing transaction's response. Short ones may count as nothing, unless the
+ * client `isBacklogged` with answers that it has not read.
+ */
+export function txnAnswerBytes(
+  { store, member }: EtcdMember,
+  txn: TxnRequest,
+  isBacklogged: boolean,
+): number {
+  const updated = isBacklogged ? undefined : currentUpdateOf(store, txn);
+  if (updated !== undefined) return updated.value.length > wholeBytesMax ? updated.value.length : 0;
+  const isBusy = isBacklogged || member.pendingProposals > uncheckedProposalsMax;
   const bytesOf = (operations: readonly RequestOp[], isNested: boolean): number => {
     const checksKeys = isBusy || isNested || operations.length > uncheckedKeysMax;
     let bytes = 0;

@@ -32,9 +32,19 @@ export interface Quotas {
 
 type Settle = (outcome: Settled) => void;
 
+interface Turn {
+  /** Called once the write has an outcome, or is not proposed in this turn. */
+  readonly done: () => void;
+  /** Asks for another turn. */
+  readonly again: () => void;
+}
+
 /** The estimated time of reading stored records, and of one step of comparisons. */
 const msPerStoredByte = 1e-6;
 const msPerStep = 1;
+
+/** The estimated answers of the writes that are proposed without an admission. */
+const expectedBytesMax = 16 * 1024 * 1024;
 
 /** Books time that a write takes outside the read pace to its client. */
 function charge({ usage }: ServerCall, ms: number): void {
@@ -46,6 +56,7 @@ export class KvWrites {
   readonly #quotas: Quotas | undefined;
   /** Later writes wait for long comparisons, so the log gets one such transaction at a time. */
   readonly #comparing = new CallTurns(1);
+  #expectedBytes = 0;
 
   constructor(context: RpcContext, quotas: Quotas | undefined) {
     this.#context = context;
@@ -63,9 +74,10 @@ export class KvWrites {
       );
       if (storedBytes === cold) return;
       charge(call, storedBytes * msPerStoredByte);
-      if (storedBytes <= wholeBytesMax) {
-        const settle = this.#withinQuotas(request, info, replying(context, call));
-        return server.writes.put(request, bytes, settle, info);
+      if (!this.#needsAdmission(call, storedBytes)) {
+        return this.#atOnce(call, storedBytes, (settle) =>
+          server.writes.put(request, bytes, this.#withinQuotas(request, info, settle), info),
+        );
       }
       const own = ownBytes(bytes);
       this.#whenAdmitted(call, storedBytes, (settle) => {
@@ -85,8 +97,10 @@ export class KvWrites {
         request.prevKv ? rangeBytes(store, request) : 0,
       );
       if (answerBytes === cold) return;
-      if (answerBytes <= wholeBytesMax) {
-        return member.propose("deleteRange", bytes, replying(context, call), info);
+      if (!this.#needsAdmission(call, answerBytes)) {
+        return this.#atOnce(call, answerBytes, (settle) =>
+          member.propose("deleteRange", bytes, settle, info),
+        );
       }
       charge(call, msPerStep);
       const own = ownBytes(bytes);
@@ -102,13 +116,14 @@ export class KvWrites {
     const { server } = context;
     const info = identify(context, call);
     const answerBytes = load({ case: "requestTxn", value: request }, () =>
-      txnAnswerBytes(server, request),
+      txnAnswerBytes(server, request, call.isBacklogged === true),
     );
     if (answerBytes === cold) return;
     const steps = comparesRange(request) ? this.#longComparisonSteps(request) : 0;
-    if (answerBytes <= wholeBytesMax && steps === 0) {
-      const settle = this.#withinQuotas(request, info, replying(context, call));
-      return server.writes.txn(request, bytes, settle, info);
+    if (steps === 0 && !this.#needsAdmission(call, answerBytes)) {
+      return this.#atOnce(call, answerBytes, (settle) =>
+        server.writes.txn(request, bytes, this.#withinQuotas(request, info, settle), info),
+      );
     }
     charge(call, msPerStep);
     const own = ownBytes(bytes);
@@ -117,10 +132,29 @@ export class KvWrites {
       server.writes.txn(kept, own, this.#withinQuotas(kept, info, settle), info);
     };
     if (steps === 0) return this.#whenAdmitted(call, answerBytes, propose);
-    this.#comparing.take(call, info?.username ?? "", (done) => {
-      charge(call, steps * msPerStep);
-      this.#whenAdmitted(call, answerBytes, propose, done);
+    const takeTurn = (): void =>
+      this.#comparing.take(call, info?.username ?? "", (done) => {
+        charge(call, steps * msPerStep);
+        this.#whenAdmitted(call, answerBytes, propose, { done, again: takeTurn });
+      });
+    takeTurn();
+  }
+
+  #needsAdmission(call: ServerCall, answerBytes: number): boolean {
+    if (answerBytes === 0) return false;
+    const isFull = this.#expectedBytes + answerBytes > expectedBytesMax;
+    return isFull || answerBytes > wholeBytesMax || call.isBacklogged === true;
+  }
+
+  /** Proposes a write whose answer is short, and counts that answer until it is made. */
+  #atOnce(call: ServerCall, answerBytes: number, propose: (settle: Settle) => void): void {
+    const reply = replying(this.#context, call);
+    if (answerBytes === 0) return propose(reply);
+    propose((outcome) => {
+      this.#expectedBytes -= answerBytes;
+      reply(outcome);
     });
+    this.#expectedBytes += answerBytes;
   }
 
   /** Returns 0 if the comparisons take one step now. Many end at their first key. */
@@ -136,16 +170,22 @@ export class KvWrites {
 
   /**
    * A write's answer is made when it is applied, so a large one is admitted before it is proposed.
-   * `done` is called once the write has an outcome, or will not be proposed.
+   * It also waits while its client leaves other answers unread, and gives up its `turn` meanwhile.
    */
   #whenAdmitted(
     call: ServerCall,
     bytes: number,
     propose: (settle: Settle) => void,
-    done?: () => void,
+    turn?: Turn,
   ): void {
     const context = this.#context;
+    const done = turn?.done;
     context.admission.admit(call, { kind: "write", bytes, onDropped: done }, (permit) => {
+      if (call.isBacklogged === true) {
+        permit.release();
+        if (done !== undefined) context.slices.later(done);
+        return call.afterBacklog!(turn?.again ?? (() => this.#whenAdmitted(call, bytes, propose)));
+      }
       const reply = replying(context, call, permit);
       try {
         propose((outcome) => {
