@@ -17,6 +17,7 @@ import { LateTokens } from "./late-tokens.ts";
 import { LeaderStreams } from "./leader-streams.ts";
 import { leaseMethods } from "./lease.ts";
 import { LearnerGate } from "./learner-gate.ts";
+import { LongRuns } from "./long-runs.ts";
 import { maintenanceMethods } from "./maintenance.ts";
 import type { MemoryBudget } from "./memory-budget.ts";
 import type { TimeSlices } from "./time-slices.ts";
@@ -77,6 +78,7 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     eventPace: new EventPace(context.slices),
     usageOf: options.watcherUsage,
     heldBytesMax: options.memory && options.memory.unreadStreams / 2,
+    longRuns: options.memory && new LongRuns(options.memory.unreadStreams, server.clock),
     countRanges: (count) => (server.store.counts.ranges += count),
   });
   const late = new LateTokens(context);

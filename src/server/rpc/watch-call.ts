@@ -12,6 +12,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { ServerCall, Status } from "../../io/grpc/index.ts";
 import type { WatchSink, WatchStream, EventRun } from "../../core/mvcc/watch/index.ts";
+import type { LongRunReader } from "./long-runs.ts";
 import { WatcherAccounts } from "./watcher-accounts.ts";
 import { type ResponsePiece, RunResponses } from "./watch-response.ts";
 import type { WatchFailpoints, WatchServiceOptions } from "./watch-options.ts";
@@ -36,8 +37,9 @@ const turnRequests = 128;
 const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
 
 /** One Watch stream of a client. */
-export class WatchCall implements WatchSink {
+export class WatchCall implements WatchSink, LongRunReader {
   readonly call: ServerCall;
+  longBytesSent = 0;
   readonly #service: WatchOwner;
   readonly #watchers: WatchStream;
   #accounts: WatcherAccounts | undefined;
@@ -50,7 +52,7 @@ export class WatchCall implements WatchSink {
   /** What waits while a failpoint holds the stream up. */
   #held: Uint8Array[] | undefined;
   /** The rest of a long response. All other responses wait for it. */
-  #long: Iterator<ResponsePiece, void> | undefined;
+  #long: { readonly run: EventRun; readonly pieces: Iterator<ResponsePiece, void> } | undefined;
   /** This stream's bytes, as last counted in the service's total. */
   #heldBytes = 0;
   readonly #resume = (): void => {
@@ -78,6 +80,20 @@ export class WatchCall implements WatchSink {
       eventPace.wait(this.#resume);
     }
     return !this.#full && !this.#closed;
+  }
+
+  takesLong(run: EventRun): boolean {
+    const { longRuns } = this.#service.options;
+    if (longRuns === undefined || longRuns.hasRoomFor(run)) return true;
+    this.#full = true;
+    longRuns.wait(this.#resume);
+    return false;
+  }
+
+  /** Resets the stream. Its client sees Internal, after which etcd's client resumes its watchers. */
+  abort(): void {
+    this.call.abort?.();
+    this.end({ code: Code.Internal, message: "the events were not read in time" });
   }
 
   /** Handles one request. An invalid one ends at most this stream. */
@@ -127,7 +143,9 @@ export class WatchCall implements WatchSink {
     if (run.isLong && this.#held === undefined && this.call.sendPart !== undefined) {
       this.#held = [];
       this.#full = true;
-      this.#long = responses.pieces(watchId, fragment ? fragmentBytesMax : undefined);
+      const pieces = responses.pieces(watchId, fragment ? fragmentBytesMax : undefined);
+      this.#long = { run, pieces };
+      this.#service.options.longRuns?.hold(run, this);
       this.#sendLongResponse();
       return;
     }
@@ -159,7 +177,8 @@ export class WatchCall implements WatchSink {
   end(status: Status): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#long = undefined;
+    this.#service.options.longRuns?.cancel(this.#resume);
+    this.#releaseLong();
     this.call.onDrain = undefined;
     this.call.onCancel = undefined;
     this.#service.release(this, this.#heldBytes);
@@ -257,17 +276,24 @@ export class WatchCall implements WatchSink {
     let belowMark = true;
     for (let left = turnBytes; left > 0 && belowMark;) {
       if (this.#closed || this.#long === undefined) return;
-      const { value: piece } = this.#long.next();
+      const { value: piece } = this.#long.pieces.next();
       if (piece === undefined) {
-        this.#long = undefined;
+        this.#releaseLong();
         return this.#sendHeld(belowMark);
       }
       belowMark = this.call.sendPart!(piece.bytes, piece.total);
       left -= piece.bytes.length;
+      this.longBytesSent += piece.bytes.length;
     }
     this.recount();
     // Otherwise `onDrain` continues.
     if (belowMark) pace.later(() => this.#sendLongResponse());
+  }
+
+  #releaseLong(): void {
+    const long = this.#long;
+    this.#long = undefined;
+    if (long !== undefined) this.#service.options.longRuns?.release(long.run, this);
   }
 
   #drained(): void {

@@ -3,6 +3,7 @@ import type { ResponseHeader } from "../../core/proto/index.ts";
 import type { CallUsage, ServerCall } from "../../io/grpc/index.ts";
 import type { WatchHub } from "../../core/mvcc/watch/index.ts";
 import type { EventPace } from "./event-pace.ts";
+import type { LongRuns } from "./long-runs.ts";
 import type { ReadPace } from "./read-pace.ts";
 import type { LeaderStreams } from "./leader-streams.ts";
 
@@ -34,6 +35,8 @@ export interface WatchServiceOptions {
   readonly failpoints?: WatchFailpoints | undefined;
   /** Above this total of unread bytes, each stream stops at its transport's high-water mark. */
   readonly heldBytesMax?: number | undefined;
+  /** Bounds the long responses that are being sent. */
+  readonly longRuns?: LongRuns | undefined;
   /** Long responses take turns here. */
   readonly pace: ReadPace;
   /** Limits the events of heavy watchers under contention. */

@@ -137,7 +137,7 @@ export class Fanout {
   #send(watcher: Watcher, runs: readonly EventRun[]): void {
     const { stream } = watcher;
     for (const run of runs) {
-      if (!stream.sink.ready) {
+      if (!stream.sink.ready || (run.isLong && stream.sink.takesLong?.(run) === false)) {
         watcher.group!.index.remove(watcher);
         stream.park(watcher, run.firstRevision);
         return;
