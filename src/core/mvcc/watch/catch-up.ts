@@ -28,6 +28,8 @@ const slicePendingMax = 4000;
 // A slice may exceed its limit by this factor to finish a revision. A larger revision takes several
 // slices and is delivered whole after the last.
 const overrun = 2;
+// Only one sweep at a time gathers more than this, which takes a very large revision.
+const gatheredBytesMax = 8 * 1024 * 1024;
 
 interface Sweep {
   /** Everything below this revision has been read for the sweep's watchers. */
@@ -81,7 +83,13 @@ export class CatchUp {
   }
 
   get #canSweep(): boolean {
-    return this.#sweeps.length > 0 && this.#sweeps.some(({ isLoading }) => !isLoading);
+    return this.#sweeps.length > 0 && this.#sweeps.some((sweep) => this.#canAdvance(sweep));
+  }
+
+  #canAdvance({ isLoading, fanout: { pendingBytes } }: Sweep): boolean {
+    if (isLoading) return false;
+    if (pendingBytes < gatheredBytesMax) return true;
+    return this.#sweeps.every(({ fanout }) => fanout.pendingBytes <= pendingBytes);
   }
 
   /**
@@ -112,7 +120,7 @@ export class CatchUp {
     while (left > 0 && this.#canSweep) {
       this.#turn = (this.#turn + 1) % this.#sweeps.length;
       const sweep = this.#sweeps[this.#turn]!;
-      if (sweep.isLoading) continue;
+      if (!this.#canAdvance(sweep)) continue;
       left -= this.#advance(sweep, left);
       if (sweep.watchers.size === 0) this.#close(sweep);
     }

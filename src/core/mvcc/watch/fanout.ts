@@ -110,6 +110,7 @@ export class Fanout {
       visited += group.size;
       this.#deliverGroup(group, coveredRevision);
     }
+    this.#runs.fill(undefined);
     if (this.#isKept) this.#memory.leave();
     else this.#memory.reset();
     return visited;

@@ -3,6 +3,8 @@
 
 /** Enough for the longest response of several revisions. */
 const chunkBytes = 320 * 1024;
+/** Only a very large revision needs more. */
+const keptChunksMax = 32;
 
 export class FrameMemory {
   #chunks: Uint8Array[] = [];
@@ -32,6 +34,7 @@ export class FrameMemory {
   /** Reuses the memory, and frees one chunk if several were not needed. No frame may still be in use. */
   reset(): void {
     if (this.#chunks.length > 2 * (this.#at + 1)) this.#chunks.pop();
+    if (this.#chunks.length > keptChunksMax) this.#chunks.length = keptChunksMax;
     this.#at = 0;
     this.#used = 0;
   }

@@ -280,3 +280,26 @@ test("a turn that publishes megabytes is delivered in parts", () => {
   world.hub.flush();
   assert.equal(sink.take().length, 1);
 });
+
+test("sweeps gather a very large revision one after another, and a sink may put it off", () => {
+  const world = new World();
+  const value = "x".repeat(10_000);
+  const revision = world.write(...Array.from({ length: 3000 }, (_, at) => `k${at}=${value}`));
+  const spec = specOf("k", { rangeEnd: "l", startRevision: revision });
+  const [first, second] = [world.open(), world.open()];
+  let takesLong = false;
+  Object.assign(second.sink, { takesLong: () => takesLong });
+  first.stream.create(spec);
+  world.hub.catchUp(50);
+  second.stream.create(spec);
+  let turns = 0;
+  for (; first.sink.seen.length === 0; turns++) world.hub.catchUp(50);
+  // A turn reads 100 records. The second sweep stops after 8 MiB, which is 9 turns.
+  assert.ok(turns <= 30 + 9, `${turns} turns`);
+  world.catchUp();
+  assert.deepEqual([first.sink.texts().length, second.sink.texts().length], [3000, 0]);
+  takesLong = true;
+  second.stream.drained();
+  world.catchUp();
+  assert.equal(second.sink.texts().length, 3000);
+});
