@@ -73,16 +73,11 @@ export async function checkRestore(
   return revision;
 }
 
-/** A time without a backup may be refused, with two revisions that enclose it. Rethrows other errors. */
+/** A time without a backup may be refused, if it names a revision from before. Rethrows other errors. */
 export function checkRefusal(sim: BackedUpWorld, { timeMs }: Moment, error: Error): void {
-  const named = /^the backup was not running .* between revision (\d+) .* and revision (\d+) /;
-  const [, before, after] = named.exec(error.message) ?? [];
-  if (timeMs === undefined || before === undefined) throw error;
-  const revision = sim.madeAtMs.findLastIndex((madeMs) => madeMs <= timeMs);
-  assert.ok(
-    Number(before) <= revision && revision <= Number(after),
-    `the cluster was at revision ${revision}: ${error.message}`,
-  );
+  const named = /^the backup was not running .* stopped at revision (\d+) /.exec(error.message);
+  if (timeMs === undefined || named === null) throw error;
+  assert.ok(sim.madeAtMs[Number(named[1])]! <= timeMs, error.message);
 }
 
 /** Compares the restored keys, leases and users with the model at `revision`. */

@@ -74,8 +74,8 @@ async function revisionIn(
     return found && { ...found, isOvertaken: true };
   }
   throw new Error(
-    `the backup was not running at ${timeText(timeMs)}. The cluster was then between ` +
-      `${pointText(pair![0])} and ${pointText(outage.start)}. Choose one of those revisions with --at`,
+    `the backup was not running at ${timeText(timeMs)}. It stopped at ` +
+      `${pointText(pair![0])} and went on at ${pointText(outage.start)}. Choose a revision with --at`,
   );
 }
 
