@@ -103,7 +103,7 @@ export class Machine {
       this.kill({ power: false });
       this.start();
     };
-    const pilot = new Autopilot(
+    const autopilot = new Autopilot(
       {
         ...serverOptions,
         ...settings,
@@ -115,12 +115,12 @@ export class Machine {
       },
       { ask: askerOf(this.#site, this, life), restart, fail: this.#failureOf(life) },
     );
-    life.pilot = pilot;
+    life.autopilot = autopilot;
     loop.after(0, process, "start", () => {
       host.disk.mkdir(snapDirectory);
       for (const path of [directory, "/"]) host.disk.syncDirectoryNow(path);
-      if (!pilot.open()) return restart();
-      pilot.awaitAdmission((admission) => {
+      if (!autopilot.open()) return restart();
+      autopilot.awaitAdmission((admission) => {
         clock.after(random.below(300), () => this.#run(life, host, admission));
       });
     });
@@ -163,7 +163,7 @@ export class Machine {
 
   #run(life: Life, host: Host, admission: Admission | undefined): void {
     const { clock } = host;
-    const pilot = life.pilot!;
+    const autopilot = life.autopilot!;
     const fail = this.#failureOf(life);
     const snapshotter = new Snapshotter({ ...host, log: silentLog, directory: snapDirectory });
     const database = new SimDatabase({
@@ -186,7 +186,7 @@ export class Machine {
       unsafeNoFsync: false,
       syncing: "background",
       walSizes: { segmentBytes: 16_384, zeroAheadBytes: 0, largeWriteBytes: 1024 },
-      forceNewCluster: pilot.forces,
+      forceNewCluster: autopilot.forces,
       recoverDatabase: (logBegins) => database.recover(logBegins),
     });
     // A call that swallows errors may return normally after a power loss.
@@ -201,16 +201,16 @@ export class Machine {
       connect: (port) => (life.transport = new AddressTransport(this.#site, this, port)),
       installDatabase: (index) => database.install(index),
       openReceived: (index) => database.openReceived(index),
-      removed: () => pilot.removed(),
+      removed: () => autopilot.removed(),
       send: () => {},
       endTurn: () => {},
       fail,
     });
     database.setBeforeCommit(() => server.beforeCommit());
-    pilot.run(server, booted);
+    autopilot.run(server, booted);
     Object.assign(life, { server, snapshotter });
     server.start(() => {
-      pilot.ready();
+      autopilot.ready();
       this.isReady = !life.process.isDead;
     });
   }

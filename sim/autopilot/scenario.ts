@@ -187,7 +187,7 @@ class Scenario {
 
   /** The advice of a machine that finds the quorum lost. */
   #lostQuorum(): string | undefined {
-    const waits = this.fleet.machines.flatMap(({ life }) => life?.pilot?.status.waits ?? []);
+    const waits = this.fleet.machines.flatMap(({ life }) => life?.autopilot?.status.waits ?? []);
     return waits.find(({ reason }) => reason === "quorum-lost")?.advice;
   }
 

@@ -19,7 +19,7 @@ import { Reception } from "../network/transport.ts";
 export interface Life {
   readonly process: Process;
   readonly clock: Clock;
-  pilot?: Autopilot;
+  autopilot?: Autopilot;
   server?: EtcdMember;
   transport?: AddressTransport;
   snapshotter?: Snapshotter;
@@ -53,8 +53,11 @@ export const askerOf =
     const to = wires.at(originOf(url));
     clock.after(to === undefined ? 1 : timeoutMs, refused);
     const answer = (): void => {
-      const { pilot, process: sender } = to!.life!;
-      const text = pilot!.answer(String(headers["X-Server-From"]), String(headers["X-PeerURLs"]));
+      const { autopilot, process: sender } = to!.life!;
+      const text = autopilot!.answer(
+        String(headers["X-Server-From"]),
+        String(headers["X-PeerURLs"]),
+      );
       const arrive = (): void => finish({ status: 200, header: () => "", body: encodeUtf8(text) });
       wires.network.carry({ from: to!.index, to: from.index, sender }, arrive, () => {});
     };
@@ -85,8 +88,8 @@ export class AddressTransport implements PeerTransport {
     for (const message of messages) {
       const to = this.#dial(message.to);
       if (to === undefined) continue;
-      const { pilot, server, transport } = to.life!;
-      pilot!.heard(this.#own.url);
+      const { autopilot, server, transport } = to.life!;
+      autopilot!.noteCaller(this.#own.url);
       if (server?.memberId !== message.to) continue;
       transport!.addRemote(message.from, [this.#own.url]);
       if (server.cluster.isRemoved(message.from)) this.#port.localMemberRemoved();

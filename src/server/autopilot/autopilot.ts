@@ -82,13 +82,13 @@ export class Autopilot {
 
   /** Answers a peer. The arguments are its headers X-Server-From and X-PeerURLs. */
   answer(from: string, callerUrls: string): string {
-    this.#survey.heard(callerUrls);
+    this.#survey.noteCaller(callerUrls);
     return encodeReport(this.#report(/^[0-9a-f]{1,16}$/.test(from) ? id64FromHex(from) : zeroId));
   }
 
   /** Notes the X-PeerURLs of a Raft request. It shows an empty member that a cluster knows its address. */
-  heard(callerUrls: string): void {
-    if (this.#isEmpty) this.#survey.heard(callerUrls);
+  noteCaller(callerUrls: string): void {
+    if (this.#isEmpty) this.#survey.noteCaller(callerUrls);
   }
 
   /**

@@ -61,7 +61,7 @@ export class Survey {
   }
 
   /** Notes the header X-PeerURLs of a request, so that its sender is asked too. */
-  heard(header: string): void {
+  noteCaller(header: string): void {
     for (const url of peerUrls(header.split(",")) ?? []) {
       const calledMs = this.#callers.get(url);
       if (calledMs === undefined && this.#callers.size >= callersMax) continue;

@@ -19,8 +19,8 @@ import { linkOfRun, prepareRepair, probesDuringRefill, servingProbes } from "./r
 interface Admitted {
   readonly peers: PeerListeners;
   /** Answers probes until the member is ready. */
-  readonly answersEarly: Interceptor;
-  readonly pilot?: Autopilot;
+  readonly earlyProbes: Interceptor;
+  readonly autopilot?: Autopilot;
   readonly admission?: Admission | undefined;
   /** Takes the place of the program's own reaction to a removal. */
   readonly removed?: () => void;
@@ -39,37 +39,37 @@ export async function awaitCluster(
   if (config.autopilot === undefined) {
     await prepareRepair(run, listening, dialer);
     const peers = run.owned(await listenForPeers(listening, server));
-    return { peers, answersEarly: duringRefill };
+    return { peers, earlyProbes: duringRefill };
   }
   const link = linkOfRun(run, listening, dialer);
-  const pilot = makeAutopilot(run, listening, link);
+  const autopilot = makeAutopilot(run, listening, link);
   makeDirectories(config.dataDirectory, run.host.disk, log);
   const lock = await lockDataDirectory(config.dataDirectory, run.host.disk, log);
-  if (!pilot.open()) {
+  if (!autopilot.open()) {
     run.restart();
     throw new Error("the member starts again on its emptied data directory");
   }
   await prepareRepair(run, listening, dialer).catch((error: unknown) => {
-    if (error instanceof RemovedError) pilot.leave("it was removed while it was damaged");
+    if (error instanceof RemovedError) autopilot.leave("it was removed while it was damaged");
     throw error;
   });
-  const peers = run.owned(await listenForPeers(listening, server, reportRoute(pilot)));
-  const probes = waitingProbes(pilot, log);
+  const peers = run.owned(await listenForPeers(listening, server, reportRoute(autopilot)));
+  const probes = waitingProbes(autopilot, log);
   const admission = await servingProbes<Admission | undefined>(run, listening, probes, (done) =>
-    pilot.awaitAdmission(done),
+    autopilot.awaitAdmission(done),
   );
   lock.release();
   // A member that is not ready may lack a quorum, and a restart would not help it.
-  const answersEarly: Interceptor = (request, response) => {
+  const earlyProbes: Interceptor = (request, response) => {
     if (!isProbeUrl(request.url)) return false;
     if (!duringRefill(request, response)) probes(request, response);
     return true;
   };
   const stop = (): void => {
-    pilot.stop();
+    autopilot.stop();
     link.dialer.close();
   };
-  return { peers, answersEarly, pilot, admission, removed: () => pilot.removed(), stop };
+  return { peers, earlyProbes, autopilot, admission, removed: () => autopilot.removed(), stop };
 }
 
 function makeAutopilot(run: MemberRun, { config, log }: ListenContext, link: PeerLink): Autopilot {
@@ -89,21 +89,21 @@ function makeAutopilot(run: MemberRun, { config, log }: ListenContext, link: Pee
 }
 
 const reportRoute =
-  (pilot: Autopilot): Interceptor =>
+  (autopilot: Autopilot): Interceptor =>
   ({ url, method, headers }, response) => {
     const callerUrls = String(headers["x-peerurls"] ?? "");
     if (url !== reportPath || method !== "GET") {
-      pilot.heard(callerUrls);
+      autopilot.noteCaller(callerUrls);
       return false;
     }
     response.setHeader("Content-Type", "application/json");
-    response.end(pilot.answer(String(headers["x-server-from"]), callerUrls));
+    response.end(autopilot.answer(String(headers["x-server-from"]), callerUrls));
     return true;
   };
 
-function waitingProbes(pilot: Autopilot, log: Log): RequestListener {
+function waitingProbes(autopilot: Autopilot, log: Log): RequestListener {
   const registry = new MetricsRegistry();
-  addAutopilotMetrics(registry, () => pilot.status);
-  const reason = (): string => pilot.status.waits[0]?.what ?? "this member is starting";
+  addAutopilotMetrics(registry, () => autopilot.status);
+  const reason = (): string => autopilot.status.waits[0]?.what ?? "this member is starting";
   return repairingHttp(metricsListener(registry, { ok: 0, failed: 0 }, log), reason);
 }

@@ -107,11 +107,11 @@ export async function listenForClients(
   { config, security, log, handshakes }: ListenContext,
   ready: Promise<Serving>,
   /** Gets the HTTP requests that come early. */
-  answersEarly: Interceptor,
+  earlyProbes: Interceptor,
 ): Promise<ClientListeners> {
   const early = new EarlyClients(ready);
   const answer: RequestListener = (request, response) => {
-    if (early.serving === undefined && answersEarly(request, response)) return;
+    if (early.serving === undefined && earlyProbes(request, response)) return;
     early.serve(request, ({ http }) => http.request(request, response));
   };
   const requests = new Http2Requests(answer);

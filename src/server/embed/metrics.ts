@@ -44,12 +44,12 @@ export class ServerMetrics {
     log: Log,
     { handshakes }: ListenContext,
     healer: Pick<Healer, "status">,
-    pilot?: Pick<Autopilot, "status">,
+    autopilot?: Pick<Autopilot, "status">,
   ) {
     const { registry } = this;
     addHandshakeMetrics(registry, handshakes);
     addRepairMetrics(registry, () => healer.status);
-    if (pilot !== undefined) addAutopilotMetrics(registry, () => pilot.status);
+    if (autopilot !== undefined) addAutopilotMetrics(registry, () => autopilot.status);
     this.#gates = config.gates;
     this.methods = methodCounts({ isTimed: config.metrics === "extensive" });
     const scrapes = { ok: 0, failed: 0 };

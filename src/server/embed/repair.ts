@@ -105,7 +105,7 @@ export async function servingProbes<Result>(
 const showsNoData = /^\/etcdserverpb\.(Cluster\/|Auth\/Authenticate|Maintenance\/(?!Snapshot))/;
 
 /** Refuses the calls that would show data which the member's peers contradict. */
-export const refusingDoubtful =
+export const refuseWhileInDoubt =
   (healer: Healer, next: Intercept | undefined): Intercept =>
   (call) =>
     healer.isDoubtful && !showsNoData.test(call.path) ? errors.corrupt() : next?.(call);

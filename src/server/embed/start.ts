@@ -34,7 +34,7 @@ import type { MemberRun } from "./member-run.ts";
 import { ServerMetrics } from "./metrics.ts";
 import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
 import { openRevisionTimes } from "./revision-times.ts";
-import { checkFounding, linkOfRun, refusingDoubtful } from "./repair.ts";
+import { checkFounding, linkOfRun, refuseWhileInDoubt } from "./repair.ts";
 import { enableAuth, readRootPassword } from "./root-password.ts";
 import { logClientTls } from "./security.ts";
 import { openMethods } from "./methods.ts";
@@ -88,18 +88,18 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   let server: EtcdMember | undefined = undefined;
   const listening = await listenContext(config, log);
   const admitted = await awaitCluster(run, listening, dialer, () => server);
-  const { peers, pilot, admission, answersEarly, removed = options.removed } = admitted;
+  const { peers, autopilot, admission, earlyProbes, removed = options.removed } = admitted;
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
-  const clients = run.owned(await listenForClients(listening, ready, answersEarly));
+  const clients = run.owned(await listenForClients(listening, ready, earlyProbes));
   let flush = (): void => {};
-  const metrics = new ServerMetrics(config, log, listening, healer, pilot);
+  const metrics = new ServerMetrics(config, log, listening, healer, autopilot);
   const wake = (): void => server?.member.wake();
   const files = await openFiles({ config, host, log, meter: metrics.disk, wake, fail, failpoint });
   const { backend, snapshotter, directoryLock } = files;
   const login = run.owned(openCredentials(config, options.tokenClock ?? host.clock, log));
   const link = linkOfRun(run, listening, dialer);
   const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
-  const forceNewCluster = pilot?.forces ?? config.forceNewCluster;
+  const forceNewCluster = autopilot?.forces ?? config.forceNewCluster;
   const booted = await bootMember({ ...boot, admission, forceNewCluster }, link.ask);
   const deps = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
@@ -110,21 +110,21 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
   const extras = { sha256, watchFailpoints, timeline: times.timeline };
   const { served, closeMethods, ...forClients } = await openMethods(deps, server, extras);
-  const intercept = refusingDoubtful(healer, options.intercept);
+  const intercept = refuseWhileInDoubt(healer, options.intercept);
   const serving = servingOf({ config, log, server, metrics, intercept, ...forClients });
   run.owned(serving.grpc);
   flush = () => serving.grpc.flush();
   logServing(config, log, server);
   defragmentAtStart(backend.host, config.bootstrapDefragMegabytes, { ...host, log });
   const serve = (): void => enableAuth(server, rootPassword, () => becomeReady(serving));
-  pilot?.run(server, booted);
+  autopilot?.run(server, booted);
   healer.start(server, booted, { ask: link.ask, fail, ready: serve });
   const background = startBackground(config, log, server, { served, metrics });
   run.own(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
   const probes = run.owned(await listenForMetrics(listening, serving.metricsHttp));
   await ready;
-  pilot?.ready();
+  autopilot?.ready();
   clients.logReady();
   backup?.start(server, served.methods, metrics.registry);
   return { server, stalls: background.stalls, stop };
@@ -246,7 +246,7 @@ function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
     openReceived: (index) => backend.openReceived(snapshotter.databasePath(index)),
     send: () => {},
     ...hooks,
-    heard: (message) => times.heard(message),
+    onMessage: (message) => times.onMessage(message),
     endTurn: () => {
       times.turned(server.store.currentRevision, server.member);
       hooks.endTurn();

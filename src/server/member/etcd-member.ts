@@ -164,7 +164,7 @@ export class EtcdMember implements MemberState {
       clock,
       log,
       heartbeatMs: options.heartbeatMs,
-      heard: this.#deps.heard,
+      onMessage: this.#deps.onMessage,
       electionMs: options.electionMs,
       member: () => this.member,
       sendSnapshot: (message: Message) => this.#snapshots.send(message),

@@ -62,7 +62,7 @@ export interface MemberDeps {
   /** Creates the peer transport, which delivers incoming messages to the port. */
   readonly connect?: ((port: RaftPort) => PeerTransport) | undefined;
   /** Sees each message of another member before raft does. */
-  readonly heard?: ((message: Message) => void) | undefined;
+  readonly onMessage?: ((message: Message) => void) | undefined;
   readonly sha1?: Sha1 | undefined;
   /** Asks other members by plain HTTP. */
   readonly ask?: AskPeer | undefined;

@@ -43,7 +43,7 @@ function lead(times: RevisionTimes, first: number, last: number): void {
 }
 
 const append = (times: RevisionTimes, commit: number): void =>
-  times.heard({ type: MessageType.MsgApp, term: 1, commit });
+  times.onMessage({ type: MessageType.MsgApp, term: 1, commit });
 
 const knows = ({ timeline }: RevisionTimes, revision: number): boolean =>
   isExact(timeline.between(revision, revision, 1)[0]!);
@@ -51,7 +51,7 @@ const knows = ({ timeline }: RevisionTimes, revision: number): boolean =>
 test("a follower knows the time of an entry only if it saw the entry uncommitted", () => {
   const times = open("follower");
   apply(times, 1);
-  times.heard({ type: MessageType.MsgHeartbeat, term: 1, commit: 1 });
+  times.onMessage({ type: MessageType.MsgHeartbeat, term: 1, commit: 1 });
   append(times, 9);
   for (const index of [5, 9, 10]) apply(times, index);
   assert.deepEqual(

@@ -53,7 +53,7 @@ export class RevisionTimes {
   }
 
   /** Takes a peer's message. Only an append has the leader's own commit index; a heartbeat's may be lower. */
-  heard({ type, term, commit }: Pick<Message, "type" | "term" | "commit">): void {
+  onMessage({ type, term, commit }: Pick<Message, "type" | "term" | "commit">): void {
     if (type !== MessageType.MsgApp && type !== MessageType.MsgHeartbeat) return;
     const { clock, electionMs } = this.#deps;
     const wallMs = clock.wallMs();

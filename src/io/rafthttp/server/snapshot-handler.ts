@@ -83,7 +83,7 @@ class Reception {
   start(): void {
     this.#watchStall();
     this.#request.read({
-      onBytes: (bytes) => this.#heard(bytes),
+      onBytes: (bytes) => this.#onBytes(bytes),
       onEnd: () => this.#ended(),
       onError: (error) => this.#broke(error),
     });
@@ -95,7 +95,7 @@ class Reception {
     this.#response.abort();
   }
 
-  #heard(bytes: Uint8Array): void {
+  #onBytes(bytes: Uint8Array): void {
     if (this.#isOver) return;
     this.#heardMs = this.#context.options.clock.nowMs();
     if (this.#intake !== undefined) {

@@ -107,7 +107,7 @@ export class StreamReader {
       { method: "GET", url: address, headers, connection: "own" },
       {
         onHead: (head) => this.#answered(dial, head),
-        onBytes: (bytes) => this.#heard(dial, bytes),
+        onBytes: (bytes) => this.#onBytes(dial, bytes),
         onEnd: () => this.#ended(dial),
         onError: (error) => this.#failed(dial, error),
         onDrain: () => {},
@@ -138,7 +138,7 @@ export class StreamReader {
     context.options.log.info(words, this.#fields());
   }
 
-  #heard(dial: Dial, bytes: Uint8Array): void {
+  #onBytes(dial: Dial, bytes: Uint8Array): void {
     const { decoder } = dial;
     if (decoder === undefined) {
       if (dial.refusal.length < refusalBytesMax) dial.refusal += latin1FromBytes(bytes);

@@ -20,7 +20,7 @@ export interface PeersDeps {
   readonly sendSnapshot: (message: Message) => void;
   /** Another member says that this one is no longer in the cluster. */
   readonly removed: () => void;
-  readonly heard?: ((message: Message) => void) | undefined;
+  readonly onMessage?: ((message: Message) => void) | undefined;
   /** See RaftPort.connectionLost. */
   readonly connectionLost: (id: Id64, isReset: boolean) => void;
 }
@@ -71,7 +71,7 @@ export class Peers implements RaftPort {
     }
     const member = this.#deps.member();
     if (member.isStopped) return settled(new Error("raft: stopped"));
-    this.#deps.heard?.(message);
+    this.#deps.onMessage?.(message);
     member.receive(message, settled);
   }
 
