@@ -139,8 +139,7 @@ async function defragmentation({ server, pods, note }: Source): Promise<void> {
   const revision = await revisionOf(server);
   const compacted = await timed(() => ctl(server, "compact", "--physical", `${revision}`));
   note("compaction after half the pods are deleted", `${compacted}, ${peakOf(server)}`);
-  // Helpers for a member with a large database: load it, evict its files from the page cache, and measure
-  // it.
+  // HashKV at a compacted revision would repeat the compaction's hash.
   await ctl(server, "put", "later", "");
   const [hash, size] = [await hashOf(server), sizeOf(server)];
   const took = await timed(() => ctl(server, "defrag"));
