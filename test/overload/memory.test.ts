@@ -1,6 +1,7 @@
 // Each flood here asks for many times the budget at once. The member's peak memory must stay near its budget.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { request as httpRequest } from "node:http";
 import { after, before, test } from "node:test";
 import { encodeUtf8 } from "../../src/base/index.ts";
@@ -118,7 +119,10 @@ for (const [key, bytes, count] of [
       success: [makeRequestOp({ request: { case: "requestPut", value: put } })],
       failure: [makeRequestOp({ request: { case: "requestRange", value: range } })],
     });
+    // The member finds a hundred of them at once, before any has an answer.
+    process.kill(member.pid, "SIGSTOP");
     const streams = times(count, () => client.open("KV/Txn", encodeTxnRequest(update)));
+    await once(streams[100]!, "finish").finally(() => process.kill(member.pid, "SIGCONT"));
     const answers = streams.map((stream) => answerOf(stream.pause()));
     await assertServed();
     for (const stream of streams) stream.resume();

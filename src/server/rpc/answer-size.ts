@@ -25,7 +25,7 @@ const measuredBytesMax = 2 * 1024 * 1024;
 const keyOnlyBytes = 128;
 /** Up to this many single keys of a write are not looked up, unless many proposals wait. */
 const uncheckedKeysMax = 4;
-const uncheckedProposalsMax = 64;
+const uncheckedProposalsMax = 8;
 
 const shortSortBytesMax = 512 * 1024;
 /** The values that a sort holds at a time. */
