@@ -11,6 +11,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   cluster: ["cluster/main.ts", "three members: puts, a slow member, a snapshot, failover"],
   console: ["console.ts", "the console's size, first view and tree of a million keys"],
   coordination: ["coordination/main.ts", "watches, leases and a Kubernetes mix"],
+  floods: ["floods/main.ts", "a quiet client beside floods of calls"],
   "follower-reads": ["cluster/main.ts --only follower-reads", "how soon followers know a write"],
   growth: ["growth/main.ts", "memory and start time when the data grows tenfold"],
   healing: ["healing.ts", "the repair of a damaged member"],

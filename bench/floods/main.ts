@@ -1,6 +1,6 @@
 // Measures a quiet client beside each flood, on a member of its own on loopback.
-// node tools/run.mjs bench/floods/main.ts [--only=FLOOD,...|all|cost] [--server=quorate] [--seconds=5]
-//   [--pods=20000] [--nice=10] [--baseline=ETCD]
+//   npm run bench -- floods [--only=FLOOD,...|all|cost] [--server=quorate] [--seconds=5] [--pods=20000]
+//                           [--nice=10] [--baseline=ETCD]
 // With --baseline, the bin/etcd of another build of ours, it also compares the processor time of a get.
 import { execFileSync } from "node:child_process";
 import { cpSync, globSync, readFileSync } from "node:fs";

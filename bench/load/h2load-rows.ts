@@ -10,7 +10,7 @@ export interface H2loadRow {
   /** Size of a put's value, if not the usual one. */
   readonly valueBytes?: number;
   /** Plain gRPC when absent. */
-  readonly by?: "TLS" | "token" | "JSON";
+  readonly by?: "TLS" | "TLS on HTTP's port" | "token" | "JSON";
   /** Which of three members takes the load. One member runs alone when absent. */
   readonly at?: "leader" | "follower";
   readonly goals: readonly Goal[];
@@ -35,6 +35,7 @@ export const h2loadRows: readonly H2loadRow[] = [
   { ...tls, name: "get-json", request: "get", by: "JSON", clients: [50, 1], goals: [rate(4)] },
   { ...tls, name: "put-tls", request: "put" },
   { ...tls, name: "get-tls", request: "get" },
+  { ...tls, name: "get-tls-one-port", request: "get", by: "TLS on HTTP's port", goals: [] },
   { ...tls, name: "serializable-tls", request: "serializable get" },
   { ...tls, name: "get-token", request: "get", by: "token", goals: [] },
   { ...few, name: "put-1x1", clients: [1, 1], goals: [rate(2)] },

@@ -16,8 +16,9 @@ import { grpcArgs, grpcFrame, h2load, succeededCalls } from "./h2load.ts";
 import { enableAuth, withTls } from "./operator-rows.ts";
 import { alternated, costOf, type Plan, type Sample, type Samples } from "./sample.ts";
 
+const usesTls = ({ by }: H2loadRow): boolean => by?.startsWith("TLS") === true;
 /** Handshakes would take most of a short run over TLS. */
-const runSeconds = ({ by }: H2loadRow): number => (by === "TLS" ? 5 : 2.5);
+const runSeconds = (row: H2loadRow): number => (usesTls(row) ? 5 : 2.5);
 /** The warm-up lasts as long as this many runs. V8 compiles for the first seconds of a load. */
 const warmUpRuns = 2;
 const key = Buffer.from("bench/0000000500");
@@ -39,12 +40,15 @@ type Run = Omit<Sample, keyof Latencies>;
 async function start(row: H2loadRow, kind: Kind, owner: AsyncDisposableStack): Promise<Servers> {
   const parent = workFolder();
   if (row.at === undefined) {
-    const tls = row.by === "TLS" ? owner.adopt(await withTls(), (one) => one.end()) : undefined;
-    const loaded = owner.use(
-      await ServerProcess.start({ kind, parent, flags, flagsAt: tls?.flags }),
-    );
+    const tls = usesTls(row) ? owner.adopt(await withTls(), (one) => one.end()) : undefined;
+    const hasHttpPort = row.by === "TLS";
+    const flagsAt = (plainUrl: string): string[] =>
+      (tls?.flags(plainUrl) ?? []).filter(
+        (flag) => hasHttpPort || !flag.startsWith("--listen-client-http-urls"),
+      );
+    const loaded = owner.use(await ServerProcess.start({ kind, parent, flags, flagsAt }));
     const url = tls?.endpoint ?? `http://${loaded.endpoint}`;
-    return { members: [loaded], loaded, url, httpUrl: tls?.httpUrl };
+    return { members: [loaded], loaded, url, httpUrl: hasHttpPort ? tls?.httpUrl : undefined };
   }
   const parents = [parent, parent, parent];
   const cluster = owner.use(await TestCluster.start([kind, kind, kind], { parents, flags }));
