@@ -143,3 +143,15 @@ test("heavy writes leave the end of the database's backlog to light ones", () =>
   rounds.pass(1);
   assert.equal(rounds.servedOf(heavy), 3);
 });
+
+test("a draining queue runs empty, although its window stays full", () => {
+  const rounds = new Rounds({ hasWindow: true });
+  const heavy = flowOf();
+  rounds.ask(heavy, 1000, 1 / 64);
+  rounds.pass(20);
+  assert.equal(rounds.queue.size, 1000 - 256);
+  rounds.queue.isDraining = true;
+  rounds.queue.wake();
+  rounds.pass(1);
+  assert.deepEqual([rounds.queue.size, rounds.servedOf(heavy)], [0, 1000]);
+});

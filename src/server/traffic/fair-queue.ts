@@ -7,6 +7,7 @@ import type { Client, Flow } from "./flow.ts";
 import type { WriteWindow } from "./write-window.ts";
 
 const roundCostMs = 1;
+const drainingRoundCostMs = 20;
 /** A flow keeps its turn for this much cost, so that the answers to small calls share a socket write. */
 const quantumMs = 0.5;
 /** Further calls are not queued, so that the queue refuses nothing and still has a bound. */
@@ -52,6 +53,8 @@ interface FlowQueue extends Tagged {
 
 export class FairQueue {
   size = 0;
+  /** While set, rounds are long and ignore the window. Else a saturating load would never let it run empty. */
+  isDraining = false;
   readonly #clock: Pick<Clock, "nowMs" | "later" | "after">;
   readonly #window: WriteWindow | undefined;
   readonly #queues = new Map<Flow, FlowQueue>();
@@ -158,6 +161,7 @@ export class FairQueue {
   }
 
   get #mayRun(): boolean {
+    if (this.isDraining) return this.#spentMs < drainingRoundCostMs;
     return this.#spentMs < roundCostMs && this.#window?.isFull !== true;
   }
 
@@ -194,8 +198,11 @@ export class FairQueue {
   #runQuantum(queue: FlowQueue, nowMs: number): number {
     const startMs = this.#spentMs;
     do {
-      const { call, handler, request, sinceMs, costMs, next } = queue.first!;
-      queue.first = next;
+      const queued = queue.first!;
+      const { call, handler, request, sinceMs, costMs } = queued;
+      queue.first = queued.next;
+      // Once it is in V8's old generation, it would keep all later calls alive.
+      queued.next = undefined;
       this.size--;
       queue.flow.waitMs += nowMs - sinceMs;
       if (call.ended) continue;

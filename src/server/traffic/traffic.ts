@@ -41,6 +41,7 @@ const patientMethods: ReadonlySet<string> = new Set([
   "Status",
   "Check",
   "MemberList",
+  "Compact",
 ]);
 /** Only these wait for their share. Renewals, health checks and the rest go first. */
 const queueByMethod: Readonly<Record<string, "reads" | "writes">> = {
@@ -218,6 +219,7 @@ export class Traffic {
     }
     this.slices.isContended = hasLight;
     this.#usesQueues = hasUrgent;
+    for (const queue of Object.values(this.#queues)) queue.isDraining = !hasUrgent;
     return sums;
   }
 
