@@ -24,5 +24,5 @@ test("under contention streams get events in turns, and every one is reached", (
     for (const run of due.splice(0)) run();
     servedMax = Math.max(servedMax, served.length - before);
   }
-  assert.deepEqual([servedMax, served.length, new Set(served).size], [4, 100, 100]);
+  assert.deepEqual([servedMax, served.length, new Set(served).size], [8, 100, 100]);
 });

@@ -6,7 +6,7 @@ const sliceBytesMax = 32 * 1024 * 1024;
  * Catching up costs more than a delivery. So a slice holds what heavy writers may have under way, with
  * previous values, for a few API servers.
  */
-const contendedBytesMax = 8 * 1024 * 1024;
+const contendedBytesMax = 16 * 1024 * 1024;
 /** Making and writing a response takes as long as sending this much. */
 const responseBytes = 4096;
 

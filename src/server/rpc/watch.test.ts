@@ -196,7 +196,7 @@ test("progress comes with id -1, no events and the revision everything was sent 
   assert.equal(progress?.canceled, false);
 });
 
-test("a client that does not read holds a megabyte and a response, and loses nothing", () => {
+test("a client that does not read holds 8 MiB and a response, and loses nothing", () => {
   const { world, service, connect } = start();
   const [slow, fast] = [connect(), connect()];
   slow.create("a");
@@ -204,10 +204,10 @@ test("a client that does not read holds a megabyte and a response, and loses not
   slow.call.take();
   fast.call.take();
   slow.call.reading = false;
-  const value = "x".repeat(10_000);
+  const value = "x".repeat(80_000);
   for (let round = 0; round < 300; round++) world.write(`a=${value}`);
-  assert.ok(slow.call.bufferedBytes >= 1024 * 1024);
-  assert.ok(slow.call.bufferedBytes < 1024 * 1024 + 11_000);
+  assert.ok(slow.call.bufferedBytes >= 8 * 1024 * 1024);
+  assert.ok(slow.call.bufferedBytes < 8 * 1024 * 1024 + 81_000);
   assert.equal(service.heldBytes, slow.call.bufferedBytes);
   assert.equal(fast.call.take().length, 300);
   assert.equal(world.hub.counts.slowWatchers, 1);

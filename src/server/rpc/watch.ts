@@ -3,8 +3,11 @@ import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import { WatchCall } from "./watch-call.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
 
-/** A stream's watchers pause when its unsent bytes exceed io/grpc's high-water mark by this much. */
-const streamBytesMax = 1024 * 1024;
+/**
+ * A stream's watchers pause when its unsent bytes exceed io/grpc's high-water mark by this much. It holds
+ * several turns of large writes with previous values, because catching up costs more than a delivery.
+ */
+const streamBytesMax = 8 * 1024 * 1024;
 const heldBytesDefault = 256 * 1024 * 1024;
 const recountEvery = 64;
 
