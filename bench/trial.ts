@@ -56,7 +56,12 @@ const row = (name: string, figures: readonly number[]): string =>
 try {
   await using cluster = await TestCluster.start(["etcd", "etcd", "etcd"], {
     parents: [work, work, work],
-    flags: ["--strict-reconfig-check=false"],
+    // A new member of Go's floods its log while it has more than 5,000 entries to apply.
+    flags: [
+      "--strict-reconfig-check=false",
+      "--snapshot-count=2000",
+      "--snapshot-catchup-entries=1000",
+    ],
   });
   const { endpoint } = await cluster.leader();
   await load(endpoint, ["--clients=200", ...put.slice(1), `--total=${options.keys}`]);

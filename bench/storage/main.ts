@@ -72,6 +72,8 @@ async function steadyPuts(
 ): Promise<{ p99Milliseconds: number; slowest: number }> {
   const args = [...putArgs(20, 4, rate * seconds), `--rate=${rate}`];
   const text = await loadText(server.endpoint, args);
+  // The tool leaves failed puts out of its latencies. Beside a long defragmentation, etcd's time out.
+  if (text.includes("request timed out")) return { p99Milliseconds: Infinity, slowest: Infinity };
   const { p99Milliseconds } = parseReport(text);
   return { p99Milliseconds, slowest: slowestMilliseconds(text) };
 }
