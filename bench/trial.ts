@@ -5,6 +5,7 @@
 // Writes bench/results/<date>-trial.md.
 import { mkdtempSync, rmSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { etcdctl } from "../test/e2e/command.ts";
 import { TestCluster } from "../test/e2e/test-cluster.ts";
 import { trialAt } from "../test/operations/trial-process.ts";
 import { load } from "./load/benchmark.ts";
@@ -31,7 +32,11 @@ async function p99Of(endpoint: string): Promise<number> {
 }
 
 async function besideGo(cluster: TestCluster, endpoint: string): Promise<number> {
-  await using learner = await cluster.add("etcd", { name: "learner", isLearner: true });
+  // A member of Go's that joins by a snapshot does not get ready until a write follows it.
+  const writes = setInterval(() => void etcdctl(endpoint, ["put", "joining", ""]), 500);
+  await using learner = await cluster
+    .add("etcd", { name: "learner", isLearner: true })
+    .finally(() => clearInterval(writes));
   const p99 = await p99Of(endpoint);
   await cluster.remove(await cluster.idOf(learner));
   cluster.members.pop();
@@ -56,12 +61,7 @@ const row = (name: string, figures: readonly number[]): string =>
 try {
   await using cluster = await TestCluster.start(["etcd", "etcd", "etcd"], {
     parents: [work, work, work],
-    // A new member of Go's floods its log while it has more than 5,000 entries to apply.
-    flags: [
-      "--strict-reconfig-check=false",
-      "--snapshot-count=2000",
-      "--snapshot-catchup-entries=1000",
-    ],
+    flags: ["--strict-reconfig-check=false"],
   });
   const { endpoint } = await cluster.leader();
   await load(endpoint, ["--clients=200", ...put.slice(1), `--total=${options.keys}`]);
