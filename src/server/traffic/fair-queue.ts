@@ -53,7 +53,7 @@ interface FlowQueue extends Tagged {
 
 export class FairQueue {
   size = 0;
-  /** While set, rounds are long and ignore the window. Else a saturating load would never let it run empty. */
+  /** While set, rounds are long and ignore the window. Otherwise a saturated queue never empties. */
   isDraining = false;
   readonly #clock: Pick<Clock, "nowMs" | "later" | "after">;
   readonly #window: WriteWindow | undefined;
