@@ -63,7 +63,7 @@ class Call {
   }
   send(message: Uint8Array): boolean {
     this.messages.push(ownBytes(message));
-    if (!this.reads) this.bufferedBytes += 1024 * 1024;
+    if (!this.reads) this.bufferedBytes += 8 * 1024 * 1024;
     return this.reads;
   }
   end({ code, message }: { code: number; message: string }): void {
