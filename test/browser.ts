@@ -1,15 +1,18 @@
 // Drives a real browser for the tests of web pages.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
-import { chromiumIsMissing, findChromium } from "./chromium.ts";
+import { skipBecause } from "./missing.ts";
 import { waitMsMax } from "./wait-limit.ts";
 
 function chromiumPath(): string {
-  const path = findChromium();
-  if (path === undefined) throw new Error(chromiumIsMissing);
-  return path;
+  const folders = (process.env["PATH"] ?? "").split(delimiter);
+  const candidates = ["chromium", "chromium-browser", "google-chrome"].flatMap((name) =>
+    folders.map((folder) => join(folder, name)),
+  );
+  const path = process.env["CHROMIUM"] ?? candidates.find((each) => existsSync(each));
+  return path ?? skipBecause("needs Chromium, on PATH (apt-get install chromium) or in CHROMIUM");
 }
 
 /** Starts a headless Chromium that makes no connections of its own. */

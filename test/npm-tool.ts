@@ -1,7 +1,7 @@
 // Large tools that few tests need. They are kept below .cache, because an install from git would
 // download every devDependency.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { projectRoot } from "./project-root.ts";
 
@@ -10,9 +10,12 @@ const releasedBefore = "2026-12-20";
 
 /** Installs one version of a package unless it is there, and returns the package's folder. */
 export function npmTool(name: string, version: string, moreFlags: readonly string[] = []): string {
-  const cwd = join(projectRoot, ".cache/tools", `${name.replace("/", "-")}-${version}`);
-  const stamp = join(cwd, "installed");
-  if (!existsSync(stamp)) {
+  const folder = join(projectRoot, ".cache/tools", `${name.replace("/", "-")}-${version}`);
+  const installed = join(folder, "node_modules", name);
+  if (existsSync(installed)) return installed;
+  // Two test files may want the same tool at once, so the folder appears only when it is whole.
+  const cwd = `${folder}.${process.pid}`;
+  try {
     mkdirSync(cwd, { recursive: true });
     writeFileSync(join(cwd, "package.json"), '{"private":true}');
     const flags = ["--ignore-scripts", "--no-audit", "--no-fund", `--before=${releasedBefore}`];
@@ -20,7 +23,11 @@ export function npmTool(name: string, version: string, moreFlags: readonly strin
       cwd,
       stdio: "pipe",
     });
-    writeFileSync(stamp, "");
+    renameSync(cwd, folder);
+  } catch (error) {
+    if (!existsSync(installed)) throw error;
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
   }
-  return join(cwd, "node_modules", name);
+  return installed;
 }

@@ -1,9 +1,11 @@
 // A real member under attack, a normal client that uses it meanwhile, and the checks after each attack.
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
 import { Client, credentials } from "@grpc/grpc-js";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
+import { isLong } from "../tier.ts";
 
 const MiB = 1024 * 1024;
 /** The most memory growth that may remain after an attack. */
@@ -13,6 +15,8 @@ const growthMeanwhileMax = 96 * MiB;
 /** A p99 below this always passes, because test machines are busy. */
 const latencyFloorMs = 250;
 const semiSpaceBytes = 16 * MiB;
+/** Where latency is not judged, the other client need not keep a core busy. */
+const bystanderPauseMs = 20;
 const attemptsMax = 4;
 const settleMs = 15_000;
 const hasSchedstat = existsSync("/proc/self/schedstat");
@@ -74,7 +78,7 @@ export class AttackedMember implements Arena {
     const server = await ServerProcess.start({ kind: "quorate", address, flags });
     const member = new AttackedMember(server, [client, peer, tls], folder);
     const quiet: number[] = [];
-    for (let round = 0; round < 300; round++) quiet.push(await member.#use());
+    for (let round = 0; round < (isLong ? 300 : 30); round++) quiet.push(await member.#use());
     member.#quietP99Ms = percentile99(quiet);
     member.#term = await member.#raftTerm();
     return member;
@@ -82,7 +86,7 @@ export class AttackedMember implements Arena {
 
   /**
    * Runs the attack beside the client, and checks its response and every bound. Other programs can delay
-   * the client too, so latency fails only if it is high in every attempt.
+   * the client too, so only the long tier judges latency, which fails if it is high in every attempt.
    */
   async withstand(attack: Attack): Promise<void> {
     const { id } = attack;
@@ -90,7 +94,7 @@ export class AttackedMember implements Arena {
     const slow: number[] = [];
     do {
       const p99 = await this.#suffer(attack);
-      if (p99 <= bound) return;
+      if (p99 <= bound || !isLong) return;
       slow.push(Math.round(p99));
     } while (slow.length < attemptsMax);
     assert.fail(`${id}: the other client's p99 was ${slow.join(", ")} ms of ${bound}`);
@@ -106,6 +110,7 @@ export class AttackedMember implements Arena {
       do {
         latencies.push(await this.#use());
         most = Math.max(most, this.#residentBytes());
+        if (!isLong && !isOver) await pause(bystanderPauseMs);
       } while (!isOver);
     })();
     let said: string;
@@ -135,7 +140,7 @@ export class AttackedMember implements Arena {
     let grown = this.#residentBytes() - before;
     while (grown > growthMax && Date.now() < deadline) {
       await this.#use();
-      await new Promise((resolve) => setTimeout(resolve, 100));
+      await pause(100);
       grown = this.#residentBytes() - before;
     }
     assert.ok(grown <= growthMax, `${id}: ${(grown / MiB).toFixed(1)} MiB more than before`);

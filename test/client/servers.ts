@@ -11,9 +11,13 @@ import {
 } from "node:net";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { byTier } from "../tier.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
-export const kinds: readonly Kind[] = ["etcd", "quorate"];
+const bothKinds: readonly Kind[] = ["etcd", "quorate"];
+
+/** For scenarios that start servers of their own. The long tier repeats them on Go's etcd. */
+export const kinds = byTier<readonly Kind[]>(["quorate"], bothKinds);
 
 /** One server, and clients to it that are closed after the test. */
 export interface Fixture {
@@ -35,10 +39,12 @@ export function testsOnEachServer(): (name: string, body: Body) => void {
     return server;
   };
   after(async () => {
-    for (const server of servers.values()) await (await server).dispose();
+    for (const result of await Promise.allSettled(servers.values())) {
+      if (result.status === "fulfilled") await result.value.dispose();
+    }
   });
   return (name, body) => {
-    for (const kind of kinds) {
+    for (const kind of bothKinds) {
       void test(`${name} (${kind})`, async (t) => {
         const server = await started(kind);
         const connectTo = (options: Partial<ConnectOptions> = {}): Etcd => {

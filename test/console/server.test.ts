@@ -14,7 +14,7 @@ import { escapeBytes } from "../../src/operations/values/index.ts";
 import { run } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { peer } from "../peers/peers.ts";
+import { tool as toolPath } from "../peers/peers.ts";
 import { projectRoot } from "../project-root.ts";
 import { until } from "../until.ts";
 import { ask, runQuorate, startTestConsole } from "./test-console.ts";
@@ -130,7 +130,7 @@ async function paste(tool: string, action: string, args: object): Promise<void> 
       Buffer,
     }) as Promise<void>;
   const environment = {
-    PATH: `${dirname(peer("etcdctl"))}:${process.env["PATH"]}`,
+    PATH: `${dirname(toolPath("etcdctl"))}:${process.env["PATH"]}`,
     ETCDCTL_COMMAND_TIMEOUT: "60s",
     ETCDCTL_DIAL_TIMEOUT: "60s",
   };

@@ -1,7 +1,7 @@
 // Runs an external program with a time limit.
 import { spawn } from "node:child_process";
 import { waitMsMax } from "../wait-limit.ts";
-import { peer } from "../peers/peers.ts";
+import { tool } from "../peers/peers.ts";
 
 export interface Finished {
   code: number | null;
@@ -66,5 +66,5 @@ export function etcdctl(
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<Finished> {
-  return run(peer("etcdctl"), [`--endpoints=${endpoint}`, ...longTimeouts, ...args], options);
+  return run(tool("etcdctl"), [`--endpoints=${endpoint}`, ...longTimeouts, ...args], options);
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { copyFileSync, globSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { peer } from "../peers/peers.ts";
+import { peer, tool } from "../peers/peers.ts";
 import { run } from "./command.ts";
 
 /** Where the database of a data directory is. */
@@ -22,7 +22,7 @@ export function walFiles(dataDirectory: string): string[] {
 
 /** Runs etcdutl, expects success, returns its answer. */
 export async function etcdutl(...args: string[]): Promise<unknown> {
-  const done = await run(peer("etcdutl"), [...args, "-w", "json"]);
+  const done = await run(tool("etcdutl"), [...args, "-w", "json"]);
   assert.equal(done.code, 0, `etcdutl ${args.join(" ")}: ${done.stdout}${done.stderr}`);
   return done.stdout === "" ? undefined : JSON.parse(done.stdout);
 }

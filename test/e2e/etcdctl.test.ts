@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { after, before, test } from "node:test";
-import { peer } from "../peers/peers.ts";
+import { tool } from "../peers/peers.ts";
 import { until } from "../until.ts";
 import { etcdctl } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
@@ -47,7 +47,7 @@ async function running(args: readonly string[], use: (heard: () => string) => Pr
     "--command-timeout=60s",
     ...args,
   ];
-  const child = spawn(peer("etcdctl"), command, { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(tool("etcdctl"), command, { stdio: ["ignore", "pipe", "inherit"] });
   let heard = "";
   child.stdout.on("data", (chunk: Buffer) => (heard += chunk.toString("utf8")));
   try {

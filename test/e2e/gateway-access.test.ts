@@ -1,13 +1,12 @@
 // Compares the gateway's access checks with etcd's: CORS, host names, WebSocket handshakes, and every path
 // in etcd's schemas. Headers and bodies must match.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { routes } from "../../src/server/gateway/index.ts";
-import { projectRoot } from "../project-root.ts";
+import { goModuleFolder } from "../peers/go-module.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
 
 const kinds: readonly Kind[] = ["etcd", "quorate"];
@@ -169,23 +168,15 @@ test("a page of another origin gets no WebSocket, although etcd gives it one", a
 
 /** Returns the HTTP paths that the .proto files of etcd's API module declare. */
 function annotatedPaths(): string[] {
-  const listed = spawnSync("go", ["list", "-m", "-f", "{{.Dir}}", "go.etcd.io/etcd/api/v3"], {
-    cwd: join(projectRoot, "test/peers"),
-    encoding: "utf8",
-    env: { ...process.env, GOFLAGS: "-mod=mod" },
-  });
-  const server = spawnSync("go", ["list", "-m", "-f", "{{.Dir}}", "go.etcd.io/etcd/server/v3"], {
-    cwd: join(projectRoot, "test/peers"),
-    encoding: "utf8",
-    env: { ...process.env, GOFLAGS: "-mod=mod" },
-  });
-  return [listed, server].flatMap(({ stdout }) =>
-    globSync("**/*.proto", { cwd: stdout.trim() }).flatMap((file) =>
-      [...readFileSync(join(stdout.trim(), file), "utf8").matchAll(/post: "([^"]+)"/g)].map(
-        ([, path]) => path!,
+  return ["go.etcd.io/etcd/api/v3", "go.etcd.io/etcd/server/v3"]
+    .map(goModuleFolder)
+    .flatMap((folder) =>
+      globSync("**/*.proto", { cwd: folder }).flatMap((file) =>
+        [...readFileSync(join(folder, file), "utf8").matchAll(/post: "([^"]+)"/g)].map(
+          ([, path]) => path!,
+        ),
       ),
-    ),
-  );
+    );
 }
 
 test("every path of the schemas' annotations, aliases too, is a route, and there is no other", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { after, before, test } from "node:test";
-import { peer } from "../peers/peers.ts";
+import { tool } from "../peers/peers.ts";
 import { etcdctl } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
 import { until, untilTrue } from "../until.ts";
@@ -130,7 +130,7 @@ test("an expired lease deletes its keys in one revision, and a watcher sees it",
     "-w",
     "json",
   ];
-  const watch = spawn(peer("etcdctl"), args, { stdio: ["ignore", "pipe", "inherit"] });
+  const watch = spawn(tool("etcdctl"), args, { stdio: ["ignore", "pipe", "inherit"] });
   let heard = "";
   watch.stdout.on("data", (chunk: Buffer) => (heard += chunk.toString("utf8")));
   try {
@@ -162,7 +162,7 @@ test("an expired lease deletes its keys in one revision, and a watcher sees it",
 async function keptAlive(seconds: number): Promise<string | undefined> {
   const { id } = await grantWith(["alive"], server, seconds);
   const args = [`--endpoints=${server.endpoint}`, "--dial-timeout=60s", "lease", "keep-alive", id];
-  const keeper = spawn(peer("etcdctl"), args, { stdio: ["ignore", "pipe", "inherit"] });
+  const keeper = spawn(tool("etcdctl"), args, { stdio: ["ignore", "pipe", "inherit"] });
   let heard = "";
   keeper.stdout.on("data", (chunk: Buffer) => (heard += chunk.toString("utf8")));
   const line = `lease ${id} keepalived with TTL(${seconds})\n`;

@@ -1,9 +1,9 @@
 // Tests `quorate test-server`, which runs a command with the server's address in its environment.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { test } from "node:test";
-import { peersFolder } from "../peers/peers.ts";
+import { tool } from "../peers/peers.ts";
 import { projectRoot } from "../project-root.ts";
 
 function testServer(...args: string[]): { code: number | null; stdout: string; stderr: string } {
@@ -14,7 +14,7 @@ function testServer(...args: string[]): { code: number | null; stdout: string; s
       ...process.env,
       ETCDCTL_DIAL_TIMEOUT: "60s",
       ETCDCTL_COMMAND_TIMEOUT: "60s",
-      PATH: `${peersFolder()}:${process.env["PATH"] ?? ""}`,
+      PATH: `${dirname(tool("etcdctl"))}:${process.env["PATH"] ?? ""}`,
     },
   });
   return { code: done.status, stdout: done.stdout, stderr: done.stderr };

@@ -11,7 +11,7 @@ import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { type ClusterOptions, TestCluster } from "../e2e/test-cluster.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
-import { peer } from "../peers/peers.ts";
+import { tool } from "../peers/peers.ts";
 import { until } from "../until.ts";
 import { damages, linesWith, marker, nextLine, repairedLine } from "./damage.ts";
 
@@ -253,7 +253,7 @@ async function alone(): Promise<void> {
   const { lost, advice } = JSON.parse(await adviceLine) as { lost: string; advice: string };
   assert.match(lost, /writes after the last commit/);
   const command = /`etcdutl (.*) NEW`/.exec(advice)![1]!.split(" ");
-  const restored = await run(peer("etcdutl"), [...command, `${dataDirectory}.new`]);
+  const restored = await run(tool("etcdutl"), [...command, `${dataDirectory}.new`]);
   assert.equal(restored.code, 0, restored.stderr);
   await member.restart(`--data-dir=${dataDirectory}.new`);
   assert.equal(await valueAt(member, "key"), marker);

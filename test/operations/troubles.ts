@@ -12,7 +12,7 @@ import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { damages, marker } from "../healing/damage.ts";
 import { CuttingProxy } from "../integration/rafthttp/cutting-proxy.ts";
-import { peer } from "../peers/peers.ts";
+import { tool } from "../peers/peers.ts";
 import { until } from "../until.ts";
 import { quorate } from "./quorate.ts";
 
@@ -114,7 +114,7 @@ async function restoreAll(
       `--initial-cluster=${initial}`,
       `--initial-advertise-peer-urls=${advertisedPeerUrl}`,
     ];
-    const { code, stderr } = await run(peer("etcdutl"), [
+    const { code, stderr } = await run(tool("etcdutl"), [
       "snapshot",
       "restore",
       ...argumentsOf(name),

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { TestContext } from "node:test";
 import { etcdctl, longTimeouts } from "../e2e/command.ts";
 import { executable, freePorts, type Kind } from "../e2e/server-process.ts";
-import { peer } from "../peers/peers.ts";
+import { tool } from "../peers/peers.ts";
 import { untilTrue } from "../until.ts";
 
 export interface ProxyProcess {
@@ -42,7 +42,7 @@ export async function output(endpoint: string, args: string[], input = ""): Prom
 
 /** Runs Go's etcdctl until it is stopped or the test ends. */
 export function follow(t: TestContext, endpoint: string, args: string[]) {
-  const child = spawn(peer("etcdctl"), [`--endpoints=${endpoint}`, ...longTimeouts, ...args]);
+  const child = spawn(tool("etcdctl"), [`--endpoints=${endpoint}`, ...longTimeouts, ...args]);
   const running = { printed: "", stop: () => void child.kill("SIGKILL") };
   t.after(running.stop);
   child.stdout.on("data", (text) => (running.printed += String(text)));

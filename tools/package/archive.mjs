@@ -15,7 +15,6 @@ import { nodeFile, nodePackages, npmCommand, root } from "../runtime.mjs";
 import { debianArchitectures, run, unpackDebianPackages } from "./commands.mjs";
 
 const commonPaths = [
-  "dist",
   "LICENSE",
   "NOTICE",
   "CHANGELOG.md",
@@ -26,10 +25,15 @@ const ownSystem = `${process.platform}-${process.arch}`;
 const nodeFolderOf = (system) => `runtime/node_modules/${nodePackages[system]}`;
 
 /** The programs are at the top level, as in etcd's own release. `system` is, for example, "linux-x64". */
-export function writeArchiveFiles(folder, system, manifest) {
+export function writeArchiveFiles(folder, system, manifest, npmPackage) {
   const [platform, arch] = system.split("-");
   const copy = (path) => cpSync(join(root, path), join(folder, path), { recursive: true });
   for (const path of commonPaths) copy(path);
+  run(
+    "tar",
+    ["-xzf", npmPackage, "--strip-components=1", "--no-same-owner", "package/dist"],
+    folder,
+  );
   rmSync(join(folder, "dist/types"), { recursive: true });
   cpSync(join(root, "deploy/README.md"), join(folder, "README.md"));
   const { name, version, type, license } = manifest;

@@ -1,8 +1,9 @@
-// node tools/package/build.mjs [--types]: bundles every program and library entry point from src/
-// into dist/. `--types` adds type declarations. This is plain JavaScript, because an install from
-// git runs it on the user's Node.
+// node tools/package/build.mjs [--types] [--into FOLDER]: bundles every program and library entry point
+// from src/ into dist/, or into FOLDER/dist. `--types` adds type declarations. This is plain JavaScript,
+// because an install from git runs it on the user's Node.
 import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { root } from "../runtime.mjs";
 import { builtSeparately, bundle } from "./bundle.mjs";
 import { writeDeclarations } from "./declarations.mjs";
@@ -12,6 +13,10 @@ import { replaceFolder } from "./replace-folder.mjs";
 import { logCallers } from "./log-callers.mjs";
 import { licenceTexts } from "./licences.mjs";
 import { writePages } from "./pages.mjs";
+
+const { values: flags } = parseArgs({
+  options: { types: { type: "boolean" }, into: { type: "string", default: root } },
+});
 
 /** The output gets this timestamp, so sources edited during the build count as newer. */
 const begun = new Date();
@@ -49,11 +54,11 @@ const shared = await bundle(
 const etcdctlScript = oneScript(await bundle([["main", "src/cli/etcdctl/main.ts"]]));
 
 // Build in a temporary folder and swap it in, because a program may start during the build.
-const made = join(root, `.dist-${process.pid}`);
+const made = join(flags.into, `.dist-${process.pid}`);
 mkdirSync(made);
 try {
   write(made, [client, ...shared], await writePages(made));
-  replaceFolder(join(root, "dist"), made);
+  replaceFolder(join(flags.into, "dist"), made);
 } finally {
   rmSync(made, { recursive: true, force: true });
 }
@@ -77,7 +82,7 @@ function write(directory, chunks, pageChunks) {
   put("etcdctl-script.js", etcdctlScript);
   put("log-callers.json", JSON.stringify(logCallers(chunks)));
   put("third-party-licences.txt", licenceTexts(root, [...chunks, ...pageChunks]));
-  if (process.argv.includes("--types")) {
+  if (flags.types) {
     writeDeclarations(root, Object.values(libraries), directory);
   }
   put("package.json", `${JSON.stringify({ type: "commonjs" })}\n`);

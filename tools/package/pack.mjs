@@ -11,9 +11,14 @@ const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const staged = mkdtempSync(join(tmpdir(), "quorate-pack-"));
 
 try {
-  run(process.execPath, ["tools/package/prepare.mjs"], root);
+  // Servers may be running from the dist/ of the clone, so it stays as it is.
+  run(process.execPath, ["tools/package/prepare.mjs", "--into", staged], root);
   const { scripts: _scripts, devDependencies: _tools, ...rest } = manifest;
-  for (const path of [...manifest.files, "README.md", "LICENSE"]) {
+  for (const path of [
+    ...manifest.files.filter((each) => each !== "dist"),
+    "README.md",
+    "LICENSE",
+  ]) {
     cpSync(join(root, path), join(staged, path), { recursive: true });
   }
   writeFileSync(join(staged, "package.json"), `${JSON.stringify(rest, undefined, 2)}\n`);

@@ -26,14 +26,14 @@ if (existsSync(target)) {
     rmSync(join(target, file), { recursive: true });
 }
 mkdirSync(target, { recursive: true });
-run(process.execPath, ["tools/package/pack.mjs", target], root);
+const npmPackage = run(process.execPath, ["tools/package/pack.mjs", target], root).trim();
 for (const system of named.length > 0 ? named : known) writeSystem(system);
 writeSums();
 
 function writeSystem(system) {
   const name = `${manifest.name}-${manifest.version}-${system.replace("win32", "windows")}`;
   const files = join(target, name);
-  writeArchiveFiles(files, system, manifest);
+  writeArchiveFiles(files, system, manifest, npmPackage);
   tar(join(target, `${name}.tar.gz`), target, [name]);
   const [platform, arch] = system.split("-");
   if (platform === "linux") {

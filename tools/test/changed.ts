@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { dependentsOf, projectImports } from "./import-graph.ts";
 import { conclude, root, runStages } from "./stages.ts";
-import { integrationTests, longTests, nodeTest, unitTests } from "./test-files.ts";
+import { integrationTests, longTests, testFile, unitTests } from "./test-files.ts";
 
 const usage = `npm run test:changed -- [FILE…] [FLAGS]
 Runs the unit tests that import these files. The default is the files that differ from the last commit.
@@ -66,14 +66,12 @@ async function run(changed: () => readonly string[]): Promise<void> {
   }
   const pattern = flags.name?.replaceAll(/[$()*+./?[\\\]^{|}]/g, String.raw`\$&`);
   const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
-  // One stage for each file keeps the order; `node --test` would sort them by name.
-  const stages = files.map((file) => nodeTest(file, [file], ...filter));
+  const stages = files.map((file) => testFile(file, ...filter));
   const bails = flags.bail === true;
   console.log(`test files to run: ${files.length}`);
-  const failed = await runStages(stages, 2, { bails });
-  if (!bails || failed.length === 0) return conclude(stages.length, failed);
-  console.log(`stopped after the failure of ${failed.join(", ")}`);
-  process.exitCode = 1;
+  const outcomes = await runStages(stages, 2, { bails });
+  if (outcomes.length < stages.length) console.log("stopped after the first failure");
+  conclude(outcomes);
 }
 
 function editedFiles(): string[] {

@@ -1,13 +1,21 @@
 // npm run test:long: test/long, the random searches with new seeds, and other people's programs.
 // `npm run test:long -- WORD…` runs only the stages whose name has one of the words.
 import { randomInt } from "node:crypto";
-import { buildPeers, runnable } from "./requirements.ts";
+import { buildPeers } from "./checks.ts";
+import { dependentsOf, projectImports } from "./import-graph.ts";
 import { conclude, runStages, type Stage } from "./stages.ts";
-import { longTests, selected, testFile, withEnvironment } from "./test-files.ts";
+import {
+  integrationTests,
+  longTests,
+  selected,
+  testFile,
+  unitTests,
+  withEnvironment,
+} from "./test-files.ts";
 
 const seed = Number(process.env["QUORATE_SEED"] ?? randomInt(2 ** 30));
 
-/** Files of `npm test`, with the variables that make them search longer. All get QUORATE_LONG=1. */
+/** Files of `npm test`, with the variables that make them search longer. */
 const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/sim/smoke.test.ts": { SIM_FROM: `${seed}`, SIM_SEEDS: "300" },
   "test/sim/rafthttp.test.ts": { SIM_BYTES_FROM: `${seed}`, SIM_BYTES_SEEDS: "24" },
@@ -24,17 +32,9 @@ const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/e2e/storage-faults.test.ts": { QUORATE_STORAGE_FAULTS: "all" },
   "test/sim/porcupine.test.ts": { PORCUPINE_SEEDS: "20" },
   "test/bbolt/history.test.ts": { SEEDS: "30" },
-  "test/bbolt/sums.test.ts": {},
   "test/e2e/cluster.test.ts": {},
-  "test/e2e/cluster-faults.test.ts": {},
-  "test/e2e/cluster-mixed.test.ts": {},
   "test/e2e/cluster-slow.test.ts": {},
-  "test/e2e/handover.test.ts": {},
-  "test/e2e/large-answer.test.ts": {},
   "test/healing/repair.test.ts": {},
-  "test/console/browser.test.ts": {},
-  "test/package/git.test.ts": {},
-  "test/proxy/renewals.test.ts": {},
   "test/client/recipes.test.ts": { QUORATE_RECIPES: "all" },
   "test/operations/space.test.ts": { QUORATE_RECOVERY_STEPS: "all" },
 };
@@ -46,16 +46,21 @@ const comparisons = [
   "test/long/clients/patroni/main.ts",
 ];
 
+/** Every file that asks for the tier, itself or through a helper, runs again with QUORATE_LONG=1. */
+const tiered = dependentsOf(["test/tier.ts"], projectImports());
+const repeated = [...unitTests(), ...integrationTests()].filter(
+  (file) => tiered.has(file) || file in searches,
+);
+
 const all: Stage[] = [
-  ...Object.entries(searches).map(([file, variables]) => ({
-    ...withEnvironment(testFile(file), { QUORATE_LONG: "1", ...variables }),
+  ...repeated.map((file) => ({
+    ...withEnvironment(testFile(file), { QUORATE_LONG: "1", ...searches[file] }),
     name: `search ${file}`,
   })),
-  ...longTests().map(testFile),
+  ...longTests().map((file) => testFile(file)),
   ...comparisons.map((file) => ({ name: file, command: [process.execPath, file], isLive: true })),
 ].map((stage) => ({ ...withEnvironment(stage, { QUORATE_SEED: `${seed}` }), minutesMax: 120 }));
 
-const wanted = selected(all, process.argv.slice(2));
-const stages = [buildPeers, ...runnable(wanted)];
+const stages = selected(all, process.argv.slice(2));
 console.log(`QUORATE_SEED=${seed} repeats this run.`);
-conclude(stages.length, await runStages(stages), wanted.length + 1 - stages.length);
+conclude(await runStages([buildPeers, ...stages]));

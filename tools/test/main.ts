@@ -1,37 +1,19 @@
-// npm test: `npm run ok`, and every behaviour once with real processes beside Go's etcd.
+// npm test: `npm run ok`, and every behaviour once with real processes, beside Go's etcd where Go is installed.
 // `npm test -- WORD…` runs only the test files whose path has one of the words.
+import { spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
-import { checks } from "./checks.ts";
-import { buildPeers, hasGo, runnable } from "./requirements.ts";
+import { buildPeers, checks } from "./checks.ts";
 import { conclude, runStages, type Stage } from "./stages.ts";
-import {
-  integrationTests,
-  nodeTest,
-  selected,
-  testFile,
-  unitTests,
-  withEnvironment,
-} from "./test-files.ts";
+import { integrationTests, selected, testFile, unitTests, withEnvironment } from "./test-files.ts";
+import { longestFirst, recordTimes } from "./times.ts";
 
-/** Tests in these folders only compute. They take the processor time that the others leave. */
-const computing = ["sim", "raft", "bbolt", "fuzz"];
-/** Tests in these folders run one at a time, before the others. */
-const exclusive = [
-  // They rebuild dist/, from which the servers of other tests start.
-  "package",
-  // They judge how long an attack makes other clients wait.
-  "attacks",
-  // The manual's commands are written for people, and do not retry after every election.
-  "docs",
-];
-/** Tests in these folders take longest, so they start first. */
-const slow = ["conformance", "console", "playground"];
+/** Tests in these folders only compute. Like unit tests, they take the processor time that others leave. */
+const computing = /^test\/(sim|raft|bbolt|fuzz)\//;
+/** Until times are recorded, tests in these folders are taken to be the longest. */
+const slow = /^test\/(attacks|autopilot|conformance|console|docs|package|playground|sim)\//;
 
-/** Most files wait for servers and timers much of their time, so there are more of them than cores. */
-const concurrency = Number(process.env["QUORATE_LANES"] ?? Math.min(2 * availableParallelism(), 8));
-
-const isIn = (folders: readonly string[], { name }: Stage): boolean =>
-  folders.some((folder) => name.startsWith(`test/${folder}/`));
+/** Files with real processes wait for servers and timers much of their time, so more run than cores. */
+const lanes = Number(process.env["QUORATE_LANES"] ?? Math.min(2 * availableParallelism(), 8));
 
 /** Nice 5 gets a quarter of a core that other work keeps busy. Nice 19 would starve there. */
 const withLowPriority = (stage: Stage): Stage =>
@@ -44,28 +26,26 @@ const withOneGoThread = (stage: Stage): Stage =>
   withEnvironment(stage, { GOMAXPROCS: "1", GOGC: "400" });
 
 const words = process.argv.slice(2);
-const wanted =
-  words.length === 0
-    ? [...checks, nodeTest("unit tests", unitTests()), ...integrationTests().map(testFile)]
-    : selected([...unitTests(), ...integrationTests()].map(testFile), words);
-const stages = runnable(wanted);
-const groups = Object.groupBy(stages, (stage) => {
-  if (!stage.name.startsWith("test/")) return "unit";
-  if (isIn(computing, stage)) return "computing";
-  if (isIn(exclusive, stage)) return "exclusive";
-  return isIn(slow, stage) ? "slow" : "other";
+const files = [...integrationTests(), ...unitTests()].map((file) => testFile(file));
+const slowFirst = files.toSorted((a, b) => Number(slow.test(b.name)) - Number(slow.test(a.name)));
+const groups = Object.groupBy(longestFirst(selected(slowFirst, words)), ({ name }) => {
+  if (!name.startsWith("test/")) return "unit";
+  return computing.test(name) ? "computing" : "waiting";
 });
+const { unit = [], computing: computed = [], waiting = [] } = groups;
 
-const setup = hasGo && stages.length > (groups.unit?.length ?? 0) ? [buildPeers] : [];
-if (setup.length > 0) console.log("Building Go's etcd meanwhile; the first time takes minutes.");
-const unit = runStages((groups.unit ?? []).map(withLowPriority));
-const failed = await runStages(setup);
-const computed = unit.then(() => runStages((groups.computing ?? []).map(withLowPriority)));
-const concurrent = [...(groups.slow ?? []), ...(groups.other ?? [])].map(withOneGoThread);
-failed.push(
-  ...(await runStages(groups.exclusive ?? [])),
-  ...(await runStages(concurrent, concurrency)),
-  ...(await unit),
-  ...(await computed),
-);
-conclude(setup.length + stages.length, failed, wanted.length - stages.length);
+const needsPeers = computed.length + waiting.length > 0;
+const hasGo = spawnSync("go", ["version"]).status === 0;
+if (needsPeers && hasGo) console.log("Building Go's etcd meanwhile; the first time takes minutes.");
+const built = runStages(needsPeers && hasGo ? [buildPeers] : []);
+const inBackground = (stages: readonly Stage[]) =>
+  runStages(stages.map(withLowPriority), Math.ceil(lanes / 4));
+
+const results = await Promise.all([
+  built,
+  inBackground([...(words.length === 0 ? checks : []), ...unit]),
+  built.then(() => inBackground(computed)),
+  built.then(() => runStages(waiting.map(withOneGoThread), lanes)),
+]);
+recordTimes(results.flat());
+conclude(results.flat());

@@ -1,36 +1,60 @@
-// A reporter for `node --test`. It prints failures and skips as they happen, and nothing about passes.
+// A reporter for node:test, in the process of one test file. It prints failures, skips and diagnostics,
+// and nothing about passes. stages.ts reads the lines that begin with FAIL and SKIP.
 import { relative } from "node:path";
 import type { TestEvent } from "node:test/reporters";
 import { inspect } from "node:util";
+import { MissingProgramError } from "../../test/missing.ts";
 
-const outputCharactersMax = 8000;
+/** A test that ends early can leave a server open, which would keep its file's process alive. */
+const idleMsMax = 10_000;
+
 const indented = (text: string): string => text.trimEnd().replaceAll(/^/gm, "    ");
-const pathOf = (file: string | undefined): string => relative(".", file ?? "");
 
 // oxlint-disable-next-line import/no-default-export -- Node loads a reporter by its default export.
 export default async function* report(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
-  /** The end of each file's output. Random tests print their seeds there. */
-  const output = new Map<string, string>();
-  const failedFiles = new Set<string>();
+  let hasFailed = false;
+  let hasMissedProgram = false;
+  let hasSkippedHook = false;
+  let running = 0;
+  let idle: NodeJS.Timeout | undefined;
+  // Node counts a missing program as a failure.
+  const settleExitCode = (): void => {
+    if (hasFailed) process.exitCode = 1;
+    else if (hasMissedProgram) process.exitCode = 0;
+  };
+  const giveUp = (): never => {
+    settleExitCode();
+    return process.exit();
+  };
   for await (const { type, data } of events) {
-    if (type === "test:stdout" || type === "test:stderr" || type === "test:diagnostic") {
-      const file = pathOf(data.file);
-      const text = `${output.get(file) ?? ""}${data.message.trimEnd()}\n`;
-      output.set(file, text.slice(-outputCharactersMax));
+    if (type === "test:dequeue") running++;
+    else if (type === "test:complete") running = Math.max(0, running - 1);
+    else if (type === "test:diagnostic") {
+      // An error that is thrown after its test has ended arrives only as a diagnostic.
+      if (data.message.startsWith("Error: ")) hasFailed = true;
+      yield `${data.message}\n`;
+    } else if (type === "test:pass" && data.skip !== undefined && data.skip !== false) {
+      const reason = data.skip === true ? "no reason was given" : data.skip.split("\n")[0];
+      yield `\nSKIP ${data.name}\t${reason}\n`;
     } else if (type === "test:fail") {
       const { error } = data.details;
-      failedFiles.add(pathOf(data.file));
-      if ("failureType" in error && error.failureType === "subtestsFailed") continue;
-      const cause = inspect(error.cause ?? error, { depth: 4 });
-      yield `FAIL ${pathOf(data.file)}:${data.line ?? 1}: ${data.name}\n${indented(cause)}\n`;
-    } else if (type === "test:pass" && data.skip !== undefined && data.skip !== false) {
-      const reason = data.skip === true ? "no reason was given" : data.skip;
-      yield `SKIP ${pathOf(data.file)}: ${data.name}: ${reason}\n`;
-      if (process.env["CI"] === "true") process.exitCode = 1;
+      const failureType = "failureType" in error ? error.failureType : undefined;
+      const isOfHook = failureType === "hookFailed";
+      if (error.cause instanceof MissingProgramError) {
+        hasMissedProgram = true;
+        hasSkippedHook ||= isOfHook;
+        yield `\nSKIP ${data.name}\t${error.cause.message}\n`;
+      } else if (failureType !== "subtestsFailed" && !(isOfHook && hasSkippedHook)) {
+        // After a skipped `before`, an `after` fails to close what was never opened. That is no failure.
+        hasFailed = true;
+        const place = `${relative(".", data.file ?? "")}:${data.line ?? 1}`;
+        const cause = inspect(error.cause ?? error, { depth: 4 });
+        yield `\nFAIL ${place}: ${data.name}\n${indented(cause)}\n`;
+      }
     }
+    clearTimeout(idle);
+    if (running === 0 && (hasFailed || hasMissedProgram))
+      idle = setTimeout(giveUp, idleMsMax).unref();
   }
-  for (const file of failedFiles) {
-    const text = output.get(file);
-    if (text !== undefined) yield `Output of ${file}:\n${indented(text)}\n`;
-  }
+  settleExitCode();
 }

@@ -1,7 +1,8 @@
-// Runs named commands, and says how long each took and which failed.
-import { spawn } from "node:child_process";
+// Runs named commands, and says how long each took, which failed, and which tests were skipped.
+import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { Readable } from "node:stream";
 
 export const root = join(import.meta.dirname, "../..");
 
@@ -11,73 +12,145 @@ export interface Stage {
   readonly environment?: Readonly<Record<string, string>>;
   /** Prints each line of output as it comes. Otherwise output is printed only after a failure. */
   readonly isLive?: boolean;
-  /** A test that fails with a server still open never ends. After this time its stage is stopped. */
+  /** A stage that hangs is stopped after this time. */
   readonly minutesMax?: number;
 }
 
-const linesKeptMax = 2000;
+export interface Outcome {
+  readonly name: string;
+  readonly hasPassed: boolean;
+  readonly wallSeconds: number;
+  /** Of the stage and of the processes that it waited for. Unknown on Windows, and after a kill. */
+  readonly cpuSeconds: number | undefined;
+  /** The reason of each skipped test. */
+  readonly skips: readonly string[];
+}
 
-/** Prints one line for the stage, and resolves to whether it passed. */
-async function runStage(stage: Stage): Promise<boolean> {
+const linesKeptMax = 2000;
+const isPosix = process.platform !== "win32";
+
+/** Node cannot ask for a child's processor time. The shell's `times` prints it, here to descriptor 3. */
+const timed = ["/bin/sh", "-c", '"$@" 3>&-; status=$?; times >&3; exit $status', "sh"];
+
+/** Adds up the output of `times`, such as "0m1.25s 0m0.50s". */
+function secondsOf(times: string): number | undefined {
+  const parts = [...times.matchAll(/(\d+)m(\d+)[.,](\d+)s/g)];
+  if (parts.length === 0) return undefined;
+  const seconds = parts.map(([, m, s, fraction]) => 60 * Number(m) + Number(`${s}.${fraction}`));
+  return seconds.reduce((sum, each) => sum + each);
+}
+
+/** Each stage leads a process group, so that the servers that it leaves behind end with it. */
+const children = new Set<ChildProcess>();
+
+function killGroup(child: ChildProcess): void {
+  try {
+    if (isPosix && child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
+    else child.kill();
+  } catch {
+    // The group has ended by itself.
+  }
+}
+
+process.on("exit", () => children.forEach(killGroup));
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
+
+/** Runs the stage, and prints one line for it. */
+async function runStage(stage: Stage): Promise<Outcome> {
   const { name, command, environment, isLive = false, minutesMax = 30 } = stage;
-  const [program = "", ...args] = command;
+  const [program = "", ...args] = isPosix ? [...timed, ...command] : command;
   const startedMs = performance.now();
   const child = spawn(program, args, {
     cwd: root,
     env: { ...process.env, ...environment },
-    stdio: ["ignore", "pipe", "pipe"],
+    stdio: ["ignore", "pipe", "pipe", "pipe"],
+    detached: isPosix,
   });
+  children.add(child);
   const kept: string[] = [];
-  for (const input of [child.stdout, child.stderr]) {
-    createInterface({ input }).on("line", (line) => {
-      if (isLive) console.log(line);
-      else if (kept.push(line) > linesKeptMax) kept.shift();
-    });
+  const skips: string[] = [];
+  let times = "";
+  let hasFailed = false;
+  const take = (line: string): void => {
+    const reason = /^SKIP .*\t(.*)$/.exec(line)?.[1];
+    if (reason !== undefined) skips.push(reason);
+    hasFailed ||= /^FAIL \S+:\d+: /.test(line);
+    if (isLive) console.log(line);
+    else if (kept.push(line) > linesKeptMax) kept.shift();
+  };
+  for (const [descriptor, input] of child.stdio.entries()) {
+    if (!(input instanceof Readable)) continue;
+    createInterface({ input }).on("line", descriptor === 3 ? (line) => (times += line) : take);
   }
   const timer = setTimeout(() => {
     console.log(`${name} did not end in ${minutesMax} minutes`);
-    child.kill();
-    // A server that the stage left behind would keep the pipes open.
-    child.stdout.destroy();
-    child.stderr.destroy();
+    hasFailed = true;
+    killGroup(child);
+    // A server in a group of its own would keep the pipes open.
+    for (const stream of child.stdio) stream?.destroy();
   }, minutesMax * 60_000);
-  const hasPassed = await new Promise<boolean>((resolve) => {
-    child.once("error", (error) => console.log(`${name}: ${error.message}`));
-    child.once("close", (code) => resolve(code === 0 && !child.killed));
-  });
+  child.once("error", (error) => console.log(`${name}: ${error.message}`));
+  child.once("exit", () => killGroup(child));
+  const code = await new Promise((resolve) => child.once("close", resolve));
   clearTimeout(timer);
-  const seconds = (performance.now() - startedMs) / 1000;
-  console.log(`${hasPassed ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
-  if (!hasPassed && kept.length > 0) console.log(kept.join("\n"));
-  return hasPassed;
+  children.delete(child);
+  const outcome: Outcome = {
+    name,
+    hasPassed: code === 0 && !hasFailed,
+    wallSeconds: (performance.now() - startedMs) / 1000,
+    cpuSeconds: secondsOf(times),
+    skips,
+  };
+  console.log(`${outcome.hasPassed ? "ok  " : "FAIL"} ${describe(outcome)}`);
+  if (!outcome.hasPassed && kept.length > 0) console.log(kept.join("\n"));
+  return outcome;
 }
 
-/**
- * Runs the stages in their order, `concurrency` at a time. Resolves to the names of those that failed.
- * With `bails`, no further stage begins after a failure.
- */
+function describe({ name, wallSeconds, cpuSeconds, skips }: Outcome): string {
+  const cpu = cpuSeconds === undefined ? "" : `, CPU ${cpuSeconds.toFixed(1)} s`;
+  const skipped = skips.length === 0 ? "" : `, ${skips.length} skipped`;
+  return `${name} (${wallSeconds.toFixed(1)} s${cpu}${skipped})`;
+}
+
+/** Runs the stages in their order, `concurrency` at a time. With `bails`, none begins after a failure. */
 export async function runStages(
   stages: readonly Stage[],
   concurrency = 1,
   { bails = false } = {},
-): Promise<string[]> {
-  const failed: string[] = [];
+): Promise<Outcome[]> {
+  const outcomes: Outcome[] = [];
   const waiting = stages.values();
   const work = async (): Promise<void> => {
     for (const stage of waiting) {
-      if (bails && failed.length > 0) return;
-      if (!(await runStage(stage))) failed.push(stage.name);
+      if (bails && outcomes.some(({ hasPassed }) => !hasPassed)) return;
+      outcomes.push(await runStage(stage));
     }
   };
   await Promise.all(Array.from({ length: concurrency }, work));
-  return failed;
+  return outcomes;
 }
 
-/** Prints the closing lines and sets the exit code. Under `CI` a skipped stage fails the run. */
-export function conclude(ran: number, failed: readonly string[], skipped = 0): void {
+/** Lists the skipped tests by reason, with their number in each file. */
+export function skipSummary(outcomes: readonly Outcome[]): string[] {
+  const skips = outcomes.flatMap(({ name, skips: all }) => all.map((reason) => ({ name, reason })));
+  return [...Map.groupBy(skips, ({ reason }) => reason)].flatMap(([reason, tests]) => {
+    const files = [...Map.groupBy(tests, ({ name }) => name)];
+    const lines = files.map(([name, { length }]) => `  ${name} (${length})`);
+    return [`${tests.length} skipped: ${reason}`, ...lines.toSorted()];
+  });
+}
+
+/** Prints the closing lines and sets the exit code. Under `CI` a skipped test fails the run. */
+export function conclude(outcomes: readonly Outcome[]): void {
+  const failed = outcomes.filter(({ hasPassed }) => !hasPassed).map(({ name }) => name);
+  const skipped = outcomes.flatMap(({ skips }) => skips).length;
+  const cpuSeconds = outcomes.reduce((sum, outcome) => sum + (outcome.cpuSeconds ?? 0), 0);
+  for (const line of skipSummary(outcomes)) console.log(line);
   if (failed.length > 0) console.log(`failed: ${failed.join(", ")}`);
-  const skips = skipped > 0 ? `, ${skipped} skipped` : "";
-  console.log(`${ran - failed.length} passed, ${failed.length} failed${skips}`);
+  const counts = `${outcomes.length - failed.length} passed, ${failed.length} failed`;
+  const skips = skipped > 0 ? `, ${skipped} tests skipped` : "";
+  const cpu = isPosix ? `, CPU ${cpuSeconds.toFixed(0)} s` : "";
+  console.log(`${counts}${skips} (${process.uptime().toFixed(0)} s${cpu})`);
   const hasPassed = failed.length === 0 && (skipped === 0 || process.env["CI"] !== "true");
   process.exitCode = hasPassed ? 0 : 1;
 }

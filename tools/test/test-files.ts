@@ -1,6 +1,5 @@
 // Finds the test files of each tier, and makes the stages that run them. A file's folder decides its tier.
 import { globSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { root, type Stage } from "./stages.ts";
@@ -30,23 +29,16 @@ const reporter = pathToFileURL(join(import.meta.dirname, "reporter.ts")).href;
 /** Without this cache, each of some hundred processes strips the types of the same sources again. */
 const compileCache = { NODE_COMPILE_CACHE: join(root, ".cache/compile") };
 
-/** Runs files with `node --test`, one on each core. */
-export const nodeTest = (name: string, files: readonly string[], ...flags: string[]): Stage => ({
-  name,
-  command: [
-    process.execPath,
-    "--test",
-    `--test-reporter=${reporter}`,
-    `--test-concurrency=${availableParallelism()}`,
-    ...flags,
-    ...files,
-  ],
+/** Runs a test file in one process. `node --test` would start a second one for it. */
+export const testFile = (file: string, ...flags: string[]): Stage => ({
+  name: file,
+  command: [process.execPath, `--test-reporter=${reporter}`, ...flags, file],
   // An installed package must find a place for its cache by itself.
-  environment: name.startsWith("test/package/") ? {} : compileCache,
-  isLive: true,
+  environment: {
+    QUORATE_REPORTS_SKIPS: "1",
+    ...(!file.startsWith("test/package/") && compileCache),
+  },
 });
-
-export const testFile = (file: string): Stage => nodeTest(file, [file]);
 
 export const withEnvironment = (stage: Stage, more: Readonly<Record<string, string>>): Stage => ({
   ...stage,
