@@ -1,4 +1,4 @@
-// npm test: `npm run ok`, and every behaviour once with real processes, beside Go's etcd where Go is installed.
+// npm test: `npm run ok`, and every behaviour once with real processes, beside etcd if Go is installed.
 // `npm test -- WORD…` runs only the test files whose path has one of the words.
 import { spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
