@@ -36,6 +36,7 @@ export { decodeUtf8, encodeUtf8, sizeUtf8, writeUtf8 } from "./utf8.ts";
 export { humanSize } from "./human-size.ts";
 export { op, type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.ts";
 export { escapeForTerminal } from "./escape-for-terminal.ts";
+export { editDistance } from "./edit-distance.ts";
 export { errorText } from "./error-text.ts";
 export { peerUrls, printedUrl, urlProblem, splitHostPort } from "./go-url.ts";
 export {

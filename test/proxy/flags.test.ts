@@ -115,3 +115,19 @@ test("a discovered endpoint must show a certificate for the domain, if that is c
     `http://127.0.0.1:${port}`,
   ]);
 });
+
+test("a wrong flag gets Go's error and exit code, in the proxy and the gateway", async () => {
+  for (const line of [
+    "gateway start --nope",
+    "gateway start --retry-delay=x",
+    "gateway start --insecure-discovery=maybe",
+    "grpc-proxy start --max-send-bytes=x",
+    "grpc-proxy start --namespace",
+  ]) {
+    const verdict = async (kind: Kind): Promise<unknown> => {
+      const { code, stderr } = await run(executable(kind), line.split(" "));
+      return [code, ...stderr.split("\n").slice(0, 3)];
+    };
+    assert.deepEqual(await verdict("quorate"), await verdict("etcd"), line);
+  }
+});

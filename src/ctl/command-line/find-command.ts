@@ -1,6 +1,6 @@
 // Finds the command on a command line. Flags may come before, between and after the names. A name may
 // be any unique prefix.
-import { quoteText } from "../../base/index.ts";
+import { editDistance, quoteText } from "../../base/index.ts";
 import type { Command } from "./command.ts";
 import type { FlagSet } from "./flag-set.ts";
 
@@ -97,18 +97,4 @@ function suggestions(command: Command, typed: string): string {
   return near.length === 0
     ? ""
     : `\n\nDid you mean this?\n${near.map((name) => `\t${name}\n`).join("")}`;
-}
-
-/** Levenshtein's distance. */
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, at) => at);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const same = a[i - 1] === b[j - 1];
-      next.push(same ? row[j - 1]! : 1 + Math.min(row[j]!, next[j - 1]!, row[j - 1]!));
-    }
-    row = next;
-  }
-  return row[b.length]!;
 }

@@ -15,6 +15,12 @@ export const string = (name: string, usage: string, rest: Rest = {}): FlagSpec =
   usage,
   ...rest,
 });
+export const strings = (name: string, usage: string, rest: Rest = {}): FlagSpec => ({
+  name,
+  kind: "stringSlice",
+  usage,
+  ...rest,
+});
 export const int64 = (name: string, usage: string, rest: Rest = {}): FlagSpec => ({
   name,
   kind: "int64",

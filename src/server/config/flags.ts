@@ -1,7 +1,7 @@
 // Parses the command line and the environment by the rules of Go's package flag and etcd's pkg/flags. A
 // flag has one dash or two, and its value follows `=` or is the next argument. ETCD_NAME stands for
 // --name, and giving both is fatal.
-import { parseDuration } from "../../base/index.ts";
+import { editDistance, parseDuration } from "../../base/index.ts";
 import { type FlagSpec, flagTable } from "./flag-table.ts";
 import { retiredFlag } from "./retired-flags.ts";
 
@@ -200,17 +200,4 @@ export function nearestFlag(name: string): string | undefined {
     if (edits < bestEdits) [best, bestEdits] = [spec.name, edits];
   }
   return best;
-}
-
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, at) => at);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const change = row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(change, row[j]! + 1, next[j - 1]! + 1));
-    }
-    row = next;
-  }
-  return row[b.length]!;
 }

@@ -1,11 +1,9 @@
 // `etcd grpc-proxy start`: wires the proxy to sockets, TLS and the log.
-import { errorText } from "../../base/index.ts";
 import { join } from "node:path";
-import { every, type Log, redactArguments } from "../../io/host/index.ts";
-import { nodeClock, notifyReady, nodeLog, nodeProcessStats } from "../../io/host/node/index.ts";
+import { every, type Log } from "../../io/host/index.ts";
+import { nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
 import {
   clientTls,
-  type ListenAddress,
   Mux,
   noTls,
   PeerClient,
@@ -19,9 +17,9 @@ import {
 import { GrpcChannel, parseEndpoint } from "../../io/grpc-client/index.ts";
 import { withProfiles } from "../debugging/index.ts";
 import { methodCounts } from "../metrics/index.ts";
-import { proxyEndpoints } from "../tcpproxy/index.ts";
+import { proxyEndpoints, runProxyCommand } from "../tcpproxy/index.ts";
 import { syncEndpoints } from "./endpoints.ts";
-import { parseProxyFlags, type ProxyFlags, proxyUsage } from "./flags.ts";
+import { type ProxyFlags, proxyFlagSpecs, readProxyFlags } from "./flags.ts";
 import { GrpcProxy } from "./grpc-proxy.ts";
 import { layersOn } from "./layers.ts";
 import type { Leasing } from "./leasing/leasing.ts";
@@ -32,23 +30,13 @@ import { keepRegistered } from "./registry.ts";
 const dialTimeoutMs = 5_000;
 
 /** Runs `etcd grpc-proxy` until a signal ends it. */
-export async function runGrpcProxy(argv: readonly string[]): Promise<void> {
-  try {
-    const flags = parseProxyFlags(argv);
-    if (flags === undefined) return void process.stdout.write(proxyUsage);
-    const level = flags.isDebug ? "debug" : "info";
-    const log = nodeLog({ level, format: "json", outputs: ["stderr"] });
-    log.info("Running: ", {
-      args: [process.argv[1] ?? "etcd", "grpc-proxy", ...redactArguments(argv)],
-    });
-    await start(flags, log);
-    notifyReady(log);
-  } catch (error) {
-    process.stderr.write(`${errorText(error)}\n`);
-    // A listener or a watch that was opened before the failure would keep the process alive.
-    process.exit(1);
-  }
-}
+export const runGrpcProxy = (argv: readonly string[]): Promise<void> =>
+  runProxyCommand(argv, {
+    name: "grpc-proxy",
+    short: "start the gRPC proxy, which joins watches and caches reads",
+    flags: proxyFlagSpecs,
+    start: (given, log) => start(readProxyFlags(given), log),
+  });
 
 async function start(flags: ProxyFlags, log: Log): Promise<void> {
   const listenInfo = await listenTlsOf(flags, log);
@@ -86,7 +74,7 @@ async function start(flags: ProxyFlags, log: Log): Promise<void> {
     tls,
   });
   const address = flags.listenAddress;
-  await proxy.listen(addressOf(address));
+  await proxy.listen(hostPort(address));
   log.info("listening for gRPC proxy client requests", { address });
   if (flags.autoSyncMs > 0) {
     every(nodeClock, flags.autoSyncMs, () => void syncEndpoints(channel, log));
@@ -172,11 +160,9 @@ async function listenForMetrics(
   const [, scheme, address] = /^(https?):\/\/(.+)$/.exec(metricsAddress) ?? [];
   if (address === undefined) throw new Error(`cannot parse ${JSON.stringify(metricsAddress)}`);
   const secure = scheme === "https" && tls !== undefined ? { tls } : {};
-  await new Mux({ ...secure, onHttp1: http }).listen(addressOf(address));
+  await new Mux({ ...secure, onHttp1: http }).listen(hostPort(address));
   log.info("gRPC proxy listening for metrics", { address: metricsAddress });
 }
-
-const addressOf = (text: string): ListenAddress => hostPort(text);
 
 function hostPort(text: string): { host: string; port: number } {
   const [, bracketed, plain, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(text) ?? [];

@@ -20,8 +20,9 @@ import {
 import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { PeerClient } from "../../io/http/index.ts";
+import { flagSetOf, parseArguments } from "../../ctl/command-line/index.ts";
 import { syncEndpoints } from "./endpoints.ts";
-import { parseProxyFlags, proxyUsage } from "./flags.ts";
+import { type ProxyFlags, proxyFlagSpecs, readProxyFlags } from "./flags.ts";
 import { GrpcProxy } from "./grpc-proxy.ts";
 import { ProxyMeters } from "./metrics.ts";
 import { probes } from "./probes.ts";
@@ -224,23 +225,25 @@ test("probes tell whether the cluster answers a read; a refusal is an answer", a
 });
 
 test("flags are etcd's, with cobra's booleans", () => {
-  const flags = (...argv: string[]) => parseProxyFlags(["start", ...argv]);
-  assert.equal(parseProxyFlags(["--help"]), undefined);
-  assert.match(proxyUsage, /--endpoints-auto-sync-interval/);
+  const flags = (...argv: string[]): ProxyFlags => {
+    const set = flagSetOf(proxyFlagSpecs);
+    parseArguments(set, argv);
+    return readProxyFlags(set);
+  };
   const given = flags("--endpoints=a:1,b:2", "--endpoints", "c:3", "--dial-keepalive-time=1s");
-  assert.deepEqual(given?.endpoints, ["a:1", "b:2", "c:3"]);
-  assert.deepEqual(given?.dialKeepalive, { timeMs: 1000, timeoutMs: 20_000 });
-  assert.equal(flags("--listen-cipher-suites", "")?.listenTls, undefined);
-  assert.equal(flags("--auto-tls=true")?.isAutoTls, true);
-  assert.equal(flags("--experimental-leasing-prefix=x")?.leasingPrefix, "x");
-  assert.equal(flags("--experimental-serializable-ordering", "--debug=0")?.isOrdered, true);
-  assert.equal(flags("--debug", "--debug=false")?.isDebug, false);
+  assert.deepEqual(given.endpoints, ["a:1", "b:2", "c:3"]);
+  assert.deepEqual(given.dialKeepalive, { timeMs: 1000, timeoutMs: 20_000 });
+  assert.equal(flags("--listen-cipher-suites", "").listenTls, undefined);
+  assert.equal(flags("--auto-tls=true").isAutoTls, true);
+  assert.equal(flags("--experimental-leasing-prefix=x").leasingPrefix, "x");
+  assert.equal(flags("--experimental-serializable-ordering", "--debug=0").isOrdered, true);
+  assert.equal(flags("--auto-tls", "--auto-tls=false").isAutoTls, false);
   assert.throws(() => flags("--debug=yes"), /invalid argument "yes" for "--debug" flag/);
-  assert.equal(flags("--grpc-keepalive-timeout=0")?.keepalive.timeoutMs, 20_000);
-  assert.equal(flags("--max-send-bytes=-1")?.sendBytesMax, Infinity);
+  assert.equal(flags("--grpc-keepalive-timeout=0").keepalive.timeoutMs, 20_000);
+  assert.equal(flags("--max-send-bytes=-1").sendBytesMax, Infinity);
   assert.throws(() => flags("--resolver-prefix=x"), /invalid resolver-ttl 0/);
   assert.equal(
-    flags("--dial-keepalive-time=1s", "--permit-without-stream")?.dialKeepalive?.withoutCalls,
+    flags("--dial-keepalive-time=1s", "--permit-without-stream").dialKeepalive?.withoutCalls,
     true,
   );
   assert.throws(() => flags("--tls-min-version=TLS1.1"), /tls-min-version is invalid/);

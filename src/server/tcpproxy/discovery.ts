@@ -1,4 +1,5 @@
 // --discovery-srv of `etcd gateway` and `etcd grpc-proxy`.
+import type { FlagSet } from "../../ctl/command-line/index.ts";
 import { readFile } from "node:fs/promises";
 import { type DiscoveredEndpoint, discoverServices, type Resolver } from "../../io/dns/index.ts";
 import type { Log } from "../../io/host/index.ts";
@@ -39,3 +40,11 @@ export async function proxyEndpoints(
   }
   return endpoints.length > 0 ? found.filter(({ url }) => endpoints.includes(url)) : fallback;
 }
+
+/** The two proxies differ in the flag that names the CA. */
+export const discoveryOf = (given: FlagSet, caFlag: string): Discovery => ({
+  domain: given.string("discovery-srv"),
+  serviceName: given.string("discovery-srv-name"),
+  isInsecure: given.bool("insecure-discovery"),
+  caFile: given.string(caFlag),
+});

@@ -1,7 +1,7 @@
 // server/tcpproxy: `etcd gateway`, which forwards TCP connections round-robin to members (etcd's
 // proxy/tcpproxy). It never inspects the traffic. Its only state is which endpoints were recently
 // unreachable.
-export { cobraArguments } from "./cobra-arguments.ts";
+export { runProxyCommand } from "./proxy-command.ts";
 export { runGateway } from "./gateway-command.ts";
 export { type Endpoint } from "./tcp-proxy.ts";
-export { type Discovery, proxyEndpoints } from "./discovery.ts";
+export { type Discovery, discoveryOf, proxyEndpoints } from "./discovery.ts";
