@@ -1,4 +1,11 @@
-import { ByteWriter, PiecedWriter, rangeEndOf, type Store, type WriteTx } from "../mvcc/index.ts";
+import {
+  ByteWriter,
+  PiecedWriter,
+  pinnedRange,
+  rangeEndOf,
+  type Store,
+  type WriteTx,
+} from "../mvcc/index.ts";
 import type { DeleteRangeRequest } from "../proto/index.ts";
 import type { KvOutcome } from "./kv-outcome.ts";
 import { type LargeWork, stepBytes, stepKeysDefault } from "./large-change.ts";
@@ -35,10 +42,11 @@ export function largeDeletion(
   const rest = request.prevKv
     ? previousValues(store, { key, end, tag: prevKvsTag }, body, stepKeys)
     : undefined;
+  const pinned = request.prevKv ? [pinnedRange(request, store.momentToRead())] : [];
   return {
     range: { key, end },
     run: (tx) => deleteInSteps(store, tx, { ...request, prevKv: false }, body, stepKeys),
-    finish: (revision) => ({ revision, body, rest }),
+    finish: (revision) => ({ revision, body, rest, ranges: pinned }),
   };
 }
 

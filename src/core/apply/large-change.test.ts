@@ -124,14 +124,15 @@ class TestMachine {
     assert.equal(this.backend.isHeld, false);
     assert.equal(this.applier.consistentIndex, this.#index);
     const { outcome } = applied;
-    this.store.pin();
+    const ranges = outcome && "ranges" in outcome ? outcome.ranges : undefined;
+    const release = this.store.pin(ranges ?? []);
     if (outcome && "body" in outcome && isPieced(outcome)) {
       this.beforeAnswer?.(outcome.body.length);
       while (outcome.rest?.next().done === false);
       this.lateBytes += outcome.body.length - outcome.body.heldBytes;
     }
     const text = textOf(outcome);
-    this.store.unpin();
+    release();
     return text;
   }
 
@@ -343,7 +344,7 @@ test("a transaction's ranges are read after it is applied, as they were between 
     stepped.beforeAnswer = undefined;
     stepped.apply("deleteRange", encodeDeleteRangeRequest(makeDeleteRangeRequest(all)));
     stepped.store.compact(stepped.store.currentRevision);
-    stepped.store.compactStep(1000);
+    stepped.store.compactStep(Infinity);
   };
   const request = encodeTxnRequest(makeTxnRequest({ success }));
   assert.equal(stepped.apply("txn", request), whole.apply("txn", request));

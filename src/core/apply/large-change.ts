@@ -23,6 +23,7 @@ export class LargeChange {
   readonly #machine: Machine;
   readonly #store: Store;
   readonly #work: LargeWork;
+  readonly #release: () => void;
   readonly #tx: WriteTx;
   readonly #steps: Iterator<void, void>;
 
@@ -30,8 +31,7 @@ export class LargeChange {
     this.#machine = machine;
     this.#store = machine.store;
     this.#work = work;
-    // Pause compaction. Its deletions sort before a huge batch, so each would shift the whole batch.
-    this.#store.pin();
+    this.#release = this.#store.delayCompactions();
     this.#tx = this.#store.write(true);
     this.#steps = work.run(this.#tx);
     this.#store.pauseWrite();
@@ -50,7 +50,7 @@ export class LargeChange {
     }
     const before = this.#store.currentRevision;
     const { revision } = this.#tx.end();
-    this.#store.unpin();
+    this.#release();
     const outcome = this.#work.finish(revision);
     // A request that is large only in its reads makes no revision.
     if (revision > before) effects.publishedLarge(revision, this.#work.range);

@@ -19,7 +19,7 @@ const reserveBytes = 64 * 1024;
 
 /**
  * Returns the steps that write a range's current records as fields of `tag`. Records that `body` does
- * not hold are read again when it is sent, so the caller must pin the store until then.
+ * not hold are read again when it is sent, so the caller must pin the range until then.
  */
 export function previousValues(
   store: Store,

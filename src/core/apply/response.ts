@@ -8,7 +8,12 @@ import {
   sizeCount,
   writeCount,
 } from "../../base/index.ts";
-import { type ByteWriter, headroomBytes, type PiecedWriter } from "../mvcc/index.ts";
+import {
+  type ByteWriter,
+  headroomBytes,
+  type PiecedWriter,
+  type PinnedRange,
+} from "../mvcc/index.ts";
 import { encodeResponseHeader, makeResponseHeader } from "../proto/index.ts";
 
 /** An answer without its header: the revision for the header, and all fields behind it. */
@@ -83,8 +88,10 @@ export function encodeResponse(response: KvResponse, header: HeaderTemplate): Ui
 export interface PiecedResponse {
   readonly revision: number;
   readonly body: PiecedWriter;
-  /** Steps that complete `body` from history, until `return`. The store must stay pinned meanwhile. */
+  /** Steps that complete `body` from history, until `return`. */
   readonly rest?: Iterator<void, void> | undefined;
+  /** What `rest` and late pieces read. The receiver pins it before a compaction takes another step. */
+  readonly ranges?: readonly PinnedRange[];
 }
 
 /** Bytes of the whole response message. */

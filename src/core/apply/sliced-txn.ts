@@ -7,6 +7,7 @@ import {
   type Store,
 } from "../mvcc/index.ts";
 import type { TxnRequest } from "../proto/index.ts";
+import { txnRanges } from "./txn-range.ts";
 import { appendRange, rangeHeadBytes, rangesOf, writeSucceeded } from "./txn.ts";
 
 /** Bytes read in one step of 1 to 2 ms. */
@@ -41,6 +42,7 @@ export class SlicedTxn {
   /** For the header: the store's revision when the transaction began. */
   readonly headerRevision: number;
   readonly #store: Store;
+  readonly #release: () => void;
   #plans: Plans = [];
   /** The remaining steps of long comparisons. */
   #comparing: Generator<void, void> | undefined;
@@ -59,7 +61,7 @@ export class SlicedTxn {
       const success = plansOrError(store, request, true);
       this.#comparing = this.#compare(choosing, success, plansOrError(store, request, false));
     } else this.#choose(succeeded, plansOf(store, request, succeeded));
-    store.pin();
+    this.#release = store.pin([...txnRanges(request, this.headerRevision)]);
   }
 
   *#compare(
@@ -113,11 +115,11 @@ export class SlicedTxn {
     return false;
   }
 
-  /** Releases the transaction, whether or not it has finished, and lets compaction continue. */
+  /** Releases the transaction, whether or not it has finished. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     for (const range of this.#ranges) range.close();
-    this.#store.unpin();
+    this.#release();
   }
 }

@@ -1,5 +1,5 @@
 import { compareBytes, emptyBytes } from "../../base/index.ts";
-import { keyAfter, rangeEndOf } from "../mvcc/index.ts";
+import { keyAfter, type PinnedRange, pinnedRange, rangeEndOf } from "../mvcc/index.ts";
 import type { TxnRequest } from "../proto/index.ts";
 import type { KeyRange } from "./machine.ts";
 
@@ -16,6 +16,19 @@ export function writtenRange(request: TxnRequest): KeyRange {
     };
   }
   return all ?? { key: emptyBytes, end: emptyBytes };
+}
+
+/** Everything that a transaction at `revision` may compare or answer with, in either branch. */
+export function* txnRanges(request: TxnRequest, revision: number): Generator<PinnedRange> {
+  const now = { at: revision, subEnd: Infinity };
+  for (const compare of request.compare) yield pinnedRange(compare, now);
+  for (const { request: inner } of [...request.success, ...request.failure]) {
+    if (inner?.case === "requestTxn") yield* txnRanges(inner.value, revision);
+    else if (inner?.case === "requestRange") {
+      const at = inner.value.revision;
+      yield pinnedRange(inner.value, at > 0 && at < revision ? { at } : now);
+    } else if (inner?.value.prevKv === true) yield pinnedRange(inner.value, now);
+  }
 }
 
 function* writes({ success, failure }: TxnRequest): Generator<KeyRange> {

@@ -31,7 +31,7 @@ import { prevKvTag, runPut } from "./put.ts";
 import { previousValues } from "./previous-values.ts";
 import { mayBeLarge, readsPerChange, weightOf } from "./txn-weight.ts";
 import { PathReader } from "./txn-path.ts";
-import { writtenRange } from "./txn-range.ts";
+import { txnRanges, writtenRange } from "./txn-range.ts";
 import { type KvResponse, writeInnerHeader } from "./response.ts";
 import { TxnAnswer } from "./txn-answer.ts";
 import { checkTxn } from "./txn-check.ts";
@@ -115,7 +115,8 @@ export function largeTxn(
   return {
     range: writtenRange(request),
     run,
-    finish: (revision) => failure ?? { revision, body, rest: answer.rest() },
+    finish: (revision) =>
+      failure ?? { revision, body, rest: answer.rest(), ranges: [...txnRanges(request, revision)] },
   };
 }
 
@@ -165,7 +166,7 @@ function* runOperationInSteps(
       try {
         while (!range.step()) yield;
       } finally {
-        // The sender of the answer pins the store itself.
+        // The sender of the answer has a pin of its own.
         range.close();
       }
       appendRange(target, range, revision);

@@ -33,7 +33,7 @@ export function isOfBackend(checkpoint: IndexCheckpoint, backend: Backend): bool
 export class CheckpointJob {
   readonly revision: number;
   readonly compacted: number;
-  readonly #store: Store;
+  readonly #release: () => void;
   readonly #writer: IndexImageWriter;
   #isOver = false;
 
@@ -51,11 +51,10 @@ export class CheckpointJob {
   }
 
   private constructor(store: Store, compacted: number) {
-    this.#store = store;
     this.revision = store.currentRevision;
     this.compacted = compacted;
     this.#writer = new IndexImageWriter(store.index, this.revision, this.compacted);
-    store.pin();
+    this.#release = store.delayCompactions(compacted);
   }
 
   /** Writes about `count` keys. Returns "failed" if the index exceeds the limits of an image. */
@@ -74,8 +73,7 @@ export class CheckpointJob {
 
   /** Abandons the checkpoint, and lets compaction continue. */
   cancel(): void {
-    if (this.#isOver) return;
     this.#isOver = true;
-    this.#store.unpin();
+    this.#release();
   }
 }

@@ -21,6 +21,7 @@ export {
   setScheduledCompaction,
 } from "./compaction/compact-marks.ts";
 export type { Compaction } from "./compaction/compactor.ts";
+export { type PinnedRange, pinnedRange } from "./compaction/pins.ts";
 export { CheckpointJob, type IndexCheckpoint } from "./index-checkpoint.ts";
 export { keyAfter, type RangeEnd, rangeEndOf } from "./key.ts";
 export {

@@ -6,6 +6,7 @@ import type { Backend, RecordCursor, ScanPosition } from "./backend.ts";
 import type { RecordLoader } from "./cold-reads.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 import { type Compaction, Compactor } from "./compaction/compactor.ts";
+import type { PinnedRange, Pins } from "./compaction/pins.ts";
 import { RecordSums, type StoredRecord } from "./hash/record-sums.ts";
 import { HistoricEvent } from "./historic-event.ts";
 import { leastKey } from "./key.ts";
@@ -19,6 +20,9 @@ import type { StoreEvent } from "./store-event.ts";
 import { KeyState, orderOf, type TreeCursor, TreeIndex } from "./tree/index.ts";
 import { WriteScratch, WriteTx } from "./write-tx.ts";
 
+/** Deletions sort before the records of a paused transaction in the batch, so each would shift them all. */
+const shiftedRecordsMax = 1024;
+
 export class Store {
   readonly backend: Backend;
   /** This field and the next two are internal to core/mvcc. */
@@ -29,6 +33,8 @@ export class Store {
   readonly counts = { puts: 0, deletes: 0, ranges: 0, txns: 0, putBytes: 0 };
   /** Reads ranges. */
   readonly ranges: RangeWriter;
+  /** What compaction keeps in memory for long reads. */
+  readonly pins: Pins;
   readonly #hashes = new HashStorage();
   readonly #sums = new RecordSums();
   readonly #compactor: Compactor;
@@ -52,8 +58,9 @@ export class Store {
     this.index = known instanceof IndexRestore ? known.index : new TreeIndex();
     this.recordCursor = backend.records.cursor();
     this.keyCursor = this.index.cursor();
-    this.ranges = new RangeWriter(this);
     this.#compactor = new Compactor(backend, this.index, this.#hashes, this.#sums);
+    this.pins = this.#compactor.pins;
+    this.ranges = new RangeWriter(this);
     this.#restore(known);
   }
 
@@ -222,6 +229,7 @@ export class Store {
 
   /** Continues the compaction for about `budget` µs. Returns true when nothing is left to delete. */
   compactStep(budget: number): boolean {
+    if ((this.#paused?.changes ?? 0) > shiftedRecordsMax) return this.#compactor.pending === 0;
     return this.#compactor.step(budget);
   }
 
@@ -240,13 +248,26 @@ export class Store {
     return this.#compactor.deletedRecords;
   }
 
-  /** Pauses compaction until the matching `unpin`, so that everything now readable stays readable. */
-  pin(): void {
-    this.#compactor.pin();
+  /**
+   * Keeps these ranges readable until the returned function is called. Compactions go on, and copy the
+   * records that the ranges see into memory. A moment must be readable now, or covered by a longer pin.
+   */
+  pin(ranges: readonly PinnedRange[]): () => void {
+    return this.pins.add(ranges);
   }
 
-  unpin(): void {
-    this.#compactor.unpin();
+  /**
+   * Makes compactions above revision `after` wait, until the returned function is called. It is for work
+   * that needs all history, and ends without a client's help.
+   */
+  delayCompactions(after = this.#compacted): () => void {
+    return this.#compactor.delay(after);
+  }
+
+  /** What an accepted compaction waits for: reads that pin more than `pins.keptBytesMax`, or a delay. */
+  get compactionWaitsFor(): "reads" | "maintenance" | undefined {
+    if (this.#compactor.isDelayed) return "maintenance";
+    return this.#compactor.isWaitingForReads ? "reads" : undefined;
   }
 
   get isPinned(): boolean {
@@ -260,14 +281,14 @@ export class Store {
 
   /**
    * Begins HashKV at a revision, 0 being the current one. A revision that was compacted lately is
-   * answered with the hash of that compaction, as etcd does. Compaction deletes nothing until the
+   * answered with the hash of that compaction, as etcd does. Later compactions wait until the
    * job is done or cancelled.
    * @throws compacted, futureRev
    */
   hashByRevision(revision: number): HashJob {
     // Revision 0 may itself have been compacted; etcd then answers with that compaction's hash.
     const stored = this.#hashes.get(revision);
-    if (stored !== undefined) return new HashJob(this.#compactor, undefined, stored);
+    if (stored !== undefined) return new HashJob(undefined, stored, () => {});
     if (revision > 0 && revision < this.#compacted) throw errors.compacted();
     if (revision > this.#current) throw errors.futureRev();
     const at = revision === 0 ? this.#current : revision;
@@ -276,7 +297,7 @@ export class Store {
       revision: at,
       keepsNothing: at < 0 || this.index.count(leastKey, undefined, at, this.liveRevision) === 0,
     });
-    return new HashJob(this.#compactor, hash, undefined);
+    return new HashJob(hash, undefined, this.delayCompactions());
   }
 
   /** Calls `visit` for every live key with a lease, to rebuild the lease table. */
@@ -328,19 +349,18 @@ export class Store {
 
 /** A HashKV under way. */
 export class HashJob {
-  readonly #compactor: Compactor;
+  readonly #release: () => void;
   #running: RevisionHash | undefined;
   #result: KeyValueHash | undefined;
 
   constructor(
-    compactor: Compactor,
     running: RevisionHash | undefined,
     result: KeyValueHash | undefined,
+    release: () => void,
   ) {
-    this.#compactor = compactor;
+    this.#release = release;
     this.#running = running;
     this.#result = result;
-    if (running !== undefined) compactor.pin();
   }
 
   /** The revision that `step` reads next; undefined at the end. */
@@ -359,8 +379,7 @@ export class HashJob {
 
   /** Abandons the hash, and lets compaction continue. */
   cancel(): void {
-    if (this.#running === undefined) return;
     this.#running = undefined;
-    this.#compactor.unpin();
+    this.#release();
   }
 }

@@ -1,5 +1,5 @@
 // Evaluates a transaction's comparisons, which choose its branch (etcdserver/txn/txn.go applyCompare).
-import { assert, compareBytes, id64Signed, ownBytes, zeroId } from "../../base/index.ts";
+import { compareBytes, id64Signed, ownBytes, zeroId } from "../../base/index.ts";
 import {
   type Compare,
   CompareResult,
@@ -44,7 +44,7 @@ const nestsRange = ({ request }: RequestOp): boolean =>
 
 /**
  * Like `choosePath`, with a pause after about `stepKeys` keys. All steps see the present revision, so
- * the caller must pin the store before it lets others run.
+ * the caller must pin `txnRanges` before it lets others run.
  */
 export const choosePathInSteps = (
   store: Store,
@@ -108,7 +108,7 @@ interface Scan {
 /** Returns whether the comparison holds, or undefined if the step ended first. */
 function continueScan(steps: Steps, scan: Scan): boolean | undefined {
   const { store, revision } = steps;
-  const { index, keyCursor, recordCursor } = store;
+  const { index, keyCursor } = store;
   const { compare } = scan;
   const end = rangeEndOf(compare.rangeEnd);
   if (end === "single") return holdsForOne(store, compare, revision);
@@ -126,7 +126,7 @@ function continueScan(steps: Steps, scan: Scan): boolean | undefined {
     scan.found = true;
     if (!holdsForKey(store, compare)) return false;
     if (!readsRecords) continue;
-    steps.left -= keysPerRecord + (recordCursor.end - recordCursor.start) / bytesPerKey;
+    steps.left -= keysPerRecord + view.value.length / bytesPerKey;
   }
 }
 
@@ -174,10 +174,8 @@ function holdsForKey(store: Store, compare: Compare): boolean {
 }
 
 function readState(store: Store): void {
-  const { recordCursor } = store;
-  const found = recordCursor.seek(state.main, state.sub);
-  assert(found, "an indexed record is in the backend");
-  view.read(recordCursor.buffer, recordCursor.start, recordCursor.end);
+  const { buffer, start, end } = store.pins.seek(store.recordCursor, state.main, state.sub);
+  view.read(buffer, start, end);
 }
 
 /** Compares with the request's number. A missing or mismatched one counts as 0. */

@@ -9,7 +9,7 @@ import type { Healer } from "../healing/index.ts";
 import type { HealthCounts, ProcessVariables } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import {
-  addAlarmMetrics,
+  addStorageMetrics,
   addAutopilotMetrics,
   addGrpcMetrics,
   addHandshakeMetrics,
@@ -104,7 +104,7 @@ export class ServerMetrics {
     const { cluster, memberId } = server;
     const isMember = (hex: string): boolean =>
       cluster.members().some(({ id }) => id64Hex(id) === hex);
-    addAlarmMetrics(this.registry, server);
+    addStorageMetrics(this.registry, server);
     this.network.feed(this.registry, memberId, isMember);
     feedServer(this.registry, {
       server,

@@ -1,7 +1,7 @@
 // server/metrics: the content of /metrics. Modules count in plain fields, which are read at each scrape,
 // so requests allocate nothing. All of etcd's names, kinds, labels and buckets exist from the start. A
 // family is zero until `MetricsRegistry.feed` gives it a source.
-export { addAlarmMetrics } from "./alarm-metrics.ts";
+export { addStorageMetrics } from "./storage-metrics.ts";
 export { addAutopilotMetrics } from "./autopilot-metrics.ts";
 export { etcdFamilies } from "./etcd-families.ts";
 export { counter, type Family, gauge, type Reader, type Sample } from "./family.ts";

@@ -199,9 +199,9 @@ class AnswerInParts {
       if (this.#sent > 0) this.#takenBefore = taken;
       const isAwaited = this.#answer.permit !== undefined && this.#context.admission.isShort;
       if (this.#stalledChecks >= (isAwaited ? 1 : checksMax)) return this.#abort();
-      // Unread parts block compaction, and a replaced database is closed after a minute.
+      // Unread parts may pin too much, and a replaced database is closed after a minute.
       const isReplaced = store !== this.#context.server.store;
-      if (isReplaced || store.pendingCompactions > 0) this.#unpin();
+      if (isReplaced || store.compactionWaitsFor === "reads") this.#unpin();
     });
   }
 
@@ -263,14 +263,11 @@ function replyFromHistory(
   response: PiecedResponse,
   permit: Permit | undefined,
 ): void {
-  const { revision, body, rest } = response;
-  const { store } = context.server;
-  let isPinned = true;
-  store.pin();
+  const { revision, body, rest, ranges = [] } = response;
+  const release = context.server.store.pin(ranges);
   const close = (): void => {
     rest?.return?.();
-    if (isPinned) store.unpin();
-    isPinned = false;
+    release();
   };
   replyWhenMade(context, call, { revision, body, close, permit }, () => {
     if (rest?.next().done === false) return false;

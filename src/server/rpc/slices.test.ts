@@ -210,17 +210,19 @@ function unread(
 }
 
 for (const { method, request, kvsOf } of slowlyRead) {
-  test(`a compaction waits ten seconds for an unread answer of ${method}, which stays as it was`, () => {
-    const { turns, readOn } = unread(method, request);
-    const { clock, server } = turns.test;
-    turns.put(60, 10);
-    server.store.compact(server.store.currentRevision);
-    assert.equal(server.store.compactStep(Infinity), false, "what is still to be sent is there");
-    clock.advance(10_001);
-    assert.ok(server.store.compactStep(Infinity));
-    const kvs = kvsOf(readOn());
-    assert.deepEqual(new Set(kvs.map((kv) => decodeKeyValue(kv).value.length)), new Set([MiB]));
-    assert.equal(kvs.length, 60);
+  test(`an unread answer of ${method} stays as it was, and delays a compaction only if it pins too much`, () => {
+    for (const fits of [true, false]) {
+      const { turns, readOn } = unread(method, request);
+      const { store } = turns.test.server;
+      if (!fits) store.pins.keptBytesMax = MiB;
+      turns.put(60, 10);
+      store.compact(store.currentRevision);
+      assert.equal(store.compactStep(Infinity), fits);
+      turns.test.clock.advance(10_001);
+      assert.ok(store.compactStep(Infinity));
+      const lengths = kvsOf(readOn()).map((kv) => decodeKeyValue(kv).value.length);
+      assert.deepEqual([lengths, store.pins.keptBytes], [Array(60).fill(MiB), 0]);
+    }
   });
 }
 
@@ -341,8 +343,8 @@ for (const leaves of [false, true]) {
       Object.assign(call, { ended: leaves });
     });
     clock.settle();
-    assert.deepEqual(seen, [0, false], "nothing was sent or compacted yet");
-    assert.ok(server.store.compactStep(Infinity));
+    assert.deepEqual(seen, [0, true], "the compaction ended before anything was sent");
+    assert.equal(server.store.isPinned, false);
     const { prevKvs } = decodeDeleteRangeResponse(concatBytes(parts));
     assert.deepEqual(
       prevKvs.map((kv) => decodeKeyValue(kv).value.length),

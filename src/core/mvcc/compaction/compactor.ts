@@ -1,4 +1,3 @@
-import { assert } from "../../../base/index.ts";
 import type { Backend, ScanPosition } from "../backend.ts";
 import {
   finishedCompaction,
@@ -6,6 +5,7 @@ import {
   setFinishedCompaction,
   setScheduledCompaction,
 } from "./compact-marks.ts";
+import { Pins } from "./pins.ts";
 import { leastKey } from "../key.ts";
 import { type HashStorage, RevisionHash } from "../hash/revision-hash.ts";
 import type { RecordSums } from "../hash/record-sums.ts";
@@ -14,6 +14,8 @@ import { orderOf, type TreeIndex } from "../tree/index.ts";
 /** Superseded records that are sorted together. That takes about 2 ms. */
 const sortedRecordsMax = 32 * 1024;
 const sortedPerUnit = 16;
+const rangesPerUnit = 16;
+const copiedBytesPerUnit = 1024;
 
 /** One accepted compaction. `done` turns true when its records are deleted. */
 export interface Compaction {
@@ -25,6 +27,8 @@ interface Job {
   readonly revision: number;
   readonly previous: number;
   readonly hashed: boolean;
+  /** How many of the superseded records have been offered to the pins; undefined after the last. */
+  offered: number | undefined;
   done: boolean;
 }
 
@@ -34,6 +38,9 @@ interface Job {
  * must not leave a key's record without its tombstone.
  */
 export class Compactor {
+  readonly pins: Pins;
+  /** Whether the last step ended because the pins had no room for a record. */
+  isWaitingForReads = false;
   readonly #backend: Backend;
   readonly #index: TreeIndex;
   readonly #hashes: HashStorage;
@@ -42,10 +49,11 @@ export class Compactor {
   readonly #sums: RecordSums;
   /** The first positions of the queue of superseded records, by revision, and how many are deleted. */
   #sorted: { readonly order: ArrayLike<number>; deleted: number } | undefined;
-  #pins = 0;
+  readonly #delays = new Set<{ readonly after: number }>();
   #deleted = 0;
 
   constructor(backend: Backend, index: TreeIndex, hashes: HashStorage, sums: RecordSums) {
+    this.pins = new Pins(index, backend.records.borrowingCursor());
     this.#sums = sums;
     this.#backend = backend;
     this.#index = index;
@@ -72,29 +80,33 @@ export class Compactor {
     // As in etcd, a compaction has no hash if the previous one was unfinished.
     const hashed = scheduledCompaction(this.#backend) === finishedCompaction(this.#backend);
     setScheduledCompaction(this.#backend, revision);
-    const job: Job = { revision, previous, hashed, done: false };
+    const job: Job = { revision, previous, hashed, offered: 0, done: false };
     this.#jobs.push(job);
     return job;
   }
 
-  /** Pauses all deletion until the matching `unpin`. */
-  pin(): void {
-    this.#pins++;
+  /** Makes compactions above revision `after` wait, until the returned function is called. */
+  delay(after: number): () => void {
+    const delay = { after };
+    this.#delays.add(delay);
+    return () => void this.#delays.delete(delay);
   }
 
   get isPinned(): boolean {
-    return this.#pins > 0;
+    return this.pins.count + this.#delays.size > 0;
   }
 
-  unpin(): void {
-    assert(this.#pins > 0, "what is unpinned was pinned");
-    this.#pins--;
+  /** Whether the next compaction waits for a `delay`. */
+  get isDelayed(): boolean {
+    const revision = this.#jobs[0]?.revision ?? -Infinity;
+    return [...this.#delays].some(({ after }) => after < revision);
   }
 
   /** Continues for about `budget` µs. Returns true when nothing is left to do. */
   step(budget: number): boolean {
     let left = budget;
-    while (this.#jobs.length > 0 && this.#pins === 0) {
+    this.isWaitingForReads = false;
+    while (this.#jobs.length > 0 && !this.isDelayed) {
       left = this.#advance(this.#jobs[0]!, left);
       if (left <= 0) return false;
       this.#jobs.shift();
@@ -105,6 +117,7 @@ export class Compactor {
   #advance(job: Job, budget: number): number {
     let left = budget;
     if (job.hashed) left = this.#hashRecords(job, left);
+    if (left > 0) left = this.#keepPinned(job, left);
     if (left > 0) left = this.#deleteSuperseded(job.revision, left);
     if (left > 0) left = this.#deleteTombstones(job.revision, left);
     if (left <= 0) return 0;
@@ -127,6 +140,30 @@ export class Compactor {
       this.#sums,
     );
     return this.#hash.step(budget);
+  }
+
+  /** Offers the pins every record that the job will delete. Later pins are above its revision. */
+  #keepPinned(job: Job, budget: number): number {
+    if (job.offered === undefined) return budget;
+    const { superseded, keys } = this.#index;
+    const { pins } = this;
+    const ranges = pins.rangesUpTo(job.revision);
+    let left = budget;
+    for (; ranges > 0 && job.offered < superseded.size; job.offered++) {
+      const at = job.offered;
+      if (superseded.mainAt(at) > job.revision) break;
+      if (left <= 0) return 0;
+      const before = pins.keptBytes;
+      if (!pins.keep(superseded.subAt(at), superseded.refAt(at), superseded.mainAt(at))) {
+        this.isWaitingForReads = true;
+        return 0;
+      }
+      left -=
+        1 + (ranges + pins.count) / rangesPerUnit + (pins.keptBytes - before) / copiedBytesPerUnit;
+    }
+    job.offered = undefined;
+    keys.compacted = job.revision;
+    return left;
   }
 
   /** Whether a compaction at `revision` keeps no revision at or below it. */
@@ -185,8 +222,12 @@ export class Compactor {
   }
 
   #deleteTombstones(revision: number, budget: number): number {
-    const { tombstones } = this.#index;
+    const { tombstones, released } = this.#index;
     let left = budget;
+    // These come first, because a later tombstone of the same key would free their entry.
+    for (; left > 0 && released.size > 0; left--, released.dropHead()) {
+      this.#index.forget(released.refAt(0), released.mainAt(0), released.subAt(0));
+    }
     while (left > 0 && tombstones.headMain() < revision) {
       const [main, sub, entry] = [tombstones.mainAt(0), tombstones.subAt(0), tombstones.refAt(0)];
       tombstones.dropHead();

@@ -18,7 +18,7 @@ const sumsPerUnit = 4;
 
 /**
  * Computes HashKV in slices: CRC-32C over all records up to a revision (storage/mvcc/hash.go).
- * Compaction must delete nothing meanwhile. Members agree however far their deletions have come, because
+ * Later compactions must wait meanwhile. Members agree however far their deletions have come, because
  * the hash skips compacted records that etcd's index would not keep. Those are the ones in our garbage
  * queues, so no key is looked up.
  */
@@ -87,13 +87,15 @@ export class RevisionHash {
     // If no key is kept, etcd's hash skips nothing. Records awaiting deletion count as deleted.
     const upTo = this.#keepsNothing ? this.#compactRevision : this.#revision;
     const needed = this.#compactRevision !== neverCompacted;
-    while (needed && left > 0 && this.#collected < superseded.size) {
-      if (superseded.mainAt(this.#collected) > upTo) break;
-      const node = superseded.refAt(this.#collected++);
+    // An earlier compaction may have deleted records since the last step.
+    let at = Math.max(0, this.#collected - superseded.droppedCount);
+    while (needed && left > 0 && at < superseded.size && superseded.mainAt(at) <= upTo) {
+      const node = superseded.refAt(at++);
       const main = keys.main(node);
       if (main <= this.#compactRevision) this.#skipped.add(revisionKeyOf(main, keys.sub(node)));
       left--;
     }
+    this.#collected = superseded.droppedCount + at;
     if (left > 0) this.#collecting = false;
     return left;
   }

@@ -3,6 +3,7 @@
 import { assert, emptyBytes, ownBytes } from "../../../base/index.ts";
 import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import type { RecordCursor } from "../backend.ts";
+import type { RecordBytes } from "../compaction/pins.ts";
 import type { ByteWriter } from "../record/byte-writer.ts";
 import { type RangeEnd, rangeEndOf } from "../key.ts";
 import { KeyValueView } from "../record/key-value.ts";
@@ -168,15 +169,14 @@ export class RangeWriter {
   }
 
   #writeRecord(tag: number, writer: ByteWriter): void {
-    this.#seek(this.#state);
-    const { buffer, start, end } = this.#record;
+    const { buffer, start, end } = this.#seek(this.#state);
     writer.bytesField(tag, buffer, start, end);
   }
 
   /** Reads a record that the index names, and returns its length. */
   readLength(main: number, sub: number): number {
-    this.#seek({ main, sub });
-    return this.#record.end - this.#record.start;
+    const record = this.#seek({ main, sub });
+    return record.end - record.start;
   }
 
   /** Sums the sizes of a range's current records. It stops early at the given limit. */
@@ -189,8 +189,8 @@ export class RangeWriter {
     const state = this.#state;
     if (end === "single") {
       if (!index.get(key, readRevision, state)) return 0;
-      this.#seek(state);
-      return this.#record.end - this.#record.start;
+      const record = this.#seek(state);
+      return record.end - record.start;
     }
     let bytes = 0;
     keyCursor.start(key, end);
@@ -198,8 +198,8 @@ export class RangeWriter {
       const entry = keyCursor.nextLive();
       if (entry === 0) break;
       index.keys.get(entry, state);
-      this.#seek(state);
-      bytes += this.#record.end - this.#record.start;
+      const record = this.#seek(state);
+      bytes += record.end - record.start;
     }
     return bytes;
   }
@@ -292,7 +292,7 @@ export class RangeWriter {
   }
 
   #emptyGather(): RecordGather {
-    const gathered = (this.#gathered ??= new RecordGather(this.#store.backend.records, kvsTag));
+    const gathered = (this.#gathered ??= new RecordGather(this.#store, kvsTag));
     gathered.clear();
     return gathered;
   }
@@ -379,8 +379,8 @@ export class RangeWriter {
 
   /** The value of a key that `gather` found. It is borrowed until the next read. */
   valueAt(item: RangeItem): Uint8Array {
-    this.#seek(item);
-    this.#view.read(this.#record.buffer, this.#record.start, this.#record.end);
+    const { buffer, start, end } = this.#seek(item);
+    this.#view.read(buffer, start, end);
     return this.#view.value;
   }
 
@@ -395,9 +395,8 @@ export class RangeWriter {
     if (fits) this.#valuesEnd = item.end;
   }
 
-  #seek(state: Pick<KeyState, "main" | "sub">): void {
-    const found = this.#record.seek(state.main, state.sub);
-    assert(found, "an indexed record is in the backend");
+  #seek({ main, sub }: Pick<KeyState, "main" | "sub">): RecordBytes {
+    return this.#store.pins.seek(this.#record, main, sub);
   }
 
   #writeKeyValue(request: RangeRequest, state: KeyState, writer: ByteWriter): void {
@@ -406,8 +405,7 @@ export class RangeWriter {
       else this.#writeWithoutValue(state, writer);
       return;
     }
-    this.#seek(state);
-    const { buffer, start, end } = this.#record;
+    const { buffer, start, end } = this.#seek(state);
     // Reserve space for the closing fields, so that a one-key answer does not grow twice.
     writer.ensure(end - start + rangeEndBytes);
     writer.bytesField(kvsTag, buffer, start, end);
@@ -427,8 +425,7 @@ export class RangeWriter {
 
   /** keys_only with a sort by value has read the record, so only the value is left out. */
   #writeWithoutValue(state: KeyState, writer: ByteWriter): void {
-    this.#seek(state);
-    const { buffer, start, end } = this.#record;
+    const { buffer, start, end } = this.#seek(state);
     const view = this.#view;
     view.read(buffer, start, end);
     const message = writer.beginMessage(kvsTag);

@@ -1,8 +1,10 @@
 // Reads the records of many keys. Keys come in key order, but records are stored in revision order.
 // Reading them in stored order finds neighbours on the same page, and avoids most searches from the root.
-import { assert, writeCount } from "../../../base/index.ts";
-import { type RecordBucket, type RecordCursor, RecordRun } from "../backend.ts";
+import { writeCount } from "../../../base/index.ts";
+import { type RecordCursor, RecordRun } from "../backend.ts";
+import type { Pins, RecordBytes } from "../compaction/pins.ts";
 import type { ByteWriter } from "../record/byte-writer.ts";
+import type { Store } from "../store.ts";
 import type { Ref } from "../tree/index.ts";
 import { CopyMemory } from "./copy-memory.ts";
 import { HotWriter } from "./hot-writer.ts";
@@ -36,6 +38,9 @@ export class RecordGather {
   count = 0;
   readonly #tag: number;
   readonly #cursor: RecordCursor;
+  readonly #pins: Pins;
+  /** What `#seek` has found: the cursor, or a record that is kept for a pin. */
+  #record: RecordBytes;
   readonly #mains = new Float64Array(gatherKeysMax);
   readonly #subs = new Float64Array(gatherKeysMax);
   readonly #entries = new Float64Array(gatherKeysMax);
@@ -62,8 +67,9 @@ export class RecordGather {
   #ascends = true;
   readonly #hot: HotWriter;
 
-  constructor(records: RecordBucket, tag: number) {
-    this.#cursor = records.borrowingCursor();
+  constructor({ backend, pins }: Store, tag: number) {
+    this.#record = this.#cursor = backend.records.borrowingCursor();
+    this.#pins = pins;
     this.#tag = tag;
     this.#hot = new HotWriter(tag, gatherKeysMax);
   }
@@ -115,7 +121,6 @@ export class RecordGather {
 
   /** Writes in key order: cached records from the cache, and the others from the backend. */
   #writeHot(count: number, writer: ByteWriter, lengthMax: number): number {
-    const cursor = this.#cursor;
     const hot = this.#hot;
     let isPositioned = false;
     for (let at = 0; at < count; at++) {
@@ -127,7 +132,7 @@ export class RecordGather {
       hot.flush(writer);
       const isNear = this.#seek(at, isPositioned);
       isPositioned = true;
-      const { buffer, start, end } = cursor;
+      const { buffer, start, end } = this.#record;
       writer.bytesField(this.#tag, buffer, start, end);
       if (!isNear) hot.offer(this.#mains[at]!, this.#subs[at]!, buffer, start, end);
     }
@@ -136,11 +141,10 @@ export class RecordGather {
   }
 
   #writeAsTheyCome(count: number, writer: ByteWriter, lengthMax: number): number {
-    const cursor = this.#cursor;
     for (let at = 0; at < count; at++) {
       if (writer.length >= lengthMax) return at;
       this.#seek(at, at > 0);
-      writer.bytesField(this.#tag, cursor.buffer, cursor.start, cursor.end);
+      writer.bytesField(this.#tag, this.#record.buffer, this.#record.start, this.#record.end);
     }
     return count;
   }
@@ -177,9 +181,8 @@ export class RecordGather {
     const start = this.#starts[at]!;
     if (start !== 0) return writer.bytesField(this.#tag, held, start, this.#ends[at]!);
     // This record is not buffered.
-    const cursor = this.#cursor;
     this.#seek(at, false);
-    writer.bytesField(this.#tag, cursor.buffer, cursor.start, cursor.end);
+    writer.bytesField(this.#tag, this.#record.buffer, this.#record.start, this.#record.end);
   }
 
   /**
@@ -193,6 +196,10 @@ export class RecordGather {
     const cursor = this.#cursor;
     for (let at = 0; at < count;) {
       this.#seek(this.#sorted[at]!, false);
+      if (this.#record !== cursor) {
+        this.#starts[this.#sorted[at++]!] = 0;
+        continue;
+      }
       let before: number;
       // Stop skipping at a run without a wanted record, because one revision may have thousands of
       // records.
@@ -314,7 +321,7 @@ export class RecordGather {
     const cursor = this.#cursor;
     const main = this.#mains[at]!;
     const sub = this.#subs[at]!;
-    if (isPositioned) {
+    if (isPositioned && this.#record === cursor) {
       const distance = main - cursor.main;
       if (distance >= 0 && distance <= stepsMax) {
         for (let step = 0; step < stepsMax && cursor.next(); step++) {
@@ -323,8 +330,7 @@ export class RecordGather {
         }
       }
     }
-    const found = cursor.seek(main, sub);
-    assert(found, "an indexed record is in the backend");
+    this.#record = this.#pins.seek(cursor, main, sub);
     return false;
   }
 }

@@ -157,7 +157,7 @@ test("an answer is held in pieces of about a megabyte: no memory of it grows or 
   }
 });
 
-test("what is not held is read once more, as it was, and until then nothing of it is deleted", () => {
+test("what is not held is read once more, as it was, although it has been compacted", () => {
   for (const request of [all(), all({ sortTarget: SortTarget.VALUE }), all({ limit: 8999 })]) {
     const store = filled(21_000, "x".repeat(100));
     const expected = atOnce(store, request);
@@ -168,11 +168,11 @@ test("what is not held is read once more, as it was, and until then nothing of i
     assert.ok(heldBytes < 2_500_000 && heldBytes < length / 1.5, `${heldBytes} of ${length}`);
     for (const at of [1, 15_000, 30_000]) put(store, at, "later");
     store.compact(store.currentRevision);
-    assert.equal(store.compactStep(1_000_000), false);
+    assert.ok(store.compactStep(1_000_000));
     assert.ok(equalBytes(bytesOf(sliced.body), expected));
     assert.ok(sliced.body.isHeld);
     sliced.close();
-    assert.ok(store.compactStep(1_000_000));
+    assert.equal(store.pins.keptBytes, 0);
   }
 });
 
@@ -219,9 +219,11 @@ test("small ranges, single keys and counts are not sliced", () => {
   }
 });
 
-test("a range given up lets compaction go on", () => {
+test("a range given up lets a compaction go on that had no room for its records", () => {
   const store = filled(2000);
+  store.pins.keptBytesMax = 0;
   const sliced = SlicedRange.of(store, all());
+  put(store, 1, "late");
   store.compact(store.currentRevision);
   assert.equal(store.compactStep(1_000_000), false);
   sliced.close();

@@ -1,6 +1,7 @@
 import { ownBytes } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
 import { ReadAttempts, type WantedRecords } from "../cold-reads.ts";
+import { pinnedRange } from "../compaction/pins.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter, pieceBytes } from "../record/pieced-writer.ts";
 import { keyAfter, rangeEndOf } from "../key.ts";
@@ -23,7 +24,7 @@ const firstKeys = 256;
 
 /**
  * A large range, read in steps between which the store may change, and answered as if it had been read
- * at once: all steps read the revision of the first, and compaction deletes nothing until `close`.
+ * at once: all steps read the revision of the first, which is pinned until `close`.
  */
 export class SlicedRange {
   /** The answer's body, whole when `step` has returned true. */
@@ -35,6 +36,7 @@ export class SlicedRange {
   readonly #moment: Moment;
   readonly #count: number;
   readonly #attempts = new ReadAttempts();
+  readonly #release: () => void;
   #left: number;
   #written = 0;
   #isRead = false;
@@ -57,7 +59,7 @@ export class SlicedRange {
   }
 
   /**
-   * Fixes what a range will see, for a read that begins later. The store must stay pinned until then.
+   * Fixes what a range will see, for a read that begins later. The caller must pin it until then.
    * @throws futureRev, compacted
    */
   static plan(store: Store, request: RangeRequest): () => SlicedRange | SlicedSort {
@@ -88,7 +90,7 @@ export class SlicedRange {
     this.#moment = found.moment;
     this.#count = found.count;
     this.#left = request.limit > 0 ? request.limit : Infinity;
-    store.pin();
+    this.#release = store.pin([pinnedRange(request, found.moment)]);
   }
 
   /** The number of keys written, as a list with one element. */
@@ -114,11 +116,10 @@ export class SlicedRange {
     return this.#isRead || this.#isClosed;
   }
 
-  /** Releases the range, whether or not it has finished, and lets compaction continue. */
+  /** Releases the range, whether or not it has finished. */
   close(): void {
-    if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#store.unpin();
+    this.#release();
   }
 
   /** Reads up to either limit, and returns the number of keys; undefined if a record is cold. */

@@ -1,6 +1,7 @@
 import { assert } from "../../../base/index.ts";
 import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import { ReadAttempts, type WantedRecords } from "../cold-reads.ts";
+import { pinnedRange } from "../compaction/pins.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter } from "../record/pieced-writer.ts";
 import { rangeEndOf } from "../key.ts";
@@ -36,6 +37,7 @@ export class SlicedSort {
   readonly body = new PiecedWriter();
   readonly headerRevision: number;
   readonly #store: Store;
+  readonly #release: () => void;
   readonly #request: RangeRequest;
   readonly #end: Uint8Array | undefined;
   readonly #moment: Moment;
@@ -74,7 +76,7 @@ export class SlicedSort {
     this.#count = found.count;
     this.#next = this.#request.key;
     this.#merger = new RunMerger(request, (item) => store.ranges.valueAt(item));
-    store.pin();
+    this.#release = store.pin([pinnedRange(request, found.moment)]);
   }
 
   /** The number of keys written, as a list with one element. */
@@ -91,13 +93,12 @@ export class SlicedSort {
     return this.#isRead;
   }
 
-  /** Releases the range, whether or not it has finished, and lets compaction continue. */
+  /** Releases the range, whether or not it has finished. */
   close(): void {
-    if (this.#isClosed) return;
     this.#isClosed = true;
     this.#merger.clear();
     this.#ahead = [];
-    this.#store.unpin();
+    this.#release();
   }
 
   /** Sorts the next run of keys, the first of which is `from` or behind it. */

@@ -84,7 +84,7 @@ export class BulkLoad {
       else if (ref === entry) this.live++;
       const older = words[at + 5]!;
       if (older === 0) break;
-      note(this.#superseded, main, 0, older);
+      note(this.#superseded, main, entry, older);
       ref = older;
     }
     if (this.#refs.length === leafFill) this.#closeLeaf();

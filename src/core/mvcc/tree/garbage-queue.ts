@@ -24,6 +24,11 @@ export class GarbageQueue {
     return this.#tail - this.#head;
   }
 
+  /** The number of entries that have left the head. */
+  get droppedCount(): number {
+    return this.#head;
+  }
+
   push(main: number, sub: number, ref: Ref): void {
     if (this.#tail - this.#dropped * blockEntries === this.#blocks.length * blockEntries) {
       this.#blocks.push(new Block());

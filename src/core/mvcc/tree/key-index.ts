@@ -22,6 +22,10 @@ const versionElsewhere = 0xffff_ffff;
 
 export class KeyIndex {
   readonly arena: Arena;
+  /** Compaction has freed, or is freeing, what hangs from a revision at or below this one. */
+  compacted = -1;
+  /** Compacted revisions that pinned reads still see, by entry, oldest first. */
+  readonly kept = new Map<Ref, KeyState[]>();
   readonly #longVersions = new Map<Ref, number>();
 
   constructor(arena: Arena) {
@@ -128,8 +132,7 @@ export class KeyIndex {
 
   /**
    * The key as it was at the end of main revision `at`; false, and not `live`, when it did not
-   * exist. `at` must not lie below the compacted revision: the chain is not kept whole below it,
-   * and is never followed past the first revision at or below `at`. `subEnd` is that of a `Moment`.
+   * exist. Below the compacted revision, only what is pinned can be read. `subEnd` is that of a `Moment`.
    */
   getAt(entry: Ref, at: number, into: KeyState, subEnd?: number): boolean {
     let ref = entry;
@@ -142,10 +145,12 @@ export class KeyIndex {
         into.leased = false;
         return false;
       }
-      const next = this.older(ref);
+      const next = main > this.compacted ? this.older(ref) : 0;
       if (next === 0) {
         into.clear();
-        return false;
+        const kept = this.#keptAt(entry, at, subEnd);
+        if (kept?.live === true) Object.assign(into, kept);
+        return into.live;
       }
       ref = next;
     }
@@ -157,12 +162,18 @@ export class KeyIndex {
     do {
       const chunk = chunkOf(ref);
       const unit = ref & chunkMask;
-      if (this.arena.doubles[chunk]![unit]! <= at) {
-        return this.arena.words[chunk]![(unit << 1) + 4]! < deadFlag;
-      }
+      const main = this.arena.doubles[chunk]![unit]!;
+      if (main <= at) return this.arena.words[chunk]![(unit << 1) + 4]! < deadFlag;
+      if (main <= this.compacted) return this.#keptAt(entry, at)?.live === true;
       ref = this.arena.words[chunk]![(unit << 1) + 5]!;
     } while (ref !== 0);
     return false;
+  }
+
+  #keptAt(entry: Ref, at: number, subEnd = Infinity): KeyState | undefined {
+    return this.kept
+      .get(entry)
+      ?.findLast(({ main, sub }) => main < at || (main === at && sub < subEnd));
   }
 }
 

@@ -20,10 +20,14 @@ export interface Change {
 export class TreeIndex {
   readonly keys = new KeyIndex(new Arena());
   readonly tree = new BTree(this.keys);
-  /** Superseded revisions. They can be removed once the compacted revision reaches `main`. */
+  /** Superseded revisions: removable once the compacted revision reaches `main`. `sub` is the key's entry. */
   readonly superseded = new GarbageQueue();
   /** Tombstones: removable once the compacted revision is above `main`. */
   readonly tombstones = new GarbageQueue();
+  /** The revisions of compacted tombstones whose keys stay in the index for pinned reads, by entry. */
+  readonly #keptTombstones = new Map<Ref, Pick<Change, "main" | "sub">>();
+  /** Those that no read needs any more. The next compaction forgets their keys. */
+  readonly released = new GarbageQueue();
   readonly #path = new TreePath();
   readonly #scratch = new KeyState();
   #size = 0;
@@ -184,11 +188,29 @@ export class TreeIndex {
   forget(entry: Ref, main: number, sub: number): void {
     const { keys } = this;
     if (!keys.isDead(entry) || keys.main(entry) !== main || keys.sub(entry) !== sub) return;
+    if (keys.kept.has(entry)) return void this.#keptTombstones.set(entry, { main, sub });
     const found = this.tree.find(keys.key(entry), this.#path);
     assert(found && this.tree.entryAt(this.#path) === entry, "a tombstone's key is in the index");
     this.tree.remove(this.#path);
     keys.release(entry);
     this.#size--;
+  }
+
+  /** Lets pinned reads see a revision after compaction has freed its node. */
+  keep(state: KeyState): void {
+    const { kept } = this.keys;
+    kept.set(state.entry, [...(kept.get(state.entry) ?? []), state]);
+  }
+
+  dropKept(state: KeyState): void {
+    const { kept } = this.keys;
+    const { entry } = state;
+    const others = kept.get(entry)!.filter((one) => one !== state);
+    if (others.length > 0) return void kept.set(entry, others);
+    kept.delete(entry);
+    const tombstone = this.#keptTombstones.get(entry);
+    this.#keptTombstones.delete(entry);
+    if (tombstone !== undefined) this.released.push(tombstone.main, tombstone.sub, entry);
   }
 
   #insert(key: Uint8Array, state: KeyState): Ref {
@@ -204,7 +226,7 @@ export class TreeIndex {
   #supersede(entry: Ref, main: number, before: KeyState): void {
     const node = this.keys.pushDown(entry, before);
     before.entry = entry;
-    this.superseded.push(main, 0, node);
+    this.superseded.push(main, entry, node);
   }
 
   #delete(path: TreePath, main: number, sub: number, before: KeyState): void {

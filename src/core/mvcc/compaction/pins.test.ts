@@ -1,0 +1,126 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { testBackend } from "../../../../test/test-backend.ts";
+import { bytesFromLatin1, latin1FromBytes, zeroId } from "../../../base/index.ts";
+import { BackendHash, ByteWriter, pinnedRange, Store } from "../index.ts";
+import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
+
+const keyOf = (at: number): Uint8Array => bytesFromLatin1(`k${String(at).padStart(4, "0")}`);
+const keysOf = (from: number, to: number): RangeRequest =>
+  makeRangeRequest({ key: keyOf(from), rangeEnd: keyOf(to) });
+
+function put(store: Store, at: number, value: string): void {
+  const tx = store.write();
+  tx.put(keyOf(at), bytesFromLatin1(value), zeroId);
+  tx.end();
+}
+
+function remove(store: Store, from: number, to: number): void {
+  const tx = store.write();
+  tx.deleteRange(keyOf(from), keyOf(to));
+  tx.end();
+}
+
+function compact(store: Store): boolean {
+  store.compact(store.currentRevision);
+  return store.compactStep(Infinity);
+}
+
+/** Pins a range now. `check` reads it again. */
+function reader(store: Store, request: RangeRequest): { check(): void; release(): void } {
+  const moment = store.momentToRead();
+  const release = store.pin([pinnedRange(request, moment)]);
+  const read = (): string => {
+    const writer = new ByteWriter(16);
+    store.ranges.write(request, writer, true, moment);
+    const count = store.ranges.count(request.key, request.rangeEnd, moment.at);
+    return `${count} ${latin1FromBytes(writer.buffer.subarray(writer.start, writer.at))}`;
+  };
+  const expected = read();
+  return { check: () => assert.equal(read(), expected), release };
+}
+
+test("a reader that never ends keeps one record of each of its keys, and every compaction ends", () => {
+  const store = new Store(testBackend());
+  for (let at = 0; at < 4; at++) put(store, at, "x".repeat(10_000));
+  const frozen = reader(store, keysOf(0, 2));
+  for (let round = 0; round < 50; round++) {
+    for (let at = 0; at < 4; at++) put(store, at, "y".repeat(10_000));
+    remove(store, 1, 3);
+    assert.ok(compact(store));
+    assert.equal(Math.floor(store.pins.keptBytes / 10_000), 2);
+    frozen.check();
+  }
+  frozen.release();
+  assert.deepEqual([store.pins.keptBytes, store.isPinned], [0, false]);
+});
+
+test("a compaction waits for reads only while their records do not fit", () => {
+  const store = new Store(testBackend());
+  store.pins.keptBytesMax = 25_000;
+  for (let at = 0; at < 4; at++) put(store, at, "x".repeat(10_000));
+  const [first, second] = [reader(store, keysOf(0, 2)), reader(store, keysOf(2, 4))];
+  remove(store, 0, 4);
+  assert.deepEqual([compact(store), store.compactionWaitsFor], [false, "reads"]);
+  first.check();
+  second.check();
+  first.release();
+  assert.deepEqual([store.compactStep(Infinity), store.compactionWaitsFor], [true, undefined]);
+  second.check();
+});
+
+test("hashes that overlap delay only the compactions that come after them", () => {
+  const store = new Store(testBackend());
+  let earlier = store.hashByRevision(0);
+  for (let round = 0; round < 5; round++) {
+    put(store, 0, "v");
+    assert.deepEqual([compact(store), store.compactionWaitsFor], [false, "maintenance"]);
+    const later = store.hashByRevision(0);
+    earlier.cancel();
+    assert.ok(store.compactStep(Infinity));
+    earlier = later;
+  }
+});
+
+test("pins change neither what their readers see, nor the database and its hashes", () => {
+  for (let seed = 1; seed <= 12; seed++) {
+    let state = seed;
+    const below = (count: number): number => (state = (state * 48_271) % 0x7fff_ffff) % count;
+    const stores = [new Store(testBackend()), new Store(testBackend())] as const;
+    const [store, plain] = stores;
+    const keys = seed % 2 === 0 ? 8 : 150;
+    const readers: ReturnType<typeof reader>[] = [];
+    for (let step = 0; step < 1200; step++) {
+      const [choice, at, length] = [below(100), below(keys), below(keys)];
+      if (choice < 70) for (const one of stores) put(one, at, `${step}`);
+      else if (choice < 76) for (const one of stores) remove(one, at, at + (length % 5));
+      else if (choice < 79) readers.push(reader(store, keysOf(at >> 2, at + length)));
+      else if (choice < 81) readers.splice(below(readers.length + 1), 1)[0]?.release();
+      else if (choice < 92) store.compactStep(1 + below(40));
+      else if (choice < 97) readers[below(readers.length + 1)]?.check();
+      else if (store.compactedRevision < store.currentRevision) {
+        assert.ok(store.compactStep(Infinity), `seed ${seed}`);
+        compact(plain);
+        store.compact(store.currentRevision);
+        if (choice < 99) continue;
+        // A HashKV runs beside the compaction that came before it.
+        const job = store.hashByRevision(0);
+        while (job.step(3) === undefined) store.compactStep(below(30));
+        assert.deepEqual(job.step(1), plain.hashByRevision(0).step(Infinity), `seed ${seed}`);
+      }
+    }
+    for (const one of readers) one.check();
+    const [hash, expected] = stores.map((one) => {
+      one.compactStep(Infinity);
+      return new BackendHash(one.backend, new Map()).step(Infinity);
+    });
+    assert.equal(hash, expected, `seed ${seed}`);
+    assert.deepEqual(store.compactionHashes(), plain.compactionHashes());
+    for (const one of readers) one.release();
+    for (const one of stores) {
+      put(one, 0, "last");
+      compact(one);
+    }
+    assert.deepEqual([store.index.size, store.pins.keptBytes], [plain.index.size, 0]);
+  }
+});
