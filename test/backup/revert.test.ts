@@ -37,6 +37,11 @@ test("a prefix comes back from a backup after its history is compacted, with a p
     "other=new",
   ]);
   assert.match(await site.run(...revert, `--to=${revision}`), /nothing to do/);
+
+  // A compacted transaction may have changed a key with a lease together with others.
+  await etcd.compact((await etcd.put("app/added", "again")).revision);
+  await site.refuses(/leaving out app\/lock could .*\n.*--partial/, ...revert, `--to=${revision}`);
+  assert.match(await site.run(...revert, `--to=${revision}`, "--partial"), /1 key changed/);
 });
 
 test("a time after the backup's end is refused, and so are another cluster and another history", async () => {

@@ -17,6 +17,7 @@ after(async () => {
 interface Preview {
   readonly at: number;
   readonly count: number;
+  readonly isRefused: boolean;
   readonly edits: Edit[];
   readonly warnings: string[];
   readonly options: { name: string; warning?: string }[];
@@ -91,6 +92,27 @@ test("a revert and a rename of a prefix leave a held lock alone, unless they are
   );
   await run("rename", { selection: { key: "app/lock" }, target: "moved/lock" });
   assert.equal((await etcd.get("moved/lock"))!.lease, lease.id);
+});
+
+test("half of a move is taken back only on request, also if the list hides leases", async () => {
+  await using lease = await etcd.lease({ ttlSeconds: 600 });
+  await etcd.put("move/todo", "job", { lease });
+  const move = etcd.txn().then(op.delete("move/todo"), op.put("move/done", "job"));
+  const { revision } = await move.commit();
+  const args = { selection: { prefix: "move/" }, revision, to: revision - 1, hidesLeased: true };
+  for (const action of ["undo", "revert"]) {
+    const { isRefused, options } = await preview(action, args);
+    assert.ok(isRefused);
+    assert.deepEqual(
+      options.map(({ name }) => name),
+      ["includeLeased", "partial"],
+    );
+    assert.match((await run(action, args))!.notes.join(), /half of a transaction/);
+    assert.ok(!(await preview(action, { ...args, partial: true })).isRefused);
+  }
+  assert.deepEqual(await state("move/"), { done: "job" });
+  await run("undo", { ...args, includeLeased: true });
+  assert.deepEqual(await state("move/"), { todo: "job" });
 });
 
 test("a search restores only the keys that it shows, and names the others", async () => {

@@ -123,7 +123,9 @@ test("undelete puts the last values back, and says which lose a lease", async (e
   await etcd.put("u/b", "3", { lease });
   const { revision } = await etcd.delete({ prefix: "u/" });
   assert.match(await refusalOf(etcd, "undelete", "u/a", "--since", revision + 1), /no deletion/);
-  assert.equal(await outputOf(etcd, "undelete", "u/", "--prefix", "--dry-run"), "put    u/a  2\n");
+  const dryRun = ["undelete", "u/", "--prefix", "--dry-run"];
+  assert.match(await refusalOf(etcd, ...dryRun), /leaving out u\/b could take back half/);
+  assert.equal(await outputOf(etcd, ...dryRun, "--partial"), "put    u/a  2\n");
   await etcd.leases.revoke(lease.id);
   assert.equal(
     await outputOf(etcd, "undelete", "u/", "--prefix", "--leased", "--dry-run"),

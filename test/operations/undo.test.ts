@@ -94,6 +94,55 @@ test("commands on a prefix neither revive a released lock nor break a held one",
   assert.equal((await etcd.get(held[0]!.key))?.modRevision, held[0]!.modRevision);
 });
 
+test("a move into or out of a lease is taken back whole, or not at all", async (etcd) => {
+  await using lease = await etcd.lease({ ttlSeconds: 600 });
+  const state = async () => (await etcd.list({ prefix: "y/" }).all()).map(({ key }) => key);
+  const move = (from: string, to: string, options = {}) =>
+    etcd
+      .txn()
+      .then(op.delete(from), op.put(to, "job", options))
+      .commit();
+  for (const [before, later] of [
+    [{ lease }, {}],
+    [{}, { lease }],
+  ]) {
+    await etcd.delete({ prefix: "y/" });
+    const { revision: to } = await etcd.put("y/todo", "job", before);
+    await move("y/todo", "y/done", later);
+    const undelete = ["undelete", "y/", "--prefix", "--since", to];
+    for (const argv of [
+      ["undo", to + 1],
+      ["revert", "y/", "--prefix", "--to", to],
+    ])
+      for (const flags of [[], ["--force"], ["--dry-run"], ["--leased=false"]])
+        assert.match(
+          await refusalOf(etcd, ...argv, ...flags),
+          /nothing was changed.* half of a transaction\n.*--leased.*--exclude.*--partial/,
+        );
+    assert.match(await refusalOf(etcd, ...undelete, "--leased"), /y\/done.*\n.*quorate undo/);
+    assert.deepEqual(await state(), ["y/done"]);
+    await outputOf(
+      etcd,
+      "undo",
+      to + 1,
+      "--dry-run",
+      `--exclude=y/${later?.lease ? "done" : "todo"}`,
+    );
+    await outputOf(etcd, "undo", to + 1, "--leased");
+    assert.deepEqual(await state(), ["y/todo"]);
+  }
+  // The key with the lease and the one to delete share no transaction, but a third key joins them.
+  const { revision } = await etcd.put("y/todo", "job", { lease });
+  await move("y/todo", "y/doing");
+  await move("y/doing", "y/done");
+  assert.match(await refusalOf(etcd, "revert", "y/", "--prefix", "--to", revision), /y\/todo/);
+  await etcd.delete("y/done");
+  assert.match(
+    (await quorate(etcd, "undelete", "y/", "--prefix", "--partial", "--dry-run")).err,
+    new RegExp(`deleted in 2 revisions.* --since ${revision + 3} `),
+  );
+});
+
 test("undo takes back a whole transaction, and names the rest of one that it splits", async (etcd) => {
   const { revision } = await etcd
     .txn()

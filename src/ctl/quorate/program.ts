@@ -24,6 +24,12 @@ const writeFlags = [
   json,
 ];
 
+/** The flags of the commands that take transactions back. */
+const undoFlags = [
+  ...writeFlags,
+  bool("partial", "go on even if the keys that are left out split a transaction"),
+];
+
 const history: CommandSpec = {
   use: "history [options] <key>",
   short: "Show every version of a key that history still has",
@@ -64,7 +70,7 @@ const undelete: CommandSpec = {
   flags: [
     bool("prefix", "all deleted keys with this prefix"),
     string("since", "leave alone what was deleted before this revision or time"),
-    ...writeFlags,
+    ...undoFlags,
   ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/undelete.ts")).undelete(call),
@@ -76,7 +82,7 @@ const revert: CommandSpec = {
   flags: [
     string("to", "the revision or time to go back to"),
     bool("prefix", "all keys with this prefix"),
-    ...writeFlags,
+    ...undoFlags,
     bool("from-backup", "take the keys from a backup; --dir and --s3-bucket imply it"),
     string("timeline", "the backup's timeline or cluster id"),
     ...storeFlagSpecs,
@@ -88,7 +94,7 @@ const revert: CommandSpec = {
 const undo: CommandSpec = {
   use: "undo [options] <revision> [prefix]",
   short: "Take back one transaction, or its part below a prefix",
-  flags: writeFlags,
+  flags: undoFlags,
   arguments: between(1, 2),
   run: async (call) => (await import("./run/undo.ts")).undo(call),
 };

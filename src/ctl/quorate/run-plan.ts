@@ -13,6 +13,7 @@ import {
   type PlanOptions,
   type Report,
   reportNotes,
+  splitText,
 } from "../../operations/history/index.ts";
 import { escapeBytes } from "../../operations/values/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
@@ -24,6 +25,7 @@ import { isJson, jsonLine } from "../printing/index.ts";
 /** Reads the flags that all writing commands share. */
 export const planOptionsOf = (call: Call): PlanOptions => ({
   includeLeased: call.flags.isChanged("leased") ? call.flags.bool("leased") : undefined,
+  partial: call.flags.isChanged("partial") && call.flags.bool("partial"),
   exclude: exclusionsOf(call),
 });
 
@@ -50,6 +52,9 @@ export async function runPlan(
   options: RunOptions = {},
 ): Promise<number> {
   await checkExclusions(call, etcd, plan);
+  const split = splitText(plan);
+  if (split !== undefined)
+    refusePlan(call, plan, `nothing was changed, because ${split}`, splitHint(plan));
   if (call.flags.bool("dry-run")) {
     showPlan(call, plan, options);
     await checkLimits(etcd, plan);
@@ -82,6 +87,15 @@ export async function runPlan(
       : "the same command does what remains";
   call.err([`Error: ${cause}`, ...more, `hint: ${hint}\n`].join("\n"));
   return shield?.exitCode() ?? 1;
+}
+
+function splitHint({ splitKeys }: Plan): string {
+  const has = (wanted: string): boolean => splitKeys.some(({ reason }) => reason === wanted);
+  return (
+    (has("leased") ? "--leased takes back the keys with leases too. " : "") +
+    (has("put") ? "quorate undo REVISION takes back puts too. " : "") +
+    "--exclude KEY leaves one key as it is, and --partial all that are left out"
+  );
 }
 
 /** Shows a plan that is not applied, and fails. Its changes stay off standard output, except as JSON. */

@@ -1,6 +1,8 @@
 import { Code, type Etcd, EtcdError, op, when } from "../../client/index.ts";
+import { OperationError } from "../connection/index.ts";
 import { batchesOf, isTooLarge, isTooManyOperations } from "./batches.ts";
 import { checkLimits, tooLargeError } from "./check-limits.ts";
+import { splitText } from "./notes.ts";
 import type { Change, Plan } from "./plan.ts";
 
 export interface ApplyOptions {
@@ -60,6 +62,7 @@ export async function applyPlan(
   let uncertain: readonly Change[] = [];
   let error: Error | undefined;
   try {
+    if (plan.splitKeys.length > 0) throw new OperationError(splitText(plan)!);
     await checkLimits(etcd, plan);
     while (queue.length > 0) {
       options.signal?.throwIfAborted();

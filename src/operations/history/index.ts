@@ -6,7 +6,15 @@ export { batchesOf } from "./batches.ts";
 export { checkLimits } from "./check-limits.ts";
 export { changesBetween, type Difference } from "./differences.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
-export { keyCount, leaseNote, leaseText, type PlanNote, planNotes, reportNotes } from "./notes.ts";
+export {
+  keyCount,
+  leaseNote,
+  leaseText,
+  type PlanNote,
+  planNotes,
+  reportNotes,
+  splitText,
+} from "./notes.ts";
 export { type NamespaceOptions, planNamespace } from "./plan-namespace.ts";
 export { planRevert } from "./plan-revert.ts";
 export { planState, planWrites, type StateOptions } from "./plan-state.ts";

@@ -36,6 +36,7 @@ const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
   leased: "for having a lease, as locks do",
   excluded: "as asked",
   exists: "for being there already",
+  put: "because only deletions are taken back",
   compacted: "because the last value is compacted",
   terminating: "because every version that is left has a deletionTimestamp",
   controlled: "for Kubernetes to make again",
@@ -95,6 +96,12 @@ export function planNotes(plan: Plan): PlanNote[] {
     );
   return notes;
 }
+
+/** Why a plan is refused for taking back a part of a transaction. Undefined if it is not. */
+export const splitText = ({ splitKeys }: Plan): string | undefined =>
+  splitKeys.length === 0
+    ? undefined
+    : `leaving out ${keyList(splitKeys)} could take back half of a transaction`;
 
 /** Why a report is not complete, and which keys that concerns. Each line is safe to print. */
 export function reportNotes({ conflicts, uncertain, remaining, error }: Report): string[] {

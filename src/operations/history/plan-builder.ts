@@ -36,7 +36,7 @@ export const wantedAs = (key: Uint8Array, version: Pair | undefined): WantedKey 
 export class PlanBuilder {
   readonly changes: Change[] = [];
   readonly warnings: string[] = [];
-  readonly #leftOut: LeftOut[] = [];
+  readonly leftOut: LeftOut[] = [];
   readonly #etcd: Etcd;
   readonly #options: PlanOptions;
   readonly #includesLeased: boolean;
@@ -59,7 +59,7 @@ export class PlanBuilder {
     // Use the wanted lease, or else the one that the key has now.
     const lease = (value === undefined ? undefined : asked.lease) ?? current?.lease ?? 0n;
     if (isSameState(current, value && { value, lease })) return void this.#unchanged++;
-    if (this.#excluded.some((range) => contains(range, key))) return this.leaveOut(key, "excluded");
+    if (this.#isExcluded(key)) return this.leaveOut(key, "excluded");
     if (lease !== 0n && !this.#includesLeased) return this.leaveOut(key, "leased");
     const askedLease = value === undefined ? 0n : (asked.lease ?? 0n);
     const hasEnded = askedLease !== 0n && !(await this.#isLive(askedLease));
@@ -72,20 +72,26 @@ export class PlanBuilder {
 
   leaveOut(key: Uint8Array, reason: LeftOutReason): void {
     // Copy the key, because a view would keep the whole response in memory.
-    this.#leftOut.push({ key: Uint8Array.from(key), reason });
+    const copy = Uint8Array.from(key);
+    this.leftOut.push({ key: copy, reason: this.#isExcluded(key) ? "excluded" : reason });
     this.#count(key.length);
   }
 
-  finish(revision: number, otherKeys = noOtherKeys): Plan {
-    const { changes, warnings } = this;
-    const [leftOut, unchanged] = [this.#leftOut, this.#unchanged];
-    return { revision, changes, leftOut, unchanged, otherKeys, warnings };
+  finish(revision: number, otherKeys = noOtherKeys, split: readonly LeftOut[] = []): Plan {
+    const { changes, leftOut, warnings } = this;
+    const splitKeys = this.#options.partial === true || changes.length === 0 ? [] : split;
+    const unchanged = this.#unchanged;
+    return { revision, changes, leftOut, splitKeys, unchanged, otherKeys, warnings };
+  }
+
+  #isExcluded(key: Uint8Array): boolean {
+    return this.#excluded.some((range) => contains(range, key));
   }
 
   #count(bytes: number): void {
     const limit = this.#options.limit ?? defaultLimit;
     this.#bytes += bytes;
-    if (this.changes.length + this.#leftOut.length <= limit.keys && this.#bytes <= limit.bytes)
+    if (this.changes.length + this.leftOut.length <= limit.keys && this.#bytes <= limit.bytes)
       return;
     throw new OperationError(
       `this is more than ${limit.keys} keys or ${humanSize(limit.bytes)} at once. ` +

@@ -4,6 +4,7 @@ import { otherKeysOf } from "./other-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, isOneKey, rangeOf } from "./ranges.ts";
+import { splitKeysOf } from "./split-keys.ts";
 
 /**
  * Plans to make the keys of a target what they were at revision `to`, with their leases.
@@ -38,5 +39,7 @@ export async function planRevert(
     first = oldest + 1;
   }
   const { changes } = builder;
-  return builder.finish(at, await otherKeysOf(etcd, { range, changes, first, last: at, signal }));
+  const otherKeys = await otherKeysOf(etcd, { range, changes, first, last: at, signal });
+  const splitKeys = await splitKeysOf(etcd, target, builder, { to, at, signal });
+  return builder.finish(at, otherKeys, splitKeys);
 }

@@ -1,13 +1,16 @@
 import { equalBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
 import { keyCount, keyList } from "./notes.ts";
-import { PlanBuilder, wantedAs } from "./plan-builder.ts";
+import { noOtherKeys, PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions, WantedKey } from "./plan.ts";
 import { currentRevision, scan, withPairs } from "./ranges.ts";
+import { splitKeysOf } from "./split-keys.ts";
 
 export interface StateOptions extends PlanOptions {
   /** The source is the whole of this target: its keys that the source lacks are deleted. */
   readonly replace?: Target | undefined;
+  /** The source is the state of `replace` at this revision, so the plan takes back the later ones. */
+  readonly to?: number | undefined;
   /** Leave out the keys that exist. */
   readonly ifAbsent?: boolean | undefined;
 }
@@ -25,7 +28,7 @@ export async function planState(
   source: Iterable<WantedKey> | AsyncIterable<WantedKey>,
   options: StateOptions = {},
 ): Promise<Plan> {
-  const { replace, at: revision, signal } = options;
+  const { replace, to, at: revision, signal } = options;
   const builder = new PlanBuilder(etcd, replace, options);
   const wanted = await lastMentions(source, builder);
   const keys = [...wanted.values()];
@@ -49,7 +52,9 @@ export async function planState(
       if (!wanted.has(latin1FromBytes(pair.keyBytes)))
         await add(wantedAs(pair.keyBytes, undefined), pair);
   }
-  return builder.finish(at);
+  if (to === undefined) return builder.finish(at);
+  const splitKeys = await splitKeysOf(etcd, replace, builder, { to, at, signal });
+  return builder.finish(at, noOtherKeys, splitKeys);
 }
 
 /**

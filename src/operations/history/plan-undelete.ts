@@ -1,10 +1,11 @@
-import { latin1FromBytes } from "../../base/index.ts";
+import { bytesFromLatin1, latin1FromBytes } from "../../base/index.ts";
 import { type DeleteEvent, type Etcd, type Target } from "../../client/index.ts";
 import { isEncryptedByKubernetes } from "../values/index.ts";
 import { otherKeysOf } from "./other-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
-import type { Plan, PlanOptions } from "./plan.ts";
+import type { Change, LeftOut, Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
+import { isLeftOutByRule } from "./split-keys.ts";
 import { beforeTermination, storedEvents } from "./versions.ts";
 
 export interface UndeleteOptions extends PlanOptions {
@@ -29,6 +30,8 @@ export async function planUndelete(
   const builder = new PlanBuilder(etcd, target, options);
   // A key has no event if it was created again.
   const deletions = new Map<string, { key: Uint8Array; event?: DeleteEvent }>();
+  // The revisions that have put each key since it was last deleted.
+  const puts = new Map<string, number[]>();
   const onCompacted = (oldest: number): void =>
     void builder.warnings.push(`history before revision ${oldest} is compacted`);
   for await (const event of storedEvents(etcd, target, { since, signal, onCompacted })) {
@@ -36,6 +39,9 @@ export async function planUndelete(
     const name = latin1FromBytes(event.keyBytes);
     if (event.type === "delete") deletions.set(name, { key: event.keyBytes, event });
     else if (deletions.has(name)) deletions.set(name, { key: Uint8Array.from(event.keyBytes) });
+    if (event.type === "delete") puts.delete(name);
+    else if (puts.has(name)) puts.get(name)!.push(event.modRevision);
+    else puts.set(name, [event.modRevision]);
   }
   const revisionOf = new Map<string, number>();
   const found = withPairs(etcd, [...deletions.values()], { revision: options.at, signal });
@@ -47,12 +53,28 @@ export async function planUndelete(
     else builder.leaveOut(key, event.previous === undefined ? "compacted" : "terminating");
     revisionOf.set(latin1FromBytes(key), event.modRevision);
   }
-  const { changes } = builder;
+  const { changes, leftOut } = builder;
+  const deletedAt = ({ key }: LeftOut | Change): number => revisionOf.get(latin1FromBytes(key))!;
+  const undone = new Set(changes.map(deletedAt));
+  for (const [name, revisions] of puts) {
+    const revision = revisions.find((each) => undone.has(each));
+    if (revision === undefined) continue;
+    builder.leaveOut(bytesFromLatin1(name), "put");
+    revisionOf.set(name, revision);
+  }
+  const splitKeys = leftOut.filter((each) => isLeftOutByRule(each) && undone.has(deletedAt(each)));
+  if (undone.size > 1) {
+    const sorted = [...undone].toSorted((a, b) => a - b);
+    builder.warnings.push(
+      `these keys were deleted in ${undone.size} revisions, from ${sorted[0]} to ${sorted.at(-1)}. ` +
+        `--since ${sorted.at(-1)} brings back only the last deletion`,
+    );
+  }
   if (changes.some(({ wanted }) => isEncryptedByKubernetes(wanted!.value)))
     builder.warnings.push(
       "encrypted Kubernetes objects cannot be checked for a deletionTimestamp. If one is " +
         "deleted again, revert it to an earlier revision",
     );
   const search = { range: rangeOf(target), changes, first: since, last: until, revisionOf, signal };
-  return builder.finish(at, await otherKeysOf(etcd, search));
+  return builder.finish(at, await otherKeysOf(etcd, search), splitKeys);
 }

@@ -2,9 +2,10 @@ import type { Etcd, Target, WatchEvent } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { escapeBytes } from "../values/index.ts";
 import { otherKeysOf } from "./other-keys.ts";
-import { isSameState, PlanBuilder, stateOf, wantedAs } from "./plan-builder.ts";
+import { isSameState, noOtherKeys, PlanBuilder, stateOf, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
+import { isLeftOutByRule } from "./split-keys.ts";
 import { beforeTermination } from "./versions.ts";
 
 export interface UndoOptions extends PlanOptions {
@@ -51,10 +52,9 @@ export async function planUndo(
     if (isDeletion && before === undefined) builder.leaveOut(key, "terminating");
     else await builder.add(wantedAs(key, before), current, isChangedSince);
   }
-  if (options.target === undefined) return builder.finish(at);
+  const splitKeys = builder.leftOut.filter(isLeftOutByRule);
+  if (options.target === undefined) return builder.finish(at, noOtherKeys, splitKeys);
   const search = { range: rangeOf(target), changes: builder.changes, signal };
-  return builder.finish(
-    at,
-    await otherKeysOf(etcd, { ...search, first: revision, last: revision }),
-  );
+  const otherKeys = await otherKeysOf(etcd, { ...search, first: revision, last: revision });
+  return builder.finish(at, otherKeys, splitKeys);
 }

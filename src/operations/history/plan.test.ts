@@ -33,7 +33,8 @@ const scenario = fc.record({
   steps: fc.array(step, { minLength: 4, maxLength: 12 }),
   way: fc.constantFrom("revert", "undo", "undelete", "replace"),
   pick: fc.nat(),
-  includeLeased: fc.boolean(),
+  includeLeased: fc.constantFrom(false, false, true),
+  partial: fc.constantFrom(false, false, false, true),
   excluded: fc.constantFrom("in/a", "none"),
   stopsAfterOne: fc.boolean(),
 });
@@ -96,17 +97,50 @@ function goalOf({ steps }: Model, way: Scenario["way"], at: number) {
   };
 }
 
-async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
-  const { way, includeLeased, excluded } = asked;
-  const model = await play(etcd, root, asked.steps);
-  const at = asked.pick % model.steps.length;
-  const { revision, state: then } = model.steps[at]!;
+/** The keys that would keep what a transaction did to them, while others of its keys are taken back. */
+function halvesOf(
+  { steps }: Model,
+  { way, excluded }: Scenario,
+  { undone, changed, skipped }: { undone: Model["steps"]; changed: string[]; skipped: string[] },
+): string[] {
+  const candidates = keys.filter((key) => isInside(key) && key !== excluded);
+  if (way === "undelete") {
+    const lastStep = (key: string) => steps.findLast(({ touched }) => touched.includes(key))!;
+    const staysPut = (key: string, one: Model["steps"][number]): boolean =>
+      one.touched.includes(key) && steps.slice(steps.indexOf(one)).every((s) => s.state.has(key));
+    return candidates.filter((key) =>
+      changed
+        .map(lastStep)
+        .some((one) => staysPut(key, one) || (skipped.includes(key) && lastStep(key) === one)),
+    );
+  }
+  // A revert follows chains of transactions.
+  const linked = new Set(changed);
+  for (const key of linked)
+    for (const { touched } of undone.filter((one) => one.touched.includes(key)))
+      for (const other of candidates) if (touched.includes(other)) linked.add(other);
+  return candidates.filter((key) => skipped.includes(key) && linked.has(key));
+}
+
+const differ = (a: State, b: State) => (key: string) =>
+  a.get(key)?.value !== b.get(key)?.value || a.get(key)?.lease !== b.get(key)?.lease;
+
+/** The state afterwards, and the keys that the rule for leases leaves out. */
+function outcomeOf(
+  model: Model,
+  { excluded, includeLeased }: Scenario,
+  versions: ReturnType<typeof goalOf>["versions"],
+) {
   const now = model.steps.at(-1)!.state;
-  const { versions, undone } = goalOf(model, way, at);
   const expected = new Map(now);
+  const skipped: string[] = [];
   for (const [key, version] of versions) {
     const isLeased = Boolean((version ?? now.get(key))?.lease);
-    if (key === excluded || (isLeased && !includeLeased)) continue;
+    if (key === excluded) continue;
+    if (isLeased && !includeLeased) {
+      if (differ(now, new Map(version && [[key, version]]))(key)) skipped.push(key);
+      continue;
+    }
     if (version === undefined) expected.delete(key);
     else
       expected.set(key, {
@@ -114,8 +148,21 @@ async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
         lease: model.liveLeases.has(version.lease) ? version.lease : 0n,
       });
   }
+  return { expected, skipped };
+}
+
+let refusals = 0;
+
+async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
+  const { way, includeLeased, partial, excluded } = asked;
+  const model = await play(etcd, root, asked.steps);
+  const at = asked.pick % model.steps.length;
+  const { revision, state: then } = model.steps[at]!;
+  const now = model.steps.at(-1)!.state;
+  const { versions, undone } = goalOf(model, way, at);
+  const { expected, skipped } = outcomeOf(model, asked, versions);
   const target = { prefix: `${root}in/` };
-  const options = { includeLeased, exclude: [root + excluded] };
+  const options = { includeLeased, partial, exclude: [root + excluded] };
   const source = [...then]
     .filter(([key]) => isInside(key))
     .map(([key, { value, lease }]) => ({
@@ -131,8 +178,6 @@ async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
   }[way];
   const namesOf = (items: readonly { key: Uint8Array }[]): string[] =>
     items.map(({ key }) => Buffer.from(key).toString().slice(root.length)).toSorted();
-  const differ = (a: State, b: State) => (key: string) =>
-    a.get(key)?.value !== b.get(key)?.value || a.get(key)?.lease !== b.get(key)?.lease;
 
   const plan = await makePlan();
   const changed = keys.filter(differ(now, expected));
@@ -146,6 +191,15 @@ async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
     (key) => !isInside(key) && shared.some(({ touched }) => touched.includes(key)),
   );
   assert.deepEqual(namesOf(plan.otherKeys.keys), others);
+
+  const isRefused = plan.splitKeys.length > 0;
+  const halves = halvesOf(model, asked, { undone, changed, skipped });
+  assert.deepEqual(namesOf(plan.splitKeys), partial ? [] : halves);
+  if (isRefused) {
+    refusals++;
+    assert.match(String((await applyPlan(etcd, plan)).error), /half of a transaction/);
+    return assert.equal((await makePlan()).revision, plan.revision);
+  }
 
   const stop = new AbortController();
   const onProgress = asked.stopsAfterOne ? () => stop.abort() : undefined;
@@ -161,11 +215,12 @@ async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
   );
 }
 
-test("every way of taking back ends in the model's state, also after an interruption", async () => {
+test("every way of taking back ends in the model's state, also after an interruption", async (t) => {
   // With so few operations in a transaction, reads and writes have to be split.
   await using server = await startTestEtcd({ flags: { "max-txn-ops": 3 } });
   await using etcd = connect({ endpoints: server.endpoint });
   let run = 0;
   const property = fc.asyncProperty(scenario, (asked) => check(etcd, `${run++}/`, asked));
-  await fc.assert(property, { numRuns: 80 });
+  await fc.assert(property, { numRuns: 100 });
+  t.diagnostic(`${refusals} plans were refused`);
 });

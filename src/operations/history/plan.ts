@@ -32,6 +32,8 @@ export type LeftOutReason =
   | "excluded"
   /** It exists, and only absent keys are written: by `planUndelete`, or with `ifAbsent`. */
   | "exists"
+  /** The transaction of a deletion also put this key, and `planUndelete` takes back only deletions. */
+  | "put"
   /** The version to bring back is compacted. */
   | "compacted"
   /** Every version that is left has Kubernetes' mark of deletion. */
@@ -59,6 +61,11 @@ export interface Plan {
   /** In the order in which they are written. */
   readonly changes: readonly Change[];
   readonly leftOut: readonly LeftOut[];
+  /**
+   * The keys of `leftOut` that share a transaction with the changes, or may. A plan that has any would
+   * take back a part of that transaction, so `applyPlan` refuses it.
+   */
+  readonly splitKeys: readonly LeftOut[];
   /** How many of the keys that were asked for are as wanted already. */
   readonly unchanged: number;
   readonly otherKeys: OtherKeys;
@@ -74,6 +81,8 @@ export interface PlanOptions {
    * if the target is a single key. A version that had no lease is always brought back without one.
    */
   readonly includeLeased?: boolean | undefined;
+  /** Allows taking back a part of a transaction: the plan has no `splitKeys`. */
+  readonly partial?: boolean | undefined;
   /** Keys and ranges to leave as they are. */
   readonly exclude?: readonly Target[] | undefined;
   /** A larger plan throws an OperationError. Default: a million keys and 1 GiB. */

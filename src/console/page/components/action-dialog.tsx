@@ -118,7 +118,8 @@ function OpenDialog(props: ActionRequest) {
     !preview.isLoading && Object.keys(values).every((name) => values[name] === settled[name]);
   const { needsPreview = fields.length === 0 } = props;
   const isSeen = !needsPreview || (plan !== undefined && isCurrent);
-  const canRun = stage === "ready" && isSeen && plan?.count !== 0 && plan?.conflict === undefined;
+  const isBlocked = plan?.isRefused === true || plan?.conflict !== undefined;
+  const canRun = stage === "ready" && isSeen && plan?.count !== 0 && !isBlocked;
   const cancel = (): void => {
     const hasDraft = values["text"] !== (props.args as Values)["text"];
     if (stage !== "running" && (!hasDraft || confirm("Discard what you typed?"))) close();

@@ -24,17 +24,20 @@ export interface RevisionArguments extends PlanArguments, ChangeFilter {
 const targetOf = (context: Context, { selection, isWhole }: RevisionArguments): KeyRange =>
   rangeOf(context, isWhole === true ? { prefix: "" } : selection);
 
-/** Moves the keys that the list's search hides from the plan's changes to its other keys. */
+/**
+ * Moves the keys that the list's search hides from the plan's changes to its other keys. Keys that are
+ * hidden only for their leases stay, so that the plan's own rule for leases decides.
+ */
 async function onlyListedKeys(
   context: Context,
   plan: KeyPlan,
   args: RevisionArguments,
 ): Promise<KeyPlan> {
-  const { revision, isWhole, text, hidesLeased, hidden = [] } = args;
-  if (isWhole === true || (!text && hidesLeased !== true && hidden.length === 0)) return plan;
+  const { revision, isWhole, text, hidden = [] } = args;
+  if (isWhole === true || (!text && hidden.length === 0)) return plan;
   const listed = new Set<string>();
   for await (const event of eventsBetween(context, targetOf(context, args), revision, revision))
-    if (passes(event, args)) listed.add(latin1FromBytes(event.keyBytes));
+    if (passes(event, { ...args, hidesLeased: false })) listed.add(latin1FromBytes(event.keyBytes));
   const isListed = ({ key }: { key: Uint8Array }): boolean => listed.has(latin1FromBytes(key));
   const others = [...plan.changes, ...plan.leftOut].filter((each) => !isListed(each));
   const { keys, count, isComplete } = plan.otherKeys;
@@ -42,6 +45,7 @@ async function onlyListedKeys(
     ...plan,
     changes: plan.changes.filter(isListed),
     leftOut: plan.leftOut.filter(isListed),
+    splitKeys: plan.splitKeys.filter(isListed),
     otherKeys: {
       keys: [...others.map(({ key }) => ({ key, revision })), ...keys],
       count: count + others.length,

@@ -11,11 +11,12 @@ import {
   planNotes,
   type PlanOptions,
   reportNotes,
+  splitText,
 } from "../../../operations/history/index.ts";
 import type { Context } from "../context.ts";
 import { editOf } from "../reads/edit.ts";
 import { writesRecipe } from "../recipes.ts";
-import { type Plan, previewedKeysMax, type Progress } from "./plan.ts";
+import { type Plan, type PlanOption, previewedKeysMax, type Progress } from "./plan.ts";
 
 export const plannedKeysMax = 100_000;
 export const plannedBytesMax = 256 * 1024 * 1024;
@@ -25,15 +26,17 @@ export interface PlanArguments {
   /** The revision of the preview. */
   readonly at?: number | undefined;
   readonly includeLeased?: boolean;
+  readonly partial?: boolean;
 }
 
 /** An unticked box keeps the default, which includes a leased key only if it is the single target. */
 export const planOptions = (
   { signal }: Context,
-  { at, includeLeased }: PlanArguments,
+  { at, includeLeased, partial }: PlanArguments,
 ): PlanOptions => ({
   at,
   includeLeased: includeLeased || undefined,
+  partial,
   limit: { keys: plannedKeysMax, bytes: plannedBytesMax },
   signal,
 });
@@ -60,11 +63,18 @@ export async function actionPlanOf(
     { kind: "otherKeys", name: "isWhole", label: wholeLabel },
     { kind: "leased", name: "includeLeased", label: "Include keys with leases" },
   ] as const;
-  const options = offers.flatMap(({ kind, name, label }) => {
+  const options: PlanOption[] = offers.flatMap(({ kind, name, label }) => {
     const note = notes.find((each) => each.kind === kind);
     if (label === undefined || (note === undefined && args[name] !== true)) return [];
     return [{ name, label, warning: note && sentenceOf(note) }];
   });
+  const split = splitText(plan);
+  if (split !== undefined || args.partial === true)
+    options.push({
+      name: "partial",
+      label: "Take back only a part of the transaction",
+      warning: split && `Nothing can be changed yet: ${split}.`,
+    });
   const { changes } = plan;
   const writes = changes.map(({ key, current, wanted }) => ({
     key,
@@ -79,6 +89,7 @@ export async function actionPlanOf(
       ...notes.map(sentenceOf).filter((text) => !options.some(({ warning }) => warning === text)),
     ],
     options,
+    isRefused: split !== undefined,
     count: changes.length,
     edits: changes.slice(0, previewedKeysMax).map((change) => ({
       ...editOf(
@@ -88,7 +99,10 @@ export async function actionPlanOf(
       ),
       note: leaseNote(change),
     })),
-    recipe: [...batchesOf(changes)].length === 1 ? writesRecipe(writes) : undefined,
+    recipe:
+      split === undefined && [...batchesOf(changes)].length === 1
+        ? writesRecipe(writes)
+        : undefined,
     run: () => applyWithProgress(context, plan, onConflict),
   };
 }

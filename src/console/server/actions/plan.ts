@@ -14,6 +14,8 @@ export interface Plan {
   readonly warnings?: readonly string[];
   /** Arguments that the user may switch on, each with the warning that is the reason to offer it. */
   readonly options?: readonly PlanOption[];
+  /** The action cannot run until one of the options is switched on. */
+  readonly isRefused?: boolean;
   /** What the user must still enter, or how their input was understood. */
   readonly prompt?: string;
   readonly recipe?: Recipe | undefined;

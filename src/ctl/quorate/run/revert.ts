@@ -41,7 +41,9 @@ async function planFromBackup(call: Call, etcd: Etcd): Promise<Plan> {
   const problem = isNamed ? undefined : await mismatchOf(etcd, replace, stored);
   if (problem !== undefined)
     throw new ExitError(1, `${problem}. To use it all the same, add --timeline ${stored.timeline}`);
-  return await planState(etcd, stored.keys, { ...planOptionsOf(call), replace });
+  // A named timeline may be of another history, which shares no revision with this cluster's.
+  const to = isNamed ? 0 : stored.revision;
+  return await planState(etcd, stored.keys, { ...planOptionsOf(call), replace, to });
 }
 
 /**
