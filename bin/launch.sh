@@ -42,8 +42,8 @@ if [ "$program" = etcd ] || [ "$program" = quorate ]; then
       [ "$field" = SigIgn: ] && export QUORATE_SIGNALS_IGNORED="$value" && break
     done </proc/self/status
   fi
-  # The server applies the next two settings itself if they are missing (src/cli/etcd/tune-v8.ts and
-  # src/cli/launch/debugger.ts). As flags, they hold from the first instruction.
+  # The server applies the next two settings itself if they are missing (src/cli/launch).
+  # As flags, they hold from the first instruction.
   case $NODE_OPTIONS in
     *semi?space*) ;;
     *) set -- --max-semi-space-size=16 "$@" ;;

@@ -7,6 +7,7 @@ const found: string[] = [];
 const timerFiles: Readonly<Record<string, string>> = {
   "src/console/page/loading.ts": "constants, in a browser",
   "src/operations/members/poll.ts": "a constant",
+  "src/io/node-internals/bad-certificate.ts": "a constant",
   "src/io/timer/": "splits long delays",
   "src/io/grpc-client/": "splits long delays",
   "src/io/http/peer-agents.ts": "the dial timeout, which follows the election timeout",
@@ -38,6 +39,14 @@ for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
     const position = `${file}:${at + 1}`;
     if (file.startsWith("src/") && !isTimerFile && /\bset(Timeout|Interval)\b/.test(line)) {
       found.push(`${position}: a Clock waits for any length; Node's own timers take 24.9 days`);
+    }
+    const mayUseInternals = isTest || !file.startsWith("src/") || file.includes("node-internals");
+    if (
+      !mayUseInternals &&
+      /\._[a-z][A-Za-z]+\b(?!\.\$)|setFlagsFromString|getOwnPropertySymbols/.test(line) &&
+      !/^\s*(\/\/|\/?\*)/.test(line)
+    ) {
+      found.push(`${position}: Node's private fields and V8's flags belong in io/node-internals`);
     }
     if (line.length > 110) found.push(`${position}: ${line.length} columns`);
     if (/\b(TODO|FIXME|XXX|HACK)\b(?!\(#\d+\))/.test(line) && !file.startsWith("tools/tidy")) {

@@ -57,6 +57,25 @@ test("started by `node`, the server opens no debugger, survives nohup and shows 
   assert.equal((await server.end("SIGTERM")).signal, "SIGTERM");
 });
 
+test("started by `node` alone, the server limits its semi-spaces as bin/etcd does", async (t) => {
+  const heapLimit = async (server: ServerProcess): Promise<string> => {
+    const metrics = await (await fetch(`http://${server.endpoint}/metrics`)).text();
+    return /^go_gc_gomemlimit_bytes (.+)$/m.exec(metrics)?.[1] ?? assert.fail("no heap limit");
+  };
+  await using byScript = await ServerProcess.start({ kind: "quorate" });
+  process.env["QUORATE_SERVER"] = join(projectRoot, "dist/etcd.js");
+  t.after(() => delete process.env["QUORATE_SERVER"]);
+  await using byNode = await ServerProcess.start({ kind: "quorate", wrapper: [process.execPath] });
+  assert.equal(await heapLimit(byNode), await heapLimit(byScript));
+  const environment = { NODE_OPTIONS: "--max-semi-space-size=4" };
+  await using chosen = await ServerProcess.start({
+    kind: "quorate",
+    wrapper: [process.execPath],
+    environment,
+  });
+  assert.notEqual(await heapLimit(chosen), await heapLimit(byScript));
+});
+
 test("a debugger that a signal opened while Node was starting is closed", async (t) => {
   process.env["QUORATE_SERVER"] = join(projectRoot, "dist/etcd.js");
   t.after(() => delete process.env["QUORATE_SERVER"]);

@@ -52,7 +52,17 @@ const repeated = [...unitTests(), ...integrationTests()].filter(
   (file) => tiered.has(file) || file in searches,
 );
 
+/** These run once more without Node's internals. */
+const socketTests =
+  /^(src\/io\/(http|http2|grpc)\/|test\/integration\/|test\/e2e\/(tls|gateway|cluster\.))/;
+
 const all: Stage[] = [
+  ...[...unitTests(), ...integrationTests()]
+    .filter((file) => socketTests.test(file))
+    .map((file) => ({
+      ...withEnvironment(testFile(file), { QUORATE_NODE_INTERNALS: "off" }),
+      name: `search without internals ${file}`,
+    })),
   ...repeated.map((file) => ({
     ...withEnvironment(testFile(file), { QUORATE_LONG: "1", ...searches[file] }),
     name: `search ${file}`,

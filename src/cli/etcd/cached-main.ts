@@ -2,10 +2,10 @@
 // a process exits, and a server ends by a signal.
 import { createRequire } from "node:module";
 import { nodeClock } from "../../io/host/node/index.ts";
+import { setV8Flags } from "../../io/node-internals/index.ts";
 import { CachedModules } from "../code-cache/index.ts";
 import { launch } from "../launch/index.ts";
 import type { runEtcd } from "./run-etcd.ts";
-import { tuneV8 } from "./tune-v8.ts";
 
 /**
  * The server can serve requests in this pause between saving two scripts. `--version` exits before the
@@ -14,7 +14,7 @@ import { tuneV8 } from "./tune-v8.ts";
 const savePauseMs = 10;
 
 async function run(cacheFolder: string | undefined): Promise<void> {
-  tuneV8();
+  setV8Flags();
   const modules = cacheFolder ? new CachedModules(import.meta.dirname, cacheFolder) : undefined;
   const load = modules?.load ?? createRequire(import.meta.filename);
   await (load("./run-etcd.js") as { runEtcd: typeof runEtcd }).runEtcd(process.argv.slice(2));

@@ -1,4 +1,3 @@
 // cli/etcd: the subcommands and signal handling of the program `etcd`. server/embed handles its flags,
 // log and exit codes.
 export { ignoreSignals } from "./ignored-signals.ts";
-export { tuneV8 } from "./tune-v8.ts";

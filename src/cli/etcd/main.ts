@@ -1,6 +1,6 @@
 // bin/etcd.
+import { setV8Flags } from "../../io/node-internals/index.ts";
 import { runEtcd } from "./run-etcd.ts";
-import { tuneV8 } from "./tune-v8.ts";
 
-tuneV8();
+setV8Flags();
 void runEtcd(process.argv.slice(2));

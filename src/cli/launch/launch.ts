@@ -17,9 +17,25 @@ export function launch(program: string, file: string, run: (cache?: string) => v
     process.exitCode = 1;
     return;
   }
+  if (program === "etcd" || (program === "quorate" && process.argv[2] === "serve"))
+    limitSemiSpaces();
   exitOnSignalsAsProcessOne();
   disableDebuggerSignal();
   run(cacheFolder(dirname(dirname(file)), process.env));
+}
+
+/**
+ * Semi-spaces of 16 MiB trade pauses against memory; since Node 23, V8's own limit is higher. V8 reads the
+ * flag only at its start, so a server that bin/launch.sh did not start replaces itself. Whoever gives
+ * Node flags keeps them as they are, and a forked server keeps its channel.
+ */
+function limitSemiSpaces(): void {
+  const { argv, env, execArgv, execPath, platform, versions } = process;
+  const isChosen = execArgv.length > 0 || /semi.space/.test(env["NODE_OPTIONS"] ?? "");
+  if (isChosen || process.send !== undefined || platform === "win32" || "bun" in versions) return;
+  if (Number.parseInt(versions.node, 10) < 23) return;
+  const { execve } = process as { execve?: (file: string, args: string[], env: object) => void };
+  execve?.(execPath, [execPath, "--max-semi-space-size=16", ...argv.slice(1)], env);
 }
 
 /** Runs dist/run-PROGRAM.js with Node's own compile cache, which Node 20 lacks. */

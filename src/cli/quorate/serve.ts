@@ -1,12 +1,13 @@
 import { realpathSync } from "node:fs";
+import { setV8Flags } from "../../io/node-internals/index.ts";
 import { type TerminalOutput, runServer } from "../../server/embed/index.ts";
-import { ignoreSignals, tuneV8 } from "../etcd/index.ts";
+import { ignoreSignals } from "../etcd/index.ts";
 import { clientCommand, greeting } from "./greeting.ts";
 import { TerminalLog } from "./terminal-log.ts";
 
 /** The server under our own name: it greets a person at a terminal, and logs as etcd does elsewhere. */
 export async function serve(argv: readonly string[]): Promise<void> {
-  tuneV8();
+  setV8Flags();
   ignoreSignals();
   await runServer(argv, {
     terminal: process.stderr.isTTY ? terminalOutput() : undefined,

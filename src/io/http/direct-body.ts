@@ -1,7 +1,7 @@
 // Reads the body of a peer's stream from its socket, once Node's client has read the head
 // (docs/adr/0030-short-paths.md).
 import type { ClientRequest, IncomingMessage } from "node:http";
-import { adoptSocket } from "../socket/index.ts";
+import { adoptSocket } from "../node-internals/index.ts";
 import { ChunkReader } from "./chunk-reader.ts";
 import type { PeerCallEvents } from "./peer-exchange.ts";
 

@@ -8,7 +8,6 @@ import { type Dial, Dials } from "./dials.ts";
 import { Agent } from "./node-http.ts";
 import { nodeHttps } from "./node-tls.ts";
 import type { ClientTls } from "./tls/client-tls.ts";
-import { RefusalAlert } from "./tls/refusal-alert.ts";
 
 export interface DialLimits {
   /** Time limit for connecting, excluding TLS. */
@@ -66,10 +65,7 @@ export class PeerAgents {
     const connect = this.#connect.bind(this);
     return new (class extends NodeTlsAgent {
       override createConnection(to: RequestOptions, done?: Connected): Connecting {
-        const alert = new RefusalAlert();
-        const how = alert.optionsFor({ ...to, ...tls?.() });
-        const socket = super.createConnection(how) as TLSSocket;
-        alert.watch(socket, how);
+        const socket = super.createConnection({ ...to, ...tls?.() }) as TLSSocket;
         return connect(to, socket, done);
       }
     })({ ...this.#options, maxCachedSessions: 0 });

@@ -1,6 +1,6 @@
 // Adapts requests of Node's HTTP/1.1 server to the peer interfaces.
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
-import { writeAtOnce } from "../socket/index.ts";
+import { writeAtOnce } from "../node-internals/index.ts";
 import { remoteAddressOf } from "./remote-address.ts";
 import type { HeaderFields, PeerBodyEvents, PeerRequest, PeerResponse } from "./peer-exchange.ts";
 

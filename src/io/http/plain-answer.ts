@@ -1,6 +1,6 @@
 // Writes an HTTP/1.1 answer straight to its socket, with the same bytes as Node's server.
 import type { Socket } from "node:net";
-import { writeAtOnce } from "../socket/index.ts";
+import { writeAtOnce } from "../node-internals/index.ts";
 import { STATUS_CODES } from "./node-http.ts";
 
 /** Header names and values, alternating. */

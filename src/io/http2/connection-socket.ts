@@ -1,6 +1,6 @@
 // Joins a connection to a duplex stream. All output of one event loop iteration goes out in one write.
 import type { Duplex } from "node:stream";
-import { beginReading, copiesOnWrite, writeAtOnce } from "../socket/index.ts";
+import { beginReading, copiesOnWrite, writeAtOnce } from "../node-internals/index.ts";
 import { type ConnectionHost, type ConnectionOptions, Http2Connection } from "./connection.ts";
 import { type Outgoing, recycleChunks } from "./output-buffer.ts";
 import type { RequestHead } from "./request-head.ts";

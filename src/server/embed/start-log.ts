@@ -2,6 +2,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { type Disk, type Log, type LogFields, redactValue } from "../../io/host/index.ts";
+import { whyInternalsAreOff } from "../../io/node-internals/index.ts";
 import { formatDuration, humanSize, id64Hex } from "../../base/index.ts";
 import { parseInitialCluster, type EtcdMember } from "../member/index.ts";
 import { isInitialized } from "./cluster.ts";
@@ -22,6 +23,8 @@ export function logStarting(config: Config, log: Log, disk: Disk): void {
       "reuse-port": config.socketReusePort,
     });
   }
+  const reason = whyInternalsAreOff();
+  if (reason !== "") log.info("not using Node's internals, which costs some speed", { reason });
   if (config.memoryMlock) {
     log.warn("--memory-mlock locks nothing in memory here; keep this process from being swapped", {
       systemd: "MemorySwapMax=0",

@@ -1,9 +1,13 @@
 // Runs TLS handshakes on sockets that another server accepted.
 import type { Socket } from "node:net";
 import type { Server, TLSSocket } from "node:tls";
+import {
+  BadCertificateAlerts,
+  rawSocketOf,
+  trustIntermediates,
+} from "../../node-internals/index.ts";
 import { nodeTls } from "../node-tls.ts";
 import { remoteAddressOf } from "../remote-address.ts";
-import { BadCertificateAlerts } from "./bad-certificate.ts";
 import { handshakeError } from "./handshake-error.ts";
 import { type HandshakePace, HandshakeQueue } from "./handshake-queue.ts";
 import { namesOf } from "./host-names.ts";
@@ -111,7 +115,9 @@ export class TlsAcceptor {
     this.#addresses.set(socket, remoteAddressOf(socket));
     this.#evict();
     this.#pending.add(socket);
-    socket.once("close", () => this.#pending.delete(socket));
+    socket.once("close", () => {
+      if (this.#pending.delete(socket)) this.#options.counts.failed++;
+    });
     // This is the only way to give node:tls a foreign socket. STARTTLS servers do the same.
     this.#server.emit("connection", socket);
   }
@@ -129,9 +135,18 @@ export class TlsAcceptor {
     this.#crowdOut(oldest);
   }
 
+  /** Without Node's internals it is found by its address, which a closed socket no longer has. */
+  #rawOf(socket: TLSSocket): Socket | undefined {
+    const raw = rawSocketOf(socket);
+    if (raw !== undefined) return raw;
+    const address = remoteAddressOf(socket);
+    for (const each of this.#pending) if (this.#addresses.get(each) === address) return each;
+    return undefined;
+  }
+
   /** Removes the socket from the pending ones. Returns false if it was not pending. */
   #handshakeEnded(socket: TLSSocket): boolean {
-    const raw = rawOf(socket);
+    const raw = this.#rawOf(socket);
     return raw !== undefined && this.#pending.delete(raw);
   }
 
@@ -169,7 +184,7 @@ export class TlsAcceptor {
   #rejectionOf(socket: TLSSocket, error: Error): Rejection {
     const certificate = socket.getPeerX509Certificate?.();
     const names = certificate === undefined ? undefined : namesOf(certificate);
-    const raw = rawOf(socket);
+    const raw = this.#rawOf(socket);
     return {
       error,
       remoteAddress: (raw && this.#addresses.get(raw)) ?? remoteAddressOf(socket),
@@ -178,21 +193,4 @@ export class TlsAcceptor {
       isEof: error.message === "EOF",
     };
   }
-}
-
-/** The accepted socket under a TLS socket, as node:tls keeps it. */
-const rawOf = (socket: TLSSocket): Socket | undefined =>
-  (socket as { readonly _parent?: Socket })._parent;
-
-/** A server's context, as node:tls keeps it. */
-interface ContextHolder {
-  readonly _sharedCreds?: { readonly context?: { setAllowPartialTrustChain?(): void } };
-}
-
-/**
- * Treats every certificate of the pool as a trust anchor, as Go does. node:tls has
- * `allowPartialTrustChain` for contexts, but its server does not pass the option on.
- */
-function trustIntermediates(server: Server): void {
-  (server as ContextHolder)._sharedCreds?.context?.setAllowPartialTrustChain?.();
 }

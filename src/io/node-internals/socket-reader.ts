@@ -2,6 +2,7 @@
 // allocation and the readable stream's work for each read.
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { usesNodeInternals } from "./switch.ts";
 
 const sharedBytes = 64 * 1024;
 /** A plain Uint8Array, because Buffer's `subarray` adds a slower JavaScript layer. */
@@ -30,7 +31,7 @@ export function beginReading(duplex: Duplex, onBytes: OnBytes): Duplex {
   const adopted = adoptSocket(duplex, onBytes);
   if (adopted !== undefined) return adopted;
   duplex.on("data", (bytes: Buffer) => onBytes(bytes, bytes.length));
-  decryptIntoShared(duplex, onBytes);
+  if (usesNodeInternals()) decryptIntoShared(duplex, onBytes);
   duplex.resume();
   return duplex;
 }
@@ -56,10 +57,9 @@ function decryptIntoShared(duplex: Duplex, onBytes: OnBytes): void {
 
 /** Moves the connection to a new socket, if it can. The old one is left without it. */
 export function adoptSocket(duplex: Duplex, onBytes: OnBytes): Socket | undefined {
+  if (!usesNodeInternals()) return undefined;
   // A TLSSocket is a Socket too, but its bytes come from its own decoder.
   if (Object.getPrototypeOf(duplex) !== Socket.prototype) return undefined;
-  // Bun cannot make a socket from the handle of another.
-  if ("bun" in process.versions) return undefined;
   const owner = duplex as unknown as HandleOwner;
   const handle = owner._handle;
   if (handle === null || handle === undefined || duplex.readableLength > 0) return undefined;

@@ -1,5 +1,6 @@
 import { writeSync } from "node:fs";
 import type { Duplex } from "node:stream";
+import { usesNodeInternals } from "./switch.ts";
 
 interface SocketInternals {
   readonly encrypted?: boolean;
@@ -12,6 +13,7 @@ interface SocketInternals {
  * earlier bytes are queued, or if the socket has no descriptor (Windows).
  */
 export function writeAtOnce(socket: Duplex, bytes: Uint8Array): Uint8Array | undefined {
+  if (!usesNodeInternals()) return bytes;
   const { encrypted, _handle: handle } = socket as SocketInternals;
   if (encrypted === true || !socket.writable || socket.writableLength > 0) return bytes;
   const descriptor = handle?.fd ?? -1;

@@ -1,8 +1,10 @@
 // Sends the alert `bad certificate` after a handshake, so a refused client learns the cause. node:tls
 // can neither apply our rules during the handshake nor send an alert afterwards. TLS 1.3 allows an
-// alert at any time (RFC 8446 §6), so we encrypt one with the secret from the key log.
+// alert at any time (RFC 8446 §6), so we encrypt one with the secret from the key log. Three of etcd's
+// end-to-end tests wait for this alert. While the internals are off, the connection is only closed.
 import { createCipheriv, createHmac } from "node:crypto";
 import type { Server, TLSSocket } from "node:tls";
+import { rawSocketOf } from "./tls.ts";
 
 /** RFC 8446 §6: fatal, bad_certificate; then the type of the inner record (§5.2). */
 const badCertificate = Uint8Array.of(2, 42, 21);
@@ -25,7 +27,7 @@ function expandLabel(hash: string, secret: Uint8Array, label: string, length: nu
 }
 
 /** Encrypts the alert as a TLS 1.3 record. Returns undefined for other suites. */
-export function badCertificateRecord(
+function badCertificateRecord(
   suite: string,
   secret: Uint8Array,
   sequence: number,
@@ -40,11 +42,6 @@ export function badCertificateRecord(
   sealed.setAAD(header);
   const body = sealed.update(badCertificate);
   return Buffer.concat([header, body, sealed.final(), sealed.getAuthTag()]);
-}
-
-/** The private field in which node:tls keeps the underlying socket. */
-interface Wrapped {
-  readonly _parent?: { write(bytes: Uint8Array): unknown; end(): unknown } | null;
 }
 
 /**
@@ -72,8 +69,8 @@ export class BadCertificateAlerts {
   /** Sends the alert, if the protocol allows it, and closes. Call it right after the handshake. */
   refuse(socket: TLSSocket): void {
     const secret = this.#secrets.get(socket);
-    const raw = (socket as Wrapped)._parent;
-    const isKnown = socket.getProtocol() === "TLSv1.3" && secret !== undefined && raw != null;
+    const raw = rawSocketOf(socket);
+    const isKnown = socket.getProtocol() === "TLSv1.3" && secret !== undefined && raw !== undefined;
     const suite = socket.getCipher().standardName;
     const record = isKnown && badCertificateRecord(suite, secret, recordsSent(socket));
     if (!record) return void socket.destroy();

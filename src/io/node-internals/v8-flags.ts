@@ -1,0 +1,32 @@
+// The server's V8 flags. On the command line they would slow the start: Node ships its modules as
+// bytecode that fits only V8's default flags.
+import { setFlagsFromString } from "node:v8";
+import { usesNodeInternals } from "./switch.ts";
+
+/** Every server needs these, so they are loaded while their bytecode still fits. */
+const nodeModules = [
+  "child_process",
+  "cluster",
+  "crypto",
+  "dns",
+  "http",
+  "os",
+  "perf_hooks",
+  "worker_threads",
+];
+
+/** Call it once, before the server starts. Node warns against changing flags in a VM that is at work. */
+export function setV8Flags(): void {
+  if (!usesNodeInternals()) return;
+  for (const name of nodeModules) process.getBuiltinModule(name);
+  // Helper threads for young collections cost more processor time than they save: 7 % of a put.
+  setFlagsFromString("--no-parallel-scavenge");
+  // Where V8 guesses that a request's objects will live long, dead requests keep their successors alive.
+  // Without that guess a request of the JSON gateway takes 40 % less processor time.
+  setFlagsFromString("--no-allocation-site-pretenuring");
+  // By default, every few dozen megabytes of new buffers cause a full collection, which takes 40 % of the
+  // time under puts of 1 MB. V8 complains about flags that it does not know.
+  if (process.versions.node.startsWith("26.")) {
+    setFlagsFromString("--external-memory-accounted-in-global-limit");
+  }
+}
