@@ -99,6 +99,7 @@ test("every metric of etcd is there, of the same kind, with the same labels and 
     "quorate_event_loop_busy_seconds",
     "quorate_event_loop_delay_seconds",
     "quorate_gc_pause_seconds",
+    "quorate_limits_file_rejected",
     "quorate_repair_damaged_files",
     "quorate_repair_last_timestamp_seconds",
     "quorate_repair_stage",

@@ -39,6 +39,9 @@ const post = async (method: string, request: object): Promise<string> => {
   return (await fetch(`http://${member.endpoint}/v3/${method}`, init)).text();
 };
 
+const metrics = async (): Promise<string> =>
+  (await fetch(`http://${member.endpoint}/metrics`)).text();
+
 async function rewrite(text: string, logged = "applied limits"): Promise<void> {
   const count = (): number => member.log.split(logged).length;
   const countBefore = count();
@@ -95,11 +98,20 @@ test("usage is counted again after a restart", async () => {
 test("limits change without a restart, and a bad file changes nothing", async () => {
   await rewrite("prefixes: { /few/: { key: 1 } }", "failed to reload limits");
   await assert.rejects(etcd.put("/few/more", "v"), /limit of 10 keys/);
+  assert.match(await metrics(), /^quorate_limits_file_rejected 1$/m);
+  assert.match((await quorate(etcd, "doctor")).out, /has rejected its limits file/);
   await rewrite("prefixes: { /small/: { bytes: 1 } }");
+  assert.match(await metrics(), /^quorate_limits_file_rejected 0$/m);
   await etcd.put("/few/more", "v");
   await etcd.put("/small/c", "shorter");
   await etcd.delete("/small/b");
   assert.equal(await usage(), "1 15");
+});
+
+test("the log and the doctor warn of a prefix that ends in a star", async () => {
+  await rewrite("prefixes: { /few/*: { bytes: 500Mi } }", "which is no wildcard");
+  await untilTrue("the prefix is counted", async () => (await usage()) === "0 0");
+  assert.match((await quorate(etcd, "doctor")).out, /prefix \/few\/\* matches no key/);
 });
 
 test("a user over its rate is refused, and can still keep its leases", async () => {
@@ -131,6 +143,6 @@ test("a member does not start with a file that it cannot use", async () => {
   writeFileSync(path, "prefixes: { /a/: { bytes: lots } }");
   await assert.rejects(
     ServerProcess.start({ kind: "quorate", flags }),
-    /quorate-limits-file .* must be a size/,
+    /"failed to verify flags","error":"--quorate-limits-file .* must be a size.*lots\\""\}/,
   );
 });

@@ -146,7 +146,7 @@ async function clusterChecks(
     clocks: () => byMetrics(pages.flatMap(clockFindings)),
     disks: () => byMetrics(pages.flatMap(diskFindings)),
     flags: () => checkFlags(answering(members), pages, access),
-    traffic: () => checkTraffic(etcd, answering(members)),
+    traffic: () => checkTraffic(etcd, answering(members), pages),
     repairs: () =>
       unless(
         !pages.some(canHeal),

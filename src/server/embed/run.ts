@@ -92,6 +92,7 @@ export async function runServer(
     terminal?.ready(config, consoleUrl);
   } catch (error) {
     if (error instanceof DiscoveryError) return refuseToken(log, config.discovery, error);
+    if (error instanceof UsageError) return die(log, "failed to verify flags", error.message);
     die(log, "discovery failed", error);
   }
 }

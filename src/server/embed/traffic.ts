@@ -3,7 +3,7 @@ import { errorText } from "../../base/index.ts";
 import type { TrafficRow } from "../../core/proto/index.ts";
 import { type Cancel, every, type Host, type Log, readWholeFile } from "../../io/host/index.ts";
 import { threadCpuMs } from "../../io/host/node/index.ts";
-import type { Config } from "../config/index.ts";
+import { type Config, UsageError } from "../config/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { counter, gauge } from "../metrics/index.ts";
 import type { MemoryBudget } from "../rpc/index.ts";
@@ -36,12 +36,18 @@ export async function openTraffic(
     activeMs: () => performance.eventLoopUtilization().active,
     unreadBytesMax: memory.unreadAnswers / 2,
   });
-  const stopReloads = deps.config.limitsFile === "" ? undefined : await followLimits(deps, traffic);
+  const file = deps.config.limitsFile === "" ? undefined : await followLimits(deps, traffic);
+  const rejected = gauge(
+    "quorate_limits_file_rejected",
+    "1 while the limits file cannot be used. The member would not start with it.",
+  );
+  deps.metrics.registry.add([rejected]);
+  deps.metrics.registry.feedValue(rejected.name, () => file?.isRejected() === true);
   const stopTicks = every(deps.host.clock, trafficTickMs, () => traffic.tick());
   addMetrics(deps.metrics, traffic, server);
   const close = (): void => {
     stopTicks();
-    stopReloads?.();
+    file?.stop();
     traffic.quotas.set([]);
   };
   return { traffic, close };
@@ -75,7 +81,10 @@ function addMetrics({ registry }: ServerMetrics, traffic: Traffic, server: EtcdM
 }
 
 /** Reads the file now, and again whenever it has changed. A bad change leaves the limits as they are. */
-async function followLimits({ config, host, log }: TrafficHost, traffic: Traffic): Promise<Cancel> {
+async function followLimits(
+  { config, host, log }: TrafficHost,
+  traffic: Traffic,
+): Promise<{ readonly stop: Cancel; isRejected(): boolean }> {
   const { parse } = await import("yaml");
   const path = config.limitsFile;
   let applied: string | undefined;
@@ -91,11 +100,14 @@ async function followLimits({ config, host, log }: TrafficHost, traffic: Traffic
     applied = text;
     const counts = { prefixes: limits.prefixes.length, users: limits.callsPerSecond.size };
     log.info("applied limits", { path, ...counts });
+    for (const { prefix } of limits.prefixes.filter((one) => one.prefix.endsWith("*"))) {
+      log.warn("a prefix in the limits file ends in *, which is no wildcard", { path, prefix });
+    }
   };
   try {
     load();
   } catch (error) {
-    throw new Error(`--quorate-limits-file ${path}: ${errorText(error)}`, { cause: error });
+    throw new UsageError(`--quorate-limits-file ${path}: ${errorText(error)}`, 1);
   }
   let problem: string | undefined;
   const reload = (): void => {
@@ -108,5 +120,5 @@ async function followLimits({ config, host, log }: TrafficHost, traffic: Traffic
       problem = errorText(error);
     }
   };
-  return every(host.clock, reloadMs, reload);
+  return { stop: every(host.clock, reloadMs, reload), isRejected: () => problem !== undefined };
 }

@@ -5,11 +5,16 @@ import { UserRates } from "./user-rates.ts";
 
 test("sizes take decimal and binary units, and an absent limit is none", () => {
   const limits = parseLimits({
-    prefixes: { "/a/": { bytes: "1.5MB" }, "/b/": { bytes: "2 KiB", keys: "0" } },
+    prefixes: {
+      "/a/": { bytes: "1.5MB" },
+      "/b/": { bytes: "2 KiB", keys: "0" },
+      "/c/": { bytes: "500Mi" },
+    },
   });
   assert.deepEqual(limits.prefixes, [
     { prefix: "/a/", bytesMax: 1_500_000, keysMax: Infinity },
     { prefix: "/b/", bytesMax: 2048, keysMax: 0 },
+    { prefix: "/c/", bytesMax: 500 * 2 ** 20, keysMax: Infinity },
   ]);
 });
 

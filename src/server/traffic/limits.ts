@@ -23,6 +23,13 @@ const units: Readonly<Record<string, number>> = {
   KiB: 2 ** 10,
   MiB: 2 ** 20,
   GiB: 2 ** 30,
+  // As Kubernetes writes them.
+  k: 1e3,
+  M: 1e6,
+  G: 1e9,
+  Ki: 2 ** 10,
+  Mi: 2 ** 20,
+  Gi: 2 ** 30,
 };
 
 /** Reads a parsed YAML document. Throws an Error that names the first thing wrong with it. */
