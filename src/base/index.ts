@@ -2,6 +2,7 @@
 export { assert, InvariantError, unreachable } from "./assert.ts";
 export { BoundedQueue } from "./bounded-queue.ts";
 export { releaseBuffer, takeBuffer } from "./buffer-pool.ts";
+export { BytePieces } from "./byte-pieces.ts";
 export {
   bytesFromHex,
   bytesFromLatin1,

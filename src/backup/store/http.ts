@@ -1,7 +1,7 @@
 // One HTTP request with a limit on its time and on its answer. Redirects are not followed.
 import * as http from "node:http";
 import * as https from "node:https";
-import { formatDuration } from "../../base/index.ts";
+import { BytePieces, formatDuration } from "../../base/index.ts";
 
 export interface HttpRequest {
   readonly method: string;
@@ -42,16 +42,16 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
 }
 
 async function readAnswer(response: http.IncomingMessage, bytesMax: number): Promise<HttpAnswer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
+  const chunks = new BytePieces();
   for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > bytesMax) throw new Error(`the answer is longer than ${bytesMax} bytes`);
+    if (chunks.length + chunk.length > bytesMax)
+      throw new Error(`the answer is longer than ${bytesMax} bytes`);
     chunks.push(chunk);
   }
+  const body = chunks.take();
   return {
     status: response.statusCode ?? 0,
     headers: response.headers,
-    body: Buffer.concat(chunks),
+    body: Buffer.from(body.buffer, body.byteOffset, body.length),
   };
 }

@@ -1,4 +1,5 @@
 // WebSocket frames (RFC 6455 §5) as a server reads and writes them.
+import { BytePieces } from "../../base/index.ts";
 
 export const opcode = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 } as const;
 
@@ -22,8 +23,6 @@ export interface FrameSink {
 }
 
 const controlBytesMax = 125;
-/** More fragments are joined, because each takes a hundred bytes beside its content. */
-const fragmentsMax = 4096;
 
 /** Parses a client's frames, and delivers each message when its last fragment has arrived. */
 export class FrameReader {
@@ -31,8 +30,9 @@ export class FrameReader {
   readonly #bytesMax: number;
   #held: Buffer = Buffer.alloc(0);
   #needed = 2;
-  #fragments: Buffer[] = [];
-  #fragmentBytes = 0;
+  /** The chunks of an incomplete frame. */
+  readonly #pieces = new BytePieces();
+  readonly #fragments = new BytePieces();
   #isInMessage = false;
 
   constructor(sink: FrameSink, bytesMax: number) {
@@ -41,26 +41,19 @@ export class FrameReader {
   }
 
   get heldBytes(): number {
-    return this.#held.length + this.#pieceBytes + this.#fragmentBytes;
+    return this.#held.length + this.#pieces.length + this.#fragments.length;
   }
 
   /** Throws WebSocketError. */
   push(chunk: Uint8Array): void {
     this.#pieces.push(Buffer.from(chunk));
-    this.#pieceBytes += chunk.length;
-    if (this.#held.length + this.#pieceBytes < this.#needed) return;
-    this.#held = Buffer.concat([this.#held, ...this.#pieces]);
-    this.#pieces = [];
-    this.#pieceBytes = 0;
+    if (this.#held.length + this.#pieces.length < this.#needed) return;
+    this.#held = Buffer.concat([this.#held, this.#pieces.take()]);
     const taken = this.#held.length;
     while (this.#takeFrame());
     // A view of the rest would keep the whole of a long frame.
     if (2 * this.#held.length < taken) this.#held = Buffer.from(this.#held);
   }
-
-  // The chunks of an incomplete frame.
-  #pieces: Buffer[] = [];
-  #pieceBytes = 0;
 
   #takeFrame(): boolean {
     const held = this.#held;
@@ -81,7 +74,7 @@ export class FrameReader {
         : short === 127
           ? Number(held.readBigUInt64BE(2))
           : short;
-    if (length + this.#fragmentBytes > this.#bytesMax) {
+    if (length + this.#fragments.length > this.#bytesMax) {
       throw new WebSocketError(closeCode.tooBig, "a message is too large");
     }
     this.#needed = headBytes + length;
@@ -103,15 +96,9 @@ export class FrameReader {
     if (code > opcode.binary || (code === opcode.continuation) !== this.#isInMessage) {
       throw new WebSocketError(closeCode.protocol, "a data frame out of order");
     }
-    if (content.length > 0) this.#fragments.push(content);
-    if (this.#fragments.length > fragmentsMax) this.#fragments = [Buffer.concat(this.#fragments)];
-    this.#fragmentBytes += content.length;
+    this.#fragments.push(content);
     this.#isInMessage = !isLast;
-    if (!isLast) return;
-    const message = Buffer.concat(this.#fragments);
-    this.#fragments = [];
-    this.#fragmentBytes = 0;
-    this.#sink.message(message);
+    if (isLast) this.#sink.message(this.#fragments.take());
   }
 
   #onControl(code: number, content: Buffer): void {

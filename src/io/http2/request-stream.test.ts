@@ -51,6 +51,18 @@ const windowGranted = (id: number, frames: readonly Frame[]): number =>
     .filter(({ type, streamId }) => type === frameType.windowUpdate && streamId === id)
     .reduce((sum, { payload }) => sum + payload.readUInt32BE(0), 0);
 
+test("frames of one byte that wait for their handler are joined, in order", async () => {
+  const { exchanges, receive, open, client } = serve();
+  receive(open(1, false));
+  const sent = Buffer.from("0123456789".repeat(1000));
+  for (const byte of sent) receive(client.data(1, Buffer.of(byte), false));
+  const chunks: Buffer[] = [];
+  exchanges[0]!.request.on("data", (chunk: Buffer) => chunks.push(chunk));
+  await settled();
+  assert.deepEqual(Buffer.concat(chunks), sent);
+  assert.ok(chunks.length <= 2, `${chunks.length} chunks`);
+});
+
 test("a request looks like Node's IncomingMessage, and its response ends the stream", async () => {
   const { exchanges, receive, written, open, client, connection } = serve();
   receive(open(1, false, ["x", "1"], ["x", "2"], ["cookie", "a=1"], ["cookie", "b=2"]));

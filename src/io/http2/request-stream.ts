@@ -2,6 +2,7 @@
 // ServerResponse that our handlers use.
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type Duplex, Readable } from "node:stream";
+import { BytePieces } from "../../base/index.ts";
 import type { ConnectionHost, Http2Connection } from "./connection.ts";
 import { defaultWindowBytes } from "./frame.ts";
 import type { RequestHead } from "./request-head.ts";
@@ -48,6 +49,8 @@ class StreamRequest extends Readable {
   /** Announces that up to `bytes` more will be read, so that they are granted window like a message. */
   expectBytes: (bytes: number) => void = () => {};
   readonly #taken: (unread: number) => void;
+  /** What has arrived behind an unread chunk. Node would keep an object for each frame. */
+  readonly #waiting = new BytePieces();
 
   constructor(head: RequestHead, socket: Duplex, taken: (unread: number) => void) {
     super({ read: () => {} });
@@ -59,10 +62,30 @@ class StreamRequest extends Readable {
     this.rawHeaders = Object.entries(this.headers).flat();
   }
 
+  get unreadBytes(): number {
+    return this.readableLength + this.#waiting.length;
+  }
+
+  add(chunk: Uint8Array): void {
+    if (this.unreadBytes === 0) this.push(chunk);
+    else this.#waiting.push(chunk);
+  }
+
+  addEnd(): void {
+    this.complete = true;
+    this.#pushWaiting();
+    this.push(null);
+  }
+
+  #pushWaiting(): void {
+    if (this.#waiting.length > 0) this.push(this.#waiting.take());
+  }
+
   /** All buffered bytes pass through here, also those for `data` listeners. */
   override read(size?: number): unknown {
+    if (size !== 0) this.#pushWaiting();
     const chunk: unknown = super.read(size);
-    if (chunk !== null) this.#taken(this.readableLength);
+    if (chunk !== null) this.#taken(this.unreadBytes);
     return chunk;
   }
 }
@@ -148,9 +171,9 @@ class RequestStream extends Http2Stream {
       const { windows } = this.connection;
       windows.hold(this, end - start);
       this.#expectRest();
-      this.#request.push(Uint8Array.prototype.slice.call(bytes, start, end));
+      this.#request.add(Uint8Array.prototype.slice.call(bytes, start, end));
       // A handler with a `data` listener has consumed the bytes by now.
-      this.#taken(this.#request.readableLength);
+      this.#taken(this.#request.unreadBytes);
     }
     if (isEnd) this.#endBody();
   }
@@ -169,9 +192,8 @@ class RequestStream extends Http2Stream {
     this.awaitsBody = false;
     this.#endOpenBody();
     this.#request.expectBytes(0);
-    this.#request.complete = true;
-    this.#request.push(null);
-    this.#taken(this.#request.readableLength);
+    this.#request.addEnd();
+    this.#taken(this.#request.unreadBytes);
   }
 
   /** Whether a body without a length may continue. */
@@ -197,7 +219,7 @@ class RequestStream extends Http2Stream {
     const [next] = waiting;
     if (next === undefined) return;
     waiting.delete(next);
-    next.#taken(next.#request.readableLength);
+    next.#taken(next.#request.unreadBytes);
   }
 
   /** Returns window for the bytes that the handler has read. */

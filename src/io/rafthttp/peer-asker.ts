@@ -1,6 +1,6 @@
 // Plain HTTP requests to other members, such as for the member list, the version, or a lease's time to
 // live.
-import { concatBytes } from "../../base/index.ts";
+import { BytePieces } from "../../base/index.ts";
 import type { Cancel, Clock } from "../host/index.ts";
 import type { HeaderFields, PeerAnswerHead, PeerDialer } from "../http/index.ts";
 
@@ -34,7 +34,7 @@ export function peerAsker(dialer: PeerDialer, clock: Clock): AskPeer {
   return (question, done) => {
     const { method, url, headers = {}, body, timeoutMs } = question;
     let head: PeerAnswerHead | undefined;
-    const pieces: Uint8Array[] = [];
+    const pieces = new BytePieces();
     let bytes = 0;
     let isOver = false;
     const finish = (answer: PeerAnswer | Error): void => {
@@ -57,7 +57,7 @@ export function peerAsker(dialer: PeerDialer, clock: Clock): AskPeer {
       onEnd: () => {
         const { status = 0 } = head ?? {};
         const header = (name: string): string => head?.header(name) ?? "";
-        finish({ status, header, body: concatBytes(pieces) });
+        finish({ status, header, body: pieces.take() });
       },
       onError: (error: Error) => finish(error),
       onDrain: () => {},

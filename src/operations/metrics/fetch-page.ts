@@ -2,6 +2,7 @@
 import { get as getPlain, type IncomingMessage } from "node:http";
 import { get as getSecure } from "node:https";
 import type { ConnectionOptions } from "node:tls";
+import { BytePieces } from "../../base/index.ts";
 import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { clientTls, noTls } from "../../io/http/index.ts";
@@ -65,18 +66,16 @@ export function fetchPage(
   return new Promise((resolve, reject) => {
     const read = (response: IncomingMessage): void => {
       const clockMs = Date.parse(response.headers.date ?? "");
-      const chunks: Buffer[] = [];
-      let length = 0;
+      const chunks = new BytePieces();
       response.on("data", (chunk: Buffer) => {
         chunks.push(chunk);
-        length += chunk.length;
-        if (length > answerBytesMax) response.destroy(new Error("the answer is too long"));
+        if (chunks.length > answerBytesMax) response.destroy(new Error("the answer is too long"));
       });
       response.on("error", reject);
       response.on("end", () => {
         resolve({
           status: response.statusCode ?? 0,
-          text: Buffer.concat(chunks).toString(),
+          text: Buffer.from(chunks.take()).toString(),
           clockMs: Number.isNaN(clockMs) ? undefined : clockMs,
         });
       });

@@ -72,7 +72,8 @@ export class JsonValues {
         isOwn && this.#buffer.length >= need
           ? this.#buffer
           : new Uint8Array(this.#capacityFor(need));
-      target.set(this.#buffer.subarray(kept, this.#end), 0);
+      if (target !== this.#buffer || kept > 0)
+        target.set(this.#buffer.subarray(kept, this.#end), 0);
       target.set(chunk, length);
       this.#buffer = target;
       this.#end = need;

@@ -1,5 +1,5 @@
 // What the proxy answers over HTTP: probes of the cluster and of itself, and a member's metrics.
-import { errorText } from "../../base/index.ts";
+import { BytePieces, errorText } from "../../base/index.ts";
 import {
   encodeRangeRequest,
   encodeWatchRequest,
@@ -100,8 +100,7 @@ function replyMetrics(response: ServerResponse, deps: ProbeDeps, at: number): vo
   if (endpoint === undefined) return replyText(response, 500, "no member answers\n");
   const scheme = deps.isTls === true ? "https" : "http";
   const base = endpoint.text.includes("://") ? endpoint.text : `${scheme}://${endpoint.text}`;
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
+  const chunks = new BytePieces();
   let status = 0;
   const call = deps.dialer.open(
     { method: "GET", url: `${base}/metrics`, headers: {}, connection: "pooled" },
@@ -109,8 +108,7 @@ function replyMetrics(response: ServerResponse, deps: ProbeDeps, at: number): vo
       onHead: (head) => (status = head.status),
       onBytes: (chunk) => {
         chunks.push(chunk);
-        bytes += chunk.length;
-        if (bytes <= metricsBytesMax) return;
+        if (chunks.length <= metricsBytesMax) return;
         call.abort();
         replyText(response, 500, "too many metrics\n");
       },
@@ -118,7 +116,7 @@ function replyMetrics(response: ServerResponse, deps: ProbeDeps, at: number): vo
       onEnd: () => {
         response.statusCode = status;
         response.setHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-        response.end(Buffer.concat(chunks));
+        response.end(chunks.take());
       },
       onError: () => replyMetrics(response, deps, at + 1),
     },

@@ -1,7 +1,8 @@
 // GET /members/hashkv: this member's hash at a revision, for peers that compare (etcdserver/corrupt.go).
-import { concatBytes, decodeUtf8, id64Hex } from "../../base/index.ts";
+import { decodeUtf8, id64Hex } from "../../base/index.ts";
 import { hashAt, type EtcdMember } from "../member/index.ts";
 import { type Handler, onlyGet, replyError, replyJson } from "./reply.ts";
+import { readBody } from "./request-body.ts";
 
 /** The size limit of the request, which holds only a revision. */
 const bodyBytesMax = 64 * 1024;
@@ -15,15 +16,9 @@ export const hashKv = (server: EtcdMember): Handler =>
     if (cluster !== "" && cluster !== id64Hex(server.clusterId)) {
       return replyError(response, 412, "cluster ID mismatch");
     }
-    const pieces: Uint8Array[] = [];
-    let bytes = 0;
-    request.on("data", (piece: Uint8Array) => {
-      bytes += piece.length;
-      if (bytes <= bodyBytesMax) pieces.push(piece);
-    });
-    request.once("end", () => {
-      if (bytes > bodyBytesMax) return replyError(response, 400, "error reading body");
-      answer(server, response, decodeUtf8(concatBytes(pieces)) ?? "");
+    readBody(request, bodyBytesMax, (body) => {
+      if (typeof body === "string") return replyError(response, 400, "error reading body");
+      answer(server, response, decodeUtf8(body) ?? "");
     });
   });
 

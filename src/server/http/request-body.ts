@@ -1,6 +1,6 @@
 // The body of a small request.
 import type { IncomingMessage } from "../../io/http/index.ts";
-import { concatBytes } from "../../base/index.ts";
+import { BytePieces } from "../../base/index.ts";
 
 /** Calls back once, with the bytes or an error. */
 export function readBody(
@@ -8,8 +8,7 @@ export function readBody(
   bytesMax: number,
   done: (body: Uint8Array | "too large" | "broken") => void,
 ): void {
-  const pieces: Uint8Array[] = [];
-  let bytes = 0;
+  const pieces = new BytePieces();
   let isOver = false;
   const finish = (body: Uint8Array | "too large" | "broken"): void => {
     if (isOver) return;
@@ -17,11 +16,10 @@ export function readBody(
     done(body);
   };
   request.on("data", (piece: Uint8Array) => {
-    bytes += piece.length;
-    if (bytes > bytesMax) finish("too large");
+    if (pieces.length + piece.length > bytesMax) finish("too large");
     else if (!isOver) pieces.push(piece);
   });
-  request.on("end", () => finish(concatBytes(pieces)));
+  request.on("end", () => finish(pieces.take()));
   request.on("error", () => finish("broken"));
   request.on("close", () => finish("broken"));
 }

@@ -1,5 +1,5 @@
 // POST /raft: one message in a body of its own (pipelineHandler of http.go).
-import { concatBytes, id64Hex } from "../../../base/index.ts";
+import { BytePieces, id64Hex } from "../../../base/index.ts";
 import { decodeMessage, type Message } from "../../../core/proto/index.ts";
 import type { HeaderFields, PeerRequest, PeerResponse } from "../../http/index.ts";
 import type { TransportContext } from "../ports.ts";
@@ -19,7 +19,7 @@ export class PostHandler {
   /** Handles a request that has passed the compatibility check. */
   handle(request: PeerRequest, response: PeerResponse): void {
     const { postBytesMax, postBytesMaxTogether } = this.#context.limits;
-    const chunks: Uint8Array[] = [];
+    const chunks = new BytePieces();
     let size = 0;
     let isOver = false;
     const finish = (): void => {
@@ -42,7 +42,7 @@ export class PostHandler {
       onEnd: () => {
         if (isOver) return;
         finish();
-        this.#process(request, response, chunks.length === 1 ? chunks[0]! : concatBytes(chunks));
+        this.#process(request, response, chunks.take());
       },
       onError: (error) => {
         if (isOver) return;

@@ -4,6 +4,8 @@ import type { DatabaseReceiver } from "../../snap/index.ts";
 
 /** Bytes that may wait for the disk before the sender is paused. Also the size of one write. */
 const waitingBytesMax = 1024 * 1024;
+/** Each waiting chunk takes about 200 bytes beside its content, however short it is. */
+const waitingChunksMax = 4096;
 
 export interface IntakeEvents {
   /** Called when the buffer is full. The caller must pause until it drains. */
@@ -42,8 +44,10 @@ export class DatabaseIntake {
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.length;
     this.#bytes += bytes.length;
+    const isFull =
+      this.#waitingBytes >= waitingBytesMax || this.#waiting.length >= waitingChunksMax;
     if (!this.#isWriting) this.#write();
-    else if (this.#waitingBytes >= waitingBytesMax && !this.#isFull) {
+    else if (isFull && !this.#isFull) {
       this.#isFull = true;
       this.#events.onFull();
     }
