@@ -22,6 +22,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   ],
   large: ["large/main.ts", "starts, cold reads and copies of a database of many gigabytes"],
   mvcc: ["parts/mvcc.ts", "the key-value store alone"],
+  neighbours: ["neighbours.ts", "an honest client beside slow and frozen ones"],
   playground: ["playground.ts", "how much faster than real time five members run in Chromium"],
   proto: ["parts/proto.ts", "the protobuf codec alone"],
   raft: ["parts/raft.ts", "raft alone"],

@@ -14,7 +14,7 @@ export interface ProxyProcess {
 }
 
 export async function startProxy(
-  t: TestContext,
+  t: { after(end: () => void): void },
   kind: Kind,
   endpoints: string,
   ...flags: string[]

@@ -20,6 +20,8 @@ const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/sim/smoke.test.ts": { SIM_FROM: `${seed}`, SIM_SEEDS: "300" },
   "test/sim/rafthttp.test.ts": { SIM_BYTES_FROM: `${seed}`, SIM_BYTES_SEEDS: "24" },
   "test/sim/client.test.ts": { QUORATE_CLIENT_SEEDS: `${seed}-${seed + 39}` },
+  "test/neighbours/search.test.ts": { QUORATE_NEIGHBOUR_SEEDS: `${seed}-${seed + 59}` },
+  "test/neighbours/known.test.ts": {},
   "test/raft/differential.test.ts": { RAFTDIFF_STEPS: "1000000" },
   "test/conformance/kvdiff.test.ts": { QUORATE_CALLS: "200000" },
   "test/conformance/auth-matrix.test.ts": { QUORATE_FORMS: "25" },
