@@ -28,6 +28,8 @@ export class Fleet implements Site {
   readonly settings: AutopilotSettings;
   readonly machines: readonly Machine[];
   readonly network: Network;
+  /** Whether the client writes. */
+  writes = true;
   readonly #trace: FleetOptions["trace"];
   #writes = 0;
 
@@ -98,7 +100,7 @@ export class Fleet implements Site {
   #write(): void {
     this.after(writeIntervalMs, () => this.#write());
     const { server, isReady, process } = this.machines[this.random.below(this.machines.length)]!;
-    if (!isReady) return;
+    if (!isReady || !this.writes) return;
     const key = `key${this.#writes++}`;
     const request = encodePutRequest(makePutRequest({ key: encodeUtf8(key) }));
     this.loop.after(0, process, "put", () =>

@@ -25,6 +25,7 @@ export class Judge {
   readonly #served = new Set<Id64>();
   readonly #leaders = new Map<number, Id64>();
   #appliedIndex = 0;
+  #isForked = false;
 
   constructor(loop: Loop) {
     this.#loop = loop;
@@ -48,6 +49,20 @@ export class Judge {
     this.members = [];
   }
 
+  /** Two sides may run from now on. Returns the writes that were acknowledged since the last call. */
+  forked(): string[] {
+    const { acknowledged } = this;
+    this.forced();
+    this.#isForked = true;
+    return acknowledged;
+  }
+
+  /** One side is left, and must have these writes. */
+  rejoined(acknowledged: string[]): void {
+    this.#isForked = false;
+    this.acknowledged = acknowledged;
+  }
+
   observe(machine: Machine): void {
     const { server, name, disks } = machine;
     if (server === undefined) return;
@@ -63,7 +78,7 @@ export class Judge {
     if (!member.isLeader) return;
     this.#clusterId ??= clusterId;
     hold(this.#clusterId === clusterId, "there is no second cluster", () => `${name} leads one`);
-    if (server.raft.lead !== id) return;
+    if (server.raft.lead !== id || this.#isForked) return;
     const leader = this.#leaders.get(member.term) ?? id;
     this.#leaders.set(member.term, leader);
     hold(leader === id, "a term has one leader", () => `${name} is the second in ${member.term}`);

@@ -79,6 +79,22 @@ export class Machine {
     return this.life?.server;
   }
 
+  /** Whether it says that it has stopped serving, because another side lacks its writes. */
+  get isSplit(): boolean {
+    const waits = this.life?.autopilot?.status.waits ?? [];
+    return waits.some(({ what }) => what.startsWith(`${this.name} has stopped serving`));
+  }
+
+  /** Stops the process as SIGTERM does. */
+  terminate(done: () => void): void {
+    const end = (): void => {
+      this.kill({ power: false });
+      done();
+    };
+    if (!this.isReady) return end();
+    this.life!.autopilot!.awaitStop(() => this.#site.loop.after(0, undefined, "exit", end));
+  }
+
   receive(message: Message): void {
     this.server?.peers?.process(message, () => {});
   }

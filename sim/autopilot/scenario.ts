@@ -1,11 +1,13 @@
-// Runs one seed of the autopilot's simulation: a first start, faults, a quiet period, and the final list.
+// Runs one seed of the autopilot's simulation: random faults, forks of the history, or the chart's sizes.
 import { seededRandom } from "../../src/base/index.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { faultlessNetwork, seedFor } from "../plan.ts";
 import { Fleet } from "./fleet.ts";
+import { forkAndMeet } from "./fork.ts";
 import { quorumOf } from "./judge.ts";
 import type { Machine } from "./machine.ts";
 import { Mishaps, namesOf } from "./mishaps.ts";
+import { resizeAtRandom, stopTimeoutMs } from "./stateful-set.ts";
 
 type Trace = ((line: string) => void) | undefined;
 
@@ -14,6 +16,7 @@ const settleMsMax = 90_000;
 /** Longer than every fault, and than every wait of the autopilot. */
 const calmMs = 26_000;
 const everybody = "abcde";
+const kinds = ["faults", "faults", "fork", "chart"] as const;
 
 const lossyNetwork = {
   ...faultlessNetwork,
@@ -30,11 +33,21 @@ class Scenario {
   /** The member that was just started with --force-new-cluster. */
   #forced: Machine | undefined;
   forcedStarts = 0;
+  /** How often an operator had to choose between two sides. */
+  choices = 0;
+  readonly #kind: (typeof kinds)[number];
 
   constructor(seed: number, trace: Trace) {
     const random = seededRandom(seedFor(seed, "settings"));
-    const voters = random.below(4) === 0 ? 3 : 0;
-    const settings = { voters, deadAfterMs, rejoins: false };
+    this.#kind = kinds[seed % kinds.length]!;
+    const voters = random.below(4) === 0 && this.#kind === "faults" ? 3 : 0;
+    const isChart = this.#kind === "chart";
+    const settings = {
+      voters,
+      deadAfterMs,
+      rejoins: isChart,
+      stopTimeoutMs: isChart ? stopTimeoutMs : 0,
+    };
     const network = random.below(2) === 0 ? lossyNetwork : faultlessNetwork;
     this.fleet = new Fleet({ seed, settings, network, trace });
     this.#mishaps = new Mishaps(
@@ -44,6 +57,22 @@ class Scenario {
   }
 
   run(): void {
+    if (this.#kind === "faults") this.#faults();
+    else if (this.#kind === "fork") this.#forks();
+    else resizeAtRandom(this.fleet, (list) => this.#settle(list));
+  }
+
+  #forks(): void {
+    this.#rollOut(everybody, this.fleet.machines);
+    this.#settle(everybody);
+    for (let round = 0; round < 2; round++) {
+      this.forcedStarts++;
+      if (forkAndMeet(this.fleet, this.#mishaps, everybody)) this.choices++;
+      this.#settle(everybody);
+    }
+  }
+
+  #faults(): void {
     const { fleet } = this;
     const mishaps = this.#mishaps;
     for (const machine of mishaps.shuffled(fleet.named(mishaps.wanted))) {
@@ -163,7 +192,7 @@ class Scenario {
     const isOver = (): boolean => this.#hasMembers(list) || this.#lostQuorum() !== undefined;
     fleet.passUntil(isOver, settleMsMax);
     if (!this.#hasMembers(list) && this.#followsAdvice()) {
-      fleet.passUntil(() => this.#hasMembers(list), settleMsMax);
+      fleet.passUntil(() => this.#keepsForcedSide() && this.#hasMembers(list), settleMsMax);
       this.#forgetsFlag();
       fleet.passUntil(() => this.#hasMembers(list), settleMsMax);
     }
@@ -183,6 +212,18 @@ class Scenario {
       };
       hold(Array.from({ length: 30 }).some(isChecked), "every voter serves", () => machine.name);
     }
+  }
+
+  /** Empties the survivors that hold writes which the forced member lacks. Returns whether there is none. */
+  #keepsForcedSide(): boolean {
+    const stopped = this.fleet.machines.filter(({ isSplit }) => isSplit);
+    for (const machine of stopped) {
+      hold(this.#forced !== undefined, "only unique writes need a person", () => machine.name);
+      this.choices++;
+      machine.wipe();
+      machine.start();
+    }
+    return stopped.length === 0;
   }
 
   /** The advice of a machine that finds the quorum lost. */
@@ -230,7 +271,10 @@ class Scenario {
 
 export interface AutopilotResult {
   readonly violation: Violation | undefined;
-  readonly counts: Record<"seconds" | "changes" | "writes" | "wipes" | "forced starts", number>;
+  readonly counts: Record<
+    "seconds" | "changes" | "writes" | "wipes" | "forced starts" | "choices of a side",
+    number
+  >;
 }
 
 export function runAutopilotSeed(seed: number, trace?: Trace): AutopilotResult {
@@ -249,6 +293,7 @@ export function runAutopilotSeed(seed: number, trace?: Trace): AutopilotResult {
     writes: judge.acknowledged.length,
     wipes: machines.reduce((sum, { disks }) => sum + disks - 1, 0),
     "forced starts": scenario.forcedStarts,
+    "choices of a side": scenario.choices,
   };
   return { violation, counts };
 }

@@ -192,6 +192,9 @@ flags:
     0 means that all vote.
   quorate-autopilot-dead-after: How long a voter may be silent before the autopilot replaces it with a spare.
   quorate-autopilot-rejoin: The member joins the cluster even if the other members have dropped its name.
+  quorate-autopilot-stop-timeout:
+    After SIGTERM, how long a member keeps running while the quorum needs it or its removal is due.
+    0 stops at once. See [Under Kubernetes](../autopilot.md#under-kubernetes).
   quorate-heal:
     A member with damaged files [repairs itself](../healing.md) from its peers. With `false` it ends
     and names the damage.

@@ -8,6 +8,7 @@ import { type MemberMetrics, readMetrics } from "./pages.ts";
 const severities = new Map<string | undefined, Severity>([
   ["quorum-lost", "critical"],
   ["no-quorum", "critical"],
+  ["conflict", "critical"],
   ["catching-up", "note"],
 ]);
 

@@ -1,11 +1,18 @@
 // Decides what a member without data does: found a cluster, join one, or wait. It is a pure function.
-import type { Id64 } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { BootstrapOptions } from "../member/index.ts";
+import { supersedingFork } from "./forks.ts";
 import { refusalOf } from "./lists.ts";
 import { type Rules, timeouts } from "./options.ts";
-import { type Founding, listsItself, listText, type Report } from "./report.ts";
-import { namesOf, sightingsOf } from "./sightings.ts";
+import {
+  type Fork,
+  type Founding,
+  hasMember,
+  listsItself,
+  listText,
+  type Report,
+} from "./report.ts";
+import { namesOf, observeMembers } from "./member-observations.ts";
 import { type Answers, reportsOf } from "./survey.ts";
 import { leaderlessWait, unlistedWait, wait, type Wait } from "./waits.ts";
 
@@ -28,7 +35,8 @@ export function bootstrapOptionsOf(
 export type EmptyStep =
   /** All members are empty, and this one chooses the first voters. */
   | { readonly kind: "propose"; readonly members: readonly Member[] }
-  | { readonly kind: "found" | "join"; readonly cluster: Founding }
+  | { readonly kind: "found"; readonly cluster: Founding }
+  | { readonly kind: "join"; readonly cluster: Founding; readonly forks: readonly Fork[] }
   /** The id was added and removed again before this member started under it. It needs a new one. */
   | { readonly kind: "renew" }
   | { readonly kind: "wait"; readonly wait: Wait };
@@ -41,18 +49,22 @@ export interface EmptyView {
   readonly listenedMs: number;
 }
 
-const has = (cluster: Founding | undefined, id: Id64): cluster is Founding =>
-  cluster?.members.some((member) => member.id === id) === true;
-
 export function decideEmpty(view: EmptyView): EmptyStep {
   const { self, answers } = view;
   const reports = reportsOf(answers);
   if (reports.some(({ cluster }) => cluster?.removedId === self.id)) return { kind: "renew" };
   for (const { founding } of reports) {
-    if (has(founding, self.id)) return { kind: "found", cluster: founding };
+    if (hasMember(founding, self.id)) return { kind: "found", cluster: founding! };
   }
-  for (const { cluster } of reports) {
-    if (has(cluster, self.id)) return { kind: "join", cluster };
+  for (const { cluster, forks = [] } of reports) {
+    const isSuperseded = reports.some(
+      (one) =>
+        one.cluster?.clusterId === cluster?.clusterId &&
+        one.cluster?.isReady &&
+        supersedingFork(forks, one.forks),
+    );
+    if (hasMember(cluster, self.id) && !isSuperseded)
+      return { kind: "join", cluster: cluster!, forks };
   }
   const obstacle = listsItself(self)
     ? (clusterWait(view, reports) ?? dataWait(view) ?? foundingWait(view, reports))
@@ -81,7 +93,7 @@ function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): 
   const [newest] = running
     .map(({ cluster }) => cluster!)
     .toSorted((a, b) => b.lastIndex - a.lastIndex);
-  return leaderlessWait(sightingsOf(newest!, self, answers));
+  return leaderlessWait(observeMembers(newest!, self, answers));
 }
 
 /**
@@ -98,7 +110,7 @@ function dataWait({ self, answers, rules }: EmptyView): Wait | undefined {
     const advice = "start every listed member, and check its address and its peer certificate";
     return unknown(`these addresses do not answer, and may have data: ${urls.join(", ")}`, advice);
   }
-  const plain = all.filter(([, { kind }]) => kind === "plain").map(([url]) => url);
+  const plain = all.filter(([, { kind }]) => kind === "withoutAutopilot").map(([url]) => url);
   if (plain.length > 0) {
     const advice = "start at least one voter of that cluster with --quorate-autopilot";
     return unknown(`servers without the autopilot run at ${plain.join(", ")}`, advice);

@@ -8,6 +8,7 @@ export const rules: Rules = {
   voters: 0,
   deadAfterMs: 30_000,
   rejoins: false,
+  stopTimeoutMs: 0,
   electionMs: 1000,
   maxLearners: 1,
   mayFound: true,
@@ -64,7 +65,7 @@ export function answersOf(
   const times = { sinceMs: 0, askedMs: 60_000 };
   return new Map<string, Answer>([
     ...Array.from(silent, (name) => [urlOf(name), { kind: "silent", ...times }] as const),
-    ...Array.from(plain, (name) => [urlOf(name), { kind: "plain", ...times }] as const),
+    ...Array.from(plain, (name) => [urlOf(name), { kind: "withoutAutopilot", ...times }] as const),
     ...reports.map(
       (report) => [report.peerUrls[0]!, { kind: "report", report, ...times }] as const,
     ),

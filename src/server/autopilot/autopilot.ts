@@ -1,24 +1,28 @@
 // Drives the autopilot through one start of a member: while it has no data, and while it runs.
-import { type Id64, id64FromHex, id64Hex, zeroId } from "../../base/index.ts";
+import { id64FromHex, id64Hex, zeroId } from "../../base/index.ts";
 import { type Cancel, DiskError, every } from "../../io/host/index.ts";
 import { clusterIdOf, parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
 import { type Admission, decideEmpty } from "./admission.ts";
+import { hasEveryFork } from "./forks.ts";
 import { Memory } from "./memory.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import {
   encodeReport,
   type Founding,
+  hasMember,
   isListed,
   type Listed,
   listText,
   type Report,
 } from "./report.ts";
+import { isSplitOver, splitOf, standingOf } from "./standing.ts";
 import { Steering } from "./steering.ts";
+import { isDispensable } from "./stopping.ts";
 import { bareUrl, byName, reportsOf, Survey } from "./survey.ts";
 import { WaitLog } from "./wait-log.ts";
-import type { Wait } from "./waits.ts";
+import { splitWaits, type Wait } from "./waits.ts";
 
 export interface AutopilotStatus {
   readonly waits: readonly Wait[];
@@ -45,8 +49,11 @@ export class Autopilot {
   #steering: Steering | undefined;
   #stopPolling: Cancel = () => {};
   /** This member's own Raft has learned of its removal. */
-  #isRemoved = false;
+  #isRefused = false;
   #removedSinceMs: number | undefined;
+  #stopping: { readonly sinceMs: number; readonly done: () => void } | undefined;
+  /** The member has decided to stop, so others must not count on its vote. */
+  #isGone = false;
 
   constructor(options: AutopilotOptions, hooks: Hooks) {
     this.#options = options;
@@ -109,14 +116,22 @@ export class Autopilot {
       done({ clusterId, members, local, isFounder });
     };
     const { founding } = this.#memory;
-    const resume = (): void => (founding === undefined ? done(undefined) : admit(founding, true));
+    const resume = (): void => {
+      this.#waits.update([]);
+      if (founding === undefined) done(undefined);
+      else admit(founding, true);
+    };
+    const resumeUnlessSplit = (): void => {
+      if (this.#memory.split === undefined) resume();
+      else this.#repeat(() => this.#stepSplit(clock.nowMs() - startMs, resume));
+    };
     const startMs = clock.nowMs();
     if (!forceNewCluster) this.#memory.setForceSpent(false);
     if (this.#isEmpty && founding === undefined) {
       this.#repeat(() => this.#stepEmpty(clock.nowMs() - startMs, admit));
     } else if (!this.#isEmpty && forceNewCluster) {
-      this.#repeat(() => this.#stepForced(clock.nowMs() - startMs, resume));
-    } else resume();
+      this.#repeat(() => this.#stepForced(clock.nowMs() - startMs, resumeUnlessSplit));
+    } else resumeUnlessSplit();
   }
 
   /** Call it before the member starts. */
@@ -124,27 +139,47 @@ export class Autopilot {
     const names = this.#list.map(({ name }) => name);
     const memberNames = server.cluster.members().map(({ name }) => name);
     this.#memory.start(names, memberNames);
-    const steering = new Steering(this.#options, server, booted);
+    const steering = new Steering(this.#options, server, booted, this.#forces);
     this.#steering = steering;
     this.#repeat(() => this.#stepRunning(steering));
   }
 
-  /** Call this when the member begins to serve clients. */
+  /** Call this before the member serves its first client. */
   ready(): void {
-    this.#steering!.isReady = true;
+    const steering = this.#steering!;
+    const memory = this.#memory;
+    const memberCount = steering.view(zeroId).members.length;
+    const isForked = memberCount === 1 && memory.wasForcedIfAlone;
+    const forks = isForked ? [...memory.forks, steering.fork()] : memory.forks;
+    if (isForked || memory.isForcing) memory.update({ forks, memberCount, isForcing: false });
+    steering.isReady = true;
+  }
+
+  /** Calls `done` when the cluster can do without this member, or after --quorate-autopilot-stop-timeout. */
+  awaitStop(done: () => void): void {
+    const { clock, stopTimeoutMs, name, log } = this.#options;
+    if (stopTimeoutMs === 0) return done();
+    const finish = (): void => {
+      this.#isGone = true;
+      this.stop();
+      done();
+    };
+    // The first member is the one that comes back with a shorter list.
+    if (name === this.#list[0]!.name) return finish();
+    log.info("autopilot waits until the cluster can do without this member");
+    this.#stopping = { sinceMs: clock.nowMs(), done: finish };
   }
 
   /** Call this when Raft reports the member's removal. It goes on voting until a peer confirms that. */
   removed(): void {
-    this.#isRemoved = true;
+    this.#isRefused = true;
   }
 
   /** Gives up this membership. The files are set aside at the next start. */
-  leave(reason: string): void {
-    this.stop();
+  leave(reason: string, { isRedundant = false } = {}): void {
     this.#options.log.warn("autopilot leaves the cluster; this member starts empty", { reason });
-    this.#memory.leave();
-    this.#hooks.restart();
+    this.#memory.leave({ isRedundant });
+    this.#restart();
   }
 
   stop(): void {
@@ -153,21 +188,26 @@ export class Autopilot {
 
   #report(askerId = zeroId): Report {
     const { name, peerUrls, token, voters, rejoins } = this.#options;
-    const { id, dropped, hasOldData, isForceSpent, founding } = this.#memory;
+    const { id, dropped, hasOldData, isForceSpent, founding, forks, split } = this.#memory;
+    const isStopping = this.#stopping !== undefined;
     return {
       name,
       peerUrls,
       token,
-      list: this.#list,
+      // A member that stops no longer asks for a place.
+      list: this.#list.filter((one) => !isStopping || one.name !== name),
       dropped,
       voters,
       rejoins,
       isEmpty: this.#isEmpty,
-      id: this.#steering?.id ?? id,
+      id: this.#steering?.id ?? split?.own.members.find((one) => one.name === name)?.id ?? id,
       hasOldData,
       isForceSpent,
       founding,
-      cluster: this.#steering?.view(askerId),
+      forks,
+      split,
+      isStopping,
+      cluster: this.#isGone ? undefined : this.#steering?.view(askerId),
     };
   }
 
@@ -199,7 +239,9 @@ export class Autopilot {
     const misplaced = [...this.#survey.answers].flatMap(([url, { report }]) =>
       report === undefined || report.peerUrls.includes(url) ? [] : [report],
     );
-    const all = [self, ...sources].flatMap(named).concat(misplaced);
+    const all = [self, ...sources]
+      .flatMap(named)
+      .concat(misplaced, self.split?.other.members ?? []);
     return [...new Set(all.flatMap(({ peerUrls }) => peerUrls.map(bareUrl)))];
   }
 
@@ -212,15 +254,16 @@ export class Autopilot {
       listenedMs,
     });
     const found = (founding: Founding): void => {
-      this.#memory.found(founding);
+      this.#memory.update({ founding });
       admit(founding, true);
     };
     switch (step.kind) {
       case "wait":
-        return this.#waits.update([step.wait]);
+        return this.#wait([step.wait]);
       case "renew":
         return this.#memory.drawId();
       case "join":
+        this.#memory.update({ forks: step.forks });
         return admit(step.cluster, false);
       case "found":
         return found(step.cluster);
@@ -232,8 +275,8 @@ export class Autopilot {
   }
 
   /**
-   * Decides whether --force-new-cluster counts. Members that it removes set their data aside, so a
-   * forgotten flag would lose every write that this member has missed.
+   * Decides whether --force-new-cluster counts. A forgotten flag would fork the cluster at every
+   * start.
    */
   #stepForced(listenedMs: number, resume: () => void): void {
     const { name, electionMs, log } = this.#options;
@@ -252,41 +295,91 @@ export class Autopilot {
       log.warn("autopilot ignores --force-new-cluster", { reason: objection, advice });
     } else if (listenedMs < timeouts.listen * electionMs) return;
     this.#forces = objection === undefined;
+    if (this.#forces) this.#memory.update({ isForcing: true, split: undefined });
+    this.stop();
+    resume();
+  }
+
+  /** The member stays closed until the other side has gone. */
+  #stepSplit(listenedMs: number, resume: () => void): void {
+    const { electionMs, log } = this.#options;
+    this.#wait([]);
+    if (listenedMs < timeouts.listen * electionMs) return;
+    if (!isSplitOver(this.#report(), this.#survey.answers)) return;
+    this.#memory.update({ split: undefined });
+    log.info("autopilot resumes, because the other side has gone");
     this.stop();
     resume();
   }
 
   #stepRunning(steering: Steering): void {
-    // The removals are on the disk once the member is ready. Nobody is added before this is stored.
-    if (this.#forces && steering.isReady) this.#memory.setForceSpent(true);
-    const self = this.#report();
+    const self = this.#report(steering.id);
     const { answers } = this.#survey;
+    const { clusterId, leaderId, lastIndex, members } = self.cluster!;
+    if (this.#stopping !== undefined && this.#mayStop(self)) return this.#stopping.done();
     const reports = reportsOf(answers);
-    const peers = reports.filter(({ cluster }) => cluster?.clusterId === self.cluster!.clusterId);
-    if (this.#isRemovalConfirmed(self.id, peers)) return this.leave("it was removed");
-    const { leaderId, lastIndex } = self.cluster!;
-    const hasNoEntry = leaderId === zeroId && lastIndex <= (self.founding?.members.length ?? -1);
-    const isOvertaken = reports.some((one) => one.cluster?.isReady && !peers.includes(one));
-    if (hasNoEntry && isOvertaken)
-      return this.leave("the others have founded a cluster without it");
-    this.#waits.update(steering.step(self, answers));
+    const peers = reports.filter(({ cluster }) => cluster?.clusterId === clusterId);
+    const isUnused = leaderId === zeroId && lastIndex <= (self.founding?.members.length ?? -1);
+    if (isUnused && reports.some((one) => one.cluster?.isReady && !peers.includes(one)))
+      return this.leave("the others have founded a cluster without it", { isRedundant: true });
+    if (this.#endsMembership(self, steering)) return;
+    // A forced start's removals are on the disk once it is ready. Nobody is added before this is stored.
+    if (this.#forces && steering.isReady) this.#memory.setForceSpent(true);
+    this.#wait(steering.step(self, answers));
     if (steering.isReady && self.founding !== undefined) this.#memory.served();
-    for (const { list, dropped } of peers) {
+    if (steering.isReady) this.#memory.update({ memberCount: members.length });
+    for (const { list, dropped, forks, cluster } of peers) {
       if (listText(list) === listText(this.#list)) this.#memory.inherit(dropped);
+      // A member that joined as version 0.2.0 has no record of the forks in its history.
+      const isFellow = leaderId !== zeroId && cluster!.leaderId === leaderId;
+      if (isFellow && hasMember(cluster, self.id) && forks && hasEveryFork(forks, self.forks))
+        this.#memory.update({ forks });
     }
   }
 
-  /**
-   * A leader that crashes just after a removal may forget it, and need this member's vote once more. So
-   * the member stays until a peer has known of the removal for an election timeout.
-   */
-  #isRemovalConfirmed(id: Id64, peers: readonly Report[]): boolean {
-    const { clock, electionMs } = this.#options;
-    const hasPlainPeer = [...this.#survey.answers.values()].some(({ kind }) => kind === "plain");
-    const isRemoved =
-      peers.some(({ cluster }) => cluster!.removedId === id && cluster!.leaderId !== zeroId) ||
-      (this.#isRemoved && hasPlainPeer);
-    this.#removedSinceMs = isRemoved ? (this.#removedSinceMs ?? clock.nowMs()) : undefined;
-    return isRemoved && clock.nowMs() - this.#removedSinceMs! >= electionMs;
+  /** Ends this run if the member was removed, or must stop serving. Returns whether it did. */
+  #endsMembership(self: Report, { holdsNothingAfter }: Steering): boolean {
+    const { clock, electionMs, log } = this.#options;
+    const { answers } = this.#survey;
+    const standing = standingOf({ self, answers, isRefused: this.#isRefused, holdsNothingAfter });
+    if (standing.kind !== "removed") this.#removedSinceMs = undefined;
+    if (standing.kind === "member") return false;
+    if (standing.kind === "split") {
+      this.#memory.update({ split: splitOf(self, standing.other, answers) });
+      log.error("autopilot stops serving; this member keeps its data");
+      this.#restart();
+      return true;
+    }
+    // A leader that crashes just after a removal may forget it, and need this member's vote once more.
+    this.#removedSinceMs ??= clock.nowMs();
+    if (clock.nowMs() - this.#removedSinceMs < electionMs) return false;
+    // A member that stops keeps its files in place. It sets them aside if it is ever started again.
+    if (this.#stopping === undefined)
+      this.leave("it was removed", { isRedundant: standing.isProved });
+    else this.#stopping.done();
+    return true;
+  }
+
+  #mayStop(self: Report): boolean {
+    const { clock, electionMs, stopTimeoutMs, log } = this.#options;
+    const waitedMs = clock.nowMs() - this.#stopping!.sinceMs;
+    // Members that were told to stop at the same time hear of each other first.
+    const hasListened = waitedMs >= timeouts.listen * electionMs;
+    if (hasListened && isDispensable(self, this.#list[0]!.name, this.#survey.answers)) return true;
+    if (waitedMs < stopTimeoutMs) return false;
+    log.warn("autopilot stops this member, although the cluster may still need its vote");
+    return true;
+  }
+
+  #restart(): void {
+    this.stop();
+    this.#stopping?.done();
+    this.#hooks.restart();
+  }
+
+  /** A split comes first, because other advice may not be safe while it lasts. */
+  #wait(waits: readonly Wait[]): void {
+    const splits = splitWaits([this.#report(), ...reportsOf(this.#survey.answers)]);
+    this.#waits.update(splits.length > 0 ? splits : waits);
   }
 }

@@ -5,22 +5,26 @@
 // from one that has not grown yet. A dropped name is not admitted, so no member is added and removed in turn.
 import { type Rules, timeouts } from "./options.ts";
 import { isListed, type Listed, listsItself, listText, type Report } from "./report.ts";
-import type { Sighting } from "./sightings.ts";
+import type { MemberObservation } from "./member-observations.ts";
 import { droppedWait, tokenWait, unlistedWait, type Wait } from "./waits.ts";
 
-const insists = (report: Report | undefined): boolean =>
+const wantsRejoin = (report: Report | undefined): boolean =>
   report !== undefined && report.rejoins && listsItself(report);
 
 /** Returns a remaining member that has taken this name off its list. */
 const dropperOf = (name: string, members: readonly Report[]): Report | undefined =>
   members.find((one) => listsItself(one) && one.dropped.includes(name));
 
+/** Whether the list of a member that keeps running lacks this name. */
+export const isLeftOut = (name: string, members: readonly Report[]): boolean =>
+  members.some((one) => listsItself(one) && !isListed(one.list, name));
+
 /** Returns why an empty process is not admitted, or undefined. The first member's token counts. */
 export function refusalOf(newcomer: Report, members: readonly Report[]): Wait | undefined {
   if (!listsItself(newcomer)) return unlistedWait(newcomer);
   const [first] = members;
   if (first !== undefined && first.token !== newcomer.token) return tokenWait(newcomer, first);
-  const dropper = insists(newcomer) ? undefined : dropperOf(newcomer.name, members);
+  const dropper = wantsRejoin(newcomer) ? undefined : dropperOf(newcomer.name, members);
   return dropper && droppedWait(newcomer.name, dropper);
 }
 
@@ -31,17 +35,17 @@ export class Lists {
   readonly agreed: readonly Listed[] | undefined;
   readonly #rules: Rules;
 
-  constructor(sightings: readonly Sighting[], rules: Rules) {
+  constructor(observations: readonly MemberObservation[], rules: Rules) {
     this.#rules = rules;
-    this.reports = sightings.flatMap(({ report }) => report ?? []);
-    const holds = (one: Sighting, list: readonly Listed[]): boolean =>
+    this.reports = observations.flatMap(({ report }) => report ?? []);
+    const holds = (one: MemberObservation, list: readonly Listed[]): boolean =>
       one.report === undefined
-        ? one.presence === "plain" || one.silentMs >= rules.deadAfterMs
+        ? one.presence === "withoutAutopilot" || one.silentMs >= rules.deadAfterMs
         : listText(one.report.list) === listText(list);
     const agreed = this.reports
       .filter(listsItself)
       .map(({ list }) => list)
-      .filter((list) => sightings.every((one) => !isListed(list, one.name) || holds(one, list)));
+      .filter((list) => observations.every((one) => !isListed(list, one.name) || holds(one, list)));
     this.agreed = new Set(agreed.map(listText)).size === 1 ? agreed[0] : undefined;
   }
 
@@ -51,17 +55,20 @@ export class Lists {
   }
 
   /** Whether the member should become a voter. */
-  isWanted({ name, report }: Sighting): boolean {
+  isWanted({ name, report }: MemberObservation): boolean {
     if (report !== undefined) return listsItself(report);
     return this.#isOnAnyList(name);
   }
 
   /** Why the member should be removed; undefined if it should stay. */
-  surplusReason({ name, report, silentMs }: Sighting): string | undefined {
-    if (insists(report)) return undefined;
+  surplusReason({ member, name, report, silentMs }: MemberObservation): string | undefined {
+    if (report?.isStopping && (member.isLearner || isLeftOut(name, this.reports))) {
+      return "it stops, and is a learner or missing from the list of a remaining member";
+    }
+    if (wantsRejoin(report)) return undefined;
     const dropper = dropperOf(name, this.reports);
-    const isLeftOut = dropper !== undefined || (report !== undefined && !listsItself(report));
-    if (isLeftOut && this.agreed !== undefined && !isListed(this.agreed, name)) {
+    const isUnwanted = dropper !== undefined || (report !== undefined && !listsItself(report));
+    if (isUnwanted && this.agreed !== undefined && !isListed(this.agreed, name)) {
       return "the list that the remaining members hold does not name it";
     }
     if (dropper !== undefined && silentMs >= timeouts.gone * this.#rules.electionMs) {
@@ -77,7 +84,11 @@ export class Lists {
    * The listed members that must join before this surplus member goes. A mistyped name never joins, so
    * it costs no member.
    */
-  successorsOf({ name, silentMs }: Sighting, joined: readonly Sighting[]): Listed[] {
+  successorsOf(
+    { name, report, silentMs }: MemberObservation,
+    joined: readonly MemberObservation[],
+  ): Listed[] {
+    if (report?.isStopping) return [];
     if (silentMs >= this.#rules.deadAfterMs && !this.#isOnAnyList(name)) return [];
     const [shortest] = this.reports
       .filter((one) => listsItself(one) && !isListed(one.list, name))
@@ -89,6 +100,6 @@ export class Lists {
   }
 
   #isOnAnyList(name: string): boolean {
-    return this.reports.some(({ list }) => isListed(list, name));
+    return this.reports.some(({ list, isStopping }) => !isStopping && isListed(list, name));
   }
 }

@@ -1,10 +1,10 @@
-// The file `member/autopilot`: the random id of a member without data, and the member's last list.
+// The file `member/autopilot`: the random id of a member without data, its last list, and its forks.
 import { type Id64, zeroId } from "../../base/index.ts";
 import { existsOn, parentDirectory } from "../../io/host/index.ts";
 import { walExists } from "../../io/wal/index.ts";
 import { RecordFile } from "../healing/index.ts";
 import type { AutopilotOptions } from "./options.ts";
-import type { Founding } from "./report.ts";
+import type { Fork, Founding, Split } from "./report.ts";
 
 interface Content {
   /** An id that has sent no Raft message yet. */
@@ -18,12 +18,21 @@ interface Content {
   readonly isLeaving?: boolean;
   /** The last start had --force-new-cluster, and has used or ignored it. */
   readonly isForceSpent?: boolean;
+  readonly forks?: readonly Fork[];
+  /** How many members there were when this one last served. */
+  readonly memberCount?: number;
+  /** A forced start has begun, and its fork is not recorded yet. */
+  readonly isForcing?: boolean;
+  readonly split?: Split | undefined;
+  /** The cluster is proved to have had every write in `member/removed`. */
+  readonly isKeptRedundant?: boolean | undefined;
 }
 
 const fileName = "autopilot";
 const keptName = "removed";
 /** The most dropped names that are remembered. The oldest are forgotten first. */
 const droppedMax = 64;
+const forksMax = 64;
 
 export class Memory {
   readonly #options: AutopilotOptions;
@@ -48,6 +57,22 @@ export class Memory {
   get isForceSpent(): boolean {
     return this.#content.isForceSpent === true;
   }
+  get forks(): readonly Fork[] {
+    return this.#content.forks ?? [];
+  }
+  get split(): Split | undefined {
+    return this.#content.split;
+  }
+  get isForcing(): boolean {
+    return this.#content.isForcing === true;
+  }
+  /**
+   * Whether a member that finds itself alone was forced. That also shows when it was forced without the
+   * autopilot, because ordinary removals take one member at a time.
+   */
+  get wasForcedIfAlone(): boolean {
+    return this.isForcing || (this.#content.memberCount ?? 0) > 2;
+  }
   get hasOldData(): boolean {
     return this.#hasOldData;
   }
@@ -59,7 +84,8 @@ export class Memory {
     const holds = (name: string): boolean => existsOn(disk, `${directory}/${name}`);
     const hasLog = walExists(disk, walDirectory) || holds("repair");
     // A database without its log cannot run under its old id.
-    if (!hasLog && this.id === zeroId && holds("snap/db") && !this.#content.isLeaving) this.leave();
+    if (!hasLog && this.id === zeroId && holds("snap/db") && !this.#content.isLeaving)
+      this.leave({ isRedundant: false });
     if (this.#content.isLeaving) {
       this.#setAside();
       this.drawId();
@@ -74,11 +100,15 @@ export class Memory {
   drawId(): void {
     const bytes = new Uint8Array(8);
     this.#options.random.fill(bytes);
-    this.#save({ id: new DataView(bytes.buffer).getBigUint64(0) || 1n });
+    const { isKeptRedundant } = this.#content;
+    this.#save({ id: new DataView(bytes.buffer).getBigUint64(0) || 1n, isKeptRedundant });
   }
 
-  found(founding: Founding): void {
-    this.#save({ ...this.#content, founding });
+  update(
+    change: Pick<Content, "founding" | "forks" | "memberCount" | "isForcing" | "split">,
+  ): void {
+    const content = { ...this.#content, ...change };
+    this.#save({ ...content, forks: content.forks?.slice(-forksMax) ?? [] });
   }
 
   /**
@@ -112,15 +142,22 @@ export class Memory {
     this.#save({ ...this.#content, dropped: this.#dropping(dropped, this.#content.names ?? []) });
   }
 
-  /** Makes the next `open` set the files aside. It deletes the files that were set aside earlier. */
-  leave(): void {
+  /**
+   * Makes the next `open` set the files aside. Files that were set aside earlier are deleted if they are
+   * redundant. Otherwise they get a number.
+   */
+  leave({ isRedundant }: { isRedundant: boolean }): void {
     const { disk } = this.#options;
-    for (const path of [this.#kept, this.#keptLog]) {
+    const paths = [this.#kept, this.#keptLog];
+    let number = 1;
+    while (paths.some((path) => existsOn(disk, `${path}.${number}`))) number++;
+    for (const path of paths) {
       if (!existsOn(disk, path)) continue;
-      disk.rmtree(path);
+      if (this.#content.isKeptRedundant === true) disk.rmtree(path);
+      else disk.rename(path, `${path}.${number}`);
       disk.syncDirectoryNow(parentDirectory(path));
     }
-    this.#save({ isLeaving: true });
+    this.#save({ isLeaving: true, isKeptRedundant: isRedundant });
   }
 
   get #kept(): string {
@@ -143,7 +180,7 @@ export class Memory {
     disk.mkdir(this.#kept);
     disk.syncDirectoryNow(directory);
     for (const name of disk.readdir(directory)) {
-      if (name === keptName || name.startsWith(fileName)) continue;
+      if (name.startsWith(keptName) || name.startsWith(fileName)) continue;
       disk.rmtree(`${this.#kept}/${name}`);
       disk.rename(`${directory}/${name}`, `${this.#kept}/${name}`);
     }

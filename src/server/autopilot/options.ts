@@ -9,6 +9,8 @@ export interface AutopilotSettings {
   readonly deadAfterMs: number;
   /** This member is wanted whenever its own list names it, also after the others dropped its name. */
   readonly rejoins: boolean;
+  /** How long a member that is told to stop waits until the cluster can do without it. */
+  readonly stopTimeoutMs: number;
 }
 
 export interface Rules extends AutopilotSettings {
@@ -30,6 +32,8 @@ export interface AutopilotOptions extends Host, Rules {
   readonly token: string;
   /** --force-new-cluster is given. `Autopilot.forces` says whether it counts. */
   readonly forceNewCluster: boolean;
+  /** The member is a pod of the Helm chart, so advice names the chart's steps instead of flags. */
+  readonly isInChart?: boolean;
 }
 
 /** Durations, in election timeouts. */
@@ -37,7 +41,7 @@ export const timeouts = {
   /** The interval between two polls of one address. */
   poll: 0.5,
   answer: 2,
-  /** A member listens this long for a running cluster, before it founds or forces one. */
+  /** A member listens this long for a running cluster, before it founds or forces one, or stops. */
   listen: 2,
   /** A learner keeps up this long before it is promoted. */
   stable: 2,

@@ -124,5 +124,5 @@ test("twins, strangers and other clusters are reported and left alone", () => {
   );
   const c = running("c", "abc", "c");
   const foreign = { ...c, cluster: { ...c.cluster!, clusterId: 2n } };
-  assert.match(decided([...members, foreign]), /c holds the data of another cluster/);
+  assert.match(decided([...members, foreign]), /c and a belong to different clusters/);
 });

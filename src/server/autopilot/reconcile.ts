@@ -1,10 +1,16 @@
 // Decides the next change of a running cluster's members. It is a pure function.
 import { formatDuration, type Id64 } from "../../base/index.ts";
 import { Lists, refusalOf } from "./lists.ts";
-import { observe } from "./observations.ts";
+import { findProblems } from "./problems.ts";
 import { type Rules, timeouts } from "./options.ts";
 import type { Report } from "./report.ts";
-import { isVoter, namesOf, quorumOf, type Sighting, sightingsOf } from "./sightings.ts";
+import {
+  isVoter,
+  namesOf,
+  quorumOf,
+  type MemberObservation,
+  observeMembers,
+} from "./member-observations.ts";
 import { type Answers, reportsOf } from "./survey.ts";
 import { wait, type Wait } from "./waits.ts";
 
@@ -35,7 +41,11 @@ export interface MemberView {
 
 export const reconcile = (view: MemberView): Decision => new Reconciliation(view).decide();
 
-const changeOf = (kind: Change["kind"], { member, name }: Sighting, reason: string): Change => ({
+const changeOf = (
+  kind: Change["kind"],
+  { member, name }: MemberObservation,
+  reason: string,
+): Change => ({
   kind,
   id: member.id,
   name,
@@ -45,17 +55,17 @@ const changeOf = (kind: Change["kind"], { member, name }: Sighting, reason: stri
 
 class Reconciliation {
   readonly #view: MemberView;
-  readonly #members: readonly Sighting[];
-  readonly #voters: readonly Sighting[];
+  readonly #members: readonly MemberObservation[];
+  readonly #voters: readonly MemberObservation[];
   readonly #lists: Lists;
   /** The voters that are not surplus. */
-  readonly #staying: readonly Sighting[];
+  readonly #staying: readonly MemberObservation[];
   readonly #waits: Wait[] = [];
 
   constructor(view: MemberView) {
     const { self, answers, rules } = view;
     this.#view = view;
-    this.#members = sightingsOf(self.cluster!, self, answers);
+    this.#members = observeMembers(self.cluster!, self, answers);
     this.#voters = this.#members.filter(isVoter);
     this.#lists = new Lists(this.#members, rules);
     this.#staying = this.#voters.filter((one) => this.#lists.surplusReason(one) === undefined);
@@ -70,22 +80,25 @@ class Reconciliation {
       this.#admit(),
       this.#shrink(),
     ];
-    const all = [...this.#waits, ...observe(this.#view.self, this.#view.answers, this.#members)];
+    const all = [
+      ...this.#waits,
+      ...findProblems(this.#view.self, this.#view.answers, this.#members),
+    ];
     // Two rules may wait for the same thing.
     const waits = [...new Map(all.map((one) => [one.what, one])).values()];
     return { change: changes.find((change) => change !== undefined), waits };
   }
 
-  #isHealthy({ member, presence, report }: Sighting): boolean {
+  #isHealthy({ member, presence, report }: MemberObservation): boolean {
     const { self, connected } = this.#view;
     if (member.id === self.id) return true;
     if (!connected.has(member.id)) return false;
-    if (presence === "plain") return true;
+    if (presence === "withoutAutopilot") return true;
     return report?.cluster?.isReady === true && report.cluster.leaderId === self.cluster!.leaderId;
   }
 
   /** Returns the removal, unless the remaining healthy voters would not be a quorum. */
-  #removal(target: Sighting, reason: string): Change | undefined {
+  #removal(target: MemberObservation, reason: string): Change | undefined {
     const rest = this.#voters.filter((one) => one !== target);
     const unhealthy = rest.filter((one) => !this.#isHealthy(one));
     if (!isVoter(target) || rest.length - unhealthy.length >= quorumOf(rest.length)) {
@@ -128,7 +141,7 @@ class Reconciliation {
     return undefined;
   }
 
-  #awaitsSuccessor(surplus: Sighting, joined: readonly Sighting[]): boolean {
+  #awaitsSuccessor(surplus: MemberObservation, joined: readonly MemberObservation[]): boolean {
     const missing = this.#lists.successorsOf(surplus, joined);
     if (missing.length === 0) return false;
     const what = `${surplus.name} is removed when a listed member takes its place`;
@@ -197,12 +210,14 @@ class Reconciliation {
   #shrink(): Change | undefined {
     const { self } = this.#view;
     const { agreed, votersMax } = this.#lists;
-    if (agreed === undefined) return undefined;
-    const isOther = ({ member }: Sighting): boolean => member.id !== self.cluster!.leaderId;
-    const surplus = this.#voters.filter((one) => !this.#staying.includes(one));
+    const isOther = ({ member }: MemberObservation): boolean =>
+      member.id !== self.cluster!.leaderId;
+    const surplus = this.#voters.filter(
+      (one) => !this.#staying.includes(one) && (agreed !== undefined || one.report?.isStopping),
+    );
     const target = surplus.findLast(isOther) ?? surplus[0];
     if (target === undefined) {
-      const isCalm = this.#members.every((one) => this.#isHealthy(one));
+      const isCalm = agreed !== undefined && this.#members.every((one) => this.#isHealthy(one));
       if (!isCalm || this.#voters.length <= votersMax) return undefined;
       const reason = `only ${votersMax} members should vote, so it becomes a spare`;
       return this.#removal(this.#voters.findLast(isOther)!, reason);

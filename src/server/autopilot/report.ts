@@ -16,9 +16,30 @@ export interface Founding {
   readonly members: readonly Member[];
 }
 
-export interface ClusterView {
-  readonly clusterId: Id64;
-  readonly members: readonly Member[];
+/** A start with --force-new-cluster. */
+export interface Fork {
+  /** The forced member, and the time at which it began to serve. Together they identify the fork. */
+  readonly id: Id64;
+  readonly wallMs: number;
+  /** The last entry that both sides share; 0 if it is not known. */
+  readonly index: number;
+  /** A summary of the data at `index`, if it is known. */
+  readonly state?: string | undefined;
+}
+
+/** A cluster and its data. Version 0.2.0 and Go's etcd report no numbers. */
+export interface Side extends Founding {
+  readonly revision?: number | undefined;
+  readonly keyCount?: number | undefined;
+}
+
+/** Two sides with different data, as they were when a member of `own` stopped serving. */
+export interface Split {
+  readonly own: Side;
+  readonly other: Side;
+}
+
+export interface ClusterView extends Side {
   /** 0 while none is known. */
   readonly leaderId: Id64;
   /** The member has published itself and is not being repaired. */
@@ -50,12 +71,21 @@ export interface Report {
   readonly isForceSpent?: boolean;
   /** Set until the cluster that this member helps to found has served. */
   readonly founding?: Founding | undefined;
+  /** The forced starts in this member's history, oldest first. Version 0.2.0 reports none. */
+  readonly forks?: readonly Fork[];
+  /** Set while the member does not run, because it may hold writes that another side lacks. */
+  readonly split?: Split | undefined;
+  /** The member was told to stop, and waits until the cluster can do without it. */
+  readonly isStopping?: boolean;
   /** Set while the member runs. */
   readonly cluster?: ClusterView | undefined;
 }
 
 export const isListed = (list: readonly Listed[], name: string): boolean =>
   list.some((one) => one.name === name);
+
+export const hasMember = (cluster: Founding | undefined, id: Id64): boolean =>
+  cluster?.members.some((member) => member.id === id) === true;
 
 export const listText = (list: readonly Listed[]): string =>
   list.flatMap(({ name, peerUrls: urls }) => urls.map((url) => `${name}=${url}`)).join(",");
@@ -95,6 +125,8 @@ const isUrls: Check = (value) => arrayOf(isText)(value) && !!peerUrls(value as s
 const named = { name: isText, peerUrls: isUrls };
 const isMember = shape({ ...named, id: isId, isLearner: isFlag, clientUrls: arrayOf(isText) });
 const membership = { clusterId: isId, members: arrayOf(isMember) };
+const side = { ...membership, revision: optional(isCount), keyCount: optional(isCount) };
+const isFork = shape({ id: isId, wallMs: isCount, index: isCount, state: optional(isText) });
 const isReport = shape({
   ...named,
   token: isText,
@@ -107,9 +139,12 @@ const isReport = shape({
   hasOldData: isFlag,
   isForceSpent: optional(isFlag),
   founding: optional(shape(membership)),
+  forks: optional(arrayOf(isFork)),
+  split: optional(shape({ own: shape(side), other: shape(side) })),
+  isStopping: optional(isFlag),
   cluster: optional(
     shape({
-      ...membership,
+      ...side,
       leaderId: isId,
       isReady: isFlag,
       lastTerm: isCount,

@@ -3,10 +3,11 @@ import { type Id64, id64Hex } from "../../base/index.ts";
 import { EtcdError } from "../../core/errors/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
+import { forkAt, holdsNothingAfter, lastSharedIndex } from "./forks.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { type Change, reconcile } from "./reconcile.ts";
-import type { ClusterView, Report } from "./report.ts";
-import { isVoter, type Sighting, sightingsOf } from "./sightings.ts";
+import type { ClusterView, Fork, Report } from "./report.ts";
+import { isVoter, type MemberObservation, observeMembers } from "./member-observations.ts";
 import type { Answers } from "./survey.ts";
 import { leaderlessWait, wait, type Wait } from "./waits.ts";
 
@@ -34,7 +35,11 @@ export class Steering {
   /** Why the last change failed. */
   #refusal: Wait | undefined;
 
-  constructor(options: AutopilotOptions, server: EtcdMember, { storage }: Booted) {
+  /** After a forced start, the last entry that this member shares with the others. Otherwise 0. */
+  readonly #forkIndex: number;
+
+  constructor(options: AutopilotOptions, server: EtcdMember, { storage }: Booted, forces: boolean) {
+    this.#forkIndex = forces ? lastSharedIndex(storage) : 0;
     this.#options = options;
     this.#server = server;
     this.#storage = storage;
@@ -44,12 +49,21 @@ export class Steering {
     return this.#server.memberId;
   }
 
+  fork(): Fork {
+    return forkAt(this.#forkIndex, this.#server, this.#storage);
+  }
+
+  readonly holdsNothingAfter = (fork: Fork): boolean =>
+    holdsNothingAfter(fork, this.#server, this.#storage);
+
   view(askerId: Id64): ClusterView {
-    const { cluster, clusterId, member } = this.#server;
+    const { cluster, clusterId, member, store } = this.#server;
     const lastIndex = member.lead === 0n ? this.#storage.lastIndex() : 0;
     return {
       clusterId,
       members: cluster.members(),
+      revision: store.currentRevision,
+      keyCount: store.keyCount,
       leaderId: member.lead,
       isReady: this.isReady && !member.isStopped,
       lastTerm: lastIndex && (this.#storage.term(lastIndex) ?? 0),
@@ -62,13 +76,13 @@ export class Steering {
   step(self: Report, answers: Answers): readonly Wait[] {
     const { member, peers } = this.#server;
     if (member.isStopped) return [];
-    const sightings = sightingsOf(self.cluster!, self, answers);
-    this.#redirect(sightings);
-    const caughtUp = this.#caughtUp(sightings);
-    if (member.lead === 0n) return [leaderlessWait(sightings)];
-    if (!member.isLeader && !this.#standsIn(sightings)) return [];
+    const observations = observeMembers(self.cluster!, self, answers);
+    this.#redirect(observations);
+    const caughtUp = this.#caughtUp(observations);
+    if (member.lead === 0n) return [leaderlessWait(observations)];
+    if (!member.isLeader && !this.#standsIn(observations)) return [];
     const connected = new Set(
-      sightings
+      observations
         .map((one) => one.member.id)
         .filter((id) => peers?.transport.activeSinceMs(id) !== undefined),
     );
@@ -93,8 +107,8 @@ export class Steering {
    * Dials members at the addresses where they answer. If most have moved, there is otherwise no quorum
    * to record their new URLs.
    */
-  #redirect(sightings: readonly Sighting[]): void {
-    for (const { member, presence, report } of sightings) {
+  #redirect(observations: readonly MemberObservation[]): void {
+    for (const { member, presence, report } of observations) {
       if (presence !== "reports" || member.id === this.id) continue;
       const urls = String(report!.peerUrls);
       if (urls === (this.#redirects.get(member) ?? String(member.peerUrls))) continue;
@@ -103,19 +117,19 @@ export class Steering {
     }
   }
 
-  #caughtUp(sightings: readonly Sighting[]): Set<Id64> {
+  #caughtUp(observations: readonly MemberObservation[]): Set<Id64> {
     const { raft, member } = this.#server;
     const { clock, electionMs } = this.#options;
     const since = this.#keepsUpSinceMs;
     const { progress } = raft.status();
-    const keepsUp = ({ member: { id }, presence, report }: Sighting): boolean => {
-      const isRunning = presence === "plain" || report?.cluster?.isReady === true;
+    const keepsUp = ({ member: { id }, presence, report }: MemberObservation): boolean => {
+      const isRunning = presence === "withoutAutopilot" || report?.cluster?.isReady === true;
       // Only a leader knows the progress. It checks again before it promotes.
       return (
         isRunning && (!member.isLeader || (progress.get(id)?.match ?? 0) >= this.#lastCommitted)
       );
     };
-    const ids = sightings
+    const ids = observations
       .filter((one) => !isVoter(one) && keepsUp(one))
       .map((one) => one.member.id);
     for (const id of since.keys()) if (!ids.includes(id)) since.delete(id);
@@ -127,10 +141,10 @@ export class Steering {
   }
 
   /** Under a leader without the autopilot, the first voter that has it decides. */
-  #standsIn(sightings: readonly Sighting[]): boolean {
-    const leader = sightings.find(({ member }) => member.id === this.#server.member.lead);
-    const first = sightings.find((one) => isVoter(one) && one.report?.cluster?.isReady);
-    return leader?.presence === "plain" && first?.member.id === this.id;
+  #standsIn(observations: readonly MemberObservation[]): boolean {
+    const leader = observations.find(({ member }) => member.id === this.#server.member.lead);
+    const first = observations.find((one) => isVoter(one) && one.report?.cluster?.isReady);
+    return leader?.presence === "withoutAutopilot" && first?.member.id === this.id;
   }
 
   #askToLead({ name, reason }: Change): void {

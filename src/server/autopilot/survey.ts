@@ -5,8 +5,8 @@ import { type AutopilotOptions, timeouts } from "./options.ts";
 import { parseReport, type Report, reportPath } from "./report.ts";
 
 export interface Answer {
-  /** "plain" is a server without the autopilot. "silent" is unknown, and never counts as empty. */
-  readonly kind: "report" | "plain" | "silent";
+  /** "withoutAutopilot" is a server without the autopilot. "silent" is unknown, and never counts as empty. */
+  readonly kind: "report" | "withoutAutopilot" | "silent";
   readonly report?: Report;
   /** The report as it came. Most answers repeat it, and are not parsed again. */
   readonly text?: string;
@@ -30,13 +30,13 @@ const identityOf = ({ kind, report }: Pick<Answer, "kind" | "report">): string =
   `${kind} ${report?.id} ${report?.isEmpty}`;
 
 const hasData = (answer: Answer | undefined): boolean =>
-  answer?.kind === "plain" || answer?.report?.isEmpty === false;
+  answer?.kind === "withoutAutopilot" || answer?.report?.isEmpty === false;
 
 type Content = Pick<Answer, "kind" | "report" | "text" | "problem">;
 
 function read(answer: PeerAnswer | Error, last: Answer): Content {
   if (answer instanceof Error) return { kind: "silent", problem: answer.message };
-  if (answer.status === 404) return { kind: "plain" };
+  if (answer.status === 404) return { kind: "withoutAutopilot" };
   const text = answer.status === 200 ? (decodeUtf8(answer.body) ?? "") : "";
   const report = text === last.text ? last.report : parseReport(text);
   if (report !== undefined) return { kind: "report", report, text };

@@ -15,16 +15,19 @@ export class WaitLog {
   }
 
   update(waits: readonly Wait[]): void {
-    const { clock, electionMs, log } = this.#options;
+    const { clock, electionMs, isInChart, log } = this.#options;
     const nowMs = clock.nowMs();
     const before = this.#dueMs;
     this.#dueMs = new Map();
-    this.current = [...new Map(waits.map((one) => [one.what, one])).values()];
+    this.current = [...new Map(waits.map((one) => [one.what, one])).values()].map((one) =>
+      isInChart ? { ...one, advice: one.chartAdvice ?? one.advice } : one,
+    );
     for (const { reason, what, advice } of this.current) {
       const dueMs = before.get(what) ?? nowMs + timeouts.notice * electionMs;
       this.#dueMs.set(what, nowMs < dueMs ? dueMs : nowMs + reminderMs);
       if (nowMs < dueMs) continue;
-      log[reason === "quorum-lost" ? "error" : "warn"]("autopilot waits", { reason, what, advice });
+      const level = reason === "quorum-lost" || reason === "conflict" ? "error" : "warn";
+      log[level]("autopilot waits", { reason, what, advice });
     }
   }
 }

@@ -1,6 +1,8 @@
 // What the autopilot waits for, in the words of the log and of the doctor.
-import type { ClusterView, Report } from "./report.ts";
-import { isVoter, namesOf, quorumOf, type Sighting } from "./sightings.ts";
+import { id64Hex } from "../../base/index.ts";
+import type { ClusterView, Report, Side } from "./report.ts";
+import { isVoter, namesOf, quorumOf, type MemberObservation } from "./member-observations.ts";
+import { byName } from "./survey.ts";
 
 export interface Wait {
   readonly reason:
@@ -16,28 +18,42 @@ export interface Wait {
     | "quorum-lost";
   readonly what: string;
   readonly advice: string;
+  /** Replaces `advice` in a pod of the Helm chart, whose flags the operator does not set. */
+  readonly chartAdvice?: string | undefined;
 }
 
-export const wait = (reason: Wait["reason"], what: string, advice: string): Wait => ({
-  reason,
-  what,
-  advice,
-});
+const checkPods = "see `kubectl get pods` for pods that are Pending or failing";
+const chartAdvices: Partial<Record<Wait["reason"], string>> = {
+  founding: `${checkPods}. To restore a backup, use restore.enabled`,
+  "member-absent": `${checkPods}. If a volume is gone for good, delete its claim and its pod`,
+  "lists-differ": `wait for the rolling update; if this lasts, ${checkPods}`,
+  surplus: "set replicaCount to the size that you want, and remove the value members",
+};
 
-const logEnd = ({ report }: Sighting): ClusterView | undefined => report?.cluster;
+export const wait = (
+  reason: Wait["reason"],
+  what: string,
+  advice: string,
+  chartAdvice = chartAdvices[reason],
+): Wait => ({ reason, what, advice, chartAdvice });
+
+const logEnd = ({ report }: MemberObservation): ClusterView | undefined => report?.cluster;
 
 /** Orders as Raft does: by the last term, then by the last index. */
-const newestFirst = (a: Sighting, b: Sighting): number =>
+const newestFirst = (a: MemberObservation, b: MemberObservation): number =>
   (logEnd(b)?.lastTerm ?? 0) - (logEnd(a)?.lastTerm ?? 0) ||
   (logEnd(b)?.lastIndex ?? 0) - (logEnd(a)?.lastIndex ?? 0);
 
 /** Explains a cluster without a leader. */
-export function leaderlessWait(sightings: readonly Sighting[]): Wait {
-  const voters = sightings.filter(isVoter);
+export function leaderlessWait(observations: readonly MemberObservation[]): Wait {
+  const voters = observations.filter(isVoter);
   const wiped = voters.filter(({ presence }) => presence === "wiped");
   const silent = voters.filter(({ presence }) => presence === "silent");
-  const [newest] = sightings.filter((one) => isVoter(one) && logEnd(one)).toSorted(newestFirst);
+  const [newest] = observations.filter((one) => isVoter(one) && logEnd(one)).toSorted(newestFirst);
   const survivor = newest === undefined ? "a member that has data" : newest.name;
+  const annotate =
+    `restart the container of ${survivor} once with the annotation quorate/force-new-cluster=true ` +
+    '("After a loss" in docs/deploy.md)';
   const rearm = newest?.report?.isForceSpent
     ? `restart ${survivor} without its --force-new-cluster, which counts only once; then `
     : "";
@@ -50,7 +66,7 @@ export function leaderlessWait(sightings: readonly Sighting[]): Wait {
     const what =
       `${wiped.length} of ${voters.length} voters have lost their data (${namesOf(wiped)}), ` +
       "so no leader can be elected; no new cluster is founded";
-    return wait("quorum-lost", what, first + force);
+    return wait("quorum-lost", what, first + force, first + annotate);
   }
   if (silent.length === 0) {
     return wait("no-quorum", "no leader is elected yet", "check the network between the members");
@@ -58,9 +74,41 @@ export function leaderlessWait(sightings: readonly Sighting[]): Wait {
   return wait(
     "no-quorum",
     `there is no leader, and these voters do not answer: ${namesOf(silent)}`,
-    `start them. If they are gone for good, ${force}`,
+    `start them. If they are gone for good, empty their data directories, ${force}`,
+    `${checkPods}. If replicaCount was lowered, set it back to ${voters.length} first, and keep all ` +
+      `claims. Only if their volumes are gone for good, delete their claims, and ${annotate}`,
   );
 }
+
+/** The advice is read on both sides, so it names neither as the one to give up. */
+export function differentDataWait(what: string): Wait {
+  const choose =
+    "copy the data of both sides, and choose one: the larger or newer side is not always right. Then";
+  const page = '("Members hold different data" in docs/recovery.md)';
+  return wait(
+    "conflict",
+    what,
+    `${choose} stop all members of the other side, and start them on empty data directories ${page}`,
+    `${choose} delete all claims of the other side, and after that its pods ${page}`,
+  );
+}
+
+function describe({ clusterId, members, revision, keyCount }: Side): string {
+  const data =
+    revision === undefined ? "revision unknown" : `revision ${revision}, ${keyCount} keys`;
+  return `${namesOf(members.toSorted(byName))} (cluster ${id64Hex(clusterId)}, ${data})`;
+}
+
+/** One wait for each member that has stopped for a split. */
+export const splitWaits = (reports: readonly Report[]): Wait[] =>
+  reports.flatMap(({ name, split }) =>
+    split === undefined
+      ? []
+      : differentDataWait(
+          `${name} has stopped serving, because it may hold writes that the other side lacks. ` +
+            `Its side had ${describe(split.own)}, and the other ${describe(split.other)}`,
+        ),
+  );
 
 export const unlistedWait = ({ name }: Report): Wait =>
   wait(

@@ -11,7 +11,12 @@ const on = [
 
 test("the autopilot is off by default, and refuses flags with which it cannot work", () => {
   assert.equal(settingsOf(), undefined);
-  assert.deepEqual(settingsOf(...on), { voters: 0, deadAfterMs: 30_000, rejoins: false });
+  assert.deepEqual(settingsOf(...on), {
+    voters: 0,
+    deadAfterMs: 30_000,
+    rejoins: false,
+    stopTimeoutMs: 0,
+  });
   assert.throws(() => settingsOf("--quorate-autopilot"), /needs --initial-cluster/);
   assert.throws(() => settingsOf(on[0]!, on[1]!), /needs --initial-advertise-peer-urls/);
   assert.ok(settingsOf(on[0]!, "--initial-cluster=default=http://localhost:2380"));

@@ -30,7 +30,10 @@ export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | 
   }
   const deadAfterMs = parseDuration(text.get("quorate-autopilot-dead-after") ?? "") ?? 0;
   if (deadAfterMs <= 0) throw new Error("--quorate-autopilot-dead-after must be >0");
+  const stopTimeoutMs = parseDuration(text.get("quorate-autopilot-stop-timeout") ?? "") ?? 0;
+  if (stopTimeoutMs < 0) throw new Error("--quorate-autopilot-stop-timeout must be >=0");
   return {
+    stopTimeoutMs,
     voters: Math.min(Number(text.get("quorate-autopilot-voters")), Number.MAX_SAFE_INTEGER),
     deadAfterMs,
     rejoins: text.get("quorate-autopilot-rejoin") === "true",

@@ -215,6 +215,7 @@ const otherGroups: readonly FlagGroup[] = [
       flag("quorate-autopilot-voters", "uint", "0", "Members that vote, beside spares; 0 is all."),
       flag("quorate-autopilot-dead-after", "duration", "30s", "Silence until a voter is replaced."),
       flag("quorate-autopilot-rejoin", "bool", "false", "Join even if others dropped this name."),
+      flag("quorate-autopilot-stop-timeout", "duration", "0s", "Longest wait of a needed voter."),
       flag("quorate-disarm-nospace", "bool", "false", "Disarm NOSPACE when there is room again."),
       flag(
         "quorate-recover-space",

@@ -83,6 +83,7 @@ function makeAutopilot(run: MemberRun, { config, log }: ListenContext, link: Pee
     walDirectory: walDirectoryOf(config),
     peerUrls: config.advertisePeerUrls.map(({ text }) => text).toSorted(),
     token: config.initialClusterToken,
+    isInChart: process.env["QUORATE_HELM_CHART"] === "true",
     mayFound: config.initialClusterState === "new",
   };
   return new Autopilot(options, { ask: link.ask, restart: run.restart, fail: run.fail });

@@ -130,6 +130,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   return { server, stalls: background.stalls, stop };
 
   async function stop(how: "in order" | "at once" = "in order"): Promise<void> {
+    if (how === "in order" && autopilot)
+      await new Promise<void>((done) => autopilot.awaitStop(done));
     const fields = closingFields(config);
     log.info("closing etcd server", fields);
     clients.stopAccepting();

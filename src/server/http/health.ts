@@ -26,11 +26,12 @@ const linearizableRead: Check = (server, done) => {
 };
 const dataCorruption: Check = (server, done) =>
   done(server.alarms.isRaised(AlarmType.CORRUPT) ? "alarm activated: CORRUPT" : undefined);
+/** A new member is missing from its own member list until it has applied its addition. */
 const nonLearner: Check = (server, done) =>
   done(
-    server.cluster.member(server.memberId)?.isLearner === true
-      ? "not supported for learner"
-      : undefined,
+    server.cluster.member(server.memberId)?.isLearner === false
+      ? undefined
+      : "not supported for learner",
   );
 
 /** A check that throws has failed; a probe is answered whatever happens. */

@@ -119,6 +119,12 @@ test("/livez and /readyz say ok; verbose ones say why", () => {
   ]);
 });
 
+test("a member that has not applied its own addition is not ready", () => {
+  const test = leadingServer();
+  test.server.cluster.restore([], []);
+  assert.match(ask(test, "/readyz").body!, /\[-\]non_learner failed/);
+});
+
 test("a failed check is reported with all others, and an excluded one is not run", () => {
   const test = leadingServer();
   test.server.alarms.raise(AlarmType.CORRUPT, 7n);

@@ -3,17 +3,17 @@ import type { Member } from "../../core/membership/index.ts";
 import type { ClusterView, Report } from "./report.ts";
 import { type Answers, bareUrl, byName, reportsOf } from "./survey.ts";
 
-export interface Sighting {
+export interface MemberObservation {
   readonly member: Member;
   readonly name: string;
   /**
    * - reports: one process answers under the member's id.
    * - twice: several do, so a disk was copied.
-   * - plain: a server without the autopilot answers at its address.
+   * - withoutAutopilot: a server without the autopilot answers at its address.
    * - wiped: an empty process has its name or its address.
    * - silent: none of these.
    */
-  readonly presence: "reports" | "twice" | "plain" | "wiped" | "silent";
+  readonly presence: "reports" | "twice" | "withoutAutopilot" | "wiped" | "silent";
   readonly report?: Report;
   /** For how long nothing has changed at a silent member's address. */
   readonly silentMs: number;
@@ -21,15 +21,19 @@ export interface Sighting {
 
 export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;
 
-export const isVoter = ({ member }: Sighting): boolean => !member.isLearner;
+export const isVoter = ({ member }: MemberObservation): boolean => !member.isLearner;
 
 export const namesOf = (all: readonly { name: string }[]): string =>
   all.map(({ name }) => name).join(", ");
 
 /** Returns what is known of each member of `cluster`, by name. `self` is this member's report. */
-export function sightingsOf(cluster: ClusterView, self: Report, answers: Answers): Sighting[] {
+export function observeMembers(
+  cluster: ClusterView,
+  self: Report,
+  answers: Answers,
+): MemberObservation[] {
   const reports = [self, ...reportsOf(answers)];
-  const sight = (member: Member): Sighting => {
+  const observe = (member: Member): MemberObservation => {
     const urls = member.peerUrls.map(bareUrl);
     const own = reports.filter(
       ({ id, cluster: theirs }) =>
@@ -42,7 +46,8 @@ export function sightingsOf(cluster: ClusterView, self: Report, answers: Answers
       return { ...seen, report, presence: own.length > 1 ? "twice" : "reports" };
     }
     const atAddress = urls.flatMap((url) => answers.get(url) ?? []);
-    if (atAddress.some(({ kind }) => kind === "plain")) return { ...seen, presence: "plain" };
+    if (atAddress.some(({ kind }) => kind === "withoutAutopilot"))
+      return { ...seen, presence: "withoutAutopilot" };
     const isSuccessor = (other: Report): boolean =>
       other.isEmpty &&
       !cluster.members.some(({ id }) => id === other.id) &&
@@ -51,7 +56,7 @@ export function sightingsOf(cluster: ClusterView, self: Report, answers: Answers
     const times = atAddress.map(({ askedMs, sinceMs }) => Math.max(0, askedMs - sinceMs));
     return { ...seen, presence: "silent", silentMs: times.length === 0 ? 0 : Math.min(...times) };
   };
-  return cluster.members.map(sight).toSorted(byName);
+  return cluster.members.map(observe).toSorted(byName);
 }
 
 /** A member that was added by hand has no name until it starts. */

@@ -42,6 +42,6 @@ test("a member that lists only itself is reported before and after it founds a s
   const caller = { ...b, cluster: { ...b.cluster!, clusterId: 2n } };
   assert.match(
     waitsOf(running("a", "a", "a"), answersOf([caller])),
-    /^b belongs to another cluster, which counts a as its member/,
+    /^b and a belong to different clusters: copy the data of both sides/,
   );
 });

@@ -1,11 +1,15 @@
 // Finds what only an operator can mend: absent members, wrong flags, and other clusters.
 import { isListed, listText, type Report } from "./report.ts";
-import { namesOf, type Sighting } from "./sightings.ts";
+import { namesOf, type MemberObservation } from "./member-observations.ts";
 import { type Answers, reportsOf } from "./survey.ts";
-import { wait, type Wait } from "./waits.ts";
+import { differentDataWait, wait, type Wait } from "./waits.ts";
 
 /** `self` is the report of a running member, and `members` are those of its cluster. */
-export function observe(self: Report, answers: Answers, members: readonly Sighting[]): Wait[] {
+export function findProblems(
+  self: Report,
+  answers: Answers,
+  members: readonly MemberObservation[],
+): Wait[] {
   const reports = reportsOf(answers);
   return [
     ...otherClusters(self, reports),
@@ -15,23 +19,16 @@ export function observe(self: Report, answers: Answers, members: readonly Sighti
   ];
 }
 
+/** The smaller side stops serving, and then reports more. A member of version 0.2.0 does not. */
 function otherClusters(self: Report, reports: readonly Report[]): Wait[] {
   return reports.flatMap(({ name, cluster }) => {
     if (cluster === undefined || cluster.clusterId === self.cluster!.clusterId) return [];
-    if (isListed(self.list, name)) {
-      const advice = "if that data is not needed, stop it and empty its data directory";
-      return wait("conflict", `${name} holds the data of another cluster`, advice);
-    }
-    if (!isListed(cluster.members, self.name)) return [];
-    const what = `${name} belongs to another cluster, which counts ${self.name} as its member`;
-    const advice =
-      `if ${self.name} should be there, stop it, save what clients have written to it, ` +
-      "empty its data directory, and start it with the list of that cluster";
-    return wait("conflict", what, advice);
+    if (!isListed(self.list, name) && !isListed(cluster.members, self.name)) return [];
+    return differentDataWait(`${name} and ${self.name} belong to different clusters`);
   });
 }
 
-function absentees(self: Report, answers: Answers, members: readonly Sighting[]): Wait[] {
+function absentees(self: Report, answers: Answers, members: readonly MemberObservation[]): Wait[] {
   const reports = reportsOf(answers);
   const misplaced = [...answers].flatMap(([url, { report }]) =>
     report === undefined || [self, ...reports].some(({ id }) => id === report.id)
@@ -52,7 +49,7 @@ function absentees(self: Report, answers: Answers, members: readonly Sighting[])
   return [...waits, wait("member-absent", what, advice)];
 }
 
-function twins(members: readonly Sighting[]): Wait[] {
+function twins(members: readonly MemberObservation[]): Wait[] {
   return members.flatMap((one) => {
     const { name, presence, report } = one;
     if (presence === "twice") {
@@ -66,10 +63,10 @@ function twins(members: readonly Sighting[]): Wait[] {
   });
 }
 
-function differingLists(self: Report, members: readonly Sighting[]): Wait[] {
-  const reports = members.flatMap(({ report }) => report ?? []);
+function differingLists(self: Report, members: readonly MemberObservation[]): Wait[] {
+  const reports = members.flatMap(({ report }) => (report?.isStopping ? [] : (report ?? [])));
   const others = reports.filter(({ list }) => listText(list) !== listText(self.list));
-  if (others.length === 0) return [];
+  if (others.length === 0 || self.isStopping) return [];
   const what = `the --initial-cluster of ${self.name} differs from that of ${namesOf(others)}`;
   const alone = reports.find(({ name, list }) => list.every((one) => one.name === name));
   const risk =

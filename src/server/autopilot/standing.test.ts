@@ -1,0 +1,58 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { answersOf, idOf, running } from "./autopilot.fixture.ts";
+import type { ClusterView, Fork, Report } from "./report.ts";
+import { standingOf } from "./standing.ts";
+
+const fork = (name: string, wallMs: number): Fork => ({ id: idOf(name), wallMs, index: 9 });
+
+function member(name: string, members: string, view: Partial<ClusterView>, forks?: Fork[]): Report {
+  const report = running(name, "abc", members, forks && { forks });
+  return { ...report, cluster: { ...report.cluster!, revision: 5, ...view } };
+}
+
+function judged(self: Report, others: Report[], { isUnique = false, plain = "" } = {}): string {
+  const answers = answersOf(others, "", plain);
+  const holdsNothingAfter = (): boolean => !isUnique;
+  const standing = standingOf({ self, answers, isRefused: true, holdsNothingAfter });
+  return standing.kind === "removed" && !standing.isProved ? "unproved" : standing.kind;
+}
+
+const removesB = { removedId: idOf("b") };
+const b = member("b", "abc", {}, []);
+
+test("an old member is replaced only if it holds nothing that came after the fork", () => {
+  const forced = member("a", "a", removesB, [fork("a", 1)]);
+  assert.equal(judged(b, [forced]), "removed");
+  assert.equal(judged(b, [forced], { isUnique: true }), "split");
+});
+
+test("a forced member stays although the old side has removed it", () => {
+  const old = member("a", "ac", removesB, []);
+  assert.equal(judged(member("b", "b", {}, [fork("b", 1)]), [old], { isUnique: true }), "member");
+});
+
+test("of two forced members, the earlier one stops", () => {
+  const earlier = member("a", "a", removesB, [fork("a", 1)]);
+  const later = member("b", "b", { removedId: idOf("a") }, [fork("b", 2)]);
+  assert.equal(judged(earlier, [later], { isUnique: true }), "split");
+  assert.equal(judged(later, [earlier], { isUnique: true }), "member");
+});
+
+test("a removal without a fork on record counts, unless the member is ahead or cannot compare", () => {
+  assert.equal(judged(b, [member("a", "ac", removesB, [])]), "removed");
+  assert.equal(judged(b, [member("a", "ac", removesB)]), "unproved");
+  assert.equal(judged(b, [member("a", "a", { ...removesB, revision: 4 }, [])]), "split");
+  assert.equal(judged(b, [], { plain: "a" }), "split");
+  assert.equal(judged(member("b", "ac", removesB, []), [], { plain: "a" }), "removed");
+});
+
+test("a member stops if another cluster holds most of its list, and one side stops in a tie", () => {
+  const foreign = (name: string): Report => member(name, "abc", { clusterId: 2n });
+  assert.equal(judged(member("a", "a", {}), [foreign("b"), foreign("c")]), "split");
+  assert.equal(judged(member("a", "abc", {}), [foreign("c")]), "member");
+  const [one, two] = [member("a", "a", {}), member("b", "b", { clusterId: 2n })];
+  assert.deepEqual([judged(one, [two]), judged(two, [one])], ["member", "split"]);
+  const strangers = [foreign("b"), foreign("c")].map((report) => ({ ...report, token: "other" }));
+  assert.equal(judged(one, strangers), "member");
+});

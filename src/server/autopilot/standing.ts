@@ -1,0 +1,131 @@
+// Decides whether a running member still belongs to the cluster that should serve. These are pure functions.
+import { zeroId } from "../../base/index.ts";
+import type { Member } from "../../core/membership/index.ts";
+import { hasEveryFork, supersedingFork } from "./forks.ts";
+import { type Fork, hasMember, isListed, type Report, type Side, type Split } from "./report.ts";
+import { type Answers, bareUrl, reportsOf } from "./survey.ts";
+
+export type Standing =
+  | { readonly kind: "member" }
+  /** The cluster that goes on has every write that this member has. */
+  | { readonly kind: "removed"; readonly isProved: boolean }
+  /** This member may hold writes that the other side lacks. It must stop serving and keep its files. */
+  | { readonly kind: "split"; readonly other: Side };
+
+export interface StandingView {
+  readonly self: Report;
+  readonly answers: Answers;
+  /** A peer has refused this member's Raft messages, because it was removed. */
+  readonly isRefused: boolean;
+  readonly holdsNothingAfter: (fork: Fork) => boolean;
+}
+
+function sideOf({ cluster }: Report): Side {
+  const { clusterId, members, revision, keyCount } = cluster!;
+  return { clusterId, members, revision, keyCount };
+}
+
+const serves = ({ cluster }: Report): boolean => cluster!.isReady && cluster!.leaderId !== zeroId;
+
+const hasServed = ({ founding, cluster }: Report): boolean => !founding || cluster!.isReady;
+
+export function standingOf(view: StandingView): Standing {
+  const { self, answers } = view;
+  const running = reportsOf(answers).filter(({ cluster }) => cluster !== undefined);
+  const peers = running.filter(({ cluster }) => cluster!.clusterId === self.cluster!.clusterId);
+  const foreign = running.filter(
+    (one) => !peers.includes(one) && hasServed(one) && hasServed(self),
+  );
+  const larger = foreign.find((one) => isOutnumbered(self, one, foreign));
+  if (larger !== undefined) return { kind: "split", other: sideOf(larger) };
+  const others = peers.filter(({ cluster }) => !hasMember(cluster, self.id));
+  const forked = others.flatMap((peer) => {
+    const fork = supersedingFork(self.forks, peer.forks);
+    return fork === undefined ? [] : { peer, fork };
+  });
+  const lacking = forked.find(({ fork }) => !view.holdsNothingAfter(fork));
+  if (lacking !== undefined) return { kind: "split", other: sideOf(lacking.peer) };
+  if (forked.some(({ peer }) => serves(peer))) return { kind: "removed", isProved: true };
+  return removalOf(view, others);
+}
+
+/** Judges a removal for which no fork is on record. */
+function removalOf({ self, answers, isRefused }: StandingView, others: Report[]): Standing {
+  const { members, removedId, revision = 0 } = self.cluster!;
+  // A member that has applied its own removal was part of the history that removed it.
+  const hasApplied = removedId === self.id;
+  const witness = others.find(
+    (peer) =>
+      serves(peer) &&
+      peer.cluster!.removedId === self.id &&
+      (hasApplied || hasEveryFork(peer.forks, self.forks)),
+  );
+  if (witness !== undefined) {
+    const isAhead = !hasApplied && revision > (witness.cluster!.revision ?? Infinity);
+    if (isAhead) return { kind: "split", other: sideOf(witness) };
+    // Version 0.2.0 records no forks.
+    return { kind: "removed", isProved: hasApplied || witness.forks !== undefined };
+  }
+  const plain = members.filter(({ peerUrls }) =>
+    peerUrls.some((url) => answers.get(bareUrl(url))?.kind === "withoutAutopilot"),
+  );
+  if (!isRefused || plain.length === 0) return { kind: "member" };
+  if (hasApplied) return { kind: "removed", isProved: true };
+  // A server without the autopilot cannot say whether it was forced. Wait for any peer that can.
+  if (others.some(({ cluster }) => cluster!.removedId === self.id)) return { kind: "member" };
+  return { kind: "split", other: { clusterId: self.cluster!.clusterId, members: plain } };
+}
+
+/** Whether the cluster of `rival` holds more of the names that it and this member both claim. */
+function isOutnumbered(self: Report, rival: Report, foreign: readonly Report[]): boolean {
+  const { clusterId } = rival.cluster!;
+  const namesUs = ({ list }: Report): boolean =>
+    list.some(
+      ({ name, peerUrls }) =>
+        name === self.name && peerUrls.some((url) => self.peerUrls.includes(url)),
+    );
+  const theirs = foreign.filter(
+    (one) =>
+      one.cluster!.clusterId === clusterId &&
+      one.token === self.token &&
+      (isListed(self.list, one.name) || namesUs(one)),
+  );
+  const ours = self.cluster!.members.filter(({ name }) => !isListed(theirs, name));
+  if (ours.length === 0 || theirs.length === 0) return false;
+  if (theirs.length !== ours.length) return theirs.length > ours.length;
+  return serves(rival) && (!serves(self) || clusterId < self.cluster!.clusterId);
+}
+
+/**
+ * Whether the other side has gone, so that a member which has stopped for a split may run again. Each
+ * member of that side must have lost its data, or be unlisted and silent.
+ */
+export function isSplitOver(self: Report, answers: Answers): boolean {
+  const { own, other } = self.split!;
+  const reports = reportsOf(answers);
+  const isOtherSide = ({ id, cluster, forks }: Report): boolean =>
+    hasMember(other, id) ||
+    (own.clusterId === other.clusterId
+      ? cluster !== undefined && supersedingFork(self.forks, forks) !== undefined
+      : cluster?.clusterId === other.clusterId);
+  if (reports.some(isOtherSide)) return false;
+  const isSilent = (url: string): boolean => answers.get(bareUrl(url))?.kind === "silent";
+  return other.members.every(({ name, peerUrls }) => {
+    const report = reports.find((one) => one.name === name);
+    if (report !== undefined) return report.id !== zeroId;
+    return !isListed(self.list, name) && peerUrls.every(isSilent);
+  });
+}
+
+/** A side's member list may still name machines that have gone over to the other side. */
+export function splitOf(self: Report, other: Side, answers: Answers): Split {
+  const reports = [self, ...reportsOf(answers)];
+  const isReplaced = ({ id, name }: Member): boolean =>
+    reports.some((one) => one.name === name && one.id !== id && one.id !== zeroId);
+  const theirs = other.members.filter((one) => one.name !== self.name && !isReplaced(one));
+  const own = sideOf(self);
+  const ours = own.members.filter(
+    (one) => !isReplaced(one) && !theirs.some(({ id }) => id === one.id),
+  );
+  return { own: { ...own, members: ours }, other: { ...other, members: theirs } };
+}

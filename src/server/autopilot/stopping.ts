@@ -1,0 +1,34 @@
+// Decides when a member that was told to stop may do so. It is a pure function.
+//
+// Kubernetes stops surplus pods before any remaining pod has the shorter list, and a pod is not told
+// whether it will come back. Only the first member is sure to, if any does. So the others keep a quorum
+// for it, until the list that it brings has removed them.
+import { isLeftOut } from "./lists.ts";
+import { isVoter, observeMembers, quorumOf } from "./member-observations.ts";
+import { hasMember, type Report } from "./report.ts";
+import type { Answers } from "./survey.ts";
+
+/** `first` is the first name of the member's list. */
+export function isDispensable(self: Report, first: string, answers: Answers): boolean {
+  const members = observeMembers(self.cluster!, self, answers);
+  const voters = members.filter(isVoter);
+  const others = voters.filter(({ member }) => member.id !== self.id);
+  // A learner waits for its removal, because its promotion may be under way.
+  if (!hasMember(self.cluster, self.id) || others.length === voters.length) return false;
+  if (
+    isLeftOut(
+      self.name,
+      members.flatMap(({ report }) => report ?? []),
+    )
+  )
+    return false;
+  const running = others.filter(
+    ({ presence, report }) => presence === "withoutAutopilot" || report?.cluster !== undefined,
+  );
+  // Members decide in the order of their names, so that no two count on each other.
+  if (running.some(({ name, report }) => report?.isStopping && name < self.name)) return false;
+  const remaining = others.filter(
+    (one) => running.includes(one) || (one.name === first && one.presence !== "wiped"),
+  );
+  return remaining.length >= quorumOf(voters.length);
+}
