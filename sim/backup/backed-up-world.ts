@@ -35,6 +35,7 @@ const sizes = {
   partBytes: 16 << 10,
   batchBytesMax: 32 << 10,
   mergedBatchesMax: 3,
+  replacedMs: 0,
   replayBytesMax: 256 << 10,
 };
 

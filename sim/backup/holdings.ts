@@ -1,6 +1,6 @@
 // Tracks what the writers have put into the store, and what has vanished from it. From that alone it
 // decides whether a moment must be restorable. It shares only the name parser with the planner.
-import { type Named, parseName, partNames } from "../../src/backup/archive/names.ts";
+import { type Named, nameParser, partNames } from "../../src/backup/archive/names.ts";
 
 /** `Owner` is the cluster whose writer stored it. `atMs` is the true time. */
 interface Upload<Owner> {
@@ -23,7 +23,8 @@ export class Holdings<Owner> {
   }
 
   stored(name: string, owner: Owner, atMs: number): void {
-    this.#uploads.push({ object: { ...parseName(name)!, name }, owner, atMs });
+    const object = nameParser()({ name, bytes: 0 });
+    if (object !== undefined) this.#uploads.push({ object, owner, atMs });
   }
 
   vanished(name: string): void {

@@ -1,6 +1,7 @@
 // Compares what a store gives back with what the clusters acknowledged: keys, leases and users.
 import { isDeepStrictEqual } from "node:util";
 import type { Timeline } from "../../src/backup/index.ts";
+import { listAll } from "../../src/backup/store/object-store.ts";
 import { hold } from "../judge/violation.ts";
 import type { State } from "./ledger.ts";
 import { newCluster } from "./restore-checks.ts";
@@ -114,7 +115,7 @@ function isAboutUsers({ clusters }: Script, refusal: string): boolean {
 
 /** The timelines that hold all that the moment needs, and that only its cluster wrote to. */
 async function timelinesThatMustRestore(script: Script, moment: QuietMoment): Promise<string[]> {
-  const stored = new Set((await script.store.list()).map(({ name }) => name));
+  const stored = new Set(await listAll(script.store, ""));
   return script.holdings
     .timelinesWith(moment, stored)
     .filter((id) => !script.holdings.isShared(id));

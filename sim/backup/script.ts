@@ -1,5 +1,6 @@
 // The steps from which sequences of mishaps are made, and the record of what the store must then hold.
 import assert from "node:assert/strict";
+import { listAll } from "../../src/backup/store/object-store.ts";
 import { methods } from "../../src/client/wire/index.ts";
 import { readWholeFile, writeWholeFile } from "../../src/io/host/index.ts";
 import { clusterNames, directory } from "../member/settings.ts";
@@ -124,9 +125,7 @@ export class Script extends Site {
 
   /** Removes the objects whose names match, or one of them. Returns how many. */
   async vanish(pattern: RegExp, howMany: "all" | "one" = "all"): Promise<number> {
-    const names = (await this.store.list())
-      .map(({ name }) => name)
-      .filter((name) => pattern.test(name));
+    const names = (await listAll(this.store, "")).filter((name) => pattern.test(name));
     const gone = howMany === "all" ? names : names.splice(this.random.below(names.length || 1), 1);
     for (const name of gone) {
       await this.store.remove(name);

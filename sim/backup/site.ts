@@ -42,6 +42,7 @@ const sizes = {
   partBytes: 64 << 10,
   batchBytesMax: 32 << 10,
   mergedBatchesMax: 8,
+  replacedMs: 0,
   replayBytesMax: 1 << 20,
 };
 
@@ -169,7 +170,8 @@ export class Site {
     const observed: ObjectStore = {
       location: this.store.location,
       get: (name) => this.store.get(name),
-      list: () => this.store.list(),
+      list: (prefix) => this.store.list(prefix),
+      folders: () => this.store.folders(),
       remove: (name) => this.store.remove(name),
       put: (name, pieces) => {
         this.holdings.stored(name, cluster, this.clock.wallMs());

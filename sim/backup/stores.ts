@@ -1,7 +1,10 @@
 // Stores for simulated backups: the real folder store on a simulated disk, and an unreliable link to it.
-import type { Files } from "../../src/backup/store/files.ts";
-import { FolderStore } from "../../src/backup/store/folder-store.ts";
-import { type ObjectStore, TransientError } from "../../src/backup/store/object-store.ts";
+import { type Files, FolderStore } from "../../src/backup/store/folder-store.ts";
+import {
+  type Listed,
+  type ObjectStore,
+  TransientError,
+} from "../../src/backup/store/object-store.ts";
 import { concatBytes, type RandomSource } from "../../src/base/index.ts";
 import { type Disk, existsOn, readWholeFile, writeWholeFile } from "../../src/io/host/index.ts";
 import type { Loop, Process } from "../loop.ts";
@@ -14,8 +17,10 @@ export function folderOn(disk: Disk): ObjectStore {
     write: async (path, pieces) => writeWholeFile(disk, path, concatBytes(pieces)),
     rename: async (from, to) => disk.rename(from, to),
     unlink: async (path) => disk.unlink(path),
-    list: async (path) =>
-      disk.readdir(path).map((name) => ({ name, ...disk.stat(`${path}/${name}`)! })),
+    async *list(path) {
+      yield disk.readdir(path);
+    },
+    size: async (path) => disk.stat(path)!.size,
     mkdir: async (path) => disk.mkdir(path),
     syncDirectory: async (path) => disk.syncDirectoryNow(path),
     removeIfEmpty: async (path) => {
@@ -61,7 +66,14 @@ export function remote(
     location: store.location,
     put: (name, pieces) => send(() => store.put(name, pieces)),
     get: (name) => send(() => store.get(name)),
-    list: () => send(() => store.list()),
+    async *list(prefix) {
+      yield await send(async () => {
+        const all: Listed[] = [];
+        for await (const page of store.list(prefix)) all.push(...page);
+        return all;
+      });
+    },
+    folders: () => send(() => store.folders()),
     remove: (name) => send(() => store.remove(name)),
   };
 }

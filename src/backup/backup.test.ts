@@ -8,14 +8,16 @@ import { nodeHost } from "../io/host/node/index.ts";
 import { Archive } from "./archive/archive.ts";
 import { batchesOf, BatchWriter } from "./archive/batch.ts";
 import { nodeCodec } from "./archive/compression.ts";
+import { recordDataLoss } from "./archive/data-loss.ts";
 import { DamageError, KeyError, parseKeys, sealer, unseal } from "./archive/envelope.ts";
-import { changesName, partNames, type Run, snapshotName } from "./archive/names.ts";
-import { expiredOnDemand, expiredScheduled, expiredTimelines } from "./archive/retention.ts";
+import { changesName, nameParser, partNames, type Run, snapshotName } from "./archive/names.ts";
+import { basesInUse, expiredOnDemand, prune, type Rules } from "./archive/retention.ts";
 import { stepsOf, type Timeline, timelinesOf } from "./archive/timeline.ts";
+import { pruneTimelines } from "./record/pruner.ts";
 import { parseSchedule } from "./record/schedule.ts";
 import { planRestore } from "./restore/plan.ts";
 import { Replay } from "./restore/replay.ts";
-import type { ObjectStore } from "./store/object-store.ts";
+import { memoryStore } from "./store/memory-store.fixture.ts";
 
 const [oldKey, newKey] = parseKeys(["AB".repeat(32), `${"A".repeat(43)}=`], "keys") as [
   Buffer,
@@ -86,12 +88,24 @@ function snapshot(run: Run, revision: number, period: number): string[] {
 }
 
 const timelineOf = (...names: (string | string[])[]): Timeline =>
-  timelinesOf(names.flat().map((name) => ({ name, bytes: 1 })))[0]!;
+  timelinesOf(names.flat().flatMap((name) => nameParser()({ name, bytes: 1 }) ?? []))[0]!;
 const namesOf = (objects: Timeline["objects"]): Set<string> =>
   new Set(objects.map(({ name }) => name));
+
+/** The objects that the retention of a continuous backup removes. */
+async function expiredScheduled(timeline: Timeline, rules: Rules): Promise<Timeline["objects"]> {
+  const objects = new Map(timeline.objects.map(({ name }) => [name, new Uint8Array()]));
+  await prune(memoryStore(objects), {
+    timeline: timeline.id,
+    rules,
+    bases: basesInUse(timeline, rules.nowMs),
+  });
+  return timeline.objects.filter(({ name }) => !objects.has(name));
+}
+
 const [a, b] = [runOf("a"), runOf("b", "a", 2)];
 
-test("a restore leaves the old writer's run where the new writer took over", () => {
+test("a restore leaves the old writer's run where the new writer took over", async () => {
   const timeline = timelineOf(
     snapshot(a, 0, 1),
     changes(a, 0, 3),
@@ -108,13 +122,13 @@ test("a restore leaves the old writer's run where the new writer took over", () 
     ],
   );
   assert.deepEqual(
-    expiredScheduled(timeline, { count: 1, nowMs: 7000 }),
+    await expiredScheduled(timeline, { count: 1, nowMs: 7000 }),
     [],
     "b needs the older snapshot",
   );
 });
 
-test("retention counts periods, and keeps snapshots on demand apart", () => {
+test("retention counts periods, and keeps snapshots on demand apart", async () => {
   const expired = [...snapshot(a, 0, 1), changes(a, 0, 1)];
   const kept = [
     snapshot(a, 2, 2),
@@ -126,12 +140,12 @@ test("retention counts periods, and keeps snapshots on demand apart", () => {
   const saved = [snapshot(runOf("c"), 1, 0), snapshot(runOf("d"), 7, 0)];
   const timeline = timelineOf(expired, ...kept, ...saved, "notes.txt");
   assert.deepEqual(
-    namesOf(expiredScheduled(timeline, { count: 2, nowMs: 7000 })),
+    namesOf(await expiredScheduled(timeline, { count: 2, nowMs: 7000 })),
     new Set(expired),
   );
-  assert.deepEqual(expiredScheduled(timeline, { count: 0, nowMs: 7000 }), []);
+  assert.deepEqual(await expiredScheduled(timeline, { count: 0, nowMs: 7000 }), []);
   assert.deepEqual(
-    namesOf(expiredOnDemand(timeline, { count: 1, nowMs: 7000 })),
+    namesOf(expiredOnDemand([timeline], { count: 1, nowMs: 7000 })),
     new Set(saved[0]),
   );
 });
@@ -155,32 +169,48 @@ const daysOf = (objects: Timeline["objects"]): number[] => [
   ...new Set(objects.map(({ revision }) => revision)),
 ];
 
-test("retention by age keeps the base of its oldest moment, and a wrong clock removes nothing early", () => {
+test("retention by age keeps the base of its oldest moment, and a wrong clock removes nothing early", async () => {
   const days = [1, 2, 3, 4, 5, 6, 7, 8];
-  const expiredAt = (
+  const expiredAt = async (
     today: number,
     timeline: Timeline,
     rules: { count: number; ageMs?: number },
-  ): number[] => daysOf(expiredScheduled(timeline, { ...rules, nowMs: today * dayMs }));
+  ): Promise<number[]> =>
+    daysOf(await expiredScheduled(timeline, { ...rules, nowMs: today * dayMs }));
   const byAge = { count: 0, ageMs: 2.5 * dayMs };
-  assert.deepEqual(expiredAt(8, daily(a, ...days), byAge), [1, 2]);
-  assert.deepEqual(expiredAt(8, daily(a, ...days), { ...byAge, count: 7 }), [1]);
-  assert.deepEqual(expiredAt(373, daily(a, ...days, 373), byAge), [1, 2, 3]);
-  assert.deepEqual(expiredAt(8, daily(a, ...days, 373), { count: 7 }), [1]);
-  assert.deepEqual(expiredAt(1, daily(a, ...days), { count: 2 }), []);
+  assert.deepEqual(await expiredAt(8, daily(a, ...days), byAge), [1, 2]);
+  assert.deepEqual(await expiredAt(8, daily(a, ...days), { ...byAge, count: 7 }), [1]);
+  assert.deepEqual(await expiredAt(373, daily(a, ...days, 373), byAge), [1, 2, 3]);
+  assert.deepEqual(await expiredAt(8, daily(a, ...days, 373), { count: 7 }), [1]);
+  assert.deepEqual(await expiredAt(1, daily(a, ...days), { count: 2 }), []);
 });
 
-test("another timeline expires only by its own rule, and only if nobody writes it", () => {
-  const current = daily(a, 10, 11, 12);
-  const old = daily({ ...a, timeline: "20250101T000000Z-000001" }, 1, 2);
-  const written = daily({ ...a, timeline: "20250101T000000Z-000002" }, 1, 12);
-  const expired = (rules: object): number[] =>
-    daysOf(
-      expiredTimelines([old, written, current], current, { count: 1, nowMs: 12 * dayMs, ...rules }),
-    );
-  assert.deepEqual(expired({ ageMs: dayMs }), []);
-  assert.deepEqual(expired({ timelineAgeMs: 20 * dayMs, nowMs: 400 * dayMs }), []);
-  assert.deepEqual(expired({ timelineAgeMs: 5 * dayMs }), [1, 2]);
+test("another timeline expires by its own rule, unless it may be the only copy of a history", async () => {
+  const ids = ["old", "lost", "written", "other", "current"].map(
+    (_, at) => `20250101T000000Z-00000${at}`,
+  );
+  const days = [
+    [1, 2],
+    [1, 2],
+    [1, 12],
+    [1, 2],
+    [10, 11, 12],
+  ];
+  const expired = async (rules: object): Promise<string[]> => {
+    const archive = memoryArchive();
+    for (const [at, timeline] of ids.entries())
+      for (const { name } of daily({ ...a, timeline }, ...days[at]!).objects)
+        await archive.write(name, [
+          Buffer.from(JSON.stringify({ clusterId: at === 3 ? "b" : "a" })),
+        ]);
+    await recordDataLoss(archive, { clusterId: "a", timeline: ids[1]! });
+    await pruneTimelines(archive, ids[4]!, { count: 1, nowMs: 12 * dayMs, ...rules });
+    const left = await archive.store.call("folders");
+    return ids.filter((id) => !left.includes(id));
+  };
+  assert.deepEqual(await expired({ ageMs: dayMs }), []);
+  assert.deepEqual(await expired({ timelineAgeMs: 20 * dayMs, nowMs: 400 * dayMs }), []);
+  assert.deepEqual(await expired({ timelineAgeMs: 5 * dayMs }), [ids[0]]);
 });
 
 function batch(sequence: number, lease = 0n, leases: Record<string, number> = {}): Buffer {
@@ -217,15 +247,7 @@ test("a key's lease gets a TTL that was recorded after the restored moment", () 
 });
 
 function memoryArchive(keys: Uint8Array[] = []): Archive {
-  const objects = new Map<string, Uint8Array>();
-  const store: ObjectStore = {
-    location: "memory",
-    put: async (name, pieces) => void objects.set(name, Buffer.concat(pieces)),
-    get: async (name) => objects.get(name),
-    list: async () => [...objects.keys()].map((name) => ({ name, bytes: 1 })),
-    remove: async (name) => void objects.delete(name),
-  };
-  return new Archive(store, { keys, host: nodeHost, codec: nodeCodec() });
+  return new Archive(memoryStore(), { keys, host: nodeHost, codec: nodeCodec() });
 }
 
 test("a value that recurs far apart is stored once, and random bytes are stored as they are", async () => {

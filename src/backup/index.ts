@@ -3,11 +3,14 @@
 // no lock, and may be killed at any moment. docs/adr/0025-backups.md explains the design.
 export { Archive } from "./archive/archive.ts";
 export { authVersionOf } from "./archive/auth-image.ts";
+export { acknowledgeDataLoss, readDataLosses } from "./archive/data-loss.ts";
 export { onDemand, pointText, snapshotName, timeText } from "./archive/names.ts";
 export type { Timeline } from "./archive/timeline.ts";
 export {
   inspectStore,
   inspectTimeline,
+  inspectTimelines,
+  irreplaceable,
   isBeingWritten,
   type TimelineReport,
   timelineText,

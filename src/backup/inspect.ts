@@ -2,9 +2,10 @@
 import { errorText } from "../base/index.ts";
 import type { Archive } from "./archive/archive.ts";
 import { heartbeatMs } from "./archive/batch.ts";
+import { readDataLosses } from "./archive/data-loss.ts";
 import { DamageError, KeyError } from "./archive/envelope.ts";
 import { readManifest } from "./archive/manifest.ts";
-import type { Point } from "./archive/names.ts";
+import { jitterMs, type Point } from "./archive/names.ts";
 import type { Hole, Timeline } from "./archive/timeline.ts";
 
 export interface TimelineReport {
@@ -25,7 +26,11 @@ export interface TimelineReport {
   readonly holes: readonly Hole[];
   /** When a writer last found a gap in or just before this timeline; 0 for never. */
   readonly lastGapMs: number;
-  readonly bytes: number;
+  /** The revision at which its oldest object was written, and the highest that it names. */
+  readonly firstRevision: number;
+  readonly lastRevision: number;
+  /** Its cluster lacks writes that it holds, and nobody has acknowledged that. Set by `inspectTimelines`. */
+  readonly isLost?: boolean;
   /** Why the cluster is unknown: a damaged object, or a missing key. */
   readonly unreadable: string | undefined;
 }
@@ -35,10 +40,17 @@ export interface TimelineReport {
  * does not find damage inside them. `verifyBackup` does.
  * @throws when the store cannot be listed or read.
  */
-export async function inspectStore(archive: Archive): Promise<TimelineReport[]> {
+export const inspectStore = async (archive: Archive): Promise<TimelineReport[]> =>
+  await inspectTimelines(archive, await archive.timelines());
+
+export async function inspectTimelines(
+  archive: Archive,
+  timelines: Iterable<Timeline> | AsyncIterable<Timeline>,
+): Promise<TimelineReport[]> {
+  const lost = new Set((await readDataLosses(archive)).map(({ timeline }) => timeline));
   const reports: TimelineReport[] = [];
-  for (const timeline of await archive.timelines())
-    reports.push(await inspectTimeline(archive, timeline));
+  for await (const timeline of timelines)
+    reports.push({ ...(await inspectTimeline(archive, timeline)), isLost: lost.has(timeline.id) });
   return reports;
 }
 
@@ -58,7 +70,8 @@ export async function inspectTimeline(
     newestRestorable: end && { revision: end.revision, timeMs: end.timeMs },
     holes: timeline.holes(),
     lastGapMs: 0,
-    bytes: timeline.objects.reduce((sum, { bytes }) => sum + bytes, 0),
+    firstRevision: timeline.objects[0]!.revision,
+    lastRevision: timeline.newest.revision,
     unreadable: undefined,
   };
   try {
@@ -74,6 +87,34 @@ export async function inspectTimeline(
     if (!(error instanceof DamageError || error instanceof KeyError)) throw error;
     return { ...listed, unreadable: errorText(error) };
   }
+}
+
+/**
+ * Whether `later` can be taken for the same history going on: it began after `earlier` had ended, and not at
+ * a lower revision. A restored cluster has a new id, and begins where the backup ended.
+ */
+export const follows = (later: TimelineReport, earlier: TimelineReport): boolean =>
+  earlier.isLost !== true &&
+  earlier.clusterId !== undefined &&
+  earlier.lastWriteMs <= later.firstWriteMs + jitterMs &&
+  (earlier.clusterId === later.clusterId
+    ? earlier.lastRevision <= later.firstRevision
+    : earlier.lastRevision === later.firstRevision && later.firstRevision > 1);
+
+/** The timelines that may hold a history which no other has, each with the reason. */
+export function irreplaceable(reports: readonly TimelineReport[]): Map<string, string> {
+  const restorable = reports.filter(({ newestRestorable }) => newestRestorable !== undefined);
+  const newest = new Map(restorable.map((report) => [report.clusterId, report]));
+  const reasons = new Map<string, string>();
+  for (const report of restorable) {
+    const { id, clusterId, isLost, unreadable } = report;
+    if (clusterId === undefined)
+      reasons.set(id, `may hold the only backup of a cluster: ${unreadable}`);
+    else if (isLost) reasons.set(id, "holds writes that its cluster has lost");
+    else if (newest.get(clusterId) === report)
+      reasons.set(id, `holds the newest backup of ${timelineText(report)}`);
+  }
+  return reasons;
 }
 
 /** Whether the timeline was written so recently that it may have a running writer. */

@@ -4,6 +4,7 @@ import { Archive } from "./archive/archive.ts";
 import { nodeCodec } from "./archive/compression.ts";
 import { parseKeys } from "./archive/envelope.ts";
 import type { Retention } from "./archive/retention.ts";
+import { storeCalls } from "./archive/store-calls.ts";
 import { readAge, readDuration, readLines, refuse, type Settings } from "./flag-values.ts";
 import { storeFlags } from "./flags/index.ts";
 import type { Policy } from "./record/context.ts";
@@ -40,7 +41,7 @@ export function openStore(settings: Settings, { inThread = false } = {}): Backup
   const data = { flags, prefix, environment: { ...settings.environment }, keys, compresses };
   const thread = new StoreThread(store.location, data);
   return {
-    archive: new Archive(thread, options, thread.upload),
+    archive: new Archive(storeCalls(store.location, thread.call), options),
     [Symbol.dispose]: () => thread.close(),
   };
 }

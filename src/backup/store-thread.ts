@@ -1,10 +1,11 @@
-// A store that is used through a thread of its own. Compression, encryption, signing and the requests then
+// A store that is used through a thread of its own. Listings, compression, encryption and the requests then
 // cost a member's thread one message, and their buffers stay out of its heap.
 import { Worker } from "node:worker_threads";
 import { lengthOf } from "./archive/compression.ts";
-import { type Content, LocalFileError, type Upload } from "./archive/upload.ts";
+import type { StoreMethod } from "./archive/store-calls.ts";
+import { type Content, LocalFileError } from "./archive/upload.ts";
 import type { Settings } from "./flag-values.ts";
-import { type Listed, type ObjectStore, TransientError } from "./store/object-store.ts";
+import { TransientError } from "./store/object-store.ts";
 
 export interface StoreThreadData extends Pick<Settings, "prefix" | "environment"> {
   readonly flags: Readonly<Record<string, string>>;
@@ -12,11 +13,13 @@ export interface StoreThreadData extends Pick<Settings, "prefix" | "environment"
   readonly compresses: boolean;
 }
 
-export type StoreCall =
-  | { readonly method: "list" }
-  | { readonly method: "get" | "remove"; readonly name: string }
-  | { readonly method: "put"; readonly name: string; readonly content: readonly Uint8Array[] }
-  | { readonly method: "upload"; readonly name: string; readonly content: Content };
+export interface StoreCall {
+  readonly method: StoreMethod;
+  readonly values: readonly unknown[];
+}
+
+/** A listing makes much garbage and keeps little. V8 would let the young generation grow to 48 MiB for it. */
+const resourceLimits = { maxYoungGenerationSizeMb: 6 };
 
 /** An error loses its class between threads. */
 export const errorClasses = [LocalFileError, TransientError, Error];
@@ -26,7 +29,7 @@ export type StoreAnswer = { readonly id: number } & (
   | { readonly message: string; readonly errorClass: number }
 );
 
-export class StoreThread implements ObjectStore {
+export class StoreThread {
   readonly location: string;
   readonly #data: StoreThreadData;
   /** Calls that have no answer yet. Each task of a recorder waits for its call, so there are few. */
@@ -44,8 +47,9 @@ export class StoreThread implements ObjectStore {
     this.#data = data;
   }
 
-  readonly upload: Upload = (name, content) => {
-    if ("path" in content) return this.#call({ method: "upload", name, content });
+  readonly call = (method: StoreMethod, ...values: unknown[]): Promise<unknown> => {
+    const [name, content] = values as [string, Content];
+    if (method !== "upload" || "path" in content) return this.#send({ method, values });
     // A message would copy the whole buffer behind each piece.
     const joined = Buffer.allocUnsafeSlow(lengthOf(content));
     let at = 0;
@@ -53,24 +57,8 @@ export class StoreThread implements ObjectStore {
       joined.set(piece, at);
       at += piece.length;
     }
-    return this.#call({ method: "upload", name, content: [joined] }, [joined.buffer]);
+    return this.#send({ method, values: [name, [joined]] }, [joined.buffer]);
   };
-
-  put(name: string, content: readonly Uint8Array[]): Promise<void> {
-    return this.#call({ method: "put", name, content });
-  }
-
-  get(name: string): Promise<Uint8Array | undefined> {
-    return this.#call({ method: "get", name });
-  }
-
-  list(): Promise<Listed[]> {
-    return this.#call({ method: "list" });
-  }
-
-  remove(name: string): Promise<void> {
-    return this.#call({ method: "remove", name });
-  }
 
   /** Ends the thread. Waiting and later calls fail. */
   close(): void {
@@ -79,7 +67,7 @@ export class StoreThread implements ObjectStore {
     void this.#worker?.terminate();
   }
 
-  #call<Result>(call: StoreCall, moved: ArrayBuffer[] = []): Promise<Result> {
+  #send(call: StoreCall, moved: ArrayBuffer[] = []): Promise<unknown> {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) throw new Error(`${this.location} is closed`);
       const worker = (this.#worker ??= this.#start());
@@ -92,7 +80,7 @@ export class StoreThread implements ObjectStore {
   #start(): Worker {
     const url = new URL("store-worker.ts", import.meta.url);
     let failure = new Error(`the thread for ${this.location} has ended`);
-    return new Worker(url, { workerData: this.#data })
+    return new Worker(url, { workerData: this.#data, resourceLimits })
       .on("message", (answer: StoreAnswer) => {
         const waiting = this.#waiting.get(answer.id)!;
         this.#waiting.delete(answer.id);

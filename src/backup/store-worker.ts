@@ -4,7 +4,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { errorText } from "../base/index.ts";
 import { nodeHost as host } from "../io/host/node/index.ts";
 import { blockingCodec } from "./archive/compression.ts";
-import { uploadTo } from "./archive/upload.ts";
+import { localCalls } from "./archive/store-calls.ts";
 import { openObjectStore } from "./settings.ts";
 import { blockingFs } from "./store/blocking-fs.ts";
 import {
@@ -19,22 +19,7 @@ const niceness = 5;
 
 const { flags, keys, compresses, ...settings } = workerData as StoreThreadData;
 const store = openObjectStore({ ...settings, host, text: (name) => flags[name]! }, blockingFs);
-const upload = uploadTo(store, { host, keys, compresses, codec: blockingCodec });
-
-function run(call: StoreCall): Promise<unknown> {
-  switch (call.method) {
-    case "list":
-      return store.list();
-    case "get":
-      return store.get(call.name);
-    case "remove":
-      return store.remove(call.name);
-    case "put":
-      return store.put(call.name, call.content);
-    case "upload":
-      return upload(call.name, call.content);
-  }
-}
+const calls = localCalls(store, { host, keys, compresses, codec: blockingCodec });
 
 function lowerPriority(): void {
   try {
@@ -47,9 +32,10 @@ function lowerPriority(): void {
 // Only Linux gives each thread a priority. The threads of libuv's pool keep theirs: they already run.
 if (process.platform === "linux") lowerPriority();
 
-parentPort!.on("message", ({ id, ...call }: StoreCall & { id: number }) => {
+parentPort!.on("message", ({ id, method, values }: StoreCall & { id: number }) => {
   const answer = (message: StoreAnswer): void => parentPort!.postMessage(message);
-  run(call).then(
+  const called: Promise<unknown> = calls.call(method, ...(values as [never]));
+  called.then(
     (result) => answer({ id, result }),
     (error: unknown) => {
       const errorClass = errorClasses.findIndex((each) => error instanceof each || each === Error);

@@ -1,6 +1,8 @@
 // Waiting on the Clock port, with promises.
 export { sleep } from "../client/wire/index.ts";
 
+export const parallelRequests = 8;
+
 /** The pause after `failures` consecutive failures. */
 export const backoffMs = (failures: number): number => Math.min(5000, 50 * 2 ** failures);
 

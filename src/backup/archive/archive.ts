@@ -1,55 +1,75 @@
 // Reads and writes the objects of a store, with their compression, checksums and encryption.
-import { type ObjectStore, repeat, retrying, type RetryPolicy } from "../store/object-store.ts";
-import { forEachConcurrently } from "../waiting.ts";
+import { type ObjectStore, repeat, type RetryPolicy } from "../store/object-store.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
 import { DamageError, unseal } from "./envelope.ts";
+import type { ListOptions } from "./listing.ts";
 import { type Changes, changesName, type Snapshot, snapshotName } from "./names.ts";
-import { type Stored, type Timeline, timelinesOf } from "./timeline.ts";
-import { type ArchiveOptions, LocalFileError, type Upload, uploadTo } from "./upload.ts";
+import { localCalls, storeCalls, type StoreCalls, type StoreMethod } from "./store-calls.ts";
+import { type Timeline, timelinesOf } from "./timeline.ts";
+import { type ArchiveOptions, LocalFileError, type Upload } from "./upload.ts";
 
-export const parallelRequests = 8;
+/** A store may never allow removal. That must not hold up the next snapshot. */
+const removalAttemptsMax = 3;
+const removals = new Set<StoreMethod>(["remove", "prune", "removeTimeline"]);
 
 export class Archive {
-  readonly write: Upload;
-  readonly #store: ObjectStore;
+  readonly store: StoreCalls;
+  /** How many objects `recent` has gone through so far. */
+  listed = 0;
   readonly #options: ArchiveOptions;
   /** The last merged object that was read. Its other batches are usually asked for next. */
   #lastMerged: { changes: Changes; content: Buffer } | undefined;
 
-  constructor(store: ObjectStore, options: ArchiveOptions, upload = uploadTo(store, options)) {
-    this.write = upload;
-    this.#store = store;
+  constructor(store: ObjectStore | StoreCalls, options: ArchiveOptions) {
+    this.store = "call" in store ? store : localCalls(store, options);
     this.#options = options;
   }
 
   get location(): string {
-    return this.#store.location;
+    return this.store.location;
   }
 
   get isEncrypted(): boolean {
     return this.#options.keys.length > 0;
   }
 
+  /** The same archive, with failed calls repeated. */
   retrying(policy: Omit<RetryPolicy, "clock">): Archive {
-    const all = { ...policy, clock: this.#options.host.clock };
     const shouldRetry: RetryPolicy["shouldRetry"] = (error, failures) =>
       !(error instanceof LocalFileError) && policy.shouldRetry(error, failures);
-    return new Archive(retrying(this.#store, all), this.#options, (name, content) =>
-      repeat({ ...all, shouldRetry }, () => this.write(name, content)),
+    const all = { ...policy, shouldRetry, clock: this.#options.host.clock };
+    const store = storeCalls(this.location, (method, ...values) =>
+      repeat<unknown>(
+        all,
+        () => this.store.call(method, ...(values as [never])),
+        removals.has(method) ? removalAttemptsMax : Infinity,
+      ),
     );
+    return new Archive(store, this.#options);
   }
 
-  async timelines(): Promise<Timeline[]> {
-    return timelinesOf(await this.#store.list());
+  readonly write: Upload = (name, content) => this.store.call("upload", name, content);
+
+  /** The whole store in memory, which only a command may ask for. */
+  async timelines(options: ListOptions = {}): Promise<Timeline[]> {
+    return timelinesOf(await this.store.call("listStored", "", options));
   }
 
+  /** A whole timeline in memory, likewise. */
   async timeline(id: string): Promise<Timeline | undefined> {
-    return (await this.timelines()).find((timeline) => timeline.id === id);
+    return timelinesOf(await this.store.call("listStored", `${id}/`, {}))[0];
+  }
+
+  /** The recent part of a timeline, whose size does not depend on the timeline's. */
+  async recent(id: string): Promise<Timeline | undefined> {
+    const { objects, listed } = await this.store.call("listRecent", id);
+    this.listed += listed;
+    return timelinesOf(objects)[0];
   }
 
   /** Undefined when the object is gone. @throws DamageError, KeyError */
   async find(name: string, expectedBytes?: number): Promise<Buffer | undefined> {
-    const stored = await this.#store.get(name);
+    const stored = await this.store.call("get", name);
     if (stored === undefined) return undefined;
     const { content, isCompressed } = unseal(name, stored, this.#options.keys);
     return isCompressed ? await this.#options.codec.decompress(content, expectedBytes) : content;
@@ -67,6 +87,7 @@ export class Archive {
 
   /** Also finds batches that their writer has merged into a larger object since the listing. */
   async readBatches(changes: Changes): Promise<Batch[]> {
+    if (changes.isSummary) throw new DamageError("old changes are not read by a writer");
     const content = (await this.find(changesName(changes))) ?? (await this.#readMerged(changes));
     return [...batchesOf(content)].filter(
       ({ head }) => head.sequence >= changes.first && head.sequence <= changes.last,
@@ -74,26 +95,15 @@ export class Archive {
   }
 
   remove(name: string): Promise<void> {
-    return this.#store.remove(name);
-  }
-
-  /**
-   * Removes heads and snapshot marks first, so that an interruption leaves none whose data is gone.
-   */
-  async removeAll(objects: readonly Stored[]): Promise<void> {
-    const isMark = ({ kind, ending }: Stored): boolean =>
-      kind === "head" || (kind === "snapshot" && ending === "");
-    for (const group of [objects.filter(isMark), objects.filter((object) => !isMark(object))]) {
-      await forEachConcurrently(group, parallelRequests, ({ name }) => this.remove(name));
-    }
+    return this.store.call("remove", name);
   }
 
   async #readMerged(wanted: Changes): Promise<Buffer> {
-    const covers = ({ run, first, last }: Changes): boolean =>
-      run.id === wanted.run.id && first <= wanted.first && last >= wanted.last;
+    const covers = ({ run, first, last, isSummary }: Changes): boolean =>
+      !isSummary && run.id === wanted.run.id && first <= wanted.first && last >= wanted.last;
     if (this.#lastMerged !== undefined && covers(this.#lastMerged.changes))
       return this.#lastMerged.content;
-    const changes = (await this.timeline(wanted.run.timeline))?.changes.find(covers) ?? wanted;
+    const changes = (await this.recent(wanted.run.timeline))?.changes.find(covers) ?? wanted;
     const content = await this.read(changesName(changes));
     this.#lastMerged = { changes, content };
     return content;

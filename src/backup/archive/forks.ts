@@ -68,9 +68,10 @@ export async function findFork(
   for (const [at, shorter] of runs.entries()) {
     for (const longer of runs.slice(at + 1)) {
       const after = Math.max(shorter.run.revision, longer.run.revision);
+      if (shorter.revision <= after) continue;
       const range = { after, last: shorter.revision };
       const pair = `${shorter.run.id} ${longer.run.id} ${range.last}`;
-      if (range.last <= after || agreed.has(pair)) continue;
+      if (agreed.has(pair)) continue;
       const one = await changesUpTo(archive, shorter.objects, range);
       const other = await changesUpTo(archive, longer.objects, range);
       if (endAlike(one, other)) agreed.add(pair);

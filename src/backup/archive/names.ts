@@ -5,8 +5,10 @@
 //   TIMELINE/RUN/changes-FIRST-LAST-REVISION-TIME
 //   TIMELINE/RUN/snapshot-SEQUENCE-REVISION-TIME-PERIOD-PARTS       written after its parts
 //   TIMELINE/RUN/snapshot-SEQUENCE-REVISION-TIME-PERIOD-PARTS.N     a part
+//   data-loss/cluster-ID-TIMELINE                                   the cluster has lost this history
 import { hexOf } from "../../base/index.ts";
 import type { Random } from "../../io/host/index.ts";
+import type { Listed } from "../store/object-store.ts";
 
 /** A revision, and the writer's wall time when it saw it. */
 export interface Point {
@@ -31,6 +33,8 @@ export interface Changes extends Point {
   readonly run: Run;
   readonly first: number;
   readonly last: number;
+  /** It stands for many older objects, and cannot be read. See `listRecent`. */
+  readonly isSummary?: true;
 }
 
 export interface Snapshot extends Point {
@@ -84,6 +88,13 @@ export function randomId(random: Random, bytes = 8): string {
 export const newTimeline = (timeMs: number, random: Random): string =>
   `${timeText(timeMs).replaceAll(/[:-]|\.\d+/g, "")}-${randomId(random, 3)}`;
 
+/** When a timeline began, to the second. Undefined for a name that is not a timeline's. */
+export function timelineStartMs(id: string): number | undefined {
+  const [, ...fields] = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-[\da-f]{6}$/.exec(id) ?? [];
+  const [year, month = 1, ...rest] = fields.map(Number);
+  return year === undefined ? undefined : Date.UTC(year, month - 1, ...rest);
+}
+
 const folderOf = ({ timeline, sequence, revision, id, parent }: Run): string =>
   `${timeline}/${sequence}-${revision}-${id}-${parent}`;
 
@@ -119,33 +130,63 @@ export type Named = (
   readonly ending: string;
 };
 
-const folderPattern = /^(\d{8}T\d{6}Z-[\da-f]{6})\/(\d+)-(\d+)-([\da-f]+)-([\da-f]+)\/(.*)$/;
-const headPattern = /\/\.head((?:-[\da-f]+){4})-/;
-const stemPattern =
-  /head(?:-\d{1,16}){3}|manifest(?:-\d{1,16}){2}|changes(?:-\d{1,16}){4}|snapshot(?:-\d{1,16}){4}-\d{1,6}/;
-const filePattern = new RegExp(String.raw`^(${stemPattern.source})((?:\.\d+)?(?:\.partial)?)$`);
+/** An object in a listing. */
+export type Stored = Named &
+  Listed & {
+    /** In the mark of a snapshot: its parts are all there, although the listing leaves them out. */
+    readonly isComplete?: true;
+  };
 
-/** Undefined for a name that is not ours. */
-export function parseName(name: string): Named | undefined {
-  const [, timeline = "", start, base, id = "", parent = "", file = ""] =
-    folderPattern.exec(name.replace(headPattern, (_, run: string) => `/${run.slice(1)}/head-`)) ??
-    [];
-  const [, stem, ending = ""] = filePattern.exec(file) ?? [];
-  if (stem === undefined) return undefined;
-  const run = { timeline, id, parent, sequence: Number(start), revision: Number(base) };
-  const numbers = stem.split("-").slice(1).map(Number);
-  if (stem.startsWith("manifest")) {
-    const [revision = 0, timeMs = 0] = numbers;
-    return { kind: "manifest", run, revision, timeMs, ending };
-  }
-  if (stem.startsWith("head")) {
-    const [sequence = 0, revision = 0, timeMs = 0] = numbers;
-    return { kind: "head", run, sequence, revision, timeMs, ending };
-  }
-  if (stem.startsWith("changes")) {
-    const [first = 0, last = 0, revision = 0, timeMs = 0] = numbers;
-    return { kind: "changes", run, first, last, revision, timeMs, ending };
-  }
-  const [sequence = 0, revision = 0, timeMs = 0, period = 0, parts = 0] = numbers;
-  return { kind: "snapshot", run, sequence, revision, timeMs, period, parts, ending };
+const runPattern = /^(\d{8}T\d{6}Z-[\da-f]{6})\/(?:\.head-)?(\d+)-(\d+)-([\da-f]+)-([\da-f]+)[/-]/;
+const filePattern =
+  /^(?:(manifest|changes|snapshot)-)?(\d{1,16})-(\d{1,16})(?:-(\d{1,16}))?(?:-(\d{1,16}))?(?:-(\d{1,6}))?((?:\.\d+)?(?:\.partial)?)$/;
+
+/**
+ * Returns a parser for one listing, which gives undefined for a name that is not ours. Neighbouring objects
+ * of a run share one `Run`, because a listing may have millions of them.
+ */
+export function nameParser(): (listed: Listed) => Stored | undefined {
+  let known: { prefix: string; run: Run; isHead: boolean } | undefined;
+  return ({ name, bytes }) => {
+    if (known === undefined || !name.startsWith(known.prefix)) {
+      const [prefix, timeline = "", start, base, id = "", parent = ""] =
+        runPattern.exec(name) ?? [];
+      const isHead = name.includes("/.head-");
+      if (prefix?.endsWith(isHead ? "-" : "/") !== true) return undefined;
+      known = {
+        prefix,
+        isHead,
+        run: { timeline, id, parent, sequence: Number(start), revision: Number(base) },
+      };
+    }
+    const { prefix, run, isHead } = known;
+    const match = filePattern.exec(name.slice(prefix.length));
+    if (match === null || isHead !== (match[1] === undefined)) return undefined;
+    const [numbers, ending] = [match.slice(2, 7).filter(Boolean).map(Number), match[7]!];
+    const shape = `${match[1] ?? "head"} ${numbers.length}`;
+    if (shape === "changes 4") {
+      const [first = 0, last = 0, revision = 0, timeMs = 0] = numbers;
+      return { kind: "changes", run, first, last, revision, timeMs, ending, name, bytes };
+    }
+    if (shape === "manifest 2") {
+      const [revision = 0, timeMs = 0] = numbers;
+      return { kind: "manifest", run, revision, timeMs, ending, name, bytes };
+    }
+    const [sequence = 0, revision = 0, timeMs = 0, period = 0, parts = 0] = numbers;
+    if (shape === "head 3")
+      return { kind: "head", run, sequence, revision, timeMs, ending, name, bytes };
+    if (shape !== "snapshot 5") return undefined;
+    return {
+      kind: "snapshot",
+      run,
+      sequence,
+      revision,
+      timeMs,
+      period,
+      parts,
+      ending,
+      name,
+      bytes,
+    };
+  };
 }

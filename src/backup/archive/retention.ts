@@ -1,10 +1,20 @@
-// Which objects of a timeline are no longer needed.
+// Removes the objects that are no longer needed. It goes through listings page by page, and holds no changes.
 import { assert } from "../../base/index.ts";
-import { byPoint, isFromFuture, onDemand, type Snapshot, snapshotName } from "./names.ts";
-import type { Stored, Timeline } from "./timeline.ts";
+import type { ObjectStore } from "../store/object-store.ts";
+import { forEachConcurrently, parallelRequests } from "../waiting.ts";
+import { SnapshotTally, storedPages } from "./listing.ts";
+import {
+  byPoint,
+  isFromFuture,
+  onDemand,
+  type Snapshot,
+  snapshotName,
+  type Stored,
+} from "./names.ts";
+import type { Timeline } from "./timeline.ts";
 
 /** A run or an upload that is younger than this may still have a writer. */
-const activeMs = 3_600_000;
+export const activeMs = 3_600_000;
 
 export interface Retention {
   /** How many snapshots are kept. 0 leaves it to `ageMs`, or keeps all. */
@@ -15,25 +25,25 @@ export interface Retention {
   readonly timelineAgeMs?: number | undefined;
 }
 
-type Rules = Retention & { readonly nowMs: number };
+export type Rules = Retention & { readonly nowMs: number };
 
 /**
  * The time from which ages are counted: that of the third newest snapshot. A clock must be ahead for a whole
  * period of the schedule before anything is removed early.
  */
-function trustedNowMs(snapshots: readonly Snapshot[], nowMs: number): number {
+export function trustedNowMs(snapshots: readonly Snapshot[], nowMs: number): number {
   const byPeriod = new Map(snapshots.map(({ period, timeMs }) => [period || timeMs, timeMs]));
   const times = [...byPeriod.values()].filter((timeMs) => timeMs <= nowMs);
   return times.toSorted((a, b) => a - b).at(-3) ?? -Infinity;
 }
 
-/** The snapshots that the rules keep, oldest first. `groupOf` says which of them count as one. */
-function keptOf(
-  snapshots: readonly Snapshot[],
-  { count, ageMs, nowMs }: Rules,
-  groupOf: (snapshot: Snapshot) => unknown,
-): Snapshot[] {
-  if (count === 0 && ageMs === undefined) return [...snapshots];
+/**
+ * The snapshots that the rules keep, oldest first. Those of one period of the schedule count as one, so extra
+ * snapshots do not shorten the time that can be restored.
+ */
+function keptOf(snapshots: readonly Snapshot[], { count, ageMs, nowMs }: Rules): Snapshot[] {
+  const groupOf = (snapshot: Snapshot): unknown => snapshot.period || snapshot;
+  if (keepsAll({ count, ageMs })) return [...snapshots];
   // A snapshot that a wrong clock has dated in the future does not take the place of another.
   const dated = snapshots.filter((snapshot) => !isFromFuture(snapshot, nowMs));
   const groups = new Set([...new Set(dated.toReversed().map(groupOf))].slice(0, count || 1));
@@ -49,86 +59,127 @@ function keptOf(
   );
 }
 
-/**
- * What a continuous backup removes. It keeps the snapshots of the newest `count` periods of the schedule, and
- * all changes since. Extra snapshots within one period therefore do not shorten the time that can be
- * restored.
- */
-export function expiredScheduled(timeline: Timeline, rules: Rules): Stored[] {
-  const { nowMs } = rules;
-  const scheduled = timeline.snapshots.filter(({ period }) => period !== onDemand);
-  if (scheduled.length === 0 || (rules.count === 0 && rules.ageMs === undefined)) return [];
-  const wanted = new Set(keptOf(scheduled, rules, ({ period }) => period));
-  const spans = timeline.spans();
-  // A second writer depends on the newest snapshot of its own branch.
-  const active = spans.filter(
-    (span) =>
-      span.changes.length > 0 && span.end.timeMs > nowMs - activeMs && !timeline.isContinued(span),
-  );
-  const bases = new Set(new Map(active.map(({ run, snapshot }) => [run.id, snapshot])).values());
-  const kept = scheduled.filter((snapshot) => wanted.has(snapshot) || bases.has(snapshot));
-  assert(kept.at(-1) === scheduled.at(-1), "retention keeps the newest snapshot");
-  const needed = new Set(
-    spans.flatMap(({ snapshot, changes }) => (kept.includes(snapshot) ? changes : [])),
-  );
-  const expired = timeline.objects.filter((object) =>
-    object.kind === "changes"
-      ? !needed.has(object) && byPoint(object, kept[0]!) < 0
-      : object.kind === "snapshot" &&
-        object.period !== onDemand &&
-        isSuperseded(object, kept, nowMs),
-  );
-  return withManifests(timeline, expired);
-}
-
-/** What `backup save` removes: its own snapshots that the rules do not keep. */
-export function expiredOnDemand(timeline: Timeline, rules: Rules): Stored[] {
-  const saved = timeline.snapshots.filter(({ period }) => period === onDemand);
-  const kept = keptOf(saved, rules, (snapshot) => snapshot);
-  if (kept.length === 0 || (rules.count === 0 && rules.ageMs === undefined)) return [];
-  const expired = timeline.objects.filter(
-    (object) =>
-      object.kind === "snapshot" &&
-      object.period === onDemand &&
-      isSuperseded(object, kept, rules.nowMs),
-  );
-  return withManifests(timeline, expired);
-}
-
-/** The objects of the other timelines that nobody has written for `timelineAgeMs`. */
-export function expiredTimelines(
-  timelines: readonly Timeline[],
-  current: Timeline,
-  { timelineAgeMs, nowMs }: Rules,
-): Stored[] {
-  if (timelineAgeMs === undefined || current.snapshots.length === 0) return [];
-  const snapshots = timelines.flatMap((timeline) => timeline.snapshots);
-  const limitMs = trustedNowMs(snapshots, nowMs) - Math.max(timelineAgeMs, activeMs);
-  return timelines
+/** The newest snapshot of each branch that may still have a writer, which depends on it. */
+export function basesInUse(timeline: Timeline, nowMs: number): Snapshot[] {
+  const active = timeline
+    .spans()
     .filter(
-      ({ id, objects }) => id !== current.id && objects.every(({ timeMs }) => timeMs < limitMs),
-    )
-    .flatMap(({ objects }) => objects);
+      (span) => span.last && span.end.timeMs > nowMs - activeMs && !timeline.isContinued(span),
+    );
+  return [...new Map(active.map(({ run, snapshot }) => [run.id, snapshot])).values()];
 }
 
-/** Adds the manifests and heads of the runs that lose their last other object. */
-function withManifests({ objects }: Timeline, expired: readonly Stored[]): Stored[] {
-  const gone = new Set(expired);
-  const emptied = new Set(expired.map(({ run }) => run.id));
-  const isManifestOrHead = ({ kind }: Stored): boolean => kind === "manifest" || kind === "head";
-  for (const object of objects)
-    if (!isManifestOrHead(object) && !gone.has(object)) emptied.delete(object.run.id);
-  return [
-    ...expired,
-    ...objects.filter((object) => isManifestOrHead(object) && emptied.has(object.run.id)),
-  ];
+export interface Pruning {
+  readonly timeline: string;
+  readonly rules: Rules;
+  /** These stay whatever the rules say. */
+  readonly bases: readonly Snapshot[];
 }
 
-/** True for the objects of old snapshots, and of uploads that were given up. */
-function isSuperseded(snapshot: Snapshot, kept: readonly Snapshot[], nowMs: number): boolean {
-  if (kept.some((each) => snapshotName(each) === snapshotName(snapshot))) return false;
-  return (
-    byPoint(snapshot, kept[0]!) < 0 ||
-    snapshot.timeMs < Math.min(nowMs, kept.at(-1)!.timeMs) - activeMs
+export interface Pruned {
+  readonly listed: number;
+  readonly removed: number;
+}
+
+/** Removes the scheduled snapshots that the rules do not keep, and the changes before the oldest kept one. */
+export async function prune(
+  store: ObjectStore,
+  { timeline, rules, bases }: Pruning,
+): Promise<Pruned> {
+  const tally = new SnapshotTally();
+  for await (const page of storedPages(store, `${timeline}/`))
+    for (const object of page)
+      if (object.kind === "snapshot" && object.period !== onDemand) tally.add(object);
+  const all = tally.snapshots();
+  const complete = all.filter(({ isComplete }) => isComplete);
+  const wanted = new Set([...keptOf(complete, rules), ...bases].map(snapshotName));
+  const kept = complete.filter(({ name }) => wanted.has(name));
+  assert(kept.at(-1) === complete.at(-1), "retention keeps the newest snapshot");
+  const [oldest] = kept;
+  if (oldest === undefined) return { listed: all.length, removed: 0 };
+  // A batch may be stamped before a snapshot and still follow it, in its run or in one that continues that.
+  const firstOfRuns = [...new Map(kept.toReversed().map((each) => [each.run.id, each])).values()];
+  const isExpired = (object: Stored): boolean => {
+    if (object.kind === "snapshot")
+      return (
+        object.period !== onDemand &&
+        !wanted.has(snapshotName(object)) &&
+        isSuperseded(object, kept, rules)
+      );
+    if (object.kind !== "changes" || byPoint(object, oldest) >= 0) return false;
+    return !firstOfRuns.some(
+      ({ run, revision, sequence }) =>
+        object.last >= sequence && (object.run.id === run.id || object.run.revision >= revision),
+    );
+  };
+  // Marks go first, so that an interruption leaves none whose parts are gone.
+  const marks = all.filter((object) => object.ending === "" && isExpired(object));
+  await removeEach(store, marks);
+  let [listed, removed] = [0, marks.length];
+  const [runsWithData, emptiedRuns] = [new Set<string>(), new Set(marks.map(({ run }) => run.id))];
+  const labels: Stored[] = [];
+  for await (const page of storedPages(store, `${timeline}/`)) {
+    const expired = new Set(page.filter(isExpired));
+    await removeEach(store, expired);
+    for (const object of page) {
+      if (!isLabel(object)) (expired.has(object) ? emptiedRuns : runsWithData).add(object.run.id);
+      else if (byPoint(object, oldest) < 0) labels.push(object);
+    }
+    // This is the second listing.
+    listed += 2 * page.length;
+    removed += expired.size;
+  }
+  // An older run without data never stored any, or an interrupted removal has emptied it.
+  const unused = labels.filter(
+    ({ run, timeMs }) =>
+      !runsWithData.has(run.id) && (emptiedRuns.has(run.id) || timeMs < oldest.timeMs - activeMs),
   );
+  await removeEach(store, unused);
+  return { listed, removed: removed + unused.length };
 }
+
+/** What `backup save` removes from the timelines of one history: its own snapshots that the rules do not keep. */
+export function expiredOnDemand(timelines: readonly Timeline[], rules: Rules): Stored[] {
+  const saved = timelines.flatMap(({ snapshots }) =>
+    snapshots.filter(({ period }) => period === onDemand),
+  );
+  const kept = keptOf(saved.toSorted(byPoint), rules);
+  if (kept.length === 0 || keepsAll(rules)) return [];
+  // Each saved snapshot has a run of its own.
+  const keptRuns = new Set(kept.map(({ run }) => run.id));
+  const objects = timelines.flatMap((timeline) => timeline.objects);
+  const expiredRuns = new Set(
+    objects
+      .filter(
+        (object) =>
+          object.kind === "snapshot" &&
+          object.period === onDemand &&
+          isSuperseded(object, kept, rules),
+      )
+      .map(({ run }) => run.id),
+  );
+  return objects.filter(({ run }) => expiredRuns.has(run.id) && !keptRuns.has(run.id));
+}
+
+export const keepsAll = ({ count, ageMs }: Retention): boolean =>
+  count === 0 && ageMs === undefined;
+
+/** Heads and the marks of snapshots promise that other objects exist, so they are removed before those. */
+export const isPromise = ({ kind, ending }: Stored): boolean =>
+  kind === "head" || (kind === "snapshot" && ending === "");
+
+export async function removeTimeline(store: ObjectStore, id: string): Promise<void> {
+  for await (const page of storedPages(store, `${id}/`))
+    await removeEach(store, page.filter(isPromise));
+  for await (const page of storedPages(store, `${id}/`)) await removeEach(store, page);
+}
+
+const isLabel = ({ kind }: Stored): boolean => kind === "manifest" || kind === "head";
+
+const removeEach = (store: ObjectStore, objects: Iterable<Stored>): Promise<void> =>
+  forEachConcurrently(objects, parallelRequests, ({ name }) => store.remove(name));
+
+/** Of a snapshot that is not kept: whether it is old, or its upload was given up. */
+const isSuperseded = (snapshot: Snapshot, kept: readonly Snapshot[], { nowMs }: Rules): boolean =>
+  byPoint(snapshot, kept[0]!) < 0 ||
+  snapshot.timeMs < Math.min(nowMs, kept.at(-1)!.timeMs) - activeMs;

@@ -1,22 +1,18 @@
 // A timeline: the backups of one history of one cluster. Its runs form a tree, because two writers may
 // continue the same batch. A restore follows one path through the tree, and never mixes branches.
 import { assert } from "../../base/index.ts";
-import type { Listed } from "../store/object-store.ts";
 import {
   byPoint,
   type Changes,
   type Head,
   type ManifestName,
-  type Named,
   onDemand,
-  parseName,
   partNames,
   type Point,
   type Run,
   type Snapshot,
+  type Stored,
 } from "./names.ts";
-
-export type Stored = Named & Listed;
 
 /** A snapshot, and the unbroken sequence of batches that leads from it into one run. */
 export interface Span {
@@ -30,8 +26,11 @@ export interface Span {
    * do not show whether they begin early enough.
    */
   readonly link: "own" | "borrowed" | "doubtful";
-  /** The objects of this run. The first may begin before the span does. */
-  readonly changes: readonly Changes[];
+  /** Its last object in this run, if it has one. */
+  readonly last: Changes | undefined;
+  /** Its objects in this run are `objects[from]` up to `last`. The first may begin before the span does. */
+  readonly objects: readonly Changes[];
+  readonly from: number;
   /** The span into the parent run, unless this is the first. */
   readonly before: Span | undefined;
   readonly end: Point;
@@ -59,17 +58,25 @@ export class Timeline {
   readonly changes: readonly Changes[];
   readonly manifests: readonly ManifestName[];
   readonly heads: readonly Head[];
-  readonly #changesByRun: Map<string, Changes[]>;
+  /** In order, and without the objects that a merged one replaces. */
+  readonly #changesByRun = new Map<string, Changes[]>();
+  /** For each run, the indexes of the objects that no next batch follows. */
+  readonly #endsByRun = new Map<string, number[]>();
+  readonly #longestSpans = new Map<boolean, Span[]>();
   readonly #runsByParent: Map<string, Run[]>;
 
   constructor(id: string, objects: readonly Stored[]) {
     this.id = id;
     this.objects = objects.toSorted(byPoint);
-    const names = new Set(objects.map(({ name }) => name));
+    const names = new Set(
+      objects.filter(({ kind }) => kind === "snapshot").map(({ name }) => name),
+    );
     const whole = this.objects.filter(({ ending }) => ending === "");
     this.snapshots = whole
       .filter((object) => object.kind === "snapshot")
-      .filter((snapshot) => partNames(snapshot).every((name) => names.has(name)));
+      .filter(
+        (snapshot) => snapshot.isComplete ?? partNames(snapshot).every((name) => names.has(name)),
+      );
     this.changes = whole
       .filter((object) => object.kind === "changes")
       .toSorted((a, b) => a.revision - b.revision || a.last - b.last);
@@ -77,7 +84,15 @@ export class Timeline {
     this.heads = whole.filter((object) => object.kind === "head");
     // A merged object comes before the small ones that it replaces.
     const inOrder = this.changes.toSorted((a, b) => a.first - b.first || b.last - a.last);
-    this.#changesByRun = groupBy(inOrder, ({ run }) => run.id);
+    for (const [run, all] of groupBy(inOrder, (object) => object.run.id)) {
+      let next = 0;
+      const own = all.filter(({ last }) => last >= next && (next = last + 1) > 0);
+      const ends = own.flatMap(({ last }, at) =>
+        (own[at + 1]?.first ?? Infinity) > last + 1 ? at : [],
+      );
+      this.#changesByRun.set(run, own);
+      this.#endsByRun.set(run, ends);
+    }
     const runs = [...this.#changesByRun.values()].map(([first]) => first!.run);
     this.#runsByParent = groupBy(runs, ({ parent }) => parent);
   }
@@ -91,8 +106,8 @@ export class Timeline {
   get lastWrite(): Point & { readonly run: Run } {
     // Within a run the order is known, so one wrong time stamp does not count for ever.
     const ends: (Point & { run: Run })[] = this.changesOfRuns().map((objects) => objects.at(-1)!);
-    ends.push(...this.objects.filter(({ run }) => !this.#changesByRun.has(run.id)));
-    return ends.reduce((a, b) => (b.timeMs >= a.timeMs ? b : a));
+    const others = this.objects.filter(({ run }) => !this.#changesByRun.has(run.id));
+    return [...ends, ...others].reduce((a, b) => (b.timeMs >= a.timeMs ? b : a));
   }
 
   /** The newest point that a writer is known to have stored, whether or not the store still has it. */
@@ -115,10 +130,7 @@ export class Timeline {
 
   /** The objects of changes of each run, in order, and without those that a merged one replaces. */
   changesOfRuns(): Changes[][] {
-    return [...this.#changesByRun.values()].map((objects) => {
-      let next = 0;
-      return objects.filter(({ last }) => last >= next && (next = last + 1) > 0);
-    });
+    return [...this.#changesByRun.values()];
   }
 
   /** One for every snapshot and every run that follows it; those of older snapshots come first. */
@@ -128,6 +140,12 @@ export class Timeline {
 
   /** For each snapshot, the span that reaches farthest, in any writer's batches. */
   longestSpans({ withDoubtful = false } = {}): Span[] {
+    if (!this.#longestSpans.has(withDoubtful))
+      this.#longestSpans.set(withDoubtful, this.#findLongestSpans(withDoubtful));
+    return this.#longestSpans.get(withDoubtful)!;
+  }
+
+  #findLongestSpans(withDoubtful: boolean): Span[] {
     // Parents come first, so that a child is entered through its parent where that is possible.
     const runs = this.changesOfRuns().toSorted((a, b) => a[0]!.run.sequence - b[0]!.run.sequence);
     return this.snapshots.map((snapshot) => {
@@ -146,7 +164,7 @@ export class Timeline {
           before && run.sequence === nextSequence(before) ? before : [],
         ),
       );
-      const lastOf = (span: Span): Point => span.changes.at(-1) ?? { ...snapshot, timeMs: 0 };
+      const lastOf = (span: Span): Point => span.last ?? { ...snapshot, timeMs: 0 };
       return spans
         .filter((span) => !continued.has(span))
         .reduce((a, b) => (byPoint(lastOf(b), lastOf(a)) > 0 ? b : a));
@@ -190,7 +208,7 @@ export class Timeline {
     if (!runs.has(id)) return undefined;
     const ends = new Map([[id, { sequence: Infinity, revision: Infinity, timeMs: Infinity }]]);
     for (const parent of ends.keys()) {
-      const next = Math.max(...(this.#changesByRun.get(parent) ?? []).map(({ last }) => last + 1));
+      const next = (this.#changesByRun.get(parent)?.at(-1)?.last ?? NaN) + 1;
       for (const child of this.#runsByParent.get(parent) ?? [])
         if (child.sequence === next) ends.set(child.id, ends.get(id)!);
     }
@@ -221,7 +239,7 @@ export class Timeline {
     const children = this.#runsByParent.get(span.run.id) ?? [];
     const own = this.#changesByRun.get(span.run.id) ?? [];
     return (
-      own.some(({ first }) => first > next) ||
+      (own.at(-1)?.first ?? 0) > next ||
       this.heads.some(({ run, sequence }) => run.id === span.run.id && sequence > next) ||
       children.some(({ sequence }) => sequence > next)
     );
@@ -262,18 +280,24 @@ export class Timeline {
     { snapshot, run, first, link }: Pick<Span, "snapshot" | "run" | "first" | "link">,
     before?: Span,
   ): Span {
-    const changes: Changes[] = [];
-    let next = first;
-    for (const object of this.#changesByRun.get(run.id) ?? []) {
-      if (object.first > next) break;
-      if (object.last < next) continue;
-      changes.push(object);
-      next = object.last + 1;
-    }
-    const last = changes.at(-1) ?? snapshot;
-    const end = byPoint(last, snapshot) > 0 ? last : snapshot;
-    return { snapshot, run, first, link, changes, before, end };
+    const objects = this.#changesByRun.get(run.id) ?? [];
+    const from = firstIndex(objects, (object) => object.last >= first);
+    const to = this.#endsByRun.get(run.id)?.find((at) => at >= from);
+    const last = to !== undefined && objects[from]!.first <= first ? objects[to] : undefined;
+    const end = last !== undefined && byPoint(last, snapshot) > 0 ? last : snapshot;
+    return { snapshot, run, first, link, last, objects, from, before, end };
   }
+}
+
+/** A binary search for the first item that has reached something; the length if none has. */
+function firstIndex<Item>(items: readonly Item[], hasReached: (item: Item) => boolean): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (hasReached(items[middle]!)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
 }
 
 /** Where a restore from `snapshot` enters the objects of another writer's run, if they can follow it. */
@@ -285,8 +309,8 @@ function entryOf(
   if (run.revision > snapshot.revision) return undefined;
   const followsBreak = (at: number): boolean =>
     objects[at]!.first > (at === 0 ? run.sequence : objects[at - 1]!.last + 1);
-  let entry = objects.findIndex(({ revision }) => revision >= snapshot.revision);
-  if (entry === -1) return undefined;
+  let entry = firstIndex(objects, ({ revision }) => revision >= snapshot.revision);
+  if (entry === objects.length) return undefined;
   // An object that is missing from before the snapshot does not matter.
   for (let at = entry + 1; at < objects.length && byPoint(objects[at - 1]!, snapshot) <= 0; at++)
     if (followsBreak(at)) entry = at;
@@ -295,8 +319,7 @@ function entryOf(
 }
 
 /** Sequence number of the batch that would continue the span. */
-export const nextSequence = ({ changes, first }: Span): number =>
-  (changes.at(-1)?.last ?? first - 1) + 1;
+export const nextSequence = ({ last, first }: Span): number => (last?.last ?? first - 1) + 1;
 
 /** Whether `child` branches off within the span. A snapshot from after the branching is no base for it. */
 export const leadsTo = (span: Span, child: Run): boolean =>
@@ -310,7 +333,8 @@ export function stepsOf(last: Span): Step[] {
   const steps: Step[] = [];
   let limit = Infinity;
   for (let span: Span | undefined = last; span !== undefined; span = span.before) {
-    for (const changes of span.changes.toReversed()) {
+    const until = span.last === undefined ? 0 : span.objects.indexOf(span.last, span.from) + 1;
+    for (const changes of span.objects.slice(span.from, until).toReversed()) {
       const [from, to] = [Math.max(changes.first, span.first), Math.min(changes.last, limit)];
       if (from <= to) steps.push({ changes, from, to });
     }
@@ -324,15 +348,13 @@ export function stepsOf(last: Span): Step[] {
   return steps;
 }
 
-/** The timelines of a listing; the one written last comes last. Foreign objects are left out. */
-export function timelinesOf(listing: readonly Listed[]): Timeline[] {
-  const objects = listing.flatMap((listed) => {
-    const named = parseName(listed.name);
-    return named === undefined ? [] : [Object.assign(named, listed)];
-  });
+/** The timelines of a listing; the one written last comes last. */
+export function timelinesOf(objects: readonly Stored[]): Timeline[] {
   return [...groupBy(objects, ({ run }) => run.timeline)]
     .map(([id, own]) => new Timeline(id, own))
-    .toSorted((a, b) => a.lastWrite.timeMs - b.lastWrite.timeMs);
+    .map((timeline) => ({ timeline, timeMs: timeline.lastWrite.timeMs }))
+    .toSorted((a, b) => a.timeMs - b.timeMs)
+    .map(({ timeline }) => timeline);
 }
 
 /** Node 20 has no `Map.groupBy`. */

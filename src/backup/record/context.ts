@@ -22,6 +22,8 @@ export const defaultSizes = {
   batchBytesMax: 8 << 20,
   /** This many small objects of changes are replaced by one. */
   mergedBatchesMax: 256,
+  /** The small objects stay this long after that. */
+  replacedMs: 60_000,
   /**
    * This many bytes of changes, or the size of the last snapshot if that is more, cause an extra
    * snapshot.

@@ -5,6 +5,7 @@ import { assert, equalBytes } from "../../base/index.ts";
 import { firstAuthVersion } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import type { Change } from "../archive/change.ts";
+import { acknowledgeDataLoss, recordDataLoss } from "../archive/data-loss.ts";
 import { DamageError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
 import { changesUpTo, findFork } from "../archive/forks.ts";
 import { type Manifest, readManifest } from "../archive/manifest.ts";
@@ -26,6 +27,8 @@ import { reportFailure } from "./status.ts";
 /** Writers that begin a timeline at the same moment back off and try again, this many times at most. */
 const foundingAttemptsMax = 6;
 const foundingPauseMsMax = 500;
+/** A writer compares its cluster with this many timelines of the same cluster id. */
+const comparedTimelinesMax = 8;
 
 export interface Beginning {
   readonly run: Run;
@@ -40,6 +43,8 @@ export interface Beginning {
   readonly manifest: Manifest;
   /** A timeline with this cluster's id that was left because it could not be compared. */
   readonly unproved: Timeline | undefined;
+  /** The timeline holds a snapshot or changes. */
+  readonly hasData: boolean;
 }
 
 /** What a timeline holds about the state at its end. */
@@ -52,7 +57,8 @@ interface Stored {
 
 type Verdict =
   | { readonly is: "same"; readonly stored: Stored; readonly revision: number }
-  | { readonly is: "different" | "unknown" | "another cluster" };
+  /** "restored": the cluster has the stored keys, but a new log. "locked": our keys do not open it. */
+  | { readonly is: "different" | "unknown" | "restored" | "locked" | "another cluster" };
 
 /**
  * Chooses a timeline or begins one, and stores the manifest of the new run. `intervalMs` is absent for a
@@ -61,15 +67,13 @@ type Verdict =
 export async function findBeginning(context: Context, intervalMs?: number): Promise<Beginning> {
   const { archive, host } = context;
   for (let attempts = 1; ; attempts++) {
-    const timelines = await archive.timelines();
-    const beginning = await chooseBeginning(context, timelines, intervalMs);
+    const ids = await archive.store.call("listTimelines");
+    const beginning = await chooseBeginning(context, ids, intervalMs);
     const name = await writeManifest(context, beginning.run, beginning.manifest);
-    const chosen = timelines.find(({ id }) => id === beginning.run.timeline);
-    const hasData = chosen !== undefined && chosen.objects.length > chosen.manifests.length;
-    if (hasData || attempts === foundingAttemptsMax) return beginning;
+    if (beginning.hasData || attempts === foundingAttemptsMax) return beginning;
     // If two writers each write and then list, at least one sees the other.
-    const known = new Set([beginning.run.timeline, ...timelines.map(({ id }) => id)]);
-    if ((await archive.timelines()).every(({ id }) => known.has(id))) return beginning;
+    const known = new Set([beginning.run.timeline, ...ids]);
+    if ((await archive.store.call("listTimelines")).every((id) => known.has(id))) return beginning;
     await archive.remove(name).catch(() => {});
     await sleep(host.clock, host.random.below(foundingPauseMsMax));
   }
@@ -88,21 +92,35 @@ export async function writeManifest(
 
 async function chooseBeginning(
   context: Context,
-  timelines: readonly Timeline[],
+  ids: readonly string[],
   intervalMs: number | undefined,
 ): Promise<Beginning> {
-  const { source, host, writer, status } = context;
-  // Asked after the listing, so that no other writer of this history can have stored a later state.
-  const position = { ...(await source.position()), raftIndex: await source.raftIndex() };
-  const live = { ...position, authVersion: (await source.authStatus()).version };
+  const { archive, source, host, writer, status } = context;
   const own = { members: await source.memberNames(), writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), parent: noParent, sequence: 0 };
-  const unlinked = { position, authVersion: 0, base: undefined, unproved: undefined };
+  const unlinked = { authVersion: 0, base: undefined, unproved: undefined, hasData: false };
+  /** The last written timeline of this cluster id that holds data. */
   let newest: { timeline: Timeline; verdict: Verdict } | undefined;
-  for (const timeline of timelines.toReversed()) {
+  let compared = 0;
+  for (const id of ids) {
+    const timeline = await archive.recent(id);
+    if (timeline === undefined) continue;
+    // Asked after the listing, so that no other writer of this history can have stored a later state.
+    const position = await positionOf(context);
+    const live = { ...position, authVersion: (await source.authStatus()).version };
     const verdict = await compareTimeline(context, timeline, live);
-    if (verdict.is !== "another cluster") newest ??= { timeline, verdict };
-    if (verdict.is !== "same") continue;
+    if (verdict.is === "another cluster") continue;
+    const hasData = timeline.objects.length > timeline.manifests.length;
+    if (newest === undefined && hasData) {
+      newest = { timeline, verdict };
+      if (verdict.is === "different") await reportDataLoss(context, timeline, live);
+    }
+    if (verdict.is !== "same") {
+      if (++compared === comparedTimelinesMax) break;
+      continue;
+    }
+    // The cluster has this history again, as when its volume has come back.
+    await acknowledgeDataLoss(archive, id).catch((error: unknown) => reportFailure(context, error));
     const { stored, revision } = verdict;
     assert(revision <= position.revision, "a continued timeline is not ahead of its cluster");
     const hash = stored.marks.findLast((mark) => mark.hash?.revision === revision)?.hash;
@@ -113,13 +131,22 @@ async function chooseBeginning(
       holes: stored.manifest?.holes ?? [],
     };
     const joined = { ...run, timeline: timeline.id, revision };
-    const beginning = { ...unlinked, run: joined, manifest, authKnownUntil: revision };
+    const beginning = {
+      ...unlinked,
+      position,
+      hasData,
+      run: joined,
+      manifest,
+      authKnownUntil: revision,
+    };
     return intervalMs === undefined ? beginning : continuing(beginning, stored);
   }
   const isGap = newest?.verdict.is === "unknown" && newest.timeline.changes.length > 0;
+  const position = await positionOf(context);
   const { revision } = position;
   return {
     ...unlinked,
+    position,
     run: { ...run, timeline: newTimeline(host.clock.wallMs(), host.random), revision },
     authKnownUntil: revision,
     unproved: isGap ? newest?.timeline : undefined,
@@ -131,6 +158,28 @@ async function chooseBeginning(
       holes: [],
     },
   };
+}
+
+const positionOf = async ({ source }: Context): Promise<Position> => ({
+  ...(await source.position()),
+  raftIndex: await source.raftIndex(),
+});
+
+/** It is recorded before the new timeline begins, after which no writer would find it again. */
+async function reportDataLoss(
+  { archive, log }: Context,
+  timeline: Timeline,
+  live: Mark,
+): Promise<void> {
+  const end = timeline.newestRestorable();
+  if (end === undefined || end.revision === 1) return;
+  await recordDataLoss(archive, { clusterId: live.clusterId, timeline: timeline.id });
+  log.warn("the cluster has lost data: its backup holds writes that it lacks", {
+    timeline: timeline.id,
+    "backup-revision": end.revision,
+    "cluster-revision": live.revision,
+    advice: `restore that timeline, or run: quorate backup acknowledge ${timeline.id}`,
+  });
 }
 
 /** Links the run to the last stored batch, if the comparison covered that batch's revision. */
@@ -158,7 +207,7 @@ async function compareTimeline(context: Context, timeline: Timeline, live: Mark)
       reportFailure(context, error);
     }
     log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });
-    return { is: error instanceof DamageError ? "unknown" : "different" };
+    return { is: error instanceof DamageError ? "unknown" : "locked" };
   }
 }
 
@@ -179,9 +228,16 @@ async function readStored({ archive }: Context, timeline: Timeline): Promise<Sto
 async function compare(context: Context, stored: Stored, live: Mark): Promise<Verdict> {
   const { timeline, marks } = stored;
   if (marks.at(-1)?.clusterId !== live.clusterId) return { is: "another cluster" };
-  if (live.revision < timeline.newest.revision || marks.some((mark) => isBehind(live, mark)))
-    return { is: "different" };
+  if (live.revision < timeline.newest.revision) return { is: "different" };
   if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
+  const verdict = await compareData(context, stored, live);
+  if (!marks.some((mark) => isBehind(live, mark))) return verdict;
+  const hasUsers = marks.every((mark) => mark.authVersion <= live.authVersion);
+  return { is: verdict.is === "same" && hasUsers ? "restored" : "different" };
+}
+
+async function compareData(context: Context, stored: Stored, live: Mark): Promise<Verdict> {
+  const { timeline, marks } = stored;
   const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
   // Every cluster begins with the same empty revision. Only the users can tell two of them unlinked there.
   const authVersion = Math.max(...marks.map((mark) => mark.authVersion));

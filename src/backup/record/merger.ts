@@ -12,8 +12,8 @@ interface Uploaded {
 export class Merger {
   readonly #context: Context;
   readonly #small: Uploaded[] = [];
-  /** Merged objects are removed at the next merge. A listing could otherwise miss them and their copy. */
-  #replaced: string[] = [];
+  /** Merged objects are removed at a later merge. A listing could otherwise miss them and their copy. */
+  readonly #replaced: { names: string[]; atMs: number }[] = [];
   #isMerging = false;
 
   constructor(context: Context) {
@@ -23,7 +23,7 @@ export class Merger {
   /** Takes every batch of the run, in order, after its upload. */
   add(batch: Uploaded): void {
     const { batchBytesMax, mergedBatchesMax } = this.#context.sizes;
-    const isSmall = batch.bytes <= batchBytesMax / 8;
+    const isSmall = batch.bytes <= batchBytesMax / 2;
     if (isSmall) this.#small.push(batch);
     const bytes = this.#small.reduce((sum, each) => sum + each.bytes, 0);
     if (isSmall && bytes < batchBytesMax && this.#small.length < mergedBatchesMax) return;
@@ -32,15 +32,20 @@ export class Merger {
   }
 
   async #merge(batches: readonly Uploaded[]): Promise<void> {
-    const { archive, status, log } = this.#context;
+    const { archive, status, log, host, sizes } = this.#context;
     const merged = { ...batches.at(-1)!.changes, first: batches[0]!.changes.first };
     const content = batches.flatMap(({ pieces }) => pieces);
     this.#isMerging = true;
     try {
-      for (const name of this.#replaced) await archive.remove(name);
+      const limitMs = host.clock.nowMs() - sizes.replacedMs;
+      while ((this.#replaced[0]?.atMs ?? Infinity) <= limitMs) {
+        for (const name of this.#replaced[0]!.names) await archive.remove(name);
+        this.#replaced.shift();
+      }
       const { storedBytes } = await archive.write(changesName(merged), content);
       status.uploadedBytes += storedBytes;
-      this.#replaced = batches.map(({ changes }) => changesName(changes));
+      const names = batches.map(({ changes }) => changesName(changes));
+      this.#replaced.push({ names, atMs: host.clock.nowMs() });
     } catch (error) {
       log.debug("backup left out a merge", { error });
     } finally {

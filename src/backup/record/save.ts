@@ -1,9 +1,13 @@
 // One snapshot on demand.
+import type { Archive } from "../archive/archive.ts";
 import { headName, onDemand, type Snapshot } from "../archive/names.ts";
-import { expiredOnDemand, expiredTimelines, type Retention } from "../archive/retention.ts";
+import { expiredOnDemand, isPromise, type Retention, type Rules } from "../archive/retention.ts";
+import { follows, inspectTimelines } from "../inspect.ts";
 import { Scratch } from "../scratch.ts";
+import { forEachConcurrently, parallelRequests } from "../waiting.ts";
 import { type BackupOptions, defaultSizes } from "./context.ts";
 import { findBeginning } from "./lineage.ts";
+import { pruneTimelines } from "./pruner.ts";
 import { finishUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { Source } from "./source.ts";
 
@@ -26,13 +30,32 @@ export async function saveSnapshot(
   const upload = await prepareUpload(context, { run, sequence: 0, periodOf: () => onDemand });
   await finishUpload(context, upload);
   await archive.write(headName(upload.snapshot), []);
-  const timelines = await archive.timelines();
-  const timeline = timelines.find(({ id }) => id === run.timeline);
-  if (timeline === undefined) throw new Error(`the snapshot has vanished from ${archive.location}`);
   const rules = { ...retention, nowMs: options.host.clock.wallMs() };
-  await archive.removeAll([
-    ...expiredOnDemand(timeline, rules),
-    ...expiredTimelines(timelines, timeline, rules),
-  ]);
+  await pruneSaved(archive, run.timeline, rules);
+  await pruneTimelines(archive, run.timeline, rules);
   return upload.snapshot;
+}
+
+/**
+ * A cluster that compacts between two saves begins a timeline with each. The count therefore runs through its
+ * earlier timelines, as far back as each follows the one before it.
+ */
+async function pruneSaved(archive: Archive, current: string, rules: Rules): Promise<void> {
+  const timelines = await archive.timelines({ withoutChanges: true });
+  const reports = await inspectTimelines(archive, timelines);
+  let oldest = reports.find(({ id }) => id === current);
+  if (oldest === undefined) throw new Error(`the snapshot has vanished from ${archive.location}`);
+  const history = new Set([current]);
+  for (const report of reports.toReversed()) {
+    if (report.id === current || report.clusterId !== oldest.clusterId || !report.newestRestorable)
+      continue;
+    if (!follows(oldest, report)) break;
+    history.add((oldest = report).id);
+  }
+  const expired = expiredOnDemand(
+    timelines.filter(({ id }) => history.has(id)),
+    rules,
+  );
+  for (const group of [expired.filter(isPromise), expired.filter((object) => !isPromise(object))])
+    await forEachConcurrently(group, parallelRequests, ({ name }) => archive.remove(name));
 }

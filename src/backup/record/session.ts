@@ -6,6 +6,7 @@ import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
 import { LeaseTracker } from "./lease-tracker.ts";
 import type { Beginning } from "./lineage.ts";
+import { Pruner } from "./pruner.ts";
 import { ForkError, SnapshotKeeper } from "./snapshot-keeper.ts";
 import { reportFailure } from "./status.ts";
 
@@ -60,6 +61,7 @@ export class Session {
   async run(): Promise<void> {
     const { intervalMs } = this.#policy;
     const leases = this.#leases;
+    const pruner = new Pruner(this.#context, this.#policy.retention);
     const essential = [
       this.#follow(),
       this.#repeat(
@@ -91,11 +93,15 @@ export class Session {
       ),
       this.#repeatDespiteFailures(
         () => baseCheckMs,
-        () => this.#snapshots.checkBase(),
+        () => this.#snapshots.checkBase().then(() => this.#snapshots.countDataLosses()),
       ),
       this.#repeatDespiteFailures(
         () => pollMs,
         () => this.#snapshots.step(),
+      ),
+      this.#repeatDespiteFailures(
+        () => Math.min(intervalMs, pollMs),
+        () => pruner.pruneIfDue(this.#snapshots.prunable),
       ),
       this.#repeatDespiteFailures(
         () => Math.min(intervalMs, pollMs),

@@ -1,5 +1,6 @@
 // Makes sure that a run has a recent snapshot to be restored from. It also reviews the store: it notices
-// lost objects and other clusters' writes, and applies the retention.
+// lost objects and other clusters' writes.
+import { readDataLosses } from "../archive/data-loss.ts";
 import { DamageError } from "../archive/envelope.ts";
 import { findFork } from "../archive/forks.ts";
 import type { Manifest } from "../archive/manifest.ts";
@@ -10,15 +11,15 @@ import {
   type Snapshot,
   snapshotName,
 } from "../archive/names.ts";
-import { expiredScheduled, expiredTimelines } from "../archive/retention.ts";
 import { nextSequence, type Timeline } from "../archive/timeline.ts";
 import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
 import { type Beginning, writeManifest } from "./lineage.ts";
+import { restMsPerObject } from "./pruner.ts";
 import { finishUpload, hasUnfinishedUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { reportGap } from "./status.ts";
 
-/** The store is listed this often. */
+/** The timeline is listed this often, or more seldom if it is large. */
 const reviewMs = 60_000;
 /** After the wall clock has leapt by a minute, snapshots and removals wait this long for it to leap back. */
 const leapPauseMs = 10_000;
@@ -49,6 +50,10 @@ export class SnapshotKeeper {
   /** Pairs of runs, and objects, that showed no fork and need not be read again. */
   readonly #agreedPairs = new Set<string>();
   #reviewAtMs = 0;
+  /** The timeline at the last review, and when a new snapshot may cause the next. */
+  #reviewed: Timeline | undefined;
+  #restsUntilMs = 0;
+  #lossesReadAtMs = -Infinity;
   /** The journal's stored bytes when the last snapshot was taken. */
   #baseBytes = 0;
 
@@ -76,6 +81,11 @@ export class SnapshotKeeper {
     return this.#bases.at(-1);
   }
 
+  /** The timeline to apply the retention to. Undefined while nothing should be removed. */
+  get prunable(): Timeline | undefined {
+    return this.base === undefined || this.#hasClockLeapt() ? undefined : this.#reviewed;
+  }
+
   /** Reviews the store and takes a snapshot, if either is due. @throws ForkError */
   async step(): Promise<void> {
     const context = this.#context;
@@ -101,7 +111,9 @@ export class SnapshotKeeper {
     await this.#hooks.storeChanges();
     await finishUpload(context, upload);
     this.#baseBytes = storedBytes;
-    await this.#review();
+    this.#bases.push(upload.snapshot);
+    this.#isDue();
+    if (context.host.clock.nowMs() >= this.#restsUntilMs) await this.#review();
   }
 
   /** Reads the base's mark, which is small. A store that was emptied or unmounted has lost it. */
@@ -117,6 +129,17 @@ export class SnapshotKeeper {
     if (base !== this.base) return;
     this.baseSeenAtMs = mark === undefined ? -Infinity : askedAtMs;
     if (mark === undefined) this.#reviewAtMs = 0;
+  }
+
+  /** An operator acknowledges a loss in the store, so the writer has to look there. */
+  async countDataLosses(): Promise<void> {
+    const { archive, host, status } = this.#context;
+    if (status.dataLosses === 0 && host.clock.nowMs() < this.#lossesReadAtMs + reviewMs) return;
+    const { clusterId } = this.#journal.position;
+    status.dataLosses = (await readDataLosses(archive)).filter(
+      (loss) => loss.clusterId === clusterId,
+    ).length;
+    this.#lossesReadAtMs = host.clock.nowMs();
   }
 
   #hasClockLeapt(): boolean {
@@ -145,10 +168,11 @@ export class SnapshotKeeper {
   async #review(): Promise<void> {
     const { archive, host } = this.#context;
     const journal = this.#journal;
+    const listedBefore = archive.listed;
     let found = await this.#list();
     // A listing is not atomic: it may overlap with another writer's removals.
     if (this.#lossIn(found) !== undefined) found = await this.#list();
-    const { timelines, timeline, bases } = found;
+    const { timeline, bases, holes } = found;
     if (timeline !== undefined) await this.#refuseFork(timeline);
     const loss = this.#lossIn(found);
     if (loss !== undefined) reportGap(this.#context, loss, { timeline: journal.run.timeline });
@@ -156,31 +180,27 @@ export class SnapshotKeeper {
     else this.baseSeenAtMs = found.askedAtMs;
     this.#bases = bases;
     if (bases.length > 0) this.#isDue();
-    await this.#renewManifest(timeline);
-    this.#reviewAtMs = host.clock.nowMs() + reviewMs;
-    if (timeline === undefined || bases.length === 0) return;
-    const rules = { ...this.#policy.retention, nowMs: host.clock.wallMs() };
-    const expired = [
-      ...expiredScheduled(timeline, rules),
-      ...expiredTimelines(timelines, timeline, rules),
-    ];
-    await archive.removeAll(expired);
-    if (expired.length > 0)
-      this.#context.log.info("backup removed expired objects", { count: expired.length });
+    await this.#renewManifest(timeline, holes);
+    const restMs = (archive.listed - listedBefore) * restMsPerObject;
+    this.#reviewed = timeline;
+    this.#restsUntilMs = host.clock.nowMs() + restMs;
+    this.#reviewAtMs = host.clock.nowMs() + Math.max(reviewMs, restMs);
   }
 
   async #list() {
     const { archive, host } = this.#context;
-    const { run, storedSequence } = this.#journal;
+    const { run, storedSequence, storedRevision } = this.#journal;
     const askedAtMs = host.clock.nowMs();
-    const timelines = await archive.timelines();
-    const timeline = timelines.find(({ id }) => id === run.timeline);
+    const timeline = await archive.recent(run.timeline);
     const bases = (timeline?.spans() ?? [])
       .filter((span) => span.run.id === run.id && nextSequence(span) >= storedSequence)
       .map(({ snapshot }) => snapshot)
       .filter((snapshot) => !this.#damaged.has(snapshotName(snapshot)));
-    const holes = (timeline?.holes() ?? []).map(({ firstRevision }) => firstRevision);
-    return { askedAtMs, timelines, timeline, bases, holes };
+    // A listing shows some of the objects that are stored while it runs, and misses others.
+    const holes = (timeline?.holes() ?? [])
+      .map(({ firstRevision }) => firstRevision)
+      .filter((revision) => revision <= storedRevision);
+    return { askedAtMs, timeline, bases, holes };
   }
 
   /** Describes what has been lost since the last review, if anything. */
@@ -218,14 +238,14 @@ export class SnapshotKeeper {
   }
 
   /** Stores the manifest again if it is gone or outdated. */
-  async #renewManifest(timeline: Timeline | undefined): Promise<void> {
+  async #renewManifest(timeline: Timeline | undefined, holes: number[]): Promise<void> {
     const { source, status } = this.#context;
     const { run } = this.#journal;
     const manifest = {
       ...this.#manifest,
       members: await source.memberNames(),
       lastGapMs: status.lastGapMs,
-      holes: (timeline?.holes() ?? []).map(({ firstRevision }) => firstRevision),
+      holes,
     };
     const isStored = timeline?.manifests.some((each) => each.run.id === run.id) === true;
     if (isStored && JSON.stringify(manifest) === JSON.stringify(this.#manifest)) return;

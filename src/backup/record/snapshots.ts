@@ -78,10 +78,11 @@ export async function resumeUpload(context: Context): Promise<void> {
   const upload = readUploadRecord(context);
   if (upload === undefined) return await removeLocalCopy(context);
   const { run, timeMs } = upload.snapshot;
-  const timeline = await context.archive.timeline(run.timeline);
+  const timeline = await context.archive.recent(run.timeline);
   if (timeline === undefined || timeline.snapshots.some((snapshot) => snapshot.timeMs >= timeMs))
     return await removeLocalCopy(context);
-  await finishUpload(context, upload, new Set(timeline.objects.map(({ name }) => name)));
+  const stored = await context.archive.store.call("listAll", snapshotName(upload.snapshot));
+  await finishUpload(context, upload, new Set(stored));
 }
 
 export const hasUnfinishedUpload = (context: Context): boolean =>

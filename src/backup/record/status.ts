@@ -15,6 +15,8 @@ export class BackupStatus {
   /** When a writer last found a gap; 0 for never. It is kept in the store. */
   lastGapMs = 0;
   intervalMs = 0;
+  /** How many timelines hold writes that the cluster has lost, without an acknowledgement. */
+  dataLosses = 0;
 }
 
 interface Reporter {
@@ -81,6 +83,12 @@ const metrics: readonly [
     "gauge",
     "When a writer last found that a part of the history cannot be restored; 0 for never.",
     ({ lastGapMs }) => lastGapMs / 1000,
+  ],
+  [
+    "data_loss",
+    "gauge",
+    "How many timelines hold writes that the cluster has lost, until `quorate backup acknowledge`.",
+    ({ isActive, dataLosses }) => (isActive ? dataLosses : 0),
   ],
   [
     "interval_seconds",

@@ -7,7 +7,7 @@ import { findFork } from "../archive/forks.ts";
 import { readManifest } from "../archive/manifest.ts";
 import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
-import { inspectTimeline, timelineText } from "../inspect.ts";
+import { follows, inspectTimeline, inspectTimelines, timelineText } from "../inspect.ts";
 import { revisionAt } from "./times.ts";
 
 /** A revision or a time. With neither, it is the newest moment. */
@@ -103,17 +103,23 @@ export async function planRestore(
     return plans;
   };
   const isNewest = at.revision === undefined && at.timeMs === undefined;
+  if (isNewest && timelines.length > 1 && (await areOneHistory(archive, timelines)))
+    return await planRestore(context, timelines.slice(-1), at);
   const exact = await plansWithin(0);
   // The backup of an idle cluster uploads only once in `heartbeatMs`.
   const mayBeIdle = at.timeMs !== undefined && (exact.length === 0 || timelines.length > 1);
   const plans = mayBeIdle ? await plansWithin(heartbeatMs) : exact;
   // A timeline whose writer stopped before the time does not compete with one that began after that.
-  const [plan, ...others] = plans.filter(
+  const fitting = plans.filter(
     (each) =>
       exact.some(({ timeline }) => timeline === each.timeline) ||
       !exact.some(({ timeline }) => timeline.objects[0]!.timeMs > each.timeline.lastWrite.timeMs),
   );
-  if (others.length > 0 || (isNewest && timelines.length > 1))
+  const plan = fitting.at(-1);
+  const isAmbiguous = isNewest
+    ? timelines.length > 1
+    : fitting.length > 1 && !(await areOneHistory(archive, timelines));
+  if (isAmbiguous)
     throw new Error(
       `several timelines fit; choose one with --timeline:${await choicesText(archive, timelines)}`,
     );
@@ -130,6 +136,12 @@ export async function planRestore(
   throw new Error(
     `${problem}. Choose one of these moments with --at:${await choicesText(archive, timelines)}`,
   );
+}
+
+/** Whether each timeline follows the one before it, as after a gap, a saved snapshot or a restore. */
+async function areOneHistory(archive: Archive, timelines: readonly Timeline[]): Promise<boolean> {
+  const reports = await inspectTimelines(archive, timelines);
+  return reports.every((report, at) => at === 0 || follows(report, reports[at - 1]!));
 }
 
 function warningOf({ timeline, at, target }: Plan, isExact: boolean): string | undefined {

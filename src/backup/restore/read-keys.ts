@@ -28,10 +28,10 @@ export const readKeys = (
   plan: Plan,
   isWanted: (key: Uint8Array) => boolean,
 ): Promise<Rebuilt & { keys: StoredKey[] }> =>
-  inScratch(context, async (folder) => {
+  inScratch(context, async (folder, checked) => {
     const path = `${folder}/db`;
     // The users do not matter here, so a doubt about them is no reason to refuse.
-    const rebuilt = await rebuild({ ...context, users: "before" }, plan, path);
+    const rebuilt = await rebuild({ ...checked, users: "before" }, plan, path);
     const backend = await openBackend({ disk: context.host.disk, path, readOnly: true });
     try {
       // Records are in the order of revisions, so the last one of a key counts.

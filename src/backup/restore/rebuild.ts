@@ -1,11 +1,16 @@
 // Builds the database file of a moment from a snapshot and the changes since.
 import { createHash } from "node:crypto";
 import { emptyBytes, equalBytes } from "../../base/index.ts";
-import { type KeyValueHash, revisionKey, scheduledCompaction } from "../../core/mvcc/index.ts";
+import {
+  type KeyValueHash,
+  revisionKey,
+  scheduledCompaction,
+  type Store,
+} from "../../core/mvcc/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import { clearBucket, commitAll, openBackend } from "../../offline/index.ts";
-import { type Archive, parallelRequests } from "../archive/archive.ts";
+import type { Archive } from "../archive/archive.ts";
 import { storedAuthVersion } from "../archive/auth-image.ts";
 import type { Batch } from "../archive/batch.ts";
 import { DamageError } from "../archive/envelope.ts";
@@ -21,8 +26,9 @@ import {
 } from "../archive/names.ts";
 import { type Span, type Step, stepsOf } from "../archive/timeline.ts";
 import { defaultSizes } from "../record/context.ts";
-import { mapConcurrently } from "../waiting.ts";
+import { mapConcurrently, parallelRequests } from "../waiting.ts";
 import type { UsersChoice } from "./auth-replay.ts";
+import { compact, isCompactionDue, type Outlook, readOutlook } from "./compaction.ts";
 import type { Plan } from "./plan.ts";
 import { Replay } from "./replay.ts";
 
@@ -37,13 +43,17 @@ export interface RestoreContext {
   /** Default: refuse a moment whose users are not known. */
   readonly users?: UsersChoice | undefined;
   readonly progress?: (text: string) => void;
+  /** Called before the snapshot is read. The database will be between these sizes. */
+  readonly expect?: (bytesMin: number, bytesMax: number) => void;
+  /** Called before history is dropped that the recorded hashes cover. */
+  readonly compareHashes?: (store: Store, recorded: readonly KeyValueHash[]) => void;
 }
 
 export interface Rebuilt extends Point {
   readonly snapshot: Snapshot;
   readonly changes: number;
   readonly clusterId: string;
-  /** A compaction that the cluster had made, and the file still lacks. */
+  /** A compaction that the cluster made after the snapshot. The file may still lack a part of it. */
   readonly compaction: number | undefined;
   /** What the cluster answered to HashKV while it was backed up. */
   readonly hashes: readonly KeyValueHash[];
@@ -89,18 +99,36 @@ async function rebuildFrom(
 ): Promise<Rebuilt> {
   const { snapshot } = span;
   const mark = await context.archive.readMark(snapshot);
+  const steps = stepsOf(span);
+  const read = (step: Step): Promise<Batch[]> => readStep(context, snapshot, step);
+  context.progress?.("reading the newest changes");
+  const outlook = await readOutlook(steps, read, {
+    target: plan.target,
+    withHash: context.compareHashes !== undefined,
+  });
+  const { partBytes } = defaultSizes;
+  context.expect?.(
+    Math.max((snapshot.parts - 1) * partBytes, outlook.keptBytes),
+    snapshot.parts * partBytes + outlook.keptBytes,
+  );
   await fetchSnapshot(context, snapshot, path);
   const backend = await openBackend({ disk: context.host.disk, path, noSync: true });
   try {
     if (span.link !== "own" || snapshot.period === onDemand)
       await checkSameHistory(context, plan, snapshot, backend);
     const replay = new Replay(backend, snapshot, plan.target);
-    await replayAll(context, span, replay, backend).catch((error: unknown) => {
-      if (!(error instanceof DamageError)) throw error;
-      // Damage after the wanted moment does not matter.
-      if (replay.isPast || replay.revision === plan.at.revision) return;
-      throw new ReplayError(error, replay);
-    });
+    const compactedBefore = Math.max(0, scheduledCompaction(backend));
+    const hashes = (): KeyValueHash[] =>
+      [mark.hash, replay.hash].filter((hash) => hash !== undefined);
+    const objects = mapConcurrently(steps, parallelRequests, read);
+    await replayAll(context, objects, { replay, backend, outlook, hashes }).catch(
+      (error: unknown) => {
+        if (!(error instanceof DamageError)) throw error;
+        // Damage after the wanted moment does not matter.
+        if (replay.isPast || replay.revision === plan.at.revision) return;
+        throw new ReplayError(error, replay);
+      },
+    );
     if (replay.revision !== plan.target.revision)
       throw new ReplayError(
         new DamageError(`the backup lacks revision ${replay.revision + 1}`),
@@ -110,6 +138,7 @@ async function rebuildFrom(
     // Alarms name members of the old cluster.
     clearBucket(backend, "alarm");
     await commitAll(backend);
+    replay.compacted = Math.max(replay.compacted, outlook.compacted);
     const { revision, timeMs, changes, compacted } = replay;
     return {
       snapshot,
@@ -118,8 +147,8 @@ async function rebuildFrom(
       changes,
       warning: warnings.filter((text) => text !== undefined).join("; ") || undefined,
       clusterId: mark.clusterId,
-      compaction: compacted > Math.max(0, scheduledCompaction(backend)) ? compacted : undefined,
-      hashes: [mark.hash, replay.hash].filter((hash) => hash !== undefined),
+      compaction: compacted > compactedBefore ? compacted : undefined,
+      hashes: hashes(),
       fingerprint: fingerprintOf(plan, replay, backend),
     };
   } finally {
@@ -169,31 +198,57 @@ async function fetchSnapshot(
   }
 }
 
+async function readStep(
+  { archive }: RestoreContext,
+  snapshot: Snapshot,
+  { changes, from, to }: Step,
+): Promise<Batch[]> {
+  const batches = await archive.readBatches(changes).catch((error: unknown) => {
+    // The snapshot holds all that was stored before it.
+    if (error instanceof DamageError && byPoint(changes, snapshot) <= 0) return [];
+    throw error;
+  });
+  return batches.filter(({ head }) => head.sequence >= from && head.sequence <= to);
+}
+
+interface Replaying {
+  readonly replay: Replay;
+  readonly backend: FileBackend;
+  readonly outlook: Outlook;
+  readonly hashes: () => KeyValueHash[];
+}
+
 async function replayAll(
-  { archive, progress }: RestoreContext,
-  span: Span,
-  replay: Replay,
-  backend: FileBackend,
+  { progress, compareHashes }: RestoreContext,
+  objects: AsyncIterable<Batch[]>,
+  { replay, backend, outlook, hashes }: Replaying,
 ): Promise<void> {
-  const read = async ({ changes, from, to }: Step): Promise<Batch[]> => {
-    const batches = await archive.readBatches(changes).catch((error: unknown) => {
-      // The snapshot holds all that was stored before it.
-      if (error instanceof DamageError && byPoint(changes, span.snapshot) <= 0) return [];
-      throw error;
-    });
-    return batches.filter(({ head }) => head.sequence >= from && head.sequence <= to);
-  };
-  let bytes = 0;
-  for await (const batches of mapConcurrently(stepsOf(span), parallelRequests, read)) {
+  let [bytes, committedBytes, compactedBytes] = [0, 0, 0];
+  for await (const batches of objects) {
     for (const batch of batches) {
       replay.apply(batch);
       if (replay.isDone) return;
       bytes += batch.events.length;
     }
     progress?.(`replaying changes: revision ${replay.revision}`);
-    if (bytes < uncommittedBytesMax) continue;
+    if (bytes - committedBytes < uncommittedBytesMax) continue;
     await commitAll(backend);
-    bytes = 0;
+    committedBytes = bytes;
+    // A hash that is yet to be compared needs the history that the cluster had at the time.
+    const { hash } = outlook;
+    const isAwaited = hash !== undefined && hash.revision > (hashes().at(-1)?.revision ?? 0);
+    const revision = Math.min(
+      replay.revision,
+      outlook.compacted,
+      isAwaited ? hash.compactRevision : Infinity,
+    );
+    if (
+      revision <= Math.max(0, scheduledCompaction(backend)) ||
+      !isCompactionDue(backend, bytes - compactedBytes)
+    )
+      continue;
+    await compact(backend, revision, (store) => compareHashes?.(store, hashes()));
+    compactedBytes = bytes;
   }
 }
 

@@ -1,19 +1,11 @@
 // Makes the data directories of a new cluster from a backup.
-import { Store } from "../../core/mvcc/index.ts";
-import { type Disk, silentLog } from "../../io/host/index.ts";
-import {
-  checkRestore,
-  commitAll,
-  defragmentFile,
-  openBackend,
-  restoreSnapshot,
-} from "../../offline/index.ts";
+import { errorText, humanSize } from "../../base/index.ts";
+import { type Disk, existsOn, parentDirectory, silentLog } from "../../io/host/index.ts";
+import { checkRestore, defragmentFile, openBackend, restoreSnapshot } from "../../offline/index.ts";
 import { Scratch } from "../scratch.ts";
+import { compact, lackOfRoom } from "./compaction.ts";
 import type { Plan } from "./plan.ts";
 import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
-
-/** Compaction work between two commits, in about a microsecond per unit. */
-const compactionBudget = 500_000;
 
 export interface NewMember {
   readonly name: string;
@@ -45,12 +37,12 @@ export async function restoreCluster(
   const { disk } = context.host;
   for (const member of cluster.members)
     await checkRestore({ disk, ...cluster, ...member, initialClusterToken: "" });
-  return await inScratch(context, async (folder) => {
+  return await inScratch(context, async (folder, checked) => {
     const path = `${folder}/db`;
-    const rebuilt = await rebuild(context, plan, path);
+    const rebuilt = await rebuild(checked, plan, path);
     if (rebuilt.compaction !== undefined) {
       context.progress?.("compacting");
-      await compact(disk, path, rebuilt.compaction);
+      await compactFile(disk, path, rebuilt.compaction);
     }
     const bump = cluster.revisionBump ? `+${cluster.revisionBump}` : "";
     await writeMembers(context, path, {
@@ -61,14 +53,42 @@ export async function restoreCluster(
   });
 }
 
-/** Runs `work` in an empty folder, and empties it afterwards. */
+/**
+ * Runs `work` in an empty folder, and empties it afterwards. With the context that it is given, a rebuild
+ * refuses at once if the database cannot fit.
+ */
 export async function inScratch<Result>(
   context: RestoreContext,
-  work: (folder: string) => Promise<Result>,
+  work: (folder: string, checked: RestoreContext) => Promise<Result>,
 ): Promise<Result> {
   using scratch = new Scratch(context.host.disk, context.scratchStem);
+  const { disk, folder } = scratch;
   scratch.clear();
-  return await work(scratch.folder).finally(() => scratch.clear());
+  const freeBytes = disk.freeBytes(folder);
+  let lack: Error | undefined;
+  const expect = (bytesMin: number, bytesMax: number): void => {
+    lack = lackOfRoom(folder, freeBytes, bytesMax);
+    if (freeBytes < bytesMin) throw lack;
+  };
+  try {
+    return await work(folder, { ...context, expect });
+  } catch (error) {
+    // How much a compaction frees is known only afterwards.
+    const isFull = /no space left on device|disk quota exceeded/.test(errorText(error));
+    throw isFull && errorText(error).includes(folder) ? (lack ?? error) : error;
+  } finally {
+    scratch.clear();
+  }
+}
+
+function checkRoom(disk: Disk, { dataDirectory }: NewMember, bytes: number): void {
+  let folder = dataDirectory;
+  while (!existsOn(disk, folder)) folder = parentDirectory(folder);
+  const missing = bytes - disk.freeBytes(folder);
+  if (missing > 0)
+    throw new Error(
+      `${dataDirectory} needs ${humanSize(bytes)} for the database: free ${humanSize(missing)} more there`,
+    );
 }
 
 export async function writeMembers(
@@ -77,22 +97,16 @@ export async function writeMembers(
   cluster: NewCluster & { token: string },
 ): Promise<void> {
   for (const member of cluster.members) {
+    checkRoom(host.disk, member, host.disk.stat(snapshotPath)!.size);
     progress?.(`writing ${member.dataDirectory}`);
     const source = { snapshotPath, skipHashCheck: true, initialClusterToken: cluster.token };
     await restoreSnapshot({ ...host, ...cluster, ...member, ...source, log: silentLog });
   }
 }
 
-/** Repeats the cluster's compaction. With all history since the snapshot, the file could exceed the quota. */
-async function compact(disk: Disk, path: string, revision: number): Promise<void> {
+/** Completes the cluster's compaction, and gives the freed pages back. */
+async function compactFile(disk: Disk, path: string, revision: number): Promise<void> {
   const backend = await openBackend({ disk, path, noSync: true });
-  try {
-    const store = new Store(backend);
-    store.compact(revision);
-    while (!store.compactStep(compactionBudget)) await commitAll(backend);
-    await commitAll(backend);
-  } finally {
-    backend.close();
-  }
+  await compact(backend, revision).finally(() => backend.close());
   await defragmentFile({ disk, path, log: silentLog });
 }

@@ -1,15 +1,21 @@
 // Proves a backup by restoring a member from it, and comparing its HashKV with the cluster's.
 import { ClusterRecords } from "../../core/apply/index.ts";
 import { AuthRecords } from "../../core/auth/index.ts";
-import { Store } from "../../core/mvcc/index.ts";
+import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import { openBackend } from "../../offline/index.ts";
-import { type Archive, parallelRequests } from "../archive/archive.ts";
+import type { Archive } from "../archive/archive.ts";
 import { storedAuthVersion } from "../archive/auth-image.ts";
 import { DamageError } from "../archive/envelope.ts";
 import { partNames } from "../archive/names.ts";
 import type { Timeline } from "../archive/timeline.ts";
-import { forEachConcurrently } from "../waiting.ts";
-import { askHashes, type Compared, compareHashes, type LiveMember } from "./compare-hashes.ts";
+import { forEachConcurrently, parallelRequests } from "../waiting.ts";
+import {
+  askHashes,
+  type Compared,
+  compareHashes,
+  type Comparison,
+  type LiveMember,
+} from "./compare-hashes.ts";
 import type { Plan } from "./plan.ts";
 import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
 import { inScratch, writeMembers } from "./restore.ts";
@@ -32,9 +38,14 @@ export const verifyBackup = (
   plan: Plan,
   live?: { readonly clusterId: string; readonly members: readonly LiveMember[] },
 ): Promise<Verified> =>
-  inScratch(context, async (folder) => {
+  inScratch(context, async (folder, checked) => {
+    const earlier: Comparison[] = [];
+    const compareEarly: RestoreContext["compareHashes"] = (store, recorded) =>
+      earlier.push(...compareHashes(store, recorded.filter(isNew), []).matches);
+    const isNew = ({ revision }: KeyValueHash): boolean =>
+      earlier.every((match) => match.revision !== revision);
     const rebuilt = await rebuild(
-      context,
+      { ...checked, compareHashes: compareEarly },
       { ...plan, spans: plan.spans.slice(0, 1) },
       `${folder}/db`,
     );
@@ -57,6 +68,7 @@ export const verifyBackup = (
     });
     try {
       const [store, auth] = [new Store(backend), new AuthRecords(backend)];
+      const compared = compareHashes(store, rebuilt.hashes.filter(isNew), asked);
       return {
         ...rebuilt,
         keys: store.keyCount,
@@ -64,7 +76,8 @@ export const verifyBackup = (
         users: auth.users().length,
         isAuthEnabled: auth.isEnabled(),
         authVersion: storedAuthVersion(backend),
-        ...compareHashes(store, rebuilt.hashes, asked),
+        ...compared,
+        matches: [...earlier, ...compared.matches],
       };
     } finally {
       backend.close();

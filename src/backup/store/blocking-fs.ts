@@ -1,5 +1,6 @@
 // The calls of node:fs/promises that a folder store needs, made on the calling thread.
 import * as fs from "node:fs";
+import { setImmediate } from "node:timers/promises";
 
 interface FileHandle {
   write(bytes: Uint8Array): Promise<{ bytesWritten: number }>;
@@ -8,20 +9,26 @@ interface FileHandle {
   close(): Promise<void>;
 }
 
+interface Directory {
+  /** The next names; none at the end. */
+  read(count: number): Promise<string[]>;
+  close(): void;
+}
+
 export interface FsCalls {
   open(path: string, flags: string, mode?: number): Promise<FileHandle>;
   readFile(path: string): Promise<Uint8Array>;
   rename(from: string, to: string): Promise<void>;
   unlink(path: string): Promise<void>;
   stat(path: string): Promise<fs.Stats>;
-  readdir(path: string): Promise<string[]>;
+  openDirectory(path: string): Promise<Directory>;
   mkdir(path: string, mode: number): Promise<void>;
   rmdir(path: string): Promise<void>;
 }
 
 /**
  * For a worker thread. The calls run at its priority, and stay out of libuv's pool, where the member
- * syncs its WAL.
+ * syncs its WAL. Those that come by the million first let the thread take its messages.
  */
 export const blockingFs: FsCalls = {
   async open(path, flags, mode) {
@@ -35,9 +42,21 @@ export const blockingFs: FsCalls = {
   },
   readFile: async (path) => fs.readFileSync(path),
   rename: async (from, to) => fs.renameSync(from, to),
-  unlink: async (path) => fs.unlinkSync(path),
+  unlink: (path) => setImmediate().then(() => fs.unlinkSync(path)),
   stat: async (path) => fs.statSync(path),
-  readdir: async (path) => fs.readdirSync(path),
+  async openDirectory(path) {
+    const directory = fs.opendirSync(path);
+    return {
+      async read(count) {
+        await setImmediate();
+        const names: string[] = [];
+        for (let entry; names.length < count && (entry = directory.readSync()) !== null;)
+          names.push(entry.name);
+        return names;
+      },
+      close: () => directory.closeSync(),
+    };
+  },
   mkdir: async (path, mode) => fs.mkdirSync(path, mode),
   rmdir: async (path) => fs.rmdirSync(path),
 };

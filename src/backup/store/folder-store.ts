@@ -1,7 +1,26 @@
 // Backups as files below a folder.
 import { isDiskError, parentDirectory } from "../../io/host/index.ts";
-import type { Files } from "./files.ts";
 import type { Listed, ObjectStore } from "./object-store.ts";
+
+/**
+ * Whole files, handled off the calling thread, because a network mount may be slow or hang. Every refusal is
+ * a `DiskError`.
+ */
+export interface Files {
+  read(path: string): Promise<Uint8Array>;
+  /** Creates or replaces the file, for its owner alone, and syncs its content. */
+  write(path: string, pieces: readonly Uint8Array[]): Promise<void>;
+  rename(from: string, to: string): Promise<void>;
+  unlink(path: string): Promise<void>;
+  /** Yields the names in a directory, in pages. */
+  list(directory: string): AsyncIterable<readonly string[]>;
+  size(path: string): Promise<number>;
+  /** Creates the directory and those above it. */
+  mkdir(path: string): Promise<void>;
+  /** Returns whether the directory was removed. */
+  removeIfEmpty(directory: string): Promise<boolean>;
+  syncDirectory(path: string): Promise<void>;
+}
 
 /** An interrupted `put` leaves a file with this ending. Retention removes it. */
 const partialEnding = ".partial";
@@ -41,18 +60,33 @@ export class FolderStore implements ObjectStore {
     return unlessMissing(this.#files.read(`${this.location}/${name}`));
   }
 
-  async list(): Promise<Listed[]> {
-    const found: Listed[] = [];
-    const visit = async (prefix: string, depth: number): Promise<void> => {
-      const entries = await unlessMissing(this.#files.list(`${this.location}/${prefix}`));
-      for (const { name, size, isDirectory } of entries ?? []) {
-        if (!isDirectory) found.push({ name: prefix + name, bytes: size });
-        else if (depth < folderDepth && ownFolder.test(name))
-          await visit(`${prefix}${name}/`, depth + 1);
+  async *list(prefix: string, { withSizes = false } = {}): AsyncGenerator<Listed[], void> {
+    const folder = prefix.slice(0, prefix.lastIndexOf("/") + 1);
+    const holdsFolders = folder.split("/").length <= folderDepth;
+    const folders: string[] = [];
+    for await (const names of this.#namesIn(folder)) {
+      const page: Listed[] = [];
+      for (const file of names) {
+        const name = folder + file;
+        if (!name.startsWith(prefix)) continue;
+        if (holdsFolders && ownFolder.test(file)) folders.push(`${name}/`);
+        else {
+          const bytes = withSizes
+            ? await unlessMissing(this.#files.size(`${this.location}/${name}`))
+            : 0;
+          if (bytes !== undefined) page.push({ name, bytes });
+        }
       }
-    };
-    await visit("", 0);
-    return found;
+      yield page;
+    }
+    for (const each of folders) yield* this.list(each, { withSizes });
+  }
+
+  async folders(): Promise<string[]> {
+    const folders: string[] = [];
+    for await (const names of this.#namesIn(""))
+      folders.push(...names.filter((name) => ownFolder.test(name)));
+    return folders;
   }
 
   async remove(name: string): Promise<void> {
@@ -60,6 +94,16 @@ export class FolderStore implements ObjectStore {
     for (let folder = parentDirectory(name); folder !== "."; folder = parentDirectory(folder)) {
       if (!(await this.#files.removeIfEmpty(`${this.location}/${folder}`))) return;
       this.#durableFolders = [];
+    }
+  }
+
+  async *#namesIn(folder: string): AsyncGenerator<readonly string[], void> {
+    try {
+      yield* this.#files.list(`${this.location}/${folder}`);
+    } catch (error) {
+      // Somebody else's file may have a name like that of a folder of ours.
+      const isFile = folder !== "" && isDiskError(error, "ENOTDIR");
+      if (!isFile && !isDiskError(error, "ENOENT")) throw error;
     }
   }
 

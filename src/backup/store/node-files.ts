@@ -1,12 +1,23 @@
 // The Files port on Node.
-import * as pooledFs from "node:fs/promises";
+import * as promises from "node:fs/promises";
 import { dirname } from "node:path";
 import { DiskError } from "../../io/host/index.ts";
 import type { FsCalls } from "./blocking-fs.ts";
-import type { FileEntry, Files } from "./files.ts";
+import type { Files } from "./folder-store.ts";
 
 /** The folder may share its disk with a member, whose log would wait behind a large sync. */
 const syncedBytes = 1 << 20;
+
+const pageNames = 1000;
+
+/** It reads a directory in one go, so that a running writer has little time to change it meanwhile. */
+const pooledFs: FsCalls = {
+  ...promises,
+  async openDirectory(path) {
+    const names = await promises.readdir(path);
+    return { read: async (count) => names.splice(-count), close() {} };
+  },
+};
 
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? "EIO";
 
@@ -32,7 +43,16 @@ export function nodeFiles(fs: FsCalls = pooledFs): Files {
     write: (path, pieces) => queued("write", path, () => write(fs, path, pieces)),
     rename: (from, to) => queued("rename", from, () => fs.rename(from, to)),
     unlink: (path) => queued("remove", path, () => fs.unlink(path)),
-    list: (path) => queued("open", path, () => list(fs, path)),
+    async *list(path) {
+      const directory = await queued("open", path, () => fs.openDirectory(path));
+      const next = (): Promise<string[]> => queued("read", path, () => directory.read(pageNames));
+      try {
+        for (let names = await next(); names.length > 0; names = await next()) yield names;
+      } finally {
+        directory.close();
+      }
+    },
+    size: async (path) => (await queued("open", path, () => fs.stat(path))).size,
     mkdir: (path) => queued("mkdir", path, () => mkdir(fs, path)),
     removeIfEmpty: (path) =>
       queued("remove", path, () => fs.rmdir(path)).then(
@@ -74,17 +94,4 @@ async function mkdir(fs: FsCalls, path: string): Promise<void> {
   await fs.mkdir(path, 0o700).catch((error: unknown) => {
     if (codeOf(error) !== "EEXIST") throw error;
   });
-}
-
-async function list(fs: FsCalls, directory: string): Promise<FileEntry[]> {
-  const entries: FileEntry[] = [];
-  for (const name of await fs.readdir(directory)) {
-    try {
-      const stat = await fs.stat(`${directory}/${name}`);
-      entries.push({ name, size: stat.size, isDirectory: stat.isDirectory() });
-    } catch (error) {
-      if (codeOf(error) !== "ENOENT") throw error;
-    }
-  }
-  return entries;
 }

@@ -6,6 +6,7 @@ import { backoffMs, sleep } from "../waiting.ts";
 export interface Listed {
   /** A path with slashes, relative to the store. */
   readonly name: string;
+  /** May be 0 unless the listing asked for sizes. */
   readonly bytes: number;
 }
 
@@ -17,14 +18,15 @@ export interface ObjectStore {
   put(name: string, pieces: readonly Uint8Array[]): Promise<void>;
   /** Undefined when there is no such object. */
   get(name: string): Promise<Uint8Array | undefined>;
-  list(): Promise<Listed[]>;
+  /** Yields the objects whose names begin with `prefix`, in pages. Those of one folder come together. */
+  list(prefix: string, options?: { withSizes?: boolean }): AsyncIterable<readonly Listed[]>;
+  /** The names of the folders at the top. */
+  folders(): Promise<string[]>;
   remove(name: string): Promise<void>;
 }
 
 /** A failure that usually passes by itself, such as a cut connection or a busy server. */
 export class TransientError extends Error {}
-
-const removalAttemptsMax = 3;
 
 export interface RetryPolicy {
   readonly clock: Clock;
@@ -50,12 +52,9 @@ export async function repeat<Result>(
   }
 }
 
-/** The same store, with failed calls repeated. */
-export const retrying = (store: ObjectStore, policy: RetryPolicy): ObjectStore => ({
-  location: store.location,
-  put: (name, pieces) => repeat(policy, () => store.put(name, pieces)),
-  get: (name) => repeat(policy, () => store.get(name)),
-  list: () => repeat(policy, () => store.list()),
-  // A store may never allow removal. That must not hold up the next snapshot.
-  remove: (name) => repeat(policy, () => store.remove(name), removalAttemptsMax),
-});
+/** A whole listing in memory, for a prefix that has few objects. */
+export async function listAll(store: ObjectStore, prefix: string): Promise<string[]> {
+  const names: string[] = [];
+  for await (const page of store.list(prefix)) for (const { name } of page) names.push(name);
+  return names;
+}

@@ -3,12 +3,13 @@
 import type { XmlElement } from "@rgrove/parse-xml";
 import { errorText, quoteText } from "../../base/index.ts";
 import type { HttpAnswer } from "./http.ts";
-import { type Listed, type ObjectStore, TransientError } from "./object-store.ts";
+import { type Listed, type ObjectStore, repeat, TransientError } from "./object-store.ts";
 import type { CredentialProvider } from "./s3-credentials.ts";
 import { type S3Connection, S3Requests } from "./s3-requests.ts";
 import { childrenOf, textOf, xmlOf } from "./xml.ts";
 
-const listedObjectsMax = 2_000_000;
+/** A long listing would seldom end if every failed page began it again. */
+const pageAttemptsMax = 4;
 const transientStatuses = new Set([408, 429, 500, 502, 503, 504]);
 const transientCodes = new Set([
   "RequestTimeout",
@@ -71,33 +72,49 @@ export class S3Store implements ObjectStore {
     if (!isMissing(answer)) this.#accept(answer);
   }
 
-  async list(): Promise<Listed[]> {
-    const found: Listed[] = [];
-    for (let token = ""; ;) {
-      const page = await this.#page(token);
-      for (const entry of childrenOf(page, "Contents")) {
-        const name = textOf(entry, "Key").slice(this.#prefix.length);
-        found.push({ name, bytes: Number(textOf(entry, "Size")) });
-      }
-      if (textOf(page, "IsTruncated") !== "true") return found;
-      const next = textOf(page, "NextContinuationToken");
-      if (next === "" || next === token || found.length > listedObjectsMax) {
-        throw new Error(
-          `the listing of ${this.location} has not ended after ${found.length} objects`,
-        );
-      }
-      token = next;
+  async *list(prefix: string): AsyncGenerator<Listed[], void> {
+    for await (const page of this.#pages(`prefix=${escaped(this.#prefix + prefix)}`)) {
+      yield childrenOf(page, "Contents").map((entry) => ({
+        name: textOf(entry, "Key").slice(this.#prefix.length),
+        bytes: Number(textOf(entry, "Size")),
+      }));
     }
+  }
+
+  async folders(): Promise<string[]> {
+    const names: string[] = [];
+    for await (const page of this.#pages(`delimiter=%2F&prefix=${escaped(this.#prefix)}`))
+      for (const entry of childrenOf(page, "CommonPrefixes"))
+        names.push(textOf(entry, "Prefix").slice(this.#prefix.length, -1));
+    return names;
   }
 
   close(): void {
     this.#requests.close();
   }
 
-  async #page(token: string): Promise<XmlElement> {
-    const from = token && `&continuation-token=${escaped(token)}`;
-    const query = `?list-type=2&prefix=${escaped(this.#prefix)}${from}`;
-    const page = xmlOf(this.#accept(await this.#send("GET", query)));
+  async *#pages(query: string): AsyncGenerator<XmlElement, void> {
+    const { clock } = this.#options;
+    for (let token = ""; ;) {
+      const from = token && `&continuation-token=${escaped(token)}`;
+      const shouldRetry = (error: unknown): boolean =>
+        from !== "" && error instanceof TransientError;
+      const page = await repeat(
+        { clock, shouldRetry },
+        () => this.#page(query + from),
+        pageAttemptsMax,
+      );
+      yield page;
+      if (textOf(page, "IsTruncated") !== "true") return;
+      const next = textOf(page, "NextContinuationToken");
+      if (next === "" || next === token)
+        throw new Error(`the listing of ${this.location} makes no progress`);
+      token = next;
+    }
+  }
+
+  async #page(query: string): Promise<XmlElement> {
+    const page = xmlOf(this.#accept(await this.#send("GET", `?list-type=2&${query}`)));
     if (page?.name === "ListBucketResult") return page;
     throw new Error(`${this.location} does not answer like an S3 store: check the endpoint`);
   }

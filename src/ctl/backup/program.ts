@@ -64,6 +64,14 @@ const remove: CommandSpec = {
   run: async (call) => (await import("./run/timelines.ts")).remove(call),
 };
 
+const acknowledge: CommandSpec = {
+  use: "acknowledge [options] <timeline>",
+  short: "Accept that the cluster has lost a timeline's writes, and end the warnings",
+  flags: [...store, json],
+  arguments: exactly(1),
+  run: async (call) => (await import("./run/timelines.ts")).acknowledge(call),
+};
+
 const backup: CommandSpec = {
   use: "backup [options]",
   short: "Store snapshots and every change, until stopped",
@@ -77,7 +85,7 @@ const backup: CommandSpec = {
     string("listen-metrics-url", "Serve /metrics at this URL, such as http://127.0.0.1:2382."),
   ],
   arguments: exactly(0),
-  commands: [save, list, verify, remove],
+  commands: [save, list, verify, remove, acknowledge],
   run: async (call) => (await import("./run/record.ts")).record(call),
 };
 

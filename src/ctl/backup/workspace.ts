@@ -29,10 +29,10 @@ export interface Workspace extends RestoreContext {
   readonly archiveWithoutRetries: Archive;
 }
 
-/** Runs `work`, and turns its failure into a message. `purpose` names its scratch folder. */
+/** Runs `work`, and turns its failure into a message. Writers and readers have separate scratch folders. */
 export async function withWorkspace<Result>(
   call: Call,
-  purpose: "backup" | "restore",
+  purpose: "record" | "backup" | "restore",
   work: (workspace: Workspace) => Promise<Result>,
 ): Promise<Result> {
   const { environment } = call;
@@ -47,7 +47,7 @@ export async function withWorkspace<Result>(
   const finished = new AbortController();
   void pause(Infinity, finished.signal);
   try {
-    using store = openStore(settings);
+    using store = openStore(settings, { inThread: purpose === "record" });
     const shouldRetry = (error: unknown, failures: number): boolean =>
       error instanceof TransientError && failures < attemptsMax;
     const archive = store.archive.retrying({ shouldRetry, signal: finished.signal });
@@ -55,7 +55,7 @@ export async function withWorkspace<Result>(
       settings.text("scratch-dir") ||
       join(environment["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
     const id = createHash("sha256").update(archive.location).digest("hex").slice(0, 12);
-    const scratchStem = join(folder, `${purpose}-${id}`);
+    const scratchStem = join(folder, `${purpose === "restore" ? purpose : "backup"}-${id}`);
     const writer = `quorate backup on ${hostname()}`;
     return await work({
       host: nodeHost,

@@ -21,7 +21,8 @@ const timeline = (
   newestRestorable: { revision, timeMs },
   holes: [],
   lastGapMs: 0,
-  bytes: 1,
+  firstRevision: 1,
+  lastRevision: 1,
   unreadable: undefined,
   ...more,
 });

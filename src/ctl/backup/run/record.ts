@@ -23,7 +23,7 @@ const stopGraceMs = 20_000;
 const metricsConnectionsMax = 64;
 
 export const record = (call: Call): Promise<void> =>
-  withWorkspace(call, "backup", async (workspace) => {
+  withWorkspace(call, "record", async (workspace) => {
     const { settings, log, archiveWithoutRetries } = workspace;
     const [policy, cluster, status] = [
       readPolicy(settings),
@@ -31,7 +31,7 @@ export const record = (call: Call): Promise<void> =>
       new BackupStatus(),
     ];
     // A wrong bucket or wrong credentials end the command. Later failures are retried.
-    await workspace.archive.timelines();
+    await workspace.archive.store.call("folders");
     const metricsUrl = settings.text("listen-metrics-url");
     const metrics = metricsUrl === "" ? undefined : await serveMetrics(metricsUrl, status, log);
     const recorder = new Recorder(
@@ -57,11 +57,6 @@ export const save = (call: Call): Promise<void> =>
         ? jsonLine({ timeline, revision, time: timeText(timeMs) })
         : `saved ${pointText(snapshot)} in timeline ${timeline}\n`,
     );
-    const others = (await workspace.archive.timelines()).length - 1;
-    if (others > 0 && retention.timelineAgeMs === undefined)
-      call.err(
-        `retention leaves the ${others} other timelines alone; see --timeline-retention-age\n`,
-      );
   });
 
 async function serveMetrics(url: string, status: BackupStatus, log: Log): Promise<Server> {

@@ -1,8 +1,9 @@
-// `quorate backup list` and `quorate backup delete`. Without the key, they cannot name the cluster.
+// `quorate backup list`, `delete` and `acknowledge`. Without the key, they cannot name the cluster.
 import {
+  acknowledgeDataLoss,
   holesText,
-  inspectStore,
-  inspectTimeline,
+  inspectTimelines,
+  irreplaceable,
   isBeingWritten,
   type TimelineReport,
   timelineText,
@@ -19,18 +20,31 @@ import { withWorkspace } from "../workspace.ts";
 const sizeOf = (objects: Timeline["objects"]): number =>
   objects.reduce((sum, { bytes }) => sum + bytes, 0);
 
-const summaryOf = (timeline: Timeline, report: TimelineReport) => ({
+function snapshotSizesOf({ objects }: Timeline): Map<string, number> {
+  const sizes = new Map<string, number>();
+  for (const object of objects)
+    if (object.kind === "snapshot")
+      sizes.set(snapshotName(object), (sizes.get(snapshotName(object)) ?? 0) + object.bytes);
+  return sizes;
+}
+
+const summaryOf = (
+  timeline: Timeline,
+  report: TimelineReport,
+  sizes = snapshotSizesOf(timeline),
+) => ({
   timeline: timeline.id,
-  bytes: report.bytes,
+  bytes: sizeOf(timeline.objects),
   clusterId: report.clusterId,
   members: report.members,
   lastWriter: report.lastWriter,
   lastWriteTime: timeText(report.lastWriteMs),
   holes: report.holes,
+  dataLoss: report.isLost || undefined,
   snapshots: timeline.longestSpans().map(({ snapshot, end }) => ({
     time: timeText(snapshot.timeMs),
     revision: snapshot.revision,
-    bytes: sizeOf(timeline.objects.filter(({ name }) => name.startsWith(snapshotName(snapshot)))),
+    bytes: sizes.get(snapshotName(snapshot))!,
     onDemand: snapshot.period === onDemand,
     untilTime: timeText(end.timeMs),
     untilRevision: end.revision,
@@ -39,11 +53,12 @@ const summaryOf = (timeline: Timeline, report: TimelineReport) => ({
 
 export const list = (call: Call): Promise<void> =>
   withWorkspace(call, "restore", async ({ archive }) => {
-    const listed = [];
-    for (const timeline of await archive.timelines()) {
-      const report = await inspectTimeline(archive, timeline);
-      listed.push({ timeline, report, summary: summaryOf(timeline, report) });
-    }
+    const timelines = await archive.timelines({ withSizes: true });
+    const listed = (await inspectTimelines(archive, timelines)).map((report, at) => ({
+      timeline: timelines[at]!,
+      report,
+      summary: summaryOf(timelines[at]!, report),
+    }));
     if (isJson(call)) return call.out(`${JSON.stringify(listed.map(({ summary }) => summary))}\n`);
     if (listed.length === 0) call.err(`${archive.location} holds no backup\n`);
     for (const { timeline, report, summary } of listed) {
@@ -55,8 +70,9 @@ export const list = (call: Call): Promise<void> =>
       );
       const table = rows.length === 0 ? "no complete snapshot" : tableText(columns, rows).trimEnd();
       call.out(
-        `timeline ${timeline.id}, ${humanSize(report.bytes)}, ${timelineText(report)}\n${table}\n`,
+        `timeline ${timeline.id}, ${humanSize(summary.bytes)}, ${timelineText(report)}\n${table}\n`,
       );
+      if (report.isLost) call.out(`the cluster has lost writes that this timeline holds\n`);
       for (const line of holesText(timeline)) call.out(`${line}\n`);
     }
   });
@@ -64,18 +80,35 @@ export const list = (call: Call): Promise<void> =>
 export const remove = (call: Call): Promise<void> =>
   withWorkspace(call, "restore", async ({ archive, host }) => {
     const [id = ""] = call.arguments;
-    const timelines = await archive.timelines();
+    const timelines = await archive.timelines({ withSizes: true });
     const timeline = timelines.find((each) => each.id.toLowerCase() === id.toLowerCase());
     if (timeline === undefined) throw new Error(`${archive.location} holds no timeline ${id}`);
     const objection = call.flags.bool("force")
       ? undefined
-      : objectionTo(timeline.id, await inspectStore(archive), host.clock.wallMs());
+      : objectionTo(timeline.id, await inspectTimelines(archive, timelines), host.clock.wallMs());
     if (objection !== undefined)
       throw new Error(`${timeline.id} ${objection}; add --force to delete it`);
-    await archive.removeAll(timeline.objects);
+    await archive.store.call("removeTimeline", timeline.id);
+    await acknowledgeDataLoss(archive, timeline.id);
     if (isJson(call))
       return call.out(jsonLine({ timeline: timeline.id, bytes: sizeOf(timeline.objects) }));
     call.out(`deleted timeline ${timeline.id}, ${humanSize(sizeOf(timeline.objects))}\n`);
+  });
+
+export const acknowledge = (call: Call): Promise<void> =>
+  withWorkspace(call, "restore", async ({ archive }) => {
+    const [id = ""] = call.arguments;
+    const timeline =
+      (await archive.store.call("folders")).find(
+        (each) => each.toLowerCase() === id.toLowerCase(),
+      ) ?? id;
+    if (!(await acknowledgeDataLoss(archive, timeline)))
+      throw new Error(`${archive.location} records no data loss for timeline ${id}`);
+    call.out(
+      isJson(call)
+        ? jsonLine({ timeline })
+        : `acknowledged the loss of timeline ${timeline}; its backups stay\n`,
+    );
   });
 
 /** Why a timeline should stay, if there is a reason. */
@@ -87,12 +120,5 @@ function objectionTo(
   const report = reports.find((each) => each.id === id);
   if (report === undefined) return undefined;
   if (isBeingWritten(report, nowMs)) return `may still be in use: ${timelineText(report)}`;
-  if (report.newestRestorable === undefined) return undefined;
-  if (report.clusterId === undefined)
-    return `may hold the only backup of a cluster: ${report.unreadable}`;
-  const newest = reports.findLast(
-    ({ clusterId, newestRestorable }) =>
-      clusterId === report.clusterId && newestRestorable !== undefined,
-  );
-  return newest === report ? `holds the newest backup of ${timelineText(report)}` : undefined;
+  return irreplaceable(reports).get(id);
 }

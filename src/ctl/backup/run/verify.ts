@@ -12,6 +12,7 @@ import {
   planRestore,
   pointText,
   readAge,
+  readDataLosses,
   Source,
   type Timeline,
   type TimelineReport,
@@ -63,6 +64,12 @@ export const verify = (call: Call): Promise<void> =>
     const damage = [
       ...(flags.bool("all") ? await findDamage(archive, plan.timeline) : []),
       ...(flags.bool("all") || isNewest ? holesText(plan.timeline) : []),
+      ...(await readDataLosses(archive))
+        .filter(({ clusterId }) => isNewest && clusterId === position?.clusterId)
+        .map(
+          ({ timeline }) =>
+            `the cluster has lost writes that timeline ${timeline} holds: restore it, or run quorate backup acknowledge ${timeline}`,
+        ),
     ];
     if (damage.length > 0) throw new Error(damage.join("\n"));
     await using etcd = cluster && connectWith(cluster.access);
