@@ -29,12 +29,16 @@ export class Pace {
     await pause(ms, undefined, { signal: this.#lifted.signal }).catch(() => {});
   }
 
-  /** Pauses the source after each chunk. */
+  /** Pauses the source about ten times a second. */
   slowDown(source: Readable): void {
+    let unpaidBytes = 0;
     source.on("data", ({ length }: Buffer) => {
-      if (this.isFast) return;
+      unpaidBytes += length;
+      // Timers are late, so few long pauses keep the speed better than many short ones.
+      if (this.isFast || unpaidBytes < this.bytesPerSecond / 10) return;
       source.pause();
-      void this.wait(length).then(() => source.resume());
+      void this.wait(unpaidBytes).then(() => source.resume());
+      unpaidBytes = 0;
     });
   }
 

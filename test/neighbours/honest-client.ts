@@ -47,11 +47,23 @@ export type HonestCalls = Readonly<
   Record<"get" | "put" | "list" | "watch" | "renewal" | "compaction", () => Promise<void>>
 >;
 
-/** Stores the client's keys, grants its lease and opens its watch. */
-export async function honestCalls(connection: Connection): Promise<HonestCalls> {
+async function putByJson(endpoint: string, key: string, bytes: number): Promise<void> {
+  const body = JSON.stringify({ key: btoa(key), value: Buffer.alloc(bytes).toString("base64") });
+  const response = await fetch(`http://${endpoint}/v3/kv/put`, { method: "POST", body });
+  assert.equal(response.status, 200, await response.text());
+}
+
+/**
+ * Stores the client's keys, grants its lease and opens its watch. Its list lies among the neighbour's
+ * keys, so that a server cannot tell them apart by prefix. With `jsonEndpoint`, it puts by JSON too.
+ */
+export async function honestCalls(
+  connection: Connection,
+  jsonEndpoint?: string,
+): Promise<HonestCalls> {
   await store(
     connection,
-    ["a", "b", "c", "d", "e"].map((name) => `/mine/list/${name}`),
+    ["a", "b", "c", "d", "e"].map((name) => `/big/x/mine/${name}`),
     100_000,
   );
   await put(connection, "/mine/small", 10);
@@ -85,8 +97,11 @@ export async function honestCalls(connection: Connection): Promise<HonestCalls> 
   };
   return {
     get: () => read("/mine/small", 1),
-    put: async () => void (await put(connection, "/mine/large", 200_000)),
-    list: () => read("/mine/list/", 5),
+    put: async () => {
+      await put(connection, "/mine/large", 200_000);
+      if (jsonEndpoint !== undefined) await putByJson(jsonEndpoint, "/mine/large", 200_000);
+    },
+    list: () => read("/big/x/mine/", 5),
     watch: async () => {
       const revision = await put(connection, "/mine/watched", 10);
       const { events } = await nextResponse();

@@ -55,7 +55,7 @@ async function compactBehindLargeRevision(kind: Kind): Promise<void> {
   using watcher = await Connection.open(member.endpoint);
   await store(
     writer,
-    Array.from({ length: 12 }, (_, at) => `/big/${at}`),
+    Array.from({ length: 40 }, (_, at) => `/big/${at}`),
     100_000,
   );
   const stream = watcher.stream("Watch/Watch");
@@ -70,7 +70,7 @@ async function compactBehindLargeRevision(kind: Kind): Promise<void> {
   await pause(1000);
   await within(servedMsMax, compact(writer, revision));
   stream.resume();
-  for (let events = 0; events < 14;) {
+  for (let events = 0; events < 42;) {
     const response = proto.decodeWatchResponse(
       (await within(servedMsMax, responses.next())).value!,
     );

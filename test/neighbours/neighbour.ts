@@ -12,10 +12,10 @@ import type { Scenario } from "./scenario.ts";
 
 /** Each call has a prefix of its own to delete. */
 export const keysOf = ({ keys, count }: Scenario): string[] =>
-  Array.from({ length: keys }, (_, at) => `/big/${at % count}/${at}`);
+  Array.from({ length: keys }, (_, at) => `/big/x/${at % count}/${at}`);
 
 /** A watcher has read everything when it gets the event of this key. */
-export const lastKey = "/big/last";
+export const lastKey = "/big/x/last";
 /** A frozen upload stops here. */
 const firstUploadBytes = 20_000;
 /** Uploads are not repeated beyond this, so that the database stays below its quota. */
@@ -32,7 +32,7 @@ interface Request {
 }
 
 function requestOf({ method, valueBytes }: Scenario, at: number): Request {
-  const range = under(method === "deletion" ? `/big/${at}/` : "/big/");
+  const range = under(method === "deletion" ? `/big/x/${at}/` : "/big/x/");
   const jsonRange = { key: base64(range.key), range_end: base64(range.rangeEnd) };
   const [key, value] = [
     `/upload/${at}`,

@@ -53,7 +53,10 @@ export async function setUp(kind: Kind, scenario: Scenario): Promise<Setup> {
     within(waitMsMax, store(direct, keysOf(scenario), scenario.valueBytes));
   await storeKeys();
   const connection = stack.use(await Connection.open(endpoint));
-  const honest = await within(waitMsMax, honestCalls(connection));
+  const honest = await within(
+    waitMsMax,
+    honestCalls(connection, scenario.route === "json" ? endpoint : undefined),
+  );
   const neighbour = stack.use(new Neighbour(scenario, endpoint));
   const startNeighbour = async (): Promise<void> => {
     await within(waitMsMax, neighbour.start(connection));

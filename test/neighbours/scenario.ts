@@ -62,17 +62,23 @@ export const known = {
   },
   "overlapping slow lists": {
     ...lists,
-    count: 3,
+    count: 4,
     keys: 40,
     valueBytes: MB,
-    bytesPerSecond: 4 * MB,
+    bytesPerSecond: 8 * MB,
     slowPart: "stream",
-    staggerMs: 3000,
+    staggerMs: 1200,
   },
   "slow uploads": { ...uploads, count: 48, bytesPerSecond: 20 * kB },
   "slow JSON uploads": { ...uploads, count: 48, bytesPerSecond: 20 * kB, route: "json" },
   "frozen uploads": { ...uploads, count: 200, bytesPerSecond: 0 },
-  "unread streams behind a proxy": { ...unread, method: "rangeStream", count: 40, route: "proxy" },
+  "unread streams behind a proxy": {
+    ...unread,
+    method: "rangeStream",
+    count: 64,
+    route: "proxy",
+    holdMs: 5000,
+  },
   "unread watches behind a proxy": {
     ...unread,
     method: "watchReplay",
@@ -87,7 +93,7 @@ export const known = {
     slowPart: "shared stream",
     budget: "small",
   },
-  "frozen lists": { ...lists, count: 60, bytesPerSecond: 0 },
+  "frozen lists": { ...lists, count: 80, bytesPerSecond: 0 },
   "slow lists": { ...lists, count: 12, bytesPerSecond: 50 * kB, budget: "small", holdMs: 25_000 },
 } as const satisfies Record<string, Scenario>;
 
