@@ -1,6 +1,6 @@
 // `quorate trial` as a process, beside Go's etcd.
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -87,6 +87,22 @@ test("the learner leaves although the member at the only endpoint has stopped", 
   assert.equal((await trial.report(1)).problem, "it was interrupted");
 });
 
+test("it keeps a linked volume's own files, and a second trial leaves its copy alone", async () => {
+  await using cluster = await TestCluster.start(["etcd"], { flags });
+  const [volume, link] = [join(folder, "volume"), join(folder, "link")];
+  mkdirSync(join(volume, "lost+found"), { recursive: true });
+  symlinkSync(volume, link);
+  const trial = (await trialBeside(cluster)).start("--duration=1h", `--data-dir=${link}`);
+  await trial.says(/^equal/m);
+  const second = [(await trialBeside(cluster)).where[0]!, `--data-dir=${volume}`];
+  const refusal = await refusalOf({ endpoints: [cluster.endpoints] }, "trial", ...second);
+  assert.match(refusal, /another trial or a member is using/);
+  assert.ok(readdirSync(join(volume, "quorate-trial")).includes("member"));
+  trial.child.kill("SIGINT");
+  await trial.report(1);
+  assert.deepEqual(readdirSync(link), ["lost+found"]);
+});
+
 test("a learner that somebody promotes leaves at once", async () => {
   await using cluster = await TestCluster.start(["etcd"], { flags });
   const trial = (await trialBeside(cluster)).start("--duration=1h");
@@ -102,7 +118,8 @@ test("it refuses a directory or URL in use, a second learner, and a cluster with
   });
   const at = { endpoints: [cluster.endpoints] };
   const { where } = await trialBeside(cluster);
-  writeFileSync(join(folder, "precious"), "");
+  mkdirSync(join(folder, "quorate-trial"));
+  writeFileSync(join(folder, "quorate-trial/precious"), "");
   assert.match(await refusalOf(at, "trial", where[0]!, `--data-dir=${folder}`), /is not empty/);
   assert.match(
     await refusalOf(at, "trial", `--peer-url=${cluster.members[0]!.peerUrl}`),

@@ -1,5 +1,4 @@
 // Starts the trial's learner in this process.
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { errors } from "../../core/errors/index.ts";
@@ -11,10 +10,9 @@ import {
   parseFlags,
   type RunningMember,
 } from "../../server/embed/index.ts";
+import { workFolderOf } from "./work-folder.ts";
 
 export const learnerName = "quorate-trial";
-/** A file that marks a directory as a trial's, and so as one that may be deleted. */
-export const markerName = ".made-by-quorate-trial";
 
 export interface LearnerOptions {
   /** Where the members reach the learner. */
@@ -34,7 +32,7 @@ export function learnerConfig(options: LearnerOptions, initialCluster: string): 
     "listen-peer-urls": isAddress ? peerUrl : peerUrl.replace(hostname, "0.0.0.0"),
     ...Object.fromEntries(Object.entries(peerFlags).filter(([, value]) => value !== "")),
     name: learnerName,
-    "data-dir": dataDirectory,
+    "data-dir": workFolderOf(dataDirectory),
     "initial-advertise-peer-urls": peerUrl,
     "initial-cluster": initialCluster,
     "initial-cluster-state": "existing",
@@ -56,13 +54,10 @@ export async function startLearner(
   initialCluster: string,
   stopped: (error: Error) => void,
 ): Promise<RunningMember> {
-  removeDirectory(options);
-  mkdirSync(options.dataDirectory, { recursive: true, mode: 0o700 });
-  writeFileSync(join(options.dataDirectory, markerName), "");
   const log = nodeLog({
     level: "warn",
     format: "json",
-    outputs: [join(options.dataDirectory, "log")],
+    outputs: [join(workFolderOf(options.dataDirectory), "log")],
   });
   const { startServer } = await loadStart();
   return startServer(learnerConfig(options, initialCluster), log, {
@@ -71,7 +66,3 @@ export async function startLearner(
     intercept: () => errors.notSupportedForLearner(),
   });
 }
-
-/** The directory holds a copy of the cluster's data. `planTrial` has checked that it is a trial's. */
-export const removeDirectory = ({ dataDirectory }: LearnerOptions): void =>
-  rmSync(dataDirectory, { recursive: true, force: true, maxRetries: 3 });

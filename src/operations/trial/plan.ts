@@ -1,15 +1,14 @@
 // Checks that a trial may begin, and lists what it will do. It changes nothing.
-import { existsSync, readdirSync } from "node:fs";
 import { createServer } from "node:net";
-import { join } from "node:path";
 import { errorText, escapeForTerminal, formatDuration, humanSize } from "../../base/index.ts";
 import type { ClusterMember, Etcd } from "../../client/index.ts";
 import type { Config } from "../../server/embed/index.ts";
 import { type ClusterAccess, OperationError } from "../connection/index.ts";
 import { checkNames, examine } from "../doctor/index.ts";
 import { nameOf, namesOf, type SeenMember, seenMembers } from "../members/index.ts";
-import { learnerConfig, learnerName, type LearnerOptions, markerName } from "./learner.ts";
+import { learnerConfig, learnerName, type LearnerOptions } from "./learner.ts";
 import { checkPeers } from "./peer-check.ts";
+import { checkDirectory, workFolderOf } from "./work-folder.ts";
 
 export interface TrialOptions extends LearnerOptions {
   readonly access: ClusterAccess;
@@ -30,7 +29,8 @@ const healthChecks: readonly string[] = ["members", "leader", "progress", "space
 
 /** @throws OperationError when the URL or the directory is in use. */
 export async function planTrial(etcd: Etcd, options: TrialOptions): Promise<TrialPlan> {
-  const { access, peerUrl, dataDirectory, durationMs } = options;
+  const { access, peerUrl, durationMs } = options;
+  const folder = workFolderOf(options.dataDirectory);
   await checkMachine(options).catch(cannotRunHere);
   const all = await seenMembers(etcd, access.commandTimeoutMs);
   const leftover = all.find(({ member }) => member.peerUrls.includes(peerUrl))?.member;
@@ -48,10 +48,10 @@ export async function planTrial(etcd: Etcd, options: TrialOptions): Promise<Tria
     learners.length === 0
       ? "take a learner's place meanwhile; by default a cluster has only one (--max-learners)"
       : `need a place beside ${namesOf(learners)}; by default a cluster has only one (--max-learners)`,
-    `receive the database (${humanSize(bytes)}) from the leader into ${dataDirectory}`,
+    `receive the database (${humanSize(bytes)}) from the leader into ${folder}`,
     `follow the cluster for ${formatDuration(durationMs)}`,
     "before and after, ask one member for HashKV, and read some keys",
-    `remove the learner, and delete ${dataDirectory}`,
+    `remove the learner, and delete ${folder}`,
   ];
   return { steps, leftover, members };
 }
@@ -67,6 +67,10 @@ export async function checkTrial(
 ): Promise<void> {
   const { access, peerUrl } = options;
   await requireHealthy(etcd, access);
+  if (!members.some(({ member, status }) => !member.isLearner && status !== undefined))
+    throw new OperationError(
+      "no voter has answered in time; raise --command-timeout, or try again",
+    );
   // Older members do not say which revision they hashed, and etcd mixes only neighbouring versions.
   const old = members.find(({ status }) => /^3\.[0-5]\./.test(status?.version ?? ""));
   if (old !== undefined) {
@@ -96,12 +100,11 @@ async function requireHealthy(etcd: Etcd, access: ClusterAccess): Promise<void> 
 const configOf = (options: TrialOptions): Config =>
   learnerConfig(options, `${learnerName}=${options.peerUrl}`);
 
-function cannotRunHere(error: unknown): never {
+export function cannotRunHere(error: unknown): never {
   throw new OperationError(`the learner cannot run here: ${escapeForTerminal(errorText(error))}`);
 }
 
 async function checkMachine(options: TrialOptions): Promise<void> {
-  const { dataDirectory } = options;
   const { host, port } = configOf(options).listenPeerUrls[0]!;
   // A free port also shows that no other trial runs under this URL.
   await new Promise<void>((resolve, reject) => {
@@ -110,7 +113,5 @@ async function checkMachine(options: TrialOptions): Promise<void> {
       probe.close(() => resolve()),
     );
   });
-  const isOurs = existsSync(join(dataDirectory, markerName));
-  if (existsSync(dataDirectory) && !isOurs && readdirSync(dataDirectory).length > 0)
-    throw new Error(`${dataDirectory} is not empty, and is not the directory of a trial`);
+  checkDirectory(options.dataDirectory);
 }

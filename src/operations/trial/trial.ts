@@ -6,7 +6,7 @@ import type { RunningMember } from "../../server/embed/index.ts";
 import { connectWith, OperationError } from "../connection/index.ts";
 import { nextPoll } from "../members/index.ts";
 import { compare, type Comparison } from "./compare.ts";
-import { learnerName, removeDirectory, startLearner } from "./learner.ts";
+import { learnerName, startLearner } from "./learner.ts";
 import {
   checkFlags,
   type FlagReport,
@@ -14,7 +14,8 @@ import {
   type Usage,
   usageBetween,
 } from "./members-report.ts";
-import { checkTrial, type TrialOptions, type TrialPlan } from "./plan.ts";
+import { cannotRunHere, checkTrial, type TrialOptions, type TrialPlan } from "./plan.ts";
+import { openWorkFolder } from "./work-folder.ts";
 
 /** How long a change of the members is tried. etcd refuses one for 5 s after a member has connected. */
 const changeMsMax = 30_000;
@@ -42,8 +43,8 @@ export async function runTrial(
   options: TrialOptions,
   hooks: Hooks,
 ): Promise<TrialReport> {
+  using _ = await Promise.resolve(options.dataDirectory).then(openWorkFolder).catch(cannotRunHere);
   if (plan.leftover !== undefined) await removeLearner(given, options);
-  removeDirectory(options);
   await checkTrial(given, plan, options);
   // The learner must also leave when the member at the given endpoint has stopped.
   await using etcd = connectWith({ ...options.access, endpoints: voterEndpoints(plan) });
@@ -56,10 +57,7 @@ export async function runTrial(
     await run.follow().catch((error: unknown) => (problem = errorText(error)));
   } finally {
     // An addition that timed out may have been made.
-    await removeLearner(etcd, options).finally(async () => {
-      await run.stop();
-      removeDirectory(options);
-    });
+    await removeLearner(etcd, options).finally(() => run.stop());
   }
   const { comparisons, usage } = run;
   const has = (result: Comparison["result"]): boolean =>
