@@ -11,6 +11,7 @@ import { Violation } from "./judge/violation.ts";
 import type { Stage } from "./stage.ts";
 
 const pollUs = 200_000;
+const stopGraceUs = 1_200_000;
 const firstLearnerId = 0x1ea0_0000_0000_0000n;
 
 /** The host name derives from the id, so it is right whichever proposed learner was actually added. */
@@ -48,6 +49,8 @@ export class Faults {
     switch (fault.kind) {
       case "crash":
         return this.#crash(fault);
+      case "stop":
+        return this.#stop(fault);
       case "crash all":
         for (const member of this.#world.members) {
           this.#world.crash(member, { power: fault.power, restartMs: fault.ms });
@@ -108,6 +111,25 @@ export class Faults {
     const crash = (): void => this.#world.crash(member, { power, restartMs: ms });
     if (operations === undefined) crash();
     else member.crashAtOperation(operations, crash);
+  }
+
+  /** Stops a member in the order of server/embed: no new calls, the last answers, the hand-over. */
+  #stop({ member: index, ms }: FaultOf<"stop">): void {
+    const world = this.#world;
+    const member = this.#member(index);
+    if (member?.isReady !== true) return;
+    const { server, process } = member;
+    member.isReady = false;
+    const endUs = world.loop.nowUs + stopGraceUs;
+    const exit = (): void => {
+      if (member.process === process) world.crash(member, { power: false, restartMs: ms });
+    };
+    const drain = (): void => {
+      if (world.clients.isCalling(member) && world.loop.nowUs < endUs) {
+        world.loop.after(1000, process, "drain", drain);
+      } else server!.duties.leadership.handOver(() => server!.stop(() => this.#later(0, exit)));
+    };
+    world.loop.after(0, process, "SIGTERM", drain);
   }
 
   #pause(member: SimMember | undefined, ms: number): void {

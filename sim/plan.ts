@@ -230,6 +230,7 @@ export type Fault = { readonly atMs: number } &
         readonly operations?: number;
         readonly ms: number;
       }
+    | { readonly kind: "stop"; readonly member: number; readonly ms: number }
     | { readonly kind: "crash all"; readonly power: boolean; readonly ms: number }
     | { readonly kind: "pause"; readonly member: number; readonly ms: number }
     | {

@@ -23,6 +23,7 @@ export interface Stage {
   readonly members: SimMember[];
   readonly network: Network;
   readonly connections: Connections;
+  readonly clients: Clients;
   readonly history: History | undefined;
   readonly watchers: WatchClient[];
   readonly clusterId: Id64;

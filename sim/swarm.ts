@@ -83,6 +83,7 @@ export function planFrom(options: SwarmOptions): Plan {
   const faults = [
     ...planFaults({ seed, members, healAtMs, names }),
     ...planDefragments(seed, members, healAtMs),
+    ...(names.includes("transfer") ? planStops(seed, members, healAtMs) : []),
   ];
   const isForPorcupine = options.registers ?? seed % 100 === 0;
   const load = { seed, members, healAtMs };
@@ -186,6 +187,17 @@ function planDefragments(seed: number, members: number, healAtMs: number): Fault
     atMs: random.below(healAtMs),
     kind: "defragment",
     member: random.below(members),
+  }));
+}
+
+/** Orderly stops, which the other faults may interrupt. The last one is over before the faults end. */
+function planStops(seed: number, members: number, healAtMs: number): Fault[] {
+  const random = seededRandom(seedFor(seed, "stops"));
+  return Array.from({ length: random.below(6) }, () => ({
+    atMs: random.below(Math.max(1, healAtMs - 5000)),
+    kind: "stop",
+    member: random.below(members),
+    ms: random.below(2000),
   }));
 }
 

@@ -142,6 +142,14 @@ export class RaftChecks {
       this.#promise(witness, term, zeroId);
     } else if (type === MessageType.MsgVoteResp && !reject) {
       this.#promise(witness, term, message.to);
+    } else if (type === MessageType.MsgProp && term > 0) {
+      // Go's raft panics if it has to forward a proposal that has a term.
+      const receiver = this.#witnesses.find(({ id }) => id === message.to)?.name;
+      hold(
+        this.#leaders.get(term) === receiver,
+        "a proposal with a term goes to that term's leader",
+        () => `${witness.name} proposes to ${receiver} in term ${term}`,
+      );
     }
   }
 

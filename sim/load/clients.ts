@@ -77,6 +77,11 @@ export class Clients {
     return this.#clients.filter((client) => client?.call !== undefined).length;
   }
 
+  /** Whether a call is on its way to this member, or waits for its answer. */
+  isCalling(member: SimMember): boolean {
+    return this.#clients.some((client) => client?.member === member);
+  }
+
   /** Stops clients from starting new calls. */
   stop(): void {
     this.#isOver = true;

@@ -140,6 +140,13 @@ const memberMutants = mutantsOf(
       "nextContext: () => contextOf(1n),",
     ],
     [
+      "repeated-before-known-lost",
+      "a write is proposed again although its own term may still commit it",
+      "turn/flow-control.ts",
+      "const appliedTerm = this.#deps.appliedTerm();",
+      "const appliedTerm = this.#deps.raft.term;",
+    ],
+    [
       "read-before-applied",
       "a read is answered before the member has applied up to its index",
       "turn/read-index.ts",

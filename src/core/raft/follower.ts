@@ -105,10 +105,11 @@ export function drop(raft: RaftState, refusal: DroppedProposal): Refusal {
   return refusal;
 }
 
-/** Forwards a request to the leader, keeping its original sender. */
+/** Forwards a request to the leader, keeping its original sender and its term, if it names one. */
 function forward(raft: RaftState, message: Message): void {
   const forwarded = newMessage(message.type as MessageType, raft.lead);
   forwarded.from = message.from;
+  forwarded.term = message.term;
   forwarded.entries = message.entries;
   forwarded.context = message.context;
   send(raft, forwarded);

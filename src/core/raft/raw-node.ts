@@ -118,9 +118,13 @@ export class RawNode {
   /**
    * Proposes a batch of entries, all or none, which costs one append per follower. Create them with
    * `newEntry`. Raft takes ownership and returns the same objects when they are committed.
+   *
+   * With the current `term`, the entries are appended in that term or never. A proposal without a term
+   * may be passed on from one leader to the next.
    */
-  proposeEntries(entries: Entry[]): Refusal | undefined {
+  proposeEntries(entries: Entry[], term = 0): Refusal | undefined {
     const message = this.#newRequest(MessageType.MsgProp);
+    message.term = term;
     message.entries = entries;
     return step(this.#raft, message);
   }

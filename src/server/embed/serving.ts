@@ -69,7 +69,7 @@ export function servingOf(deps: ServingDeps): Serving {
 /** The checks that every call passes first (api/v3rpc/interceptor.go). */
 function refusal(call: ServerCall, server: EtcdMember): Status | undefined {
   const needsLeader = requiresLeader(call);
-  return needsLeader && server.member.lead === 0n ? errors.noLeader() : undefined;
+  return needsLeader && server.member.lacksLeader ? errors.noLeader() : undefined;
 }
 
 export type Intercept = (call: ServerCall) => Status | undefined;

@@ -160,7 +160,7 @@ function health(server: EtcdMember, counts: HealthCounts): Handler {
       return answer(`ALARM ${name}`);
     }
     const isSerializable = query.get("serializable") === "true";
-    if (!isSerializable && server.member.lead === 0n) {
+    if (!isSerializable && server.member.lacksLeader) {
       log.warn("serving /health false; no leader");
       return answer("RAFT NO LEADER");
     }

@@ -40,7 +40,7 @@ export class ClusterDuties {
       preVote: options.preVote,
       isActive: (id) => peers?.transport.activeSinceMs(id) !== undefined,
     });
-    this.leadership = new Leadership({ member, cluster, peers, clock, log, electionMs });
+    this.leadership = new Leadership({ member, raft, cluster, peers, clock, log, electionMs });
     const { leadership } = this;
     this.#hungDisk = new HungDisk({ memberId, raft, leadership, clock, log, electionMs });
     const promotions = forwarding === undefined ? undefined : new PromotionForwarding(forwarding);

@@ -3,12 +3,14 @@
 import { formatDuration, type Id64, id64Hex } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
+import type { RawNode } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import type { Peers } from "./peers.ts";
 
 export interface LeadershipDeps {
   readonly member: RaftLoop;
+  readonly raft: RawNode;
   readonly cluster: Cluster;
   readonly peers: Peers | undefined;
   readonly clock: Clock;
@@ -31,8 +33,9 @@ export class Leadership {
     if (!member.isLeader) return done(errors.notLeader());
     const target = cluster.member(transferee);
     if (target === undefined || target.isLearner) return done(errors.badLeaderTransferee());
+    const hasMoved = (): boolean => member.lead === transferee;
     // raft gives a transfer up after one election timeout.
-    this.#transfer(transferee, 2 * this.#deps.electionMs, done);
+    this.#transfer(() => transferee, hasMoved, 2 * this.#deps.electionMs, done);
   }
 
   /** Transfers leadership before a stop, so that the cluster need not wait for an election timeout. */
@@ -55,34 +58,57 @@ export class Leadership {
       const local = { "local-member-id": fields["local-member-id"] };
       log.warn("leadership transfer failed", { ...local, error });
     };
-    const transferee = peers?.longestConnected(voters.map(({ id }) => id));
+    let transferee = this.#successor();
     if (transferee === undefined) {
       failed(errors.unhealthy());
       return done();
     }
-    this.#transfer(transferee, member.settings.requestTimeoutMs, (error) => {
+    // The successor may be stopping too.
+    const choose = (): Id64 => {
+      const isGone = peers!.transport.activeSinceMs(transferee!) === undefined;
+      return (transferee = (isGone ? this.#successor() : undefined) ?? transferee!);
+    };
+    // Until the new term has begun, this member may hold proposals that it must pass on.
+    const { term } = member;
+    const hasMoved = (): boolean => !member.isLeader && member.term > term && member.hasTermBegun;
+    this.#transfer(choose, hasMoved, this.#deps.electionMs, (error) => {
       if (error !== undefined) failed(error);
       done();
     });
   }
 
-  #transfer(transferee: Id64, waitMsMax: number, done: Moved): void {
+  /** Of the connected voters with the longest log, the one that has been connected longest. */
+  #successor(): Id64 | undefined {
+    const { raft, peers } = this.#deps;
+    const candidates = [...raft.status().progress].flatMap(([id, { isLearner, match }]) => {
+      const sinceMs = id === raft.id ? undefined : peers?.transport.activeSinceMs(id);
+      return isLearner || sinceMs === undefined ? [] : [{ id, match, sinceMs }];
+    });
+    return candidates.toSorted((a, b) => b.match - a.match || a.sinceMs - b.sinceMs)[0]?.id;
+  }
+
+  #transfer(choose: () => Id64, hasMoved: () => boolean, waitMsMax: number, done: Moved): void {
     const { member, clock, log } = this.#deps;
     const startMs = clock.nowMs();
     const oldLead = id64Hex(member.lead);
     const local = { "local-member-id": id64Hex(member.settings.id) };
-    log.info("leadership transfer starting", {
-      ...local,
-      "current-leader-member-id": oldLead,
-      "transferee-member-id": id64Hex(transferee),
-    });
-    member.request((raft) => raft.transferLeader(transferee));
+    let asked: Id64 | undefined;
     const poll = (): void => {
-      if (member.lead === transferee) {
+      const transferee = choose();
+      if (transferee !== asked && member.isLeader) {
+        asked = transferee;
+        log.info("leadership transfer starting", {
+          ...local,
+          "current-leader-member-id": oldLead,
+          "transferee-member-id": id64Hex(transferee),
+        });
+        member.request((raft) => raft.transferLeader(transferee));
+      }
+      if (hasMoved()) {
         log.info("leadership transfer finished", {
           ...local,
           "old-leader-member-id": oldLead,
-          "new-leader-member-id": id64Hex(transferee),
+          "new-leader-member-id": id64Hex(member.lead),
           took: formatDuration(clock.nowMs() - startMs),
         });
         return done(undefined);

@@ -195,19 +195,6 @@ export class Peers implements RaftPort {
     return members.filter(({ id }) => id === memberId || this.isConnectedSince(id, sinceMs)).length;
   }
 
-  /** The listed member that has been active longest; undefined when none is. */
-  longestConnected(ids: readonly Id64[]): Id64 | undefined {
-    let longest: Id64 | undefined;
-    let oldestMs = Infinity;
-    for (const id of ids) {
-      const activeMs = this.transport.activeSinceMs(id);
-      if (activeMs === undefined || activeMs >= oldestMs) continue;
-      oldestMs = activeMs;
-      longest = id;
-    }
-    return longest;
-  }
-
   /** The error for a request that began at `sinceMs` and timed out (EtcdServer.parseProposeCtxErr). */
   timeoutError(sinceMs: number): EtcdError {
     const { electionMs, cluster, memberId } = this.#deps;

@@ -117,8 +117,8 @@ export class LeaseService {
       member.readIndex((error) => {
         if (error !== undefined) return done(error);
         this.#behind("beforeLookupWhenLeaseTimeToLive", () => {
-          if (!lessor.isPrimary && forwarding !== undefined) return done(errors.leaderChanged());
-          done(this.#lookUp(id, options));
+          if (lessor.isPrimary || forwarding === undefined) done(this.#lookUp(id, options));
+          else this.timeToLive(id, options, done, isOver);
         });
       });
       return;

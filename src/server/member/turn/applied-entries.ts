@@ -1,5 +1,5 @@
 // Applies committed entries and answers their local proposers.
-import { assert } from "../../../base/index.ts";
+import { assert, type Id64 } from "../../../base/index.ts";
 import type { EntryOutcome } from "../../../core/apply/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import {
@@ -111,6 +111,8 @@ export class AppliedEntries {
     this.#index = snapshotIndex(snapshot);
     this.#term = snapshotTerm(snapshot);
     this.#confState = snapshotConfState(snapshot);
+    // The snapshot may contain any of these proposals, so none of them may be proposed again.
+    for (const waiting of this.#wait.proposed()) waiting.entry = undefined;
   }
 
   /** Returns false if the entry needs more steps. */
@@ -147,23 +149,27 @@ export class AppliedEntries {
     return this.#advance(entry);
   }
 
-  #settle(entry: Entry, applied: EntryOutcome): void {
-    if (applied.outcome !== errors.noSpace()) return this.#answerProposer(entry, applied);
-    this.#deps.raiseNoSpace(() => this.#answerProposer(entry, applied));
+  /** Answers the local proposer. */
+  #settle(entry: Entry, { requestId, outcome }: EntryOutcome): void {
+    const waiting = this.#proposerOf(entry, requestId);
+    if (waiting !== undefined) waiting.term = 0;
+    if (outcome === errors.noSpace()) {
+      this.#deps.raiseNoSpace(() => waiting && this.#wait.settle(waiting, outcome));
+    }
+    // Without an outcome the caller times out, as in etcd.
+    else if (waiting !== undefined && outcome !== undefined) this.#wait.settle(waiting, outcome);
   }
 
-  /** Answers the local proposer. An entry carries its caller, unless it was read from the log. */
-  #answerProposer(entry: Entry, { requestId, outcome }: EntryOutcome): void {
-    // The caller will time out, as in etcd.
-    if (outcome === undefined) return;
+  /** An entry carries its caller, unless it came from the leader or was read from the log. */
+  #proposerOf(entry: Entry, requestId: Id64): Waiting<Settled> | undefined {
     const { tag } = entry;
     if (tag !== undefined) {
       // The log keeps the entry for a while; it need not keep the caller.
       entry.tag = undefined;
-      return this.#wait.settle(tag as Waiting<Settled>, outcome);
+      return tag as Waiting<Settled>;
     }
     const suffix = this.#wait.size === 0 ? undefined : this.#ids.suffixOf(requestId);
-    if (suffix !== undefined) this.#wait.settleSuffix(suffix, outcome);
+    return suffix === undefined ? undefined : this.#wait.find(suffix);
   }
 }
 

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { leadingServer, testBackendHost, testMemberId, testServer } from "../member.fixture.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
 import {
+  decodeInternalRaftRequest,
   encodeInternalRaftRequest,
   encodePutRequest,
   makeInternalRaftRequest,
@@ -15,7 +16,6 @@ import {
   MessageType,
   newEntry,
   newMessage,
-  payloadSize,
 } from "../../../core/raft/index.ts";
 import type { BackendHost, DurableBackend } from "../backend-host.ts";
 import type { Settled } from "./raft-loop.ts";
@@ -167,15 +167,75 @@ test("a follower whose database is behind answers heartbeats, and takes appends 
   assert.ok(sent.length > 0 && sent.every(({ reject }) => !reject));
 });
 
-test("a follower forwards 16 MiB at a time, and the rest to a new leader without waiting", () => {
-  const { server, clock, sent, receive, answers, settle } = follower();
-  const forwardedMiB = (to: bigint): number => {
-    const proposals = sent.filter((one) => one.type === MessageType.MsgProp && one.to === to);
-    return Math.floor(payloadSize(proposals.flatMap(({ entries }) => entries)) / MiB);
+/** A follower of member 2 in term 2, whose log the test fills as the leaders would. */
+function forwarding() {
+  const made = follower();
+  const { server, receive, sent } = made;
+  let last = { index: server.member.appliedIndex, logTerm: 1 };
+  /** Commits an entry. Leader 2 has term 2, and leader 3 has term 3. */
+  const commit = (term: number, data: Uint8Array = new Uint8Array(0)): void => {
+    const index = last.index + 1;
+    const entries = [{ ...newEntry(EntryType.EntryNormal, data), index, term }];
+    receive(MessageType.MsgApp, { ...last, from: BigInt(term), term, commit: index, entries });
+    last = { index, logTerm: term };
   };
+  /** The puts that were forwarded in a term. */
+  const forwarded = (term: number): Uint8Array[] =>
+    sent
+      .filter((one) => one.type === MessageType.MsgProp && one.term === term)
+      .flatMap(({ entries }) => entries.map(({ data }) => data))
+      .filter((data) => decodeInternalRaftRequest(data).request?.case === "put");
+  return { ...made, commit, forwarded };
+}
+
+test("a follower forwards 16 MiB at a time, also to a new leader", () => {
+  const { server, clock, commit, forwarded, answers, settle } = forwarding();
   for (let count = 0; count < 20; count++) server.member.propose("put", put(MiB), settle);
   clock.settle();
-  assert.equal(forwardedMiB(2n), 16);
+  assert.equal(forwarded(2).length, 16);
+  commit(3);
+  assert.deepEqual([forwarded(3).length, answers], [16, []]);
+});
+
+test("a write that the old leader dropped goes to the new one, before newer writes", () => {
+  const { server, clock, receive, commit, forwarded, answers, settle } = forwarding();
+  for (const bytes of [1, 2]) server.member.propose("put", put(bytes), settle);
+  clock.settle();
   receive(MessageType.MsgHeartbeat, { from: 3n, term: 3 });
-  assert.deepEqual([forwardedMiB(3n), answers], [4, []]);
+  server.member.propose("put", put(3), settle);
+  clock.advance(300);
+  assert.deepEqual(forwarded(3), [], "the new leader may yet commit the old one's entries");
+  commit(3);
+  assert.deepEqual(forwarded(3).slice(0, 2), forwarded(2));
+  assert.deepEqual([forwarded(3).length, answers], [3, []]);
+});
+
+test("only the writes that a change of the leader has lost are proposed again", () => {
+  const { server, clock, commit, forwarded, answers, settle } = forwarding();
+  for (const bytes of [1, 2]) server.member.propose("put", put(bytes), settle);
+  clock.settle();
+  const [kept, dropped] = forwarded(2);
+  commit(2, kept);
+  commit(3);
+  assert.deepEqual([forwarded(3), answers], [[dropped], ["ok"]]);
+  commit(3, dropped);
+  assert.deepEqual([answers, server.store.currentRevision], [["ok", "ok"], 3]);
+});
+
+test("a leader's own decision fails at once when it is lost, and goes to no other leader", () => {
+  const { server, clock, commit, forwarded, answers, settle } = forwarding();
+  server.member.proposeAtOnce("put", put(), settle);
+  clock.settle();
+  commit(3);
+  const lost = "etcdserver: request timed out, possibly due to previous leader failure";
+  assert.deepEqual([forwarded(3), answers], [[], [lost]]);
+});
+
+test("clients are told of a missing leader in an election, but not in a transfer", () => {
+  const { server, clock, receive } = follower();
+  const context = new TextEncoder().encode("CampaignTransfer");
+  receive(MessageType.MsgVote, { from: 3n, term: 3, context, index: 99, logTerm: 2 });
+  assert.deepEqual([server.member.lead, server.member.lacksLeader], [0n, false]);
+  clock.advance(600);
+  assert.equal(server.member.lacksLeader, true);
 });

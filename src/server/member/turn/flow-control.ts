@@ -1,8 +1,17 @@
 // Decides when raft gets proposals and appends. A member that is behind with its writes lets them wait,
 // so its memory stays bounded and nobody is refused. Heartbeats, votes and reads always pass.
+//
+// A proposal is bound to the term in which raft takes it. When an entry of a later term is applied, an
+// unapplied proposal is therefore lost for certain, and is proposed again (docs/adr/0035-orderly-stop.md).
 import { assert } from "../../../base/index.ts";
 import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
-import { type Entry, type Message, MessageType, payloadSize } from "../../../core/raft/index.ts";
+import {
+  type Entry,
+  type Message,
+  MessageType,
+  newEntry,
+  payloadSize,
+} from "../../../core/raft/index.ts";
 import { turnBytesMax } from "./apply-thread.ts";
 import { HeldMessages, proposalDropped, type Stepped } from "./held-messages.ts";
 import type { RaftLoopDeps, Settled } from "./raft-loop-deps.ts";
@@ -21,6 +30,8 @@ export interface FlowControlDeps extends Pick<
   readonly wait: Wait<Settled>;
   /** Returns the number of committed entries that are not applied. */
   readonly applyGap: () => number;
+  /** Returns the term of the last applied entry. */
+  readonly appliedTerm: () => number;
 }
 
 /** A message of proposals that went to the leader. It is done when its last caller is answered. */
@@ -38,6 +49,8 @@ export class FlowControl {
   #forwardedBytes = 0;
   /** Whether own proposals were left waiting by the last turn. Those of others must not overtake them. */
   #hasOlderOwn = false;
+  /** No own proposal that raft has taken, and that is still unapplied, has an earlier term. */
+  #oldestTerm = Infinity;
 
   constructor(deps: FlowControlDeps) {
     this.#deps = deps;
@@ -46,14 +59,20 @@ export class FlowControl {
   /** Whether something waits that raft would now take. */
   get hasWork(): boolean {
     if (!this.#appends.isEmpty && !this.#deps.isBacklogged()) return true;
+    if (this.#oldestTerm < this.#deps.appliedTerm()) return true;
     if (this.own.isEmpty && this.#proposals.isEmpty) return false;
-    return this.#hasLeader && (this.own.hasUrgent || !this.#isBehind());
+    return this.#mayPropose && (this.own.hasUrgent || !this.#isBehind());
   }
 
   /** A leader that is handing over takes nothing. The next leader, or this one again, does. */
   get #hasLeader(): boolean {
     const { raft } = this.#deps;
     return raft.lead !== 0n && (raft.lead !== raft.id || raft.takesProposals);
+  }
+
+  /** Newer writes wait until the lost ones are known, so that an old value cannot overwrite theirs. */
+  get #mayPropose(): boolean {
+    return this.#hasLeader && this.#oldestTerm >= this.#deps.raft.term;
   }
 
   /** Steps a message of another member into raft, or holds it. */
@@ -67,9 +86,7 @@ export class FlowControl {
     }
     if (message.type !== MessageType.MsgProp) return this.#step(message, stepped);
     const isNext = this.#proposals.isEmpty && !this.#hasOlderOwn;
-    if (raft.lead !== 0n && isNext && !this.#isBehind()) {
-      return this.#step(message, stepped);
-    }
+    if (this.#mayPropose && isNext && !this.#isBehind()) return this.#step(message, stepped);
     // The transport limits the number of unanswered messages. Under load, the limit in bytes must decide.
     const deferred = raft.lead === 0n ? stepped : undefined;
     if (!this.#proposals.hold(message, deferred, clock.nowMs())) stepped?.(proposalDropped());
@@ -79,9 +96,31 @@ export class FlowControl {
   /** Gives raft as much of what waits as it may have in this turn. */
   release(): void {
     if (!this.#appends.isEmpty && !this.#deps.isBacklogged()) this.#stepAll(this.#appends);
+    const appliedTerm = this.#deps.appliedTerm();
+    if (this.#oldestTerm < appliedTerm) this.#recoverLost(appliedTerm);
     const isIdle = this.own.isEmpty && this.#proposals.isEmpty;
-    if (!isIdle && this.#hasLeader) this.#releaseProposals();
+    if (!isIdle && this.#mayPropose) this.#releaseProposals();
     this.#hasOlderOwn = !this.own.isEmpty;
+  }
+
+  /** Queues the proposals again that an earlier leader has dropped. */
+  #recoverLost(appliedTerm: number): void {
+    const { wait } = this.#deps;
+    const again: Entry[] = [];
+    this.#oldestTerm = Infinity;
+    for (const waiting of wait.proposed()) {
+      const { entry, term } = waiting;
+      if (term >= appliedTerm) this.#oldestTerm = Math.min(this.#oldestTerm, term);
+      // Raft empties a change of the configuration that it refuses.
+      else if (entry === undefined || entry.data.length === 0) {
+        wait.settle(waiting, errors.timeoutDueToLeaderFail());
+      } else {
+        waiting.term = 0;
+        waiting.entry = { ...entry, term: 0, index: 0, tag: waiting };
+        again.push(waiting.entry);
+      }
+    }
+    this.own.putBack(again);
   }
 
   /** Releases the oldest first, whichever member they came from. */
@@ -155,7 +194,11 @@ export class FlowControl {
   }
 
   #proposeOrFail(entries: Entry[]): void {
-    const refusal = this.#deps.raft.proposeEntries(entries);
+    const { raft } = this.#deps;
+    const { term } = raft;
+    this.#oldestTerm = Math.min(this.#oldestTerm, term);
+    for (const { tag } of entries) (tag as Waiting<Settled>).term = term;
+    const refusal = raft.proposeEntries(entries, term);
     if (refusal === undefined) return;
     const outcome = new EtcdError(Code.Unknown, refusal.message);
     for (const { tag } of entries) this.#deps.wait.settle(tag as Waiting<Settled>, outcome);

@@ -1,12 +1,14 @@
 // This member's own proposals, from the call until raft takes them. They wait here while there is no
 // leader, and while the member is behind with earlier writes.
 import { type Entry, payloadSize } from "../../../core/raft/index.ts";
-import { isAwaited } from "./wait.ts";
+import { isAwaited, type Waiting } from "./wait.ts";
 
 /** etcd has no such limit: there each waiting call costs a goroutine. */
 const waitingProposalBytesMax = 256 * 1024 * 1024;
 /** Well below what a post of another member may hold (64 MiB), and about what one append holds. */
 const messageBytesMax = 1024 * 1024;
+
+const callerOf = ({ tag }: Entry): Waiting<unknown> => tag as Waiting<unknown>;
 
 export class ProposalQueue {
   #entries: Entry[] = [];
@@ -32,10 +34,16 @@ export class ProposalQueue {
     return this.#bytes + bytes <= waitingProposalBytesMax;
   }
 
-  add(entry: Entry, { isUrgent }: { readonly isUrgent: boolean }): void {
+  add(entry: Entry): void {
     this.#entries.push(entry);
     this.#bytes += entry.data.length;
-    if (isUrgent) this.#urgent.add(entry);
+    if (callerOf(entry).isUrgent) this.#urgent.add(entry);
+  }
+
+  /** Adds entries that were taken before, each in its old place. */
+  putBack(entries: readonly Entry[]): void {
+    for (const entry of entries) this.add(entry);
+    this.#entries.sort((a, b) => callerOf(a).suffix - callerOf(b).suffix);
   }
 
   /** Removes and returns the oldest entries: at least one, and otherwise at most `bytesMax`. */

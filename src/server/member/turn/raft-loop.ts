@@ -35,12 +35,19 @@ import { slowReadLog } from "./slow-read-log.ts";
 import { contextOf, RequestIds } from "./request-ids.ts";
 import { TermGuard } from "./term-guard.ts";
 import { Ticker } from "./ticker.ts";
-import { Wait } from "./wait.ts";
+import { Wait, type Waiting } from "./wait.ts";
 
 export type { Settled } from "./raft-loop-deps.ts";
 
 const isForStorage = ({ type }: Message): boolean =>
   type === MessageType.MsgStorageAppend || type === MessageType.MsgStorageApply;
+
+/** Only the votes of a leadership transfer have a context. */
+const isOfTransfer = ({ type, context }: Message): boolean =>
+  type === MessageType.MsgTimeoutNow || (type === MessageType.MsgVote && context.length > 0);
+
+/** The election of a leadership transfer has failed if it takes this many heartbeat intervals. */
+const transferHeartbeatsMax = 5;
 
 export class RaftLoop {
   readonly settings: MemberSettings;
@@ -65,6 +72,8 @@ export class RaftLoop {
   readonly #ticker: Ticker;
   #lead: Id64 = 0n;
   #hadLeader = false;
+  /** When this member last heard of a leadership transfer. */
+  #transferMs = -Infinity;
   #committedIndex = 0;
   readonly #applied: AppliedEntries;
   readonly #applying: ApplyThread;
@@ -78,7 +87,8 @@ export class RaftLoop {
     this.settings = deps.settings;
     this.#memory = new MemoryCompaction(deps);
     const applyGap = (): number => this.#committedIndex - this.#applied.index;
-    this.#flow = new FlowControl({ ...deps, wait: this.#wait, applyGap });
+    const appliedTerm = (): number => this.#applied.term;
+    this.#flow = new FlowControl({ ...deps, wait: this.#wait, applyGap, appliedTerm });
     this.current = new CurrentReads(this, deps);
     this.meters = new MemberMeters(deps.log, deps.settings.warningApplyMs);
     this.#committedIndex = deps.appliedIndex;
@@ -131,6 +141,16 @@ export class RaftLoop {
   get isLeader(): boolean {
     return this.#lead === this.settings.id;
   }
+  /** Whether clients are told that there is no leader. The moment of a transfer does not count. */
+  get lacksLeader(): boolean {
+    if (this.#lead !== 0n) return false;
+    const sinceMs = this.#deps.clock.nowMs() - this.#transferMs;
+    return sinceMs > transferHeartbeatsMax * this.settings.heartbeatMs;
+  }
+  /** Whether this member has applied an entry of the current term. */
+  get hasTermBegun(): boolean {
+    return this.#applied.term === this.term;
+  }
   get term(): number {
     return this.#deps.raft.term;
   }
@@ -182,14 +202,18 @@ export class RaftLoop {
     this.#propose({ case: kind, value: request }, settle, info, isUrgent);
   }
 
-  /** Like `propose`, but never waits behind other writes. From a `request`, it reaches raft in that turn. */
+  /**
+   * Like `propose`, for a decision of the leader. It never waits behind other writes, and never goes to
+   * the next leader. From a `request`, it reaches raft in that turn.
+   */
   proposeAtOnce(
     kind: InternalRaftRequestRequestCase,
     request: Uint8Array,
     settle: (outcome: Settled) => void,
     info?: AuthInfo,
   ): void {
-    this.#propose({ case: kind, value: request }, settle, info, true);
+    const waiting = this.#propose({ case: kind, value: request }, settle, info, true);
+    if (waiting !== undefined) waiting.entry = undefined;
   }
 
   #propose(
@@ -197,7 +221,7 @@ export class RaftLoop {
     settle: (outcome: Settled) => void,
     info: AuthInfo | undefined,
     isUrgent: boolean,
-  ): void {
+  ): Waiting<Settled> | void {
     if (this.#stopped) return settle(errors.stopped());
     const suffix = this.ids.nextSuffix();
     const header = makeRequestHeader({ ID: this.ids.whole(suffix) });
@@ -209,17 +233,22 @@ export class RaftLoop {
     if (data.length > this.settings.maxRequestBytes) return settle(errors.requestTooLarge());
     if (!this.#flow.own.fits(data.length)) return settle(errors.requestTooManyRequests());
     const waiting = this.#wait.open(suffix, this.#deps.clock.nowMs(), settle);
-    this.#flow.own.add(newEntry(EntryType.EntryNormal, data, waiting), { isUrgent });
+    waiting.isUrgent = isUrgent;
+    waiting.entry = newEntry(EntryType.EntryNormal, data, waiting);
+    this.#flow.own.add(waiting.entry);
     this.wake();
+    return waiting;
   }
 
-  /** Like `proposeAtOnce`, for a change of the configuration. The change's id is set here. */
+  /** Proposes a change of the configuration, ahead of waiting writes. The change's id is set here. */
   proposeConfChange(change: ConfChange, settle: (outcome: Settled) => void): void {
     if (this.#stopped) return settle(errors.stopped());
     const suffix = this.ids.nextSuffix();
     const data = encodeConfChange({ ...change, id: this.ids.whole(suffix) });
     const waiting = this.#wait.open(suffix, this.#deps.clock.nowMs(), settle);
-    this.#flow.own.add(newEntry(EntryType.EntryConfChange, data, waiting), { isUrgent: true });
+    waiting.isUrgent = true;
+    waiting.entry = newEntry(EntryType.EntryConfChange, data, waiting);
+    this.#flow.own.add(waiting.entry);
     this.wake();
   }
 
@@ -236,6 +265,7 @@ export class RaftLoop {
    * refusal.
    */
   receive(message: Message, stepped?: Stepped): void {
+    if (isOfTransfer(message)) this.#transferMs = this.#deps.clock.nowMs();
     this.#messages.push(message);
     this.#stepped.push(stepped);
     this.wake();
@@ -335,7 +365,7 @@ export class RaftLoop {
    * set back.
    */
   #knowsCommit(): boolean {
-    return !this.isLeader || this.#applied.term === this.#deps.raft.term;
+    return !this.isLeader || this.hasTermBegun;
   }
 
   #processReady(): void {

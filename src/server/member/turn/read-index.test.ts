@@ -110,7 +110,7 @@ test("a round nobody answers times out, and the reads behind it get a round of t
   assert.deepEqual(all.answers.slice(1), ["b ok"]);
 });
 
-test("a change of leader fails the reads under way, not those already confirmed", () => {
+test("a change of leader fails no read: the round under way is asked again", () => {
   const all = rounds();
   all.join("confirmed");
   all.reads.start();
@@ -119,9 +119,12 @@ test("a change of leader fails the reads under way, not those already confirmed"
   all.reads.start();
   all.join("waiting");
   all.reads.leaderChanged();
-  assert.deepEqual(all.answers, ["under way etcdserver: leader changed"]);
   all.reads.applied(5);
-  assert.deepEqual(all.answers.slice(1), ["confirmed ok"]);
+  assert.deepEqual(all.answers, ["confirmed ok"]);
+  all.reads.askAgain();
+  all.reads.confirm(6, all.asked[2]!);
+  all.reads.applied(6);
+  assert.deepEqual(all.answers, ["confirmed ok", "under way ok"]);
   assert.equal(all.reads.waiting, 1);
 });
 

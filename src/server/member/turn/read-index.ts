@@ -121,10 +121,9 @@ export class ReadIndex {
     if (this.#flying !== undefined) this.#ask(this.#flying);
   }
 
+  /** The round under way is lost. `askAgain` repeats it when the new leader can answer. */
   leaderChanged(): void {
-    if (this.#flying === undefined) return;
-    this.#counts.failed++;
-    this.#fail(errors.leaderChanged());
+    if (this.#flying !== undefined) this.#counts.failed++;
   }
 
   stop(): void {

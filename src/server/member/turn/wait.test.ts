@@ -21,7 +21,6 @@ test("a caller is answered once, whatever comes later", () => {
   const waiting = wait.open(1, 0, (outcome) => answers.push(outcome));
   wait.settle(waiting, "applied");
   wait.settle(waiting, "again");
-  wait.settleSuffix(1, "again");
   wait.settleAll("stopped");
   assert.deepEqual(answers, ["applied"]);
   assert.equal(wait.size, 0);
@@ -35,14 +34,14 @@ test("callers who have waited too long are failed, oldest first, and younger one
   wait.expire(10, () => "timeout");
   assert.deepEqual(answers, ["1 timeout", "2 timeout"]);
   assert.equal(wait.size, 1);
-  wait.settleSuffix(3, "applied");
+  wait.settle(wait.find(3)!, "applied");
   assert.deepEqual(answers.at(-1), "3 applied");
 });
 
-test("an unknown id answers no caller", () => {
+test("an unknown id finds no caller", () => {
   const { wait, answers, open } = waits();
   open(1, 0);
-  wait.settleSuffix(7, "applied");
+  assert.equal(wait.find(7), undefined);
   assert.deepEqual(answers, []);
   assert.equal(wait.size, 1);
 });
@@ -50,7 +49,7 @@ test("an unknown id answers no caller", () => {
 test("a caller answered out of order leaves earlier ones waiting", () => {
   const { wait, answers, open } = waits();
   for (let suffix = 1; suffix <= 2000; suffix++) open(suffix, suffix);
-  for (let suffix = 2000; suffix > 1; suffix -= 2) wait.settleSuffix(suffix, "applied");
+  for (let suffix = 2000; suffix > 1; suffix -= 2) wait.settle(wait.find(suffix)!, "applied");
   assert.equal(wait.size, 1000);
   wait.expire(Infinity, () => "timeout");
   assert.equal(wait.size, 0);

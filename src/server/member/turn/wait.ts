@@ -1,9 +1,16 @@
 // Callers that wait for their log entry to be applied here.
+import type { Entry } from "../../../core/raft/index.ts";
 
 /** One caller. It is attached to its log entry as raft's `tag`. */
 export interface Waiting<Outcome> {
   readonly suffix: number;
   readonly sinceMs: number;
+  /** The term in which raft took the proposal. 0 before that, and once the entry is applied. */
+  term: number;
+  /** The entry, as long as it may be proposed again to another leader. */
+  entry: Entry | undefined;
+  /** It waits only for a leader, and overtakes the proposals that wait for more. */
+  isUrgent: boolean;
   /** Undefined once the caller has been answered. */
   settle: ((outcome: Outcome) => void) | undefined;
 }
@@ -25,7 +32,7 @@ export class Wait<Outcome> {
   }
 
   open(suffix: number, nowMs: number, settle: (outcome: Outcome) => void): Waiting<Outcome> {
-    const waiting: Waiting<Outcome> = { suffix, sinceMs: nowMs, settle };
+    const waiting = { suffix, sinceMs: nowMs, term: 0, entry: undefined, isUrgent: false, settle };
     this.#queue.push(waiting);
     this.#open++;
     return waiting;
@@ -36,13 +43,14 @@ export class Wait<Outcome> {
     const { settle } = waiting;
     if (settle === undefined) return;
     waiting.settle = undefined;
+    waiting.entry = undefined;
     this.#open--;
     this.#dropSettled();
     settle(outcome);
   }
 
-  /** Answers the caller with this id, if it still waits. Ids ascend along the queue. */
-  settleSuffix(suffix: number, outcome: Outcome): void {
+  /** The caller with this id. Ids ascend along the queue. */
+  find(suffix: number): Waiting<Outcome> | undefined {
     const queue = this.#queue;
     let low = this.#head;
     let high = queue.length;
@@ -52,7 +60,12 @@ export class Wait<Outcome> {
       else high = middle;
     }
     const waiting = queue[low];
-    if (waiting?.suffix === suffix) this.settle(waiting, outcome);
+    return waiting?.suffix === suffix ? waiting : undefined;
+  }
+
+  /** The callers whose proposals raft has taken and that are not applied yet, oldest first. */
+  proposed(): Waiting<Outcome>[] {
+    return this.#queue.filter((waiting) => isAwaited(waiting) && waiting.term > 0);
   }
 
   /** Answers all callers waiting since `limitMs` or earlier, and counts them. It visits only those. */
