@@ -27,6 +27,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   proto: ["parts/proto.ts", "the protobuf codec alone"],
   raft: ["parts/raft.ts", "raft alone"],
   restart: ["storage/restart.ts", "start time, empty and with a million keys"],
+  restarts: ["cluster/restarts.ts", "failed calls and waits in rolling restarts and transfers"],
   stalls: ["stalls/main.ts", "the longest stop of the event loop in heavy scenarios"],
   storage: ["storage/main.ts", "snapshots, defragmentation and bytes written"],
   tails: ["coordination/main.ts --only latency,kubernetes", "p99 of watches and a Kubernetes mix"],

@@ -11,7 +11,7 @@ import { Violation } from "./judge/violation.ts";
 import type { Stage } from "./stage.ts";
 
 const pollUs = 200_000;
-const stopGraceUs = 1_200_000;
+const stopGraceUs = 2_000_000;
 const firstLearnerId = 0x1ea0_0000_0000_0000n;
 
 /** The host name derives from the id, so it is right whichever proposed learner was actually added. */

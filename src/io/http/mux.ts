@@ -1,8 +1,9 @@
 import { lstatSync, unlinkSync } from "node:fs";
 import type { Server as Http1Server } from "node:http";
-import type { IncomingMessage, RequestListener } from "node:http";
+import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type AddressInfo, createServer, type Server, Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { setImmediate as nextRound } from "node:timers/promises";
 import { defaultListenerLimits, type ListenerLimits } from "./limits.ts";
 import { PlainConnection, type PlainListener } from "./plain-connection.ts";
 import { remoteAddressOf } from "./remote-address.ts";
@@ -61,6 +62,9 @@ interface ProbedSocket {
 }
 const countsProbes = Socket.prototype.setKeepAlive.length >= 4;
 
+/** In a drain, an HTTP/1 connection is closed when it has been idle for this long. */
+const drainIdleMs = 200;
+
 /** One listening socket that serves gRPC over HTTP/2 and plain HTTP/1 side by side. */
 export class Mux {
   readonly #options: MuxOptions;
@@ -69,7 +73,11 @@ export class Mux {
   readonly #http1: Http1Server | undefined;
   readonly #tls: TlsAcceptor | undefined;
   readonly #open = new Set<Duplex>();
+  /** The HTTP/1 connections, each with its latest request's state. */
+  readonly #http1Connections = new Map<Socket, PlainConnection | ServerResponse>();
   readonly #starts = new StartQueue();
+  #accepted = 0;
+  #isDraining = false;
 
   constructor(options: MuxOptions) {
     this.#options = options;
@@ -119,9 +127,38 @@ export class Mux {
     return this.#open.size;
   }
 
-  /** Stops accepting. Open connections stay. */
-  stopAccepting(): void {
-    this.#server.close();
+  /**
+   * Stops accepting, and ends each HTTP/1 connection after its next answer or when it is idle. Resolves
+   * when all connections have closed, those of HTTP/2 too.
+   */
+  async drain(): Promise<void> {
+    // The kernel resets the connections that wait in its queue when the listener closes.
+    for (let seen = -1, rounds = 0; seen < this.#accepted && rounds < 100; rounds++) {
+      seen = this.#accepted;
+      await nextRound();
+    }
+    this.#isDraining = true;
+    const closeIdle = this.#idleCloser();
+    closeIdle();
+    const timer = setInterval(closeIdle, drainIdleMs);
+    await new Promise((resolve) => this.#server.close(resolve));
+    clearInterval(timer);
+  }
+
+  /**
+   * Returns a function that closes the connections that have been idle since its last call. Closing a busy
+   * client's connection between two requests would race with its next one.
+   */
+  #idleCloser(): () => void {
+    const idleAtBytes = new WeakMap<Socket, number>();
+    return () => {
+      for (const [socket, latest] of this.#http1Connections) {
+        const isIdle = latest instanceof PlainConnection ? latest.isIdle : latest.writableEnded;
+        if (!isIdle || socket.writableLength > 0) idleAtBytes.delete(socket);
+        else if (idleAtBytes.get(socket) === socket.bytesRead) socket.destroy();
+        else idleAtBytes.set(socket, socket.bytesRead);
+      }
+    };
   }
 
   /**
@@ -165,6 +202,7 @@ export class Mux {
   #makeHttp1(): Http1Server | undefined {
     const { onHttp1, onUpgrade, upgrades } = this.#options;
     if (onHttp1 === undefined) return undefined;
+    const answer = withNormalizedRequests(onHttp1);
     const server = createHttp1Server(
       {
         maxHeaderSize: this.#limits.http1HeaderBytesMax,
@@ -178,15 +216,26 @@ export class Mux {
         ...(upgrades !== undefined &&
           upgradeChoice((request) => normalizeRequest(request) === undefined && upgrades(request))),
       },
-      withNormalizedRequests(onHttp1),
+      (request, response) => {
+        if (!request.socket.destroyed) this.#http1Connections.set(request.socket, response);
+        if (this.#isDraining) response.shouldKeepAlive = false;
+        answer(request, response);
+      },
     );
-    if (onUpgrade !== undefined) server.on("upgrade", onUpgrade);
+    if (onUpgrade !== undefined) {
+      server.on("upgrade", (request, stream, first) => {
+        // A WebSocket ends with its call.
+        this.#http1Connections.delete(request.socket);
+        onUpgrade(request, stream, first);
+      });
+    }
     // Node checks its time limits only after this event, and this server never listens by itself.
     server.emit("listening");
     return server;
   }
 
   #onSocket(socket: Socket): void {
+    this.#accepted++;
     if (countsProbes) (socket as ProbedSocket).setKeepAlive(true, probeMs, probeMs, probesMax);
     const tls = this.#tls;
     if (tls === undefined) return this.#onStream(socket);
@@ -201,7 +250,10 @@ export class Mux {
 
   #own(stream: Socket): void {
     this.#open.add(stream);
-    stream.on("close", () => this.#open.delete(stream));
+    stream.on("close", () => {
+      this.#open.delete(stream);
+      this.#http1Connections.delete(stream);
+    });
     stream.on("error", () => stream.destroy());
   }
 
@@ -244,13 +296,21 @@ export class Mux {
   }
 
   #serveHttp1(socket: Socket, peer: RemotePeer, first: Uint8Array): void {
-    const listener = this.#options.onPlain;
-    const handOver = (): void => void this.#http1?.emit("connection", socket);
-    if (listener === undefined) {
+    const { onPlain } = this.#options;
+    const handOver = (): void => {
+      this.#http1Connections.delete(socket);
+      this.#http1?.emit("connection", socket);
+    };
+    if (onPlain === undefined) {
       socket.unshift(first);
       return handOver();
     }
-    new PlainConnection({ socket, remoteAddress: peer.address, listener, handOver }).start(first);
+    // In a drain Node's server answers, and tells the client that the connection closes.
+    const listener: PlainListener = (request, body, done) =>
+      this.#isDraining ? undefined : onPlain(request, body, done);
+    const plain = new PlainConnection({ socket, remoteAddress: peer.address, listener, handOver });
+    this.#http1Connections.set(socket, plain);
+    plain.start(first);
   }
 }
 

@@ -42,6 +42,11 @@ export class PlainConnection {
     this.#deps = deps;
   }
 
+  /** Whether no request is being read or answered here. */
+  get isIdle(): boolean {
+    return !this.#isAnswering && this.#unread === undefined;
+  }
+
   /** `first` are the bytes that were read already. */
   start(first: Uint8Array): void {
     const { socket } = this.#deps;

@@ -40,6 +40,10 @@ export class Http2Requests {
     return "encrypted" in stream ? this.#listener : undefined;
   }
 
+  drain(): Promise<void> {
+    return this.#server.drain(Infinity);
+  }
+
   close(): void {
     this.#server.close();
   }

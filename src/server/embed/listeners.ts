@@ -26,7 +26,8 @@ import type { Serving } from "./serving.ts";
 import type { ListenContext } from "./listen-context.ts";
 
 export interface Listeners {
-  stopAccepting(): void;
+  /** Stops accepting, and resolves when the open connections have ended. */
+  drain(): Promise<unknown>;
   close(): Promise<void>;
 }
 
@@ -99,10 +100,7 @@ export interface ClientListeners extends Listeners {
   logReady(): void;
 }
 
-/**
- * Opens the client addresses before the member starts, as etcd does. A port in use then fails at once,
- * and early clients wait. A refused client would back off for over a second.
- */
+/** Opens the client addresses. Clients that connect before the member is ready wait for it. */
 export async function listenForClients(
   { config, security, log, handshakes }: ListenContext,
   ready: Promise<Serving>,
@@ -221,12 +219,15 @@ function addressText(address: Awaited<ReturnType<Mux["listen"]>>): string {
   return `${host}:${address.port}`;
 }
 
-const together = (muxes: readonly Mux[], ...others: { close(): void }[]): Listeners => ({
-  stopAccepting: () => {
-    for (const mux of muxes) mux.stopAccepting();
-  },
+const together = (
+  muxes: readonly Mux[],
+  http2?: Http2Requests,
+  early?: EarlyClients,
+): Listeners => ({
+  drain: () => Promise.all([...muxes.map((mux) => mux.drain()), http2?.drain()]),
   close: async () => {
-    for (const other of others) other.close();
+    http2?.close();
+    early?.close();
     await Promise.all(muxes.map((mux) => mux.close()));
   },
 });

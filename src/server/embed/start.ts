@@ -20,6 +20,8 @@ import { awaitCluster } from "./await-cluster.ts";
 import { loadBackup } from "./backup.ts";
 import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
+import { ClientDrain } from "./client-drain.ts";
+import { openClientPorts } from "./client-ports.ts";
 import { bootMember, sha1, type TransportDeps, transportOf } from "./cluster.ts";
 import type { Config } from "../config/index.ts";
 import { type Failpoints, loadFailpoints, type MemberHold } from "../debugging/index.ts";
@@ -58,9 +60,6 @@ export interface StartOptions {
   readonly intercept?: ((call: ServerCall) => Status | undefined) | undefined;
 }
 
-// The grace period for running calls. With closing the log, a stop then takes under a second.
-const drainGraceMs = 700;
-
 /** Starts a member and serves clients; resolves when it is ready. */
 export async function startServer(
   config: Config,
@@ -90,7 +89,9 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const admitted = await awaitCluster(run, listening, dialer, () => server);
   const { peers, autopilot, admission, earlyProbes, removed = options.removed } = admitted;
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
-  const clients = run.owned(await listenForClients(listening, ready, earlyProbes));
+  const ports = await openClientPorts({ config, run, ready, server: () => server }, () =>
+    listenForClients(listening, ready, earlyProbes),
+  );
   let flush = (): void => {};
   const metrics = new ServerMetrics(config, log, listening, healer, autopilot);
   const wake = (): void => server?.member.wake();
@@ -117,6 +118,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   logServing(config, log, server);
   defragmentAtStart(backend.host, config.bootstrapDefragMegabytes, { ...host, log });
   const serve = (): void => enableAuth(server, rootPassword, () => becomeReady(serving));
+  server.unreadyReason = "the member is starting";
   autopilot?.run(server, booted);
   healer.start(server, booted, { ask: link.ask, fail, ready: serve });
   const background = startBackground(config, log, server, { served, metrics });
@@ -124,6 +126,9 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   logClientTls(log, listening.security);
   const probes = run.owned(await listenForMetrics(listening, serving.metricsHttp));
   await ready;
+  const clients = await ports.opened;
+  const drain = new ClientDrain({ server, served, grpc: serving.grpc, clients });
+  server.unreadyReason = undefined;
   autopilot?.ready();
   clients.logReady();
   backup?.start(server, served.methods, metrics.registry);
@@ -134,16 +139,16 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
       await new Promise<void>((done) => autopilot.awaitStop(done));
     const fields = closingFields(config);
     log.info("closing etcd server", fields);
-    clients.stopAccepting();
     admitted.stop?.();
     background.stop();
-    await serving.grpc.drain(how === "at once" ? 0 : drainGraceMs);
+    if (how === "in order") await drain.begin();
+    else await drain.close();
     await backup?.stop();
     if (how === "in order") {
       await new Promise<void>((done) => server!.duties.leadership.handOver(done));
     }
     await new Promise<void>((done) => server!.stop(() => done()));
-    await Promise.all([clients, peers, probes, login, times].map((each) => each.close()));
+    await Promise.all([drain, peers, probes, login, times].map((each) => each.close()));
     await closeMethods();
     directoryLock.release();
     clearInterval(background.alive);

@@ -18,6 +18,7 @@ const linearizableRead: Check = (server, done) => {
   const startedMs = server.clock.nowMs();
   server.member.readIndex((error) => {
     if (error !== undefined) return done(error.message);
+    if (server.unreadyReason !== undefined) return done(server.unreadyReason);
     guarded(() => {
       probeRead(server, startedMs);
       done(undefined);

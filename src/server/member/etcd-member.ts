@@ -74,6 +74,8 @@ export class EtcdMember implements MemberState {
   /** The member's background work for its cluster. */
   readonly duties: ClusterDuties;
   readonly peers: Peers | undefined;
+  /** Why probes for readiness fail although the member may have a quorum. */
+  unreadyReason: string | undefined;
   readonly #deps: MemberDeps;
   #records: ClusterRecords;
   readonly #machine: Machine;

@@ -20,6 +20,7 @@ import { LearnerGate } from "./learner-gate.ts";
 import { LongRuns } from "./long-runs.ts";
 import { maintenanceMethods } from "./maintenance.ts";
 import type { MemoryBudget } from "./memory-budget.ts";
+import { OpenCalls } from "./open-calls.ts";
 import type { TimeSlices } from "./time-slices.ts";
 import { WatchService } from "./watch.ts";
 import type { WatchFailpoints, WatchServiceOptions } from "./watch-options.ts";
@@ -36,6 +37,7 @@ export interface Services {
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly health: HealthService;
   readonly watch: WatchService;
+  readonly openCalls: OpenCalls;
   /**
    * Ends the streams whose callers require a leader: watches, keepalives and observers of elections. To
    * be called when three polls in a row, an election timeout apart, saw none (monitorLeader in
@@ -81,6 +83,7 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     longRuns: options.memory && new LongRuns(options.memory.unreadStreams, server.clock),
     countRanges: (count) => (server.store.counts.ranges += count),
   });
+  const openCalls = new OpenCalls(server.clock);
   const late = new LateTokens(context);
   const guarded = [
     ...kvMethods(context, options),
@@ -91,9 +94,13 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     ...maintenanceMethods(context),
     ...(options.timeline === undefined ? [] : historyMethods(context, options.timeline)),
     ...backendMethods(context, options.sha256, options.stopsOnDefrag ? health : undefined),
-  ].map(([path, handler]): [string, MethodHandler] => [path, late.before(handler)]);
-  const methods = new Map<string, MethodHandler>([...guarded, ...health.methods()]);
-  const concurrency = { ...context, methods, leaderStreams };
+  ].map(([path, handler]): [string, MethodHandler] => [
+    path,
+    late.before(openCalls.track(handler)),
+  ]);
+  const methods = new Map<string, MethodHandler>(guarded);
+  for (const [path, handler] of health.methods()) methods.set(path, openCalls.track(handler));
+  const concurrency = { ...context, methods, leaderStreams, openCalls };
   for (const method of [...lockMethods(concurrency), ...electionMethods(concurrency)]) {
     methods.set(...method);
   }
@@ -102,5 +109,11 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     const gated = gate.before(path, handler);
     methods.set(path, options.wrap?.(path, gated) ?? gated);
   }
-  return { methods, health, watch, endStreamsRequiringLeader: () => leaderStreams.endAll() };
+  return {
+    methods,
+    health,
+    watch,
+    openCalls,
+    endStreamsRequiringLeader: () => leaderStreams.endAll(),
+  };
 }

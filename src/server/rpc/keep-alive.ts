@@ -50,7 +50,12 @@ export class KeepAliveStream implements RequestSink {
   }
 
   halfClose(): void {
-    this.#settle(this.#newTurn(), () => this.#end({ code: 0, message: "" }));
+    this.endAfterAnswers({ code: 0, message: "" });
+  }
+
+  /** Ends the stream when the renewals that it has brought so far are answered. */
+  endAfterAnswers(status: { code: number; message: string }): void {
+    this.#settle(this.#newTurn(), () => this.#end(status));
   }
 
   #newTurn(): Turn {

@@ -345,7 +345,7 @@ test("a drained server finishes its calls, and the client goes elsewhere", async
   const calls = seen.length;
   const pending = unary("Remember", Buffer.from("2"), { by });
   await untilTrue("the call arrives", () => seen.length > calls);
-  mux.stopAccepting();
+  void mux.drain();
   const drained = other.drain(waitMsMax);
   await new Promise((resolve) => setTimeout(resolve, 30));
   seen.at(-1)!.reply(Buffer.from("done"));

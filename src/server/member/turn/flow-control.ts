@@ -5,13 +5,7 @@
 // unapplied proposal is therefore lost for certain, and is proposed again (docs/adr/0035-orderly-stop.md).
 import { assert } from "../../../base/index.ts";
 import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
-import {
-  type Entry,
-  type Message,
-  MessageType,
-  newEntry,
-  payloadSize,
-} from "../../../core/raft/index.ts";
+import { type Entry, type Message, MessageType, payloadSize } from "../../../core/raft/index.ts";
 import { turnBytesMax } from "./apply-thread.ts";
 import { HeldMessages, proposalDropped, type Stepped } from "./held-messages.ts";
 import type { RaftLoopDeps, Settled } from "./raft-loop-deps.ts";

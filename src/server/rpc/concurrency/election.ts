@@ -98,9 +98,11 @@ function* untilElected(caller: Caller, prefix: Uint8Array, candidacy: Candidacy)
   }
 }
 
-/** Whether the caller has stopped waiting. */
+/** Whether the caller has stopped waiting, or is sent away by a member that stops. */
 const isGone = (error: unknown): boolean =>
-  error === errors.contextCanceled() || error === errors.contextDeadlineExceeded();
+  error === errors.contextCanceled() ||
+  error === errors.contextDeadlineExceeded() ||
+  error === errors.stopped();
 
 function* announce(
   caller: Caller,

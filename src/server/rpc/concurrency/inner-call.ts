@@ -31,8 +31,12 @@ export function innerCall(
     },
     bufferedBytes: () => outer.bufferedBytes,
     onMessage,
-    onEnd: ({ code, message }) =>
-      onEnd(code === Code.OK ? undefined : new EtcdError(code as Code, message)),
+    onEnd: (status) => {
+      if (status.code === Code.OK) return onEnd(undefined);
+      onEnd(
+        status instanceof EtcdError ? status : new EtcdError(status.code as Code, status.message),
+      );
+    },
   });
 }
 

@@ -1,6 +1,7 @@
 // Election.Observe reports the current leader, then each change of leader or value. A short-lived
 // leader may be missed, but the newest is always reported.
 import { emptyBytes, ownBytes } from "../../../base/index.ts";
+import { errors, type EtcdError } from "../../../core/errors/index.ts";
 import {
   decodeEvent,
   decodeKeyValue,
@@ -104,12 +105,12 @@ function watching(
   return {
     begin: (done) => {
       let isOver = false;
-      const finish = (): void => {
+      const finish = (error?: EtcdError): void => {
         isOver = true;
         caller.call.onDrain = undefined;
         caller.soon(() => {
           watch.cancel();
-          done(emptyBytes);
+          done(error === errors.stopped() ? error : emptyBytes);
         });
       };
       const onResponse = (response: WatchResponse): boolean => {

@@ -1,0 +1,85 @@
+// The calls that do not end by themselves, so that a member that stops can end them. Locks and elections
+// wait in watches of their own. They leave their queues when those end.
+import { errors } from "../../core/errors/index.ts";
+import type { MethodHandler, RequestSink, ServerCall, Status } from "../../io/grpc/index.ts";
+import type { Clock } from "../../io/host/index.ts";
+import { KeepAliveStream } from "./keep-alive.ts";
+
+/** These streams have an end, so a stop gives them as long as it gives a call with one answer. */
+const finitePaths = ["/etcdserverpb.Maintenance/Snapshot", "/etcdserverpb.KV/RangeStream"];
+/** A stream that has just opened gets this long to bring its request, such as a single renewal. */
+const lingerMs = 50;
+const sweepMs = 1000;
+
+export class OpenCalls {
+  readonly #clock: Clock;
+  /** Streams that have ended stay here until the next sweep. */
+  readonly #streams = new Map<ServerCall, RequestSink>();
+  #scripts = 0;
+  #isDraining = false;
+  #onIdle: (() => void) | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Returns a handler whose streams are tracked. */
+  track(handler: MethodHandler): MethodHandler {
+    if (handler.kind === "unary") return handler;
+    const open = (call: ServerCall): RequestSink => {
+      const sink = handler.open(call);
+      if (this.#streams.size === 0) this.#clock.after(sweepMs, () => this.#sweep());
+      this.#streams.set(call, sink);
+      if (this.#isDraining) this.#endSoon([[call, sink]]);
+      return sink;
+    };
+    return { ...handler, open };
+  }
+
+  /** A call of a lock or an election has begun. It may still delete its key after its client has left. */
+  scriptBegan(): void {
+    this.#scripts++;
+  }
+
+  scriptEnded(): void {
+    if (--this.#scripts === 0) this.#onIdle?.();
+  }
+
+  /** Calls `done` when no call of a lock or an election is running. */
+  afterScripts(done: () => void): void {
+    if (this.#scripts === 0) done();
+    else this.#onIdle = done;
+  }
+
+  /** Ends the endless streams with Unavailable, including those that open from now on. */
+  drain(): void {
+    this.#isDraining = true;
+    this.#endSoon([...this.#streams]);
+  }
+
+  /** Ends all streams now. */
+  close(): void {
+    for (const call of this.#streams.keys()) endStream(call, errors.stopped());
+  }
+
+  #endSoon(streams: readonly [ServerCall, RequestSink][]): void {
+    this.#clock.after(lingerMs, () => {
+      for (const [call, sink] of streams) {
+        if (sink instanceof KeepAliveStream) sink.endAfterAnswers(errors.stopped());
+        else if (!finitePaths.includes(call.path)) endStream(call, errors.stopped());
+      }
+    });
+  }
+
+  #sweep(): void {
+    for (const call of this.#streams.keys()) if (call.ended) this.#streams.delete(call);
+    if (this.#streams.size > 0) this.#clock.after(sweepMs, () => this.#sweep());
+  }
+}
+
+/** The handler cleans up as if its client had left. */
+function endStream(call: ServerCall, status: Status): void {
+  if (call.ended) return;
+  call.end(status);
+  call.onCancel?.("reset");
+}

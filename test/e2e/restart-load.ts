@@ -1,0 +1,41 @@
+// Runs test/peers/restarts: a steady load from clientv3 with its default settings.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { text } from "node:stream/consumers";
+import { peer } from "../peers/peers.ts";
+
+/** What the client has noticed. */
+export interface Noticed {
+  readonly puts: number;
+  readonly failedPuts: number;
+  readonly failedGets: number;
+  readonly medianMs: number;
+  readonly longestMs: number;
+  /** Acknowledged writes, watch events and locks. */
+  readonly lost: number;
+  /** Writes that were applied twice, and events that came twice. */
+  readonly twice: number;
+  readonly errors: Readonly<Record<string, number>>;
+}
+
+/** Makes `rate` puts and as many gets a second while `disturb` runs. */
+export async function underLoad(
+  endpoints: string,
+  rate: number,
+  disturb: () => Promise<void>,
+): Promise<Noticed> {
+  const child = spawn(peer("restarts"), [`--endpoints=${endpoints}`, `--rate=${rate}`]);
+  try {
+    let complaints = "";
+    child.stderr.on("data", (chunk) => (complaints += String(chunk)));
+    const [closed, printed] = [once(child, "close"), text(child.stdout)];
+    await Promise.race([once(child.stderr, "data"), closed]);
+    await disturb();
+    child.stdin.end();
+    assert.equal((await closed)[0], 0, complaints);
+    return JSON.parse(await printed) as Noticed;
+  } finally {
+    child.kill("SIGKILL");
+  }
+}

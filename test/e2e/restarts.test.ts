@@ -1,0 +1,196 @@
+// What clients see of an orderly stop: each protocol and each kind of call, at a member in each role.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect } from "node:net";
+import { after, before, test } from "node:test";
+import { startProxy } from "../proxy/proxy-process.ts";
+import { byTier } from "../tier.ts";
+import { untilTrue } from "../until.ts";
+import { type Call, grpcCalls, jsonCalls, type Outcome, webSocketCalls } from "./protocol-calls.ts";
+import { underLoad } from "./restart-load.ts";
+import { freePorts, ServerProcess } from "./server-process.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
+
+/** A stop waits about two seconds for running calls. A crowded disk must not use them up. */
+const flags = ["--unsafe-no-fsync"];
+const stopped = "14 etcdserver: server stopped";
+const base64 = (text: string): string => Buffer.from(text).toString("base64");
+
+let cluster: TestCluster;
+before(async () => {
+  cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
+    flags: [...flags, steadyLeader],
+  });
+});
+after(() => cluster[Symbol.asyncDispose]());
+
+async function post<Answer>(at: ServerProcess, path: string, body: object): Promise<Answer> {
+  const init = { method: "POST", body: JSON.stringify(body), headers: { connection: "close" } };
+  const response = await fetch(`http://${at.endpoint}/v3/${path}`, init);
+  assert.equal(response.status, 200);
+  return (await response.json()) as Answer;
+}
+
+/** The version of each key below `folder/`. */
+async function versionsIn(at: ServerProcess, folder: string): Promise<Map<string, string>> {
+  const range = { key: base64(`${folder}/`), range_end: base64(`${folder}0`) };
+  const { kvs = [] } = await post<{ kvs?: { key: string; version: string }[] }>(
+    at,
+    "kv/range",
+    range,
+  );
+  return new Map(kvs.map(({ key, version }) => [Buffer.from(key, "base64").toString(), version]));
+}
+
+const grant = async (at: ServerProcess): Promise<string> =>
+  (await post<{ ID: string }>(at, "lease/grant", { TTL: 900 })).ID;
+
+/** Makes every kind of call through `protocols`, stops the member, and judges how each call ended. */
+async function stopUnderCalls(
+  name: string,
+  member: ServerProcess,
+  protocols: Record<string, Call>,
+): Promise<void> {
+  const [lock, election] = [`${name}-queues/lock`, `${name}-queues/election`].map(base64);
+  const holder = await grant(member);
+  await post(member, "lock/lock", { name: lock, lease: holder });
+  await post(member, "election/campaign", { name: election, lease: holder });
+  const holders = await versionsIn(member, `${name}-queues`);
+
+  const open = new Map<string, Promise<Outcome>>();
+  const written = new Map<string, string>();
+  const counts = new Map<string, number>();
+  const repeat = async (what: string, once: (at: number) => Promise<Outcome>): Promise<Outcome> => {
+    for (let at = 0; ; at++) {
+      const outcome = await once(at);
+      if (outcome !== "ok") return outcome;
+      counts.set(what, at);
+    }
+  };
+  const expected = new Map<string, Outcome>();
+  for (const [protocol, call] of Object.entries(protocols)) {
+    const lease = await grant(member);
+    const endless = {
+      "/v3/watch": { create_request: { key: base64("quiet") } },
+      "/v3/lease/keepalive": { ID: lease },
+      "/v3/election/observe": { name: election },
+      "/v3/lock/lock": { name: lock, lease },
+      "/v3/election/campaign": { name: election, lease },
+    };
+    for (const [path, body] of Object.entries(endless)) {
+      open.set(`${protocol} ${path}`, call(path, body));
+      expected.set(`${protocol} ${path}`, stopped);
+    }
+    for (const what of ["read", "write 1", "write 2"].map((kind) => `${protocol} ${kind}`)) {
+      const run = async (at: number): Promise<Outcome> => {
+        const key = `${name}/${what}/${at}`;
+        if (what.endsWith("read")) return call("/v3/kv/range", { key: base64(key) });
+        const outcome = await call("/v3/kv/put", { key: base64(key) });
+        if (outcome === "ok") written.set(key, "1");
+        return outcome;
+      };
+      counts.set(what, 0);
+      open.set(what, repeat(what, run));
+      expected.set(what, "not sent");
+    }
+  }
+  const queued = holders.size + 2 * Object.keys(protocols).length;
+  await untilTrue("all calls are under way", async () => {
+    const { size } = await versionsIn(member, `${name}-queues`);
+    return size === queued && [...counts.values()].every((count) => count >= 5);
+  });
+
+  assert.equal((await member.end("SIGTERM")).signal, "SIGTERM");
+  const outcomes = new Map<string, Outcome>();
+  for (const [what, outcome] of open) outcomes.set(what, await outcome);
+  await member.restart();
+  assert.deepEqual(outcomes, expected);
+  assert.deepEqual(await versionsIn(member, name), written, "stored is what was acknowledged");
+  assert.deepEqual(await versionsIn(member, `${name}-queues`), holders, "no waiter's key is left");
+}
+
+const allProtocols = ({ endpoint }: ServerProcess): Record<string, Call> => ({
+  gRPC: grpcCalls(endpoint),
+  JSON: jsonCalls(endpoint),
+  WebSocket: webSocketCalls(endpoint),
+});
+
+test("a single member answers every call that it has taken, and leaves no key behind", async () => {
+  await using member = await ServerProcess.start({ kind: "quorate", flags });
+  await stopUnderCalls("alone", member, allProtocols(member));
+});
+
+for (const role of ["follower", "leader"]) {
+  test(`a ${role} answers every call that it has taken, and leaves no key behind`, async () => {
+    const leader = await cluster.leader();
+    const member = cluster.members.find((one) => (one === leader) === (role === "leader"))!;
+    await stopUnderCalls(role, member, allProtocols(member));
+  });
+}
+
+test("through the proxy, a waiter hears Unavailable and leaves no key behind", async (t) => {
+  const member = await cluster.leader();
+  const call = grpcCalls((await startProxy(t, "quorate", member.endpoint)).address);
+  const name = base64("proxied/lock");
+  await post(member, "lock/lock", { name, lease: await grant(member) });
+  const holders = await versionsIn(member, "proxied");
+  const waiting = call("/v3/lock/lock", { name, lease: await grant(member) });
+  await untilTrue("it waits", async () => (await versionsIn(member, "proxied")).size === 2);
+  await member.end("SIGTERM");
+  await member.restart();
+  assert.equal(await waiting, stopped);
+  assert.deepEqual(await versionsIn(member, "proxied"), holders);
+});
+
+for (const way of ["directly", "through the proxy"]) {
+  test(`clientv3 notices no rolling restart and no transfer, ${way}`, async (t) => {
+    const { endpoints, members } = cluster;
+    const target =
+      way === "directly" ? endpoints : (await startProxy(t, "quorate", endpoints)).address;
+    await cluster.ctl("del", "--prefix", "restarts");
+    const { errors, lost, twice } = await underLoad(target, 100, async () => {
+      for (let round = 0; round < byTier(1, 5); round++) {
+        for (const member of members) {
+          await cluster.moveLeader(member);
+          await member.end("SIGTERM");
+          await member.restart();
+        }
+      }
+    });
+    assert.deepEqual({ errors, lost, twice }, { errors: {}, lost: 0, twice: 0 });
+  });
+}
+
+test("a member that stops is unready but alive, and a silent connection does not hold it", async () => {
+  const probes = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  await using member = await ServerProcess.start({
+    kind: "quorate",
+    flags: [`--listen-metrics-urls=${probes}`],
+  });
+  const statuses = (): Promise<number[]> =>
+    Promise.all(
+      ["readyz", "health", "livez"].map(async (at) => (await fetch(`${probes}/${at}`)).status),
+    );
+  assert.deepEqual(await statuses(), [200, 200, 200]);
+  const silent = connect(Number(member.endpoint.split(":")[1]), "127.0.0.1").on("error", () => {});
+  await once(silent, "connect");
+  const ended = member.end("SIGTERM");
+  await untilTrue("the stop begins", () => member.log.includes("the member is stopping"));
+  assert.deepEqual(await statuses(), [503, 503, 200]);
+  assert.equal((await ended).signal, "SIGTERM");
+});
+
+test("a member that returns without a quorum opens its port, and answers when it has one", async () => {
+  const [first, ...others] = cluster.members as [ServerProcess, ...ServerProcess[]];
+  for (const member of cluster.members) await member.end("SIGTERM");
+  const started = first.restart();
+  await untilTrue("the port opens", async () => {
+    const socket = connect(Number(first.endpoint.split(":")[1]), "127.0.0.1");
+    const isOpen = await once(socket, "connect").then(Boolean, () => false);
+    socket.destroy();
+    return isOpen && first.log.split("closed etcd server").at(-1)!.includes("kvstore restored");
+  });
+  const put = jsonCalls(first.endpoint)("/v3/kv/put", { key: base64("early") });
+  await Promise.all([started, ...others.map((member) => member.restart())]);
+  assert.equal(await put, "ok");
+});
