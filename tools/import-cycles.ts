@@ -46,7 +46,10 @@ function isExcused(
   );
 }
 
-export function cycleViolations(imports: readonly Import[], layers: Readonly<Record<string, readonly string[]>>): string[] {
+export function cycleViolations(
+  imports: readonly Import[],
+  layers: Readonly<Record<string, readonly string[]>>,
+): string[] {
   const files = imports.filter((one) => !knownCycles.some((known) => isExcused(one, known)));
   const modules = Object.entries(layers).flatMap(([file, all]) =>
     all.map((target) => ({ file, target })),
@@ -57,4 +60,3 @@ export function cycleViolations(imports: readonly Import[], layers: Readonly<Rec
     ...stale.map(({ reason }) => `this known cycle is gone, so remove its entry: ${reason}`),
   ];
 }
-

@@ -8,7 +8,7 @@ import { byTier } from "../tier.ts";
 import { untilTrue } from "../until.ts";
 import { type Call, grpcCalls, jsonCalls, type Outcome, webSocketCalls } from "./protocol-calls.ts";
 import { underLoad } from "./restart-load.ts";
-import { freePorts, ServerProcess } from "./server-process.ts";
+import { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 /** A stop waits about two seconds for running calls. A crowded disk must not use them up. */
@@ -161,23 +161,12 @@ for (const way of ["directly", "through the proxy"]) {
   });
 }
 
-test("a member that stops is unready but alive, and a silent connection does not hold it", async () => {
-  const probes = `http://127.0.0.1:${(await freePorts(1))[0]}`;
-  await using member = await ServerProcess.start({
-    kind: "quorate",
-    flags: [`--listen-metrics-urls=${probes}`],
-  });
-  const statuses = (): Promise<number[]> =>
-    Promise.all(
-      ["readyz", "health", "livez"].map(async (at) => (await fetch(`${probes}/${at}`)).status),
-    );
-  assert.deepEqual(await statuses(), [200, 200, 200]);
+test("a connection that says nothing does not hold up a stop", async () => {
+  await using member = await ServerProcess.start({ kind: "quorate" });
   const silent = connect(Number(member.endpoint.split(":")[1]), "127.0.0.1").on("error", () => {});
   await once(silent, "connect");
-  const ended = member.end("SIGTERM");
-  await untilTrue("the stop begins", () => member.log.includes("the member is stopping"));
-  assert.deepEqual(await statuses(), [503, 503, 200]);
-  assert.equal((await ended).signal, "SIGTERM");
+  assert.equal((await member.end("SIGTERM")).signal, "SIGTERM");
+  assert.match(member.log, /"status":"NOT_SERVING","reason":"the member is stopping"/);
 });
 
 test("a member that returns without a quorum opens its port, and answers when it has one", async () => {

@@ -16,7 +16,7 @@ import { lockDataDirectory } from "./open-backend.ts";
 import { linkOfRun, prepareRepair, probesDuringRefill, servingProbes } from "./repair.ts";
 
 /** The optional fields are the autopilot's. */
-interface Admitted {
+export interface Admitted {
   readonly peers: PeerListeners;
   /** Answers probes until the member is ready. */
   readonly earlyProbes: Interceptor;

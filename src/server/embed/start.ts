@@ -41,7 +41,8 @@ import { enableAuth, readRootPassword } from "./root-password.ts";
 import { logClientTls } from "./security.ts";
 import { openMethods } from "./methods.ts";
 import { type Serving, servingOf } from "./serving.ts";
-import { closingFields, logServing, logStarting } from "./start-log.ts";
+import { logServing, logStarting } from "./start-log.ts";
+import { stopMember } from "./stop.ts";
 import { type RunningServer, Supervisor } from "./supervisor.ts";
 import { etcdVersion } from "./version.ts";
 
@@ -132,28 +133,18 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   autopilot?.ready();
   clients.logReady();
   backup?.start(server, served.methods, metrics.registry);
-  return { server, stalls: background.stalls, stop };
-
-  async function stop(how: "in order" | "at once" = "in order"): Promise<void> {
-    if (how === "in order" && autopilot)
-      await new Promise<void>((done) => autopilot.awaitStop(done));
-    const fields = closingFields(config);
-    log.info("closing etcd server", fields);
-    admitted.stop?.();
-    background.stop();
-    if (how === "in order") await drain.begin();
-    else await drain.close();
-    await backup?.stop();
-    if (how === "in order") {
-      await new Promise<void>((done) => server!.duties.leadership.handOver(done));
-    }
-    await new Promise<void>((done) => server!.stop(() => done()));
-    await Promise.all([drain, peers, probes, login, times].map((each) => each.close()));
-    await closeMethods();
-    directoryLock.release();
-    clearInterval(background.alive);
-    log.info("closed etcd server", fields);
-  }
+  const opened = [peers, probes, login, times];
+  const parts = {
+    server,
+    admitted,
+    background,
+    drain,
+    backup,
+    opened,
+    closeMethods,
+    directoryLock,
+  };
+  return { server, stalls: background.stalls, stop: (how) => stopMember(listening, parts, how) };
 }
 
 interface FileDeps

@@ -119,6 +119,17 @@ test("/livez and /readyz say ok; verbose ones say why", () => {
   ]);
 });
 
+test("a member that starts or stops is alive, but not ready", () => {
+  const test = leadingServer();
+  test.server.unreadyReason = "the member is stopping";
+  const urls = ["/readyz", "/health", "/livez", "/health?serializable=true"];
+  assert.deepEqual(
+    urls.map((url) => ask(test, url).status),
+    [503, 503, 200, 200],
+  );
+  assert.match(ask(test, "/readyz").body!, /linearizable_read failed: the member is stopping/);
+});
+
 test("a member that has not applied its own addition is not ready", () => {
   const test = leadingServer();
   test.server.cluster.restore([], []);
