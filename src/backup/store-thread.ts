@@ -1,6 +1,7 @@
 // A store that is used through a thread of its own. Listings, compression, encryption and the requests then
 // cost a member's thread one message, and their buffers stay out of its heap.
 import { Worker } from "node:worker_threads";
+import { withSmallYoungGeneration } from "../io/node-internals/index.ts";
 import { lengthOf } from "./archive/compression.ts";
 import type { StoreMethod } from "./archive/store-calls.ts";
 import { type Content, LocalFileError } from "./archive/upload.ts";
@@ -17,9 +18,6 @@ export interface StoreCall {
   readonly method: StoreMethod;
   readonly values: readonly unknown[];
 }
-
-/** A listing makes much garbage and keeps little. V8 would let the young generation grow to 48 MiB for it. */
-const resourceLimits = { maxYoungGenerationSizeMb: 6 };
 
 /** An error loses its class between threads. */
 export const errorClasses = [LocalFileError, TransientError, Error];
@@ -80,7 +78,8 @@ export class StoreThread {
   #start(): Worker {
     const url = new URL("store-worker.ts", import.meta.url);
     let failure = new Error(`the thread for ${this.location} has ended`);
-    return new Worker(url, { workerData: this.#data, resourceLimits })
+    // A long listing makes much garbage, for which V8 would take 30 MiB more.
+    return withSmallYoungGeneration(() => new Worker(url, { workerData: this.#data }))
       .on("message", (answer: StoreAnswer) => {
         const waiting = this.#waiting.get(answer.id)!;
         this.#waiting.delete(answer.id);

@@ -56,7 +56,7 @@ test("the store of a year is listed, verified, pruned and restored", async () =>
   assert.equal((await restored(context, { timeMs: startMs + 100 * dayMs })).version, 100 * 96);
 
   const recent = (await archive.recent(timeline))!;
-  assert.ok(recent.objects.length < 3300, `a writer holds ${recent.objects.length} objects`);
+  assert.ok(recent.objects.length < 1800, `a writer holds ${recent.objects.length} objects`);
   assert.deepEqual([recent.newestRestorable()!.revision, recent.holes()], [last, []]);
 
   const rules = { count: 5, ageMs: 3 * dayMs, nowMs: startMs + 365 * dayMs };

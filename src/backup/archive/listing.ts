@@ -12,8 +12,8 @@ import {
   timelineStartMs,
 } from "./names.ts";
 
-/** With the default settings, a timeline has fewer objects of changes than this. */
-const recentChanges = 3000;
+/** This many objects of changes are recent. A member goes through them in one turn. */
+const recentChanges = 1500;
 /** This many scheduled snapshots are recent, and as many saved ones. */
 const recentSnapshots = 16;
 /** This many runs with changes are recent, and as many without. */

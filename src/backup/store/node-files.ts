@@ -8,7 +8,7 @@ import type { Files } from "./folder-store.ts";
 /** The folder may share its disk with a member, whose log would wait behind a large sync. */
 const syncedBytes = 1 << 20;
 
-const pageNames = 1000;
+const pageNames = 256;
 
 /** It reads a directory in one go, so that a running writer has little time to change it meanwhile. */
 const pooledFs: FsCalls = {

@@ -4,5 +4,5 @@ export { BadCertificateAlerts } from "./bad-certificate.ts";
 export { adoptSocket, beginReading, copiesOnWrite } from "./socket-reader.ts";
 export { usesNodeInternals, whyInternalsAreOff } from "./switch.ts";
 export { rawSocketOf, trustIntermediates } from "./tls.ts";
-export { setV8Flags } from "./v8-flags.ts";
+export { setV8Flags, withSmallYoungGeneration } from "./v8-flags.ts";
 export { writeAtOnce } from "./write-at-once.ts";

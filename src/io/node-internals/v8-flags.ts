@@ -1,6 +1,7 @@
 // The server's V8 flags. On the command line they would slow the start: Node ships its modules as
 // bytecode that fits only V8's default flags.
 import { setFlagsFromString } from "node:v8";
+import type { Worker } from "node:worker_threads";
 import { usesNodeInternals } from "./switch.ts";
 
 /** Every server needs these, so they are loaded while their bytecode still fits. */
@@ -29,4 +30,14 @@ export function setV8Flags(): void {
   if (process.versions.node.startsWith("26.")) {
     setFlagsFromString("--external-memory-accounted-in-global-limit");
   }
+}
+
+/**
+ * Starts a worker whose young generation stays small. The launcher's `--max-semi-space-size` applies to every
+ * thread and overrides `resourceLimits`, but a heap reads it only when it is made.
+ */
+export function withSmallYoungGeneration(start: () => Worker): Worker {
+  if (!usesNodeInternals()) return start();
+  setFlagsFromString("--max-semi-space-size=2");
+  return start().once("online", () => setFlagsFromString("--max-semi-space-size=16"));
 }
