@@ -1,9 +1,11 @@
 // Compares trace spans with etcd's. Both servers send OTLP over gRPC to a collector in this test.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { Server, ServerCredentials } from "@grpc/grpc-js";
+import { type Metadata, Server, ServerCredentials, status } from "@grpc/grpc-js";
 import protobuf from "protobufjs";
-import { type Kind, ServerProcess } from "./server-process.ts";
+import { untilTrue } from "../until.ts";
+import { etcdctl } from "./command.ts";
+import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
 /** The part of OTLP that this test reads. */
@@ -47,11 +49,24 @@ const collector = new Server();
 const servers = {} as Record<Kind, ServerProcess>;
 const kinds: readonly Kind[] = ["etcd", "quorate"];
 
-function receive(bytes: Buffer): void {
+/** The last resource and `x-key` header of each service. */
+const senders = new Map<string, unknown>();
+let port = 0;
+let refusalsLeft = 0;
+
+const objectOf = (pairs: readonly Pair[]): Record<string, unknown> =>
+  Object.fromEntries(pairs.map(({ key, value }) => [key, Object.values(value)[0]]));
+
+function receive(bytes: Buffer, metadata: Metadata): void {
   const options = { longs: String, bytes: String, defaults: true, arrays: true, oneofs: false };
   const { resourceSpans } = exportType.toObject(exportType.decode(bytes), options) as Received;
   for (const { resource, scopeSpans } of resourceSpans) {
     const service = resource.attributes.find(({ key }) => key === "service.name")?.value.text ?? "";
+    senders.set(service, {
+      ...objectOf(resource.attributes),
+      "service.name": "",
+      key: metadata.get("x-key"),
+    });
     const own = spans.get(service) ?? [];
     own.push(...scopeSpans.flatMap((scope) => scope.spans));
     spans.set(service, own);
@@ -72,13 +87,17 @@ before(async () => {
   collector.addService(
     { export: method },
     {
-      export: (call: { request: Buffer }, done: (error: null, answer: Buffer) => void) => {
-        receive(call.request);
+      export: (
+        call: { request: Buffer; metadata: Metadata },
+        done: (error: object | null, answer?: Buffer) => void,
+      ) => {
+        if (refusalsLeft-- > 0) return done({ code: status.UNAVAILABLE, details: "not now" });
+        receive(call.request, call.metadata);
         done(null, Buffer.alloc(0));
       },
     },
   );
-  const port = await new Promise<number>((resolve, reject) => {
+  port = await new Promise<number>((resolve, reject) => {
     collector.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) => {
       if (error === null) resolve(bound);
       else reject(error);
@@ -92,7 +111,11 @@ before(async () => {
       "--distributed-tracing-instance-id=one",
       "--distributed-tracing-sampling-rate=1000000",
     ];
-    servers[kind] = await ServerProcess.start({ kind, flags });
+    const environment = {
+      OTEL_EXPORTER_OTLP_HEADERS: "X-Key=a%20b, other=1",
+      OTEL_RESOURCE_ATTRIBUTES: "zone=eu%2C1, service.name=ignored",
+    };
+    servers[kind] = await ServerProcess.start({ kind, flags, environment });
   }
 });
 after(async () => {
@@ -124,8 +147,7 @@ function requestSpans(kind: Kind): string[] {
       const parent = byId.get(parentSpanId);
       assert.equal(parent?.traceId, traceId, name);
       assert.equal(parent.kind, 2, "of a server");
-      const pairs = attributes.map(({ key, value }) => [key, Object.values(value)[0]]);
-      return JSON.stringify([parent.name, name, Object.fromEntries(pairs)]);
+      return JSON.stringify([parent.name, name, objectOf(attributes)]);
     })
     .toSorted();
 }
@@ -143,6 +165,50 @@ test("requests are spans of etcd's names, with etcd's attributes, within their c
   assert.equal(requestSpans("quorate").length, calls.length);
   assert.deepEqual(requestSpans("quorate"), requestSpans("etcd"));
   assert.ok(!JSON.stringify(spans.get("quorate")).includes("secret"));
+});
+
+test("a call's span has etcd's attributes, and OpenTelemetry's variables count", async () => {
+  const attributes = [];
+  for (const kind of kinds) {
+    const server = servers[kind];
+    await server.restart();
+    assert.match((await etcdctl(server.endpoint, ["get", "a", "--rev=999"])).stderr, /future/);
+    await server.end("SIGTERM");
+    const span = spans.get(kind)!.findLast(({ name }) => name === "etcdserverpb.KV/Range")!;
+    const { "server.port": ownPort, ...others } = objectOf(span.attributes);
+    assert.equal(`127.0.0.1:${String(ownPort)}`, server.endpoint);
+    attributes.push(others);
+  }
+  assert.equal(attributes[0]!["rpc.response.status_code"], "OUT_OF_RANGE");
+  assert.partialDeepStrictEqual(attributes[1], attributes[0]);
+  assert.partialDeepStrictEqual(senders.get("etcd"), { zone: "eu,1", key: ["a b"] });
+  assert.deepEqual(senders.get("quorate"), senders.get("etcd"));
+});
+
+const tracedTo = (address: string, service: string): Promise<ServerProcess> =>
+  ServerProcess.start({
+    kind: "quorate",
+    flags: [
+      "--enable-distributed-tracing",
+      `--distributed-tracing-address=${address}`,
+      `--distributed-tracing-service-name=${service}`,
+      "--distributed-tracing-sampling-rate=1000000",
+    ],
+  });
+
+test("a refused export is logged and tried again, at an address that is a URL", async () => {
+  await using server = await tracedTo(`http://127.0.0.1:${port}`, "again");
+  refusalsLeft = 1;
+  await etcdctl(server.endpoint, ["put", "a", "1"]);
+  await untilTrue("the span arrives", () => spans.has("again"));
+  assert.match(server.log, /traces export: .*not now/);
+});
+
+test("a malformed address is logged, and the member serves", async () => {
+  await using server = await tracedTo("no/address", "lost");
+  assert.equal((await etcdctl(server.endpoint, ["put", "a", "1"])).stdout, "OK\n");
+  await server.end("SIGTERM");
+  await untilTrue("it is logged", () => /traces export: invalid endpoint/.test(server.log));
 });
 
 test("a client's trace continues in the server, and an unsampled call is not exported", async () => {
@@ -166,12 +232,7 @@ test("a client's trace continues in the server, and an unsampled call is not exp
 });
 
 test("an unreachable collector delays no request", async () => {
-  const flags = [
-    "--enable-distributed-tracing",
-    "--distributed-tracing-address=127.0.0.1:1",
-    "--distributed-tracing-sampling-rate=1000000",
-  ];
-  await using server = await ServerProcess.start({ kind: "quorate", flags });
+  await using server = await tracedTo(`127.0.0.1:${(await freePorts(1))[0]}`, "lost");
   const response = await fetch(`http://${server.endpoint}/v3/kv/put`, {
     method: "POST",
     body: '{"key":"YQ=="}',

@@ -4,6 +4,8 @@ import type { Status } from "./status.ts";
 
 export interface Peer {
   readonly address: string;
+  /** Our end of a gRPC connection. */
+  readonly localAddress?: string;
   /**
    * Common name of the verified client certificate. Empty if it has none; undefined without a
    * certificate.

@@ -6,7 +6,7 @@ import type { Duplex } from "node:stream";
 import { setImmediate as nextRound } from "node:timers/promises";
 import { defaultListenerLimits, type ListenerLimits } from "./limits.ts";
 import { PlainConnection, type PlainListener } from "./plain-connection.ts";
-import { remoteAddressOf } from "./remote-address.ts";
+import { localAddressOf, remoteAddressOf } from "./remote-address.ts";
 import { withNormalizedRequests, normalizeRequest } from "./normalize-request.ts";
 import { type ListenAddress, listenError } from "./listen-error.ts";
 import { type Protocol, sniff, sniffTls } from "./sniff.ts";
@@ -20,6 +20,7 @@ import { type HandshakeCounts, type Rejection, TlsAcceptor } from "./tls/tls-acc
 /** The other end of a connection. */
 export interface RemotePeer {
   readonly address: string;
+  readonly localAddress?: string;
   /** Common name of the client certificate, when TLS verified one; empty when that has no name. */
   readonly commonName: string | undefined;
 }
@@ -259,7 +260,11 @@ export class Mux {
 
   #onStream(stream: Socket): void {
     // Read the address now: a socket loses it once it is handed over.
-    const peer = { address: remoteAddressOf(stream), commonName: commonNameOf(stream) };
+    const peer = {
+      address: remoteAddressOf(stream),
+      localAddress: localAddressOf(stream),
+      commonName: commonNameOf(stream),
+    };
     this.#own(stream);
     sniff(stream, this.#limits.sniffTimeoutMs, (protocol, first) =>
       this.#start(protocol, stream, peer, first),

@@ -17,7 +17,7 @@ export async function traced(
 ): Promise<TracedMethods> {
   if (options === undefined) return { methods, endTraces: () => Promise.resolve() };
   const { CallTracing } = await import("../tracing/index.ts");
-  const tracing = new CallTracing(options, host);
+  const tracing = new CallTracing(options, { ...host, log, environment: process.env });
   log.debug("distributed tracing enabled", {
     address: options.address,
     "service-name": options.serviceName,

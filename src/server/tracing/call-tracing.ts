@@ -1,13 +1,14 @@
 // Makes a span for every sampled call, within the client's trace if it names one. The member's work for
 // the call is a child span.
-import { Code } from "../../core/errors/index.ts";
+import { splitHostPort } from "../../base/index.ts";
+import { Code, codeName } from "../../core/errors/index.ts";
 import {
   type MethodHandler,
   observeEnd,
   type RequestSink,
   type ServerCall,
 } from "../../io/grpc/index.ts";
-import type { Clock, Random } from "../../io/host/index.ts";
+import type { Clock, Log, Random } from "../../io/host/index.ts";
 import { describe } from "./request-attributes.ts";
 import { type Attributes, type Span, type SpanContext, SpanKind } from "./span.ts";
 import { SpanSender } from "./span-sender.ts";
@@ -21,6 +22,13 @@ export interface TracingOptions {
   readonly instanceId: string;
   /** The sampling rate for traces that begin here. A client's own decision takes precedence. */
   readonly samplesPerMillion: number;
+}
+
+interface TracingHost {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
 const million = 1_000_000;
@@ -44,16 +52,22 @@ export class CallTracing {
   readonly #samplesPerMillion: number;
   readonly #sender: SpanSender;
 
-  constructor(options: TracingOptions, { clock, random }: { clock: Clock; random: Random }) {
+  constructor(options: TracingOptions, { clock, random, log, environment }: TracingHost) {
     const { address, serviceName, instanceId, samplesPerMillion } = options;
     this.#clock = clock;
     this.#random = random;
     this.#samplesPerMillion = samplesPerMillion;
     const resource = {
+      ...Object.fromEntries(pairsOf(environment["OTEL_RESOURCE_ATTRIBUTES"])),
       "service.name": serviceName,
       ...(instanceId !== "" && { "service.instance.id": instanceId }),
     };
-    this.#sender = new SpanSender({ address, resource, clock });
+    const given =
+      environment["OTEL_EXPORTER_OTLP_TRACES_HEADERS"] || environment["OTEL_EXPORTER_OTLP_HEADERS"];
+    const headers = Object.fromEntries(
+      pairsOf(given).map(([name, value]) => [name.toLowerCase(), value]),
+    );
+    this.#sender = new SpanSender({ address, headers, resource, clock, log });
   }
 
   /** Wraps the methods so that sampled calls produce spans. */
@@ -127,16 +141,20 @@ export class CallTracing {
     const context = parent === undefined ? this.#newTrace() : this.#within(parent);
     if (!context.isSampled) return undefined;
     const name = call.path.slice(1);
-    const [service = "", method = ""] = name.split("/");
+    const { address, localAddress } = call.peer;
+    const { host, port } = splitHostPort(localAddress ?? "");
     return this.#span(
       name,
       SpanKind.server,
       { context, parent },
       {
+        "rpc.system.name": "grpc",
+        "rpc.method": name,
+        ...(port !== "" && { "server.address": host, "server.port": Number(port) }),
+        // The names of OpenTelemetry's earlier conventions, which dashboards may still use.
         "rpc.system": "grpc",
-        "rpc.service": service,
-        "rpc.method": method,
-        "network.peer.address": call.peer.address,
+        "rpc.service": name.slice(0, name.indexOf("/")),
+        "network.peer.address": address,
       },
     );
   }
@@ -185,7 +203,11 @@ export class CallTracing {
   }
 
   #finish(span: Span, code: number): void {
-    span.attributes = { ...span.attributes, "rpc.grpc.status_code": code };
+    span.attributes = {
+      ...span.attributes,
+      "rpc.response.status_code": canonicalName(code),
+      "rpc.grpc.status_code": code,
+    };
     span.hasFailed = serverFaults.has(code);
     this.#end(span);
   }
@@ -194,4 +216,25 @@ export class CallTracing {
     span.lastedMs = this.#clock.nowMs() - span.beganAt;
     this.#sender.add(span);
   }
+}
+
+/** The name in gRPC's specification, such as OUT_OF_RANGE. */
+const canonicalName = (code: number): string =>
+  code === Code.Canceled
+    ? "CANCELLED"
+    : codeName(code)
+        .replaceAll(/(?<=[a-z])(?=[A-Z])/g, "_")
+        .toUpperCase();
+
+/** Reads `name=value,name=value` with percent-encoded values. Like Go's SDK, it skips what is no pair. */
+function pairsOf(list = ""): [string, string][] {
+  return list.split(",").flatMap((pair): [string, string][] => {
+    const [, name, value = ""] = /^\s*([^=\s]+)\s*=(.*)$/.exec(pair) ?? [];
+    if (name === undefined) return [];
+    try {
+      return [[name, decodeURIComponent(value.trim())]];
+    } catch {
+      return [[name, value.trim()]];
+    }
+  });
 }

@@ -1,6 +1,8 @@
 // Ended spans wait here and go to the collector together.
+import { errorText } from "../../base/index.ts";
+import { Code, EtcdError } from "../../core/errors/index.ts";
 import { callUnary, GrpcChannel, parseEndpoint } from "../../io/grpc-client/index.ts";
-import type { Cancel, Clock } from "../../io/host/index.ts";
+import type { Cancel, Clock, Log } from "../../io/host/index.ts";
 import { exportRequest } from "./export-request.ts";
 import type { Attributes, Span } from "./span.ts";
 
@@ -10,34 +12,48 @@ const waitingSpansMax = 2048;
 const batchSpansMax = 512;
 const batchDelayMs = 5000;
 const exportTimeoutMs = 10_000;
+const retryDelayMs = 5000;
 
 const path = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
 const answerBytesMax = 1024 * 1024;
 
+/** OTLP allows another try after these. */
+const retryable: ReadonlySet<number> = new Set([
+  Code.Canceled,
+  Code.DeadlineExceeded,
+  Code.Aborted,
+  Code.OutOfRange,
+  Code.Unavailable,
+  Code.DataLoss,
+]);
+
+interface SenderOptions {
+  /** The collector's `host:port` or `http://host:port`. */
+  readonly address: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly resource: Attributes;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
 export class SpanSender {
-  readonly #clock: Clock;
-  readonly #resource: Attributes;
-  readonly #channel: GrpcChannel;
+  readonly #options: SenderOptions;
+  /** Opened at the first export, so that a wrong address does not stop the member's start. */
+  #channel: GrpcChannel | undefined;
   #waiting: Span[] = [];
   #cancelTimer: Cancel | undefined;
   #sending: Promise<void> | undefined;
+  #isClosed = false;
 
-  /** `address` is the collector's `host:port`; without TLS. */
-  constructor(options: { address: string; resource: Attributes; clock: Clock }) {
-    this.#clock = options.clock;
-    this.#resource = options.resource;
-    this.#channel = new GrpcChannel({
-      endpoints: [parseEndpoint(`http://${options.address}`)],
-      dialTimeoutMs: exportTimeoutMs,
-      receiveBytesMax: answerBytesMax,
-    });
+  constructor(options: SenderOptions) {
+    this.#options = options;
   }
 
   add(span: Span): void {
     if (this.#waiting.length >= waitingSpansMax) return;
     this.#waiting.push(span);
     if (this.#waiting.length >= batchSpansMax) void this.flush();
-    else this.#cancelTimer ??= this.#clock.after(batchDelayMs, () => void this.flush());
+    else this.#cancelTimer ??= this.#options.clock.after(batchDelayMs, () => void this.flush());
   }
 
   /** Sends the queued spans, and resolves when none is left. Spans that the collector refuses are lost. */
@@ -50,14 +66,35 @@ export class SpanSender {
 
   close(): void {
     this.#cancelTimer?.();
-    this.#channel.close();
+    this.#isClosed = true;
+    this.#channel?.close();
   }
 
   async #sendAll(): Promise<void> {
-    while (this.#waiting.length > 0) {
-      const batch = this.#waiting.splice(0, batchSpansMax);
-      const request = exportRequest(this.#resource, batch);
-      await callUnary(this.#channel, { path, timeoutMs: exportTimeoutMs }, request).catch(() => {});
+    const { resource, clock, log } = this.#options;
+    while (this.#waiting.length > 0 && !this.#isClosed) {
+      const request = exportRequest(resource, this.#waiting.splice(0, batchSpansMax));
+      // Go's exporter has time for one more try before its timeout.
+      for (let tries = 1; tries <= 2 && !this.#isClosed; tries++) {
+        try {
+          await this.#export(request);
+          break;
+        } catch (error) {
+          log.warn(`traces export: ${errorText(error)}`);
+          if (tries === 2 || !(error instanceof EtcdError) || !retryable.has(error.code)) break;
+          await new Promise<void>((resolve) => clock.after(retryDelayMs, resolve));
+        }
+      }
     }
+  }
+
+  #export(request: Uint8Array): Promise<unknown> {
+    const { address, headers: metadata } = this.#options;
+    this.#channel ??= new GrpcChannel({
+      endpoints: [parseEndpoint(address)],
+      dialTimeoutMs: exportTimeoutMs,
+      receiveBytesMax: answerBytesMax,
+    });
+    return callUnary(this.#channel, { path, metadata, timeoutMs: exportTimeoutMs }, request);
   }
 }
