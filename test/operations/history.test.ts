@@ -123,6 +123,9 @@ test("undelete puts the last values back, and says which lose a lease", async (e
   await etcd.put("u/b", "3", { lease });
   const { revision } = await etcd.delete({ prefix: "u/" });
   assert.match(await refusalOf(etcd, "undelete", "u/a", "--since", revision + 1), /no deletion/);
+  await etcd.put("v", "1");
+  assert.match(await refusalOf(etcd, "undelete", "v"), /the key exists\nhint: quorate revert/);
+  assert.match(await refusalOf(etcd, "undelete", "never"), /it never existed/);
   const dryRun = ["undelete", "u/", "--prefix", "--dry-run"];
   assert.match(await refusalOf(etcd, ...dryRun), /leaving out u\/b could take back half/);
   assert.equal(await outputOf(etcd, ...dryRun, "--partial"), "put    u/a  2\n");

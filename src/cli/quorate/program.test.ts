@@ -54,6 +54,24 @@ test("a wrong command line exits with 2, and a near name is suggested", async ()
     assert.equal((await quorate(...argv)).status, 2);
 });
 
+test("a mistyped command gets the right hint, and never a verdict's exit code", async () => {
+  const rows = [
+    ["put a 1", 2, /Did you mean this\?\n\tquorate ctl put\n\nRun/],
+    ["snapshot", 2, /\tquorate ctl snapshot\n\tquorate utl snapshot\n/],
+    ["space recvoer", 1, /unknown command "recvoer" for "quorate space"[^]*\trecover\n/],
+    ["backup lisst", 1, /unknown command "lisst"[^]*\tlist\n/],
+    ["backup list --dir no-such-folder", 1, /no-such-folder does not exist/],
+    ["restore s.db", 1, /quorate utl snapshot restore s.db/],
+    ["doctor --endpoint x", 128, /unknown flag: --endpoint/],
+    ["trial --peer x", 128, /unknown flag: --peer/],
+  ] as const;
+  for (const [line, code, hint] of rows) {
+    const { status, err } = await quorate(...line.split(" "));
+    assert.match(err, hint);
+    assert.equal(status, code, line);
+  }
+});
+
 test("the version is printed as text and as JSON", async () => {
   const { quorate: number } = JSON.parse((await quorate("version", "--json")).out) as {
     quorate: string;

@@ -114,7 +114,11 @@ const restore: CommandSpec = {
     bool("mark-compacted", "Accepted as by etcdutl; --bump-revision implies it."),
     json,
   ],
-  arguments: exactly(0),
+  arguments: (_command, [file]) =>
+    file === undefined
+      ? undefined
+      : `restore reads a backup store, and takes no file.\n` +
+        `For a snapshot file, run: quorate utl snapshot restore ${file}`,
   run: async (call) => (await import("./run/restore.ts")).restore(call),
 };
 

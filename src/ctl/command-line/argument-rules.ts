@@ -1,11 +1,16 @@
 // Rules for a command's arguments. Each returns cobra's error text.
 import { quoteText } from "../../base/index.ts";
 import type { ArgumentRule } from "./command.ts";
+import { unknownCommand } from "./find-command.ts";
 
 export const exactly =
   (count: number): ArgumentRule =>
-  (_command, given) =>
-    given.length === count ? undefined : `accepts ${count} arg(s), received ${given.length}`;
+  (command, given) => {
+    if (given.length === count) return undefined;
+    // A word after a command that has subcommands and takes no arguments is a mistyped subcommand.
+    if (count === 0 && command.commands.length > 0) return unknownCommand(command, given[0]!);
+    return `accepts ${count} arg(s), received ${given.length}`;
+  };
 
 export const atLeast =
   (count: number): ArgumentRule =>

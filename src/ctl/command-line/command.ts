@@ -18,6 +18,8 @@ export interface CommandSpec {
   /** "use etcdutl instead": printed when the command is called; help texts do not show it. */
   readonly deprecated?: string;
   readonly hidesFlagsInUse?: boolean;
+  /** Its own commands, for a delegate. One that is typed without this name is suggested with it. */
+  readonly suggestFor?: readonly string[];
   /** Flags of this command alone. */
   readonly flags?: readonly FlagSpec[];
   /** Flags of this command and of all below it. */

@@ -28,9 +28,11 @@ export function findCommand(root: Command, given: readonly string[]): Found {
   }
   const [unknown] = positionalOf(command.flags, rest);
   if (unknown === undefined) return { command, rest };
-  const error = `unknown command ${quoteText(unknown)} for ${quoteText(command.path)}`;
-  return { command, rest, error: error + suggestions(command, unknown) };
+  return { command, rest, error: unknownCommand(command, unknown) };
 }
+
+export const unknownCommand = (command: Command, typed: string): string =>
+  `unknown command ${quoteText(typed)} for ${quoteText(command.path)}${suggestions(command, typed)}`;
 
 /** The remaining arguments, if the first command name is one of these. */
 export function argumentsAfter(
@@ -90,10 +92,12 @@ const distanceMax = 2;
 
 function suggestions(command: Command, typed: string): string {
   const lower = typed.toLowerCase();
-  const near = command.commands
+  const meant = command.commands.filter((child) => child.spec.suggestFor?.includes(typed));
+  const similar = command.commands
     .filter((child) => child.isAvailable)
     .map((child) => child.name)
     .filter((name) => name.startsWith(lower) || editDistance(lower, name) <= distanceMax);
+  const near = meant.length > 0 ? meant.map((child) => `${child.path} ${typed}`) : similar;
   return near.length === 0
     ? ""
     : `\n\nDid you mean this?\n${near.map((name) => `\t${name}\n`).join("")}`;

@@ -182,6 +182,7 @@ const space: CommandSpec = {
   use: "space",
   short: "Show what fills the database, and what gives space back",
   flags: [json],
+  arguments: exactly(0),
   run: async (call) => (await import("./run/space.ts")).space(call),
   commands: [
     {
@@ -206,6 +207,8 @@ const doctor: CommandSpec = {
     { name: "skip", kind: "stringSlice", usage: "checks to leave out, such as data" },
     ...storeFlagSpecs,
   ],
+  // The exit codes 1 and 2 are verdicts.
+  usageExitCode: 128,
   run: async (call) => (await import("./run/doctor.ts")).doctor(call),
 };
 
@@ -233,6 +236,8 @@ const trial: CommandSpec = {
     json,
   ],
   arguments: exactly(0),
+  // The exit codes 1 and 2 are verdicts.
+  usageExitCode: 128,
   run: async (call) => (await import("./run/trial.ts")).trial(call),
 };
 

@@ -16,8 +16,12 @@ export const successors: Readonly<Record<string, string>> = {
   debug: "log-level=debug",
 };
 
-/** Advice for a flag that etcd has removed; undefined for others. */
+/** Advice for a flag that etcd has removed, or that other servers have; undefined for others. */
 export function retiredFlag(name: string): string | undefined {
+  if (flagTable.has(`quorate-${name}`)) return `did you mean --quorate-${name}?`;
+  if (["port", "host", "listen", "bind"].includes(name)) {
+    return "set the address with --listen-client-urls=http://HOST:PORT and --advertise-client-urls";
+  }
   const plain = name.replace(/^experimental-/, "");
   const successor =
     successors[name] ?? (plain !== name && flagTable.has(plain) ? plain : undefined);

@@ -28,6 +28,11 @@ test("an unknown flag is refused with the nearest name", () => {
   const error = refusal(() => parseFlags(["--data-dri", "d"], {}));
   assert.equal(error.exitCode, 2);
   assert.equal(error.message, "flag provided but not defined: -data-dri\ndid you mean --data-dir?");
+  assert.match(
+    refusal(() => configOf("--backup-dir=b")).message,
+    /did you mean --quorate-backup-dir\?$/,
+  );
+  assert.match(refusal(() => configOf("--port=3000")).message, /--listen-client-urls=http/);
   for (const [flag, hint] of [
     ["experimental-max-learners", "etcd 3.7 has --max-learners for it"],
     ["experimental-initial-corrupt-check", "has --feature-gates=InitialCorruptCheck=true for it"],

@@ -1,4 +1,5 @@
 // `quorate backup list`, `delete` and `acknowledge`. Without the key, they cannot name the cluster.
+import { existsSync } from "node:fs";
 import {
   acknowledgeDataLoss,
   holesText,
@@ -13,7 +14,7 @@ import {
   timeText,
 } from "../../../backup/index.ts";
 import { humanSize } from "../../../base/index.ts";
-import type { Call } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../command-line/index.ts";
 import { isJson, jsonLine, tableText } from "../../printing/index.ts";
 import { withWorkspace } from "../workspace.ts";
 
@@ -52,7 +53,7 @@ const summaryOf = (
 });
 
 export const list = (call: Call): Promise<void> =>
-  withWorkspace(call, "restore", async ({ archive }) => {
+  withWorkspace(call, "restore", async ({ archive, settings }) => {
     const timelines = await archive.timelines({ withSizes: true });
     const listed = (await inspectTimelines(archive, timelines)).map((report, at) => ({
       timeline: timelines[at]!,
@@ -60,6 +61,9 @@ export const list = (call: Call): Promise<void> =>
       summary: summaryOf(timelines[at]!, report),
     }));
     if (isJson(call)) return call.out(`${JSON.stringify(listed.map(({ summary }) => summary))}\n`);
+    // Scripts poll with --json for the first backup, so only a person gets this error.
+    const folder = settings.text("dir");
+    if (folder !== "" && !existsSync(folder)) throw new ExitError(1, `${folder} does not exist`);
     if (listed.length === 0) call.err(`${archive.location} holds no backup\n`);
     for (const { timeline, report, summary } of listed) {
       const columns = ["snapshot", "revision", "size", "restorable until", "revision"];
