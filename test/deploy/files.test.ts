@@ -32,3 +32,8 @@ test("the server accepts the flags and variables of each Compose service", () =>
     assert.equal(configFrom(flags).name, name);
   }
 });
+
+test("systemd waits for a long join, and the install replaces none of Go's programs", () => {
+  assert.match(read("etcd.service"), /^TimeoutStartSec=infinity$/m);
+  assert.doesNotMatch(read("README.md"), /\bln -\w*f/);
+});
