@@ -1,8 +1,10 @@
 # Starts a program of a clone or of a release archive, on the Node that came with it. The scripts beside this
 # one set `root` and `program`. Package managers link dist/PROGRAM.js instead, which needs no shell.
 
-# The pinned Node where it is installed, else the machine's.
+# The pinned Node where it is installed, else the machine's. In a clone it may not start: it needs glibc and
+# libatomic, which slim images lack.
 for node in "$root"/runtime/node_modules/node-*/bin/node; do [ -x "$node" ] || node=; done
+[ -n "$node" ] && [ -d "$root/src" ] && ! "$node" --version >/dev/null 2>&1 && node=
 if [ -z "$node" ]; then
   node=node
   if ! command -v node >/dev/null; then

@@ -1,17 +1,17 @@
 // node tools/run.mjs FILE [ARGS…]: runs a TypeScript file of this project on the pinned Node.
 import { spawn, spawnSync } from "node:child_process";
-import { isInstalled, root, runtime } from "./runtime.mjs";
+import { isInstalled, root, runtime, spareRuntime } from "./runtime.mjs";
 
 // A pull may have changed the dependencies.
 if (!isInstalled("packages", ["package-lock.json"])) {
   spawnSync(process.execPath, [`${root}tools/setup.mjs`], { stdio: ["ignore", 2, 2] });
 }
 
-const node = runtime();
+// What is built runs on every supported Node.
+const isBuilt = process.argv[2]?.startsWith("dist/") === true;
+const node = runtime() ?? (isBuilt ? process.execPath : spareRuntime());
 if (node === undefined) {
-  console.error(
-    "no Node that runs TypeScript is installed here: run `npm test` or `npm start` once",
-  );
+  console.error("no Node that runs TypeScript starts here: install Node 24.12 or newer");
   process.exit(1);
 }
 const child = spawn(node, process.argv.slice(2), { stdio: "inherit" });

@@ -1,4 +1,5 @@
 // Where the pinned Node lives once set-up has installed it. Plain JavaScript: older Nodes must run it.
+import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -26,11 +27,28 @@ export function npmCommand(...args) {
   return [process.execPath, [calling.endsWith("npm-cli.js") ? calling : bundled, ...args]];
 }
 
-/** The Node executable that runs our TypeScript: the pinned one, else this one when it is new enough. */
+const system = `${process.platform}-${process.arch}`;
+const nodeBelow = (folder) =>
+  `${root}${folder}/node_modules/${nodePackages[system]}/${nodeFile(system)}`;
+const starts = (node) => spawnSync(node, ["--version"]).status === 0;
+
+/** Fetches Node 24, the last that needs no libatomic. Returns undefined if that does not start either. */
+export function spareRuntime() {
+  const node = nodeBelow(".cache/runtime");
+  if (!existsSync(node) && system in nodePackages) {
+    const name = `${nodePackages[system]}@24.24.0`;
+    console.error(`setup: the pinned Node does not start here; fetching ${name}`);
+    const flags = ["--no-save", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
+    const install = npmCommand("install", "--prefix", `${root}.cache/runtime`, ...flags, name);
+    spawnSync(...install, { stdio: ["ignore", 2, 2] });
+  }
+  return starts(node) ? node : undefined;
+}
+
+/** The Node that runs our TypeScript: the pinned one if it starts, else this one if it is new enough. */
 export function runtime() {
-  const system = `${process.platform}-${process.arch}`;
-  const pinned = `${root}runtime/node_modules/${nodePackages[system]}/${nodeFile(system)}`;
-  if (existsSync(pinned)) return pinned;
+  // It needs glibc and libatomic, which slim images lack.
+  if (starts(nodeBelow("runtime"))) return nodeBelow("runtime");
   const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
   const [floorMajor, floorMinor] = runtimeFloor;
   if (major > floorMajor || (major === floorMajor && minor >= floorMinor)) return process.execPath;
