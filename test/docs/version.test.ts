@@ -11,10 +11,12 @@ const read = (path: string): string => readFileSync(join(projectRoot, path), "ut
 test("the status, and each archive and image that a page names, have the package's version", () => {
   const { version } = JSON.parse(read("package.json")) as { version: string };
   const named = userPages().flatMap((page) =>
-    (read(page).match(/(?<=quorate[-:]|This is version )\d+\.\d+\.\d+/g) ?? []).map((found) => ({
-      page,
-      found,
-    })),
+    (read(page).match(/(?<=quorate[-:]|This is version )\d+\.\d+\.\d+(-dev)?/g) ?? []).map(
+      (found) => ({
+        page,
+        found,
+      }),
+    ),
   );
   for (const wanted of ["README.md", "docs/deploy.md"]) {
     assert.ok(

@@ -93,6 +93,7 @@ test("every metric of etcd is there, of the same kind, with the same labels and 
   const more = [...ours.keys()].filter((name) => !theirs.has(name));
   assert.deepEqual(more, [
     "quorate_alarms",
+    "quorate_build_info",
     "quorate_compaction_kept_bytes",
     "quorate_compaction_waiting",
     "quorate_event_loop_active_seconds_total",

@@ -2,17 +2,30 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
+import { nodeFolder, nodeVersions } from "./nodes.ts";
 import { newFolder, run } from "./packed.ts";
 
 const folder = newFolder();
 after(() => rmSync(folder, { recursive: true }));
+/** A PATH with nothing but `node`. */
+const nodeAlone = dirname(process.execPath);
 const script = join(projectRoot, "bin/etcdctl");
 
 test("a script starts through links to it and to its folder, and runs nothing of the working folder", () => {
@@ -23,11 +36,39 @@ test("a script starts through links to it and to its folder, and runs nothing of
   symlinkSync("deep/er", join(folder, "short"));
   symlinkSync(join(folder, "short/relative"), join(folder, "chain"));
   for (const args of [["assets/etcdctl"], ["short/relative"], ["chain"], [join(folder, "chain")]]) {
-    const options = { cwd: folder, env: { PATH: "/nonexistent" }, encoding: "utf8" } as const;
+    const options = { cwd: folder, env: { PATH: nodeAlone }, encoding: "utf8" } as const;
     const { stdout, stderr } = spawnSync("/bin/sh", [...args, "version"], options);
     assert.match(stdout, /^etcdctl version: /, stderr);
   }
   assert.match(run("./etcdctl", ["version"], { cwd: dirname(script) }), /^etcdctl version: /);
+});
+
+test("a clone whose pinned Node does not start runs on the machine's oldest supported Node", () => {
+  const clone = join(folder, "clone");
+  const pinned = join(clone, `runtime/node_modules/node-${process.platform}-${process.arch}/bin`);
+  for (const path of [pinned, join(clone, "src")]) mkdirSync(path, { recursive: true });
+  writeFileSync(join(pinned, "node"), "#!/bin/sh\nexit 127\n", { mode: 0o755 });
+  const tools = [
+    "tools/run.mjs",
+    "tools/runtime.mjs",
+    "package-lock.json",
+    ".cache/packages.stamp",
+  ];
+  for (const path of ["bin", "dist", "package.json", ...tools]) {
+    cpSync(join(projectRoot, path), join(clone, path), { recursive: true });
+  }
+  // An empty src/ must not count as newer than dist/.
+  utimesSync(join(clone, "src"), 0, 0);
+  const options = { cwd: clone, path: nodeFolder(nodeVersions[0]) };
+  assert.match(run("bin/etcd", ["--version"], options), /on Node v20\./);
+  assert.match(
+    run("node", ["tools/run.mjs", "dist/quorate.js", "version"], options),
+    /on Node v20\./,
+  );
+  // The tests are TypeScript, so they get a newer Node.
+  mkdirSync(join(clone, ".cache/runtime"));
+  symlinkSync(join(nodeFolder("24.24.0"), "../.."), join(clone, ".cache/runtime/node_modules"));
+  assert.equal(run("node", ["tools/run.mjs", "--version"], options), "v24.24.0\n");
 });
 
 test("a copied script says that it must be linked", () => {
@@ -74,6 +115,19 @@ test("started by `node` alone, the server limits its semi-spaces as bin/etcd doe
     environment,
   });
   assert.notEqual(await heapLimit(chosen), await heapLimit(byScript));
+});
+
+test("`quorate version`, the log and the metrics name the same version and commit", async () => {
+  const json = run(join(projectRoot, "bin/quorate"), ["version", "--json"], { cwd: folder });
+  const { quorate, commit } = JSON.parse(json) as { quorate: string; commit: string };
+  assert.match(
+    commit,
+    existsSync(join(projectRoot, ".git")) ? /^[\da-f]{8,}(-dirty)?$/ : /^unknown$/,
+  );
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  assert.match(server.log, new RegExp(`"git-sha":"${commit}".*"quorate-version":"${quorate}"`));
+  const metrics = await (await fetch(`http://${server.endpoint}/metrics`)).text();
+  assert.ok(metrics.includes(`quorate_build_info{commit="${commit}",version="${quorate}"} 1`));
 });
 
 test("a debugger that a signal opened while Node was starting is closed", async (t) => {

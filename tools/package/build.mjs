@@ -1,7 +1,8 @@
 // node tools/package/build.mjs [--types] [--into FOLDER]: bundles every program and library entry point
 // from src/ into dist/, or into FOLDER/dist. `--types` adds type declarations. This is plain JavaScript,
 // because an install from git runs it on the user's Node.
-import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { root } from "../runtime.mjs";
@@ -69,6 +70,13 @@ function facadeOf({ fileName, exports }) {
   return `const script = require("./${fileName}");\n${lines.join("")}`;
 }
 
+/** The commit that is built, with "-dirty" after edits. A copy of the sources without git has none. */
+function commit() {
+  if (!existsSync(join(root, ".git"))) return "unknown";
+  const args = ["describe", "--always", "--dirty", "--abbrev=8", "--exclude=*"];
+  return spawnSync("git", args, { cwd: root, encoding: "utf8" }).stdout?.trim() || "unknown";
+}
+
 function write(directory, chunks, pageChunks) {
   const put = (name, text) => writeFileSync(join(directory, name), text);
   const textOf = (code) => code.replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n");
@@ -78,6 +86,7 @@ function write(directory, chunks, pageChunks) {
     writeFileSync(join(directory, fileName), text, { mode: 0o755 });
   }
   cpSync(join(root, "src/io/host/node/addon"), join(directory, "addon"), { recursive: true });
+  put("commit.txt", commit());
   put("client.js", facadeOf(client));
   put("etcdctl-script.js", etcdctlScript);
   put("log-callers.json", JSON.stringify(logCallers(chunks)));

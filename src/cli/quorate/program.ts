@@ -35,9 +35,10 @@ const serverFlags = async (): Promise<string> =>
   (await import("../../server/embed/index.ts")).flagsText();
 
 /** Declares a program that has its own command tree, help and completion. */
-const tool = (name: "ctl" | "utl", short: string): CommandSpec => ({
+const tool = (name: "ctl" | "utl", short: string, commands: string): CommandSpec => ({
   use: `${name} [command]`,
   short,
+  suggestFor: commands.split(" "),
   delegate: {
     run: delegates[name],
     help: (topics) => delegates[name]([...topics, "--help"]),
@@ -106,12 +107,11 @@ const playground: CommandSpec = {
 };
 
 async function printVersion({ out }: Call, asJson: boolean): Promise<void> {
-  const { etcdVersion, quorateVersion, versionText } = await import("../../server/embed/index.ts");
-  out(
-    asJson
-      ? `${JSON.stringify({ quorate: quorateVersion(), etcd: etcdVersion, node: process.versions.node })}\n`
-      : `quorate Version: ${quorateVersion()}\n${versionText()}`,
-  );
+  const { etcdVersion, gitSha, quorateVersion, versionText } =
+    await import("../../server/embed/index.ts");
+  const quorate = quorateVersion();
+  const versions = { quorate, commit: gitSha, etcd: etcdVersion, node: process.versions.node };
+  out(asJson ? `${JSON.stringify(versions)}\n` : `quorate Version: ${quorate}\n${versionText()}`);
 }
 
 const version: CommandSpec = {
@@ -137,8 +137,17 @@ const groups = [
     id: "tools",
     title: "etcd's tools:",
     commands: [
-      tool("ctl", "etcdctl: read and write keys, manage members and users"),
-      tool("utl", "etcdutl: work on the files of a stopped member"),
+      tool(
+        "ctl",
+        "etcdctl: read and write keys, manage members and users",
+        "alarm auth check compaction defrag del downgrade elect endpoint get lease lock make-mirror " +
+          "member move-leader put role snapshot txn user watch",
+      ),
+      tool(
+        "utl",
+        "etcdutl: work on the files of a stopped member",
+        "defrag hashkv migrate snapshot",
+      ),
     ],
   },
 ];

@@ -15,7 +15,7 @@ export {
 export { type TerminalOutput, runServer } from "./run.ts";
 export type { StartOptions } from "./start.ts";
 export type { RunningServer as RunningMember } from "./supervisor.ts";
-export { etcdVersion, quorateVersion, versionText } from "./version.ts";
+export { etcdVersion, gitSha, quorateVersion, versionText } from "./version.ts";
 
 /** Loads the member's code lazily, because --version and a refused flag need none of it. */
 export const loadStart = (): Promise<typeof start> => import("./start.ts");

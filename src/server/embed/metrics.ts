@@ -25,6 +25,7 @@ import {
 } from "../metrics/index.ts";
 import { type Config, type FeatureGates, type GateName, gateStage } from "../config/index.ts";
 import type { ListenContext } from "./listen-context.ts";
+import { gitSha, quorateVersion } from "./version.ts";
 
 /** Clients choose this label, so further versions count as unknown. */
 const clientVersionsMax = 32;
@@ -113,6 +114,7 @@ export class ServerMetrics {
       clients: this.#clients,
       gates: gatesOf(this.#gates),
       runtime: `node ${process.version}`,
+      build: [quorateVersion(), gitSha],
     });
   }
 }

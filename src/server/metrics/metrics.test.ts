@@ -74,6 +74,7 @@ test("a running member feeds its families, and every call is counted by its meth
     clients: new Map([["3.7", { unary: 4, stream: 5 }]]),
     gates: { AllAlpha: { isOn: false, stage: "ALPHA" } },
     runtime: "node",
+    build: ["0.0.0", "unknown"],
   });
   counts.get("/etcdserverpb.KV/Put")!.end(0);
   counts.get("/etcdserverpb.KV/Put")!.seconds!.observe(0.3);

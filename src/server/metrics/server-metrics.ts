@@ -4,7 +4,7 @@ import { AlarmType } from "../../core/proto/index.ts";
 import type { GrpcStats } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import type { KindSeconds, EtcdMember } from "../member/index.ts";
-import type { Sample } from "./family.ts";
+import { gauge, type Sample } from "./family.ts";
 import type { MetricsRegistry } from "./registry.ts";
 
 export interface HealthCounts {
@@ -23,6 +23,7 @@ export interface ServerSources {
   /** Feature gates with their stage. */
   readonly gates: Readonly<Record<string, { readonly isOn: boolean; readonly stage: string }>>;
   readonly runtime: string;
+  readonly build: readonly [version: string, commit: string];
 }
 
 const alarmNames: Readonly<Record<number, string>> = {
@@ -36,7 +37,8 @@ export function feedServer(registry: MetricsRegistry, sources: ServerSources): v
   feedClients(registry, sources);
 }
 
-function feedMember(registry: MetricsRegistry, { server, gates, runtime }: ServerSources): void {
+function feedMember(registry: MetricsRegistry, sources: ServerSources): void {
+  const { server, gates, runtime, build } = sources;
   const { member, options } = server;
   const { meters } = member;
   const id = id64Hex(server.memberId);
@@ -44,6 +46,11 @@ function feedMember(registry: MetricsRegistry, { server, gates, runtime }: Serve
   registry.feed("etcd_server_id", () => one(id));
   registry.feed("etcd_server_version", () => one(options.serverVersion));
   registry.feed("etcd_server_go_version", () => one(runtime));
+  const labels = ["version", "commit"];
+  registry.add([
+    gauge("quorate_build_info", "1 for Quorate's own version and commit.", { labels }),
+  ]);
+  registry.feed("quorate_build_info", () => [{ labels: build, value: 1 }]);
   registry.feed("etcd_cluster_version", () => {
     const version = server.cluster.version?.replace(/\.\d+$/, "");
     return version === undefined ? [] : one(version);
