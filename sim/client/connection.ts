@@ -21,10 +21,11 @@ import type { SimMember } from "../member/member.ts";
 import type { World } from "../world.ts";
 import { SimCall } from "./call.ts";
 
-interface Host extends Pick<ClientHost, "after"> {
+interface Host extends Pick<ClientHost, "after" | "nowMs"> {
   readonly world: World;
   readonly source: RandomSource;
   readonly connections: Set<SimConnection>;
+  readonly answerDelayMs: number;
 }
 
 const delayMsMax = 20;
@@ -59,6 +60,7 @@ export class SimConnection implements Connection {
   readonly #services: Services;
   readonly #delayMs: number;
   readonly #calls = new Set<SimCall>();
+  #lastAnswerMs = 0;
   #isDying = false;
   #isSilent = false;
 
@@ -84,9 +86,7 @@ export class SimConnection implements Connection {
           ? errors.noLeader()
           : undefined,
       toServer: (run) => this.#toServer(run, request.path),
-      toClient: (run) => {
-        if (!this.#process.isDead && !this.#isSilent) this.#host.after(this.#delayMs, run);
-      },
+      toClient: (run) => this.#toClient(run),
       ended: () => this.#calls.delete(call),
     });
     this.#calls.add(call);
@@ -119,6 +119,15 @@ export class SimConnection implements Connection {
     this.#isDying = true;
     if (this.#host.source.below(4) === 0) this.silence();
     else this.#host.after(this.#delayMs, () => this.close());
+  }
+
+  #toClient(run: () => void): void {
+    if (this.#process.isDead || this.#isSilent) return;
+    const nowMs = this.#host.nowMs();
+    // An answer does not overtake an earlier one when the delay ends.
+    const waitMs = Math.max(this.#delayMs + this.#host.answerDelayMs, this.#lastAnswerMs - nowMs);
+    this.#lastAnswerMs = nowMs + waitMs;
+    this.#host.after(waitMs, run);
   }
 
   #toServer(run: () => void, path: string): void {

@@ -18,6 +18,10 @@ export class SimClientHost implements ClientHost {
   readonly timers = new Set<() => void>();
   /** While false, every dial is refused. */
   isReachable = true;
+  /** Answers take this much longer, as behind a slow proxy. */
+  answerDelayMs = 0;
+  /** A new connection's greeting takes this much longer. */
+  greetingDelayMs = 0;
   readonly #due: (() => void)[] = [];
   /** The first world. Its loop keeps the clients' time. */
   readonly #clock: World;
@@ -50,7 +54,7 @@ export class SimClientHost implements ClientHost {
   }
 
   async dial(endpoint: Endpoint, signal?: AbortSignal): Promise<Connection> {
-    await this.sleep(dialMs);
+    await this.sleep(dialMs + this.greetingDelayMs);
     const member = this.world.members.find(({ name }) => endpoint.text === `${name}:2379`);
     if (member?.isReady !== true || !this.isReachable) throw new Error("connection refused");
     // The kernel of a frozen member accepts the connection, but the greeting takes the process.

@@ -18,29 +18,43 @@ test("mistakes in plain JavaScript are named before anything is sent", async () 
   await assert.rejects(etcd.lease(10 as never), /ttlSeconds: 10/);
 });
 
-test("an option that is wrong or unknown is a TypeError that names it", async () => {
+test("an option that is wrong or misspelt is a TypeError that names it", async () => {
   await using etcd = connect(`unix://${import.meta.dirname}/no-server`);
   const any = (value: unknown): never => value as never;
   const mistakes: [() => unknown, RegExp][] = [
     [() => etcd.put("k", "v", { lease: any(Promise.resolve()) }), /lease .* is an await missing/],
     [() => etcd.put("k", "v", { lease: any("123") }), /lease of put must be a Lease/],
-    [() => etcd.put("k", "v", any({ ttl: 1 })), /put has no option ttl;/],
-    [() => etcd.put("k", "v", { ttlSeconds: 1, lease: 1n }), /cannot be combined/],
+    [() => etcd.put("k", "v", any({ ttl: 1 })), /put has no option ttl; did you mean ttlSeconds/],
+    [() => etcd.put("k", "v", { ttlSeconds: 1, keepLease: true }), /only update/],
     [() => etcd.put("k", "v", any({ ifAbsent: true, ifPresent: true })), /give one of/],
     [() => etcd.get("k", { revision: NaN }), /revision of get must be a whole number, not NaN/],
     [() => etcd.delete(any({ prefix: "a" }), { ifUnchanged: 1 }), /one key/],
     [() => etcd.delete(any({ from: "a", until: "b" })), /a range is/],
-    [() => etcd.update("k", () => "", any({ ifAbsent: true })), /update has no option ifAbsent/],
+    [
+      () => etcd.update("k", () => "", any({ ifAbsent: true })),
+      /ifAbsent of update must be absent/,
+    ],
+    [() => etcd.delete("k", any({ ifPresent: true })), /no such guard/],
+    [() => op.put("k", "v", any({ ifUnchanged: 1 })), /no such guard/],
+    ...[
+      "ifabsent",
+      "if_absent",
+      "ifAbsnet",
+      "ifNotExists",
+      "leaseId",
+      "prevKv",
+      "singal",
+      "timeoutSeconds",
+    ].map((name): [() => unknown, RegExp] => [
+      () => etcd.put("k", "v", { [name]: true }),
+      /did you mean/,
+    ]),
     [() => etcd.list("k", { sort: any({ by: "name" }) }), /by of sort must be "key"/],
     [() => etcd.watch("k", any({ only: "puts" })), /only of watch/],
-    [() => etcd.history("k", any({ since: 1 })), /history has no option since/],
+    [() => etcd.history("k", any({ rev: 1 })), /did you mean revision/],
     [() => etcd.view("k", any({ timeout: 1 })), /view has no option timeout/],
     [() => etcd.lock("k", any({ ttl: 1 })), /lock has no option ttl/],
     [() => etcd.lock("k", { lease: any(1n) }), /must be a Lease/],
-    [
-      () => etcd.lock("k", { lease: any({ id: 1n, lost: {} }), ttlSeconds: 1 }),
-      /cannot be combined/,
-    ],
     [() => Reflect.apply(connect, undefined, ["a:1", {}]), /connect takes no options here/],
     [() => (etcd as Untyped).election("k", { ttlSeconds: 1 }), /pass them to campaign/],
     [() => (etcd as Untyped).semaphore("k", 1, { ttlSeconds: 1 }), /pass them to acquire/],
@@ -49,7 +63,7 @@ test("an option that is wrong or unknown is a TypeError that names it", async ()
     [() => etcd.transact((draft) => (draft as Untyped<"delete">).delete("k", {})), /to guard it/],
     [() => etcd.lease({ ttlSeconds: any("10") }), /ttlSeconds of lease/],
     [() => etcd.txn().then(any([op.get("k")])), /made by `op`/],
-    [() => op.put("k", "v", any({ ttlSeconds: 1 })), /op.put has no option ttlSeconds/],
+    [() => op.put("k", "v", any({ ttlSeconds: 1 })), /cannot grant a lease/],
     [() => when.version("k", "=", any("1")), /must be a whole number/],
     [() => etcd.auth.allow("role", any("Read"), "k"), /"read" or "write"/],
     [() => etcd.auth.users(any({ timeout: 1 })), /has no option timeout/],

@@ -165,7 +165,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
 
 /**
  * Returns a client at once. Its first call opens the first connection.
- * @throws {TypeError} If an endpoint or an option is wrong or unknown.
+ * @throws {TypeError} If an endpoint or an option is wrong or misspelt.
  * @throws {Error} If there is no endpoint, or a TLS file cannot be read.
  * @example
  * const etcd = connect({ endpoints: ["10.0.0.1:2379", "10.0.0.2:2379", "10.0.0.3:2379"] });

@@ -3,7 +3,7 @@ import { errors } from "../core/errors/index.ts";
 import { makeWatchCreateRequest, type WatchResponse } from "../core/proto/codecs/index.ts";
 import type { KeyRange, Scope, Target } from "./keys.ts";
 import { type CallOptions, callRules, checkOptions, is } from "./options.ts";
-import { isTransient, type Session } from "./session.ts";
+import type { Session } from "./session.ts";
 import { eventOf, revisionOf, type WatchEvent } from "./watch/event.ts";
 import { CallError, methods, timeoutError } from "./wire/index.ts";
 
@@ -92,7 +92,7 @@ async function* read(
       next = Math.max(next, revisionReached(response) + 1);
     }
   } catch (error) {
-    if (limit.signal.aborted || !failover || !isTransient(error)) throw error;
+    if (limit.signal.aborted || !failover || !session.wire.isTransient(error)) throw error;
   } finally {
     cancel();
   }

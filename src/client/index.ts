@@ -43,7 +43,7 @@ export { connect, type ConnectOptions, type Etcd } from "./etcd.ts";
 export type { HistoryOptions } from "./history.ts";
 export type { Bytes, Range, Target } from "./keys.ts";
 export { bytes, type Codec, json, text, validated } from "./keyspace/codec.ts";
-export type { Entry, EntryEvent } from "./keyspace/entries.ts";
+export type { Entry, EntryEvent, InvalidValueOptions } from "./keyspace/entries.ts";
 export type { Keyspace, KeyspaceWatch } from "./keyspace/keyspace.ts";
 export type { KeyspaceView } from "./keyspace/keyspace-view.ts";
 export type { StandardSchema } from "./keyspace/standard-schema.ts";
@@ -70,10 +70,9 @@ export {
   type WriteOptions,
 } from "./operations.ts";
 export type { Pair } from "./pair.ts";
-export type { Claim } from "./recipes/claim.ts";
+export type { Claim, Lock } from "./recipes/claim.ts";
 export type { Election, Leadership, ObserveOptions } from "./recipes/election.ts";
 export type { LockOptions } from "./recipes/claim-queue.ts";
-export type { Lock } from "./recipes/lock.ts";
 export type { RegisterOptions, Registration, Registry } from "./recipes/registry.ts";
 export type { Permit, Semaphore } from "./recipes/semaphore.ts";
 export type { CallOptions } from "./options.ts";

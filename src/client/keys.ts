@@ -29,10 +29,13 @@ export const isOneKey = (target: Target): target is Bytes =>
 
 /** A misspelt `to` would leave the range open, and a delete would remove every key after `from`. */
 function checkRange(range: Range): void {
-  const given = Object.entries(range ?? {}).filter(([, value]) => value !== undefined);
-  const known = range !== null && "prefix" in range ? ["prefix"] : ["from", "to"];
-  if (range !== null && known[0]! in range && given.every(([name]) => known.includes(name))) return;
-  throw new TypeError("a range is { prefix } or { from, to }");
+  const { from, to, ...others } = (range ?? {}) as Record<string, unknown>;
+  const isKey = (value: unknown): boolean => typeof value === "string" || ArrayBuffer.isView(value);
+  const isWhole =
+    "prefix" in others
+      ? from === undefined && to === undefined
+      : from !== undefined && (to !== undefined || !Object.values(others).some(isKey));
+  if (!isWhole) throw new TypeError("a range is { prefix } or { from, to }");
 }
 
 const noBytes = new Uint8Array(0);

@@ -23,6 +23,7 @@ import {
   checkOptions,
   is,
   isObject,
+  noGuards,
   rule,
 } from "./options.ts";
 import { Pair, pairOf } from "./pair.ts";
@@ -54,7 +55,7 @@ export interface DeleteGuard {
 
 /** The options of `put` and `update`. */
 export interface PutOptions extends WriteOptions, CallOptions {
-  /** The key is deleted after this time, unless it is written again. It gets a lease of its own. */
+  /** The key is deleted after this time, unless it is written again. It gets a lease of its own, unless `lease` is given. */
   readonly ttlSeconds?: number | undefined;
 }
 
@@ -110,12 +111,12 @@ const ifUnchanged = rule("a pair or a revision", (value) =>
 );
 const ttlSeconds = rule("a number above 0", (value) => Number.isFinite(value) && Number(value) > 0);
 const updateRules = { ...writeRules, ttlSeconds, ...callRules };
-const putRules = { ifAbsent: is.boolean, ifPresent: is.boolean, ifUnchanged, ...updateRules };
+const putRules = { ...updateRules, ifAbsent: is.boolean, ifPresent: is.boolean, ifUnchanged };
 const getRules = { revision: is.integer, serializable: is.boolean, ...callRules };
-const deleteRules = { previous: is.boolean, ifUnchanged, ...callRules };
+const deleteRules = { ...noGuards, previous: is.boolean, ifUnchanged, ...callRules };
 
 /**
- * Every call throws a `TypeError` for a wrong argument or an unknown option, and an `EtcdError` if the
+ * Every call throws a `TypeError` for a wrong argument or a misspelt option, and an `EtcdError` if the
  * cluster refuses it or does not answer in time.
  */
 export class Kv {
@@ -143,7 +144,8 @@ export class Kv {
     checkOptions("put", options, putRules);
     const condition = conditionOf(key, options);
     const request = putRequest(this.scope, key, value, options);
-    if (options.ttlSeconds !== undefined) return await this.#putWithTtl(key, value, options);
+    if (options.ttlSeconds !== undefined && options.lease === undefined)
+      return await this.#putWithTtl(key, value, options);
     if (condition === undefined) {
       const { header, prevKv } = await this.session.send(methods.put, request, options);
       const previous = pairOf(prevKv, this.scope);
@@ -212,6 +214,8 @@ export class Kv {
 
   /**
    * Reads a key and writes the result of `change`. After a concurrent write it calls `change` again.
+   * Like any put, it removes the key's lease unless `keepLease` is set. With `keepLease`, `ttlSeconds`
+   * and `lease` apply only to a key that does not exist yet.
    * @throws {EtcdError} With `Code.DeadlineExceeded` if others keep coming first, and with
    * `isOutcomeUnknown` if the write may have been applied. It is never applied twice.
    * @example await etcd.update("visits", (before) => String(Number(before?.text ?? 0) + 1));
@@ -225,7 +229,14 @@ export class Kv {
     return await retryOnConflict<Written>(this.session, options, async (signal) => {
       const before = await this.get(key, { ...callOptionsOf(options), signal });
       const value = await abortable(change(before), signal);
-      const outcome = await this.put(key, value, { ...options, signal, ifUnchanged: before });
+      const keepsLease = options.keepLease === true && before !== undefined;
+      const lease = keepsLease ? { ttlSeconds: undefined, lease: undefined } : { keepLease: false };
+      const outcome = await this.put(key, value, {
+        ...options,
+        ...lease,
+        signal,
+        ifUnchanged: before,
+      });
       return outcome.written ? outcome : conflict;
     });
   }
@@ -291,9 +302,8 @@ export class Kv {
   async #putWithTtl(key: Bytes, value: Bytes, options: PutOptions): Promise<Written | NotWritten> {
     const { session } = this;
     const { ttlSeconds, timeoutMs = session.timeoutMs, ...rest } = options;
-    if (rest.lease !== undefined || rest.keepLease === true) {
-      throw new TypeError("ttlSeconds cannot be combined with lease or keepLease");
-    }
+    if (rest.keepLease === true)
+      throw new TypeError("only update combines ttlSeconds and keepLease");
     const endsMs = session.host.nowMs() + timeoutMs;
     const { ID } = await session.send(methods.leaseGrant, { TTL: Math.ceil(ttlSeconds!) }, options);
     // If this fails, the empty lease ends by its TTL.

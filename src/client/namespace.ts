@@ -6,9 +6,8 @@ import type { StandardSchema } from "./keyspace/standard-schema.ts";
 import { Kv } from "./kv.ts";
 import { checkNoOptions } from "./options.ts";
 import { ClaimQueue, type LockOptions } from "./recipes/claim-queue.ts";
-import { runWhileHeld } from "./recipes/claim.ts";
+import { Lock, runWhileHeld } from "./recipes/claim.ts";
 import { Election } from "./recipes/election.ts";
-import { Lock } from "./recipes/lock.ts";
 import { Registry } from "./recipes/registry.ts";
 import { Semaphore } from "./recipes/semaphore.ts";
 
@@ -23,11 +22,25 @@ export class Namespace extends Kv {
   }
 
   /**
+   * Returns entries with typed keys, and JSON values that a schema checks. `put` takes the schema's input,
+   * and reads return its output, with defaults and transforms applied.
+   * @throws {EtcdError} With `Code.InvalidArgument` if the template is malformed.
+   * @example const settings = etcd.keyspace("/cfg/{name}", z.object({ port: z.number().default(80) }));
+   */
+  keyspace<const Text extends string, Value, Input = Value>(
+    template: Text,
+    schema: StandardSchema<Input, Value>,
+  ): Keyspace<Text, Value, Input>;
+  /**
    * Returns entries with typed keys and values.
    * @throws {EtcdError} With `Code.InvalidArgument` if the template is malformed.
    * @example const services = etcd.keyspace("/svc/{env}/{name}", json<{ port: number }>());
    */
   keyspace<const Text extends string, Value, Input = Value>(
+    template: Text,
+    codec: Codec<Value, Input> | StandardSchema<Input, Value>,
+  ): Keyspace<Text, Value, Input>;
+  keyspace<const Text extends string, Value, Input>(
     template: Text,
     codec: Codec<Value, Input> | StandardSchema<Input, Value>,
   ): Keyspace<Text, Value, Input> {

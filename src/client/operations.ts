@@ -12,7 +12,7 @@ import {
   SortTarget,
 } from "../core/proto/codecs/index.ts";
 import { type Bytes, type KeyRange, type Scope, type Target, toBytes } from "./keys.ts";
-import { checkOptions, is, isObject, oneOf, rule } from "./options.ts";
+import { checkNoOptions, checkOptions, is, isObject, noGuards, oneOf, rule } from "./options.ts";
 import { Pair, pairOf } from "./pair.ts";
 import { CallError } from "./wire/index.ts";
 
@@ -84,7 +84,15 @@ export const writeRules = {
   ),
   keepLease: is.boolean,
   previous: is.boolean,
+  ...noGuards,
 };
+
+/** Checks the options of a put inside a transaction, which cannot grant a lease. */
+export function checkWriteOptions(call: string, options: WriteOptions): void {
+  const hasLease = (): boolean => options.lease !== undefined;
+  const ttlSeconds = rule("absent, because a transaction cannot grant a lease", hasLease);
+  checkOptions(call, options, { ...writeRules, ttlSeconds });
+}
 
 const sortRules = {
   by: oneOf(...Object.keys(sortTargets)),
@@ -167,20 +175,16 @@ const read = (request: ReturnType<typeof rangeRequest>): RequestOp => ({
   request: { case: "requestRange", value: request },
 });
 
-/** A guard or a revision that is passed here would otherwise be dropped. */
-function checkNoOptions(call: string, extra: unknown): void {
-  // Array.prototype.map passes an index, so only an object counts.
-  if (isObject(extra)) throw new TypeError(`${call} takes no options`);
-}
+const noOptions = "use a condition, or op.list";
 
 /**
- * Builders for the operations of a transaction. They throw a `TypeError` for a wrong or unknown option.
+ * Builders for the operations of a transaction. They throw a `TypeError` for a wrong or misspelt option.
  * @example await etcd.txn().then(op.put("a", "1"), op.delete({ prefix: "old/" })).commit();
  */
 export const op = {
   /** Writes a key. The result is the previous pair, if the option `previous` asks for it. */
   put: (key: Bytes, value: Bytes, options: WriteOptions = {}): Operation<Pair | undefined> => {
-    checkOptions("op.put", options, writeRules);
+    checkWriteOptions("op.put", options);
     return {
       request: (scope) => putOperation(putRequest(scope, key, value, options)).request(scope),
       result: (response, scope) => pairOf(answered(response, "responsePut").prevKv, scope),
@@ -188,7 +192,7 @@ export const op = {
   },
   /** Reads a key. The result is its pair, or undefined. */
   get(this: void, key: Bytes): Operation<Pair | undefined> {
-    checkNoOptions("op.get", arguments[1]);
+    checkNoOptions("op.get", arguments[1], noOptions);
     return {
       request: (scope) => read(rangeRequest(scope, key)),
       result: (response, scope) => pairOf(answered(response, "responseRange").kvs[0], scope),
@@ -205,7 +209,7 @@ export const op = {
   },
   /** Counts the keys of a range. */
   count(this: void, target: Target): Operation<number> {
-    checkNoOptions("op.count", arguments[1]);
+    checkNoOptions("op.count", arguments[1], noOptions);
     return {
       request: (scope) => read({ ...rangeRequest(scope, target), countOnly: true }),
       result: (response) => answered(response, "responseRange").count,
@@ -213,7 +217,7 @@ export const op = {
   },
   /** Deletes a key or a range. The result is the number of deleted keys. */
   delete(this: void, target: Target): Operation<number> {
-    checkNoOptions("op.delete", arguments[1]);
+    checkNoOptions("op.delete", arguments[1], noOptions);
     return {
       request: (scope) => deleteOperation(scope.range(target)).request(scope),
       result: (response) => answered(response, "responseDeleteRange").deleted,

@@ -1,4 +1,6 @@
 // Checks the options of public calls. A misspelt guard or a forgotten `await` must not go unnoticed.
+// Other fields are ignored, because programs pass objects of their own, such as `{ signal, requestId }`.
+import { editDistance } from "../base/index.ts";
 
 export interface Rule {
   /** Completes the sentence "the option must be …". */
@@ -67,7 +69,43 @@ export const callOptionsOf = ({
   endpoint,
 });
 
-/** Throws a TypeError for an unknown option or a wrong value. An undefined value counts as absent. */
+/** For the writes that have no guards. Ignoring one would turn a guarded write into a plain one. */
+export const noGuards: Rules = Object.fromEntries(
+  ["ifAbsent", "ifPresent", "ifUnchanged"].map((name) => [
+    name,
+    rule("absent, because this call has no such guard", (value) => value === false),
+  ]),
+);
+
+/** What other clients and etcdctl call our options, as `stemOf` gives it. */
+const synonyms = new Map([
+  ["user", "username"],
+  ["pass", "password"],
+  ["cacert", "cafile"],
+  ["rev", "revision"],
+  ["prevkv", "previous"],
+  ["ifnotexists", "ifabsent"],
+  ["ifexists", "ifpresent"],
+  ["learner", "islearner"],
+]);
+
+/** A name without its letter case, separators and unit: `timeout_ms` and `timeout` are the same. */
+const stemOf = (name: string): string =>
+  name
+    .toLowerCase()
+    .replaceAll(/[_-]/g, "")
+    .replace(/(?<=...)(?:ms|millis|secs?|seconds|id)$/, "");
+
+function isMisspelling(name: string, option: string): boolean {
+  // The options of `connect` may be passed to a call, for their `timeoutMs`.
+  if (name === "endpoints") return false;
+  const [given, wanted] = [synonyms.get(stemOf(name)) ?? stemOf(name), stemOf(option)];
+  if (given[0] !== wanted[0]) return false;
+  const isShuffled = given.split("").sort().join() === wanted.split("").sort().join();
+  return isShuffled || editDistance(given, wanted) <= Math.min(2, Math.floor(wanted.length / 4));
+}
+
+/** Throws a TypeError for a wrong value or a misspelt name. An undefined value counts as absent. */
 export function checkOptions(call: string, options: unknown, rules: Rules): void {
   if (!isObject(options) || isPromise(options) || Array.isArray(options)) {
     throw new TypeError(`the options of ${call} must be an object, not ${describe(options)}`);
@@ -76,7 +114,9 @@ export function checkOptions(call: string, options: unknown, rules: Rules): void
     const value = options[name];
     if (value === undefined) continue;
     if (!Object.hasOwn(rules, name)) {
-      throw new TypeError(`${call} has no option ${name}; it has ${Object.keys(rules).join(", ")}`);
+      const meant = Object.keys(rules).find((one) => !(one in options) && isMisspelling(name, one));
+      if (meant === undefined) continue;
+      throw new TypeError(`${call} has no option ${name}; did you mean ${meant}?`);
     }
     if (!rules[name]!.accepts(value))
       checkArgument(`the option ${name} of ${call}`, value, rules[name]!);

@@ -5,17 +5,15 @@ import { type CallOptions, callRules, checkOptions } from "./options.ts";
 import { WatchHub } from "./watch/hub.ts";
 import {
   abortScope,
-  type CallError,
+  exponentialBackoffMs,
   type Host,
-  isClosed,
-  isInterrupted,
   sleep,
   type UnaryMethod,
   type Wire,
   type WireCallOptions,
 } from "./wire/index.ts";
 
-const retryMs = 250;
+const backoff = { minMs: 100, maxMs: 2000 };
 
 export class Session {
   readonly wire: Wire;
@@ -47,32 +45,36 @@ export class Session {
   send<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
-    { signal, endpoint, idempotent, onUnknownOutcome, metadata, timeoutMs }: WireCallOptions,
+    { signal, endpoint, idempotent, timeoutMs }: WireCallOptions,
+    // Apart from the options, because those may be a user's object with fields of these names.
+    own: Pick<WireCallOptions, "metadata" | "onUnknownOutcome"> = {},
   ): Promise<Response> {
-    const options = {
-      signal,
-      endpoint,
-      idempotent,
-      onUnknownOutcome,
-      metadata,
-      timeoutMs: this.limitOf(timeoutMs),
-    };
+    const options = { ...own, signal, endpoint, idempotent, timeoutMs: this.limitOf(timeoutMs) };
     return traceCall(method.path, () => this.wire.call(method, request, options));
   }
 
   /** Makes a call that is safe to repeat, through any outage, until it is answered or aborted. */
-  async retryUntilAborted<Request, Response>(
+  retryUntilAborted<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
-    options: Pick<WireCallOptions, "signal" | "onUnknownOutcome">,
+    { signal, ...own }: Pick<WireCallOptions, "signal" | "onUnknownOutcome">,
   ): Promise<Response> {
-    for (;;) {
+    return this.retry(signal, () => this.send(method, request, { signal, ...unlimited }, own));
+  }
+
+  /** Runs `attempt` again, with backoff, as long as it fails for a reason that can pass. */
+  async retry<Result>(
+    signal: AbortSignal | undefined,
+    attempt: () => Promise<Result>,
+    mayPass = (error: unknown): boolean => this.wire.isTransient(error),
+  ): Promise<Result> {
+    for (let failures = 0; ; failures++) {
       try {
-        return await this.send(method, request, { ...options, ...unlimited });
+        return await attempt();
       } catch (error) {
-        if (options.signal?.aborted === true || !isTransient(error)) throw error;
+        if (signal?.aborted === true || !mayPass(error)) throw error;
       }
-      await this.sleep(retryMs, options.signal);
+      await this.sleep(exponentialBackoffMs(failures, backoff, this.host.random), signal);
     }
   }
 
@@ -95,7 +97,3 @@ export class Session {
 
 /** The options of a call that is safe to repeat and has no timeout. */
 export const unlimited = { timeoutMs: Infinity, idempotent: true } as const;
-
-/** True if a call failed because of an outage, so that a later one may succeed. */
-export const isTransient = (error: unknown): boolean =>
-  isInterrupted(error as CallError) && !isClosed(error);

@@ -7,12 +7,12 @@ import { conflict, retryOnConflict } from "./conflicts.ts";
 import { isCompacted } from "./error.ts";
 import type { Bytes, KeyRange, Scope, Target } from "./keys.ts";
 import {
+  checkWriteOptions,
   deleteOperation,
   putOperation,
   putRequest,
   rangeRequest,
   type WriteOptions,
-  writeRules,
 } from "./operations.ts";
 import { type CallOptions, callRules, checkNoOptions, checkOptions } from "./options.ts";
 import { Pair, pairOf } from "./pair.ts";
@@ -30,6 +30,8 @@ export class Draft {
   readonly #conditions = new Map<string, Condition>();
   /** The last put of each key that was not deleted afterwards. */
   readonly #puts = new Map<string, PutRequest>();
+  /** The keys that were read, and do not exist. */
+  readonly #absent = new Set<string>();
   readonly #deletes: KeyRange[] = [];
   #committed: Promise<boolean> | undefined;
 
@@ -58,21 +60,24 @@ export class Draft {
     const reading = this.#session.send(methods.range, request, this.#options);
     this.#revision ??= reading.then(({ header }) => header?.revision ?? 0).catch(() => 0);
     const pair = pairOf((await reading).kvs[0], this.#scope);
+    if (pair === undefined) this.#absent.add(id);
     this.#conditions.set(id, when.modRevision(key, "=", pair?.modRevision ?? 0));
     return pair;
   }
 
   /**
    * Writes a key at the commit. A later put or delete of the key replaces this one.
-   * @throws {TypeError} If an option is wrong or unknown, or the draft is committed.
+   * @throws {TypeError} If an option is wrong or misspelt, or the draft is committed.
    */
   put(key: Bytes, value: Bytes, options: WriteOptions = {}): void {
-    checkOptions("draft.put", options, writeRules);
+    checkWriteOptions("draft.put", options);
     this.#checkOpen();
     const request = putRequest(this.#scope, key, value, options);
     const id = latin1FromBytes(request.key);
     const earlier = this.#puts.get(id);
     const keepsEarlier = request.ignoreLease && earlier !== undefined;
+    // etcd refuses to keep the lease of a key that does not exist.
+    if (this.#absent.has(id)) request.ignoreLease = false;
     this.#puts.set(id, keepsEarlier ? { ...earlier, value: request.value } : request);
   }
 

@@ -120,17 +120,20 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     method: keyof typeof guardedMetadata,
     options: CallOptions,
   ): Promise<TxnResult<Then, Else>> {
-    return txn.#send({ ...options, metadata: guardedMetadata[method] });
+    return txn.#send(options, guardedMetadata[method]);
   }
 
-  async #send(options: WireCallOptions): Promise<TxnResult<Then, Else>> {
+  async #send(
+    options: CallOptions,
+    metadata?: WireCallOptions["metadata"],
+  ): Promise<TxnResult<Then, Else>> {
     const request = this.#request();
     const { compare, success, failure } = request;
     const method = hasWrite(success) || hasWrite(failure) ? methods.txn : readOnlyTxn;
     let mayHaveRun = false;
     const onUnknownOutcome = (): void => void (mayHaveRun = true);
     const response = await this.#session
-      .send(method, request, { ...options, onUnknownOutcome })
+      .send(method, request, options, { metadata, onUnknownOutcome })
       .catch((error: unknown) => {
         // Mark the error as not retryable. A caller that retried would read its own write, and apply its
         // change twice.

@@ -8,7 +8,7 @@ import { type Bytes, type Scope, type Target, toBytes } from "./keys.ts";
 import { Listing } from "./listing.ts";
 import { checkOptions, isPromise, waitRules } from "./options.ts";
 import { Keyed, Pair } from "./pair.ts";
-import { isTransient, type Session, unlimited } from "./session.ts";
+import { type Session, unlimited } from "./session.ts";
 import { Feed, needsReload } from "./watch/feed.ts";
 import {
   abortable,
@@ -43,8 +43,8 @@ export interface ViewSource {
   readonly session: Session;
   readonly scope: Scope;
   readonly target: Target;
-  /** Runs for each pair before the view shows it. It must not throw. */
-  readonly prepare?: (pair: Pair) => Promise<void>;
+  /** Runs for each new pair, and must not throw. With false, the view keeps what it had for the key. */
+  readonly admit?: (pair: Pair) => Promise<boolean>;
 }
 
 interface Listener {
@@ -258,7 +258,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
 
   /** Returns when the watch has ended and the keys must be read again. */
   async #applyEvents(): Promise<void> {
-    const { scope, prepare } = this.#source;
+    const { scope, admit } = this.#source;
     for (;;) {
       const response = await this.#feed?.take().catch((error: unknown) => {
         if (!needsReload(error)) throw error;
@@ -269,9 +269,11 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
         .map((encoded) => decodeEvent(encoded))
         .map(({ type, kv }) => ({ isPut: type !== EventType.DELETE, pair: new Pair(kv!, scope) }))
         .filter(({ pair }) => pair.modRevision > this.#revision);
-      if (prepare !== undefined) for (const one of events) if (one.isPut) await prepare(one.pair);
+      const refused = new Set<Pair>();
+      if (admit !== undefined)
+        for (const { isPut, pair } of events) if (isPut && !(await admit(pair))) refused.add(pair);
       for (const [at, { isPut, pair }] of events.entries()) {
-        this.#change(pair.keyBytes, isPut ? pair : undefined);
+        if (!refused.has(pair)) this.#change(pair.keyBytes, isPut ? pair : undefined);
         if (events[at + 1]?.pair.modRevision === pair.modRevision) continue;
         this.#revision = pair.modRevision;
         this.#notify();
@@ -280,37 +282,42 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 
   /** Starts a watch, reads all keys, and reports what is different. It outlasts any outage. */
-  async #reload(): Promise<void> {
+  #reload(): Promise<void> {
     const { session, scope, target } = this.#source;
     const { signal } = this.#lifetime;
-    for (;;) {
-      const feed = new Feed(session.watches, scope.range(target), {
-        onInterruption: "fail",
-        signal,
-      });
+    const attempt = async (): Promise<void> => {
+      const options = { onInterruption: "fail", signal } as const;
+      const feed = new Feed(session.watches, scope.range(target), options);
       try {
         await feed.ready;
         const { pairs, revision } = await this.#readAll(signal);
         // The events of a watch that has ended meanwhile may belong to another history.
         this.#feed = feed.isOver ? undefined : feed;
-        return this.#replace(pairs, revision);
+        this.#replace(pairs, revision);
       } catch (error) {
         feed.end(undefined);
-        if (signal.aborted || !(needsReload(error) || isTransient(error))) throw error;
+        throw error;
       }
-      await session.sleep(reloadMsMax, signal);
-    }
+    };
+    return session.retry(
+      signal,
+      attempt,
+      (error) => needsReload(error) || session.wire.isTransient(error),
+    );
   }
 
   async #readAll(signal: AbortSignal): Promise<{ pairs: Map<string, Pair>; revision: number }> {
-    const { session, scope, target, prepare } = this.#source;
+    const { session, scope, target, admit } = this.#source;
     const found = { pairs: new Map<string, Pair>(), revision: 0 };
     for await (const page of new Listing(session, scope, target, {
       signal,
       ...unlimited,
     }).pages()) {
-      for (const pair of page.pairs) found.pairs.set(idOf(pair.keyBytes), pair);
-      if (prepare !== undefined) for (const pair of page.pairs) await prepare(pair);
+      for (const pair of page.pairs) {
+        const id = idOf(pair.keyBytes);
+        const shown = admit === undefined || (await admit(pair)) ? pair : this.#pairs.get(id);
+        if (shown !== undefined) found.pairs.set(id, shown);
+      }
       found.revision = page.revision;
     }
     return found;

@@ -26,6 +26,7 @@ test("every job gets one result, and the configuration follows", async (t) => {
     return child;
   };
   for (const file of ["worker.mjs", "config.mjs"]) project.paste("client-examples.md", file);
+  project.link("zod");
   const [doomed, survivor, config] = [
     start("worker.mjs"),
     start("worker.mjs"),
@@ -51,7 +52,11 @@ test("every job gets one result, and the configuration follows", async (t) => {
     if (round === 1) doomed.kill("SIGKILL");
     await Promise.all(victims.map((member) => member.kill()));
     await Promise.all(victims.map((member) => member.restart()));
-    await etcd.put("config/level", mark, { idempotent: true });
+    await etcd.put("config/api", '{"workers":"8"}', { idempotent: true });
+    await until("the report of the typo", () =>
+      Promise.resolve(/ignored config.api: .*\n$/.test(printed) || undefined),
+    );
+    await etcd.put("config/api", JSON.stringify({ level: mark }), { idempotent: true });
     await until("the new level", () => Promise.resolve(printed.endsWith(`${mark}\n`) || undefined));
   }
 

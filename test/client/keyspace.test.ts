@@ -1,7 +1,10 @@
 // Tests typed keyspaces: their keys, their values, and entries that do not match.
 import assert from "node:assert/strict";
-import { Code, json, type StandardSchema, text } from "../../src/client/index.ts";
-import { testsOnEachServer, take } from "./servers.ts";
+import { type } from "arktype";
+import * as v from "valibot";
+import { z } from "zod";
+import { Code, type EtcdError, json, type StandardSchema, text } from "../../src/client/index.ts";
+import { FaultyProxy, testsOnEachServer, take } from "./servers.ts";
 
 interface Service {
   readonly port: number;
@@ -121,3 +124,75 @@ onEach(
     await assert.rejects(take(services.list(), 9), malformed);
   },
 );
+
+onEach("with onInvalid, a typo is reported and the last good value stays", async (fixture) => {
+  await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+  const etcd = fixture.connect();
+  const services = fixture.connect({ endpoints: proxy.endpoint }).keyspace("/typo/{name}", service);
+  const reported = new Set<string | undefined>();
+  const options = { onInvalid: ({ key }: EtcdError) => void reported.add(key) };
+  await etcd.put("/typo/a", '{"port":1}');
+  await etcd.put("/typo/never", "{");
+  await using view = await services.view({}, options);
+  const [changes, watch] = [view.changes(), services.watch({}, options)];
+  await watch.ready;
+  const ports = (): number[] => [...view].map(({ value }) => value.port);
+  await etcd.put("/typo/a", '{"port":2}');
+  await etcd.put("/typo/a", '{"port":"3"}');
+  await etcd.put("/typo/b", '{"port":4}');
+  await view.until((now) => now.has({ name: "b" }));
+  assert.deepEqual([ports(), view.size, [...reported]], [[2, 4], 2, ["/typo/never", "/typo/a"]]);
+  assert.equal((await take(services.list({}, options), 9)).length, 1);
+  proxy.cut();
+  await etcd.put("/typo/b", '{"port":5}');
+  await view.until((now) => now.get({ name: "b" })?.value.port === 5);
+  assert.deepEqual(ports(), [2, 5]);
+  const portsOf = async (events: typeof changes, count: number) =>
+    (await take(events, count)).map((event) => event.type === "put" && event.value.port);
+  assert.deepEqual(await portsOf(changes, 2), [2, 5]);
+  assert.deepEqual(await portsOf(watch, 3), [2, 4, 5]);
+});
+
+onEach("defaults and transforms work with zod, Valibot and ArkType", async (fixture) => {
+  const etcd = fixture.connect();
+  const split = (hosts: string): string[] => hosts.split(",");
+  const withZod = etcd.keyspace(
+    "/zod/{name}",
+    z.object({ port: z.number().default(4), hosts: z.string().transform(split) }),
+  );
+  const withValibot = etcd.keyspace(
+    "/valibot/{name}",
+    v.object({ port: v.optional(v.number(), 4), hosts: v.pipe(v.string(), v.transform(split)) }),
+  );
+  const withArkType = etcd.keyspace(
+    "/ark/{name}",
+    type({ port: "number = 4", hosts: type("string").pipe(split) }),
+  );
+  for (const settings of [withZod, withValibot, withArkType]) {
+    await settings.put({ name: "a" }, { hosts: "x,y" });
+    const value: { port: number; hosts: string[] } = (await settings.get({ name: "a" }))!.value;
+    assert.deepEqual(value, { port: 4, hosts: ["x", "y"] });
+  }
+  // @ts-expect-error: put takes the schema's input.
+  await assert.rejects(withZod.put({ name: "a" }, { hosts: ["x"] }), /invalid value/);
+});
+
+onEach("a value that JSON would spoil is not written", async (fixture) => {
+  const etcd = fixture.connect();
+  const spoiled: [StandardSchema, unknown][] = [
+    [z.set(z.string()), new Set(["a"])],
+    [z.map(z.string(), z.number()), new Map([["a", 1]])],
+    [z.object({ at: z.date() }), { at: new Date(0) }],
+    [v.number(), Infinity],
+    [type("Date"), new Date(0)],
+  ];
+  for (const [schema, value] of spoiled)
+    await assert.rejects(
+      etcd.keyspace("/spoiled", schema).put({}, value),
+      /could not be read back/,
+    );
+  assert.equal(await etcd.get("/spoiled"), undefined);
+  const dates = etcd.keyspace("/date", z.coerce.date());
+  await dates.put({}, new Date(5));
+  assert.deepEqual((await dates.get({}))?.value, new Date(5));
+});

@@ -1,5 +1,13 @@
 // An empty project with the built package in its node_modules, as a reader of the manual has it.
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { projectRoot } from "../project-root.ts";
@@ -17,6 +25,11 @@ export class UserProject implements Disposable {
 
   program(name: string): string {
     return join(this.#package, "bin", name);
+  }
+
+  /** Adds one of this repository's development dependencies. */
+  link(name: string): void {
+    symlinkSync(join(projectRoot, "node_modules", name), join(this.folder, "node_modules", name));
   }
 
   write(file: string, text: string): void {

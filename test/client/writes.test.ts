@@ -130,3 +130,21 @@ onEach("a draft is committed once, and refuses later writes", async (fixture) =>
   assert.throws(() => ended.put("once", "late"), /is an await missing/);
   assert.throws(() => ended.delete("once"), /is an await missing/);
 });
+
+onEach("a counter that expires keeps its first lease through updates", async (fixture) => {
+  const etcd = fixture.connect();
+  const addOne = (before?: { text: string }): string => String(Number(before?.text ?? 0) + 1);
+  const options = { keepLease: true, ttlSeconds: 600 };
+  await etcd.update("expiring", addOne, options);
+  const { lease } = (await etcd.get("expiring"))!;
+  await etcd.update("expiring", addOne, options);
+  await etcd.transact(async (draft) => {
+    for (const key of ["expiring", "lasting"])
+      draft.put(key, addOne(await draft.get(key)), { keepLease: true });
+  });
+  await etcd.update("also lasting", addOne, { keepLease: true });
+  const pair = await etcd.get("expiring");
+  assert.notEqual(lease, 0n);
+  assert.deepEqual([pair?.text, pair?.lease], ["3", lease]);
+  assert.equal((await etcd.get("lasting"))?.text, "1");
+});

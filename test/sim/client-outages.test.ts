@@ -1,6 +1,8 @@
-// The client through one bad member, and through a restore. QUORATE_CLIENT_SEEDS=1-50 runs other seeds.
+// The client through one bad member, a slow cluster, a changed password and a restore.
+// QUORATE_CLIENT_SEEDS=1-50 runs other seeds.
 import { test } from "node:test";
 import { outages, runOutage } from "../../sim/client/availability.ts";
+import { runPasswordChange, runSlowCluster } from "../../sim/client/passing-trouble.ts";
 import { runRestore } from "../../sim/client/restore.ts";
 
 const [first = 1, last = first] = (process.env["QUORATE_CLIENT_SEEDS"] ?? "1")
@@ -12,6 +14,16 @@ for (let seed = first; seed <= last; seed++) {
     test(`no read, later put or lease is lost when ${outage} (seed ${seed})`, () =>
       runOutage(outage, seed));
   }
+  for (const [delayMs, ttlSeconds] of [
+    [2500, 30],
+    [3000, 5],
+    [8000, 30],
+  ] as const) {
+    test(`a lock of ${ttlSeconds} s is kept while answers take ${delayMs} ms (seed ${seed})`, () =>
+      runSlowCluster(seed, { delayMs, ttlSeconds }));
+  }
+  test(`views, watches, locks and registrations outlast a late password (seed ${seed})`, () =>
+    runPasswordChange(seed));
   for (const restoreSeed of [2 * seed, 2 * seed + 1]) {
     test(`after a restore views reload, watches throw and locks are lost (seed ${restoreSeed})`, () =>
       runRestore(restoreSeed));

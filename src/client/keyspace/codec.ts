@@ -30,8 +30,8 @@ export const json = <Value>(): Codec<Value> => ({
 });
 
 /**
- * Returns a codec for JSON that a validator checks, when it is written and when it is read. It refuses a
- * value with an `EtcdError` whose `cause` has the issues.
+ * Returns a codec for JSON that a validator checks, when it is written and when it is read. It also refuses
+ * a value that would be invalid after its way through JSON. The `EtcdError`'s `cause` has the issues.
  */
 export const validated = <Input, Output>(
   schema: StandardSchema<Input, Output>,
@@ -39,7 +39,10 @@ export const validated = <Input, Output>(
   encode: async (value) => {
     await validate(schema, value);
     // Store the schema's input, so that it validates again when read.
-    return JSON.stringify(value);
+    const stored = JSON.stringify(value) ?? "null";
+    // JSON turns a Set into {}, a Date into text, and Infinity into null.
+    await validate(schema, JSON.parse(stored), "the value could not be read back from its JSON");
+    return stored;
   },
   decode: (stored) => validate(schema, JSON.parse(textOf(stored, "the value"))),
 });
@@ -47,10 +50,11 @@ export const validated = <Input, Output>(
 async function validate<Input, Output>(
   schema: StandardSchema<Input, Output>,
   value: unknown,
+  problem = "invalid value",
 ): Promise<Output> {
   const result = await schema["~standard"].validate(value);
   if (result.issues === undefined) return result.value;
-  throw new CallError(Code.InvalidArgument, `invalid value: ${issuesText(result.issues)}`, {
+  throw new CallError(Code.InvalidArgument, `${problem}: ${issuesText(result.issues)}`, {
     cause: result.issues,
   });
 }

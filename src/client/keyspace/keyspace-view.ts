@@ -1,9 +1,17 @@
 // A view whose keys and values are those of a keyspace.
 import { closing } from "../generators.ts";
+import { checkOptions } from "../options.ts";
 import type { Pair } from "../pair.ts";
 import { View, type ViewOptions, type ViewSource } from "../view.ts";
 import type { Codec } from "./codec.ts";
-import { decodeEntry, type Entry, type EntryEvent, match } from "./entries.ts";
+import {
+  decodeOrSkip,
+  type Entry,
+  type EntryEvent,
+  type InvalidValueOptions,
+  invalidValueRules,
+  match,
+} from "./entries.ts";
 import type { Parameters, Template } from "./template.ts";
 
 export interface Selection<Text extends string, Value> {
@@ -16,8 +24,8 @@ export interface Selection<Text extends string, Value> {
 type Decoded<Text extends string, Value> = WeakMap<Pair, Entry<Text, Value> | { error: unknown }>;
 
 /**
- * The entries of a keyspace in memory, which follow the cluster like a `View`. Reading an entry with a
- * malformed value throws an `EtcdError` that names the key.
+ * The entries of a keyspace in memory, which follow the cluster like a `View`. With `onInvalid` it keeps
+ * the last good entry of a key whose value is malformed. Without it, reading that entry throws.
  */
 export class KeyspaceView<Text extends string, Value>
   implements Iterable<Entry<Text, Value>>, AsyncDisposable
@@ -39,20 +47,22 @@ export class KeyspaceView<Text extends string, Value>
   static async open<Text extends string, Value>(
     source: Pick<ViewSource, "session" | "scope">,
     selection: Selection<Text, Value>,
-    options: ViewOptions,
+    options: ViewOptions & InvalidValueOptions,
   ): Promise<KeyspaceView<Text, Value>> {
+    checkOptions("view", options, invalidValueRules);
     const { template, codec, parameters } = selection;
     const decoded: Decoded<Text, Value> = new WeakMap();
-    const prepare = async (pair: Pair): Promise<void> => {
+    const admit = async (pair: Pair): Promise<boolean> => {
       const found = match(template, pair, parameters);
-      if (found === undefined) return;
-      decoded.set(
-        pair,
-        await decodeEntry(codec, pair, found).catch((error: unknown) => ({ error })),
-      );
+      if (found === undefined) return false;
+      const entry = await decodeOrSkip(codec, pair, found, options).catch((error: unknown) => ({
+        error,
+      }));
+      if (entry !== undefined) decoded.set(pair, entry);
+      return entry !== undefined;
     };
     const target = { prefix: template.prefix(parameters) };
-    const view = await View.open({ ...source, target, prepare }, options);
+    const view = await View.open({ ...source, target, admit }, options);
     return new KeyspaceView(view, selection, decoded);
   }
 
@@ -66,9 +76,9 @@ export class KeyspaceView<Text extends string, Value>
     return this.#view.isCurrent;
   }
 
-  /** The number of entries. Reading it counts them. */
+  /** The number of entries. */
   get size(): number {
-    return [...this.#view.values()].filter((pair) => this.#decoded.has(pair)).length;
+    return this.#view.size;
   }
 
   /** Returns an entry, or undefined. */
@@ -76,18 +86,14 @@ export class KeyspaceView<Text extends string, Value>
     return this.#entryOf(this.#view.get(this.#selection.template.key(parameters)));
   }
 
-  /** Returns true if the entry exists, even with a malformed value. */
+  /** Returns true if the entry exists, even if reading it would throw. */
   has(parameters: Parameters<Text>): boolean {
-    const pair = this.#view.get(this.#selection.template.key(parameters));
-    return pair !== undefined && this.#decoded.has(pair);
+    return this.#view.has(this.#selection.template.key(parameters));
   }
 
   /** Iterates over the entries, in no particular order. */
   *values(): Generator<Entry<Text, Value>, void, undefined> {
-    for (const pair of this.#view.values()) {
-      const entry = this.#entryOf(pair);
-      if (entry !== undefined) yield entry;
-    }
+    for (const pair of this.#view.values()) yield this.#entryOf(pair)!;
   }
 
   [Symbol.iterator](): Generator<Entry<Text, Value>, void, undefined> {

@@ -2,12 +2,20 @@
 import { closing } from "../generators.ts";
 import type { Scope } from "../keys.ts";
 import type { DeleteGuard, GetOptions, Guard, Kv, NotWritten, PutOptions, Written } from "../kv.ts";
-import type { CallOptions } from "../options.ts";
+import { type CallOptions, checkOptions } from "../options.ts";
 import type { Session } from "../session.ts";
 import type { ViewOptions } from "../view.ts";
 import type { Watch, WatchOptions } from "../watch/watch.ts";
 import { type Codec, encodeWith } from "./codec.ts";
-import { decodeEntry, type Entry, type EntryEvent, match } from "./entries.ts";
+import {
+  decodeEntry,
+  decodeOrSkip,
+  type Entry,
+  type EntryEvent,
+  type InvalidValueOptions,
+  invalidValueRules,
+  match,
+} from "./entries.ts";
 import { KeyspaceView } from "./keyspace-view.ts";
 import { type Parameters, Template } from "./template.ts";
 
@@ -83,23 +91,26 @@ export class Keyspace<Text extends string, Value, Input> {
   /** Lists the entries with these parameters. Those that come first in the key narrow the read. */
   async *list(
     parameters: Partial<Parameters<Text>> = {},
-    options: GetOptions = {},
+    options: GetOptions & InvalidValueOptions = {},
   ): AsyncGenerator<Entry<Text, Value>, void, undefined> {
+    checkOptions("list", options, invalidValueRules);
     const prefix = this.#template.prefix(parameters);
     for await (const pair of this.#deps.kv.list({ prefix }, options)) {
       const found = match(this.#template, pair, parameters);
-      if (found !== undefined) yield decodeEntry(this.#codec, pair, found);
+      const entry = found && (await decodeOrSkip(this.#codec, pair, found, options));
+      if (entry !== undefined) yield entry;
     }
   }
 
   /** Starts a watch of the entries that `list` would return for these parameters. */
   watch(
     parameters: Partial<Parameters<Text>> = {},
-    options: WatchOptions = {},
+    options: WatchOptions & InvalidValueOptions = {},
   ): KeyspaceWatch<Text, Value> {
+    checkOptions("watch", options, invalidValueRules);
     const watch = this.#deps.kv.watch({ prefix: this.#template.prefix(parameters) }, options);
     const close = (): void => watch.close();
-    return Object.assign(closing(this.#eventsOf(watch, parameters), close), {
+    return Object.assign(closing(this.#eventsOf(watch, parameters, options), close), {
       ready: watch.ready,
       close,
       [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose](),
@@ -108,11 +119,11 @@ export class Keyspace<Text extends string, Value, Input> {
 
   /**
    * Returns the entries with these parameters in memory, following the cluster.
-   * @example const prod = await services.view({ env: "prod" }); prod.get({ env: "prod", name: "api" });
+   * @example const prod = await services.view({ env: "prod" }, { onInvalid: console.error });
    */
   view(
     parameters: Partial<Parameters<Text>> = {},
-    options: ViewOptions = {},
+    options: ViewOptions & InvalidValueOptions = {},
   ): Promise<KeyspaceView<Text, Value>> {
     const selection = { template: this.#template, codec: this.#codec, parameters };
     return KeyspaceView.open(this.#deps, selection, options);
@@ -121,12 +132,16 @@ export class Keyspace<Text extends string, Value, Input> {
   async *#eventsOf(
     watch: Watch,
     wanted: Partial<Parameters<Text>>,
+    options: InvalidValueOptions,
   ): AsyncGenerator<EntryEvent<Text, Value>, void, undefined> {
     for await (const event of watch) {
       const parameters = match(this.#template, event, wanted);
       if (parameters === undefined) continue;
       if (event.type === "delete") yield { type: "delete", parameters };
-      else yield { type: "put", ...(await decodeEntry(this.#codec, event, parameters)) };
+      else {
+        const entry = await decodeOrSkip(this.#codec, event, parameters, options);
+        if (entry !== undefined) yield { type: "put", ...entry };
+      }
     }
   }
 }

@@ -1,4 +1,6 @@
-// Renews leases, all on one stream, and reports those that have ended or may have.
+// Renews leases, all on one stream, and reports those that have ended or may have. If the stream
+// falls silent, a further one is opened beside it, and the first to answer stays. A renewal is never
+// canceled, because its member may only be slow.
 import { MinHeap } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import type {
@@ -34,8 +36,8 @@ interface LeaseRenewal {
   readonly lease: KeptLease;
   endsMs: number;
   renewsMs: number;
-  /** When the unanswered request was sent, if there is one. */
-  sentMs: number | undefined;
+  /** The time between two renewals. The next one is sent even if the last has no answer yet. */
+  intervalMs: number;
   /**
    * When the keeper next looks at this lease. It is the heap's key, so it must not change while the
    * lease is in the heap.
@@ -43,15 +45,24 @@ interface LeaseRenewal {
   dueMs: number;
 }
 
-type Stream = WireStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>;
+interface Stream {
+  readonly call: WireStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>;
+  /** When each unanswered request was sent, oldest first. */
+  readonly sentMs: Map<LeaseRenewal, number[]>;
+}
 
 /** A lease is renewed when a third of its time is over. */
 export const renewalsPerTtl = 3;
 /** Renewals that are due within one such interval are sent in one write. */
 const batchMs = 50;
-/** A stream is replaced after this silence, or after a quarter of the time that a lease has left. */
-const silenceMsMax = 2000;
+/**
+ * A further stream is opened after this silence, or after twice the last round trip if that is longer. It
+ * is opened earlier if the silence has taken a quarter of the time that a lease has left.
+ */
+const silenceMs = 2000;
 const silenceMsMin = 250;
+/** Beyond this many streams, the oldest is closed. */
+const streamsMax = 8;
 const outageBackoff = { minMs: 50, maxMs: 500 };
 /** After a refusal, as of a wrong password, a quick retry only costs the server a login. */
 const refusalBackoff = { minMs: 500, maxMs: 5000 };
@@ -66,10 +77,11 @@ export class LeaseKeeper {
   /** How many leases are renewed. Only these keep the process alive. */
   #renewedCount = 0;
   #timer: { readonly atMs: number; readonly ref: boolean; readonly cancel: Cancel } | undefined;
-  #stream: Stream | undefined;
+  #streams: Stream[] = [];
   #cancelReopen: Cancel | undefined;
-  /** Since when the stream has had unanswered requests and sent nothing. */
+  /** Since when the streams have had unanswered requests and sent nothing. */
   #silentSinceMs = 0;
+  #roundTripMs = 0;
   #failures = 0;
   #lastError: unknown;
 
@@ -86,7 +98,8 @@ export class LeaseKeeper {
     const earlier = this.#renewals.get(lease.id);
     if (earlier !== undefined) this.#lose(earlier, leaseNotFoundError());
     const { endsMs, renewsMs } = lease;
-    const renewal = { lease, endsMs, renewsMs, sentMs: undefined, dueMs: 0 };
+    const intervalMs = Math.max(2 * batchMs, (endsMs - renewsMs) / (renewalsPerTtl - 1));
+    const renewal = { lease, endsMs, renewsMs, intervalMs, dueMs: 0 };
     this.#renewals.set(lease.id, renewal);
     if (renewsMs !== Infinity) this.#renewedCount++;
     this.#schedule(renewal, renewsMs);
@@ -99,7 +112,8 @@ export class LeaseKeeper {
     if (renewal?.lease !== lease) return;
     this.#renewals.delete(lease.id);
     this.#unanswered.delete(renewal);
-    if (lease.renewsMs !== Infinity && --this.#renewedCount === 0) this.#closeStream();
+    for (const { sentMs } of this.#streams) sentMs.delete(renewal);
+    if (lease.renewsMs !== Infinity && --this.#renewedCount === 0) this.#keepOnly([]);
     if (this.#heap.size > 2 * this.#renewals.size) this.#heap.keep((one) => this.#isKept(one));
     this.#setTimer();
   }
@@ -173,42 +187,40 @@ export class LeaseKeeper {
 
   #handleDue(renewal: LeaseRenewal, nowMs: number): void {
     const leftMs = renewal.endsMs - nowMs;
-    const waitMsMax = Math.max(silenceMsMin, Math.min(silenceMsMax, leftMs / 4));
-    if (this.#unanswered.has(renewal)) {
-      // The wire notices a member that is down. This handles one that passes its probes but does not
-      // renew.
-      if (this.#stream?.isHealthy === true && nowMs - this.#silentSinceMs >= waitMsMax) {
-        this.#stream.cancelAndAvoid();
-        this.#openStream();
-      }
-    } else if (renewal.renewsMs > nowMs) return this.#schedule(renewal, renewal.renewsMs);
-    else {
+    const usualMs = Math.max(silenceMs, 2 * this.#roundTripMs);
+    const waitMs = Math.max(silenceMsMin, Math.min(usualMs, leftMs / 4));
+    if (renewal.renewsMs <= nowMs) {
       if (this.#unanswered.size === 0) this.#silentSinceMs = nowMs;
       this.#unanswered.add(renewal);
-      if (this.#stream !== undefined) this.#send(this.#stream, renewal, nowMs);
-      else if (this.#cancelReopen === undefined) this.#openStream();
+      renewal.renewsMs = toBatch(nowMs + renewal.intervalMs);
+      for (const stream of this.#streams) this.#send(stream, renewal);
+      if (this.#streams.length === 0 && this.#cancelReopen === undefined) this.#openStream();
     }
-    this.#schedule(renewal, toBatch(nowMs + waitMsMax + batchMs));
+    if (!this.#unanswered.has(renewal)) return this.#schedule(renewal, renewal.renewsMs);
+    // A stream that still waits for a member needs no further one behind it.
+    if (this.#streams.at(-1)?.call.isOpen === true && nowMs - this.#silentSinceMs >= waitMs)
+      this.#openStream();
+    this.#schedule(renewal, Math.min(renewal.renewsMs, toBatch(nowMs + waitMs + batchMs)));
   }
 
-  #send(stream: Stream, renewal: LeaseRenewal, nowMs: number): void {
-    renewal.sentMs = nowMs;
-    stream.send({ ID: renewal.lease.id });
+  #send({ call, sentMs }: Stream, renewal: LeaseRenewal): void {
+    sentMs.set(renewal, [...(sentMs.get(renewal) ?? []), this.#nowMs]);
+    call.send({ ID: renewal.lease.id });
   }
 
   #openStream(): void {
-    const nowMs = this.#nowMs;
-    const stream = this.#wire.stream(methods.leaseKeepAlive, { failover: true });
-    this.#stream = stream;
-    this.#silentSinceMs = nowMs;
-    for (const renewal of this.#unanswered) this.#send(stream, renewal, nowMs);
+    const call = this.#wire.stream(methods.leaseKeepAlive, { failover: true, isPinned: true });
+    const stream: Stream = { call, sentMs: new Map() };
+    this.#keepOnly([...this.#streams, stream].slice(-streamsMax));
+    this.#silentSinceMs = this.#nowMs;
+    for (const renewal of this.#unanswered) this.#send(stream, renewal);
     // This never rejects. If the stream breaks, the leases' deadlines decide what follows.
     void this.#listen(stream);
   }
 
-  #closeStream(): void {
-    this.#stream?.cancel();
-    this.#stream = undefined;
+  #keepOnly(streams: Stream[]): void {
+    for (const stream of this.#streams) if (!streams.includes(stream)) stream.call.cancel();
+    this.#streams = streams;
     this.#cancelReopen?.();
     this.#cancelReopen = undefined;
   }
@@ -216,13 +228,15 @@ export class LeaseKeeper {
   async #listen(stream: Stream): Promise<void> {
     let backoff = outageBackoff;
     try {
-      for await (const response of stream) if (this.#stream === stream) this.#answered(response);
+      for await (const response of stream.call)
+        if (this.#streams.includes(stream)) this.#answered(stream, response);
     } catch (error) {
       this.#lastError = error;
       if (!isInterrupted(error as CallError)) backoff = refusalBackoff;
     }
-    if (this.#stream !== stream) return;
-    this.#stream = undefined;
+    if (!this.#streams.includes(stream)) return;
+    this.#keepOnly(this.#streams.filter((other) => other !== stream));
+    if (this.#streams.length > 0) return;
     const { host } = this.#wire;
     const waitMs = exponentialBackoffMs(this.#failures++, backoff, host.random);
     this.#cancelReopen = host.after(waitMs, () => {
@@ -231,19 +245,22 @@ export class LeaseKeeper {
     });
   }
 
-  #answered(response: LeaseKeepAliveResponse): void {
+  #answered(stream: Stream, response: LeaseKeepAliveResponse): void {
+    if (this.#streams.length > 1) this.#keepOnly([stream]);
     this.#silentSinceMs = this.#nowMs;
     this.#failures = 0;
     this.#lastError = undefined;
     const renewal = this.#renewals.get(response.ID);
-    if (renewal?.sentMs === undefined) return;
+    const [sentMs, ...later] = (renewal && stream.sentMs.get(renewal)) ?? [];
+    if (renewal === undefined || sentMs === undefined) return;
     if (response.TTL <= 0) return this.#lose(renewal, leaseNotFoundError());
+    this.#roundTripMs = this.#nowMs - sentMs;
     // Count the TTL from the request, because the cluster cannot have started it earlier.
-    const ttlMs = response.TTL * 1000;
-    renewal.endsMs = renewal.sentMs + ttlMs;
-    renewal.renewsMs = toBatch(renewal.sentMs + ttlMs / renewalsPerTtl);
-    renewal.sentMs = undefined;
-    this.#unanswered.delete(renewal);
+    renewal.endsMs = sentMs + response.TTL * 1000;
+    renewal.intervalMs = (response.TTL * 1000) / renewalsPerTtl;
+    renewal.renewsMs = toBatch((later.at(-1) ?? sentMs) + renewal.intervalMs);
+    stream.sentMs.set(renewal, later);
+    if (later.length === 0) this.#unanswered.delete(renewal);
     renewal.lease.onRenewed?.(response);
   }
 }

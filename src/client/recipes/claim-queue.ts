@@ -3,7 +3,7 @@ import { isLeaseNotFound } from "../error.ts";
 import { type Bytes, type Scope, toBytes } from "../keys.ts";
 import { Lease } from "../lease/lease.ts";
 import { checkArgument, checkOptions, is, isObject, rule, waitRules } from "../options.ts";
-import { isTransient, type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { abortable, abortedError } from "../wire/index.ts";
 import { Contender, type QueueDeps } from "./contender.ts";
 
@@ -13,7 +13,7 @@ export interface LockOptions {
   readonly signal?: AbortSignal | undefined;
   /** Ends the wait with `Code.DeadlineExceeded`. Default: no timeout. */
   readonly timeoutMs?: number | undefined;
-  /** How long others wait after this process has died. Default: 30. */
+  /** How long others wait after this process has died. Default: 30. A given `lease` has its own. */
   readonly ttlSeconds?: number | undefined;
   /** Uses this lease instead of a new one. Callers that share a lease still exclude each other. */
   readonly lease?: Lease | undefined;
@@ -26,7 +26,6 @@ const lockRules = {
 };
 
 const ttlSecondsDefault = 30;
-const retryMs = 250;
 /**
  * A caller that gives up waits at most this long for its key's deletion. That then continues in the
  * background.
@@ -62,9 +61,6 @@ export class ClaimQueue {
     const { session } = this.deps;
     const { ttlSeconds = ttlSecondsDefault, timeoutMs } = options;
     const ownsLease = options.lease === undefined;
-    if (!ownsLease && options.ttlSeconds !== undefined) {
-      throw new TypeError("ttlSeconds cannot be combined with lease");
-    }
     using limit = session.abortScope([options.signal], timeoutMs);
     const { signal } = limit;
     // The first grant has a call's timeout, so that a wrong endpoint does not look like a long queue.
@@ -85,19 +81,8 @@ export class ClaimQueue {
         if (!ownsLease || !(isLost || isLeaseNotFound(error))) throw error;
       }
       // The waiter has lost its key or its lease, and goes to the end of the queue.
-      if (ownsLease) lease = await this.#grantAgain(ttlSeconds, signal);
-    }
-  }
-
-  async #grantAgain(ttlSeconds: number, signal: AbortSignal): Promise<Lease> {
-    const { session } = this.deps;
-    for (;;) {
-      try {
-        return await Lease.grant(session, { ttlSeconds, signal });
-      } catch (error) {
-        if (signal.aborted || !isTransient(error)) throw error;
-      }
-      await session.sleep(retryMs, signal);
+      if (ownsLease)
+        lease = await session.retry(signal, () => Lease.grant(session, { ttlSeconds, signal }));
     }
   }
 

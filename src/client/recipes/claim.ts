@@ -70,6 +70,9 @@ export class Claim implements AsyncDisposable {
   }
 }
 
+/** A held lock. No other client holds it until `lost` aborts. */
+export class Lock extends Claim {}
+
 /** Runs `work` with a claim, and throws if the claim was lost before `work` ended. */
 export async function runWhileHeld<Held extends Claim, Result>(
   acquire: () => Promise<Held>,

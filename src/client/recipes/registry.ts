@@ -1,10 +1,12 @@
 // Services by name, each instance listed as long as its process lives.
-import { equalBytes } from "../../base/index.ts";
+import { equalBytes, errorText } from "../../base/index.ts";
+import { isLeaseNotFound } from "../error.ts";
 import { type Bytes, type Scope, toBytes } from "../keys.ts";
 import type { Kv } from "../kv.ts";
 import type { Lease } from "../lease/lease.ts";
 import {
   type CallOptions,
+  callOptionsOf,
   callRules,
   checkArgument,
   checkNoOptions,
@@ -12,10 +14,10 @@ import {
   is,
 } from "../options.ts";
 import { pairOf } from "../pair.ts";
-import { isTransient, type Session, unlimited } from "../session.ts";
+import { type Session, unlimited } from "../session.ts";
 import { View, type ViewOptions } from "../view.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
-import { isClosed, methods } from "../wire/index.ts";
+import { exponentialBackoffMs, isClosed, methods } from "../wire/index.ts";
 
 export interface RegistryDeps {
   readonly kv: Pick<Kv, "lease" | "put">;
@@ -30,8 +32,9 @@ export interface RegisterOptions extends CallOptions {
 }
 
 const ttlSecondsDefault = 10;
-/** The pause between attempts to register again. */
+/** The pause after the key was put again, so that two processes with one id do not fight. */
 const retryMs = 1000;
+const refusalBackoff = { minMs: 1000, maxMs: 10_000 };
 
 /** One instance. It is listed again by itself when it has lost its lease or its key. */
 export class Registration implements AsyncDisposable {
@@ -60,10 +63,10 @@ export class Registration implements AsyncDisposable {
   static async open(
     deps: RegistryDeps,
     pair: readonly [string, Bytes],
-    { ttlSeconds = ttlSecondsDefault, ...options }: RegisterOptions,
+    options: RegisterOptions,
   ): Promise<Registration> {
-    const registration = new Registration(deps, pair, ttlSeconds);
-    await registration.#register(options);
+    const registration = new Registration(deps, pair, options.ttlSeconds ?? ttlSecondsDefault);
+    await registration.#register(callOptionsOf(options));
     return registration;
   }
 
@@ -74,7 +77,8 @@ export class Registration implements AsyncDisposable {
   async update(value: Bytes, options: CallOptions = {}): Promise<void> {
     checkOptions("update", options, callRules);
     this.#value = value;
-    await this.#kv.put(this.key, value, { lease: this.#lease, idempotent: true, ...options });
+    const { idempotent = true, ...rest } = callOptionsOf(options);
+    await this.#kv.put(this.key, value, { ...rest, idempotent, lease: this.#lease });
   }
 
   /** Removes the instance. It never throws: without an answer, the instance goes with its lease. */
@@ -99,18 +103,20 @@ export class Registration implements AsyncDisposable {
       throw error;
     }
     this.#lease = lease;
-    // This tries until it succeeds or the registration is closed, and never rejects.
-    lease.lost.addEventListener("abort", () => void this.#registerAgain(), { once: true });
-    // This ends with the lease. It fails earlier if the user may write the key but not read it.
-    this.#keepListed(lease).catch(() => {});
+    const { signal } = this.#closed;
+    const registerAgain = (): Promise<void> => this.#register({ signal, ...unlimited });
+    lease.lost.addEventListener("abort", () => this.#keepTrying(signal, registerAgain), {
+      once: true,
+    });
+    let attempts = 0;
+    this.#keepTrying(lease.lost, () => this.#keepListed(lease, attempts++ > 0));
   }
 
   /** Puts the key again if it was deleted, or a restore has undone an update. */
-  async #keepListed(lease: Lease): Promise<void> {
+  async #keepListed(lease: Lease, mayBeRestored: boolean): Promise<void> {
     const session = this.#session;
     const signal = lease.lost;
     const request = { key: this.#scope.key(this.key) };
-    let mayBeRestored = false;
     for (;;) {
       const { kvs, header } = await session.retryUntilAborted(methods.range, request, { signal });
       const pair = pairOf(kvs[0], this.#scope);
@@ -122,25 +128,36 @@ export class Registration implements AsyncDisposable {
         mayBeRestored = (await waitForChange(session.watches, request, from)) === "unknown";
         continue;
       }
-      try {
-        await this.#kv.put(this.key, this.#value, { lease, signal, ifUnchanged: pair });
-      } catch (error) {
-        if (!isTransient(error)) throw error;
-      }
+      await this.#kv.put(this.key, this.#value, { lease, signal, ifUnchanged: pair });
       await session.sleep(retryMs, signal);
     }
   }
 
-  async #registerAgain(): Promise<void> {
-    const { signal } = this.#closed;
-    while (!signal.aborted) {
-      try {
-        return await this.#register({ signal, ...unlimited });
-      } catch (error) {
-        if (isClosed(error)) return;
-        await this.#session.sleep(retryMs, signal);
+  /**
+   * Runs `work` in the background until it succeeds or the signal aborts. Even a missing permission or a
+   * full database can pass, but somebody has to act, so those cause a warning.
+   */
+  #keepTrying(signal: AbortSignal, work: () => Promise<void>): void {
+    const session = this.#session;
+    const run = async (): Promise<void> => {
+      for (let refusals = 0; !signal.aborted; refusals++) {
+        try {
+          return await session.retry(signal, work);
+        } catch (error) {
+          if (signal.aborted || isClosed(error)) return;
+          if (refusals === 0 && !isLeaseNotFound(error))
+            process.emitWarning(
+              `cannot keep ${JSON.stringify(this.key)} registered: ${errorText(error)}`,
+              { code: "QUORATE_REGISTRATION_FAILED" },
+            );
+        }
+        await session.sleep(
+          exponentialBackoffMs(refusals, refusalBackoff, session.host.random),
+          signal,
+        );
       }
-    }
+    };
+    void run();
   }
 }
 

@@ -13,7 +13,6 @@ import {
   closedError,
   exponentialBackoffMs,
   isClosed,
-  isInterrupted,
   isStaleToken,
   methods,
   sleep,
@@ -148,18 +147,19 @@ export class WatchStream {
 
   async #broken(error: CallError): Promise<void> {
     const final = isStaleToken(error.message) ? await this.#logIn(error) : error;
-    if (final !== undefined && isFinal(final)) this.#fail([...this.#ids.keys()], final);
+    if (final === undefined || this.#wire.isTransient(final)) return;
+    if (isFinal(final)) this.#fail([...this.#ids.keys()], final);
   }
 
   /** Returns undefined if a new stream is worth a try, or else the error for the watchers. */
   async #logIn(refusal: CallError): Promise<CallError | undefined> {
-    try {
-      return (await this.#wire.renewToken()) ? undefined : refusal;
-    } catch (error) {
-      if (!isInterrupted(error as CallError)) return error as CallError;
-      await sleep(this.#wire.host, loginRetryMs, this.#ended.signal);
-      return undefined;
-    }
+    const error = await this.#wire.renewToken().then(
+      (isRenewed) => (isRenewed ? undefined : refusal),
+      (failure: CallError) => failure,
+    );
+    if (!this.#wire.isTransient(error)) return error;
+    await sleep(this.#wire.host, loginRetryMs, this.#ended.signal);
+    return undefined;
   }
 
   #create(stream: Stream, watcher: Watcher): void {

@@ -38,6 +38,8 @@ export interface WireCallOptions {
    * another member, and a stream ends with Unavailable. Default for unary calls: the wire's option.
    */
   readonly failover?: boolean | undefined;
+  /** With `failover`, a stream stays at a member that stops answering. Its owner opens another. */
+  readonly isPinned?: boolean | undefined;
   /** Retries a write even if an earlier attempt may have been applied. */
   readonly idempotent?: boolean | undefined;
   /** Called when an attempt of a write has ended, and may have been applied. */

@@ -3,6 +3,7 @@ import { errorText } from "../../base/index.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import { CallError } from "./call-error.ts";
 import { requireLeader } from "./health.ts";
+import { isStaleToken } from "./retry.ts";
 
 /** A user's name and password, or a token from elsewhere. */
 export type Login =
@@ -34,10 +35,17 @@ export class Credentials {
   leaderMetadata: Metadata = {};
   readonly #source: CredentialOptions["credentials"];
   readonly #authenticate: Authenticate;
+  readonly #onSourceFailed: (error: CallError) => void;
+  /** True if the secret comes from the user's function, which may return another one later. */
+  readonly #canRotate: boolean;
   #isFromLogin = false;
   #pending: Promise<void> | undefined;
 
-  constructor(options: CredentialOptions, authenticate: Authenticate) {
+  constructor(
+    options: CredentialOptions,
+    authenticate: Authenticate,
+    onSourceFailed: (error: CallError) => void = () => {},
+  ) {
     const { username = "", password = "", token = "", credentials } = options;
     if (token !== "" && (username !== "" || password !== "")) {
       throw new CallError(
@@ -51,6 +59,8 @@ export class Credentials {
     const hasUser = username !== "" && password !== "";
     this.#source = hasUser ? () => ({ username, password }) : credentials;
     this.#authenticate = authenticate;
+    this.#onSourceFailed = onSourceFailed;
+    this.#canRotate = credentials !== undefined;
     this.#setToken(this.#source === undefined ? token : undefined);
   }
 
@@ -64,6 +74,15 @@ export class Credentials {
     return this.#isFromLogin || this.token !== refused;
   }
 
+  /**
+   * True if the error refuses a secret that the credentials function may soon replace. A refusal of the
+   * first login is taken for a mistake.
+   */
+  awaitsRotation({ message }: CallError): boolean {
+    if (!this.#canRotate || this.token === undefined) return false;
+    return message === errors.authFailed().message || isStaleToken(message);
+  }
+
   /** Gets a new token, unless `used` was already replaced. Concurrent callers share one login. */
   renew(used: string | undefined): Promise<void> {
     if (this.#source === undefined || this.token !== used) return Promise.resolve();
@@ -74,7 +93,10 @@ export class Credentials {
   }
 
   async #newToken(source: () => Login | Promise<Login>): Promise<string> {
-    const login = await loginFrom(source);
+    const login = await loginFrom(source).catch((error: CallError) => {
+      this.#onSourceFailed(error);
+      throw error;
+    });
     this.#isFromLogin = !("token" in login);
     if ("token" in login) return login.token;
     try {

@@ -6,6 +6,7 @@
 //
 // A probe is a linearizable MemberList, which only a member with a quorum answers. A ping is a
 // serializable one, which any running member answers, so a lost ping means a dead connection or process.
+// stallMs is at least twice the round trip of the last ping, so a slow member does not count as down.
 import { Code } from "../../core/errors/index.ts";
 import type { CallStatus, ClientCall } from "../../io/grpc-client/index.ts";
 import { type Cancel, type Connection, type Host, unref } from "./host.ts";
@@ -20,8 +21,8 @@ const provenMs = 1000;
 const probeIntervalMs = 200;
 /** Longer than a member takes to give up on a read itself. */
 const probeTimeoutMs = 10_000;
-/** A longer round trip was a pause of the member, and says nothing about the network. */
-const roundTripMsMax = 2000;
+/** While calls are made over a slow connection, its round trip is measured again this often. */
+const sampleMs = 1000;
 
 export interface HealthDeps {
   readonly host: Host;
@@ -46,9 +47,11 @@ export class Health {
   error: string | undefined;
   readonly #deps: HealthDeps;
   #servedMs = -Infinity;
-  /** The shortest round trip of a probe or ping. */
-  #roundTripMs: number | undefined;
-  #stallMs = stallMsDefault;
+  /** The round trip of the last ping, and when that was sent. */
+  #roundTripMs: number;
+  #sampledMs = -Infinity;
+  /** How long the most urgent call waits before its member is probed, if the connection is fast. */
+  #wantedStallMs = stallMsDefault;
   #openCalls = 0;
   /** When the member must have answered. Infinity while nothing waits. */
   #dueMs = Infinity;
@@ -58,9 +61,15 @@ export class Health {
   #cancelPing: Cancel | undefined;
   #isClosed = false;
 
-  constructor(connection: Connection, deps: HealthDeps) {
+  /** `replaced` is a connection that was given up as silent. It may only have been slow, so this one waits twice as long. */
+  constructor(connection: Connection, deps: HealthDeps, replaced?: Health) {
     this.connection = connection;
     this.#deps = deps;
+    this.#roundTripMs = replaced === undefined ? 0 : Math.min(replaced.#stallMs, probeTimeoutMs);
+  }
+
+  get #stallMs(): number {
+    return Math.max(this.#wantedStallMs, 2 * this.#roundTripMs);
   }
 
   get isProven(): boolean {
@@ -79,10 +88,11 @@ export class Health {
   expectAnswer(timeoutMs = Infinity): void {
     if (this.state !== "ready") return;
     const wantedMs = Math.max(stallMsMin, Math.min(stallMsDefault, timeoutMs / 5));
-    const stallMs = Math.max(wantedMs, 2 * (this.#roundTripMs ?? 0));
-    const dueMs = this.#deps.host.nowMs() + stallMs;
+    const nowMs = this.#deps.host.nowMs();
+    if (2 * this.#roundTripMs > stallMsDefault && nowMs - this.#sampledMs > sampleMs) this.#ping();
+    const dueMs = nowMs + Math.max(wantedMs, 2 * this.#roundTripMs);
     if (dueMs >= this.#dueMs) return;
-    this.#stallMs = stallMs;
+    this.#wantedStallMs = wantedMs;
     this.#setDue(dueMs);
   }
 
@@ -100,14 +110,14 @@ export class Health {
     if (this.state === "ready" && this.#openCalls === 0 && !this.isProbing) this.#dueMs = Infinity;
   }
 
-  /** Notes an answer that needed a quorum. Calls that are still open get `waitMsMax` more. */
-  served(waitMsMax = this.#stallMs): void {
+  /** Notes an answer that needed a quorum. Calls that are still open get at least `waitMs` more. */
+  served(waitMs = 0): void {
     const nowMs = this.#deps.host.nowMs();
     const wasProven = this.state === "ready" && nowMs - this.#servedMs < provenMs;
     this.#servedMs = nowMs;
     this.state = "ready";
     this.error = undefined;
-    this.#setDue(this.#openCalls > 0 ? nowMs + waitMsMax : Infinity);
+    this.#setDue(this.#openCalls > 0 ? nowMs + Math.max(waitMs, this.#stallMs) : Infinity);
     if (!wasProven) this.#deps.onChange();
   }
 
@@ -170,14 +180,23 @@ export class Health {
   }
 
   #ping(): void {
-    this.#cancelPing ??= this.#ask({ linearizable: false }, () => (this.#cancelPing = undefined));
+    if (this.#cancelPing !== undefined || this.#isClosed) return;
+    const sentMs = this.#deps.host.nowMs();
+    this.#cancelPing = this.#ask({ linearizable: false }, (status) => {
+      this.#cancelPing = undefined;
+      if (isInterrupted(status)) return;
+      const stallMs = this.#stallMs;
+      this.#roundTripMs = this.#deps.host.nowMs() - sentMs;
+      this.#sampledMs = sentMs;
+      // The member may only have paused. A second ping tells that from a slow connection.
+      if (this.#roundTripMs > stallMs) this.#ping();
+    });
   }
 
   #ask(request: { linearizable: boolean }, done: (status: CallStatus) => void): Cancel {
     const { host } = this.#deps;
     const { path, encode, make } = methods.memberList;
     const metadata = { ...this.#deps.metadata(), ...(request.linearizable && requireLeader) };
-    const sentMs = host.nowMs();
     let isOver = false;
     const cancel = (): void => {
       isOver = true;
@@ -188,9 +207,6 @@ export class Health {
       if (isOver) return;
       isOver = true;
       cancelTimer();
-      const tookMs = host.nowMs() - sentMs;
-      const isSample = !request.linearizable || this.#roundTripMs !== undefined;
-      if (isSample && tookMs < (this.#roundTripMs ?? roundTripMsMax)) this.#roundTripMs = tookMs;
       done(status);
     };
     const expire = (): void => {

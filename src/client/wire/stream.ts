@@ -20,14 +20,14 @@ const moveDelayMs = 500;
 export interface WireStream<Request, Response> extends AsyncIterable<Response>, AsyncDisposable {
   /** True while the stream is open at a member that is not known to be down. */
   readonly isHealthy: boolean;
+  /** False while the stream waits for a connection or a token. */
+  readonly isOpen: boolean;
   /** Returns false if much waits to be sent. A request after the end of the call is dropped. */
   send(request: Partial<Request>): boolean;
   /** No more requests. Answers continue coming. */
   halfClose(): void;
   /** Ends the call at once; the iteration ends without an error. */
   cancel(): void;
-  /** Like `cancel`, and the next calls avoid this stream's member until it has passed a probe. */
-  cancelAndAvoid(): void;
 }
 
 interface Reader {
@@ -64,8 +64,12 @@ export class StreamAttempts<Request, Response>
     this.events = { onMessage: (bytes) => this.#received(ownBytes(bytes)) };
   }
 
+  get isOpen(): boolean {
+    return this.call !== undefined;
+  }
+
   get isHealthy(): boolean {
-    return this.call !== undefined && this.health?.state !== "down";
+    return this.isOpen && this.health?.state !== "down";
   }
 
   send(request: Partial<Request>): boolean {
@@ -85,11 +89,6 @@ export class StreamAttempts<Request, Response>
 
   cancel(): void {
     this.abandon(undefined);
-  }
-
-  cancelAndAvoid(): void {
-    if (this.call !== undefined) this.health?.failed("the member does not answer");
-    this.cancel();
   }
 
   override move(): void {
@@ -119,7 +118,7 @@ export class StreamAttempts<Request, Response>
 
   protected override attemptBegan(call: ClientCall, health: Health): void {
     if (this.kind.failover) {
-      health.movable.add(this);
+      if (this.options.isPinned !== true) health.movable.add(this);
       health.expectAnswer();
     }
     for (const bytes of this.#requests ?? []) call.send(bytes);

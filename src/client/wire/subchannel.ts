@@ -113,7 +113,11 @@ export class Subchannel {
     // A server may send GOAWAY right after its SETTINGS.
     if (!connection.isUsable) return this.#backOff();
     const sinceMs = this.#deps.host.nowMs();
-    const health = new Health(connection, { ...this.#deps, onSilent: () => this.connect() });
+    const health = new Health(
+      connection,
+      { ...this.#deps, onSilent: () => this.connect() },
+      replaced,
+    );
     this.health = health;
     this.dialError = undefined;
     this.isUntrusted = false;

@@ -4,12 +4,14 @@ import { type Endpoint, parseEndpoint } from "../../io/grpc-client/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
 import type { AttemptFailure, WireCallOptions, CallDeps } from "./attempts.ts";
 import { Balancer } from "./balancer.ts";
-import { CallError, closedError, withCallerStack } from "./call-error.ts";
+import { CallError, closedError, isClosed, withCallerStack } from "./call-error.ts";
 import { type CredentialOptions, Credentials, noCredentials } from "./credentials.ts";
 import { type Cancel, type ClientHost, type Host, hostFrom } from "./host.ts";
+import { notify } from "./listeners.ts";
 import { methods, type StreamMethod, type UnaryMethod } from "./methods.ts";
 import { nodeHost } from "./node-host.ts";
 import { needsQuorum } from "./quorum.ts";
+import { isInterrupted } from "./retry.ts";
 import { StreamAttempts, type WireStream } from "./stream.ts";
 import type { EndpointStatus } from "./subchannel.ts";
 import { UnaryCall } from "./unary-call.ts";
@@ -65,10 +67,14 @@ export class Wire implements AsyncDisposable {
     const metadata = (): Readonly<Record<string, string>> => credentials.metadata;
     const balancerDeps = { host: this.host, metadata, onChange: () => this.#notify() };
     this.#balancer = new Balancer(balancerDeps, parseAll(options.endpoints));
-    const credentials = new Credentials(options, async (name, password) => {
+    const authenticate = async (name: string, password: string): Promise<string> => {
       const deps = { ...this.#depsFor(undefined), credentials: noCredentials() };
       const { dialTimeoutMs: timeoutMs } = connection;
       return (await unary(deps, methods.authenticate, { name, password }, { timeoutMs })).token;
+    };
+    const credentials = new Credentials(options, authenticate, ({ code, message }) => {
+      const { path } = methods.authenticate;
+      notify(onAttemptFailed, { path, attempt: 0, endpoint: undefined, code, message });
     });
     this.#deps = {
       host: this.host,
@@ -145,6 +151,12 @@ export class Wire implements AsyncDisposable {
     const refused = credentials.token;
     await credentials.renew(refused);
     return credentials.canRenew && credentials.mayBeAccepted(refused);
+  }
+
+  /** True if a call failed for a reason that can pass: an outage, or a secret that is being rotated. */
+  isTransient(error: unknown): boolean {
+    if (!(error instanceof CallError) || isClosed(error)) return false;
+    return isInterrupted(error) || this.#deps.credentials.awaitsRotation(error);
   }
 
   /** Ends every call and connection; later calls fail at once. */
