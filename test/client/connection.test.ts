@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { test } from "node:test";
 import { type CallTrace, connect, type EtcdError } from "../../src/client/index.ts";
+import { methods, Wire } from "../../src/client/wire/index.ts";
 import { nodeHost } from "../../src/client/wire/node-host.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { run } from "../e2e/command.ts";
@@ -120,6 +121,47 @@ test("a quiet watch survives a compaction when another watch needs a new token",
   await etcd.put("quiet", "1");
   assert.equal((await take(quiet, 1))[0]?.key, "quiet");
   assert.equal(logins, 2);
+});
+
+test("a watch waits for a token that comes late, and each failure is reported", async () => {
+  await using server = await startWithLogin();
+  await using proxy = await FaultyProxy.to(addressOf(server));
+  await using wire = new Wire({ endpoints: [server.endpoint] });
+  const logIn = async (password: string) =>
+    (await wire.call(methods.authenticate, { name: "root", password })).token;
+  let token: string | undefined = await logIn("first");
+  const failures: string[] = [];
+  await using etcd = connect({
+    endpoints: proxy.endpoint,
+    credentials: () => ({ token: token ?? assert.fail("sealed") }),
+    onAttemptFailed: ({ message }) => void failures.push(message),
+  });
+  const watch = etcd.watch("a");
+  await watch.ready;
+  await using root = connect({ endpoints: server.endpoint, timeoutMs, token });
+  await root.put("a", "1");
+  await root.auth.changePassword("root", "second");
+  proxy.cut();
+  const late = etcd.watch("a", { revision: 1 });
+  await assert.rejects(etcd.get("a"), /invalid auth token/);
+  token = undefined;
+  await untilTrue("the function's failure is reported", () => /sealed/.test(failures.join()));
+  token = await logIn("second");
+  await etcd.put("a", "2", { timeoutMs });
+  for (const each of [watch, late]) assert.equal((await take(each, 2)).length, 2);
+});
+
+test("a registration that is refused says so, and comes back", async () => {
+  await using server = await startTestEtcd();
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs });
+  await using registration = await etcd
+    .registry("api")
+    .register("one", "here", { ttlSeconds: 600 });
+  const warned = once(process, "warning");
+  server.fail({ nextPut: "permission denied", nextTxn: "permission denied" });
+  await etcd.delete(registration.key);
+  assert.match(String(await warned), /cannot keep "api\/one" registered: .*permission denied/);
+  await (await etcd.view("api/")).until((now) => now.size === 1);
 });
 
 test("a refused token and a failing credentials function are errors that say so", async () => {

@@ -182,6 +182,7 @@ export class WatchStream {
   }
 
   async #created(response: WatchResponse): Promise<void> {
+    this.#wire.tokenAccepted();
     const watcher = this.#takeCreating();
     if (watcher === undefined) return;
     // No further response is read meanwhile, so no event of another history is delivered.

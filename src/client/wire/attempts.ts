@@ -193,6 +193,7 @@ export abstract class Attempts implements Movable {
     this.#detach();
     const { failover, needsQuorum } = this.kind;
     if (status.code === Code.OK) {
+      this.deps.credentials.wasAccepted = true;
       if (needsQuorum) health.served();
       else health.answered();
       return this.#finish(undefined);

@@ -33,6 +33,8 @@ export class Credentials {
   /** The metadata of each call. The objects stay the same while the token does, which saves encoding. */
   metadata: Metadata = {};
   leaderMetadata: Metadata = {};
+  /** True once a call has succeeded. */
+  wasAccepted = false;
   readonly #source: CredentialOptions["credentials"];
   readonly #authenticate: Authenticate;
   readonly #onSourceFailed: (error: CallError) => void;
@@ -75,11 +77,11 @@ export class Credentials {
   }
 
   /**
-   * True if the error refuses a secret that the credentials function may soon replace. A refusal of the
-   * first login is taken for a mistake.
+   * True if the error refuses a secret that the credentials function may soon replace. Before any call has
+   * succeeded, a refusal is taken for a mistake.
    */
   awaitsRotation({ message }: CallError): boolean {
-    if (!this.#canRotate || this.token === undefined) return false;
+    if (!this.#canRotate || !this.wasAccepted) return false;
     return message === errors.authFailed().message || isStaleToken(message);
   }
 

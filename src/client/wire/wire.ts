@@ -153,6 +153,11 @@ export class Wire implements AsyncDisposable {
     return credentials.canRenew && credentials.mayBeAccepted(refused);
   }
 
+  /** Notes that a stream's message showed its token to be good. */
+  tokenAccepted(): void {
+    this.#deps.credentials.wasAccepted = true;
+  }
+
   /** True if a call failed for a reason that can pass: an outage, or a secret that is being rotated. */
   isTransient(error: unknown): boolean {
     if (!(error instanceof CallError) || isClosed(error)) return false;
