@@ -3,7 +3,7 @@ import type { Database, PageRequest, ReadTransaction } from "../bbolt/index.ts";
 import { loadPages } from "./load-pages.ts";
 
 /** A key that sorts after every revision. */
-const behindAll = Uint8Array.of(0xff);
+const keyMax = Uint8Array.of(0xff);
 
 /** Loads pages ahead of one scan of bucket `key`, so that the scan's steps need not wait for the disk. */
 export class RecordPrefetcher {
@@ -32,8 +32,8 @@ export class RecordPrefetcher {
 
   *#pages(reader: ReadTransaction): Generator<PageRequest, void> {
     const from = this.#from;
-    this.#end = behindAll;
-    const bucket = from === behindAll ? undefined : reader.bucket("key");
+    this.#end = keyMax;
+    const bucket = from === keyMax ? undefined : reader.bucket("key");
     const end = bucket && (yield* reader.pagesAhead(bucket, from));
     // The keys of a damaged file may be out of order.
     if (end !== undefined && Buffer.compare(end, from) > 0) this.#end = end;

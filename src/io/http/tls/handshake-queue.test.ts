@@ -6,7 +6,7 @@ const pace = { perSecond: 10, burst: 3, waitingMax: 6 };
 
 test("a burst begins at once, the rest at the rate, and an idle period restores the burst", () => {
   const queue = new HandshakeQueue<number>(pace, 0);
-  const begun = Array.from({ length: 8 }, (_, at) => queue.offer(at, "a", 0).isNow);
+  const begun = Array.from({ length: 8 }, (_, at) => queue.offer(at, "a", 0).isImmediate);
   assert.deepEqual(begun, [true, true, true, false, false, false, false, false]);
   assert.equal(queue.next(99), undefined);
   assert.deepEqual(queue.next(100), { item: 3, sinceMs: 0 });
@@ -15,13 +15,13 @@ test("a burst begins at once, the rest at the rate, and an idle period restores 
     [queue.next(300)?.item, queue.next(300)?.item, queue.next(300)],
     [4, 5, undefined],
   );
-  assert.equal(queue.offer(8, "a", 400).isNow, false, "nobody passes those who wait");
+  assert.equal(queue.offer(8, "a", 400).isImmediate, false, "nobody passes those who wait");
   assert.deepEqual(
     [queue.next(9_000)?.item, queue.next(9_000)?.item, queue.next(9_000)?.item],
     [6, 7, 8],
   );
   assert.equal(queue.waiting, 0);
-  assert.equal(queue.offer(9, "a", 20_000).isNow, true);
+  assert.equal(queue.offer(9, "a", 20_000).isImmediate, true);
 });
 
 test("each address has its own queue, and the queues take turns", () => {
@@ -35,7 +35,7 @@ test("each address has its own queue, and the queues take turns", () => {
 test("when too many wait, the longest queue drops its newest entry", () => {
   const queue = new HandshakeQueue<string>({ ...pace, burst: 0 }, 0);
   for (let at = 0; at < 5; at++) queue.offer(`a${at}`, "a", 0);
-  assert.deepEqual(queue.offer("b", "b", 0), { isNow: false });
-  assert.deepEqual(queue.offer("c", "c", 0), { isNow: false, dropped: "a4" });
+  assert.deepEqual(queue.offer("b", "b", 0), { isImmediate: false });
+  assert.deepEqual(queue.offer("c", "c", 0), { isImmediate: false, dropped: "a4" });
   assert.equal(queue.waiting, pace.waitingMax);
 });

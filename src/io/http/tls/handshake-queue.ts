@@ -35,18 +35,18 @@ export class HandshakeQueue<T> {
   }
 
   /** Admits a handshake now or queues it. `dropped` is the one that was evicted for it. */
-  offer(item: T, address: string, nowMs: number): { isNow: boolean; dropped?: T } {
+  offer(item: T, address: string, nowMs: number): { isImmediate: boolean; dropped?: T } {
     this.#refill(nowMs);
     if (this.#waiting === 0 && this.#tokens >= 1) {
       this.#tokens--;
-      return { isNow: true };
+      return { isImmediate: true };
     }
     const line = this.#lines.get(address);
     if (line === undefined) this.#lines.set(address, [{ item, sinceMs: nowMs }]);
     else line.push({ item, sinceMs: nowMs });
     this.#waiting++;
-    if (this.#waiting <= this.#pace.waitingMax) return { isNow: false };
-    return { isNow: false, dropped: this.#dropLast() };
+    if (this.#waiting <= this.#pace.waitingMax) return { isImmediate: false };
+    return { isImmediate: false, dropped: this.#dropLast() };
   }
 
   /** Returns the next handshake that may begin, or undefined if the rate allows none now. */

@@ -78,12 +78,12 @@ export class TlsAcceptor {
 
   /** Begins a handshake, or lets it wait for its turn. */
   take(socket: Socket): void {
-    const { isNow, dropped } = this.#queue.offer(
+    const { isImmediate, dropped } = this.#queue.offer(
       socket,
       socket.remoteAddress ?? "",
       performance.now(),
     );
-    if (isNow) return this.#begin(socket);
+    if (isImmediate) return this.#begin(socket);
     if (dropped !== undefined) this.#crowdOut(dropped);
     if (!this.#isServing) this.#serveLater();
   }
