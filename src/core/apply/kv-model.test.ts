@@ -2,6 +2,7 @@
 // every stored byte, with compactions half done and restarts between.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { byTier } from "../../../test/tier.ts";
 import { testBackend } from "../../../test/test-backend.ts";
 import { id64 } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
@@ -437,7 +438,7 @@ function checkEvent(
 }
 
 test("answers, events, hashes and stored bytes are the model's, through compactions and restarts", () => {
-  for (let seed = 1; seed <= 40; seed++) {
+  for (let seed = 1; seed <= byTier(12, 40); seed++) {
     const history = new History(seed);
     for (let step = 0; step < 250; step++) {
       try {

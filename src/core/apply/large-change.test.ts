@@ -2,6 +2,7 @@
 // the steps.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { byTier } from "../../../test/tier.ts";
 import { testBackend } from "../../../test/test-backend.ts";
 import { seedOf } from "../../../test/seed.ts";
 import { bytesFromLatin1, compareBytes, hexOf, latin1FromBytes } from "../../base/index.ts";
@@ -204,7 +205,7 @@ function looks(requests: Requests): (store: Store) => string {
 
 test("what is applied in steps answers and leaves the same as at once, and is not seen before", (context) => {
   context.diagnostic(`QUORATE_SEED=${seed}`);
-  for (let life = 0; life < 40; life++) {
+  for (let life = 0; life < byTier(9, 40); life++) {
     const [whole, stepped] = [new TestMachine(Infinity), new TestMachine(1 + (life % 3))];
     const requests = new Requests(seed + life, whole);
     for (let step = 0; step < 150; step++) {

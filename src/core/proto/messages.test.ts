@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { createFileRegistry, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import fc from "fast-check";
+import { byTier } from "../../../test/tier.ts";
 import { npmTool } from "../../../test/npm-tool.ts";
 import {
   descriptorOf,
@@ -55,7 +56,7 @@ function forEachMessage(runs: number, check: (name: string, plain: Plain) => voi
 }
 
 test("what we write, protobufjs and @bufbuild/protobuf read as the same message", () => {
-  forEachMessage(12, (name, plain) => {
+  forEachMessage(byTier(4, 12), (name, plain) => {
     const bytes = encodeOurs(name, plain);
     const other = root.lookupType(name).decode(bytes);
     assert.deepEqual(plainOfProtobufjs(name, other), plain, `protobufjs ${name}`);
@@ -64,7 +65,7 @@ test("what we write, protobufjs and @bufbuild/protobuf read as the same message"
 });
 
 test("what @bufbuild/protobuf writes, we read as the same message", () => {
-  forEachMessage(8, (name, plain) => {
+  forEachMessage(byTier(3, 8), (name, plain) => {
     const desc = registry.getMessage(name)!;
     const theirs = toBinary(desc, fromBinary(desc, encodeOurs(name, plain)));
     assert.deepEqual(oursOf(name, theirs), plain, name);
@@ -72,7 +73,7 @@ test("what @bufbuild/protobuf writes, we read as the same message", () => {
 });
 
 test("a message that was read back is the message that was written, in the same shape", () => {
-  forEachMessage(8, (name, plain) => {
+  forEachMessage(byTier(3, 8), (name, plain) => {
     const message = oursOfPlain(name, plain);
     const bytes = descriptorOf(name).encode(message as never);
     assert.deepEqual(descriptorOf(name).decode(bytes), message, name);
@@ -89,7 +90,7 @@ test("two concatenated encodings decode as their merge", () => {
         const bytes = Buffer.concat([encodeOurs(name, first), encodeOurs(name, second)]);
         assert.deepEqual(oursOf(name, bytes), bufOf(name, bytes), name);
       }),
-      { numRuns: 8 },
+      { numRuns: byTier(3, 8) },
     );
   }
 });

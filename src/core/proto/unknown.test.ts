@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { byTier } from "../../../test/tier.ts";
 import { encodeOurs, plainArbitrary, plainOfOurs } from "../../../tools/protogen/plain.ts";
 import { bytesFromHex, concatBytes, seededRandom } from "../../base/index.ts";
 import { messageDescriptors, MalformedError } from "./index.ts";
@@ -47,7 +48,7 @@ test("a truncated message is malformed or decodes as a shorter one", () => {
 test("whatever the bytes, a decoder gives a message or MalformedError", () => {
   const seed = 20_261_122;
   const random = seededRandom(seed);
-  for (let round = 0; round < 30_000; round++) {
+  for (let round = 0; round < byTier(8000, 30_000); round++) {
     const input = randomInput(random);
     try {
       fuzzMessages(input);

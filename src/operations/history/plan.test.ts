@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { byTier } from "../../../test/tier.ts";
 import { connect, type Etcd, op } from "../../client/index.ts";
 import { startTestEtcd } from "../../testing/index.ts";
 import { applyPlan, type Plan, planRevert, planState, planUndelete, planUndo } from "./index.ts";
@@ -221,6 +222,6 @@ test("every way of taking back ends in the model's state, also after an interrup
   await using etcd = connect({ endpoints: server.endpoint });
   let run = 0;
   const property = fc.asyncProperty(scenario, (asked) => check(etcd, `${run++}/`, asked));
-  await fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { numRuns: byTier(25, 100) });
   t.diagnostic(`${refusals} plans were refused`);
 });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { firstUnlessLong } from "../../../../test/tier.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom } from "../../../base/index.ts";
 import { KeyState, TreeIndex } from "./index.ts";
 
@@ -137,7 +138,7 @@ function run(seed: number, steps: number, makeKey: (random: RandomSource) => str
 }
 
 test("the index agrees with a list of everything that happened, whatever the keys look like", () => {
-  for (const seed of [1, 2]) {
+  for (const seed of firstUnlessLong(1, [1, 2])) {
     run(seed, 3000, (random) => randomKey(random, "ab", 12));
     run(seed, 3000, (random) => randomKey(random, "a\x00\xff", 5));
     run(
