@@ -1,5 +1,6 @@
-// Checks that the links, files and `file.ts: name` references in the docs exist, and that the index
-// lists every page. Prints each fault, and exits with 1 if there are any.
+// Checks that the links, files and `file.ts: name` references in the docs exist, that the names
+// on the maintainers' pages are in the code, and that the index lists every page.
+// Prints each fault, and exits with 1 if there are any.
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { indexPage, readIndex } from "./manual/index-page.ts";
@@ -32,11 +33,40 @@ function checkReference(file: string, name: string | undefined): string | undefi
   return isThere ? undefined : `no ${name} in ${path}`;
 }
 
+const isForMaintainers = (page: string): boolean =>
+  /^(CONTRIBUTING|docs\/(ARCHITECTURE|testing|simulation|writing|adr|internals))/.test(
+    page.replaceAll("\\", "/"),
+  );
+const sources = globSync("{src,sim,test,tools,bench,bin,proto}/**/*.{ts,tsx,mjs,sh,go,c,proto}")
+  .map((file) => file.replaceAll("\\", "/"))
+  .filter((file) => file !== "tools/docs.ts");
+const words = new Set(sources.flatMap((file) => readFileSync(file, "utf8").match(/\w+/g) ?? []));
+/** Names of other projects, folders that a run makes, and a pattern. */
+const notInCode =
+  /^(actionlint|log_unstable\.go|pkijs|pread|x\.fuzz\.ts|site\/dist|bench\/results|(member|quorate)\/.*)$/;
+
+/** Checks a code span that is a file's name, a folder, or a name such as `Store.put()` or `SEEDS=20`. */
+function checkName(span: string): string | undefined {
+  if (notInCode.test(span)) return undefined;
+  const [, file] = /^([\w.-]+\.(?:tsx?|mjs))(?:: |$)/.exec(span) ?? [];
+  if (file !== undefined && !sources.some((path) => path.endsWith(`/${file}`)))
+    return `no file ${file}`;
+  if (/^[\w-]+(\/[\w-]+)+\/?$/.test(span)) {
+    return roots.some((root) => existsSync(join(root, span))) ? undefined : `no folder ${span}`;
+  }
+  const [, name = ""] = /^(?:\S+\.ts: )?([#\w.]+)(?:\(.*\)|=\S*)?$/.exec(span) ?? [];
+  const missing = name === file ? undefined : name.match(/\w+/g)?.find((word) => !words.has(word));
+  return missing === undefined ? undefined : `no ${missing} in the code`;
+}
+
 for (const page of pages) {
   for (const [at, line] of withoutFences(readFileSync(page, "utf8")).split("\n").entries()) {
     const problems = [
       ...[...line.matchAll(linkPattern)].map(([, target = ""]) => checkLink(page, target)),
       ...[...line.matchAll(reference)].map(([, file = "", name]) => checkReference(file, name)),
+      ...(isForMaintainers(page) ? [...line.matchAll(/`([^`]+)`/g)] : []).map(([, span = ""]) =>
+        checkName(span),
+      ),
     ];
     for (const problem of problems) {
       if (problem !== undefined) found.push(`${page}:${at + 1}: ${problem}`);
