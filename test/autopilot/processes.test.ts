@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { drainPath } from "../../src/server/autopilot/index.ts";
 import { ask, startTestConsole } from "../console/test-console.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { PutLoad } from "../e2e/put-load.ts";
+import { underLoad } from "../e2e/restart-load.ts";
 import { freePorts } from "../free-ports.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
@@ -76,6 +78,32 @@ test("a cluster grows before its old members know, shrinks, and keeps the surplu
   await fleet.at("a").stop();
   await fleet.roll("c", "bc");
   await fleet.settled("bc");
+});
+
+test("clientv3 notices nothing when a running member is removed", async () => {
+  await using fleet = await Fleet.of("abc", ["--unsafe-no-fsync"]);
+  fleet.start("abc");
+  await fleet.settled("abc");
+  const { errors, lost, twice } = await underLoad(fleet.endpoints("abc").join(), 100, async () => {
+    await fleet.roll("ab", "ab");
+    await fleet.at("c").waitsFor(/was taken off the list/);
+  });
+  assert.deepEqual({ errors, lost, twice }, { errors: {}, lost: 0, twice: 0 });
+  assert.equal(fleet.linesOf("c", /the member is being removed/).length, 1);
+});
+
+test("a member that has drained its clients serves again if its removal does not come", async () => {
+  await using fleet = await Fleet.of("a");
+  fleet.start("a");
+  await fleet.settled("a");
+  const a = fleet.at("a");
+  const [id = ""] = (await fleet.ctl("a", "member", "list")).split(",");
+  const drain = async (to: string): Promise<number> =>
+    (await fetch(a.peerUrl + drainPath, { method: "POST", headers: { "X-Raft-To": to } })).status;
+  assert.deepEqual([await drain("1"), (await a.get("/readyz")).status], [412, 200]);
+  assert.equal(await drain(id), 204);
+  await a.ready();
+  assert.match(a.log, /it was not removed after all/);
 });
 
 test("with most disks lost nothing is founded, and the advised command brings all back", async () => {

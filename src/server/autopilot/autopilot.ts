@@ -48,6 +48,7 @@ export class Autopilot {
   #forces = false;
   #steering: Steering | undefined;
   #stopPolling: Cancel = () => {};
+  #cancelReturn: Cancel = () => {};
   /** This member's own Raft has learned of its removal. */
   #isRefused = false;
   #removedSinceMs: number | undefined;
@@ -139,7 +140,11 @@ export class Autopilot {
     const names = this.#list.map(({ name }) => name);
     const memberNames = server.cluster.members().map(({ name }) => name);
     this.#memory.start(names, memberNames);
-    const steering = new Steering(this.#options, server, booted, this.#forces);
+    const steering = new Steering(this.#options, server, {
+      storage: booted.storage,
+      forces: this.#forces,
+      ask: this.#hooks.ask,
+    });
     this.#steering = steering;
     this.#repeat(() => this.#stepRunning(steering));
   }
@@ -170,6 +175,17 @@ export class Autopilot {
     this.#stopping = { sinceMs: clock.nowMs(), done: finish };
   }
 
+  /** This member has drained its clients for a removal. If that does not come, it starts again to serve. */
+  expectRemoval(): void {
+    const { clock, electionMs, log } = this.#options;
+    this.#cancelReturn();
+    this.#cancelReturn = clock.after(timeouts.removal * electionMs, () => {
+      if (this.#stopping !== undefined) return;
+      log.warn("autopilot starts this member again, because it was not removed after all");
+      this.#restart();
+    });
+  }
+
   /** Call this when Raft reports the member's removal. It goes on voting until a peer confirms that. */
   removed(): void {
     this.#isRefused = true;
@@ -184,6 +200,7 @@ export class Autopilot {
 
   stop(): void {
     this.#stopPolling();
+    this.#cancelReturn();
   }
 
   #report(askerId = zeroId): Report {

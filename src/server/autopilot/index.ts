@@ -4,4 +4,4 @@
 export { type Admission, bootstrapOptionsOf } from "./admission.ts";
 export { Autopilot, type AutopilotStatus } from "./autopilot.ts";
 export type { AutopilotOptions, AutopilotSettings } from "./options.ts";
-export { reportPath } from "./report.ts";
+export { drainPath, reportPath } from "./report.ts";

@@ -47,6 +47,8 @@ export const timeouts = {
   stable: 2,
   /** A member that was dropped from the list, or a learner, is silent this long before it is removed. */
   gone: 5,
+  /** A member that has drained its clients waits this long for its removal. It is longer than `gone`. */
+  removal: 10,
   /** An address is polled for this long after its last request to us. */
   caller: 10,
   /** A wait is logged when it has lasted this long. */

@@ -3,6 +3,8 @@ import { type Id64, id64FromHex, id64Hex, peerUrls } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 
 export const reportPath = "/quorate/autopilot";
+/** A POST here, with the member's id in X-Raft-To, announces its removal. It then drains its clients. */
+export const drainPath = `${reportPath}/drain`;
 
 /** One member of --initial-cluster. */
 export interface Listed {

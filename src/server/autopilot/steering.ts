@@ -2,13 +2,14 @@
 import { type Id64, id64Hex } from "../../base/index.ts";
 import { EtcdError } from "../../core/errors/index.ts";
 import type { Member } from "../../core/membership/index.ts";
+import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
 import { forkAt, holdsNothingAfter, lastSharedIndex } from "./forks.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { type Change, reconcile } from "./reconcile.ts";
-import type { ClusterView, Fork, Report } from "./report.ts";
+import { type ClusterView, drainPath, type Fork, type Report } from "./report.ts";
 import { isVoter, type MemberObservation, observeMembers } from "./member-observations.ts";
-import type { Answers } from "./survey.ts";
+import { type Answers, bareUrl } from "./survey.ts";
 import { leaderlessWait, wait, type Wait } from "./waits.ts";
 
 const logLines: Record<Change["kind"], string> = {
@@ -18,6 +19,9 @@ const logLines: Record<Change["kind"], string> = {
   update: "autopilot updated a member's peer URLs",
   transfer: "autopilot transferred the leadership",
 };
+
+/** A member drains its clients within two seconds. */
+const drainTimeoutMs = 3000;
 
 export class Steering {
   /** The changes that this member has made, by kind. */
@@ -38,7 +42,16 @@ export class Steering {
   /** After a forced start, the last entry that this member shares with the others. Otherwise 0. */
   readonly #forkIndex: number;
 
-  constructor(options: AutopilotOptions, server: EtcdMember, { storage }: Booted, forces: boolean) {
+  readonly #ask: AskPeer;
+  /** The member that was last asked to drain its clients, and when it answered. */
+  #drained: { readonly id: Id64; readonly atMs: number } | undefined;
+
+  constructor(
+    options: AutopilotOptions,
+    server: EtcdMember,
+    { storage, forces, ask }: Pick<Booted, "storage"> & { forces: boolean; ask: AskPeer },
+  ) {
+    this.#ask = ask;
     this.#forkIndex = forces ? lastSharedIndex(storage) : 0;
     this.#options = options;
     this.#server = server;
@@ -96,8 +109,10 @@ export class Steering {
     // A new leader knows the members only when it has applied an entry of its own term.
     const isCurrent = this.isReady && this.#storage.term(member.appliedIndex) === member.term;
     if (change !== undefined && isCurrent && this.#options.clock.nowMs() >= this.#nextChangeMs) {
-      if (member.isLeader) this.#make(change);
-      else this.#askToLead(change);
+      const target = observations.find((one) => one.member.id === change.id)?.report;
+      if (!member.isLeader) this.#askToLead(change);
+      else if (change.kind === "remove" && this.#mayHaveClients(target)) this.#askToDrain(target!);
+      else this.#make(change);
     }
     if (change === undefined) this.#refusal = undefined;
     return this.#refusal === undefined ? waits : [...waits, this.#refusal];
@@ -152,6 +167,27 @@ export class Steering {
     this.#nextChangeMs = clock.nowMs() + timeouts.gone * electionMs;
     log.info("autopilot asks for the leadership, to make a change", { member: name, reason });
     this.#server.member.request((raft) => raft.transferLeader(this.id));
+  }
+
+  #mayHaveClients(report: Report | undefined): boolean {
+    if (report?.cluster?.isReady !== true) return false;
+    const { clock, electionMs } = this.#options;
+    const sinceMs = this.#drained?.id === report.id ? this.#drained.atMs : -Infinity;
+    return clock.nowMs() - sinceMs > timeouts.gone * electionMs;
+  }
+
+  /**
+   * A removed member never learns what became of its clients' last writes, so those clients leave first.
+   * Whatever the answer is, the next poll decides again and may remove the member.
+   */
+  #askToDrain({ id, peerUrls }: Report): void {
+    const url = bareUrl(peerUrls[0]!) + drainPath;
+    const headers = { "X-Raft-To": id64Hex(id) };
+    this.#nextChangeMs = Infinity;
+    this.#ask({ method: "POST", url, headers, timeoutMs: drainTimeoutMs }, () => {
+      this.#drained = { id, atMs: this.#options.clock.nowMs() };
+      this.#nextChangeMs = 0;
+    });
   }
 
   #make({ kind, id, name, peerUrls, reason }: Change): void {

@@ -1,12 +1,14 @@
 // The part of a start before the member opens its files: a repair, and the autopilot's wait for a cluster.
 import { join } from "node:path";
+import { id64Hex } from "../../base/index.ts";
 import type { Log } from "../../io/host/index.ts";
 import type { RequestListener } from "../../io/http/index.ts";
-import { type Admission, Autopilot, reportPath } from "../autopilot/index.ts";
+import { type Admission, Autopilot, drainPath, reportPath } from "../autopilot/index.ts";
 import { RemovedError } from "../healing/index.ts";
 import { isProbeUrl, repairingHttp } from "../http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { addAutopilotMetrics, metricsListener, MetricsRegistry } from "../metrics/index.ts";
+import type { ClientDrain } from "./client-drain.ts";
 import { type LinkDeps, type PeerLink, sha1, walDirectoryOf } from "./cluster.ts";
 import { makeDirectories } from "./data-directory.ts";
 import type { ListenContext } from "./listen-context.ts";
@@ -27,12 +29,18 @@ export interface Admitted {
   readonly stop?: () => void;
 }
 
+/** The parts of the member, once they exist. */
+interface Running {
+  readonly server: () => EtcdMember | undefined;
+  readonly drain: () => ClientDrain | undefined;
+}
+
 /** Opens the peer addresses. Resolves when the member may open its files. */
 export async function awaitCluster(
   run: MemberRun,
   listening: ListenContext,
   dialer: LinkDeps["dialer"],
-  server: () => EtcdMember | undefined,
+  { server, drain }: Running,
 ): Promise<Admitted> {
   const { config, log } = listening;
   const duringRefill = probesDuringRefill(run.healer, log);
@@ -53,7 +61,9 @@ export async function awaitCluster(
     if (error instanceof RemovedError) autopilot.leave("it was removed while it was damaged");
     throw error;
   });
-  const peers = run.owned(await listenForPeers(listening, server, reportRoute(autopilot)));
+  const peers = run.owned(
+    await listenForPeers(listening, server, autopilotRoutes(autopilot, { server, drain })),
+  );
   const probes = waitingProbes(autopilot, log);
   const admission = await servingProbes<Admission | undefined>(run, listening, probes, (done) =>
     autopilot.awaitAdmission(done),
@@ -89,9 +99,19 @@ function makeAutopilot(run: MemberRun, { config, log }: ListenContext, link: Pee
   return new Autopilot(options, { ask: link.ask, restart: run.restart, fail: run.fail });
 }
 
-const reportRoute =
-  (autopilot: Autopilot): Interceptor =>
+const autopilotRoutes =
+  (autopilot: Autopilot, running: Running): Interceptor =>
   ({ url, method, headers }, response) => {
+    if (url === drainPath && method === "POST") {
+      const drain = running.drain();
+      if (drain === undefined || headers["x-raft-to"] !== id64Hex(running.server()!.memberId)) {
+        response.writeHead(412).end();
+      } else {
+        autopilot.expectRemoval();
+        void drain.begin("the member is being removed").then(() => response.writeHead(204).end());
+      }
+      return true;
+    }
     const callerUrls = String(headers["x-peerurls"] ?? "");
     if (url !== reportPath || method !== "GET") {
       autopilot.noteCaller(callerUrls);

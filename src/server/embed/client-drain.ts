@@ -29,11 +29,11 @@ export class ClientDrain {
    * Turns the member unready, and tells clients to go elsewhere. Resolves when their calls and the clean-up
    * of those have ended, or after the grace period. Calls that are left go on until `close`.
    */
-  begin(): Promise<void> {
+  begin(reason: string): Promise<void> {
     return (this.#drained ??= new Promise((resolve) => {
       const { server, served, grpc, clients } = this.#parts;
-      server.unreadyReason = "the member is stopping";
-      served.health.setServing(false, server.unreadyReason);
+      server.unreadyReason = reason;
+      served.health.setServing(false, reason);
       served.openCalls.drain();
       nodeClock.after(graceMs, () => {
         nodeClock.after(server.member.pendingProposals > 0 ? writeGraceMs : 0, resolve);

@@ -86,8 +86,12 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const rootPassword = readRootPassword(config.rootPasswordFile ?? "");
   const backup = await loadBackup(config, run, log);
   let server: EtcdMember | undefined = undefined;
+  let drain: ClientDrain | undefined = undefined;
   const listening = await listenContext(config, log);
-  const admitted = await awaitCluster(run, listening, dialer, () => server);
+  const admitted = await awaitCluster(run, listening, dialer, {
+    server: () => server,
+    drain: () => drain,
+  });
   const { peers, autopilot, admission, earlyProbes, removed = options.removed } = admitted;
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
   const ports = await openClientPorts({ config, run, ready, server: () => server }, () =>
@@ -128,7 +132,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const probes = run.owned(await listenForMetrics(listening, serving.metricsHttp));
   await ready;
   const clients = await ports.opened;
-  const drain = new ClientDrain({ server, served, grpc: serving.grpc, clients });
+  drain = new ClientDrain({ server, served, grpc: serving.grpc, clients });
   server.unreadyReason = undefined;
   autopilot?.ready();
   clients.logReady();

@@ -31,7 +31,7 @@ export async function stopMember(
   log.info("closing etcd server", fields);
   admitted.stop?.();
   background.stop();
-  await (isOrderly ? drain.begin() : drain.close());
+  await (isOrderly ? drain.begin("the member is stopping") : drain.close());
   await backup?.stop();
   if (isOrderly) await new Promise<void>((done) => server.duties.leadership.handOver(done));
   await new Promise<void>((done) => server.stop(() => done()));
