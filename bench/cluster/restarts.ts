@@ -30,13 +30,15 @@ const moveLeader: Disturb = (cluster, at) => cluster.moveLeader(cluster.members[
 async function sample(kinds: readonly Kind[], disturb: Disturb): Promise<Figures> {
   await using cluster = await TestCluster.start(kinds, { readyMilliseconds: 120_000 });
   await cluster.leader();
-  const noticed = await underLoad(cluster.endpoints, Number(options.rate), async () => {
+  const disturbAll = async (): Promise<void> => {
     for (const at of [0, 1, 2, 0, 1, 2]) {
       await pause(stepMs);
       await disturb(cluster, at);
     }
     await pause(stepMs);
-  });
+  };
+  const load = { rate: Number(options.rate), deadlineMs: 5000 };
+  const noticed = await underLoad(cluster.endpoints, disturbAll, load);
   for (const [error, count] of Object.entries(noticed.errors)) {
     console.error(`${kinds.join(" ")}: ${count} × ${error}`);
   }

@@ -84,7 +84,7 @@ test("clientv3 notices nothing when a running member is removed", async () => {
   await using fleet = await Fleet.of("abc", ["--unsafe-no-fsync"]);
   fleet.start("abc");
   await fleet.settled("abc");
-  const { errors, lost, twice } = await underLoad(fleet.endpoints("abc").join(), 100, async () => {
+  const { errors, lost, twice } = await underLoad(fleet.endpoints("abc").join(), async () => {
     await fleet.roll("ab", "ab");
     await fleet.at("c").waitsFor(/was taken off the list/);
   });

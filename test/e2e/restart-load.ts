@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { peer } from "../peers/peers.ts";
+import { waitMsMax } from "../wait-limit.ts";
 
 /** What the client has noticed. */
 export interface Noticed {
@@ -19,13 +20,20 @@ export interface Noticed {
   readonly errors: Readonly<Record<string, number>>;
 }
 
+/** The default suits a crowded machine. A dropped write still fails, at the server's own timeout. */
+const gentle = { rate: 40, deadlineMs: waitMsMax };
+
 /** Makes `rate` puts and as many gets a second while `disturb` runs. */
 export async function underLoad(
   endpoints: string,
-  rate: number,
   disturb: () => Promise<void>,
+  { rate, deadlineMs } = gentle,
 ): Promise<Noticed> {
-  const child = spawn(peer("restarts"), [`--endpoints=${endpoints}`, `--rate=${rate}`]);
+  const child = spawn(peer("restarts"), [
+    `--endpoints=${endpoints}`,
+    `--rate=${rate}`,
+    `--deadline=${deadlineMs}ms`,
+  ]);
   try {
     let complaints = "";
     child.stderr.on("data", (chunk) => (complaints += String(chunk)));

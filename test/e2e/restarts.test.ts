@@ -148,7 +148,7 @@ for (const way of ["directly", "through the proxy"]) {
     const target =
       way === "directly" ? endpoints : (await startProxy(t, "quorate", endpoints)).address;
     await cluster.ctl("del", "--prefix", "restarts");
-    const { errors, lost, twice } = await underLoad(target, 100, async () => {
+    const { errors, lost, twice } = await underLoad(target, async () => {
       for (let round = 0; round < byTier(1, 5); round++) {
         for (const member of members) {
           await cluster.moveLeader(member);

@@ -36,6 +36,7 @@ const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/sim/porcupine.test.ts": { PORCUPINE_SEEDS: "20" },
   "test/bbolt/history.test.ts": { SEEDS: "30" },
   "test/e2e/cluster.test.ts": {},
+  "test/e2e/restarts.test.ts": {},
   "test/e2e/cluster-slow.test.ts": {},
   "test/healing/repair.test.ts": {},
   "test/client/recipes.test.ts": { QUORATE_RECIPES: "all" },

@@ -23,9 +23,10 @@ import (
 
 const (
 	prefix   = "restarts/"
-	deadline = 5 * time.Second
 	patience = 60 * time.Second
 )
+
+var deadline = flag.Duration("deadline", 5*time.Second, "of each call")
 
 type report struct {
 	Puts       int            `json:"puts"`
@@ -110,7 +111,7 @@ func (l *load) run(rate int) {
 }
 
 func (l *load) call(failures *int, run func(context.Context) error) {
-	ctx, cancel := context.WithTimeout(context.Background(), deadline)
+	ctx, cancel := context.WithTimeout(context.Background(), *deadline)
 	defer cancel()
 	start := time.Now()
 	err := run(ctx)
