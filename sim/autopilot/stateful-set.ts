@@ -104,6 +104,13 @@ export function resizeAtRandom(fleet: Fleet, settle: (list: string) => void): vo
   for (let steps = 3; steps > 0; steps--) {
     const [before, next] = [set.replicas, 1 + random.below(names.length)];
     const kind = random.below(6);
+    if (kind === 0 && before >= 3) {
+      const machine = fleet.machines[random.below(before)]!;
+      fleet.note(`pod ${machine.name} loses its claim`);
+      machine.wipe();
+      machine.start();
+      fleet.pass(random.below(6000));
+    }
     if (kind < 2) rollOut(next);
     else if (kind === 2) [0, before].forEach(rollOut);
     else {

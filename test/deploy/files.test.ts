@@ -21,6 +21,10 @@ test("the chart and the Compose file name this version", () => {
   assert.ok(read("compose.yaml").includes(`localhost/quorate:${quorateVersion()}}`));
 });
 
+test("the manual's tag for kubeadm names this version", () => {
+  assert.ok(read("../docs/kubernetes.md").includes(`-quorate.${quorateVersion()}\n`));
+});
+
 test("the server accepts the flags and variables of each Compose service", () => {
   const { services } = parse(read("compose.yaml"), { merge: true }) as {
     services: Record<string, { command: string[]; environment: Record<string, string> }>;

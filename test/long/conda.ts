@@ -7,6 +7,8 @@ import { projectRoot } from "../project-root.ts";
 const packages = {
   "kube-apiserver": ["kubernetes-server", "1.34.3"],
   "kube-controller-manager": ["kubernetes-server", "1.34.3"],
+  kubeadm: ["kubernetes-server", "1.34.3"],
+  kubectl: ["kubernetes-client", "1.34.3"],
   helm: ["kubernetes-helm", "4.2.0"],
   "docker-compose": ["docker-compose", "5.5.1"],
 } as const;

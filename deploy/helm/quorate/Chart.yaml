@@ -1,6 +1,6 @@
 apiVersion: v2
 name: quorate
-description: An etcd v3.7 cluster that founds, refills and resizes itself
+description: An etcd v3.7 cluster that bootstraps itself, replaces lost members, and scales up and down
 type: application
 version: 0.3.0-dev
 appVersion: 0.3.0-dev

@@ -3,18 +3,34 @@ image:
   repository: localhost/quorate
   # Default: the chart's appVersion.
   tag: ""
+  # Such as sha256:..., in place of the tag.
+  digest: ""
   pullPolicy: IfNotPresent
   # Names of secrets.
   pullSecrets: []
 
-# How many pods run.
+# A parent chart's values. The registry counts if image.repository names none, or localhost.
+# The class counts for a new StatefulSet without persistence.storageClass.
+global: {} # imageRegistry, imagePullSecrets, storageClass
+
+# How many pods run. 0 pauses the cluster.
 replicaCount: 3
-# How many of them are members. Default: all. To shrink without an outage, lower this first.
+# How many of them are members. Default: all. A shrink does not need it.
 members: null
+# How long a deleted pod keeps running while the quorum needs it. For a shrink, that must cover a pod's restart.
+shrinkTimeoutSeconds: 120
+
+# How much history is kept, such as 1h, or 1000 with the mode "revision". By default nothing is deleted.
+autoCompactionRetention: ""
+autoCompactionMode: periodic
 
 # The name of the StatefulSet and of the Service. Default: RELEASE-quorate.
 fullnameOverride: ""
 clusterDomain: cluster.local
+
+service:
+  type: ClusterIP
+  annotations: {}
 
 persistence:
   size: 8Gi
@@ -74,6 +90,9 @@ networkPolicy: true
 podDisruptionBudget: true
 # "required" gives each member a node of its own, "preferred" where there are enough.
 antiAffinity: preferred
+# Replaces the rules of antiAffinity.
+affinity: {}
+topologySpreadConstraints: []
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
@@ -81,6 +100,8 @@ priorityClassName: ""
 serviceAccountName: ""
 podAnnotations: {}
 podLabels: {}
+# Labels for every object and pod.
+commonLabels: {}
 
 resources:
   requests:
@@ -96,7 +117,7 @@ podSecurityContext:
   seccompProfile:
     type: RuntimeDefault
 
-# More flags of etcd, such as [--auto-compaction-retention=1h].
+# More flags of etcd, such as [--quota-backend-bytes=4294967296].
 extraArgs: []
 extraEnv: []
 extraVolumes: []

@@ -347,7 +347,7 @@ export class Autopilot {
     if (steering.isReady) this.#memory.update({ memberCount: members.length });
     for (const { list, dropped, forks, cluster } of peers) {
       if (listText(list) === listText(this.#list)) this.#memory.inherit(dropped);
-      // A member that joined as version 0.2.0 has no record of the forks in its history.
+      // A member that joined under an earlier version has no record of the forks in its history.
       const isFellow = leaderId !== zeroId && cluster!.leaderId === leaderId;
       if (isFellow && hasMember(cluster, self.id) && forks && hasEveryFork(forks, self.forks))
         this.#memory.update({ forks });

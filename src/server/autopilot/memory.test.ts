@@ -16,7 +16,7 @@ test("files that were set aside are deleted only if they were proved redundant",
     memory.leave({ isRedundant });
     assert.equal(memory.open(), "cleared");
   };
-  // Version 0.2.0 left this copy, and proved nothing.
+  // An earlier version left this copy, and proved nothing.
   disk.mkdir("/member/removed");
   disk.setContent("/member/removed/old", new Uint8Array(1));
   leave("proved", true);

@@ -19,7 +19,7 @@ export function findProblems(
   ];
 }
 
-/** The smaller side stops serving, and then reports more. A member of version 0.2.0 does not. */
+/** The smaller side stops serving, and then reports more. A member of an earlier version does not. */
 function otherClusters(self: Report, reports: readonly Report[]): Wait[] {
   return reports.flatMap(({ name, cluster }) => {
     if (cluster === undefined || cluster.clusterId === self.cluster!.clusterId) return [];

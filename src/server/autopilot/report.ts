@@ -29,7 +29,7 @@ export interface Fork {
   readonly state?: string | undefined;
 }
 
-/** A cluster and its data. Version 0.2.0 and Go's etcd report no numbers. */
+/** A cluster and its data. An earlier version and Go's etcd report no numbers. */
 export interface Side extends Founding {
   readonly revision?: number | undefined;
   readonly keyCount?: number | undefined;
@@ -73,7 +73,7 @@ export interface Report {
   readonly isForceSpent?: boolean;
   /** Set until the cluster that this member helps to found has served. */
   readonly founding?: Founding | undefined;
-  /** The forced starts in this member's history, oldest first. Version 0.2.0 reports none. */
+  /** The forced starts in this member's history, oldest first. An earlier version reports none. */
   readonly forks?: readonly Fork[];
   /** Set while the member does not run, because it may hold writes that another side lacks. */
   readonly split?: Split | undefined;

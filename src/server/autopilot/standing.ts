@@ -63,7 +63,7 @@ function removalOf({ self, answers, isRefused }: StandingView, others: Report[])
   if (witness !== undefined) {
     const isAhead = !hasApplied && revision > (witness.cluster!.revision ?? Infinity);
     if (isAhead) return { kind: "split", other: sideOf(witness) };
-    // Version 0.2.0 records no forks.
+    // An earlier version records no forks.
     return { kind: "removed", isProved: hasApplied || witness.forks !== undefined };
   }
   const plain = members.filter(({ peerUrls }) =>

@@ -13,6 +13,9 @@ export function isDispensable(self: Report, first: string, answers: Answers): bo
   const members = observeMembers(self.cluster!, self, answers);
   const voters = members.filter(isVoter);
   const others = voters.filter(({ member }) => member.id !== self.id);
+  // With most disks lost there is no quorum to keep, and the operator restarts this member to force one.
+  const disks = voters.filter(({ presence }) => presence !== "wiped");
+  if (voters.length > 0 && disks.length < quorumOf(voters.length)) return true;
   // A learner waits for its removal, because its promotion may be under way.
   if (!hasMember(self.cluster, self.id) || others.length === voters.length) return false;
   if (

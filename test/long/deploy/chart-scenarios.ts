@@ -1,22 +1,28 @@
 // The chart under a real kube-apiserver and Kubernetes' own controllers. running.test.ts starts this
 // file in new namespaces, with the unpacked image and a folder for volumes and logs.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
+import { mkdirSync, readFileSync } from "node:fs";
 import { connect as dial, createServer } from "node:net";
+import { join } from "node:path";
 import { after, test } from "node:test";
+import { parse } from "yaml";
 import { connect } from "../../../src/client/index.ts";
 import { fetchPage } from "../../../src/operations/metrics/index.ts";
 import { startGateway } from "../../backup/gateway.ts";
 import { PutLoad } from "../../e2e/put-load.ts";
 import { ServerProcess } from "../../e2e/server-process.ts";
 import { CertificateFolder, type Issued } from "../../integration/tls/certificates.ts";
+import { projectRoot } from "../../project-root.ts";
 import { untilTrue } from "../../until.ts";
 import { waitMsMax } from "../../wait-limit.ts";
 import { ApiServer } from "../clients/kubernetes/api-server.ts";
 import { startControllers } from "../clients/kubernetes/controllers.ts";
 import { condaProgram } from "../conda.ts";
-import { podValues } from "./helm.ts";
+import { chart, podValues } from "./helm.ts";
+import type { Metadata } from "./kube-objects.ts";
 import { bridgeAddress, Network } from "./network.ts";
 import { Release } from "./release.ts";
 
@@ -64,7 +70,7 @@ void test("the default cluster outlasts a wiped pod, an eviction and a new insta
     spec: { containers: [{ name: "a", image: "a" }] },
   };
   assert.equal(await namespace.call("POST", "pods", unrestricted), 403);
-  await release.upgrade({});
+  await release.upgrade({ shrinkTimeoutSeconds: 10 });
   await release.settles(3);
   await using load = loadOn(release);
   await load.more(20);
@@ -96,27 +102,133 @@ void test("the default cluster outlasts a wiped pod, an eviction and a new insta
   release.assertNoRestarts();
 });
 
-void test("1, 3, 5, 3, 5 and 1 members under load lose no write", async () => {
+void test("any size follows any other in one step, also by a rollback", async () => {
   await using release = await Release.prepare("scale", api, machine);
   await using load = loadOn(release);
-  for (const replicaCount of [1, 3, 5, 3, 5]) {
-    await release.upgrade({ replicaCount });
-    await release.settles(replicaCount);
-    await release.hasVoters(replicaCount);
+  const reaches = async (count: number): Promise<void> => {
+    await release.settles(count);
+    await release.hasVoters(count);
     await load.more(10);
+  };
+  for (const replicaCount of [1, 3, 5, 2]) {
+    await release.upgrade({ replicaCount });
+    await reaches(replicaCount);
   }
-  assert.match((await release.tryUpgrade({ replicaCount: 1 })).stderr, /first set members=1/);
-  await release.upgrade({ replicaCount: 5, members: 1 });
-  assert.match((await release.tryUpgrade({ replicaCount: 1 })).stderr, /first set members=1/);
-  await release.settles(1);
-  await release.hasVoters(1);
-  const survivor = release.pod(0);
+  for (const [revision, count] of [
+    [2, 3],
+    [1, 1],
+  ]) {
+    await release.helm("rollback", "db", String(revision));
+    await reaches(count!);
+  }
+  await load.stop();
+  await load.check(release.endpoints[0]!);
+  release.assertNoRestarts();
+});
+
+void test("a growth with a Pending pod is undone, by hand and by Helm", async () => {
+  await using release = await Release.prepare("pending", api, machine);
+  await using load = loadOn(release);
+  release.runner.unschedulable.add("db-quorate-2");
   await release.upgrade({ replicaCount: 1 });
   await release.settles(1);
-  assert.equal(release.pod(0), survivor);
+  const failed = release.tryUpgrade({ replicaCount: 3 }, "--rollback-on-failure", "--timeout=60s");
+  await release.hasVoters(2);
+  assert.notEqual((await failed).code, 0);
+  await release.settles(1);
+  await release.hasVoters(1);
+  await release.upgrade({ replicaCount: 3 });
+  await release.hasVoters(2);
+  await release.upgrade({ replicaCount: 1 });
+  await release.settles(1);
+  await release.hasVoters(1);
   await load.more(10);
   await load.stop();
   await load.check(release.endpoints[0]!);
+  release.assertNoRestarts();
+});
+
+void test("a paused cluster resumes, but not with fewer pods than its quorum", async () => {
+  await using release = await Release.prepare("pause", api, machine);
+  const values = { shrinkTimeoutSeconds: 10, persistence: { size: "1.5Gi" } };
+  await release.upgrade(values);
+  await release.settles(3);
+  await release.exec(0, "etcdctl", patient, "put", "kept", "yes");
+  const refusal = async (more: object): Promise<string> =>
+    (await release.tryUpgrade({ ...values, ...more })).stderr;
+  assert.match(await refusal({ persistence: { size: "2Gi" } }), /resize each claim/);
+  await release.upgrade({ ...values, replicaCount: 0 });
+  await release.settles(0);
+  assert.match(await refusal({ replicaCount: 1 }), /start with replicaCount=3/);
+  await release.uninstall();
+  assert.match(await refusal({ replicaCount: 1 }), /start with replicaCount=3/);
+  await release.upgrade({ ...values, shrinkTimeoutSeconds: 120 });
+  await release.settles(3);
+
+  // The claims that a shrink leaves do not count.
+  await release.upgrade({ ...values, replicaCount: 1 });
+  await release.settles(1);
+  await release.uninstall();
+  await release.upgrade({ ...values, replicaCount: 1 });
+  await release.settles(1);
+  assert.equal(await release.exec(0, "etcdctl", patient, "get", "kept"), "kept\nyes\n");
+});
+
+void test("the earlier chart is upgraded with the same values, and then shrinks", async () => {
+  await using release = await Release.prepare("earlier", api, machine);
+  await using load = loadOn(release);
+  const values = { global: { storageClass: "ignored" } };
+  release.chart = join(import.meta.dirname, "earlier-chart.tgz");
+  await release.upgrade(values);
+  await release.settles(3);
+  release.chart = chart;
+  assert.match((await release.tryUpgrade({ replicaCount: 1 })).stderr, /of an earlier chart/);
+  await release.helm("upgrade", "db", chart, "--reuse-values");
+  await release.settles(3);
+  assert.doesNotMatch(String(release.pod(0).pod.spec.containers[0].command), /compaction/);
+  await release.upgrade({ ...values, replicaCount: 1 });
+  await release.settles(1);
+  await load.more(10);
+  await load.stop();
+  await load.check(release.endpoints[0]!);
+});
+
+// Three members of etcd 3.5.16 wrote these claims, with Bitnami's names, folder and user, and with auth on.
+void test("the claims of Bitnami's chart with etcd 3.5 are taken over", async () => {
+  await using release = await Release.prepare("bitnami", api, machine);
+  const { namespace } = release;
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "8Gi" } } };
+  for (const ordinal of ["0", "1", "2"]) {
+    const name = `data-db-quorate-${ordinal}`;
+    await namespace.call("POST", "persistentvolumeclaims", { metadata: { name }, spec });
+    const claim = await namespace.get<{ metadata: Metadata }>(`persistentvolumeclaims/${name}`);
+    const volume = join(folder, `${claim!.metadata.uid}-data`);
+    const archive = join(import.meta.dirname, "etcd-3.5-claims.tar.gz");
+    mkdirSync(volume);
+    execFileSync("tar", ["-xzf", archive, "-C", volume, "--strip-components=1", ordinal]);
+  }
+  const labels = { app: "etcd" };
+  const template = { metadata: { labels }, spec: { containers: [{ name: "a", image: "a" }] } };
+  await namespace.call("POST", "statefulsets", {
+    metadata: { name: "db-quorate" },
+    spec: { replicas: 0, selector: { matchLabels: labels }, template },
+  });
+  const page = readFileSync(join(projectRoot, "docs/bitnami.md"), "utf8");
+  const documented = parse(/```yaml\n(.*?)```/s.exec(page)![1]!) as object;
+  const values = { ...documented, fullnameOverride: "db-quorate" };
+  assert.match((await release.tryUpgrade(values)).stderr, /made by another chart/);
+  await namespace.call("DELETE", "statefulsets/db-quorate");
+  await release.upgrade(values);
+  await release.settles(3);
+  const root = ["etcdctl", patient, "--user=root:secret"];
+  await release.exec(0, ...root, "put", "/apisix/routes/new", "1");
+  for (const ordinal of [0, 1, 2]) {
+    const keys = await release.exec(ordinal, ...root, "get", "--prefix", "", "--keys-only");
+    assert.equal(keys.trim().split(/\s+/).length, 31);
+  }
+  await untilTrue("the peer URLs have moved", async () => {
+    return !(await release.exec(0, ...root, "member", "list")).includes("headless");
+  });
   release.assertNoRestarts();
 });
 
@@ -128,7 +240,9 @@ void test("with most disks lost the pods wait, until one is told to go on alone"
   await release.wipe(0, 1);
   const survivor = release.pod(2);
   await untilTrue("a pod says what to run", () =>
-    release.runner.pods.some((pod) => pod.containers.at(-1)?.log.includes("--force-new-cluster")),
+    release.runner.pods.some((pod) =>
+      pod.containers.at(-1)?.log.includes("quorate/force-new-cluster"),
+    ),
   );
   await release.settles(0);
   await untilTrue("the metric of the alert is there", async () => {
@@ -166,6 +280,7 @@ void test("TLS, a root password and a backup in S3, through a wipe, growth and a
   await namespace.addSecret("s3", { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY });
   await namespace.addSecret("key", { key: randomBytes(32).toString("hex") });
   const values = {
+    shrinkTimeoutSeconds: 20,
     auth: { rootPassword: "a $(b) 'c'" },
     tls: { existingSecret: "tls" },
     backup: {
@@ -207,7 +322,7 @@ void test("a backup on a claim is restored into a cluster with TLS and auth", as
   const { namespace } = release;
   const spec = { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "1Gi" } } };
   await namespace.call("POST", "persistentvolumeclaims", { metadata: { name: "backups" }, spec });
-  const values = { backup: { existingClaim: "backups" } };
+  const values = { shrinkTimeoutSeconds: 10, backup: { existingClaim: "backups" } };
   await release.upgrade(values);
   await release.settles(3);
   await release.exec(0, "etcdctl", patient, "put", "a", "1");

@@ -26,6 +26,11 @@ export const podValues = {
   nodeSelector: { disk: "ssd" },
   tolerations: [{ operator: "Exists" }],
   podLabels: { team: "a" },
+  commonLabels: { owner: "shop" },
+  service: { type: "NodePort", annotations: { note: "c" } },
+  topologySpreadConstraints: [
+    { maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "ScheduleAnyway" },
+  ],
   podAnnotations: { note: "b" },
   extraArgs: ["--auto-compaction-retention=1h"],
   extraEnv: [{ name: "TZ", value: "UTC" }],

@@ -7,6 +7,8 @@ import { type Machine, RunningPod } from "./running-pod.ts";
 export class PodRunner implements AsyncDisposable {
   /** Every pod that has run, oldest first. */
   readonly all: RunningPod[] = [];
+  /** Pods of these names stay Pending. */
+  readonly unschedulable = new Set<string>();
   readonly #current = new Map<string, RunningPod>();
   readonly #deletions = new Map<string, Promise<void>>();
   readonly #namespace: Namespace;
@@ -49,7 +51,7 @@ export class PodRunner implements AsyncDisposable {
     if (deletionTimestamp !== undefined) {
       if (!this.#deletions.has(uid)) this.#deletions.set(uid, this.#delete(pod));
     } else if (running !== undefined) running.pod = pod;
-    else if (await this.#hasClaims(pod)) {
+    else if (!this.unschedulable.has(name) && (await this.#hasClaims(pod))) {
       // A pod without a node would be deleted without a grace period.
       const binding = { metadata: { name, uid }, target: { name: "node" } };
       if ((await this.#namespace.call("POST", `pods/${name}/binding`, binding)) !== 201) return;

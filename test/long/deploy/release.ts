@@ -15,6 +15,7 @@ import type { Machine, RunningPod } from "./running-pod.ts";
 export class Release implements AsyncDisposable {
   readonly namespace: Namespace;
   readonly runner: PodRunner;
+  chart = chart;
   readonly #kubeconfig: string;
   readonly #folder: string;
 
@@ -40,16 +41,16 @@ export class Release implements AsyncDisposable {
       .map(({ address }) => `${address}:2379`);
   }
 
-  tryUpgrade(values: object): Promise<Finished> {
-    const words = [
-      "upgrade",
-      "--install",
-      "--reset-values",
-      "db",
-      chart,
-      `--namespace=${this.namespace.name}`,
-    ];
-    return helm(words, values, this.#kubeconfig);
+  tryUpgrade(values: object, ...flags: string[]): Promise<Finished> {
+    const words = ["upgrade", "--install", "--reset-values", "db", this.chart, ...flags];
+    return helm([...words, `--namespace=${this.namespace.name}`], values, this.#kubeconfig);
+  }
+
+  /** Runs a command of helm that takes no values, and expects success. */
+  async helm(...words: string[]): Promise<void> {
+    const flags = [`--namespace=${this.namespace.name}`, `--kubeconfig=${this.#kubeconfig}`];
+    const { code, stderr } = await run(condaProgram("helm")!, [...words, ...flags]);
+    assert.equal(code, 0, stderr);
   }
 
   async upgrade(values: object): Promise<void> {
@@ -58,9 +59,7 @@ export class Release implements AsyncDisposable {
   }
 
   async uninstall(): Promise<void> {
-    const flags = [`--namespace=${this.namespace.name}`, `--kubeconfig=${this.#kubeconfig}`];
-    const { code, stderr } = await run(condaProgram("helm")!, ["uninstall", "db", ...flags]);
-    assert.equal(code, 0, stderr);
+    await this.helm("uninstall", "db");
     await untilTrue("no pod is left", async () => (await this.namespace.list("pods")).length === 0);
   }
 
@@ -72,7 +71,7 @@ export class Release implements AsyncDisposable {
       return (
         status.observedGeneration === metadata.generation &&
         status.replicas === spec.replicas &&
-        status.updatedReplicas === spec.replicas &&
+        (status.updatedReplicas ?? 0) === spec.replicas &&
         (status.readyReplicas ?? 0) === readyCount &&
         this.endpoints.length === readyCount
       );

@@ -11,7 +11,14 @@ import { run } from "../../package/packed.ts";
 import { projectRoot } from "../../project-root.ts";
 import { condaProgram } from "../conda.ts";
 
-const programs = ["helm", "kube-apiserver", "kube-controller-manager", "docker-compose"] as const;
+const programs = [
+  "helm",
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kubeadm",
+  "kubectl",
+  "docker-compose",
+] as const;
 const skip =
   (!canRunContainers() && "containers need root, umoci and runc") ||
   (!programs.every(condaProgram) &&
@@ -33,7 +40,7 @@ before(() => {
 });
 after(() => rmSync(folder, { recursive: true }));
 
-for (const subject of ["compose", "chart"]) {
+for (const subject of ["compose", "chart", "kubeadm"]) {
   test(`the scenarios of ${subject} pass`, { skip }, () => {
     const work = mkdtempSync(join(tmpdir(), `quorate-${subject}-`));
     const file = join(import.meta.dirname, `${subject}-scenarios.ts`);

@@ -44,7 +44,7 @@ test("helm lint accepts the defaults, every feature and a restore", { skip }, as
 test("wrong values are refused with their cause", { skip }, async () => {
   const cases: readonly (readonly [object, RegExp])[] = [
     [{ replicas: 3 }, /'replicas' not allowed/],
-    [{ replicaCount: 0 }, /replicaCount/],
+    [{ replicaCount: -1 }, /replicaCount/],
     [{ members: 4 }, /more than replicaCount/],
     [{ image: { repository: "" } }, /repository/],
     [{ extraArgs: ["--force-new-cluster"] }, /extraArgs/],
@@ -73,6 +73,52 @@ test(
       assert.ok((dnsNames as string[]).includes(name), name);
   },
 );
+
+test(
+  "a parent's global values, a digest and the ordinary values take effect",
+  { skip },
+  async () => {
+    const digest = `sha256:${"a".repeat(64)}`;
+    const objects = await render({
+      global: {
+        imageRegistry: "mirror.example",
+        imagePullSecrets: ["a", { name: "b" }],
+        storageClass: "ssd",
+      },
+      image: { digest },
+      affinity: { nodeAffinity: {} },
+      commonLabels: { owner: "shop" },
+      service: { type: "LoadBalancer" },
+      autoCompactionMode: "revision",
+      autoCompactionRetention: 1_000_000,
+    });
+    const text = JSON.stringify(specOf(objects, "StatefulSet"));
+    const expected = [
+      `"mirror.example/quorate@${digest}"`,
+      '"imagePullSecrets":[{"name":"a"},{"name":"b"}]',
+      '"storageClassName":"ssd"',
+      '"affinity":{"nodeAffinity":{}}',
+      '"--auto-compaction-mode=revision","--auto-compaction-retention=1000000"',
+    ];
+    for (const part of expected) assert.ok(text.includes(part), part);
+    assert.equal(specOf(objects, "Service")["type"], "LoadBalancer");
+    for (const object of objects) assert.match(JSON.stringify(object.metadata), /"owner":"shop"/);
+  },
+);
+
+test("the notes warn when nothing compacts", { skip }, async () => {
+  const warns = async (values: object): Promise<boolean> => {
+    const { code, stdout, stderr } = await helm(
+      ["install", "db", chart, "--dry-run=client"],
+      values,
+    );
+    assert.equal(code, 0, stderr);
+    return stdout.includes("auto-compaction is off");
+  };
+  assert.ok(await warns({}));
+  assert.ok(!(await warns({ autoCompactionRetention: "1h" })));
+  assert.ok(!(await warns(podValues)));
+});
 
 test("the longest name of a release gives valid names", { skip }, async () => {
   for (const { kind, metadata } of await render(everything, "a".repeat(53)))

@@ -15,13 +15,28 @@ app.kubernetes.io/instance: {{ include "quorate.name" . }}
 {{- end }}
 
 {{- define "quorate.labels" -}}
-{{ include "quorate.selector" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- $own := dict "app.kubernetes.io/version" .Chart.AppVersion "app.kubernetes.io/managed-by" .Release.Service -}}
+{{ merge (include "quorate.selector" . | fromYaml) $own (.Values.commonLabels | default dict) | toYaml }}
 {{- end }}
 
 {{- define "quorate.members" -}}
-{{ .Values.members | default .Values.replicaCount | int }}
+{{ .Values.members | default .Values.replicaCount | default 1 | int }}
+{{- end }}
+
+{{/* It depends on the release's name, because Helm lets no other release take it over. */}}
+{{- define "quorate.lastSizeName" -}}
+{{ include "quorate.name" . }}-size-{{ sha256sum .Release.Name | trunc 5 }}
+{{- end }}
+
+{{/* Empty if it is not known. */}}
+{{- define "quorate.lastSize" -}}
+{{ lookup "v1" "ConfigMap" .Release.Namespace (include "quorate.lastSizeName" .) | dig "data" "members" "" }}
+{{- end }}
+
+{{/* A quantity such as 8Gi, as a number. Kubernetes stores 1.5Gi as 1536Mi. */}}
+{{- define "quorate.bytes" -}}
+{{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{ mulf (regexFind "^[0-9.]+" .) (get $units (regexFind "[a-zA-Z]*$" .) | default 0) | int64 }}
 {{- end }}
 
 {{/* The next two are empty when the feature is off. */}}

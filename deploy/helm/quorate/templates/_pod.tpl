@@ -10,16 +10,22 @@ securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 {{ $field }}: {{ toJson . }}
 {{- end }}
 {{- end }}
-{{- with .Values.image.pullSecrets }}
+{{- with concat (.Values.image.pullSecrets | default list) ((.Values.global).imagePullSecrets | default list) }}
 imagePullSecrets:
   {{- range . }}
-  - name: {{ quote . }}
+  - name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }}
   {{- end }}
 {{- end }}
 {{- end }}
 
 {{- define "quorate.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{- $repository := .Values.image.repository -}}
+{{- if and (.Values.global).imageRegistry (not (regexMatch "^[^/]*[.:][^/]*/" $repository)) -}}
+{{- $repository = printf "%s/%s" .Values.global.imageRegistry (trimPrefix "localhost/" $repository) -}}
+{{- end -}}
+{{- $version := print ":" (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- with .Values.image.digest }}{{ $version = print "@" . }}{{ end -}}
+image: {{ print $repository $version | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 resources: {{ toJson .Values.resources }}
 securityContext:
@@ -103,8 +109,13 @@ envFrom:
 {{- end }}
 
 {{- define "quorate.claim" -}}
+{{- $class := (.Values.global).storageClass | default (.Values.global).defaultStorageClass -}}
+{{- /* The class of a StatefulSet cannot change. */ -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "quorate.name" .) -}}
+{{- range .spec.volumeClaimTemplates }}{{ $class = .spec.storageClassName }}{{ end -}}
+{{- end -}}
 accessModes: [ReadWriteOnce]
-{{- with .Values.persistence.storageClass }}
+{{- with .Values.persistence.storageClass | default $class }}
 storageClassName: {{ quote . }}
 {{- end }}
 resources:

@@ -2,7 +2,7 @@
 {{- $name := include "quorate.name" . -}}
 {{- $replicas := int .Values.replicaCount -}}
 {{- $backup := .Values.backup -}}
-{{- if gt (include "quorate.members" . | int) $replicas -}}
+{{- if and $replicas (gt (include "quorate.members" . | int) $replicas) -}}
   {{- fail "members must not be more than replicaCount" -}}
 {{- end -}}
 {{- if and .Values.auth.rootPassword .Values.auth.existingSecret -}}
@@ -27,20 +27,43 @@
 {{- end -}}
 
 {{- /* `helm template` looks nothing up, so it skips the rest. */ -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- with $set -}}
   {{- if $.Values.restore.enabled -}}
     {{- fail "a restore makes a new cluster: uninstall this release first" -}}
   {{- end -}}
-  {{- $was := .metadata.annotations | default dict -}}
+  {{- $was := dig "metadata" "annotations" "quorate/peers" "" . -}}
+  {{- if not $was -}}
+    {{- fail (printf "the StatefulSet %s was made by another chart: remove it, keep its claims, and install this chart (docs/bitnami.md)" $name) -}}
+  {{- end -}}
   {{- $peers := printf "%s://%s" (include "quorate.scheme" $) (include "quorate.domain" $) -}}
-  {{- $ready := dig "status" "readyReplicas" 0 . | int -}}
-  {{- if and $ready (ne (get $was "quorate/peers") $peers) -}}
+  {{- if and (dig "status" "readyReplicas" 0 .) (ne $was $peers) -}}
     {{- fail "TLS and clusterDomain cannot change in a running cluster: restore a backup into a new release" -}}
   {{- end -}}
-  {{- /* A ready pod is still a member, even if the list has dropped it. */ -}}
-  {{- $voters := max (get $was "quorate/members" | int) $ready -}}
-  {{- if and (lt $replicas (int .spec.replicas)) (le (mul 2 $replicas) $voters) -}}
-    {{- fail (printf "%d of %d members are no quorum: first set members=%d alone, and wait until the other pods are not ready" $replicas $voters $replicas) -}}
+  {{- $size := (first .spec.volumeClaimTemplates).spec.resources.requests.storage -}}
+  {{- if ne (include "quorate.bytes" $size) (include "quorate.bytes" $.Values.persistence.size) -}}
+    {{- fail (printf "Kubernetes cannot change persistence.size of a StatefulSet from %s: resize each claim, run `kubectl delete statefulset %s --cascade=orphan`, and upgrade again" $size $name) -}}
+  {{- end -}}
+  {{- /* Any pod may be a voter, and those of an earlier chart do not wait for their removal. */ -}}
+  {{- if and $replicas (le (mul 2 $replicas) (int .spec.replicas)) -}}
+    {{- range $at := untilStep $replicas (int .spec.replicas) 1 -}}
+      {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $at) -}}
+      {{- if and $pod (not (toJson $pod.spec | contains "AUTOPILOT_STOP_TIMEOUT")) -}}
+        {{- fail (printf "the pod %s is of an earlier chart, and would stop before it has left the cluster: first upgrade with replicaCount=%d, and delete that pod if it is not replaced" $pod.metadata.name (int $set.spec.replicas)) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- /* Members that do not run cannot leave, so a stopped cluster must start with a quorum of them. */ -}}
+{{- if and $replicas (not .Values.restore.enabled) (not (dig "spec" "replicas" 0 $set)) -}}
+  {{- $kept := 0 -}}
+  {{- range $at := until (include "quorate.lastSize" . | default 9 | int) -}}
+    {{- if lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name $at) -}}
+      {{- $kept = add1 $at -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if le (mul 2 $replicas) $kept -}}
+    {{- fail (printf "the kept claims belong to %d members, and %d are no quorum: start with replicaCount=%d, and lower it when the pods are ready" $kept $replicas $kept) -}}
   {{- end -}}
 {{- end -}}
 {{- if .Values.restore.enabled -}}

@@ -21,7 +21,7 @@ spec:
   backoffLimit: 0
   template:
     metadata:
-      labels: {{ toJson .Values.podLabels }}
+      labels: {{ merge (dict) .Values.podLabels (.Values.commonLabels | default dict) | toJson }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       restartPolicy: Never

@@ -4,7 +4,11 @@ metadata:
   name: {{ include "quorate.name" . }}
   namespace: {{ quote .Release.Namespace }}
   labels: {{- include "quorate.labels" . | nindent 4 }}
+  {{- with (.Values.service).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
+  type: {{ (.Values.service).type | default "ClusterIP" }}
   selector: {{- include "quorate.selector" . | nindent 4 }}
   ports:
     - { name: client, port: 2379, targetPort: client }

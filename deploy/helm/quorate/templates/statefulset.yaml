@@ -2,6 +2,8 @@
 {{- $name := include "quorate.name" . }}
 {{- $scheme := include "quorate.scheme" . }}
 {{- $self := printf "%s://$(POD_NAME).%s" $scheme (include "quorate.domain" .) }}
+{{- /* `helm upgrade --reuse-values` from an earlier chart has no defaults for newer values. */}}
+{{- $stopSeconds := .Values.shrinkTimeoutSeconds | default 120 | int }}
 {{- $tlsSecret := include "quorate.tlsSecret" . }}
 {{- $passwordSecret := include "quorate.passwordSecret" . }}
 apiVersion: apps/v1
@@ -11,7 +13,7 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   labels: {{- include "quorate.labels" . | nindent 4 }}
   annotations:
-    # checks.yaml reads these at the next upgrade.
+    # checks.yaml of this chart and of its earlier versions reads these at the next upgrade.
     quorate/members: {{ include "quorate.members" . | quote }}
     quorate/peers: {{ $scheme }}://{{ include "quorate.domain" . }}
 spec:
@@ -23,13 +25,23 @@ spec:
     matchLabels: {{- include "quorate.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- merge (include "quorate.selector" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      labels: {{- merge (include "quorate.selector" . | fromYaml) .Values.podLabels (.Values.commonLabels | default dict) | toYaml | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
       {{- include "quorate.pod" . | nindent 6 }}
       {{- $own := dict "matchLabels" (include "quorate.selector" . | fromYaml) }}
+      terminationGracePeriodSeconds: {{ add $stopSeconds 30 }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+        {{- range . }}
+        - {{ merge (deepCopy .) (ternary dict (dict "labelSelector" $own) (hasKey . "labelSelector")) | toJson }}
+        {{- end }}
+      {{- end }}
+      {{- if .Values.affinity }}
+      affinity: {{ toJson .Values.affinity }}
+      {{- else }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.antiAffinity "required" }}
@@ -44,6 +56,7 @@ spec:
                 topologyKey: {{ . }}
                 labelSelector: {{ toJson $own }}
             {{- end }}
+      {{- end }}
       containers:
         - name: etcd
           {{- include "quorate.container" . | nindent 10 }}
@@ -83,6 +96,10 @@ spec:
             {{- range $flag, $value := include "quorate.backupFlags" . | fromJson }}
             - {{ printf "--quorate-backup-%s=%s" $flag $value | quote }}
             {{- end }}
+            {{- with .Values.autoCompactionRetention }}
+            - --auto-compaction-mode={{ $.Values.autoCompactionMode | default "periodic" }}
+            - --auto-compaction-retention={{ if kindIs "string" . }}{{ . }}{{ else }}{{ int64 . }}{{ end }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
@@ -91,6 +108,12 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            # A variable, because an older image would refuse the flag.
+            - name: ETCD_QUORATE_AUTOPILOT_STOP_TIMEOUT
+              value: {{ $stopSeconds }}s
+            # The autopilot's advice then names this chart's steps.
+            - name: QUORATE_HELM_CHART
+              value: "true"
             # Empty, unless somebody annotates this one pod to end a lost quorum.
             - name: ETCD_FORCE_NEW_CLUSTER
               valueFrom:
