@@ -22,7 +22,9 @@ async function transaction({ page, etcd, go, inspect }: StepContext): Promise<vo
   await sees(dialog(page), /1 key left out .*\/accounts\/lock/);
   await sees(dialog(page), "detached from lease");
   await inspect("console-undo");
+  assert.ok(await button(dialog(page), "Undo").isDisabled());
   await field(page, "Undo the whole revision").press("Space");
+  await field(page, "Take back only a part of the transaction").press("Space");
   await sees(dialog(page), "This will change 2 keys");
   await confirm(page, "Undo");
   const pairs = await Promise.all(
@@ -32,6 +34,18 @@ async function transaction({ page, etcd, go, inspect }: StepContext): Promise<vo
     pairs.map((pair) => pair?.text),
     ["100", "worker-7", "0"],
   );
+  for (const name of ["a", "b"]) await etcd.withLock(`/accounts/locks/${name}`, () => {});
+  await using _held = await etcd.lock("/accounts/locks/c");
+  await etcd.put("/accounts/empty", "");
+  await go("changes", { prefix: "/accounts/", text: "" });
+  await page.getByText("empty value").waitFor();
+  const lines = await page.locator(".lock-line .grow").allInnerTexts();
+  assert.deepEqual(lines, [
+    "lock /accounts/locks/c requested",
+    "lock /accounts/locks/b requested and released",
+    "lock /accounts/locks/a requested and released",
+  ]);
+  await inspect();
 }
 
 async function importAndRename({ page, etcd, go, inspect }: StepContext): Promise<void> {

@@ -8,7 +8,7 @@ const tones = { created: "good", changed: "accent", deleted: "bad" };
 const plannedWords = { created: "create", changed: "change", deleted: "delete" };
 
 function Line({ line }: { line: DiffLine | undefined }) {
-  if (line === undefined) return <div class="line" />;
+  if (line === undefined) return <div class="line filler" />;
   const [lead, differing, tail] = line.parts;
   return (
     <div class={`line ${line.kind}`}>
@@ -19,14 +19,17 @@ function Line({ line }: { line: DiffLine | undefined }) {
   );
 }
 
-export const DiffLines = ({ lines }: { lines: readonly DiffLine[] }) => (
-  <div class="diff">
-    {lines.map((line) => (
-      <Line line={line} />
-    ))}
-    {lines.length === 0 && <div class="line gap">same value as before</div>}
-  </div>
-);
+export const DiffLines = ({ lines }: { lines: readonly DiffLine[] }) =>
+  lines.length === 1 && lines[0]!.parts.join("") === "" ? (
+    <small>empty value</small>
+  ) : (
+    <div class="diff">
+      {lines.map((line) => (
+        <Line line={line} />
+      ))}
+      {lines.length === 0 && <div class="line gap">same value as before</div>}
+    </div>
+  );
 
 export const EditTitle = ({
   edit: { kind, key, note },

@@ -113,6 +113,26 @@ function AuthorLine({ author }: { author: Author | undefined }) {
   );
 }
 
+/** One line for the two revisions of a lock, at the newer one. Undoing either would break the lock. */
+function LockLine({ change, all }: { change: ChangeSet; all: readonly ChangeSet[] }) {
+  const { revision, time, lock, edits } = change;
+  const { key, kind } = edits[0]!;
+  const own = all.filter((each) => each.lock === lock && each.edits[0]!.key === key);
+  const at = own.indexOf(change);
+  if (kind === "created" && own[at - 1]?.edits[0]!.kind === "deleted") return null;
+  const taken = own[at + 1]?.edits[0]!.kind === "created" ? own[at + 1] : undefined;
+  const released = taken === undefined ? "released" : "requested and released";
+  return (
+    <p class="lock-line muted" title={key}>
+      <span>Rev {taken === undefined ? revision : `${taken.revision}, ${revision}`}</span>
+      <span class="grow">
+        lock <span class="key">{lock}</span> {kind === "created" ? "requested" : released}
+      </span>
+      {time && <ChangeTime {...time} />}
+    </p>
+  );
+}
+
 function ChangeCards({ items, buttons }: Pick<FeedProps, "buttons"> & Pick<Page, "items">) {
   const { data: authors, error } = useCall(
     "authors",
@@ -125,25 +145,29 @@ function ChangeCards({ items, buttons }: Pick<FeedProps, "buttons"> & Pick<Page,
   return (
     <>
       {error && <p class="notice warn">Who made these changes is not known: {error}</p>}
-      {items.map(({ revision, time, summary }, at) => (
-        <article key={revision} class="card change" aria-label={`Revision ${revision}`}>
-          <div class="when">
-            <b>Rev {revision}</b>
-            {time && <ChangeTime {...time} />}
-            {isSettled(revision) && <AuthorLine author={authors!.byRevision[revision]} />}
-          </div>
-          <Edits {...items[at]!}>
-            {summary && (
-              <p class="summary">
-                {summary.text}
-                {summary.folder && " under "}
-                <span class="key">{summary.folder}</span>
-              </p>
-            )}
-          </Edits>
-          <div class="change-buttons">{buttons(items[at]!)}</div>
-        </article>
-      ))}
+      {items.map(({ revision, time, summary, lock }, at) =>
+        lock !== undefined ? (
+          <LockLine key={revision} change={items[at]!} all={items} />
+        ) : (
+          <article key={revision} class="card change" aria-label={`Revision ${revision}`}>
+            <div class="when">
+              <b>Rev {revision}</b>
+              {time && <ChangeTime {...time} />}
+              {isSettled(revision) && <AuthorLine author={authors!.byRevision[revision]} />}
+            </div>
+            <Edits {...items[at]!}>
+              {summary && (
+                <p class="summary">
+                  {summary.text}
+                  {summary.folder && " under "}
+                  <span class="key">{summary.folder}</span>
+                </p>
+              )}
+            </Edits>
+            <div class="change-buttons">{buttons(items[at]!)}</div>
+          </article>
+        ),
+      )}
     </>
   );
 }

@@ -17,6 +17,8 @@ export interface ChangeSet {
   /** The first few of them. */
   readonly edits: readonly Edit[];
   readonly time?: RevisionTime | undefined;
+  /** Set if all that happened is that a key entered or left the queue of this lock. */
+  readonly lock?: string | undefined;
 }
 
 interface RevisionEvents {
@@ -72,12 +74,21 @@ function editOfEvent(event: WatchEvent): Edit {
   return { ...edit, kind: kindOf(event), lines: [lost, ...edit.lines] };
 }
 
+/** The key of a lock's holder or waiter is `NAME/LEASE`, with that lease and without a value. */
+function lockOf(event: WatchEvent): string | undefined {
+  const version = event.type === "put" ? event : event.previous;
+  if (version?.version !== 1 || version.lease === 0n || version.bytes.length > 0) return undefined;
+  const [, name, id] = /^(.*)\/([\da-f]+)(?:-\d+)?$/.exec(escapeBytes(event.keyBytes)) ?? [];
+  return id !== undefined && BigInt(`0x${id}`) === version.lease ? name : undefined;
+}
+
 const changeSets = (context: Context, found: readonly RevisionEvents[]): Promise<ChangeSet[]> =>
   withTimes(
     context,
     found.map((each) => {
       const { revision, count, events } = each;
-      if (count <= editsMax) return { revision, count, edits: events.map(editOfEvent) };
+      const lock = count === 1 ? lockOf(events[0]!) : undefined;
+      if (count <= editsMax) return { revision, count, lock, edits: events.map(editOfEvent) };
       return { revision, count, summary: summaryOf(each), edits: [editOfEvent(events[0]!)] };
     }),
   );
