@@ -51,6 +51,8 @@ export interface StartOptions {
   readonly fail: (error: Error) => void;
   /** The member is no longer in its cluster. With the autopilot it waits instead. */
   readonly removed: () => void;
+  /** Gives up a start that is not ready yet. The start then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
   /** The disk, clock and randomness. Default: Node's. */
   readonly host?: Host;
   /** The clock by which tokens expire. Default: the host's. */
@@ -67,13 +69,17 @@ export async function startServer(
   log: Log,
   options: StartOptions,
 ): Promise<RunningServer> {
-  const { fail, host = nodeHost } = options;
+  const { fail, signal, host = nodeHost } = options;
   logStarting(config, log, host.disk);
   const failpoints = await loadFailpoints(process.env, host.clock);
   const supervisor = new Supervisor({ config, log, host, fail }, (run) =>
     startRun(run, { config, log, ...options, ...failpoints }),
   );
-  await supervisor.start();
+  signal?.throwIfAborted();
+  const abort = (): void => supervisor.abortStart();
+  signal?.addEventListener("abort", abort);
+  await supervisor.start().finally(() => signal?.removeEventListener("abort", abort));
+  signal?.throwIfAborted();
   return supervisor;
 }
 

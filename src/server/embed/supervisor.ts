@@ -61,6 +61,12 @@ export class Supervisor implements RunningServer {
     run.ended.then(({ repair }) => this.start(repair)).catch(this.#deps.fail);
   }
 
+  /** Ends a start that is under way as a kill would. `start` then resolves without a member. */
+  abortStart(): void {
+    this.#isStopped = true;
+    this.#run?.restart();
+  }
+
   /** A repair that is under way goes on at the next start. */
   async stop(how?: "in order" | "at once"): Promise<void> {
     this.#isStopped = true;

@@ -3,13 +3,23 @@ import type { LogLevel } from "../../io/host/index.ts";
 import { configFrom, parseFlags } from "../config/index.ts";
 import { loadStart } from "../embed/index.ts";
 
+const removedText = "the member has been permanently removed from the cluster";
+
 /** etcd's flags without their dashes: `{ "data-dir": "db", "quota-backend-bytes": 2 ** 30 }`. */
 export type Flags = Readonly<Record<string, string | number | boolean>>;
 
 /** The options of {@link startServer}. */
 export interface ServerOptions {
-  /** The same flags as the program `etcd` takes. Default: its defaults, but `log-level` is `error`. */
-  readonly flags?: Flags;
+  /**
+   * The same flags as the program `etcd` takes. Default: its defaults, but `log-level` is `error`.
+   * An undefined value counts as absent.
+   */
+  readonly flags?: Readonly<Record<string, Flags[string] | undefined>>;
+  /**
+   * Gives up a start that waits, as for a quorum or a locked directory, and releases its ports and files.
+   * It does not stop a member that has started.
+   */
+  readonly signal?: AbortSignal | undefined;
   /**
    * Called when the member stops after a disk failure or a broken invariant. By default the error is
    * thrown uncaught, which ends the process.
@@ -21,6 +31,8 @@ export interface ServerOptions {
 export interface RunningServer {
   /** The advertised client URLs, as `connect` of `quorate/client` takes them. */
   readonly endpoints: readonly string[];
+  /** Resolves when the member has stopped, with the reason: `stop()`, or its removal from the cluster. */
+  readonly stopped: Promise<"stopped" | "removed">;
   /** Waits for running calls, syncs the files and releases the ports. It may be called twice. */
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
@@ -31,7 +43,7 @@ export interface RunningServer {
  * and installs no signal handlers.
  *
  * @throws If a flag is unknown or invalid, a port is taken, or the data directory cannot be opened.
- * The messages are etcd's.
+ * The messages are etcd's. After an abort, it throws the signal's reason.
  *
  * @example
  * ```ts
@@ -46,7 +58,10 @@ export interface RunningServer {
  * ```
  */
 export async function startServer(options: ServerOptions = {}): Promise<RunningServer> {
-  const flags: Flags = { "log-level": "error", ...options.flags };
+  const given = Object.entries(options.flags ?? {}).filter(
+    ([, value]) => value !== undefined && value !== null,
+  );
+  const flags = { "log-level": "error", ...Object.fromEntries(given) };
   const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   const config = configFrom(parseFlags(words, {}));
   const log = nodeLog({
@@ -56,12 +71,25 @@ export async function startServer(options: ServerOptions = {}): Promise<RunningS
     rotation: config.logRotation,
   });
   const { startServer: start } = await loadStart();
-  let stopped: Promise<void> | undefined;
-  const stop = (): Promise<void> => (stopped ??= running.stop());
-  const fail = options.onFailure ?? throwUncaught;
-  const running = await start(config, log, { fail, removed: () => void stop() });
+  const starting = new AbortController();
+  let onRemoved = (): void => starting.abort(new Error(removedText));
+  const running = await start(config, log, {
+    fail: options.onFailure ?? throwUncaught,
+    removed: () => onRemoved(),
+    signal: AbortSignal.any([starting.signal, options.signal ?? starting.signal]),
+  });
+  const stopped = Promise.withResolvers<"stopped" | "removed">();
+  let stopping: Promise<void> | undefined;
+  const stopAs = (reason: "stopped" | "removed"): Promise<void> =>
+    (stopping ??= running.stop().finally(() => stopped.resolve(reason)));
+  const stop = (): Promise<void> => stopAs("stopped");
+  onRemoved = (): void => {
+    log.error(`${removedText}, and stops`);
+    void stopAs("removed");
+  };
   return {
     endpoints: config.advertiseClientUrls.map(({ text }) => text),
+    stopped: stopped.promise,
     stop,
     [Symbol.asyncDispose]: stop,
   };
