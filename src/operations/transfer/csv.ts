@@ -1,6 +1,6 @@
 // Tables with the columns `key` and `value` (RFC 4180), as spreadsheets save them.
 import { unescaped } from "../values/index.ts";
-import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
+import { type ImportFile, quoted } from "./import-file.ts";
 
 const knownColumns = ["key", "value", "version", "mod_revision"];
 /** A title may stand above the header. */
@@ -45,14 +45,17 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
     if (columns.indexOf(name) !== at) file.refuse(header.line, `the column ${name} is there twice`);
   }
   const isOurs = isEscaped ?? (columns.includes("mod_revision") || undefined);
+  const escapedLines: number[] = [];
   for (const { line, cells } of rows) {
-    if (cells.every((cell) => cell.trim() === "")) continue;
+    if (cells.every((cell) => cell === "")) continue;
     // Files that were joined repeat the header.
-    if (
+    const isHeader =
       cells.length === columns.length &&
-      cells.every((cell, at) => columnName(cell) === columns[at])
-    )
+      cells.every((cell, at) => columnName(cell) === columns[at]);
+    if (isHeader || cells.every((cell) => cell.trim() === "")) {
+      file.note(line, `rows that ${isHeader ? "repeat the header" : "are blank"} are skipped`);
       continue;
+    }
     const [key, value] = ["key", "value"].map((name) => cells[columns.indexOf(name)]);
     if (
       key === undefined ||
@@ -72,12 +75,19 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
           `${quoted(cell)} may hold an escape. The format csv reads it as our export means ` +
             `it, and plain-csv as written`,
         );
+      if (isOurs === true && !literal.equals(decoded)) escapedLines.push(line);
       return isOurs === true ? decoded : literal;
     };
     if (value === "" && /^(?:total|sum)$/i.test(key))
       file.note(line, `${quoted(key)} looks like a row of sums, and is read as a key`);
     file.add(line, read(key), read(value));
   }
+  if (escapedLines.length > 0)
+    file.note(
+      escapedLines[0]!,
+      `escapes such as \\n are decoded in ${escapedLines.length} of the cells, first here. ` +
+        "The format plain-csv stores them as written",
+    );
   return isOurs === true ? "csv" : "plain-csv";
 }
 
@@ -103,9 +113,16 @@ function rowsOf(file: ImportFile, header: { line: number; separator: string }) {
       const match =
         cell.exec(text) ??
         file.refuse(line, 'the quotes of a cell do not match. A quote inside a cell is written ""');
-      row.cells.push(match[1]?.replaceAll('""', '"') ?? match[2]!);
-      line += lineFeedsIn(match[0]);
+      const [all, inQuotes, bare] = match;
       end = match[3]!;
+      const written = inQuotes === undefined ? bare! : `"${inQuotes}"`;
+      if (all !== written + end) file.note(line, "spaces around cells are dropped");
+      // A line break inside quotes is a part of the value, so it stays as the file has it.
+      const value = inQuotes?.replaceAll("\n", () => file.lineEndings[line++ - 1]!);
+      if (value?.includes("\r\n") === true)
+        file.note(row.line, "CRLF inside a cell is stored as CRLF");
+      row.cells.push(value?.replaceAll('""', '"') ?? bare!);
+      if (end === "\n") line++;
     }
     rows.push(row);
   }

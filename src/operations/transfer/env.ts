@@ -28,12 +28,24 @@ export function readEnv(file: ImportFile): void {
           /\\([nrt"\\$])/g,
           (_, letter: string) => escapes[letter] ?? letter,
         );
+        if (/\\[t"\\$]/.test(double ?? ""))
+          file.note(
+            line,
+            String.raw`\t, \\, \" and \$ in ${quoted(name)} are decoded, as by Docker Compose. ` +
+              "Node's dotenv keeps them, and so do single quotes",
+          );
+        if ((single ?? backtick)?.endsWith("\\") === true)
+          file.note(
+            line,
+            `${quoted(name)} ends in a backslash. Node's dotenv may read on after it`,
+          );
         [text, value, mayExpand] = [
           start + all,
           unescaped ?? single ?? backtick ?? "",
           double !== undefined,
         ];
-      }
+      } else if (value.includes("#"))
+        file.note(line, `the # in ${quoted(name)} is stored. Node's dotenv takes it for a comment`);
       if (mayExpand && /\$[{A-Z_]/.test(value))
         file.note(line, "variables such as ${NAME} are stored as written");
       file.add(line, name, value);

@@ -6,6 +6,8 @@ import type { WantedKey } from "../history/index.ts";
 export class ImportFile {
   /** Without byte order marks, and with LF as the only line ending. */
   readonly text: string;
+  /** Each line ending as the file has it. */
+  readonly lineEndings: readonly string[];
   readonly keys: WantedKey[] = [];
   readonly notes: string[] = [];
   readonly #name: string;
@@ -16,9 +18,10 @@ export class ImportFile {
     this.#name = escapeForTerminal(name);
     this.#prefix = prefix;
     // Files that were joined have a byte order mark in the middle.
-    this.text = this.#decode(bytes)
-      .replaceAll(/\r\n?/g, "\n")
-      .replaceAll(/^\uFEFF+/gm, "");
+    const ending = /(?:\r\n?|\n)\uFEFF*/g;
+    const text = this.#decode(bytes).replace(/^\uFEFF+/, "");
+    this.lineEndings = text.match(ending) ?? [];
+    this.text = text.replaceAll(ending, "\n");
   }
 
   /** `why` must have stored text escaped. */

@@ -105,6 +105,8 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
     ['{"data":[{"key":"a","value":"1"}]}', /"data" holds records/],
     ["- key: a\n\tvalue: 1", /^f:2: .*a tab/],
     ["```json\n{}\n```", /Markdown/],
+    ["{retries:3,delay:250}", /^f:1: "retries:3" would be one name/],
+    ["{a: 1,\n// why\nb: 2}", /^f:2: "\/\/ why b" would be one name/],
     ["a: &a [*a]", /nested too deeply/],
     ["app/color\ngreen\n", /^f:1: .* is not a key with a value/],
     ["A=1\nB 2\n", /^f:2: expected NAME=value/],
@@ -115,6 +117,20 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
     ["key,value\na,C:\\temp", /^f:2: .* may hold an escape/],
   ];
   for (const [text, message] of refusals) assert.throws(() => read(text), { message }, text);
+});
+
+test("where readers disagree, a note names the line", () => {
+  const cases: [string, string, RegExp][] = [
+    ['A=1\nb="C:\\temp"', "C:\temp", /^f:2: .* in "b" are decoded/],
+    ["b=x#y", "x#y", /^f:1: the # in "b" is stored/],
+    ["key,value,version,mod_revision\nb,D:\\new,,", "D:\new", /^f:2: .* in 1 of the cells/],
+    ['key,value\r\nb,"1\r\n2\n3"\r\n', "1\r\n2\n3", /^f:2: CRLF/],
+    ["{b: 1, //app: 2}", "1", /^f:1: this is not JSON/],
+  ];
+  for (const [text, value, note] of cases) {
+    assert.equal(read(text)["b"], value);
+    assert.match(parseImport(Buffer.from(text), { name: "f" }).notes.join("\n"), note);
+  }
 });
 
 test("every export is imported byte for byte", () => {

@@ -75,6 +75,8 @@ function read(file: ImportFile, { name, format, separator = "/" }: ImportOptions
   }
   // YAML may begin with a bracket too, but then its names need no double quotes.
   const isJson = /^[[{]/.test(start) && !/^[[\s]*\{\s*[\w']/.test(start);
+  if (!isJson && /^[[{]/.test(start) && !/\.ya?ml$/i.test(name))
+    file.note(1, "this is not JSON, because a name has no double quotes. It is read as YAML");
   const trees = isJson ? jsonTrees(file) : yamlTrees(file);
   const found = kind ?? recordFormatOf(trees, isJson) ?? "nested";
   if (found === "nested") readNested(file, trees, { separator, isGuessed: format === undefined });

@@ -130,6 +130,15 @@ export function yamlTrees(file: ImportFile): Tree[] {
         return treeOf(anchored, line, depth + 1, true);
       }
       if (isSeq(node)) return { kind: "list", line, items: node.items.map(inner) };
+      // JavaScript's `{a:1}` and its comments are valid YAML with another meaning.
+      for (const { key, value } of isMap(node) && node.flow === true ? node.items : []) {
+        const name = isScalar(key) && key.type === "PLAIN" ? String(key.value) : "";
+        if ((value === null && name.includes(":")) || /^\/[/*].*\s/.test(name))
+          file.refuse(
+            inner(key).line,
+            `${quoted(name)} would be one name. Write JSON, such as {"a":1}, or YAML, such as {a: 1}`,
+          );
+      }
       if (isMap(node))
         return mappingOf(
           file,
