@@ -1,12 +1,11 @@
 // One member of a test: the real server on a disk in memory and a clock that can be moved on. It may be
 // stopped and started again, and keeps its disk and its ports.
 import type { PeerDialer } from "../io/http/index.ts";
-import { type Log, silentLog } from "../io/host/index.ts";
+import { type Disk, type Log, silentLog } from "../io/host/index.ts";
 import { nodeRandom } from "../io/host/node/index.ts";
+import { MemoryDisk } from "../io/memory-disk/index.ts";
 import { configFrom, loadStart, parseFlags, type RunningMember } from "../server/embed/index.ts";
 import { PlannedFailures } from "./failures.ts";
-import { withPosixPaths } from "./posix-paths.ts";
-import { TestDisk } from "./test-disk.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
 export interface MemberOptions {
@@ -102,5 +101,45 @@ export class TestMember {
   /** Fills the disk, or frees it. */
   setFull(isFull: boolean): void {
     this.#disk.isFull = isFull;
+  }
+}
+
+const posix = (path: string): string => path.replace(/^[a-z]:/i, "").replaceAll("\\", "/");
+
+/** Lets a disk that knows only "/" take the paths that `node:path` makes on Windows. */
+const withPosixPaths = (disk: Disk): Disk => ({
+  open: (path, options) => disk.open(posix(path), options),
+  rename: (from, to) => disk.rename(posix(from), posix(to)),
+  unlink: (path) => disk.unlink(posix(path)),
+  mkdir: (path, mode) => disk.mkdir(posix(path), mode),
+  rmtree: (path) => disk.rmtree(posix(path)),
+  readdir: (path) => disk.readdir(posix(path)),
+  stat: (path) => disk.stat(posix(path)),
+  syncDirectory: (path, done) => disk.syncDirectory(posix(path), done),
+  syncDirectoryNow: (path) => disk.syncDirectoryNow(posix(path)),
+  freeBytes: (path) => disk.freeBytes(posix(path)),
+  tryLock: (path, mode) => disk.tryLock(posix(path), mode),
+});
+
+// The member's disk lies in memory, and the test can fill it.
+
+/** With so little free space, a member reports a full disk. */
+const fullDiskFreeBytes = 1024;
+
+class TestDisk extends MemoryDisk {
+  /** While it is set, no file can grow. Space that a file already has can still be written. */
+  isFull = false;
+
+  constructor() {
+    super({ defer: (fn) => setImmediate(fn) });
+    this.fault = (operation, path, extent) => {
+      if (!this.isFull || operation !== "write" || extent === undefined) return undefined;
+      const growth = extent.position + extent.length - (this.stat(path)?.size ?? Infinity);
+      return growth > fullDiskFreeBytes ? { code: "ENOSPC" } : undefined;
+    };
+  }
+
+  override freeBytes(): number {
+    return this.isFull ? fullDiskFreeBytes : 2 ** 40;
   }
 }

@@ -1,9 +1,9 @@
 // Everything the page can ask. The page takes its types from this table.
 import { preview, run } from "./actions/index.ts";
+import { auditSlackMs, findAuthors } from "./audit-search.ts";
 import type { Context } from "./context.ts";
 import { failureOf } from "./failure.ts";
-import { accounts, identity, signIn, whoMay } from "./reads/access.ts";
-import { authors } from "./reads/authors.ts";
+import { accounts, identity, mayReadEverything, signIn, whoMay } from "./reads/access.ts";
 import { changes, oldestVersion, watch } from "./reads/changes.ts";
 import { cluster, compareMembers, largest } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
@@ -11,7 +11,7 @@ import { draftCalls } from "./reads/drafts.ts";
 import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
-import { moment } from "./reads/times.ts";
+import { moment, spansOf } from "./reads/times.ts";
 import { traffic } from "./reads/traffic.ts";
 import { tree } from "./reads/tree.ts";
 
@@ -59,4 +59,21 @@ export async function* answerLines(
   } catch (error) {
     yield `${JSON.stringify({ failure: failureOf(error) })}\n`;
   }
+}
+
+// Who made revisions, as far as the audit logs on this machine know.
+const askedRevisionsMax = 100;
+
+/** `isPending` says that a recent revision has no author yet: a log is written in the background. */
+async function authors(context: Context, { revisions }: { revisions: readonly number[] }) {
+  const { etcd, clock, auditLogs = [] } = context;
+  if (!(await mayReadEverything(etcd)))
+    throw new Error("Only a user who may read every key sees who made a change.");
+  const spans = await spansOf(context, revisions.slice(0, askedRevisionsMax));
+  const wanted = [...spans].map(([revision, span]) => ({ revision, ...span }));
+  const found = await findAuthors(auditLogs, wanted);
+  const isPending = wanted.some(
+    ({ revision, latestMs }) => !found.has(revision) && latestMs + auditSlackMs > clock.wallMs(),
+  );
+  return { asked: revisions, byRevision: Object.fromEntries(found), isPending };
 }

@@ -22,4 +22,3 @@ export * from "./descriptors.ts";
 export { MalformedError, TooDeepError } from "./malformed.ts";
 export * from "./messages.ts";
 export { rawFields } from "./raw-fields.ts";
-export { requestIdLow48 } from "./request-id.ts";

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
-import { bytesFromHex, concatBytes, hexOf, id64Low } from "../../base/index.ts";
+import { bytesFromHex, concatBytes, hexOf } from "../../base/index.ts";
 import {
   decodeInternalRaftRequest,
   decodePutRequest,
@@ -12,7 +11,6 @@ import {
   makePutRequest,
   makeRequestHeader,
   messageDescriptors,
-  requestIdLow48,
   sizeInternalRaftRequest,
 } from "./index.ts";
 
@@ -75,22 +73,4 @@ test("two occurrences of one request merge", () => {
   const put = decodePutRequest(request!.value);
   assert.equal(hexOf(put.key), "63");
   assert.equal(hexOf(put.value), "62");
-});
-
-test("the lower half of a request id is read without decoding the entry", () => {
-  fc.assert(
-    fc.property(fc.bigInt({ min: 1n, max: 2n ** 64n - 1n }), fc.uint8Array(), (ID, value) => {
-      const bytes = encodeInternalRaftRequest(
-        makeInternalRaftRequest({
-          header: makeRequestHeader({ ID, username: "root", authRevision: 3 }),
-          request: { case: "txn", value },
-        }),
-      );
-      const low48 = requestIdLow48(bytes);
-      assert.equal(BigInt(low48), ID & 0xffff_ffff_ffffn);
-      assert.equal(low48 % 2 ** 32, id64Low(ID));
-    }),
-  );
-  assert.equal(requestIdLow48(bytesFromHex("0807a206020801")), 7);
-  assert.equal(requestIdLow48(new Uint8Array(0)), 0);
 });

@@ -129,12 +129,6 @@ export function readId64(bytes: Uint8Array, at: number, end: number): bigint {
   return scratch64[0]!;
 }
 
-/** Reads the lower 48 bits of a 64-bit id, which fit in a number. */
-export function readLow48(bytes: Uint8Array, at: number, end: number): number {
-  readVarint(bytes, at, end);
-  return (high & 0xffff) * two32 + (low >>> 0);
-}
-
 /** The end of a length-delimited value; `cursor` is left at its first byte. */
 export function readLength(bytes: Uint8Array, at: number, end: number): number {
   if (at < end) {

@@ -2,12 +2,12 @@
 import { type Id64, zeroId } from "../../base/index.ts";
 import { type AnyConfChange, changeEntry } from "./conf-change/change.ts";
 import { bootstrap, type Peer } from "./bootstrap.ts";
-import type { Config } from "./host/config.ts";
+import { type Config, settingsOf } from "./host/config.ts";
 import { HandOut } from "./host/hand-out.ts";
 import type { Ready } from "./host/ready.ts";
 import { type Refusal, refusals } from "./host/refusal.ts";
 import { type BasicStatus, basicStatusOf, type Status, statusOf } from "./host/status.ts";
-import { applyChange } from "./membership.ts";
+import { applyChange, restoreMembership } from "./membership.ts";
 import {
   type ConfState,
   type Entry,
@@ -20,9 +20,9 @@ import {
   newEntry,
   newMessage,
 } from "./messages.ts";
+import { becomeFollower } from "./roles.ts";
 import { isSound } from "./soundness.ts";
-import { startRaft } from "./start.ts";
-import type { RaftState } from "./state.ts";
+import { RaftState } from "./state.ts";
 import { step } from "./step.ts";
 import { tick } from "./tick.ts";
 import type { Role } from "./host/events.ts";
@@ -222,3 +222,19 @@ const ownCopy = (proposal: Message): Message => ({
   ...proposal,
   entries: proposal.entries.map(({ type, data }) => ({ term: 0, index: 0, type, data })),
 });
+
+/** Restores configuration, hard state and applied index, and starts as a follower without a leader. */
+function startRaft(config: Config): RaftState {
+  const settings = settingsOf(config);
+  const raft = new RaftState(settings);
+  const { hardState, confState } = settings.storage.initialState();
+  restoreMembership(raft, confState);
+  if (hardState !== undefined) {
+    raft.log.restoreCommitted(hardState.commit);
+    raft.term = hardState.term;
+    raft.vote = hardState.vote;
+  }
+  if (settings.applied > 0) raft.log.appliedTo(settings.applied, 0);
+  becomeFollower(raft, raft.term, zeroId);
+  return raft;
+}

@@ -1,15 +1,15 @@
 // Dispatches every message: first by its term, then by its type, then by the node's role.
 import { unreachable, zeroId } from "../../base/index.ts";
-import { appliedSnapshot, appliedTo } from "./applied.ts";
 import { stepCandidate } from "./candidate.ts";
+import { changeEntry } from "./conf-change/change.ts";
 import { answerVoteRequest, isLeased, rejectPreVote, startElection } from "./election.ts";
 import { stepFollower } from "./follower.ts";
 import type { Refusal } from "./host/refusal.ts";
 import { stepLeader } from "./leader.ts";
 import { encodedSize } from "./log/entry-size.ts";
-import { type Message, MessageType, newMessage } from "./messages.ts";
+import { type Message, MessageType, newMessage, type Snapshot, snapshotIndex } from "./messages.ts";
 import { send } from "./outbox.ts";
-import { reduceUncommittedSize } from "./proposal.ts";
+import { propose, reduceUncommittedSize } from "./proposal.ts";
 import { becomeFollower } from "./roles.ts";
 import type { RaftState } from "./state.ts";
 
@@ -109,3 +109,20 @@ const isFromLeader = (message: Message): boolean =>
   message.type === MessageType.MsgApp ||
   message.type === MessageType.MsgHeartbeat ||
   message.type === MessageType.MsgSnap;
+
+/** Everything up to `index` is applied; `size` encoded bytes of it had been handed out. */
+function appliedTo(raft: RaftState, index: number, size: number): void {
+  const applied = Math.max(index, raft.log.applied);
+  raft.log.appliedTo(applied, size);
+  const { autoLeave } = raft.tracker.config;
+  if (autoLeave && applied >= raft.pendingConfIndex && raft.role === "leader") {
+    // A leadership transfer drops this proposal. The next apply retries it.
+    propose(raft, [changeEntry(undefined)]);
+  }
+}
+
+function appliedSnapshot(raft: RaftState, snapshot: Snapshot): void {
+  const index = snapshotIndex(snapshot);
+  raft.log.unstable.stableSnapshotTo(index);
+  appliedTo(raft, index, 0);
+}

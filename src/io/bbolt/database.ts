@@ -12,7 +12,7 @@ import { Freelist } from "./pages/freelist.ts";
 import { PageLoader, type PageRequest } from "./pages/page-loader.ts";
 import { PageSums } from "./pages/page-sums.ts";
 import { Pager } from "./pages/pager.ts";
-import { ReadTransaction, WriteTransaction } from "./transaction.ts";
+import { ReadTransaction } from "./transaction.ts";
 import { type MoveOptions, type MovePlan, planMoves } from "./tree/move-plan.ts";
 import { runToEnd, View } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
@@ -205,10 +205,6 @@ export class Database {
     const highWater = this.#running?.commit?.meta.highWater ?? Number.POSITIVE_INFINITY;
     if (id >= Math.min(highWater, this.meta.highWater)) return false;
     return !freelist.isFree(id) && freelist.allocatedBy(id) <= txid;
-  }
-
-  beginWrite(): WriteTransaction {
-    return new WriteTransaction(this);
   }
 
   /**

@@ -16,7 +16,7 @@ export type { Meta } from "./format/meta.ts";
 export type { Page } from "./format/page.ts";
 export type { PageRequest } from "./pages/page-loader.ts";
 export type { FileImage } from "./image.ts";
-export type { ReadTransaction, WriteTransaction } from "./transaction.ts";
+export type { ReadTransaction } from "./transaction.ts";
 export type { Cursor } from "./tree/cursor.ts";
 export type { MoveOptions, MovePlan, MovePosition } from "./tree/move-plan.ts";
 export { deleted, Operations } from "./tree/operations.ts";

@@ -2,8 +2,7 @@
 // Node's HTTP/1 server. Silent and half-open connections are closed, and their number is limited. This
 // module does no routing.
 export type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
-export { gunzip } from "./gunzip.ts";
-export { compressed, wantsGzip } from "./gzip.ts";
+export { compressed, gunzip, wantsGzip } from "./gzip.ts";
 export { type ListenerLimits } from "./limits.ts";
 export { Mux, type MuxOptions, type RemotePeer } from "./mux.ts";
 export { PeerClient, type PeerClientOptions } from "./peer-client.ts";

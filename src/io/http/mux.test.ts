@@ -13,7 +13,7 @@ import { test, type TestContext } from "node:test";
 import { connect as connectTls } from "node:tls";
 import { nodeClock } from "../host/node/index.ts";
 import { defaultConnectionOptions, FieldList, Http2Server, Http2Stream } from "../http2/index.ts";
-import { gunzip } from "./gunzip.ts";
+import { gunzip } from "./gzip.ts";
 import { Mux, type MuxOptions, type RemotePeer } from "./mux.ts";
 import { protocolOf } from "./sniff.ts";
 import { clientCommonName } from "./tls/common-name.ts";

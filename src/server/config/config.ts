@@ -2,10 +2,9 @@
 import type { AuditOptions } from "../audit/index.ts";
 import type { AutopilotSettings } from "../autopilot/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
-import type { AuthConfig } from "./config-auth.ts";
 import type { CompactionConfig } from "./config-compaction.ts";
-import type { readConsole } from "./config-console.ts";
 import type { DiscoveryConfig, DnsConfig } from "./config-discovery.ts";
+import type { AuthConfig, readConsole } from "./config-features.ts";
 import type { LogConfig } from "./config-log.ts";
 import type { SecurityConfig } from "./config-security.ts";
 import type { FeatureGates } from "./feature-gates.ts";

@@ -1,16 +1,12 @@
 // Turns flag values into a checked Config, with etcd's defaults.
 import { errorText, parseDuration } from "../../base/index.ts";
+import { readAudit, readAuth, readBackup, readConsole, readTracing } from "./config-features.ts";
 import type { Config } from "./config.ts";
-import { readAudit } from "./config-audit.ts";
-import { readAuth } from "./config-auth.ts";
 import { readAutopilot } from "./config-autopilot.ts";
-import { readBackup } from "./config-backup.ts";
 import { readFounding } from "./config-cluster.ts";
 import { readCompaction } from "./config-compaction.ts";
-import { readConsole } from "./config-console.ts";
 import { readLog } from "./config-log.ts";
 import { readSecurity } from "./config-security.ts";
-import { readTracing } from "./config-tracing.ts";
 import { type FeatureGates, gatesText, parseFeatureGates } from "./feature-gates.ts";
 import { type FlagValues, refused, UsageError } from "./flags.ts";
 import { type ListenUrl, parseUrls } from "./urls.ts";

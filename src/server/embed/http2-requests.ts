@@ -30,13 +30,13 @@ export class Http2Requests {
 
   /** Serves a connection that carries only plain HTTP requests. */
   readonly accept: NonNullable<MuxOptions["onHttp2"]> = (stream, _peer, first) => {
-    const listener = this.beside(stream);
+    const listener = this.listenerFor(stream);
     if (listener === undefined) return void stream.destroy();
     this.#server.accept(stream, requestStreams(listener, stream), first).freePings();
   };
 
   /** The listener for plain requests on a gRPC connection; undefined without TLS. */
-  beside(stream: Duplex): RequestListener | undefined {
+  listenerFor(stream: Duplex): RequestListener | undefined {
     return "encrypted" in stream ? this.#listener : undefined;
   }
 

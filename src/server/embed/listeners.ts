@@ -129,7 +129,7 @@ export async function listenForClients(
     both: {
       onHttp2: (stream, peer, first) =>
         early.serve(stream, ({ grpc }) =>
-          grpc.accept(stream, peer, first, requests.beside(stream)),
+          grpc.accept(stream, peer, first, requests.listenerFor(stream)),
         ),
     } satisfies MuxOptions,
   };

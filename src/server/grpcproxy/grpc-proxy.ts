@@ -1,5 +1,6 @@
 // The proxy's sockets: gRPC and HTTP on one address, as a member has them.
-import { GrpcServer, type MethodCounts } from "../../io/grpc/index.ts";
+import { formatDuration } from "../../base/index.ts";
+import { GrpcServer, type MethodCounts, observeEnd, type ServerCall } from "../../io/grpc/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import {
   withNormalizedRequests,
@@ -9,7 +10,6 @@ import {
   type RequestListener,
   type ServerTls,
 } from "../../io/http/index.ts";
-import { logCall } from "./call-log.ts";
 import { forwardingMethods } from "./forwarding.ts";
 import type { ProxyMeters } from "./metrics.ts";
 import { proxyMembers, type Registration } from "./registry.ts";
@@ -103,4 +103,27 @@ export class GrpcProxy {
     this.#grpc.close();
     await this.#mux.close();
   }
+}
+
+/**
+ * For --experimental-enable-grpc-logging: logs one line when a client's call ends, and refuses no call.
+ * Messages are logged by size, because they hold values and passwords.
+ */
+function logCall(call: ServerCall, clock: Clock, log: Log): undefined {
+  const startedMs = clock.nowMs();
+  let sentBytes = 0;
+  observeEnd(call, ({ code, message }) => {
+    const duration = formatDuration(clock.nowMs() - startedMs);
+    const outcome = { duration, code, error: message, "response size": sentBytes };
+    log.info("finished call", { method: call.path, remote: call.peer.address, ...outcome });
+  });
+  const counted =
+    <Rest extends unknown[], Result>(send: (bytes: Uint8Array, ...rest: Rest) => Result) =>
+    (bytes: Uint8Array, ...rest: Rest): Result => {
+      sentBytes += bytes.length;
+      return send(bytes, ...rest);
+    };
+  call.reply = counted(call.reply.bind(call));
+  call.send = counted(call.send.bind(call));
+  if (call.sendPart !== undefined) call.sendPart = counted(call.sendPart.bind(call));
 }

@@ -1,6 +1,6 @@
 // One member and its state: log, store, watches, leases and membership. It starts these in order,
 // publishes itself to the cluster, and serves every RPC service (etcdserver.EtcdServer).
-import { type Id64, seededRandom } from "../../base/index.ts";
+import { type Id64, id64Hex, seededRandom } from "../../base/index.ts";
 import {
   Alarms,
   Applier,
@@ -9,19 +9,23 @@ import {
   type Machine,
 } from "../../core/apply/index.ts";
 import { AuthStore } from "../../core/auth/index.ts";
-import { errors } from "../../core/errors/index.ts";
+import { errors, EtcdError } from "../../core/errors/index.ts";
 import type { Lessor } from "../../core/lease/index.ts";
 import { Cluster } from "../../core/membership/index.ts";
 import { Store } from "../../core/mvcc/index.ts";
 import { WatchHub } from "../../core/mvcc/watch/index.ts";
-import { AlarmType } from "../../core/proto/index.ts";
+import {
+  type AlarmMember,
+  AlarmType,
+  encodeCompactionRequest,
+  makeCompactionRequest,
+} from "../../core/proto/index.ts";
 import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../core/raft/index.ts";
 import type { Cancel, Clock, Log } from "../../io/host/index.ts";
-import { alarmTexts, logAlarm } from "./upkeep/alarm-text.ts";
 import { Authenticator } from "./authenticator.ts";
-import type { BackendHost } from "./backend-host.ts";
+import type { BackendDone, BackendHost, DurableBackend } from "./backend-host.ts";
 import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";
-import { CompactionRunner } from "./upkeep/compaction.ts";
+import { CompactionRunner, startAutoCompaction } from "./upkeep/compaction.ts";
 import { ClusterDuties } from "./cluster-duties.ts";
 import {
   clusterVersionChanged,
@@ -34,7 +38,6 @@ import { type Credentials, noCredentials } from "./credentials.ts";
 import { FullDiskPolicy } from "./upkeep/full-disk.ts";
 import { GuardedWrites } from "./guarded-writes.ts";
 import { lessorFor } from "./leases/lease-clock.ts";
-import { stopBackend } from "./last-commit.ts";
 import { RaftLoop } from "./turn/raft-loop.ts";
 import { endRemoved, logMemberChange, membersConfState } from "./cluster/membership-log.ts";
 import { Peers } from "./cluster/peers.ts";
@@ -43,7 +46,6 @@ import type { Prepared } from "./snapshot/received-database.ts";
 import type { ServerOptions, MemberDeps } from "./member-deps.ts";
 import type { MemberState } from "./member-state.ts";
 import { loopSettings, startRaft } from "./raft-setup.ts";
-import { compactByRetention } from "./upkeep/retention.ts";
 import { type ReceivedCheck, SnapshotService } from "./snapshot/snapshot-service.ts";
 import { LeaseService } from "./leases/lease-service.ts";
 
@@ -409,4 +411,52 @@ export class EtcdMember implements MemberState {
   alarmTexts(): string[] {
     return alarmTexts(this.alarms);
   }
+}
+
+/** Drives the last commit of a stopping member, whose turns have ended. Calls `done` when it is closed. */
+function stopBackend(durable: DurableBackend, clock: Clock, done: BackendDone): void {
+  let isStopped = false;
+  durable.stop((error) => {
+    isStopped = true;
+    done(error);
+  });
+  const step = (): void => {
+    if (isStopped) return;
+    if (durable.maybeCommit(clock.nowMs())) clock.later(step);
+    else clock.after(1, step);
+  };
+  step();
+}
+
+// Alarm texts for Status (in protobuf's text format) and for the log.
+const alarmName = (alarm: number): string =>
+  alarm === AlarmType.NOSPACE ? "NOSPACE" : alarm === AlarmType.CORRUPT ? "CORRUPT" : String(alarm);
+
+const alarmTexts = (alarms: Alarms): string[] =>
+  alarms
+    .list(AlarmType.NONE)
+    .map(({ memberID, alarm }) => `memberID:${memberID} alarm:${alarmName(alarm)}`);
+
+function logAlarm(log: Log, { alarm, memberID }: AlarmMember, raised: boolean): void {
+  const fields = {
+    alarm: alarm === AlarmType.NOSPACE ? "NOSPACE" : "CORRUPT",
+    from: id64Hex(memberID),
+  };
+  if (raised) log.warn("alarm raised", fields);
+  else log.warn("alarm disarmed", fields);
+}
+
+// Connects --auto-compaction-retention to a member: the leader proposes each compaction that is due.
+function compactByRetention(owner: MemberState): Cancel {
+  return startAutoCompaction(owner.clock, owner.log, {
+    ...owner.options.autoCompaction,
+    currentRevision: () => owner.store.currentRevision,
+    isLeader: () => owner.member.isLeader,
+    compact: (revision, done) => {
+      const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
+      owner.member.propose("compaction", request, (outcome) => {
+        done(outcome instanceof EtcdError ? outcome.message : undefined);
+      });
+    },
+  });
 }

@@ -2,7 +2,6 @@
 import { RawNode } from "../../core/raft/index.ts";
 import { seededRandom } from "../../base/index.ts";
 import { raftLog } from "./cluster/raft-log.ts";
-import { replicationLimits } from "./cluster/replication-limits.ts";
 import type { MemberDeps } from "./member-deps.ts";
 import type { MemberSettings } from "./turn/raft-loop-deps.ts";
 
@@ -39,3 +38,17 @@ export const loopSettings = ({ options, booted }: MemberDeps): MemberSettings =>
   applyPauseMs: options.applyPauseMs,
   prioritizesRevokes: options.prioritizesRevokes,
 });
+
+// How much a leader sends to one follower without an acknowledgement.
+/** Settings of raft; sizes in bytes. */
+const replicationLimits = {
+  /** Size limit of one append (maxSizePerMsg of etcd's raft.go). */
+  messageSizeMax: 512 * 1024,
+  /** Appends on their way. */
+  inflightMessagesMax: 512,
+  /**
+   * Bytes in those appends; etcd sets no limit. Without one, a returning follower would be sent up to
+   * 500 MB in one turn, and all clients would wait.
+   */
+  inflightBytesMax: 2 * 1024 * 1024,
+} as const;

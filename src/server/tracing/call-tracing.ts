@@ -10,9 +10,8 @@ import {
 } from "../../io/grpc/index.ts";
 import type { Clock, Log, Random } from "../../io/host/index.ts";
 import { describe } from "./request-attributes.ts";
-import { type Attributes, type Span, type SpanContext, SpanKind } from "./span.ts";
+import { type Attributes, type Span, type SpanContext, SpanKind, traceParent } from "./span.ts";
 import { SpanSender } from "./span-sender.ts";
-import { traceParent } from "./trace-parent.ts";
 
 export interface TracingOptions {
   /** The collector's `host:port`, reached without TLS. */

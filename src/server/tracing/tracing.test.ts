@@ -4,8 +4,7 @@ import protobuf from "protobufjs";
 import { hexOf } from "../../base/index.ts";
 import type { Metadata } from "../../io/grpc/index.ts";
 import { exportRequest } from "./export-request.ts";
-import { type Span, SpanKind } from "./span.ts";
-import { traceParent } from "./trace-parent.ts";
+import { type Span, SpanKind, traceParent } from "./span.ts";
 
 const trace = "0af7651916cd43dd8448eb211c80319c";
 const parent = "b7ad6b7169203331";

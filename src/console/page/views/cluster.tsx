@@ -5,7 +5,6 @@ import type { Answer } from "../api.ts";
 import { type Loaded, useCall } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Heading, More, Pending } from "../components/basics.tsx";
-import { Findings } from "../components/findings.tsx";
 import { linkTo } from "../route.ts";
 
 type Member = Answer<"cluster">["members"][number];
@@ -208,3 +207,20 @@ function Largest() {
     </table>
   );
 }
+
+// What the doctor has found, each with its advice.
+const tones = { critical: "bad", warning: "warn", note: "accent" };
+
+const Findings = ({ findings }: Pick<Answer<"cluster">, "findings">) => (
+  <>
+    {findings.map(({ severity, member, what, advice }) => (
+      <div class={`notice finding ${tones[severity]}`}>
+        <b>
+          {member && `Member ${member} `}
+          {what}
+        </b>
+        <p>Advice: {advice}</p>
+      </div>
+    ))}
+  </>
+);

@@ -90,6 +90,7 @@ export class KeyValueView {
     while (at < end) {
       const field = at;
       const tag = readCount(buffer, at);
+      // Each read of a varint moves `readEnd`.
       at = readEnd;
       if (tag === leaseTag) this.lease = readId(buffer, at);
       else at = this.#readField(tag, field, at);

@@ -1,7 +1,7 @@
 // A command's connection to the cluster. It applies the flags' limits, reports failures with etcdctl's
 // texts and prints answers in the chosen format.
 import { errorText } from "../../../base/index.ts";
-import { Code, codeName, errorByMessage } from "../../../core/errors/index.ts";
+import { Code, codeName, errorByMessage, errors } from "../../../core/errors/index.ts";
 import {
   type AttemptFailure,
   type CallError,
@@ -13,7 +13,6 @@ import { type Call, ExitError } from "../../command-line/index.ts";
 import { logText } from "../client-log.ts";
 import { loadDescriptions } from "../print/descriptions.ts";
 import { render, type Style, type View } from "../print/view.ts";
-import { hintFor } from "./hints.ts";
 import { loadTls, readSettings, type Settings } from "./settings.ts";
 
 export interface AskOptions {
@@ -171,4 +170,27 @@ export async function clientFor(call: Call, settings: Settings): Promise<Client>
   } catch (error) {
     throw new ExitError(1, errorText(error));
   }
+}
+
+// Advice that is printed on a line of its own after etcd's error.
+const hints: ReadonlyMap<string, string> = new Map([
+  [
+    errors.noSpace().message,
+    "a member's database has reached its quota; make room with `etcdctl compaction REVISION` and " +
+      "`etcdctl defrag --cluster`, then allow writes with `etcdctl alarm disarm`",
+  ],
+  [
+    errors.corrupt().message,
+    "a member's data differs from the others'; find it with `etcdctl alarm list` and " +
+      "`etcdctl endpoint hashkv --cluster`",
+  ],
+]);
+
+function hintFor(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const { cause } = error;
+  if (!(cause instanceof Error)) return hints.get(error.message);
+  // Extracts the cause from a call that timed out before it had a connection.
+  const why = /desc = "(?:transport: )?(?:Error while dialing: )?(.*)"$/s.exec(cause.message)?.[1];
+  return why === undefined ? undefined : `no endpoint could be reached: ${why.trim()}`;
 }

@@ -1,7 +1,6 @@
 // Loads pages into the OS page cache off this thread, before they are read.
-import { DiskError } from "../../host/index.ts";
+import { DiskError, type Extent } from "../../host/index.ts";
 import { headerBytes, Page } from "../format/page.ts";
-import { extentsOf } from "./extents.ts";
 import type { Pager } from "./pager.ts";
 
 /** Pages that are about to be read, in that order, each with its overflow. */
@@ -89,4 +88,19 @@ export class PageLoader {
       throw error;
     }
   }
+}
+
+/** A gap of up to this many pages is loaded too. It is often the overflow of the page before. */
+const gapPagesMax = 16;
+
+/** The parts of a file that hold these pages, in the file's order. */
+function extentsOf(ids: readonly number[], pageBytes: number): Extent[] {
+  const sorted = Float64Array.from(ids).sort();
+  const extents: Extent[] = [];
+  for (let at = 0; at < sorted.length; at++) {
+    const first = sorted[at]!;
+    while (at + 1 < sorted.length && sorted[at + 1]! - sorted[at]! <= gapPagesMax) at++;
+    extents.push({ position: first * pageBytes, length: (sorted[at]! - first + 1) * pageBytes });
+  }
+  return extents;
 }

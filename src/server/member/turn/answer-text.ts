@@ -70,6 +70,7 @@ function* submessages(bytes: Uint8Array, field: number): Generator<Uint8Array> {
   let at = 0;
   while (at < bytes.length) {
     const tag = readCount(bytes, at);
+    // Each read of a varint moves `readEnd`.
     const value = readCount(bytes, readEnd);
     at = readEnd;
     if ((tag & 7) !== bytesWire) continue;
