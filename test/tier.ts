@@ -8,3 +8,9 @@ export const byTier = <Value>(quick: Value, long: Value): Value => (isLong ? lon
 /** Returns all items in the long tier, and only the first `count` in `npm test`. */
 export const firstUnlessLong = <Item>(count: number, items: readonly Item[]): readonly Item[] =>
   isLong ? items : items.slice(0, count);
+
+/** For a scenario with fixed expectations. The long tier checks that Go's etcd meets them too. */
+export const kindsOfTier = byTier<readonly ("etcd" | "quorate")[]>(
+  ["quorate"],
+  ["etcd", "quorate"],
+);

@@ -4,11 +4,12 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
-import { freePorts, ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { clientOf, metricAt, quick, Site } from "./site.ts";
 
-const goEtcd = (): Promise<ServerProcess> => ServerProcess.start({ kind: "etcd", flags: quick });
+const startServer = (): Promise<ServerProcess> =>
+  ServerProcess.start({ kind: backingKind, flags: quick });
 
 async function ctl({ endpoint }: ServerProcess, command: string): Promise<string> {
   const { code, stdout, stderr } = await etcdctl(endpoint, command.split(" "));
@@ -25,7 +26,7 @@ async function recording(site: Site, server: ServerProcess, ...flags: string[]) 
 
 test("keys, leases and users from after the snapshot are restored with the cluster's HashKV", async () => {
   await using site = new Site();
-  await using server = await goEtcd();
+  await using server = await startServer();
   await using etcd = clientOf(server);
   site.environment["QUORATE_BACKUP_ENCRYPTION_KEY_FILE"] = site.file("key", "ab".repeat(32));
   await ctl(server, "user add root:pw");
@@ -93,7 +94,7 @@ test("keys, leases and users from after the snapshot are restored with the clust
 
 test("a killed backup continues, and one that compaction has outrun names its gap", async () => {
   await using site = new Site();
-  await using server = await goEtcd();
+  await using server = await startServer();
   await using etcd = clientOf(server);
   const first = await recording(site, server);
   await site.reaches((await etcd.put("a", "2")).revision);
@@ -127,7 +128,7 @@ test("a killed backup continues, and one that compaction has outrun names its ga
 
 test("a restored cluster with the old id and other writes begins a timeline of its own", async () => {
   await using site = new Site();
-  await using server = await goEtcd();
+  await using server = await startServer();
   const first = await recording(site, server);
   for (const value of ["good", "wrong", "same"]) await ctl(server, `put a ${value}`);
   await site.reaches(4);
@@ -172,7 +173,7 @@ test("a restored cluster with the old id and other writes begins a timeline of i
 
 test("damage is reported, and a restore works around it where it can", async () => {
   await using site = new Site();
-  await using server = await goEtcd();
+  await using server = await startServer();
   await using etcd = clientOf(server);
   const backup = await recording(site, server);
   for (const value of ["2", "3", "4"]) await site.reaches((await etcd.put("a", value)).revision);

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
-import { ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { clientOf, quick, Site } from "./site.ts";
 
 test("a prefix comes back from a backup after its history is compacted, with a preview", async () => {
   await using site = new Site();
-  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using server = await ServerProcess.start({ kind: backingKind, flags: quick });
   await using etcd = clientOf(server);
   const cluster = `--endpoints=${server.endpoint}`;
   const state = async (): Promise<string[]> =>
@@ -46,7 +46,7 @@ test("a prefix comes back from a backup after its history is compacted, with a p
 
 test("a time after the backup's end is refused, and so are another cluster and another history", async () => {
   await using site = new Site();
-  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using server = await ServerProcess.start({ kind: backingKind, flags: quick });
   await using etcd = clientOf(server);
   const cluster = `--endpoints=${server.endpoint}`;
   await etcd.put("app/a", "old");
@@ -56,7 +56,7 @@ test("a time after the backup's end is refused, and so are another cluster and a
   await site.refuses(/lacks any writes .* use --to 2/, ...revert, cluster, `--to=${now}`);
   assert.match(await site.run("backup", "verify", `--at=${now}`), /warning: the backup ends at/);
 
-  await using other = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using other = await ServerProcess.start({ kind: backingKind, flags: quick });
   const elsewhere = [...revert, `--endpoints=${other.endpoint}`, "--to=2"];
   await site.refuses(/the backup is of cluster \w+, but this is \w+/, ...elsewhere);
   const { timeline } = (await site.list())[0]!;

@@ -2,18 +2,19 @@
 import assert from "node:assert/strict";
 import { globSync, mkdirSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { type Fault, startGateway } from "./gateway.ts";
 import { clientOf, quick, Site } from "./site.ts";
 
-const goEtcd = (): Promise<ServerProcess> => ServerProcess.start({ kind: "etcd", flags: quick });
+const startServer = (): Promise<ServerProcess> =>
+  ServerProcess.start({ kind: backingKind, flags: quick });
 
 test("a backup behind 1,001 foreign objects survives busy answers, cuts and changed bytes", async () => {
   await using gateway = await startGateway();
   const folder = "a b+c/ü&(d)";
   await using site = new Site({ ...gateway.variables, QUORATE_BACKUP_S3_FOLDER: `/${folder}/` });
-  await using server = await goEtcd();
+  await using server = await startServer();
   const cluster = `--endpoints=${server.endpoint}`;
   const faults: Fault[] = [[503, "SlowDown"], "cut request", "cut answer", "flipped bit"];
   const left = new Map(
@@ -52,7 +53,7 @@ test("a backup behind 1,001 foreign objects survives busy answers, cuts and chan
 
 test("a backup outlasts a full store, a silent one and expired credentials", async () => {
   await using gateway = await startGateway();
-  await using server = await goEtcd();
+  await using server = await startServer();
   await using site = new Site(gateway.variables);
   await using etcd = clientOf(server);
   const credentials = (secret: string): string =>
@@ -90,7 +91,7 @@ test("a backup outlasts a full store, a silent one and expired credentials", asy
 
 test("the next process finishes an interrupted upload, and sends only the missing parts", async () => {
   await using gateway = await startGateway();
-  await using server = await goEtcd();
+  await using server = await startServer();
   await using site = new Site(gateway.variables);
   await using etcd = clientOf(server);
   for (let at = 0; at < 9; at++) await etcd.put(`${at}`, new Uint8Array(1 << 20));

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
 import { ask, startTestConsole } from "../console/test-console.ts";
-import { ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
 import { damages, marker } from "../healing/damage.ts";
 import { untilTrue } from "../until.ts";
@@ -13,7 +13,7 @@ import { clientOf, quick, Site } from "./site.ts";
 
 test("a stale backup, a hole and an emptied store fail, and a saved snapshot is a base", async () => {
   await using site = new Site();
-  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using server = await ServerProcess.start({ kind: backingKind, flags: quick });
   await using etcd = clientOf(server);
   const cluster = `--endpoints=${server.endpoint}`;
   const write = async (): Promise<void> => site.reaches((await etcd.put("a", "value")).revision);
@@ -67,7 +67,7 @@ test("a stale backup, a hole and an emptied store fail, and a saved snapshot is 
 
 test("a writer that lacks the newest key fails, and begins no second timeline", async () => {
   await using site = new Site();
-  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using server = await ServerProcess.start({ kind: backingKind, flags: quick });
   const [old, current] = ["ab".repeat(32), "cd".repeat(32)];
   const save = (keys: string): string[] => [
     "backup",
@@ -82,7 +82,7 @@ test("a writer that lacks the newest key fails, and begins no second timeline", 
 
 test("an older snapshot or timeline does not stand in for a newer one that is lost", async () => {
   await using site = new Site();
-  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using server = await ServerProcess.start({ kind: backingKind, flags: quick });
   await using etcd = clientOf(server);
   const save = ["backup", "save", `--endpoints=${server.endpoint}`];
   const restore = (name: string): string[] => ["restore", `--data-dir=${join(site.home, name)}`];
@@ -115,7 +115,7 @@ test("an older snapshot or timeline does not stand in for a newer one that is lo
 
 test("a comparison with the cluster waits for changed users, and fails without them", async () => {
   await using site = new Site();
-  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using server = await ServerProcess.start({ kind: backingKind, flags: quick });
   const verify = ["backup", "verify", `--endpoints=${server.endpoint}`];
   const backup = site.record(server);
   await backup.says(/stored a snapshot/);
@@ -129,7 +129,7 @@ test("a comparison with the cluster waits for changed users, and fails without t
 
 test("a restore notices that the last changes have vanished, or says that it cannot know", async () => {
   await using site = new Site();
-  await using server = await ServerProcess.start({ kind: "etcd", flags: quick });
+  await using server = await ServerProcess.start({ kind: backingKind, flags: quick });
   await using etcd = clientOf(server);
   const restore = (name: string): string[] => ["restore", `--data-dir=${join(site.home, name)}`];
   const backup = site.record(server);
@@ -150,7 +150,7 @@ test("a restore notices that the last changes have vanished, or says that it can
 
 test("verify and the console compare every member, and name one that differs or is silent", async () => {
   await using site = new Site();
-  await using cluster = await TestCluster.start(["etcd", "etcd", "etcd"], {
+  await using cluster = await TestCluster.start([backingKind, backingKind, backingKind], {
     flags: [steadyLeader],
   });
   const leader = await cluster.leader();

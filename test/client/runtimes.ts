@@ -3,7 +3,7 @@
 import { chmodSync, cpSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../e2e/command.ts";
-import { ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { freePorts } from "../free-ports.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
@@ -24,7 +24,7 @@ cpSync(join(import.meta.dirname, "runtime-checks.mjs"), script);
 const SECURE = `https://127.0.0.1:${(await freePorts(1))[0]}`;
 const SOCKET = `unix://${project.folder}/etcd.sock`;
 await using server = await ServerProcess.start({
-  kind: "etcd",
+  kind: backingKind,
   flags: [`--cert-file=${certs.server.certFile}`, `--key-file=${certs.server.keyFile}`],
   flagsAt: (url) => [`--listen-client-urls=${url},${SECURE},${SOCKET}`],
 });

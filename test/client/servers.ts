@@ -11,13 +11,13 @@ import {
 } from "node:net";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
-import { byTier } from "../tier.ts";
+import { kindsOfTier } from "../tier.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
 const bothKinds: readonly Kind[] = ["etcd", "quorate"];
 
 /** For scenarios that start servers of their own. The long tier repeats them on Go's etcd. */
-export const kinds = byTier<readonly Kind[]>(["quorate"], bothKinds);
+export const kinds = kindsOfTier;
 
 /** One server, and clients to it that are closed after the test. */
 export interface Fixture {

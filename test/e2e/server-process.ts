@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "../free-ports.ts";
-import { peer } from "../peers/peers.ts";
+import { hasPeer, peer } from "../peers/peers.ts";
 import { projectRoot } from "../project-root.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
@@ -67,6 +67,9 @@ export function targetKind(): Kind {
   if (target === "etcd" || target === "quorate") return target;
   throw new Error(`QUORATE_TARGET is "${target}", neither "etcd" nor "quorate"`);
 }
+
+/** For a test of a proxy or a tool, which only needs some server: Go's where it is built, else ours. */
+export const backingKind: Kind = hasPeer("etcd") ? "etcd" : "quorate";
 
 /** The executable of a kind. `QUORATE_SERVER` names another build of ours. */
 export function executable(kind: Kind): string {

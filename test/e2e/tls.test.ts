@@ -12,7 +12,8 @@ import {
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { until } from "../until.ts";
 import { etcdctl, run } from "./command.ts";
-import { executable, freePorts, type Kind, ServerProcess } from "./server-process.ts";
+import { executable, freePorts, ServerProcess } from "./server-process.ts";
+import { kindsOfTier } from "../tier.ts";
 
 const folder = new CertificateFolder();
 let certs: TestCertificates;
@@ -166,7 +167,7 @@ test("a start is refused as by etcd, in its words and with its exit code", async
     [["--discovery-fallback=proxy"], "v2 proxy is deprecated, and --discovery-fallback can't be"],
   ];
   for (const [flags, words] of rows) {
-    for (const kind of ["etcd", "quorate"] as Kind[]) {
+    for (const kind of kindsOfTier) {
       const data = `${folder.path}/refused-${kind}`;
       const args = [
         `--data-dir=${data}`,

@@ -6,6 +6,7 @@ import { serviceDescriptors } from "../../src/core/proto/index.ts";
 import { etcdctl } from "./command.ts";
 import { type End, RawSession } from "./raw-call.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
+import { kindsOfTier } from "../tier.ts";
 
 /** A field that declares 255 bytes and has none. */
 const unreadable = Uint8Array.of(0x0a, 0xff, 0x01);
@@ -51,7 +52,7 @@ function nested(levels: number): Uint8Array {
 }
 
 test("a transaction that nests too deep has too many operations, slow or not", async () => {
-  for (const kind of ["etcd", "quorate"] as const) {
+  for (const kind of kindsOfTier) {
     await using server = await ServerProcess.start({ kind, flags: everyCallIsSlow });
     const session = new RawSession(server.endpoint);
     const { message } = await session.call("KV/Txn", nested(3000)).ended;

@@ -14,6 +14,7 @@ import { damages, marker } from "../healing/damage.ts";
 import { CuttingProxy } from "../integration/rafthttp/cutting-proxy.ts";
 import { tool } from "../peers/peers.ts";
 import { until } from "../until.ts";
+import { kindsOfTier } from "../tier.ts";
 import { quorate } from "./quorate.ts";
 
 /** Three members whose peer traffic passes through proxies. */
@@ -400,7 +401,8 @@ async function withSite(kind: Kind, work: Trouble["run"]): Promise<void> {
 export function testTroubles(tier: "quick" | "long"): void {
   for (const { name, only, isQuick = false, run: work } of troubles) {
     if (isQuick !== (tier === "quick")) continue;
-    for (const kind of only === undefined ? (["quorate", "etcd"] as const) : [only])
+    const kinds = isQuick ? kindsOfTier : (["quorate", "etcd"] as const);
+    for (const kind of only === undefined ? kinds : [only])
       void test(`it finds ${name} (${kind})`, () => withSite(kind, work));
   }
 }

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as proto from "../../src/core/proto/index.ts";
-import { ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { BareClient, under } from "./bare-client.ts";
 import { output, proxyMetric, startProxy, watchersOn } from "./proxy-process.ts";
 
 test("users share watchers but no permissions, in watches, renewals, the cache and leasing", async (t) => {
-  const member = await ServerProcess.start({ kind: "etcd", flags: ["--bcrypt-cost=4"] });
+  const member = await ServerProcess.start({ kind: backingKind, flags: ["--bcrypt-cost=4"] });
   t.after(() => member.dispose());
   const proxy = await startProxy(
     t,

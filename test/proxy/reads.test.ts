@@ -4,13 +4,13 @@ import { once } from "node:events";
 import { test, type TestContext } from "node:test";
 import { encodeUtf8 } from "../../src/base/index.ts";
 import * as proto from "../../src/core/proto/index.ts";
-import { type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { BareClient, putOp, text, under } from "./bare-client.ts";
 import { output, proxyMetric, startProxy } from "./proxy-process.ts";
 
 async function startMember(t: TestContext): Promise<ServerProcess> {
-  const member = await ServerProcess.start({ kind: "etcd", flags: ["--unsafe-no-fsync"] });
+  const member = await ServerProcess.start({ kind: backingKind, flags: ["--unsafe-no-fsync"] });
   t.after(() => member.dispose());
   return member;
 }

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import * as proto from "../../src/core/proto/index.ts";
-import { type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { byTier } from "../tier.ts";
 import { untilTrue } from "../until.ts";
 import { BareClient } from "./bare-client.ts";
 import { follow, renewalsOn, startProxy } from "./proxy-process.ts";
 
 let member: ServerProcess;
-before(async () => (member = await ServerProcess.start({ kind: "etcd" })));
+before(async () => (member = await ServerProcess.start({ kind: backingKind })));
 after(() => member.dispose());
 
 test("clients that renew one lease at the same time share a renewal", async (t) => {

@@ -7,7 +7,7 @@ import { Code } from "../../src/core/errors/index.ts";
 import { GrpcProxy } from "../../src/server/grpcproxy/grpc-proxy.ts";
 import { ProxyMeters } from "../../src/server/grpcproxy/metrics.ts";
 import { UnreadEvents } from "../../src/server/grpcproxy/watch/unread-events.ts";
-import { ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { BareClient, under } from "./bare-client.ts";
 
@@ -17,7 +17,7 @@ const bytesMax = 1.25 * valueBytes;
 
 test("unread events have one limit, and clients that read get all of theirs", async (t) => {
   const flags = ["--unsafe-no-fsync", "--max-request-bytes=4000000"];
-  await using member = await ServerProcess.start({ kind: "etcd", flags });
+  await using member = await ServerProcess.start({ kind: backingKind, flags });
   const endpoints = [parseEndpoint(member.endpoint)];
   const channel = new GrpcChannel({ endpoints, dialTimeoutMs: 60_000, receiveBytesMax: 1 << 28 });
   let nowMs = 0;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import { concatBytes, encodeUtf8, encodeVarint, hexOf } from "../../src/base/index.ts";
 import * as proto from "../../src/core/proto/index.ts";
-import { ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { untilTrue } from "../until.ts";
 import { BareClient, type BareWatch, putOp, under } from "./bare-client.ts";
@@ -11,7 +11,7 @@ import { follow, proxyMetric, type ProxyProcess, startProxy, watchersOn } from "
 
 async function start(t: TestContext, ...flags: string[]) {
   const member = await ServerProcess.start({
-    kind: "etcd",
+    kind: backingKind,
     flags: ["--unsafe-no-fsync", ...flags],
   });
   t.after(() => member.dispose());
@@ -184,7 +184,7 @@ test("a client that does not read holds nobody up, and then catches up or is com
 });
 
 test("watchers that come and go during writes and a member's death get each event once", async (t) => {
-  const cluster = await TestCluster.start(["etcd", "etcd", "etcd"], {
+  const cluster = await TestCluster.start([backingKind, backingKind, backingKind], {
     flags: ["--unsafe-no-fsync"],
   });
   t.after(() => Promise.all(cluster.members.map((member) => member.dispose())));
