@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 import { startProxy } from "../proxy/proxy-process.ts";
 import { byTier } from "../tier.ts";
 import { untilTrue } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { type Call, grpcCalls, jsonCalls, type Outcome, webSocketCalls } from "./protocol-calls.ts";
 import { underLoad } from "./restart-load.ts";
 import { ServerProcess } from "./server-process.ts";
@@ -182,4 +183,21 @@ test("a member that returns without a quorum opens its port, and answers when it
   const put = jsonCalls(first.endpoint)("/v3/kv/put", { key: base64("early") });
   await Promise.all([started, ...others.map((member) => member.restart())]);
   assert.equal(await put, "ok");
+});
+
+test("a member's clients lose no write when leaders of Go's etcd hand over", async () => {
+  await using mixed = await TestCluster.start(["quorate", "etcd", "etcd"], { flags });
+  const [ours, ...theirs] = mixed.members;
+  const { errors, lost, twice } = await underLoad(
+    ours!.endpoint,
+    async () => {
+      for (let round = 0; round < byTier(1, 5); round++) {
+        for (const member of [...theirs, ...theirs]) await mixed.moveLeader(member);
+        await theirs[1]!.end("SIGTERM");
+        await theirs[1]!.restart();
+      }
+    },
+    { rate: 200, deadlineMs: waitMsMax },
+  );
+  assert.deepEqual({ errors, lost, twice }, { errors: {}, lost: 0, twice: 0 });
 });
