@@ -89,7 +89,7 @@ test("clientv3 notices nothing when a running member is removed", async () => {
     await fleet.at("c").waitsFor(/was taken off the list/);
   });
   assert.deepEqual({ errors, lost, twice }, { errors: {}, lost: 0, twice: 0 });
-  assert.equal(fleet.linesOf("c", /the member is being removed/).length, 1);
+  assert.match(fleet.at("c").log, /autopilot drains the clients/);
 });
 
 test("a member that has drained its clients serves again if its removal does not come", async () => {

@@ -3,11 +3,13 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { after, before, test } from "node:test";
+import { decodeHealthCheckResponse, ServingStatus } from "../../src/core/proto/index.ts";
 import { startProxy } from "../proxy/proxy-process.ts";
 import { byTier } from "../tier.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { type Call, grpcCalls, jsonCalls, type Outcome, webSocketCalls } from "./protocol-calls.ts";
+import { RawSession } from "./raw-call.ts";
 import { underLoad } from "./restart-load.ts";
 import { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
@@ -162,12 +164,18 @@ for (const way of ["directly", "through the proxy"]) {
   });
 }
 
-test("a connection that says nothing does not hold up a stop", async () => {
+test("gRPC's health check reports a stop, which a silent connection does not hold up", async () => {
   await using member = await ServerProcess.start({ kind: "quorate" });
   const silent = connect(Number(member.endpoint.split(":")[1]), "127.0.0.1").on("error", () => {});
   await once(silent, "connect");
+  const session = new RawSession(member.endpoint);
+  const health = session.call("/grpc.health.v1.Health/Watch", new Uint8Array(0));
+  await session.call("/grpc.health.v1.Health/Check", new Uint8Array(0)).ended;
   assert.equal((await member.end("SIGTERM")).signal, "SIGTERM");
-  assert.match(member.log, /"status":"NOT_SERVING","reason":"the member is stopping"/);
+  const statuses = (await health.ended).messages.map(
+    (one) => decodeHealthCheckResponse(one).status,
+  );
+  assert.deepEqual(statuses, [ServingStatus.SERVING, ServingStatus.NOT_SERVING]);
 });
 
 test("a member that returns without a quorum opens its port, and answers when it has one", async () => {

@@ -178,6 +178,7 @@ export class Autopilot {
   /** This member has drained its clients for a removal. If that does not come, it starts again to serve. */
   expectRemoval(): void {
     const { clock, electionMs, log } = this.#options;
+    log.info("autopilot drains the clients, because the member is being removed");
     this.#cancelReturn();
     this.#cancelReturn = clock.after(timeouts.removal * electionMs, () => {
       if (this.#stopping !== undefined) return;

@@ -33,7 +33,7 @@ export class ClientDrain {
     return (this.#drained ??= new Promise((resolve) => {
       const { server, served, grpc, clients } = this.#parts;
       server.unreadyReason = reason;
-      served.health.setServing(false, reason);
+      served.health.shutdown();
       served.openCalls.drain();
       nodeClock.after(graceMs, () => {
         nodeClock.after(server.member.pendingProposals > 0 ? writeGraceMs : 0, resolve);

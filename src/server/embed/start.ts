@@ -13,19 +13,18 @@ import {
   type MemberDeps,
   watchSpace,
 } from "../member/index.ts";
-import type { RevisionTimes } from "../revision-times/index.ts";
+import { RevisionTimes } from "../revision-times/index.ts";
 import { monitorLeader, type Services } from "../rpc/index.ts";
 import { openCredentials, type TokenClock } from "./auth-token.ts";
 import { awaitCluster } from "./await-cluster.ts";
-import { loadBackup } from "./backup.ts";
 import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
 import { ClientDrain } from "./client-drain.ts";
 import { openClientPorts } from "./client-ports.ts";
 import { bootMember, sha1, type TransportDeps, transportOf } from "./cluster.ts";
+import type { MemberBackup } from "../backup/index.ts";
 import type { Config } from "../config/index.ts";
 import { type Failpoints, loadFailpoints, type MemberHold } from "../debugging/index.ts";
-import { checkInitially } from "./initial-check.ts";
 import {
   listenContext,
   listenForClients,
@@ -35,7 +34,6 @@ import {
 import type { MemberRun } from "./member-run.ts";
 import { ServerMetrics } from "./metrics.ts";
 import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
-import { openRevisionTimes } from "./revision-times.ts";
 import { checkFounding, linkOfRun, refuseWhileInDoubt } from "./repair.ts";
 import { enableAuth, readRootPassword } from "./root-password.ts";
 import { logClientTls } from "./security.ts";
@@ -176,6 +174,42 @@ async function openFiles(deps: FileDeps): Promise<Files> {
   snapshotter.removeTemporary();
   return { backend, snapshotter, directoryLock };
 }
+
+/** The backup's code is loaded only if a flag enables it. */
+async function loadBackup(
+  { backup, dataDirectory }: Config,
+  run: MemberRun,
+  log: Log,
+): Promise<MemberBackup | undefined> {
+  if (backup === undefined) return undefined;
+  const { memberBackup } = await import("../backup/index.ts");
+  const text = (name: string): string => backup[name]!;
+  return run.owned(
+    memberBackup({ text, environment: process.env, host: run.host, log, dataDirectory }),
+  );
+}
+
+/** The feature gate InitialCorruptCheck. Throws if a peer holds other data (embed/etcd.go StartEtcd). */
+async function checkInitially(server: EtcdMember, log: Log): Promise<void> {
+  const error = await new Promise<Error | undefined>((done) => {
+    server.duties.corruption.initialCheck(done);
+  });
+  if (error === undefined) return;
+  log.error("checkInitialHashKV failed", { error });
+  throw error;
+}
+
+/** Opens the member's record of when its revisions were made. */
+const openRevisionTimes = ({ config, host, log, booted }: TransportDeps): RevisionTimes =>
+  new RevisionTimes({
+    path: join(config.dataDirectory, "member", "db.times"),
+    clusterId: booted.clusterId,
+    electionMs: config.electionMs,
+    termAt: (index) => booted.storage.term(index),
+    clock: host.clock,
+    disk: host.disk,
+    log,
+  });
 
 const sha256 = (): Digest => createHash("sha256");
 

@@ -36,6 +36,16 @@ export class HealthService {
     const name = serving ? "SERVING" : "NOT_SERVING";
     const fields = { service: "", status: name, ...(reason !== undefined && { reason }) };
     this.#context.server.log[serving ? "info" : "warn"]("grpc service status changed", fields);
+    this.#announce();
+  }
+
+  /** Turns the status to NOT_SERVING without a log line, because a stop is no cause for a warning. */
+  shutdown(): void {
+    this.#status = ServingStatus.NOT_SERVING;
+    this.#announce();
+  }
+
+  #announce(): void {
     for (const call of this.#watching) call.send(this.#message(this.#status));
   }
 

@@ -231,6 +231,17 @@ test("a leader's own decision fails at once when it is lost, and goes to no othe
   assert.deepEqual([forwarded(3), answers], [[], [lost]]);
 });
 
+test("a write that was lost long ago is proposed again after a transfer, but fails after a failover", () => {
+  for (const context of ["CampaignTransfer", ""]) {
+    const { server, clock, receive, commit, forwarded, answers, settle } = forwarding();
+    server.member.propose("put", put(), settle);
+    clock.advance(1500);
+    receive(MessageType.MsgVote, { from: 3n, term: 3, context: new TextEncoder().encode(context) });
+    commit(3);
+    assert.deepEqual([forwarded(3).length, answers.length], context === "" ? [0, 1] : [1, 0]);
+  }
+});
+
 test("clients are told of a missing leader in an election, but not in a transfer", () => {
   const { server, clock, receive } = follower();
   const context = new TextEncoder().encode("CampaignTransfer");

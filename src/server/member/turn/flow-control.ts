@@ -17,6 +17,9 @@ const applyGapMax = 5000;
 /** Bytes that a leader has in its log, or a follower has forwarded, and that are not applied yet. */
 const unappliedBytesMax = 16 * 1024 * 1024;
 
+/** After a failover, an older write is not proposed again: its client may have written elsewhere since. */
+const repeatedAgeMsMax = 1000;
+
 export interface FlowControlDeps extends Pick<
   RaftLoopDeps,
   "raft" | "clock" | "isBacklogged" | "timeoutError"
@@ -26,6 +29,8 @@ export interface FlowControlDeps extends Pick<
   readonly applyGap: () => number;
   /** Returns the term of the last applied entry. */
   readonly appliedTerm: () => number;
+  /** Whether a leadership transfer may be what has dropped a proposal. */
+  readonly wasTransferred: () => boolean;
 }
 
 /** A message of proposals that went to the leader. It is done when its last caller is answered. */
@@ -99,14 +104,15 @@ export class FlowControl {
 
   /** Queues the proposals again that an earlier leader has dropped. */
   #recoverLost(appliedTerm: number): void {
-    const { wait } = this.#deps;
+    const { wait, clock, wasTransferred } = this.#deps;
+    const oldestMs = wasTransferred() ? -Infinity : clock.nowMs() - repeatedAgeMsMax;
     const again: Entry[] = [];
     this.#oldestTerm = Infinity;
     for (const waiting of wait.proposed()) {
       const { entry, term } = waiting;
       if (term >= appliedTerm) this.#oldestTerm = Math.min(this.#oldestTerm, term);
       // Raft empties a change of the configuration that it refuses.
-      else if (entry === undefined || entry.data.length === 0) {
+      else if (entry === undefined || entry.data.length === 0 || waiting.sinceMs < oldestMs) {
         wait.settle(waiting, errors.timeoutDueToLeaderFail());
       } else {
         waiting.term = 0;

@@ -88,7 +88,15 @@ export class RaftLoop {
     this.#memory = new MemoryCompaction(deps);
     const applyGap = (): number => this.#committedIndex - this.#applied.index;
     const appliedTerm = (): number => this.#applied.term;
-    this.#flow = new FlowControl({ ...deps, wait: this.#wait, applyGap, appliedTerm });
+    const wasTransferred = (): boolean =>
+      deps.clock.nowMs() - this.#transferMs < deps.settings.requestTimeoutMs;
+    this.#flow = new FlowControl({
+      ...deps,
+      wait: this.#wait,
+      applyGap,
+      appliedTerm,
+      wasTransferred,
+    });
     this.current = new CurrentReads(this, deps);
     this.meters = new MemberMeters(deps.log, deps.settings.warningApplyMs);
     this.#committedIndex = deps.appliedIndex;
