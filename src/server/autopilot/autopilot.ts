@@ -383,7 +383,11 @@ export class Autopilot {
     const waitedMs = clock.nowMs() - this.#stopping!.sinceMs;
     // Members that were told to stop at the same time hear of each other first.
     const hasListened = waitedMs >= timeouts.listen * electionMs;
-    if (hasListened && isDispensable(self, this.#list[0]!.name, this.#survey.answers)) return true;
+    const context = {
+      names: this.#list.map(({ name }) => name),
+      isOverdue: waitedMs >= stopTimeoutMs / 4,
+    };
+    if (hasListened && isDispensable(self, this.#survey.answers, context)) return true;
     if (waitedMs < stopTimeoutMs) return false;
     log.warn("autopilot stops this member, although the cluster may still need its vote");
     return true;

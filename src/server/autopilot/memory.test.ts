@@ -25,3 +25,15 @@ test("files that were set aside are deleted only if they were proved redundant",
   const kept = ["removed.1", "removed.2", "removed"].map((name) => disk.readdir(`/member/${name}`));
   assert.deepEqual(kept, [["old"], ["unproved"], ["last"]]);
 });
+
+test("a member that is alone was forced, unless its last list had shrunk to itself", () => {
+  const disk = new ManualDisk();
+  disk.mkdir("/member");
+  const memory = new Memory({ disk, directory: "/member" } as unknown as AutopilotOptions);
+  memory.start(["a", "b", "c"], []);
+  memory.update({ memberCount: 3 });
+  memory.start(["a"], []);
+  assert.ok(memory.wasForcedIfAlone);
+  memory.start(["a"], []);
+  assert.ok(!memory.wasForcedIfAlone);
+});

@@ -122,6 +122,8 @@ export class Memory {
     this.#save({
       ...this.#content,
       id: founding && id,
+      // An earlier version may have shrunk the cluster to this list, without updating the count.
+      ...(last?.length === 1 && { memberCount: 1 }),
       names,
       dropped: this.#dropping(left, names),
     });

@@ -8,8 +8,12 @@ import { isVoter, observeMembers, quorumOf } from "./member-observations.ts";
 import { hasMember, type Report } from "./report.ts";
 import type { Answers } from "./survey.ts";
 
-/** `first` is the first name of the member's list. */
-export function isDispensable(self: Report, first: string, answers: Answers): boolean {
+/** `names` are those of the member's list. `isOverdue` says that any shrink would have shown by now. */
+export function isDispensable(
+  self: Report,
+  answers: Answers,
+  { names, isOverdue }: { names: readonly string[]; isOverdue: boolean },
+): boolean {
   const members = observeMembers(self.cluster!, self, answers);
   const voters = members.filter(isVoter);
   const others = voters.filter(({ member }) => member.id !== self.id);
@@ -30,8 +34,11 @@ export function isDispensable(self: Report, first: string, answers: Answers): bo
   );
   // Members decide in the order of their names, so that no two count on each other.
   if (running.some(({ name, report }) => report?.isStopping && name < self.name)) return false;
+  // If none of the members before it restarts, this one remains, and may be the one to bring the list.
+  const before = names.filter((name) => name < self.name);
+  if (isOverdue && before.every((name) => running.some((one) => one.name === name))) return true;
   const remaining = others.filter(
-    (one) => running.includes(one) || (one.name === first && one.presence !== "wiped"),
+    (one) => running.includes(one) || (one.name === names[0] && one.presence !== "wiped"),
   );
   return remaining.length >= quorumOf(voters.length);
 }

@@ -135,10 +135,11 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   logClientTls(log, listening.security);
   const probes = run.owned(await listenForMetrics(listening, serving.metricsHttp));
   await ready;
+  // A forced member records its fork before any client can write.
+  autopilot?.ready();
   const clients = await ports.opened;
   drain = new ClientDrain({ server, served, grpc: serving.grpc, clients });
   server.unreadyReason = undefined;
-  autopilot?.ready();
   clients.logReady();
   backup?.start(server, served.methods, metrics.registry);
   const opened = [peers, probes, login, times];

@@ -131,6 +131,9 @@ void test("kubeadm upgrade installs Quorate as the manual says, and then keeps i
   for (const line of ["link set lo up", `address add ${address}/32 dev lo`])
     execFileSync("ip", line.split(" "));
   mkdirSync(join(root, "tmp"));
+  // kubeadm copies etcd's data with cp, which it looks for below --rootfs.
+  const libraries = execFileSync("ldd", ["/usr/bin/cp"], { encoding: "utf8" }).match(/\/\S+/g)!;
+  execFileSync("cp", ["--parents", "--dereference", "/usr/bin/cp", ...libraries, root]);
   const phase = (words: string): Promise<void> =>
     kubeadm("init", "phase", ...words.split(" "), "--config=/config.yaml");
   configure("v1.34.2");
@@ -145,7 +148,7 @@ void test("kubeadm upgrade installs Quorate as the manual says, and then keeps i
   const { imageRepository, imageTag } = documented.etcd.local;
   for (const version of ["v1.34.2", "v1.34.3"]) {
     configure(version, documented);
-    await phase("upload-config kubeadm");
+    await phase("upload-config all");
     await kubeadm("upgrade", "node", "phase", "control-plane");
     assert.ok(manifestOf("kube-apiserver").includes(`kube-apiserver:${version}`));
     assert.ok(manifestOf("etcd").includes(`image: ${imageRepository}/etcd:${imageTag}`));
