@@ -130,7 +130,8 @@ void test("kubeadm upgrade installs Quorate as the manual says, and then keeps i
   assert.deepEqual(networkInterfaces(), {}, "this process needs a new network namespace");
   for (const line of ["link set lo up", `address add ${address}/32 dev lo`])
     execFileSync("ip", line.split(" "));
-  mkdirSync(join(root, "tmp"));
+  for (const name of ["tmp", "dev"]) mkdirSync(join(root, name));
+  writeFileSync(join(root, "dev/null"), "");
   // kubeadm copies etcd's data with cp, which it looks for below --rootfs.
   const libraries = execFileSync("ldd", ["/usr/bin/cp"], { encoding: "utf8" }).match(/\/\S+/g)!;
   execFileSync("cp", ["--parents", "--dereference", "/usr/bin/cp", ...libraries, root]);
