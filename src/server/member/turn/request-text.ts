@@ -165,7 +165,9 @@ function scalarText({ kind, type }: FieldDescriptor, value: unknown, escape: Esc
 }
 
 /** The newer style, of hexadecimal escapes, leaves UTF-8 beyond ASCII as it is. */
-function quoted(bytes: Uint8Array, escape: Escape): string {
+function quoted(whole: Uint8Array, escape: Escape): string {
+  // The text is cut before the end of a longer one, and escaping a megabyte takes half a second.
+  const bytes = whole.subarray(0, textLengthMax);
   if (escape === hexadecimal) {
     const text = decodeUtf8(bytes);
     if (text !== undefined && /[^\0-\u{9f}]/u.test(text)) {
