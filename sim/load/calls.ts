@@ -237,7 +237,10 @@ function propose(
   switch (request.kind) {
     case "put":
       checkPutRequest(request.value);
-      return writes.put(request.value, encodePutRequest(request.value), settle, caller.info);
+      return writes.put(
+        { request: request.value, bytes: encodePutRequest(request.value), info: caller.info },
+        settle,
+      );
     case "delete": {
       checkDeleteRangeRequest(request.value);
       const bytes = encodeDeleteRangeRequest(request.value);
@@ -245,7 +248,10 @@ function propose(
     }
     case "txn":
       checkTxnRequest(request.value, maxTxnOps);
-      return writes.txn(request.value, encodeTxnRequest(request.value), settle, caller.info);
+      return writes.txn(
+        { request: request.value, bytes: encodeTxnRequest(request.value), info: caller.info },
+        settle,
+      );
     case "compact": {
       const compacted = (outcome: Settled): void => {
         if (outcome instanceof EtcdError || !request.value.physical) return settle(outcome);
@@ -255,7 +261,10 @@ function propose(
       return member.propose("compaction", bytes, compacted, caller.admin());
     }
     case "grant":
-      return writes.grantLease(encodeLeaseGrantRequest(request.value), settle, caller.user());
+      return writes.grantLease(
+        { bytes: encodeLeaseGrantRequest(request.value), info: caller.user() },
+        settle,
+      );
     case "revoke": {
       const bytes = encodeLeaseRevokeRequest(request.value);
       return member.propose("leaseRevoke", bytes, settle, caller.user());

@@ -83,8 +83,8 @@ const fanoutMutants = bugs(`${watchers}fanout.ts`, [
   [
     "full-stream-is-fed",
     "W15: a stream that is not read is given events all the same",
-    "      if (!stream.sink.ready || (run.isLong",
-    "      if (stream.sink.ready === undefined || (run.isLong",
+    "      if (!stream.sink.ready || stream.sink.takes",
+    "      if (stream.sink.ready === undefined || stream.sink.takes",
   ],
 ]);
 

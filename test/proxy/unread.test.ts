@@ -1,31 +1,35 @@
 // Many clients that do not read their watches, on a proxy with a small limit for all of them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ByteAccount } from "../../src/io/byte-account/index.ts";
 import { GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
 import { Code } from "../../src/core/errors/index.ts";
 import { GrpcProxy } from "../../src/server/grpcproxy/grpc-proxy.ts";
 import { ProxyMeters } from "../../src/server/grpcproxy/metrics.ts";
-import { UnreadEvents } from "../../src/server/grpcproxy/watch/unread-events.ts";
 import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { BareClient, under } from "./bare-client.ts";
 
 /** Far more than a window and the transport's buffer take. */
 const valueBytes = 3_500_000;
-const bytesMax = 1.25 * valueBytes;
+const budgetBytes = 2 * valueBytes;
 
-test("unread events have one limit, and clients that read get all of theirs", async (t) => {
+test("unread events give way beyond the budget, and a client that reads gets its own", async (t) => {
   const flags = ["--unsafe-no-fsync", "--max-request-bytes=4000000"];
   await using member = await ServerProcess.start({ kind: backingKind, flags });
   const endpoints = [parseEndpoint(member.endpoint)];
   const channel = new GrpcChannel({ endpoints, dialTimeoutMs: 60_000, receiveBytesMax: 1 << 28 });
-  let nowMs = 0;
-  const unreadEvents = new UnreadEvents({ nowMs: () => nowMs }, bytesMax);
+  // Stalls are counted in checks, so they pass ten times as fast here.
+  const clock = {
+    later: (fn: () => void) => nodeClock.later(fn),
+    after: (ms: number, fn: () => void) => nodeClock.after(ms / 10, fn),
+  };
+  const account = new ByteAccount({ clock, budgetBytes });
   const proxy = new GrpcProxy({
     channel,
     uncached: channel,
-    unreadEvents,
+    account,
     meters: new ProxyMeters(),
     http: (_request, response) => void response.end(),
     clock: nodeClock,
@@ -44,24 +48,18 @@ test("unread events have one limit, and clients that read get all of theirs", as
     watch.call.pause();
     await direct.put(`${at}/a`, value);
   }
-  await untilTrue("the limit is reached", () => unreadEvents.isExhausted);
+  await untilTrue("one has given way", () => account.evictedCalls > 0);
   const reader = client.watch();
-  await reader.create(under("long/"));
   await reader.create(under("short/"));
-  const long = await direct.put("long/a", value);
-  await reader.reach(await direct.put("short/a", "v"), 1);
-  assert.deepEqual(reader.revisions(), []);
-  assert.ok(unreadEvents.bytes < 3.1 * valueBytes, `${unreadEvents.bytes} bytes`);
-
-  nowMs += 5000;
-  await reader.reach(long);
-  assert.deepEqual(reader.revisions(), [long]);
+  const short = await direct.put("short/a", "v");
+  await reader.reach(short);
+  assert.deepEqual(reader.revisions(), [short]);
 
   for (const watch of stalled) watch.call.resume();
   await untilTrue("each has caught up, or was evicted", () =>
     stalled.every((watch) => watch.status !== undefined || watch.revisions().length === 1),
   );
-  const codes = stalled.flatMap(({ status }) => status?.code ?? []);
-  assert.deepEqual(codes, [Code.Internal, Code.Internal]);
-  await untilTrue("nothing is held", () => unreadEvents.bytes === 0);
+  const ended = stalled.flatMap(({ status }) => status?.code ?? []);
+  assert.deepEqual(ended, Array(account.evictedCalls).fill(Code.Internal));
+  await untilTrue("nothing is held", () => account.bytes === 0);
 });

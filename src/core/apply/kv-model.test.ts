@@ -30,7 +30,7 @@ import {
   applyTxn,
   checkTxnRequest,
   encodeResponse,
-  encodeStreamChunk,
+  encodeChunkHead,
   HeaderTemplate,
   readRange,
 } from "./kv.ts";
@@ -174,7 +174,7 @@ class History extends RandomRequests {
     const stream = new RangeStream(this.store, request, this.pick([20, 80, 1e6]));
     const kvs: ModelKv[] = [];
     for (let chunk = stream.next(); chunk !== undefined; chunk = stream.next()) {
-      const bytes = encodeStreamChunk(chunk, header);
+      const bytes = chunk.body.whole(encodeChunkHead(chunk, header));
       const { rangeResponse } = decodeRangeStreamResponse(bytes);
       assert.ok(rangeResponse !== undefined);
       const chunkKvs = rangeResponse.kvs.map(asModel);

@@ -14,14 +14,13 @@ export {
   checkTxnRequest,
 } from "./request-check.ts";
 export {
-  encodePiece,
+  encodeChunkHead,
+  encodeHead,
   encodeResponse,
-  encodeStreamChunk,
   encodeWhole,
   HeaderTemplate,
   type KvResponse,
   type PiecedResponse,
-  sizePieces,
 } from "./response.ts";
 export { SlicedTxn } from "./sliced-txn.ts";
 export { applyTxn, readShortTxn } from "./txn.ts";

@@ -76,7 +76,7 @@ class TestMachine {
       store,
       lessor,
       stepKeys,
-      heldBytesMax: stepKeys === 1 ? 0 : undefined,
+      cachedBytesMax: stepKeys === 1 ? 0 : undefined,
       cluster: new Cluster({ learnersMax: 1 }),
       alarms: new Alarms(),
       auth: new AuthStore({ backend, tokens, log }),
@@ -319,7 +319,7 @@ test("a transaction holds none of the long values that it sees between its chang
     return target.apply("txn", encodeTxnRequest(txn));
   });
   assert.equal(answer, expected);
-  assert.equal(Math.floor(stepped.lateBytes / value.length), 1 + 3 + 3 + 1 + 1 + 1);
+  assert.equal(Math.ceil(stepped.lateBytes / value.length), 1 + 3 + 3 + 1 + 1 + 1);
   assert.equal(stepped.store.isPinned, false);
 });
 

@@ -31,7 +31,8 @@ export class LargeChange {
     this.#machine = machine;
     this.#store = machine.store;
     this.#work = work;
-    this.#release = this.#store.delayCompactions();
+    // A compaction's deletions sort before a huge batch, so each would shift the whole batch.
+    this.#release = this.#store.delayCompactions(-Infinity);
     this.#tx = this.#store.write(true);
     this.#steps = work.run(this.#tx);
     this.#store.pauseWrite();

@@ -44,7 +44,7 @@ export interface Machine {
   /** Keys changed in one step of a large change. Default: `stepKeysDefault`. */
   readonly stepKeys?: number | undefined;
   /** Bytes of a large transaction's answer that are held, if not the default. */
-  readonly heldBytesMax?: number | undefined;
+  readonly cachedBytesMax?: number | undefined;
   /** Whether this many more bytes would exceed the quota. */
   isOverQuota(bytes: number): boolean;
   /** The local clock. Only the primary lessor uses it, so members may differ. */

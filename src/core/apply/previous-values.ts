@@ -2,6 +2,7 @@ import { ownBytes } from "../../base/index.ts";
 import {
   ByteWriter,
   keyAfter,
+  pieceBytes,
   type PiecedWriter,
   type RangeEnd,
   ReadAttempts,
@@ -10,16 +11,13 @@ import {
   type WantedRecords,
 } from "../mvcc/index.ts";
 import { makeRangeRequest } from "../proto/index.ts";
-import { stepBytes } from "./large-change.ts";
 
 /** Relative cost of a key whose record is read, at worst from a page of its own. */
 const recordCost = 8;
-/** The space reserved in a piece before a range's records are written to it. */
-const reserveBytes = 64 * 1024;
 
 /**
- * Returns the steps that write a range's current records as fields of `tag`. Records that `body` does
- * not hold are read again when it is sent, so the caller must pin the range until then.
+ * Returns the steps that write a range's current records as fields of `tag`. The records may be
+ * read again when `body` is sent, so the caller must pin the range until then.
  */
 export function previousValues(
   store: Store,
@@ -28,8 +26,8 @@ export function previousValues(
   stepKeys: number,
 ): Generator<void, void> {
   const { ranges } = store;
-  const most = { keys: Math.ceil(stepKeys / recordCost), bytes: stepBytes };
-  const reserved = end === "single" ? 0 : reserveBytes;
+  const most = { keys: Math.ceil(stepKeys / recordCost), bytes: pieceBytes };
+  const reserved = end === "single" ? 0 : pieceBytes;
   // Copy the keys, because the answer outlives its log entry.
   const range = {
     ...store.momentToRead(),
@@ -42,27 +40,18 @@ export function previousValues(
   };
   function* stepsFrom(first: Uint8Array): Generator<void, void> {
     for (let from = first; ; yield) {
-      const isLate = body.isFull;
-      const writer = isLate ? new ByteWriter(stepBytes + reserveBytes) : body.writerFor(reserved);
-      const { length } = writer;
+      const writer = new ByteWriter(reserved);
       let next: Uint8Array | undefined;
       const read = (): void => {
         next = ranges.writeRecordsAt({ ...range, from }, tag, writer, most);
       };
       if (!attempts.run(store, read, wantFrom(from))) {
-        if (isLate) writer.release();
-        else writer.truncate(length);
+        writer.release();
         continue;
       }
-      if (isLate) {
-        const part = { ...range, from, end: next ?? range.end };
-        body.addLate({
-          length: writer.length,
-          write: (late) => ranges.writeRecordsAt(part, tag, late),
-          want: wantFrom(from),
-        });
-        writer.release();
-      }
+      const part = { ...range, from, end: next ?? range.end };
+      const write = (again: ByteWriter): unknown => ranges.writeRecordsAt(part, tag, again);
+      body.addLate(writer, { write, want: wantFrom(from) });
       if (next === undefined) return;
       from = next;
     }

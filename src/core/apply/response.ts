@@ -1,18 +1,12 @@
 // Encodes responses. The constant part of the header is encoded once, and a body has free space in front,
 // so the header is added without a copy.
-import {
-  assert,
-  concatBytes,
-  copyFew,
-  type Id64,
-  sizeCount,
-  writeCount,
-} from "../../base/index.ts";
+import { assert, copyFew, emptyBytes, type Id64, sizeCount, writeCount } from "../../base/index.ts";
 import {
   type ByteWriter,
   headroomBytes,
   type PiecedWriter,
   type PinnedRange,
+  type RangeChunk,
 } from "../mvcc/index.ts";
 import { encodeResponseHeader, makeResponseHeader } from "../proto/index.ts";
 
@@ -94,47 +88,27 @@ export interface PiecedResponse {
   readonly ranges?: readonly PinnedRange[];
 }
 
-/** Bytes of the whole response message. */
-export const sizePieces = ({ revision, body }: PiecedResponse, header: HeaderTemplate): number =>
-  header.size(revision) + body.length;
-
-/** One piece of the whole response message. It takes over that piece's memory. */
-export function encodePiece(
-  { revision, body }: PiecedResponse,
-  at: number,
-  header: HeaderTemplate,
-): Uint8Array {
-  const piece = body.piece(at);
-  if (at === 0) return encodeResponse({ revision, body: piece }, header);
-  return piece.buffer.subarray(piece.start, piece.at);
-}
+/** The header of a response, which goes before its body. */
+export const encodeHead = (revision: number, header: HeaderTemplate): Uint8Array =>
+  encodeResponse({ revision, body: undefined }, header);
 
 /** The whole response message in one piece of memory. */
 export function encodeWhole(response: PiecedResponse, header: HeaderTemplate): Uint8Array {
   while (response.rest?.next().done === false);
-  const { count } = response.body;
-  const pieces = Array.from({ length: count }, (_, at) => encodePiece(response, at, header));
-  return count === 1 ? pieces[0]! : concatBytes(pieces);
+  return response.body.whole(encodeHead(response.revision, header));
 }
 
-/**
- * One RangeStreamResponse. Only the last chunk of a stream has a header. It takes over the body's
- * memory.
- */
-export function encodeStreamChunk(
-  chunk: { readonly writer: ByteWriter; readonly headerRevision: number | undefined },
+/** What goes before a chunk's body in its RangeStreamResponse. Only the last chunk has a header. */
+export function encodeChunkHead(
+  { body, headerRevision }: RangeChunk,
   header: HeaderTemplate,
 ): Uint8Array {
-  const { writer, headerRevision } = chunk;
-  const headerBytes = headerRevision === undefined ? 0 : header.size(headerRevision);
-  const length = headerBytes + writer.length;
-  const before = 1 + sizeCount(length) + headerBytes;
-  assert(before <= headroomBytes, "a header fits into the headroom");
-  const start = writer.start - before;
-  writer.buffer[start] = streamedTag;
-  const at = writeCount(length, writer.buffer, start + 1);
-  if (headerRevision !== undefined) header.write(headerRevision, writer.buffer, at);
-  return writer.buffer.subarray(start, writer.at);
+  const head = headerRevision === undefined ? emptyBytes : encodeHead(headerRevision, header);
+  const length = head.length + body.length;
+  const bytes = new Uint8Array(1 + sizeCount(length) + head.length);
+  bytes[0] = streamedTag;
+  bytes.set(head, writeCount(length, bytes, 1));
+  return bytes;
 }
 
 /** A header inside a transaction's answer: the revision and nothing else. */

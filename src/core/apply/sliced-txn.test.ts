@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackend } from "../../../test/test-backend.ts";
-import { bytesFromLatin1, concatBytes, equalBytes, ownBytes, zeroId } from "../../base/index.ts";
+import { bytesFromLatin1, emptyBytes, equalBytes, ownBytes, zeroId } from "../../base/index.ts";
 import { type PiecedWriter, Store } from "../mvcc/index.ts";
 import {
   CompareResult,
@@ -42,10 +42,7 @@ const range = (more: Partial<RangeRequest> = {}): RequestOp => {
 const single = range({ key: text("k/00007"), rangeEnd: new Uint8Array(0) });
 const byVersion = { sortTarget: SortTarget.VERSION, sortOrder: SortOrder.DESCEND, limit: 3 };
 
-function bytesOf(body: PiecedWriter): Uint8Array {
-  const pieces = Array.from({ length: body.count }, (_, at) => body.piece(at));
-  return concatBytes(pieces.map(({ buffer, start, at }) => buffer.subarray(start, at)));
-}
+const bytesOf = (body: PiecedWriter): Uint8Array => body.whole(emptyBytes);
 
 function atOnce(store: Store, success: RequestOp[]): Uint8Array {
   const { body } = applyTxn(store, makeTxnRequest({ success }), noLeases).response;

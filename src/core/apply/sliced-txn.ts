@@ -2,6 +2,7 @@ import { EtcdError } from "../errors/index.ts";
 import {
   choosePathInSteps,
   PiecedWriter,
+  type PinnedRange,
   SlicedRange,
   type SlicedSort,
   type Store,
@@ -41,6 +42,7 @@ export class SlicedTxn {
   readonly body = new PiecedWriter();
   /** For the header: the store's revision when the transaction began. */
   readonly headerRevision: number;
+  readonly ranges: readonly PinnedRange[];
   readonly #store: Store;
   readonly #release: () => void;
   #plans: Plans = [];
@@ -61,7 +63,8 @@ export class SlicedTxn {
       const success = plansOrError(store, request, true);
       this.#comparing = this.#compare(choosing, success, plansOrError(store, request, false));
     } else this.#choose(succeeded, plansOf(store, request, succeeded));
-    this.#release = store.pin([...txnRanges(request, this.headerRevision)]);
+    this.ranges = [...txnRanges(request, this.headerRevision)];
+    this.#release = store.pin(this.ranges);
   }
 
   *#compare(
@@ -98,13 +101,9 @@ export class SlicedTxn {
     let bytesLeft = stepBytesMax;
     for (let left = stepRangesMax; left > 0 && bytesLeft > 0; left--) {
       const begin = this.#plans[this.#read];
-      if (begin === undefined) {
-        // A fully buffered answer no longer needs the store.
-        if (this.body.isHeld) this.close();
-        return true;
-      }
+      if (begin === undefined) return true;
       const range = (this.#ranges[this.#read] ??= begin());
-      const body = this.body.limit(range.body);
+      const body = this.body.adopt(range.body);
       const before = body.length;
       if (!range.step(isLate)) return false;
       this.#read++;

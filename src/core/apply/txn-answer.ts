@@ -24,7 +24,7 @@ export class TxnAnswer {
 
   /** Leaves a place for a response that `rest` makes. */
   defer(deferred: Deferred): void {
-    this.end = this.end.limit(new PiecedWriter());
+    this.end = this.end.adopt(new PiecedWriter());
     this.#parts.push({ deferred, after: this.end });
   }
 

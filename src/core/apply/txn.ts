@@ -98,7 +98,7 @@ export function largeTxn(
   const bytes = putBytes(request);
   let failure = bytes > 0 && machine.isOverQuota(bytes) ? errors.noSpace() : undefined;
   const body = new PiecedWriter();
-  body.heldBytesMax = machine.heldBytesMax ?? body.heldBytesMax;
+  body.cache.bytesMax = machine.cachedBytesMax ?? body.cache.bytesMax;
   const answer = new TxnAnswer(body);
   function* run(tx: WriteTx): Generator<void, void> {
     const path = new PathReader(chosen ?? (yield* choosing));
@@ -162,7 +162,7 @@ function* runOperationInSteps(
     return whole.defer(function* (target) {
       if (isPast) yield;
       const range = begin();
-      target.limit(range.body);
+      target.adopt(range.body);
       try {
         while (!range.step()) yield;
       } finally {
@@ -178,7 +178,7 @@ function* runOperationInSteps(
     runOperation(store, tx, operation, path, writer);
     return writer.endMessage(start);
   }
-  const answer = body.limit(new PiecedWriter());
+  const answer = body.adopt(new PiecedWriter());
   const head = answer.writerFor(rangeHeadBytes);
   switch (inner.case) {
     case "requestTxn": {
@@ -188,7 +188,6 @@ function* runOperationInSteps(
       const rest = nested.rest();
       if (rest === undefined) return appendOperation(body, txnTag, answer);
       return whole.defer(function* (target) {
-        answer.heldBytesMax = target.heldBytesMax - target.heldBytes;
         yield* rest;
         appendOperation(target, txnTag, answer);
       });
@@ -216,7 +215,7 @@ export function appendRange(
   range: SlicedRange | SlicedSort,
   revision = range.headerRevision,
 ): void {
-  const answer = new PiecedWriter();
+  const answer = body.adopt(new PiecedWriter());
   writeInnerHeader(answer.writerFor(rangeHeadBytes), revision);
   answer.append(range.body);
   appendOperation(body, rangeTag, answer);

@@ -14,7 +14,7 @@ export {
 export { ReadAttempts, type RecordLoader, WantedRecords, whenLoaded } from "./cold-reads.ts";
 export { BackendHash, type HashIgnores, memberHashIgnores } from "./hash/backend-hash.ts";
 export { ByteWriter, headroomBytes } from "./record/byte-writer.ts";
-export { type LatePiece, PiecedWriter } from "./record/pieced-writer.ts";
+export { pieceBytes, PiecedWriter } from "./record/pieced-writer.ts";
 export {
   finishedCompaction,
   scheduledCompaction,

@@ -6,7 +6,7 @@ import type { Backend, RecordCursor, ScanPosition } from "./backend.ts";
 import type { RecordLoader } from "./cold-reads.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 import { type Compaction, Compactor } from "./compaction/compactor.ts";
-import type { PinnedRange, Pins } from "./compaction/pins.ts";
+import type { OnKept, PinnedRange, Pins } from "./compaction/pins.ts";
 import { RecordSums, type StoredRecord } from "./hash/record-sums.ts";
 import { HistoricEvent } from "./historic-event.ts";
 import { leastKey } from "./key.ts";
@@ -252,8 +252,8 @@ export class Store {
    * Keeps these ranges readable until the returned function is called. Compactions go on, and copy the
    * records that the ranges see into memory. A moment must be readable now, or covered by a longer pin.
    */
-  pin(ranges: readonly PinnedRange[]): () => void {
-    return this.pins.add(ranges);
+  pin(ranges: readonly PinnedRange[], onKept?: OnKept): () => void {
+    return this.pins.add(ranges, onKept);
   }
 
   /**

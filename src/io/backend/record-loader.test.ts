@@ -82,9 +82,9 @@ class Member {
       whenLoaded(this.store, between);
       while (this.load());
     }
-    const pieces = Array.from({ length: range.body.count }, (_, at) => range.body.piece(at));
+    const whole = Buffer.from(range.body.whole(new Uint8Array(0)));
     range.close();
-    return Buffer.concat(pieces.map(({ buffer, start, at }) => buffer.subarray(start, at)));
+    return whole;
   }
 
   watch(from: number, to: number, startRevision: number, previousKv: boolean): void {

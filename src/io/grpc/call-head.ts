@@ -25,6 +25,8 @@ export interface CallHead {
   readonly encoding: string;
   readonly contentType: string;
   readonly replyHead: FieldList | readonly FieldToSend[];
+  /** What the server says of the method, once it has been asked. */
+  isShortLived?: boolean;
 }
 
 const timeoutMsMin = 0.001;

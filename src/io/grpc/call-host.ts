@@ -1,5 +1,4 @@
 import type { ConnectionHost } from "../http2/index.ts";
-import type { Backlog } from "./backlog.ts";
 import type { DeadlineWheel } from "./deadline-wheel.ts";
 import type { KeptRequests } from "./kept-requests.ts";
 import type { MethodHandler, Peer, ServerCall } from "./method.ts";
@@ -22,14 +21,6 @@ export interface SlowCalls {
   report(call: ServerCall, stats: CallStats): void;
 }
 
-export function reportSlowCall(slowCalls: SlowCalls, call: ServerCall, stats: CallStats): void {
-  try {
-    slowCalls.report(call, stats);
-  } catch {
-    // An exception would end the connection's turn, and with it the member.
-  }
-}
-
 export interface CallStats {
   readonly tookMs: number;
   readonly requestBytes: number;
@@ -50,12 +41,6 @@ export type Gunzip = (
 /** What the calls of one connection share. */
 export interface ConnectionState {
   readonly peer: Peer;
-  /** Unread bytes of unary answers. While it is full, unary requests wait. */
-  readonly answers: Backlog;
-  /** Unread bytes of streams. */
-  readonly streams: Backlog;
-  /** Bytes of unanswered large requests. While it is full, further large requests wait. */
-  readonly requests: Backlog;
   /** Opens the stream of a request that is not gRPC. If it is undefined, such requests are refused. */
   readonly openOther: ConnectionHost["openStream"] | undefined;
 }

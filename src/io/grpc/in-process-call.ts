@@ -26,6 +26,7 @@ export class InProcessCall implements ServerCall {
   readonly metadata: Metadata;
   /** The client keeps its own deadline, and cancels the call. */
   readonly deadlineMs = undefined;
+  readonly room = Infinity;
   context: unknown;
   ended = false;
   onCancel: ((reason: CancelReason) => void) | undefined = undefined;

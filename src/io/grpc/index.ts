@@ -2,7 +2,6 @@
 // calls. Behaviour and texts match grpc-go, which etcd's clients expect. A handler sees only whole
 // messages, and gets no callback after its call ends. Slow clients cause back-pressure. This module knows
 // no service and never compresses answers.
-export { Backlog, BacklogPool, type UnreadPools } from "./backlog.ts";
 export type { CallCounts, CallStats, Gunzip, SlowCalls } from "./call-host.ts";
 export { unknownMethod as unknownMethodStatus } from "./call-head.ts";
 export { InProcessCall } from "./in-process-call.ts";
@@ -16,13 +15,7 @@ export type {
   ServerCall,
 } from "./method.ts";
 export { MethodCounts } from "./method-counts.ts";
-export {
-  GrpcServer,
-  type GrpcServerOptions,
-  type GrpcStats,
-  waitingAnswerBytesMax,
-} from "./server.ts";
-export { sendBufferBytesHigh } from "./server-call.ts";
+export { GrpcServer, type GrpcServerOptions, type GrpcStats } from "./server.ts";
 export type { Status } from "./status.ts";
 export { parseTimeout } from "./timeout.ts";
 export { observeEnd } from "./call-end.ts";

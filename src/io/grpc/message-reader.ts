@@ -4,7 +4,6 @@ import { assert, emptyBytes, releaseBuffer, takeBuffer } from "../../base/index.
 
 export const prefixBytes = 5;
 const firstBufferBytes = 4096;
-const firstWindowBytes = 65_535;
 
 export interface MessageSink {
   /** Whether a message of this length is allowed. It may be called more than once for one message. */
@@ -91,10 +90,7 @@ export class MessageReader {
     this.#length = length;
   }
 
-  /**
-   * Doubles the buffer up to the message's size, so an announced length alone allocates little. A
-   * message past its first window was granted its whole length (io/http2), and gets it at once.
-   */
+  /** Triples the buffer up to the message's size, so an announced length alone allocates little. */
   #grow(needed: number, bytes: Uint8Array, start: number): void {
     const known = this.#length >= prefixBytes;
     const whole = known
@@ -102,7 +98,7 @@ export class MessageReader {
       : this.#length === 0 && needed >= prefixBytes
         ? prefixBytes + lengthAt(bytes, start)
         : needed;
-    const ahead = this.#length === 0 ? needed : needed > firstWindowBytes ? whole : 2 * needed;
+    const ahead = this.#length === 0 ? needed : 3 * needed;
     const capacity = Math.max(needed, Math.min(whole, Math.max(firstBufferBytes, ahead)));
     assert(capacity >= needed, "a message buffer holds what is kept in it");
     const larger = takeBuffer(capacity);

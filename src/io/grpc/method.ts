@@ -1,4 +1,5 @@
 // What a handler sees of gRPC: a call to answer, and where its requests go.
+import type { Holder } from "../byte-account/index.ts";
 import type { Metadata } from "./metadata.ts";
 import type { Status } from "./status.ts";
 
@@ -15,22 +16,19 @@ export interface Peer {
 
 export type CancelReason = "reset" | "connection" | "deadline";
 
-/** The account of one client, to which each layer adds what a call costs it. */
+/** What one connection's calls to one method and key prefix cost. Each layer adds its part. */
 export interface CallUsage {
+  /** Stands for the user, else the certificate's common name, else the host. */
+  readonly client: object;
+  /** Stands for that client's calls to this method and prefix, on all connections. */
+  readonly group: object;
   sentBytes: number;
-  /** Time spent reading the store. */
-  readMs: number;
+  /** Time that the scheduler has spent on its steps, and time that they waited. */
+  stepsMs: number;
+  waitMs: number;
   /** Bytes that wait for the client now. */
   unreadBytes: number;
-  /** Calls that wait for admission now. */
-  waitingCalls: number;
   watchers: number;
-  /** The client has cost little lately, compared with others. */
-  readonly isLight: boolean;
-  /** The client is light right now, so its calls overtake those that wait. */
-  readonly goesFirst: boolean;
-  /** Shared by the accounts of the same client and kind of call on all connections. */
-  readonly group: { readonly unreadBytes: number };
 }
 
 export interface ServerCall {
@@ -45,33 +43,22 @@ export interface ServerCall {
   /** The answer to a unary call: headers, message and OK in one go. The bytes are copied. */
   reply(message: Uint8Array): void;
   /**
-   * Sends one part of a unary answer that is too large to copy at once. The first part comes with
-   * `total`, the whole length. Back-pressure works as for `send`, and `end` follows the last part.
-   * Without this method, `reply` accepts any size.
+   * Sends one part of a message that is too large to copy at once. The first part comes with `total`,
+   * the whole length. Returns false if the transport has not taken it yet; `onDrain` follows then.
+   * Without this method, `reply` and `send` accept any size.
    */
   sendPart?(part: Uint8Array, total?: number): boolean;
   /**
    * Copies and sends one message of a stream. Returns false once more than `sendBufferBytesHigh` is
-   * unread, until half of it has left. `onDrain` follows then.
+   * unread, until all has left. `onDrain` follows then.
    */
   send(message: Uint8Array): boolean;
   /** Message bytes that wait for the client. */
   readonly bufferedBytes: number;
-  /**
-   * True while too many bytes are unread, on this connection or on all. The handler should stop
-   * producing.
-   */
-  readonly isBacklogged?: boolean;
-  /** Calls `resume` once the connection is not backlogged, unless the call ends first. */
-  afterBacklog?(resume: () => void): void;
-  /** Drops what is unsent and resets the stream. Clients see ResourceExhausted. */
-  abort?(): void;
-  /** Like `abort`, but clients see Internal, after which they resume a watch. */
-  evict?(): void;
-  /** Whether `keptRequest` is available, so that a waiting handler need not copy the request. */
-  readonly keepsRequest?: boolean;
-  /** The request of a unary call, valid until the call ends. */
-  keptRequest?(): Uint8Array;
+  /** The bytes that the client's window takes now. */
+  readonly room: number;
+  /** Its part of the byte account. A call within the process has none. */
+  readonly holder?: Holder;
   /** Set where traffic is accounted. */
   usage?: CallUsage | undefined;
   /** Ends the call after the messages already sent. Without any, the response is trailers-only. */

@@ -1,9 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultConnectionOptions, Http2Connection } from "../http2/index.ts";
-import { frame, goodRequest, settingsAck, TestClient, uint32 } from "../http2/http2.fixture.ts";
+import {
+  frame,
+  goodRequest,
+  settingsAck,
+  sharedBy,
+  TestClient,
+  uint32,
+} from "../http2/http2.fixture.ts";
 import type { Clock } from "../host/index.ts";
-import { Backlog, BacklogPool } from "./backlog.ts";
 import type { CallHost } from "./call-host.ts";
 import { DeadlineWheel } from "./deadline-wheel.ts";
 import { KeptRequests } from "./kept-requests.ts";
@@ -29,13 +35,14 @@ class Conversation {
     };
     const host = hostOf(method);
     const sockets = {
+      ...sharedBy(),
       openStream: (...args: [Http2Connection, number, never, boolean]) =>
         new GrpcCall(host, ...args),
       wake: () => {},
       wakeSoon: () => {},
     };
     this.connection = new Http2Connection(sockets, defaultConnectionOptions, 0);
-    this.connection.owner = connectionState();
+    this.connection.owner = {};
     const client = new TestClient();
     this.#receive(client.preface);
     this.#receive(settingsAck);
@@ -62,12 +69,6 @@ class Conversation {
   }
 }
 
-function connectionState(): object {
-  const backlog = (): Backlog =>
-    new Backlog(new BacklogPool(Infinity, { after: () => () => {}, later: () => {} }));
-  return { answers: backlog(), streams: backlog(), requests: backlog() };
-}
-
 function hostOf(method: MethodHandler): CallHost {
   const clock = { nowMs: () => 0 } as Clock;
   return {
@@ -91,7 +92,7 @@ function hostOf(method: MethodHandler): CallHost {
 test("a call under backpressure gets its drain event, whatever it sends meanwhile", () => {
   const talk = new Conversation();
   assert.equal(talk.call.send(new Uint8Array(sendBufferBytesHigh + 100_000)), false);
-  talk.take(300_000);
+  talk.take(50_000);
   const { bufferedBytes } = talk.call;
   assert.ok(bufferedBytes < sendBufferBytesHigh && bufferedBytes * 2 > sendBufferBytesHigh);
   // An acknowledgement, say, while events wait.
@@ -117,13 +118,14 @@ test("a call whose short deadline passes before its turn is not begun", () => {
     const after = (): (() => void) => () => {};
     const clock = { nowMs: () => 0, after } as unknown as Clock;
     const sockets = {
+      ...sharedBy(),
       openStream: (...args: [Http2Connection, number, never, boolean]) =>
         new GrpcCall({ ...host, deadlines: new DeadlineWheel(clock) }, ...args),
       wake: () => {},
       wakeSoon: () => {},
     };
     const connection = new Http2Connection(sockets, defaultConnectionOptions, 0);
-    connection.owner = connectionState();
+    connection.owner = {};
     const client = new TestClient();
     const fields = [...goodRequest, ["grpc-timeout", timeout] as const];
     for (const bytes of [

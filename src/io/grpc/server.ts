@@ -1,17 +1,15 @@
+import type { ByteAccount } from "../byte-account/index.ts";
 import type { Clock } from "../host/index.ts";
 import {
   concurrentStreamsMax,
   type ConnectionOptions,
-  defaultBudgetLimits,
   defaultConnectionOptions,
   type DuplexStream,
   Http2Server,
   type Http2Stats,
-  ReceiveBudget,
   type RequestListener,
   requestStreams,
 } from "../http2/index.ts";
-import { Backlog, BacklogPool, type UnreadPools } from "./backlog.ts";
 import type { CallCounts, CallHost, ConnectionState, Gunzip, SlowCalls } from "./call-host.ts";
 import { DeadlineWheel } from "./deadline-wheel.ts";
 import { KeptRequests } from "./kept-requests.ts";
@@ -43,27 +41,17 @@ export interface GrpcServerOptions {
   readonly slowCalls?: SlowCalls;
   /** A handler threw something; the call has failed with Internal. */
   readonly onFault?: (call: ServerCall, error: unknown) => void;
-  /** Unread bytes of unary answers above which the largest holders' next requests wait. */
-  readonly waitingAnswerBytesMax?: number;
-  /** Unread bytes of streams above which the largest holders' calls are backlogged. */
-  readonly waitingStreamBytesMax?: number;
-  /** Bytes of unanswered requests above which uploads wait. */
-  readonly pendingRequestBytesMax?: number;
-  /** Whether a method's calls end by themselves. Only their requests count as pending. */
+  /** Bounds the memory of all calls. By default the server has one of its own. */
+  readonly account?: ByteAccount;
+  /** Whether a method's calls end by themselves. Only their requests are charged and kept. */
   readonly isShortLived?: (path: string) => boolean;
-  /** Bytes of incomplete requests above which the largest holder loses its newest ones. */
-  readonly partialRequestBytesMax?: number;
 }
 
 export interface GrpcStats extends Http2Stats, Readonly<CallCounts> {}
 
-/** The default for unread answers, for unread streams, and for pending requests. */
-export const waitingAnswerBytesMax = 128 * 1024 * 1024;
-
 /** gRPC over HTTP/2 on any duplex streams, with grpc-go's behaviour and texts. */
 export class GrpcServer {
   readonly #http2: Http2Server;
-  readonly #pools: Readonly<Record<"answers" | "streams" | "requests", BacklogPool>>;
   readonly #counts: CallCounts = {
     callsStarted: 0,
     callsCancelled: 0,
@@ -74,16 +62,8 @@ export class GrpcServer {
   constructor(options: GrpcServerOptions) {
     const host = this.#makeHost(options);
     const streams = options.maxConcurrentStreams ?? concurrentStreamsMax;
-    const pool = (bytesMax = waitingAnswerBytesMax): BacklogPool =>
-      new BacklogPool(bytesMax, options.clock);
-    this.#pools = {
-      answers: pool(options.waitingAnswerBytesMax),
-      streams: pool(options.waitingStreamBytesMax),
-      requests: pool(options.pendingRequestBytesMax),
-    };
     const connection = {
       ...defaultConnectionOptions,
-      budget: receiveBudget(options.partialRequestBytesMax, this.#pools.requests),
       ...options.connection,
       maxConcurrentStreams: Math.min(streams, concurrentStreamsMax),
     };
@@ -98,6 +78,7 @@ export class GrpcServer {
       },
       connection,
       options.clock,
+      options.account,
     );
   }
 
@@ -107,13 +88,7 @@ export class GrpcServer {
    */
   accept(duplex: DuplexStream, peer: Peer, first?: Uint8Array, others?: RequestListener): void {
     const openOther = others && requestStreams(others, duplex);
-    const state: ConnectionState = {
-      peer,
-      answers: new Backlog(this.#pools.answers),
-      streams: new Backlog(this.#pools.streams),
-      requests: new Backlog(this.#pools.requests),
-      openOther,
-    };
+    const state: ConnectionState = { peer, openOther };
     const connection = this.#http2.accept(duplex, state, first);
     if (openOther !== undefined) connection.freePings();
   }
@@ -131,16 +106,6 @@ export class GrpcServer {
   /** Writes the answers given so far now, instead of after this round of the event loop. */
   flush(): void {
     this.#http2.flush();
-  }
-
-  /** Grows whenever pending requests exceed their limit, so that uploads wait. */
-  get uploadPauses(): number {
-    return this.#pools.requests.overflows;
-  }
-
-  /** Calls over other protocols count their unread bytes here too. */
-  get unreadPools(): UnreadPools {
-    return this.#pools;
   }
 
   get stats(): GrpcStats {
@@ -163,25 +128,4 @@ export class GrpcServer {
       isShortLived: options.isShortLived ?? (() => false),
     };
   }
-}
-
-/** Makes the budget for uploads, which grants no window while too many requests are pending. */
-function receiveBudget(partialBytesMax: number | undefined, pending: BacklogPool): ReceiveBudget {
-  const scale =
-    (partialBytesMax ?? defaultBudgetLimits.ungrantedBytesMax) /
-    defaultBudgetLimits.ungrantedBytesMax;
-  const budget = new ReceiveBudget({
-    ...defaultBudgetLimits,
-    // One connection alone never holds this much.
-    ungrantedBytesMax: Math.max(8 * 1024 * 1024, scale * defaultBudgetLimits.ungrantedBytesMax),
-    overdueBytesMax: scale * defaultBudgetLimits.overdueBytesMax,
-    // A thousand clients may each begin one message, however small the budget is.
-    ungrantedBytesHardMax: Math.max(
-      80 * 1024 * 1024,
-      scale * defaultBudgetLimits.ungrantedBytesHardMax,
-    ),
-  });
-  budget.isPaused = () => pending.isOverLimit;
-  pending.onRelieved = () => budget.resume();
-  return budget;
 }

@@ -100,13 +100,13 @@ test("twenty thousand streams may each widen their window after one event", () =
 test("acknowledgements of our SETTINGS are no flood, and each restarts their time limit", () => {
   const [peer, client] = connect();
   peer.receive(client.headers(1, false));
-  const { windows, options } = peer.connection;
+  const { windows } = peer.connection;
   for (let round = 0; round < 2000; round++) {
-    windows.hold(peer.streams[0]!, options.receive.heldBytesHigh);
+    windows.retain(peer.streams[0]!, peer.account.budgetBytes);
     // Each tick finds SETTINGS outstanding.
     if (round >= 1900) peer.connection.tick((peer.nowMs += 1000));
     acknowledge(peer);
-    windows.release(peer.streams[0]!, options.receive.heldBytesHigh);
+    windows.retain(peer.streams[0]!, 0);
     acknowledge(peer);
   }
   assert.equal(peer.connection.failure, undefined);

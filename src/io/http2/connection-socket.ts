@@ -12,7 +12,7 @@ const blockedFactor = 4;
 const lingerMs = 1_000;
 
 /** What a socket needs from its server. */
-export interface SocketOwner {
+export interface SocketOwner extends Pick<ConnectionHost, "account" | "longHeads"> {
   readonly nowMs: () => number;
   /** Bytes of all its unfinished writes. */
   readonly blocked: { bytes: number };
@@ -27,6 +27,8 @@ export interface SocketOwner {
 
 export class ConnectionSocket implements ConnectionHost {
   readonly connection: Http2Connection;
+  readonly account: ConnectionHost["account"];
+  readonly longHeads: ConnectionHost["longHeads"];
   bytesSent = 0;
   readonly #owner: SocketOwner;
   readonly #duplex: Duplex;
@@ -44,6 +46,8 @@ export class ConnectionSocket implements ConnectionHost {
 
   constructor(owner: SocketOwner, duplex: Duplex, streamOwner: unknown, first?: Uint8Array) {
     this.#owner = owner;
+    this.account = owner.account;
+    this.longHeads = owner.longHeads;
     this.connection = new Http2Connection(this, owner.options, owner.nowMs());
     this.connection.sender.blocked = owner.blocked;
     this.connection.owner = streamOwner;
@@ -94,8 +98,9 @@ export class ConnectionSocket implements ConnectionHost {
 
   /** Checks the timeouts. Called once a second. */
   tick(nowMs: number): void {
-    const since = this.#blocked?.sinceMs;
-    const isStuck = since !== undefined && nowMs - since > this.#owner.options.stallTimeoutMs;
+    // A full socket buffer can take nothing for long while its client reads slowly, and sends updates.
+    const sinceMs = Math.max(this.#blocked?.sinceMs ?? nowMs, this.connection.lastReadMs);
+    const isStuck = nowMs - sinceMs > this.#owner.options.stallTimeoutMs;
     const isLeft = this.#endedMs !== undefined && nowMs - this.#endedMs > lingerMs;
     if (isStuck || isLeft || !this.connection.tick(nowMs)) this.destroy();
   }

@@ -10,6 +10,7 @@ import {
   goodRequest,
   readFrames,
   settingsAck,
+  sharedBy,
   settingsFrame,
   TestClient,
   TestConnection,
@@ -265,21 +266,27 @@ test("a peer that does not finish its preface in ten seconds is disconnected", (
   assert.equal(goAwayCode(unacked), errorCode.settingsTimeout);
 });
 
-test("a stalled message and an unread response are reset after their timeouts", () => {
-  const { peer, client } = opened({ bodyTimeoutMs: 30_000, stallTimeoutMs: 60_000 });
-  peer.receive(client.headers(1, false), client.headers(3, true), client.headers(5, false));
-  const [slow, stuck, idle] = peer.streams;
-  slow!.awaitsBody = true;
-  stuck!.sendHead(head, false);
-  stuck!.sendBody(none, Buffer.alloc(100_000), true);
-  peer.written();
-  for (let at = 1000; at <= 40_000; at += 1000) peer.connection.tick(at);
-  assert.deepEqual(slow!.events.at(-1), `reset ${errorCode.cancel}`);
-  assert.equal(stuck!.events.length, 1);
-  for (let at = 41_000; at <= 70_000; at += 1000) peer.connection.tick(at);
-  assert.deepEqual(stuck!.events.at(-1), `reset ${errorCode.enhanceYourCalm}`);
-  assert.deepEqual(idle!.events, ["open"], "a stream that owes nothing may be silent");
-  assert.equal(peer.connection.sender.queuedBytes, 0);
+test("a stalled message and an unread response are reset only when their memory is needed", () => {
+  for (const [budgetBytes, isReset] of [
+    [1 << 20, false],
+    [20_000, true],
+  ] as const) {
+    const shared = sharedBy(budgetBytes);
+    const [peer, client] = [new TestConnection({}, shared), new TestClient()];
+    peer.receive(client.preface, settingsAck);
+    peer.receive(client.headers(1, false), client.headers(3, true), client.headers(5, false));
+    const [slow, stuck, idle] = peer.streams;
+    slow!.needs = 1000;
+    peer.connection.windows.retain(slow!, 30_000);
+    stuck!.sendHead(head, false);
+    stuck!.sendBody(none, Buffer.alloc(100_000), true);
+    peer.written();
+    shared.clock.advance(600_000);
+    const reset = isReset ? [`reset ${errorCode.enhanceYourCalm}`] : [];
+    assert.deepEqual([slow!.events.slice(1), stuck!.events.slice(1)], [reset, reset]);
+    assert.deepEqual(idle!.events, ["open"], "a stream that owes nothing may be silent");
+    assert.equal(shared.account.bytes === 0, isReset);
+  }
 });
 
 test("after two hours of silence we ping, and after twenty seconds more we close", () => {

@@ -1,12 +1,12 @@
 // The server's side of one HTTP/2 connection (RFC 9113), without a socket. Bytes come in through `receive`
 // and leave through `output`. It never blocks, never throws on a peer's input, and calls the layer above
 // only through that layer's streams.
+import type { ByteAccount } from "../byte-account/index.ts";
 import { ConnectionError, type ErrorCode, errorCode } from "./error-code.ts";
 import { defaultFloodLimits, FloodGuard, type FloodLimits } from "./flood-guard.ts";
 import { setting } from "./frame.ts";
 import { defaultKeepalive, type KeepalivePolicy, Pings } from "./pings.ts";
-import { ReceiveBudget } from "./receive-budget.ts";
-import { defaultReceiveLimits, type ReceiveLimits, ReceiveWindows } from "./receive-windows.ts";
+import { ReceiveWindows } from "./receive-windows.ts";
 import { Receiver } from "./receiver.ts";
 import type { RequestHead } from "./request-head.ts";
 import { Sender } from "./sender.ts";
@@ -21,14 +21,9 @@ export interface ConnectionOptions {
   readonly headerListBytesMax: number;
   /** Time limit for the client's SETTINGS, for its first ack, and for finishing a header block. */
   readonly handshakeTimeoutMs: number;
-  /** Time limit for a peer that stops sending in the middle of a message. */
-  readonly bodyTimeoutMs: number;
-  /** Time limit for a client that does not read an answer, its socket, or later SETTINGS. */
+  /** Time limit for a silent client that does not read its socket, or later SETTINGS. */
   readonly stallTimeoutMs: number;
   readonly keepalive: KeepalivePolicy;
-  readonly receive: ReceiveLimits;
-  /** Shared by all connections of a server. By default a connection has its own. */
-  readonly budget?: ReceiveBudget;
   readonly flood: FloodLimits;
 }
 
@@ -38,15 +33,17 @@ export const defaultConnectionOptions: ConnectionOptions = {
   maxConcurrentStreams: concurrentStreamsMax,
   headerListBytesMax: 64 * 1024,
   handshakeTimeoutMs: 10_000,
-  bodyTimeoutMs: 30_000,
   stallTimeoutMs: 60_000,
   keepalive: defaultKeepalive,
-  receive: defaultReceiveLimits,
   flood: defaultFloodLimits,
 };
 
 /** What a connection needs from its owner. */
 export interface ConnectionHost {
+  /** All connections of a server share these. */
+  readonly account: ByteAccount;
+  /** Bytes of header blocks above the limit, which must be read to keep the HPACK tables in step. */
+  readonly longHeads: { bytes: number };
   /** Creates the stream for a new request. Its `onOpen` is called next. */
   openStream(
     connection: Http2Connection,
@@ -65,12 +62,12 @@ const everyStream = 0x7fff_ffff;
 const drainPing = Uint8Array.of(1, 6, 1, 8, 0, 3, 3, 9);
 const keepalivePing = new Uint8Array(8);
 const drainPingTimeoutMs = 5_000;
-const streamSweepMs = 5_000;
 
 type Draining = "no" | { readonly announcedMs: number } | { readonly lastStreamId: number };
 
 export class Http2Connection {
   readonly options: ConnectionOptions;
+  readonly account: ByteAccount;
   readonly sender: Sender;
   readonly windows: ReceiveWindows;
   readonly streams = new StreamTable();
@@ -79,6 +76,7 @@ export class Http2Connection {
   /** A slot for the layer above. */
   owner: unknown = undefined;
   bytesReceived = 0;
+  lastReadMs: number;
   /** The error that ended the connection, if any. */
   failure: ConnectionError | undefined = undefined;
   readonly #host: ConnectionHost;
@@ -87,20 +85,18 @@ export class Http2Connection {
   readonly #openedMs: number;
   #isClosed = false;
   #draining: Draining = "no";
-  #lastReadMs: number;
   #keepalivePingsOut = 0;
   #ackedMs: number;
   #hasAcked = false;
-  #sweptMs: number;
 
   constructor(host: ConnectionHost, options: ConnectionOptions, nowMs: number) {
     this.options = options;
     this.nowMs = nowMs;
     this.#openedMs = nowMs;
-    this.#lastReadMs = nowMs;
+    this.lastReadMs = nowMs;
     this.#ackedMs = nowMs;
-    this.#sweptMs = nowMs;
     this.#host = host;
+    this.account = host.account;
     this.#pings = new Pings(options.keepalive);
     const guard = new FloodGuard(options.flood);
     const events = {
@@ -109,12 +105,8 @@ export class Http2Connection {
       onLocalEnd: (stream: Http2Stream) => this.#onLocalEnd(stream),
     };
     this.sender = new Sender(events, this.#pings, guard);
-    const budget = options.budget ?? new ReceiveBudget();
-    this.windows = new ReceiveWindows(this.sender, options.receive, budget, {
-      all: () => this.streams.all(),
-      refuse: (stream) => this.#abort(stream, errorCode.enhanceYourCalm),
-    });
-    this.#receiver = new Receiver(this, guard, this.#pings);
+    this.windows = new ReceiveWindows(this.sender, host.account, this.streams);
+    this.#receiver = new Receiver(this, guard, this.#pings, host.longHeads);
     this.sender.writeSettings([
       [setting.maxConcurrentStreams, options.maxConcurrentStreams],
       [setting.maxHeaderListSize, options.headerListBytesMax],
@@ -145,7 +137,7 @@ export class Http2Connection {
   receive(bytes: Uint8Array, start: number, end: number, nowMs: number): void {
     if (this.isFailed) return;
     this.nowMs = nowMs;
-    this.#lastReadMs = nowMs;
+    this.lastReadMs = nowMs;
     this.bytesReceived += end - start;
     try {
       this.#receiver.read(bytes, start, end);
@@ -170,15 +162,14 @@ export class Http2Connection {
     } else if (headers.continues !== 0 && isLate(headers.openedMs)) {
       this.#fail(new ConnectionError(errorCode.enhanceYourCalm, "headers without an end"));
     } else {
-      const action = this.#pings.afterSilence(nowMs, this.#lastReadMs);
+      const action = this.#pings.afterSilence(nowMs, this.lastReadMs);
       if (action === "close") return false;
       if (action === "ping") {
         this.sender.writePing(keepalivePing);
         this.#keepalivePingsOut++;
       }
       this.#drainTick(nowMs);
-      this.windows.sweepGrants(nowMs);
-      this.#sweep(nowMs);
+      this.windows.tick();
     }
     return true;
   }
@@ -205,7 +196,6 @@ export class Http2Connection {
     this.#isClosed = true;
     this.#receiver.headers.drop();
     this.#endAll();
-    this.windows.budget.leave(this.windows);
   }
 
   // The methods below are internal to this module.
@@ -258,6 +248,7 @@ export class Http2Connection {
     this.streams.remove(stream, byReset);
     this.sender.forget(stream);
     this.windows.forget(stream);
+    stream.closeHolder();
     if (this.#draining !== "no") this.wake();
   }
 
@@ -290,25 +281,5 @@ export class Http2Connection {
     const { lastStreamId } = this.#receiver;
     this.#draining = { lastStreamId };
     this.sender.writeGoAway(lastStreamId, errorCode.noError, "graceful_stop");
-  }
-
-  #sweep(nowMs: number): void {
-    const { bodyTimeoutMs, stallTimeoutMs } = this.options;
-    if (nowMs - this.#sweptMs < Math.min(streamSweepMs, bodyTimeoutMs, stallTimeoutMs)) return;
-    this.#sweptMs = nowMs;
-    for (const stream of this.streams.all()) {
-      // Time spent waiting for flow control does not count as the client's silence.
-      if (stream.waitsForGrant || stream.receiveWindow <= 0) stream.receivedMs = nowMs;
-      const isSilent = stream.awaitsBody && nowMs - stream.receivedMs > bodyTimeoutMs;
-      const waits = stream.finishing && stream.queuedBytes > 0;
-      if (!isSilent && !(waits && nowMs - stream.sentMs > stallTimeoutMs)) continue;
-      // An answered request has taken effect. CANCEL would let clientv3 retry it.
-      this.#abort(stream, isSilent ? errorCode.cancel : errorCode.enhanceYourCalm);
-    }
-  }
-
-  #abort(stream: Http2Stream, code: ErrorCode): void {
-    this.resetStream(stream, code);
-    stream.onAborted("reset", code);
   }
 }

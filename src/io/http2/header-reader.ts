@@ -5,7 +5,6 @@ import { frameFlag, framePayloadBytesMax, frameType, readUint31 } from "./frame.
 import { HeadCache } from "./head-cache.ts";
 import { HpackDecoder } from "./hpack/decoder.ts";
 import type { HeaderField } from "./hpack/header-field.ts";
-import { ReceiveBudget } from "./receive-budget.ts";
 import { checkRequestHead, RequestHead } from "./request-head.ts";
 
 /** CONTINUATION frames allowed beyond what the block's size needs. Tiny frames are a known flood. */
@@ -29,23 +28,26 @@ export interface HeaderSection {
   readonly end: number;
 }
 
+/** The oversized header blocks of all connections together. */
+export const longHeadBytesMax = 16 * 1024 * 1024;
+
 export class HeaderReader {
   readonly #decoder: HpackDecoder;
   readonly #cache = new HeadCache();
   readonly #listBytesMax: number;
-  readonly #budget: ReceiveBudget;
+  readonly #longHeads: { bytes: number };
   #parts: Uint8Array[] = [];
   #partsBytes = 0;
-  /** The bytes charged to the budget for an oversized block. */
+  /** What an oversized block has added to `#longHeads`. */
   #longBytes = 0;
   #first: HeaderSection | undefined;
   /** When the current header block began. */
   openedMs = 0;
 
-  constructor(listBytesMax: number, budget = new ReceiveBudget()) {
+  constructor(listBytesMax: number, longHeads = { bytes: 0 }) {
     this.#decoder = new HpackDecoder(listBytesMax);
     this.#listBytesMax = listBytesMax;
-    this.#budget = budget;
+    this.#longHeads = longHeads;
   }
 
   /** The stream whose CONTINUATION must come next; 0 for none. */
@@ -114,7 +116,7 @@ export class HeaderReader {
   drop(): void {
     this.#first = undefined;
     this.#parts = [];
-    this.#budget.longHeads -= this.#longBytes;
+    this.#longHeads.bytes -= this.#longBytes;
     this.#longBytes = 0;
   }
 
@@ -143,11 +145,10 @@ export class HeaderReader {
     this.#partsBytes += end - start;
     if (this.#partsBytes > this.#listBytesMax) {
       this.#longBytes += end - start;
-      this.#budget.longHeads += end - start;
+      this.#longHeads.bytes += end - start;
     }
     const framesMax = continuationsMax + this.#partsBytes / fullPartBytes;
-    const { longHeads, limits } = this.#budget;
-    const isScarce = this.#longBytes > 0 && longHeads > limits.longHeadBytesMax;
+    const isScarce = this.#longBytes > 0 && this.#longHeads.bytes > longHeadBytesMax;
     if (this.#parts.length > framesMax || this.#partsBytes > blockBytesMax || isScarce) {
       throw new ConnectionError(errorCode.enhanceYourCalm, "header block too large");
     }

@@ -1,4 +1,6 @@
 // Test helpers: frame builders, and a connection without a socket.
+import { ManualClock } from "../../../test/manual-clock.ts";
+import { ByteAccount } from "../byte-account/index.ts";
 import { type ConnectionHost, type ConnectionOptions } from "./connection.ts";
 import { defaultConnectionOptions, Http2Connection } from "./connection.ts";
 import { clientPreface, frameFlag, frameType, readUint31, writeFrameHeader } from "./frame.ts";
@@ -107,6 +109,16 @@ export class RecordingStream extends Http2Stream {
   }
 }
 
+/** What the connections of a server share. */
+export interface Shared extends Pick<ConnectionHost, "account" | "longHeads"> {
+  readonly clock: ManualClock;
+}
+
+export function sharedBy(budgetBytes?: number): Shared {
+  const clock = new ManualClock();
+  return { clock, account: new ByteAccount({ clock, budgetBytes }), longHeads: { bytes: 0 } };
+}
+
 /** A connection with a manual clock. `written` returns and clears its output. */
 export class TestConnection implements ConnectionHost {
   readonly streams: RecordingStream[] = [];
@@ -115,7 +127,12 @@ export class TestConnection implements ConnectionHost {
   wakes = 0;
   wakesSoon = 0;
 
-  constructor(options: Partial<ConnectionOptions> = {}) {
+  readonly account: ByteAccount;
+  readonly longHeads: Shared["longHeads"];
+
+  constructor(options: Partial<ConnectionOptions> = {}, shared = sharedBy()) {
+    this.account = shared.account;
+    this.longHeads = shared.longHeads;
     this.connection = new Http2Connection(this, { ...defaultConnectionOptions, ...options }, 0);
   }
 

@@ -15,8 +15,6 @@ export { type FloodLimits } from "./flood-guard.ts";
 export type { FieldToSend } from "./hpack/encoder.ts";
 export { HeaderField } from "./hpack/header-field.ts";
 export { type KeepalivePolicy } from "./pings.ts";
-export { defaultBudgetLimits, ReceiveBudget } from "./receive-budget.ts";
-export { type ReceiveLimits } from "./receive-windows.ts";
 export { RequestHead } from "./request-head.ts";
 export { type RequestListener, requestStreams } from "./request-stream.ts";
 export { type DuplexStream, Http2Server, type Http2Stats } from "./server.ts";

@@ -6,13 +6,14 @@ import { FieldList } from "./field-list.ts";
 import { defaultFloodLimits, FloodGuard, unconfirmedResetsMax } from "./flood-guard.ts";
 import { frameFlag, frameType, setting } from "./frame.ts";
 import { blockBytesMax, continuationsMax } from "./header-reader.ts";
-import { defaultBudgetLimits, ReceiveBudget } from "./receive-budget.ts";
+import { longHeadBytesMax } from "./header-reader.ts";
 import { defaultKeepalive } from "./pings.ts";
 import { phaseOf, stateAfter, streamEvent, streamState, verdicts } from "./stream-state.ts";
 import {
   frame,
   goodRequest,
   settingsAck,
+  sharedBy,
   settingsFrame,
   TestClient,
   TestConnection,
@@ -110,17 +111,16 @@ test("connection errors end the connection with the code of the RFC", () => {
 });
 
 test("the connection's window is enforced while it is not refilled", () => {
-  const receive = { connectionWindowBytes: 100_000, heldBytesHigh: 1000, grantBytesMax: 1 };
-  const peer = new TestConnection({ receive });
+  const peer = new TestConnection();
   const client = new TestClient();
-  peer.receive(client.preface, client.headers(1, false), client.headers(3, false));
+  peer.receive(client.preface, client.headers(1, false));
   // Exceed the high-water mark while our SETTINGS are unacknowledged.
-  peer.connection.windows.hold(peer.streams[0]!, 2000);
+  peer.connection.windows.retain(peer.streams[0]!, peer.account.budgetBytes);
   let sent = 0;
-  for (let at = 0; !peer.connection.isFailed && at < 200; at++, sent += 1000) {
-    peer.receive(client.data(at % 2 === 0 ? 1 : 3, Buffer.alloc(1000), false));
+  for (let id = 3; !peer.connection.isFailed && id < 400; id += 2, sent += 10_000) {
+    peer.receive(client.headers(id, false), client.data(id, Buffer.alloc(10_000), false));
   }
-  assert.equal(sent, 101_000);
+  assert.equal(sent, 1_050_000);
   assert.equal(goAway(peer), errorCode.flowControlError);
 });
 
@@ -375,14 +375,16 @@ test("metadata past the limit fails its call alone, and all connections hold lit
     peer.streams.map(({ id }) => id),
     [5],
   );
-  const budget = new ReceiveBudget({ ...defaultBudgetLimits, longHeadBytesMax: 100_000 });
-  const [first, second] = [opened({ budget }).peer, opened({ budget }).peer];
+  const shared = sharedBy();
+  const othersBytes = (shared.longHeads.bytes = longHeadBytesMax - 100_000);
+  const [first, second] = [new TestConnection({}, shared), new TestConnection({}, shared)];
+  for (const one of [first, second]) one.receive(client.preface, settingsAck);
   first.receive(...long(1, 140_000).slice(0, -1));
   second.receive(...long(1, 140_000).slice(0, -1));
   assert.deepEqual([first.connection.isFailed, second.connection.isFailed], [false, true]);
   first.connection.close();
   second.connection.close();
-  assert.equal(budget.longHeads, 0);
+  assert.equal(shared.longHeads.bytes, othersBytes);
 });
 
 test("leading and trailing spaces are stripped from a value", () => {

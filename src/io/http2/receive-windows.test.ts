@@ -2,20 +2,22 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "../../base/index.ts";
 import { frameType, setting } from "./frame.ts";
-import { defaultReceiveLimits } from "./receive-windows.ts";
-import { type RecordingStream, settingsAck, TestClient, TestConnection } from "./http2.fixture.ts";
+import {
+  type RecordingStream,
+  settingsAck,
+  sharedBy,
+  TestClient,
+  TestConnection,
+} from "./http2.fixture.ts";
 
 const KiB = 1024;
-const limits = {
-  connectionWindowBytes: 256 * KiB,
-  heldBytesHigh: 512 * KiB,
-  grantBytesMax: 512 * KiB,
-};
-const bound = limits.heldBytesHigh + limits.connectionWindowBytes + limits.grantBytesMax;
+const budget = 2048 * KiB;
+const connectionWindow = 1024 * KiB;
 
 /** A client that sends one message on each stream, and obeys flow control. */
 class Uploader {
-  readonly peer = new TestConnection({ receive: limits });
+  readonly shared = sharedBy(budget);
+  readonly peer = new TestConnection({}, this.shared);
   readonly client = new TestClient();
   readonly left = new Map<number, number>();
   readonly streams = new Map<number, RecordingStream>();
@@ -39,6 +41,7 @@ class Uploader {
 
   /** Reads what the server wrote and acknowledges its SETTINGS. */
   listen(): void {
+    this.shared.clock.advance(10);
     for (const { type, flags, streamId, payload } of this.peer.written()) {
       if (type === frameType.windowUpdate) {
         const bytes = payload.readUInt32BE(0);
@@ -70,18 +73,18 @@ class Uploader {
     this.windows.set(id, this.windows.get(id)! - bytes);
     this.left.set(id, left - bytes);
     const stream = this.streams.get(id)!;
+    stream.needs = left - bytes;
     this.peer.receive(this.client.data(id, Buffer.alloc(bytes), left === bytes));
     const { windows } = this.peer.connection;
     assert.notEqual(stream.state, 4, "a client within its windows is not reset");
-    windows.hold(stream, bytes);
+    windows.retain(stream, stream.retained + bytes);
     this.maxHeld = Math.max(this.maxHeld, windows.held);
-    windows.expect(stream, left - bytes);
+    windows.refill(stream);
     if (left === bytes) this.finish(stream);
     return true;
   }
 
   finish(stream: RecordingStream): void {
-    this.peer.connection.windows.release(stream, stream.retained);
     stream.reset(0);
     this.left.delete(stream.id);
     this.windows.delete(stream.id);
@@ -89,16 +92,18 @@ class Uploader {
   }
 }
 
-test("a large message is granted its whole window at once", () => {
+test("a message's window grows with what has arrived, so it takes few round trips", () => {
   const uploader = new Uploader();
-  uploader.open(1, 300 * KiB);
+  uploader.open(1, 500 * KiB);
   uploader.push(1, 1000);
   uploader.listen();
-  assert.ok(uploader.windows.get(1)! >= 299 * KiB);
-  while (uploader.left.size > 0) {
+  assert.equal(uploader.windows.get(1), 65_535 - 1000, "an announced length reserves nothing");
+  let trips = 0;
+  for (; uploader.left.size > 0; trips++) {
+    while (uploader.left.size > 0 && uploader.push(1, 16_384));
     uploader.listen();
-    assert.ok(uploader.push(1, 16_384));
   }
+  assert.ok(trips <= 4, `${trips} round trips`);
 });
 
 test("any number of large messages at once all arrive, within one bound", () => {
@@ -118,7 +123,10 @@ test("any number of large messages at once all arrive, within one bound", () => 
       idle = moved ? 0 : idle + 1;
     }
     assert.equal(uploader.left.size, 0, `seed ${seed}: ${streams} streams, none is stuck`);
-    assert.ok(uploader.maxHeld <= bound, `seed ${seed}: ${uploader.maxHeld} of ${bound}`);
+    assert.ok(
+      uploader.maxHeld <= budget + connectionWindow,
+      `seed ${seed}: ${uploader.maxHeld} bytes`,
+    );
     assert.equal(uploader.peer.connection.windows.held, 0);
   }
 });
@@ -139,10 +147,10 @@ test("a client that never acknowledges cannot make us hold more than its connect
       if (uploader.left.get(id)! > 20 * KiB) moved = uploader.push(id, 16_384) || moved;
     }
   }
-  assert.ok(uploader.maxHeld <= limits.heldBytesHigh + limits.connectionWindowBytes);
+  assert.ok(uploader.maxHeld <= budget / 4 + connectionWindow);
 });
 
-test("streams that were cut short give back what they held and were granted", () => {
+test("streams that were cut short give back what they held", () => {
   const uploader = new Uploader();
   for (let at = 0; at < 20; at++) uploader.open(2 * at + 1, 400 * KiB);
   for (const id of uploader.left.keys()) uploader.push(id, 10_000);
@@ -153,13 +161,20 @@ test("streams that were cut short give back what they held and were granted", ()
     uploader.left.delete(stream.id);
   }
   assert.equal(windows.held, 0);
-  uploader.open(101, 500 * KiB);
-  uploader.push(101, 10);
-  uploader.listen();
-  assert.ok(uploader.windows.get(101)! >= 490 * KiB, "nothing of the budget was lost");
+  assert.equal(uploader.shared.account.bytes, 0);
 });
 
-test("the default bound is 9 MiB a connection", () => {
-  const { connectionWindowBytes, heldBytesHigh, grantBytesMax } = defaultReceiveLimits;
-  assert.equal(connectionWindowBytes + heldBytesHigh + grantBytesMax, 9 * 1024 * KiB);
+test("a short message passes the stalled uploads of its own connection", () => {
+  const uploader = new Uploader();
+  for (let at = 0; at < 100; at++) uploader.open(2 * at + 1, 1024 * KiB);
+  for (const id of uploader.left.keys()) {
+    uploader.push(id, 16_384);
+    uploader.listen();
+  }
+  assert.equal(uploader.initialWindow, 1024);
+  uploader.open(301, 10 * KiB);
+  for (let trips = 0; uploader.left.has(301); trips++) {
+    assert.ok(trips < 6 && uploader.push(301, 16_384), "it has window at once");
+    uploader.listen();
+  }
 });

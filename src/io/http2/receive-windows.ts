@@ -1,64 +1,51 @@
-// Inbound flow control (RFC 9113 §5.2). Large requests flow freely, and a connection's memory stays
-// bounded however many streams it opens. Each stream starts with 64 KiB. Longer messages are granted the
-// rest in order, up to `grantBytesMax` in total; one message is always allowed. At `heldBytesHigh`,
-// SETTINGS set the initial window to zero, so that only granted messages flow. The connection's window is
-// not refilled until the peer acknowledges that. At half of the mark the windows reopen. A connection thus
-// buffers at most heldBytesHigh + connectionWindowBytes + the larger of grantBytesMax and one message.
-// ReceiveBudget limits all connections together.
+// Inbound flow control (RFC 9113 §5.2). A stream starts with 64 KiB. A longer message gets more window as
+// its bytes arrive, while the rest fits into the byte account. So the window that is out is never much
+// more than what is charged, and a client that stops sending has reserved nothing.
+//
+// First windows are not asked for, and one connection may open thousands. So while memory is scarce,
+// SETTINGS shrink them on a connection that holds much. Its window is not refilled until the peer
+// acknowledges that.
+import type { ByteAccount } from "../byte-account/index.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { defaultWindowBytes, setting } from "./frame.ts";
-import type { BudgetUser, ReceiveBudget } from "./receive-budget.ts";
 import type { Sender } from "./sender.ts";
 import type { Http2Stream } from "./stream.ts";
+import type { StreamTable } from "./stream-table.ts";
 
-export interface ReceiveLimits {
-  readonly connectionWindowBytes: number;
-  readonly heldBytesHigh: number;
-  readonly grantBytesMax: number;
-}
-
-const MiB = 1024 * 1024;
-export const defaultReceiveLimits: ReceiveLimits = {
-  connectionWindowBytes: MiB,
-  heldBytesHigh: 4 * MiB,
-  grantBytesMax: 4 * MiB,
-};
+const connectionWindowBytes = 1024 * 1024;
+const scarceConnectionWindowBytes = 128 * 1024;
+/** A connection that holds this much of scarce memory gets small first windows. */
+const heldBytesHigh = 256 * 1024;
+/** Enough for a small call, and to learn the length of a large one. */
+const smallWindowBytes = 1024;
 
 /** `wanted`: earlier SETTINGS are still unacknowledged. */
 type Pressure = "none" | "wanted" | "announced" | "applied" | "lifting";
 
-/** What the windows need from their connection. */
-export interface WindowsHost {
-  readonly all: () => readonly Http2Stream[];
-  /** Resets a stream whose message may not continue. */
-  readonly refuse: (stream: Http2Stream) => void;
-}
-
-export class ReceiveWindows implements BudgetUser {
-  readonly budget: ReceiveBudget;
+export class ReceiveWindows {
   readonly #sender: Sender;
-  readonly #limits: ReceiveLimits;
-  readonly #host: WindowsHost;
+  readonly #account: ByteAccount;
+  readonly #streams: StreamTable;
   #connectionWindow = defaultWindowBytes;
-  #granted = 0;
-  #sweptMs = 0;
+  /** Streams whose messages wait for memory. */
   readonly #waiting = new Set<Http2Stream>();
   #pressure: Pressure = "none";
   #settingsUnacked = 0;
   /** The window of a newly opened stream. */
   initialStreamWindow = defaultWindowBytes;
-  /** Bytes of all streams that are buffered for the layer above. */
+  /** The sum of all streams' `retained`. */
   held = 0;
-  /** The part of `held` that has no grant. */
-  ungranted = 0;
-  slowMessages = 0;
+  /** Bytes that have arrived of messages that took several frames. */
+  uploadedBytes = 0;
 
-  constructor(sender: Sender, limits: ReceiveLimits, budget: ReceiveBudget, host: WindowsHost) {
+  constructor(sender: Sender, account: ByteAccount, streams: StreamTable) {
     this.#sender = sender;
-    this.#limits = limits;
-    this.budget = budget;
-    this.#host = host;
-    budget.join(this);
+    this.#account = account;
+    this.#streams = streams;
+  }
+
+  get settingsUnacked(): number {
+    return this.#settingsUnacked;
   }
 
   /** Raises the connection's window above the RFC's default. */
@@ -78,197 +65,96 @@ export class ReceiveWindows implements BudgetUser {
 
   /** Charges a DATA frame to its stream. Returns false if it exceeds the window. */
   onStreamData(stream: Http2Stream, length: number): boolean {
-    if (length > stream.receiveWindow) return false;
+    if (length > Math.max(0, stream.receiveWindow)) return false;
     stream.receiveWindow -= length;
     return true;
   }
 
-  /** Counts `bytes` as buffered by the layer above. */
-  hold(stream: Http2Stream, bytes: number): void {
-    stream.retained += bytes;
-    stream.needs = Math.max(0, stream.needs - bytes);
-    this.held += bytes;
-    if (stream.granted === 0) this.#addUngranted(bytes);
-    if (this.#pressure === "none" && this.held >= this.#heldBytesHigh) this.#press();
+  /** Sets the received bytes of a stream that the layer above still holds. */
+  retain(stream: Http2Stream, bytes: number): void {
+    if (bytes === stream.retained) return;
+    if (stream.needs > 0 && bytes > stream.retained) this.uploadedBytes += bytes - stream.retained;
+    this.held += bytes - stream.retained;
+    stream.retained = bytes;
+    stream.holder.setReceived(bytes);
+    this.#adjustPressure();
   }
 
-  /** Counts `bytes` as no longer buffered. */
-  release(stream: Http2Stream, bytes: number): void {
-    stream.retained -= bytes;
-    this.held -= bytes;
-    if (stream.granted === 0) this.#addUngranted(-bytes);
-    if (this.#waiting.size > 0) this.grantNext();
-    this.#liftWhenEased();
+  /** Gives a stream the window that its message `needs`, or else one of `idleBytes` for the next. */
+  refill(stream: Http2Stream, idleBytes = defaultWindowBytes): void {
+    if (stream.remoteEnded) return;
+    const isFree = stream.needs === 0 || this.#pressure === "none";
+    const free = idleBytes - stream.retained;
+    if (isFree && stream.receiveWindow * 2 <= idleBytes && free > stream.receiveWindow) {
+      this.#widen(stream, free);
+    }
+    if (stream.needs > stream.receiveWindow && !this.#waiting.has(stream)) this.#grant(stream);
   }
 
-  /** Notes that the current message needs `bytes` more, or 0 if it is complete. */
-  expect(stream: Http2Stream, bytes: number): void {
-    stream.needs = bytes;
-    if (bytes === 0 && stream.granted > 0) {
-      this.#endGrant(stream);
-      this.grantNext();
-    }
-    const lacks = bytes - stream.receiveWindow;
-    if (lacks <= 0 || stream.waitsForGrant) return;
-    if (stream.granted > 0) {
-      // The whole message was granted, but the initial window has shrunk since.
-      this.#widen(stream, lacks);
-    } else {
-      stream.waitsForGrant = true;
-      this.#waiting.add(stream);
-      this.grantNext();
-    }
-  }
-
-  /** Refills an open stream's window, unless memory is under pressure. */
-  refill(stream: Http2Stream): void {
-    if (this.#pressure !== "none" && this.#pressure !== "lifting") return;
-    const free = defaultWindowBytes - stream.retained;
-    if (stream.remoteEnded || free <= stream.receiveWindow) return;
-    if (stream.receiveWindow * 2 <= defaultWindowBytes) {
-      this.#widen(stream, free - stream.receiveWindow);
-    }
+  /** Called once a second. */
+  tick(): void {
+    this.#adjustPressure();
+    // A client that has used its window cannot show that it is still there. One byte lets it.
+    for (const stream of this.#waiting) if (stream.receiveWindow <= 0) this.#widen(stream, 1);
   }
 
   /** Releases everything that a closed stream held. */
   forget(stream: Http2Stream): void {
-    const { waitsForGrant } = stream;
-    if (waitsForGrant) this.#stopWaiting(stream);
-    const freed = stream.granted + stream.retained > 0;
-    if (stream.granted > 0) this.#endGrant(stream);
-    if (stream.retained > 0) {
-      this.#addUngranted(-stream.retained);
-      this.held -= stream.retained;
-      stream.retained = 0;
-    }
-    if (this.#waiting.size > 0 && (freed || waitsForGrant)) this.grantNext();
-    if (freed) this.#liftWhenEased();
-  }
-
-  /** Takes the grants of slow messages away while others wait. Called about once a second. */
-  sweepGrants(nowMs: number): void {
-    const sweptMs = this.#sweptMs;
-    this.#sweptMs = nowMs;
-    if (this.#granted === 0) return;
-    const { grantTimeoutMs, slowestBytesPerMs, silentTicksMax } = this.budget.limits;
-    for (const stream of this.#host.all()) {
-      if (stream.granted === 0 || stream.isOverdue) continue;
-      // Count ticks instead of reading the clock, so that our own stall is not the client's silence.
-      stream.silentTicks = stream.receivedMs > sweptMs ? 0 : stream.silentTicks + 1;
-      const allowedMs = grantTimeoutMs + stream.granted / slowestBytesPerMs;
-      const isSlow = nowMs - stream.grantedMs > allowedMs || stream.silentTicks > silentTicksMax;
-      if (!isSlow || !this.budget.isAwaited) continue;
-      this.slowMessages++;
-      stream.isOverdue = this.budget.moveToOverdue(stream.granted);
-      if (!stream.isOverdue) this.#host.refuse(stream);
-    }
-  }
-
-  giveUp(ungrantedBytesMax: number): void {
-    const newest = this.#host.all().toSorted((one, other) => other.id - one.id);
-    for (const stream of newest) {
-      if (this.ungranted <= ungrantedBytesMax) return;
-      const isUngranted = stream.granted === 0 && stream.retained > 0;
-      if (isUngranted && stream.needs > 0) this.#host.refuse(stream);
-    }
-  }
-
-  /** Grants waiting messages in order, as far as the limits allow. */
-  grantNext(): void {
-    for (const stream of this.#waiting) {
-      const lacks = stream.needs - stream.receiveWindow;
-      if (lacks > 0 && !stream.remoteEnded) {
-        const { grantBytesMax, heldBytesHigh } = this.#limits;
-        if (this.#granted > 0 && this.#granted + stream.needs > grantBytesMax) return;
-        // Incomplete messages never reach this mark, so complete ones are waiting for their reader.
-        if (this.held > heldBytesHigh + 2 * grantBytesMax) return;
-        if (!this.budget.grant(this, stream.needs)) return;
-        this.#granted += stream.needs;
-        this.#addUngranted(-stream.retained);
-        stream.granted = stream.needs;
-        stream.silentTicks = 0;
-        stream.grantedMs = stream.connection.nowMs;
-        stream.receivedMs = stream.grantedMs;
-        this.#widen(stream, lacks);
-      }
-      this.#stopWaiting(stream);
-    }
+    if (this.#waiting.size > 0) this.#waiting.delete(stream);
+    this.retain(stream, 0);
   }
 
   /** The peer has acknowledged one SETTINGS frame of ours. */
   onSettingsAck(): void {
     if (this.#settingsUnacked > 0) this.#settingsUnacked--;
     if (this.#settingsUnacked > 0) return;
-    if (this.#pressure === "wanted") {
-      this.#press();
-    } else if (this.#pressure === "announced") {
+    if (this.#pressure === "announced") {
       this.#pressure = "applied";
-      this.initialStreamWindow = 0;
-      this.#refillConnection();
-      for (const stream of this.#host.all()) {
-        stream.receiveWindow -= defaultWindowBytes;
-        if (stream.needs > 0) this.expect(stream, stream.needs);
-      }
-      this.#liftWhenEased();
-    } else if (this.#pressure === "lifting") {
-      this.#pressure = "none";
-      if (this.held >= this.#heldBytesHigh) this.#press();
-    }
+      this.#resize(smallWindowBytes);
+    } else if (this.#pressure !== "applied") this.#pressure = "none";
+    this.#adjustPressure();
+    this.#refillConnection();
   }
 
-  get settingsUnacked(): number {
-    return this.#settingsUnacked;
-  }
-
-  get #heldBytesHigh(): number {
-    const { heldBytesHigh } = this.#limits;
-    if (!this.budget.isScarce) return heldBytesHigh;
-    return Math.min(heldBytesHigh, this.budget.limits.scarceHeldBytes);
+  #grant(stream: Http2Stream): void {
+    const { needs, retained, holder } = stream;
+    const most = (this.#account.isScarce ? 1 : 2) * retained;
+    const window = Math.min(needs, Math.max(smallWindowBytes, most));
+    if (window < needs && 2 * stream.receiveWindow > window) return;
+    if (holder.fits(needs)) return this.#widen(stream, window);
+    this.#waiting.add(stream);
+    holder.wait(needs, () => {
+      this.#waiting.delete(stream);
+      // The account resumes no more than has been freed, so the whole rest may come.
+      if (stream.needs > stream.receiveWindow) this.#widen(stream, stream.needs);
+    });
   }
 
   get #fullConnectionWindow(): number {
-    const { connectionWindowBytes } = this.#limits;
-    if (!this.budget.isScarce) return connectionWindowBytes;
-    return Math.min(connectionWindowBytes, this.budget.limits.scarceWindowBytes);
+    return this.#account.isScarce ? scarceConnectionWindowBytes : connectionWindowBytes;
   }
 
-  #addUngranted(bytes: number): void {
-    this.ungranted += bytes;
-    this.budget.addUngranted(bytes);
+  #adjustPressure(): void {
+    const { isScarce } = this.#account;
+    if (this.#pressure === "none" && isScarce && this.held >= heldBytesHigh) {
+      this.#pressure = this.#settingsUnacked > 0 ? "wanted" : "announced";
+      if (this.#pressure === "announced") this.#announce(smallWindowBytes);
+    } else if (this.#pressure === "applied" && (!isScarce || this.held * 2 < heldBytesHigh)) {
+      this.#pressure = "lifting";
+      this.#announce(defaultWindowBytes);
+      // The peer widens these windows when it reads the SETTINGS. Counting from now errs in its favour.
+      this.#resize(defaultWindowBytes);
+    }
   }
 
-  #endGrant(stream: Http2Stream): void {
-    const { granted, isOverdue } = stream;
-    stream.granted = 0;
-    stream.isOverdue = false;
-    this.#granted -= granted;
-    this.#addUngranted(stream.retained);
-    if (isOverdue) this.budget.overdue -= granted;
-    else this.budget.giveBack(granted);
-  }
-
-  #stopWaiting(stream: Http2Stream): void {
-    stream.waitsForGrant = false;
-    this.#waiting.delete(stream);
-    if (this.#waiting.size === 0) this.budget.withdraw(this);
-  }
-
-  #press(): void {
-    this.#pressure = "wanted";
-    if (this.#settingsUnacked > 0) return;
-    this.#pressure = "announced";
-    this.#announce(0);
-  }
-
-  #liftWhenEased(): void {
-    if (this.#pressure !== "applied" || this.held * 2 >= this.#heldBytesHigh) return;
-    this.#pressure = "lifting";
-    this.#announce(defaultWindowBytes);
-    this.initialStreamWindow = defaultWindowBytes;
-    // The peer widens these windows when it reads the SETTINGS. Counting from now errs in its favour.
-    for (const stream of this.#host.all()) {
-      stream.receiveWindow += defaultWindowBytes;
-      this.refill(stream);
+  /** RFC 9113 §6.9.2: a new initial window changes the window of every stream by the difference. */
+  #resize(initialWindow: number): void {
+    const change = initialWindow - this.initialStreamWindow;
+    this.initialStreamWindow = initialWindow;
+    for (const stream of this.#streams.all()) {
+      stream.receiveWindow += change;
+      // A stream that has sent nothing keeps its first window.
+      if (stream.bodyBytes > 0) this.refill(stream);
     }
   }
 
@@ -285,8 +171,9 @@ export class ReceiveWindows implements BudgetUser {
     this.#connectionWindow += increment;
   }
 
-  #widen(stream: Http2Stream, bytes: number): void {
-    stream.receiveWindow += bytes;
-    this.#sender.writeWindowUpdate(stream.id, bytes);
+  /** Raises a stream's window to `window`. */
+  #widen(stream: Http2Stream, window: number): void {
+    this.#sender.writeWindowUpdate(stream.id, window - stream.receiveWindow);
+    stream.receiveWindow = window;
   }
 }

@@ -29,14 +29,16 @@ export class Receiver implements FrameSink {
   /** The client's SETTINGS have come. */
   isOpen = false;
 
-  constructor(connection: Http2Connection, guard: FloodGuard, pings: Pings) {
+  constructor(
+    connection: Http2Connection,
+    guard: FloodGuard,
+    pings: Pings,
+    longHeads: { bytes: number },
+  ) {
     this.#connection = connection;
     this.#guard = guard;
     this.#pings = pings;
-    this.headers = new HeaderReader(
-      connection.options.headerListBytesMax,
-      connection.windows.budget,
-    );
+    this.headers = new HeaderReader(connection.options.headerListBytesMax, longHeads);
   }
 
   get wantsFrames(): boolean {
@@ -113,16 +115,13 @@ export class Receiver implements FrameSink {
     if (!connection.windows.onStreamData(stream, length)) {
       return this.#abort(stream, flowControlError);
     }
-    stream.receivedMs = connection.nowMs;
     stream.bodyBytes += to - from;
     if (isEnd) {
       if (!lengthFits(stream)) return this.#abort(stream, protocolError);
       stream.moveTo(streamEvent.receiveEnd);
     }
     stream.onBody(bytes, from, to, isEnd);
-    const { windows } = connection;
-    windows.refill(stream);
-    windows.budget.relieve();
+    connection.windows.refill(stream);
   }
 
   #onSection(section: HeaderSection | undefined): void {
@@ -137,7 +136,6 @@ export class Receiver implements FrameSink {
     if (!section.isEnd || checkTrailers(fields) !== undefined || !lengthFits(stream)) {
       return this.#abort(stream, protocolError);
     }
-    stream.receivedMs = this.#connection.nowMs;
     stream.moveTo(streamEvent.receiveEnd);
     stream.onBody(noBytes, 0, 0, true);
   }

@@ -5,8 +5,16 @@ import { test } from "node:test";
 import { defaultConnectionOptions, Http2Connection } from "./connection.ts";
 import { errorCode } from "./error-code.ts";
 import { frameType } from "./frame.ts";
-import { openBodiesMax, requestStreams } from "./request-stream.ts";
-import { type Frame, readFrames, settingsAck, TestClient, uint32, frame } from "./http2.fixture.ts";
+import { requestStreams } from "./request-stream.ts";
+import {
+  type Frame,
+  readFrames,
+  settingsAck,
+  sharedBy,
+  TestClient,
+  uint32,
+  frame,
+} from "./http2.fixture.ts";
 
 interface Exchange {
   readonly request: IncomingMessage;
@@ -20,7 +28,7 @@ function serve() {
     (request, response) => void exchanges.push({ request, response }),
     new Duplex(),
   );
-  const host = { openStream, wake: () => {}, wakeSoon: () => {} };
+  const host = { ...sharedBy(), openStream, wake: () => {}, wakeSoon: () => {} };
   const connection = new Http2Connection(host, defaultConnectionOptions, 0);
   const client = new TestClient();
   const receive = (...parts: readonly Uint8Array[]): void => {
@@ -130,34 +138,15 @@ test("no window is granted for a body that the handler does not read", async () 
   assert.equal(connection.windows.held, 0);
 });
 
-test("long bodies without a length take turns, and short ones pass", async () => {
-  const { exchanges, receive, written, open, client } = serve();
-  const last = 2 * openBodiesMax + 1;
-  for (let id = 1; id <= last; id += 2) {
-    receive(open(id, false));
-    exchanges.at(-1)!.request.resume();
-    for (let sent = 0; sent < 3; sent++) receive(client.data(id, piece, false));
+test("the window of a body grows with what its handler has read", async () => {
+  const { exchanges, connection, receive, written, open, client } = serve();
+  receive(open(1, false));
+  exchanges[0]!.request.resume();
+  for (let sent = 0; sent < 100; sent++) {
+    receive(client.data(1, piece, false));
     await settled();
   }
-  const frames = written();
-  assert.ok(windowGranted(1, frames) > 0);
-  assert.equal(windowGranted(last, frames), 0, "one too many waits");
-  receive(open(last + 2, false), client.data(last + 2, piece, true));
-  assert.equal(exchanges.at(-1)!.request.complete, true);
-  receive(client.data(1, piece, true));
-  await settled();
-  assert.ok(windowGranted(last, written()) > 0, "its turn has come");
-});
-
-test("a body with a content length is buffered whole, within the limits for messages", async () => {
-  const { exchanges, connection, receive, open, client } = serve();
-  const length = 10 * piece.length;
-  receive(open(1, false, ["content-length", String(length)]));
-  exchanges[0]!.request.resume();
-  for (let sent = 1; sent <= 9; sent++) receive(client.data(1, piece, false));
-  await settled();
-  assert.equal(connection.windows.held, 9 * piece.length);
-  receive(client.data(1, piece, true));
-  await settled();
+  const window = 65_535 + windowGranted(1, written()) - 100 * piece.length;
+  assert.ok(window >= 500_000 && window <= 1024 * 1024, `${window} bytes`);
   assert.deepEqual([connection.windows.held, connection.isFailed], [0, false]);
 });

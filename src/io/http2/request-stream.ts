@@ -12,30 +12,15 @@ import { streamState } from "./stream-state.ts";
 
 export type { RequestListener } from "node:http";
 
-/**
- * A body with a declared length up to this is buffered like a message (see ReceiveWindows). Others are
- * streamed, and their handlers must limit them.
- */
-const wholeBodyBytesMax = 4 * 1024 * 1024;
-/** Streamed bodies per connection. A further one waits after its first window until another ends. */
-export const openBodiesMax = 100;
-/** Bytes that a body without a length may send before it counts as streamed. */
-const freeBytes = defaultWindowBytes / 2;
-
-interface Requests {
-  readonly listener: RequestListener;
-  readonly socket: Duplex;
-  openBodies: number;
-  readonly waiting: Set<RequestStream>;
-}
+/** A body's window grows with what has arrived, up to this. Handlers must limit the bodies that they read. */
+const bodyWindowBytesMax = 1024 * 1024;
 
 /** Returns a connection's stream factory. Each stream becomes a request for the listener. */
 export function requestStreams(
   listener: RequestListener,
   socket: Duplex,
 ): ConnectionHost["openStream"] {
-  const requests: Requests = { listener, socket, openBodies: 0, waiting: new Set() };
-  return (...stream) => new RequestStream(requests, ...stream);
+  return (...stream) => new RequestStream({ listener, socket }, ...stream);
 }
 
 class StreamRequest extends Readable {
@@ -46,8 +31,6 @@ class StreamRequest extends Readable {
   readonly headers: Record<string, string>;
   readonly rawHeaders: readonly string[];
   complete = false;
-  /** Announces that up to `bytes` more will be read, so that they are granted window like a message. */
-  expectBytes: (bytes: number) => void = () => {};
   readonly #taken: (unread: number) => void;
   /** What has arrived behind an unread chunk. Node would keep an object for each frame. */
   readonly #waiting = new BytePieces();
@@ -104,82 +87,41 @@ function headersOf({ fields, authority }: RequestHead): Record<string, string> {
 }
 
 class RequestStream extends Http2Stream {
-  readonly #requests: Requests;
-  /** Length of a body that is buffered whole; otherwise undefined. */
-  readonly #length: number | undefined;
-  #isOpenBody = false;
-  /** The handler paused the request before its body was granted. */
-  #isHeldBack = false;
+  readonly #listener: RequestListener;
   readonly #request: StreamRequest;
   readonly #response: StreamResponse;
 
   constructor(
-    requests: Requests,
+    { listener, socket }: { readonly listener: RequestListener; readonly socket: Duplex },
     connection: Http2Connection,
     id: number,
     head: RequestHead,
     isEnd: boolean,
   ) {
     super(connection, id, head, isEnd);
-    this.#requests = requests;
-    const { contentLength } = head;
-    const isKnown = contentLength >= 0 && contentLength <= wholeBodyBytesMax;
-    this.#length = isKnown ? contentLength : undefined;
-    const { socket } = requests;
+    this.#listener = listener;
     this.#request = new StreamRequest(head, socket, (unread) => this.#taken(unread));
-    if (!isKnown) {
-      this.#request.expectBytes = (bytes) => {
-        const isOpen = this.state !== streamState.closed && !this.#request.complete;
-        if (isOpen) connection.windows.expect(this, bytes);
-      };
-    }
     this.#response = new StreamResponse(this, socket);
     // The rest of the body is not needed once the response is complete.
-    this.#response.once("close", () => {
-      this.#endOpenBody();
-      this.#request.destroy();
-    });
+    this.#response.once("close", () => this.#request.destroy());
   }
 
   onOpen(isEnd: boolean): void {
-    if (isEnd) this.#endBody();
-    else if (this.#length !== undefined) this.awaitsBody = true;
+    if (isEnd) this.#request.addEnd();
     const request = this.#request as unknown as IncomingMessage;
-    this.#requests.listener(request, this.#response as unknown as ServerResponse);
-    if (!this.awaitsBody || !this.#request.isPaused()) return;
-    this.#isHeldBack = true;
-    this.awaitsBody = false;
-    this.#request.on("resume", () => {
-      // Node also reports a resumption that was overruled by a pause.
-      if (!this.#isHeldBack || this.#request.isPaused()) return;
-      this.#isHeldBack = false;
-      if (this.#request.complete || this.#request.destroyed) return;
-      this.awaitsBody = true;
-      this.receivedMs = this.connection.nowMs;
-      this.#expectRest();
-    });
-  }
-
-  #expectRest(): void {
-    if (this.#length === undefined || this.#isHeldBack) return;
-    this.connection.windows.expect(this, this.#length - this.bodyBytes);
+    this.#listener(request, this.#response as unknown as ServerResponse);
   }
 
   onBody(bytes: Uint8Array, start: number, end: number, isEnd: boolean): void {
-    if (this.#request.destroyed) return;
-    if (end > start) {
-      const { windows } = this.connection;
-      windows.hold(this, end - start);
-      this.#expectRest();
-      this.#request.add(Uint8Array.prototype.slice.call(bytes, start, end));
-      // A handler with a `data` listener has consumed the bytes by now.
-      this.#taken(this.#request.unreadBytes);
-    }
-    if (isEnd) this.#endBody();
+    const request = this.#request;
+    if (request.destroyed) return;
+    if (end > start) request.add(Uint8Array.prototype.slice.call(bytes, start, end));
+    if (isEnd) request.addEnd();
+    // A handler with a `data` listener has consumed the bytes by now.
+    this.#taken(request.unreadBytes);
   }
 
   onAborted(): void {
-    this.#endOpenBody();
     this.#response.destroy();
     this.#request.destroy();
   }
@@ -188,47 +130,14 @@ class RequestStream extends Http2Stream {
     this.#response.onSent();
   }
 
-  #endBody(): void {
-    this.awaitsBody = false;
-    this.#endOpenBody();
-    this.#request.expectBytes(0);
-    this.#request.addEnd();
-    this.#taken(this.#request.unreadBytes);
-  }
-
-  /** Whether a body without a length may continue. */
-  #mayGoOn(): boolean {
-    const requests = this.#requests;
-    if (this.#isOpenBody) return true;
-    if (this.bodyBytes <= freeBytes) return false;
-    if (requests.openBodies >= openBodiesMax) {
-      requests.waiting.add(this);
-      return false;
-    }
-    requests.openBodies++;
-    this.#isOpenBody = true;
-    return true;
-  }
-
-  #endOpenBody(): void {
-    const { waiting } = this.#requests;
-    waiting.delete(this);
-    if (!this.#isOpenBody) return;
-    this.#isOpenBody = false;
-    this.#requests.openBodies--;
-    const [next] = waiting;
-    if (next === undefined) return;
-    waiting.delete(next);
-    next.#taken(next.#request.unreadBytes);
-  }
-
   /** Returns window for the bytes that the handler has read. */
   #taken(unread: number): void {
-    if (this.state === streamState.closed || this.retained <= unread) return;
-    const isHeld = !this.#request.complete && (this.#length !== undefined || !this.#mayGoOn());
-    if (isHeld) return;
+    if (this.state === streamState.closed) return;
     const { windows } = this.connection;
-    windows.release(this, this.retained - unread);
-    windows.refill(this);
+    windows.retain(this, unread);
+    windows.refill(
+      this,
+      Math.max(defaultWindowBytes, Math.min(this.bodyBytes, bodyWindowBytesMax)),
+    );
   }
 }

@@ -25,6 +25,8 @@ const outputBytesHigh = 256 * 1024;
 /** The same while the blocked writes of all connections exceed `blockedBytesHigh`. */
 const outputBytesLow = 16 * 1024;
 const blockedBytesHigh = 16 * 1024 * 1024;
+/** What the streams of a connection should queue together while memory is scarce. */
+const scarceRoomBytes = 32 * 1024;
 /** The bytes that one stream may send before the next one's turn. */
 const turnBytes = 2 * framePayloadBytesMax;
 
@@ -55,6 +57,8 @@ export class Sender {
   headerListBytesMax = Infinity;
   /** Queued payload bytes of all streams. */
   queuedBytes = 0;
+  /** Payload bytes that have left the queues. */
+  sentBytes = 0;
   /** Bytes of unfinished writes. The connections of a server share one count. */
   blocked = { bytes: 0 };
   readonly #encoder = new HpackEncoder();
@@ -79,6 +83,13 @@ export class Sender {
   /** Output above which payloads stay with their streams, where the layer above counts them. */
   get outputBytesMax(): number {
     return this.blocked.bytes > blockedBytesHigh ? outputBytesLow : outputBytesHigh;
+  }
+
+  /** What a stream's own window takes, up to its share of the next write. */
+  roomOf({ sendWindow, queuedBytes, connection }: Http2Stream): number {
+    const bytes = connection.account.isScarce ? scarceRoomBytes : outputBytesHigh;
+    const share = Math.floor(bytes / (1 + this.#ready.length - this.#readyAt));
+    return Math.max(0, Math.min(sendWindow, share) - queuedBytes);
   }
 
   limitHeaderTable(bytes: number): void {
@@ -147,16 +158,13 @@ export class Sender {
       return;
     }
     const block = new SendBlock(stream.id, prefix, payload, isEnd);
-    if (stream.lastBlock === undefined) {
-      stream.firstBlock = block;
-      stream.sentMs = stream.connection.nowMs;
-    } else {
-      stream.lastBlock.next = block;
-    }
+    if (stream.lastBlock === undefined) stream.firstBlock = block;
+    else stream.lastBlock.next = block;
     stream.lastBlock = block;
     stream.finishing = isEnd;
     stream.queuedBytes += size;
     this.queuedBytes += size;
+    stream.holder.setUnread(stream.queuedBytes);
     this.makeReady(stream);
   }
 
@@ -196,13 +204,14 @@ export class Sender {
     }
   }
 
-  /** Drops the queued data of a closed stream. */
+  /** Drops the queued data of a stream that is closed, or about to be. */
   forget(stream: Http2Stream): void {
     this.queuedBytes -= stream.queuedBytes;
     stream.queuedBytes = 0;
     stream.firstBlock = undefined;
     stream.lastBlock = undefined;
     stream.queuedTrailers = undefined;
+    stream.finishing = false;
   }
 
   writeReset(streamId: number, code: ErrorCode): void {
@@ -306,7 +315,9 @@ export class Sender {
       if (block.done) block = block.next;
     }
     stream.firstBlock = block;
-    if (stream.queuedBytes < before) stream.sentMs = stream.connection.nowMs;
+    stream.sentBytes += before - stream.queuedBytes;
+    this.sentBytes += before - stream.queuedBytes;
+    stream.holder.setUnread(stream.queuedBytes);
     if (block === undefined) this.#queueEmptied(stream);
     else this.makeReady(stream);
     stream.onSent();

@@ -1,8 +1,8 @@
 import type { Duplex } from "node:stream";
+import { ByteAccount } from "../byte-account/index.ts";
 import type { Cancel, Clock } from "../host/index.ts";
 import { type ConnectionHost, type ConnectionOptions, type Http2Connection } from "./connection.ts";
 import { ConnectionSocket, type SocketOwner } from "./connection-socket.ts";
-import { ReceiveBudget } from "./receive-budget.ts";
 
 /** A TCP or unix socket, a TLSSocket, or a test's stream pair. */
 export type DuplexStream = Duplex;
@@ -43,12 +43,19 @@ export class Http2Server {
     for (const socket of sockets) socket.flushSoon();
   };
 
-  constructor(openStream: ConnectionHost["openStream"], options: ConnectionOptions, clock: Clock) {
+  constructor(
+    openStream: ConnectionHost["openStream"],
+    options: ConnectionOptions,
+    clock: Clock,
+    account = new ByteAccount({ clock }),
+  ) {
     this.#clock = clock;
     this.#owner = {
       openStream,
       blocked: { bytes: 0 },
-      options: { ...options, budget: options.budget ?? new ReceiveBudget() },
+      account,
+      longHeads: { bytes: 0 },
+      options,
       nowMs: () => clock.nowMs(),
       enqueue: (socket) => {
         if (this.#dirty.push(socket) === 1) clock.later(this.#flushAll);

@@ -1,5 +1,6 @@
+import type { Holder, HolderOwner } from "../byte-account/index.ts";
 import type { Http2Connection } from "./connection.ts";
-import type { ErrorCode } from "./error-code.ts";
+import { type ErrorCode, errorCode } from "./error-code.ts";
 import type { FieldList } from "./field-list.ts";
 import type { FieldToSend } from "./hpack/encoder.ts";
 import type { RequestHead } from "./request-head.ts";
@@ -16,7 +17,7 @@ import {
  * One request and its response. Subclasses receive through the `on…` methods and send through the
  * others. After the stream has ended, sending does nothing.
  */
-export abstract class Http2Stream {
+export abstract class Http2Stream implements HolderOwner {
   readonly connection: Http2Connection;
   readonly id: number;
   readonly head: RequestHead;
@@ -30,39 +31,30 @@ export abstract class Http2Stream {
   lastBlock: SendBlock | undefined = undefined;
   /** Payload bytes that wait for a window or for the socket. */
   queuedBytes = 0;
+  /** Payload bytes that have left that queue. */
+  sentBytes = 0;
   /** What ends the stream once the queue is empty. */
   queuedTrailers: FieldList | readonly FieldToSend[] | undefined = undefined;
   /** Nothing more will be queued. */
   finishing = false;
   isReady = false;
-  sentMs: number;
 
   // ReceiveWindows maintains the fields for receiving.
   receiveWindow: number;
-  /** The bytes granted to the incoming message. */
-  granted = 0;
-  grantedMs = 0;
-  silentTicks = 0;
-  /** Its grant took too long, and counts against the reserve for slow clients instead. */
-  isOverdue = false;
   /** Received bytes that the layer above has buffered. */
   retained = 0;
   /** The missing bytes of the incoming message. */
   needs = 0;
-  waitsForGrant = false;
   /** Body bytes so far, for content-length. */
   bodyBytes = 0;
-  receivedMs: number;
-  /** Whether a message is incomplete, so that the body timeout applies. */
-  awaitsBody = false;
+  /** Most streams hold nothing, and never get one. */
+  #holder: Holder | undefined = undefined;
 
   constructor(connection: Http2Connection, id: number, head: RequestHead, isEnd: boolean) {
     this.connection = connection;
     this.id = id;
     this.head = head;
     this.openedMs = connection.nowMs;
-    this.receivedMs = this.openedMs;
-    this.sentMs = this.openedMs;
     this.sendWindow = connection.sender.initialWindow;
     this.receiveWindow = connection.windows.initialStreamWindow;
     this.state = isEnd ? streamState.halfClosedRemote : streamState.open;
@@ -84,6 +76,40 @@ export abstract class Http2Stream {
 
   get remoteEnded(): boolean {
     return isRemoteClosed(this.state);
+  }
+
+  /** Its part of the byte account. It is closed with the stream. */
+  get holder(): Holder {
+    this.#holder ??= this.connection.account.open(this);
+    if (this.state === streamState.closed) this.#holder.close();
+    return this.#holder;
+  }
+
+  /** The payload bytes that may be sent now, without waiting long in memory. */
+  get room(): number {
+    return this.connection.sender.roomOf(this);
+  }
+
+  /**
+   * A stream that waits for its whole connection makes progress while that does. So does an upload while
+   * any other of its connection does, because the client chooses which goes first.
+   */
+  get progress(): number | undefined {
+    const { bytesReceived, sender, windows } = this.connection;
+    if (this.isReady) return bytesReceived + sender.sentBytes;
+    if (this.queuedBytes > 0) return this.sentBytes;
+    return this.needs > 0 && this.receiveWindow > 0 ? windows.uploadedBytes : undefined;
+  }
+
+  /** The request may have taken effect, so the code is not CANCEL, after which clientv3 would repeat it. */
+  evict(): void {
+    this.reset(errorCode.enhanceYourCalm);
+    this.onAborted("reset", errorCode.enhanceYourCalm);
+  }
+
+  /** Called when the stream has left its connection's table. */
+  closeHolder(): void {
+    this.#holder?.close();
   }
 
   /** Head, one message and trailers in one go. The bytes are copied. */

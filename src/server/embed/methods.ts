@@ -1,10 +1,10 @@
 // The methods that a member serves: etcd's services, within the audit log, the traffic accounts and tracing.
+import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { type MemoryBudget, type ServiceOptions, type Services, services } from "../rpc/index.ts";
-import type { Traffic } from "../traffic/index.ts";
+import { type ServiceOptions, type Services, services } from "../rpc/index.ts";
 import { openAudit } from "./audit.ts";
-import { requestMemory } from "./request-memory.ts";
+import { openAccount } from "./request-memory.ts";
 import { traced } from "./tracing.ts";
 import { openTraffic, type TrafficHost } from "./traffic.ts";
 
@@ -13,8 +13,7 @@ export interface ServedMethods {
   readonly served: Services;
   /** The same as clients call them. */
   readonly methods: ReadonlyMap<string, MethodHandler>;
-  readonly memory: MemoryBudget;
-  readonly traffic: Traffic;
+  readonly account: ByteAccount;
   readonly closeMethods: () => Promise<unknown>;
 }
 
@@ -25,14 +24,13 @@ export async function openMethods(
 ): Promise<ServedMethods> {
   const { config, run } = deps;
   const audit = run.owned(await openAudit(deps, server));
-  const memory = requestMemory(config);
-  const { traffic, close } = run.owned(await openTraffic(deps, server, memory));
+  const account = openAccount(config, deps.host.clock, deps.log);
+  const { traffic, close } = run.owned(await openTraffic(deps, server, account));
   const served = services(server, {
     ...config,
     ...audit,
     ...options,
-    memory,
-    slices: traffic.slices,
+    account,
     quotas: traffic.quotas,
     watcherUsage: (call, key) => traffic.watcherFlow(call, key),
   });
@@ -42,5 +40,5 @@ export async function openMethods(
     close();
     return Promise.all([endTraces(), audit.close()]);
   };
-  return { served, methods, memory, traffic, closeMethods };
+  return { served, methods, account, closeMethods };
 }

@@ -1,6 +1,7 @@
 // Builds a running member's servers: gRPC, the JSON gateway and plain HTTP. They share one table of
 // methods, one interceptor and one set of counters.
 import { errors } from "../../core/errors/index.ts";
+import type { ByteAccount } from "../../io/byte-account/index.ts";
 import {
   GrpcServer,
   type MethodHandler,
@@ -18,14 +19,17 @@ import {
   type HttpOptions,
   metricsHttp,
 } from "../http/index.ts";
+import { anonymousUsage } from "../load/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { grpcOverheadBytes, type MemoryBudget, requiresLeader } from "../rpc/index.ts";
-import type { Traffic } from "../traffic/index.ts";
+import { grpcOverheadBytes, type Services, requiresLeader } from "../rpc/index.ts";
 import { type ClientHttp, clientHttpOf } from "./client-http.ts";
 import type { Config } from "../config/index.ts";
 import type { ServerMetrics } from "./metrics.ts";
 import { withProfiles } from "../debugging/index.ts";
 import { requestStats } from "./request-stats.ts";
+
+/** About the time of reading and scanning one piece of a long JSON request. */
+const uploadStepMs = 0.25;
 
 export interface Serving {
   readonly grpc: GrpcServer;
@@ -40,8 +44,8 @@ interface ServingDeps {
   readonly server: EtcdMember;
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly metrics: ServerMetrics;
-  readonly memory: MemoryBudget;
-  readonly traffic: Traffic;
+  readonly account: ByteAccount;
+  readonly served: Pick<Services, "scheduler">;
   readonly intercept?: Intercept | undefined;
 }
 
@@ -56,8 +60,7 @@ export function servingOf(deps: ServingDeps): Serving {
   const health = new HealthCounts();
   const httpOptions = { health, metrics: metrics.listener, variables: metrics.variables };
   const grpc = makeGrpc(deps, intercept);
-  const gateway = makeGateway(deps, intercept, grpc);
-  deps.traffic.uploadPauses = () => grpc.uploadPauses + gateway.uploadPauses;
+  const gateway = makeGateway(deps, intercept);
   metrics.feed(server, () => grpc.stats, health);
   return {
     grpc,
@@ -80,7 +83,7 @@ const faultLogger =
     log.error("a request failed unexpectedly", { path: call.path, error });
 
 function makeGrpc(
-  { config, log, methods, metrics, memory }: ServingDeps,
+  { config, log, methods, metrics, account }: ServingDeps,
   intercept: Intercept,
 ): GrpcServer {
   return new GrpcServer({
@@ -92,10 +95,7 @@ function makeGrpc(
     intercept,
     slowCalls: requestStats(config.warningUnaryRequestMs, log, nodeClock),
     maxConcurrentStreams: config.maxConcurrentStreams,
-    waitingAnswerBytesMax: memory.unreadAnswers,
-    waitingStreamBytesMax: memory.unreadStreams,
-    pendingRequestBytesMax: memory.pendingRequests,
-    partialRequestBytesMax: memory.partialRequests,
+    account,
     // A call for a lock or an election may wait for days.
     isShortLived: (path) => path.startsWith("/etcdserverpb."),
     connection: {
@@ -111,13 +111,14 @@ function makeGrpc(
 }
 
 function makeGateway(
-  { config, log, methods, metrics, memory }: ServingDeps,
+  { config, log, methods, metrics, account, served }: ServingDeps,
   intercept: Intercept,
-  { unreadPools }: GrpcServer,
 ): Gateway {
+  // Whose request it is shows only when it has been parsed.
+  const uploads = { usage: anonymousUsage() };
   return new Gateway({
-    unreadPools,
-    uploadBytesMax: memory.jsonRequests,
+    account,
+    later: (step) => served.scheduler.later(uploads, step, uploadStepMs),
     methods,
     counts: metrics.methods,
     maxReceiveBytes: config.maxRequestBytes + grpcOverheadBytes,

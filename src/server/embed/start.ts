@@ -121,7 +121,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const extras = { sha256, watchFailpoints, timeline: times.timeline };
   const { served, closeMethods, ...forClients } = await openMethods(deps, server, extras);
   const intercept = refuseWhileInDoubt(healer, options.intercept);
-  const serving = servingOf({ config, log, server, metrics, intercept, ...forClients });
+  const serving = servingOf({ config, log, server, metrics, intercept, served, ...forClients });
   run.owned(serving.grpc);
   flush = () => serving.grpc.flush();
   logServing(config, log, server);

@@ -1,12 +1,12 @@
 // Wires a member's traffic accounting to the clock, the metrics and the file of limits.
 import { errorText } from "../../base/index.ts";
 import type { TrafficRow } from "../../core/proto/index.ts";
+import type { ByteAccount } from "../../io/byte-account/index.ts";
 import { type Cancel, every, type Host, type Log, readWholeFile } from "../../io/host/index.ts";
 import { threadCpuMs } from "../../io/host/node/index.ts";
 import { type Config, UsageError } from "../config/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { counter, gauge } from "../metrics/index.ts";
-import type { MemoryBudget } from "../rpc/index.ts";
 import { parseLimits, Traffic, trafficTickMs } from "../traffic/index.ts";
 import type { MemberRun } from "./member-run.ts";
 import type { ServerMetrics } from "./metrics.ts";
@@ -28,13 +28,13 @@ export interface TrafficHost {
 export async function openTraffic(
   deps: TrafficHost,
   server: EtcdMember,
-  memory: MemoryBudget,
+  account: ByteAccount,
 ): Promise<{ readonly traffic: Traffic; readonly close: () => void }> {
   const traffic = new Traffic({
     server,
     cpuMs: threadCpuMs,
     activeMs: () => performance.eventLoopUtilization().active,
-    unreadBytesMax: memory.unreadAnswers / 2,
+    account,
   });
   const file = deps.config.limitsFile === "" ? undefined : await followLimits(deps, traffic);
   const rejected = gauge(
@@ -45,12 +45,24 @@ export async function openTraffic(
   deps.metrics.registry.feedValue(rejected.name, () => file?.isRejected() === true);
   const stopTicks = every(deps.host.clock, trafficTickMs, () => traffic.tick());
   addMetrics(deps.metrics, traffic, server);
+  addMemoryMetrics(deps.metrics, account);
   const close = (): void => {
     stopTicks();
     file?.stop();
     traffic.quotas.set([]);
   };
   return { traffic, close };
+}
+
+function addMemoryMetrics({ registry }: ServerMetrics, account: ByteAccount): void {
+  const held = gauge("quorate_request_memory_bytes", "Memory that clients' calls hold.");
+  const resets = counter(
+    "quorate_request_memory_resets_total",
+    "Stalled calls that were reset to free memory.",
+  );
+  registry.add([held, resets]);
+  registry.feedValue(held.name, () => account.bytes + account.cachedBytes);
+  registry.feedValue(resets.name, () => account.evictedCalls);
 }
 
 function addMetrics({ registry }: ServerMetrics, traffic: Traffic, server: EtcdMember): void {

@@ -19,8 +19,6 @@ export interface Exchange {
   readonly isEndless: boolean;
   /** Delivers the body from here on. */
   read(events: BodyEvents): void;
-  /** Announces that up to `bytes` more will be read. HTTP/2 needs this to grant window under pressure. */
-  expect?(bytes: number): void;
   pause(): void;
   resume(): void;
   /** Sends a complete answer. */

@@ -1,14 +1,12 @@
 // One call through the JSON gateway. To a method's handler it looks like a gRPC call.
 import { Code } from "../../core/errors/index.ts";
+import type { ByteAccount, Holder, HolderOwner } from "../../io/byte-account/index.ts";
 import {
-  Backlog,
-  type BacklogPool,
   type CallUsage,
   type CancelReason,
   type Metadata,
   type MethodCounts,
   type Peer,
-  sendBufferBytesHigh,
   type ServerCall,
   type Status,
 } from "../../io/grpc/index.ts";
@@ -25,8 +23,10 @@ const jsonType: HeaderFields = ["Content-Type", "application/json"];
 /** etcd's gateway forwards these gRPC response headers, so we send them too. */
 const answeredFields = [...jsonType, "Grpc-Metadata-Content-Type", "application/grpc"];
 
-/** The estimated size of the JSON for one part of an answer. */
-const partBytesExpected = 384 * 1024;
+/** The bytes of an answer that go into one write. */
+const roomBytes = 64 * 1024;
+/** The estimated size of their JSON. */
+const partBytesExpected = 2 * roomBytes;
 /** With this much unread, every transport reports when it has drained. Less is not counted. */
 const drainedFromBytes = 65 * 1024;
 /** A shorter whole answer is not counted as unread. */
@@ -35,11 +35,10 @@ const countedAnswerBytes = 4096;
 interface CallOptions {
   readonly clock: Clock;
   readonly deadlineMs: number | undefined;
-  /** The pool in which its unread bytes are counted. */
-  readonly pool?: BacklogPool | undefined;
+  readonly account: ByteAccount;
 }
 
-export class GatewayCall implements ServerCall {
+export class GatewayCall implements ServerCall, HolderOwner {
   readonly path: string;
   readonly metadata: Metadata;
   readonly deadlineMs: number | undefined;
@@ -59,7 +58,9 @@ export class GatewayCall implements ServerCall {
   readonly #counts: MethodCounts | undefined;
   readonly #clock: Clock;
   readonly #startedMs: number;
-  readonly #backlog: Backlog | undefined;
+  readonly #account: ByteAccount;
+  /** Most calls hold nothing, and never get one. */
+  #holder: Holder | undefined;
   #unreadBytes = 0;
   /** The answer is whole, and is ended once it has been read. */
   #isFinishing = false;
@@ -83,7 +84,7 @@ export class GatewayCall implements ServerCall {
     this.metadata = new HeaderMetadata(exchange.headers);
     this.deadlineMs = options.deadlineMs;
     this.#clock = options.clock;
-    this.#backlog = options.pool && new Backlog(options.pool);
+    this.#account = options.account;
     this.#startedMs = options.clock.nowMs();
     // No common name: etcd's gateway calls by a connection of its own, without a certificate.
     this.peer = { address: exchange.remoteAddress, commonName: undefined };
@@ -96,16 +97,16 @@ export class GatewayCall implements ServerCall {
     return this.#exchange.waitingBytes;
   }
 
-  get isBacklogged(): boolean {
-    return this.#backlog?.holdsBack(this) === true;
+  get room(): number {
+    return this.#wantsDrain ? 0 : roomBytes;
   }
 
-  afterBacklog(resume: () => void): void {
-    if (!this.ended) this.#backlog!.wait(this, resume);
+  get holder(): Holder {
+    return (this.#holder ??= this.#account.open(this));
   }
 
-  abort(): void {
-    if (!this.ended) this.evict();
+  get progress(): number | undefined {
+    return this.#unreadBytes > 0 ? this.bufferedBytes : undefined;
   }
 
   evict(): void {
@@ -117,11 +118,11 @@ export class GatewayCall implements ServerCall {
     if (this.ended) return;
     const json = toJson(this.#route.response, message);
     this.#countSent(message.length);
+    const isCounted = json.length >= countedAnswerBytes && this.#exchange.whenSent !== undefined;
+    if (isCounted) this.#countUnread(json.length);
     this.#finish(Code.OK);
     this.#exchange.answer(200, answeredFields, json);
-    if (json.length < countedAnswerBytes || this.#exchange.whenSent === undefined) return;
-    this.#countUnread(json.length);
-    this.#exchange.whenSent(() => this.#countUnread(0));
+    if (isCounted) this.#exchange.whenSent!(() => this.#countUnread(0));
   }
 
   send(message: Uint8Array): boolean {
@@ -137,12 +138,13 @@ export class GatewayCall implements ServerCall {
     const { response, responseStream } = this.#route;
     const writer = (this.#writer ??= new JsonWriter(partBytesExpected));
     if (total !== undefined) {
-      this.#countSent(total);
+      this.#countSent(0);
       this.#begin();
       this.#partsLeft = total;
       if (responseStream) writer.json.text(`{"result":`);
       writer.begin(response, total, responseStream);
     }
+    if (this.usage !== undefined) this.usage.sentBytes += part.length;
     writer.push(part);
     this.#partsLeft -= part.length;
     const isLast = this.#partsLeft === 0;
@@ -193,15 +195,15 @@ export class GatewayCall implements ServerCall {
     const { waitingBytes } = this.#exchange;
     if (waitingBytes < drainedFromBytes) return !this.#wantsDrain;
     this.#countUnread(waitingBytes);
-    const isScarce = this.#backlog?.pool.isScarce === true;
-    if (isScarce || waitingBytes > sendBufferBytesHigh) this.#wantsDrain = true;
-    return !this.#wantsDrain;
+    this.#wantsDrain = true;
+    return false;
   }
 
+  /** The holder is closed when the call has ended and all is read. */
   #countUnread(bytes: number): void {
-    if (this.#backlog === undefined || bytes === this.#unreadBytes) return;
-    this.#backlog.countUnread(this, this.#unreadBytes, bytes);
     this.#unreadBytes = bytes;
+    if (bytes === 0 && this.ended) this.#holder?.close();
+    else if (bytes > 0 || this.#holder !== undefined) this.holder.setUnread(bytes);
   }
 
   /** A finished exchange would not report when its bytes have left. */
@@ -239,7 +241,7 @@ export class GatewayCall implements ServerCall {
   #finish(code: number): void {
     this.ended = true;
     this.cancelDeadline?.();
-    this.#backlog?.cancel(this);
+    this.#countUnread(this.#unreadBytes);
     this.onEnd?.();
     this.#counts?.end(code);
     this.#counts?.seconds?.observe((this.#clock.nowMs() - this.#startedMs) / 1000);

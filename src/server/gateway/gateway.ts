@@ -2,6 +2,7 @@
 // v2 as embed/serve.go sets it up).
 import { InvariantError } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
+import { ByteAccount, stalledText } from "../../io/byte-account/index.ts";
 import {
   type MethodCounts,
   type MethodHandler,
@@ -10,7 +11,6 @@ import {
   type ServerCall,
   type Status,
   unknownMethodStatus,
-  type UnreadPools,
 } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { Body } from "./body.ts";
@@ -21,7 +21,7 @@ import { httpStatusOf, statusJson } from "./http-status.ts";
 import { JsonError } from "./json-error.ts";
 import { JsonValues } from "./json-values.ts";
 import { type Route, servedRoutes } from "./routes.ts";
-import { freeUploadBytes, Upload, type UploadHost, Uploads } from "./uploads.ts";
+import { freeUploadBytes, Upload, type UploadHost } from "./uploads.ts";
 
 export interface GatewayOptions {
   /** The methods gRPC serves, by path; what is not here is Unimplemented. */
@@ -30,10 +30,10 @@ export interface GatewayOptions {
   /** The largest request message; etcd: --max-request-bytes and 512 KiB more. */
   readonly maxReceiveBytes: number;
   readonly clock: Clock;
-  /** Bytes of long requests that may be read or wait for their answers. Further ones wait unread. */
-  readonly uploadBytesMax?: number;
-  /** The pools that count unread answers. */
-  readonly unreadPools?: UnreadPools;
+  /** Bounds the memory of all calls. By default the gateway has one of its own. */
+  readonly account?: ByteAccount;
+  /** Runs one step of a long request at its turn. By default that is the next round of the event loop. */
+  readonly later?: (step: () => void) => void;
   /** Runs before each handler, and may refuse the call, as in the gRPC server. */
   readonly intercept?: (call: ServerCall) => Status | undefined;
   /** A handler threw something; the call has failed with Internal. */
@@ -46,29 +46,19 @@ const bodyOverheadBytes = 64 * 1024;
 const longRequestBytes = 1024 * 1024;
 /** Base64 turns three bytes into four. */
 const base64Growth = 4 / 3;
-const uploadBytesDefault = 16 * 1024 * 1024;
-const tooSlow = { code: Code.ResourceExhausted, message: "the request was not sent in time" };
+const stalled = { code: Code.ResourceExhausted, message: stalledText };
 
 export class Gateway {
   readonly #options: GatewayOptions;
   /** Size limit of one request's JSON; checked before any of it is parsed. */
   readonly bodyBytesMax: number;
-  /** The next steps of the long requests that are being parsed. */
-  readonly #waiting: (() => void)[] = [];
   readonly #uploadHost: UploadHost;
 
   constructor(options: GatewayOptions) {
-    const uploads = new Uploads(options.uploadBytesMax ?? uploadBytesDefault, options.clock);
-    this.#uploadHost = { uploads, later: (step) => this.#later(step) };
+    const { clock, account = new ByteAccount({ clock }) } = options;
+    this.#uploadHost = { account, later: options.later ?? ((step) => clock.later(step)) };
     this.#options = options;
     this.bodyBytesMax = Math.ceil(options.maxReceiveBytes * base64Growth) + bodyOverheadBytes;
-  }
-
-  /** Grows whenever an upload has to wait. */
-  get uploadPauses(): number {
-    const { uploads } = this.#uploadHost;
-    if (uploads.isAwaited) uploads.pauses++;
-    return uploads.pauses;
   }
 
   /** Whether a method has this path. */
@@ -103,7 +93,7 @@ export class Gateway {
     });
   }
 
-  /** Parses a request's JSON. Long requests continue in later turns, one per turn. */
+  /** Parses a request's JSON. Long requests continue in later turns. */
   #parse(
     exchange: Exchange,
     upload: Upload | undefined,
@@ -120,7 +110,7 @@ export class Gateway {
         const { done, value } = steps.next();
         if (done !== true) {
           exchange.onGone = () => (isGone = true);
-          return this.#later(goOn);
+          return this.#uploadHost.later(goOn);
         }
         request = value;
       } catch (error) {
@@ -133,17 +123,6 @@ export class Gateway {
     goOn();
   }
 
-  #later(step: () => void): void {
-    this.#waiting.push(step);
-    if (this.#waiting.length > 1) return;
-    const run = (): void => {
-      this.#waiting[0]!();
-      this.#waiting.shift();
-      if (this.#waiting.length > 0) this.#options.clock.later(run);
-    };
-    this.#options.clock.later(run);
-  }
-
   /** A method that takes one request. */
   #serveOne(
     route: Route,
@@ -151,7 +130,7 @@ export class Gateway {
     handler: MethodHandler | undefined,
     request: Uint8Array,
   ): void {
-    const { clock, methods, maxReceiveBytes } = this.#options;
+    const { methods, maxReceiveBytes } = this.#options;
     if (handler === undefined) return call.end(unknownMethodStatus(route.method, methods));
     if (request.length > maxReceiveBytes) {
       return call.end(tooLarge(request.length, maxReceiveBytes));
@@ -161,7 +140,7 @@ export class Gateway {
     const serve = (): void => this.#guarded(call, () => this.#handle(handler, call, request));
     // Parsing a long request has used up this turn, so let waiting work run first.
     if (request.length < longRequestBytes) serve();
-    else clock.after(0, () => call.ended || serve());
+    else this.#uploadHost.later(() => call.ended || serve());
   }
 
   #handle(handler: MethodHandler, call: GatewayCall, request: Uint8Array): void {
@@ -193,14 +172,14 @@ export class Gateway {
     });
     const upload = new Upload(this.#uploadHost, exchange, () => {
       const { onCancel } = call;
-      call.end(tooSlow);
+      call.end(stalled);
       onCancel?.("reset");
     });
     let partialBytes = 0;
     const account = (): void => {
-      if (call.ended || values.heldBytes + partialBytes <= freeUploadBytes) return upload.release();
-      upload.reserve(this.bodyBytesMax);
-      upload.progress();
+      const heldBytes = values.heldBytes + partialBytes;
+      if (heldBytes <= freeUploadBytes) upload.update(0, 0);
+      else upload.update(heldBytes, heldBytes);
     };
     call.onEnd = () => upload.release();
     call.onPause = (paused) => {
@@ -238,13 +217,12 @@ export class Gateway {
   }
 
   #open(route: Route, exchange: Exchange, timeoutMs: number | undefined): GatewayCall {
-    const { clock, counts, unreadPools } = this.#options;
+    const { clock, counts } = this.#options;
     const deadlineMs = timeoutMs === undefined ? undefined : clock.nowMs() + timeoutMs;
-    const pool = route.responseStream ? unreadPools?.streams : unreadPools?.answers;
     const call = new GatewayCall(route, exchange, counts?.get(route.method), {
       clock,
       deadlineMs,
-      pool,
+      account: this.#uploadHost.account,
     });
     if (timeoutMs !== undefined) call.cancelDeadline = clock.after(timeoutMs, () => call.expire());
     return call;
@@ -261,17 +239,17 @@ export class Gateway {
       if (status !== undefined) refuse(exchange, status.code, status.message);
     };
     const account = (heldBytes: number): void => {
-      if (body === undefined || heldBytes <= freeUploadBytes) return upload?.progress();
-      upload ??= new Upload(this.#uploadHost, exchange, () => giveUp(tooSlow));
+      if (body === undefined || Math.max(heldBytes, expected) <= freeUploadBytes) return;
+      upload ??= new Upload(this.#uploadHost, exchange, () => giveUp(stalled));
       exchange.onGone = giveUp;
-      upload.progress();
-      upload.reserve(expected > 0 ? expected : this.bodyBytesMax);
+      // A body of unknown length is taken to be half there.
+      upload.update(heldBytes, expected > 0 ? Math.max(0, expected - heldBytes) : heldBytes);
     };
     const finish = (): void => {
       const whole = body;
       if (whole === undefined) return;
       body = undefined;
-      upload?.complete();
+      upload?.update(whole.length, 0);
       done(whole, upload);
     };
     exchange.read({
@@ -292,7 +270,7 @@ export class Gateway {
       },
       end: finish,
     });
-    account(expected);
+    account(body?.length ?? 0);
   }
 
   #timeoutMs(exchange: Exchange): number | undefined | "invalid" {

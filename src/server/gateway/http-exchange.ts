@@ -42,10 +42,6 @@ export class HttpExchange implements Exchange {
     else this.#response.once("close", done);
   }
 
-  expect(bytes: number): void {
-    (this.#request as { expectBytes?: (bytes: number) => void }).expectBytes?.(bytes);
-  }
-
   pause(): void {
     this.#request.pause();
   }

@@ -4,8 +4,6 @@ import { JsonError, quotedOctet } from "./json-error.ts";
 
 /** Values nested deeper than this are refused; the deepest transaction etcd takes has 400 levels. */
 const jsonDepthMax = 1000;
-/** After this many bytes have arrived, the announced length is trusted. */
-const trustLengthFromBytes = 128 * 1024;
 
 const State = {
   value: 0,
@@ -84,8 +82,7 @@ export class JsonValues {
 
   /** Chooses the buffer size. An announced length alone must not allocate memory. */
   #capacityFor(bytes: number): number {
-    const isTrusted = bytes > trustLengthFromBytes && bytes <= this.#expectedBytes;
-    return isTrusted ? this.#expectedBytes : 2 * bytes;
+    return bytes <= this.#expectedBytes ? Math.min(this.#expectedBytes, 3 * bytes) : 2 * bytes;
   }
 
   /** Bytes of a value that is not whole yet. */

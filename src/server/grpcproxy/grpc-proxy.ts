@@ -1,5 +1,6 @@
 // The proxy's sockets: gRPC and HTTP on one address, as a member has them.
 import { formatDuration } from "../../base/index.ts";
+import { ByteAccount } from "../../io/byte-account/index.ts";
 import { GrpcServer, type MethodCounts, observeEnd, type ServerCall } from "../../io/grpc/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import {
@@ -17,7 +18,6 @@ import { coalescedRenewals, keepAlivePath } from "./renewals.ts";
 import type { Upstream } from "./upstream.ts";
 import { ClientStream } from "./watch/client-stream.ts";
 import { WatchGroups } from "./watch/groups.ts";
-import { UnreadEvents } from "./watch/unread-events.ts";
 import { watchPath } from "./watch/upstream-stream.ts";
 
 export interface GrpcProxyOptions {
@@ -30,8 +30,8 @@ export interface GrpcProxyOptions {
   readonly callLog?: Log | undefined;
   /** If set, MemberList names all registered proxies. */
   readonly registration?: Registration | undefined;
-  /** Counts the watch responses that clients have not read. */
-  readonly unreadEvents?: UnreadEvents;
+  /** Bounds what clients have not read. */
+  readonly account?: ByteAccount;
   readonly http: RequestListener;
   readonly clock: Clock;
   readonly tls?: ServerTls | undefined;
@@ -65,8 +65,14 @@ export class GrpcProxy {
     } = options;
     const nowMs = (): number => clock.nowMs();
     const methods = forwardingMethods({ channel, nowMs, sendBytesMax });
-    const unread = options.unreadEvents ?? new UnreadEvents(clock);
-    const watching = { upstream, clock, unread, groups: new WatchGroups(upstream, meters) };
+    const account = options.account ?? new ByteAccount({ clock });
+    const watching = {
+      upstream,
+      clock,
+      account,
+      blocked: new Set<object>(),
+      groups: new WatchGroups(upstream, meters),
+    };
     methods.set(watchPath, { kind: "stream", open: (call) => new ClientStream(watching, call) });
     methods.set(keepAlivePath, coalescedRenewals({ upstream, clock, meters }));
     const { registration, methodCounts, callLog } = options;
@@ -80,6 +86,7 @@ export class GrpcProxy {
       ...(callLog && { intercept: (call) => logCall(call, clock, callLog) }),
       maxReceiveBytes: receiveBytesMax,
       clock,
+      account,
       gunzip,
       maxConcurrentStreams: options.maxConcurrentStreams,
       connection: { keepalive: { ...options.keepalive, permitWithoutStream: false } },

@@ -16,6 +16,14 @@ import type { MemberState } from "./member-state.ts";
 
 type Guarded = Pick<MemberState, "member" | "log" | "options" | "memberId" | "isOverQuota">;
 
+/** A request, decoded and as it came. `RaftLoop.propose` describes the rest. */
+interface ClientWrite<Request> {
+  readonly request: Request;
+  readonly bytes: Uint8Array;
+  readonly info?: AuthInfo | undefined;
+  readonly sinceMs?: number | undefined;
+}
+
 export class GuardedWrites {
   readonly #server: Guarded;
 
@@ -25,29 +33,28 @@ export class GuardedWrites {
 
   /** Proposes a put that the quota allows; else raises the alarm and refuses. */
   put(
-    request: PutRequest,
-    bytes: Uint8Array,
+    { request, bytes, info, sinceMs }: ClientWrite<PutRequest>,
     settle: (outcome: Settled) => void,
-    info?: AuthInfo,
   ): void {
     if (this.#server.isOverQuota(putCost(request.key, request.value))) return this.#noSpace(settle);
-    this.#server.member.propose("put", bytes, settle, info);
+    this.#server.member.propose("put", bytes, settle, info, sinceMs);
   }
 
   txn(
-    request: TxnRequest,
-    bytes: Uint8Array,
+    { request, bytes, info, sinceMs }: ClientWrite<TxnRequest>,
     settle: (outcome: Settled) => void,
-    info?: AuthInfo,
   ): void {
     const cost = putBytes(request);
     if (cost > 0 && this.#server.isOverQuota(cost)) return this.#noSpace(settle);
-    this.#server.member.propose("txn", bytes, settle, info);
+    this.#server.member.propose("txn", bytes, settle, info, sinceMs);
   }
 
-  grantLease(bytes: Uint8Array, settle: (outcome: Settled) => void, info?: AuthInfo): void {
+  grantLease(
+    { bytes, info, sinceMs }: Omit<ClientWrite<unknown>, "request">,
+    settle: (outcome: Settled) => void,
+  ): void {
     if (this.#server.isOverQuota(leaseGrantBytes)) return this.#noSpace(settle);
-    this.#server.member.propose("leaseGrant", bytes, settle, info);
+    this.#server.member.propose("leaseGrant", bytes, settle, info, sinceMs);
   }
 
   #noSpace(settle: (outcome: Settled) => void): void {

@@ -1,4 +1,4 @@
-// Estimates the memory of an answer before it is made, for admission.
+// Estimates the memory of an answer before it is made.
 import { emptyBytes, equalBytes } from "../../base/index.ts";
 import { KeyState, rangeEndOf, SlicedSort, type Store } from "../../core/mvcc/index.ts";
 import {
@@ -13,7 +13,7 @@ import {
 import type { EtcdMember } from "../member/index.ts";
 import { wholeBytesMax } from "./large-answer.ts";
 
-/** A write's answer holds no more than this (`heldBytesDefault`). */
+/** A write's answer holds no more than this (`cachedBytesDefault`). */
 const heldBytesMax = 32 * 1024 * 1024;
 /** The records of longer ranges are extrapolated from this many. */
 const sampledKeys = 64;
@@ -89,7 +89,7 @@ function currentUpdateOf(
   return state.main === targetUnion.value ? put.value : undefined;
 }
 
-/** A shorter sort, such as a lock's search for its owner, is not worth an admission. */
+/** A shorter sort, such as a lock's search for its owner, is not worth counting. */
 function longSortBytes(store: Store, range: RangeRequest): number {
   const bytes = SlicedSort.bytesNeeded(store, range);
   if (bytes === 0 || range.sortTarget !== SortTarget.VALUE)
@@ -100,17 +100,17 @@ function longSortBytes(store: Store, range: RangeRequest): number {
 }
 
 /**
- * Estimates the bytes of a writing transaction's response. Short ones may count as nothing, unless the
- * client `isBacklogged` with answers that it has not read.
+ * Estimates the bytes of a writing transaction's response. Short ones may count as nothing, unless memory
+ * `isScarce`.
  */
 export function txnAnswerBytes(
   { store, member }: EtcdMember,
   txn: TxnRequest,
-  isBacklogged: boolean,
+  isScarce: boolean,
 ): number {
-  const updated = isBacklogged ? undefined : currentUpdateOf(store, txn);
+  const updated = isScarce ? undefined : currentUpdateOf(store, txn);
   if (updated !== undefined) return updated.value.length > wholeBytesMax ? updated.value.length : 0;
-  const isBusy = isBacklogged || member.pendingProposals > uncheckedProposalsMax;
+  const isBusy = isScarce || member.pendingProposals > uncheckedProposalsMax;
   const bytesOf = (operations: readonly RequestOp[], isNested: boolean): number => {
     const checksKeys = isBusy || isNested || operations.length > uncheckedKeysMax;
     let bytes = 0;

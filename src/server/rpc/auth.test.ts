@@ -46,10 +46,10 @@ import {
   type PutRequest,
   type TxnRequest,
 } from "../../core/proto/index.ts";
-import type { ServerCall } from "../../io/grpc/index.ts";
 import type { PasswordDone } from "../member/index.ts";
 import { leadingServer, type TestServer } from "../member/member.fixture.ts";
 import { type Services, services } from "./index.ts";
+import { invoke } from "./call.fixture.ts";
 
 const noBytes = new Uint8Array(0);
 const bytes = encodeUtf8;
@@ -125,8 +125,7 @@ const alice = (): Who => ({ token: aliceToken });
 function begin(path: string, request: Uint8Array, who: Who, commonName?: string): OneCall {
   const call = new OneCall(path, who, commonName);
   const handler = all.methods.get(path)!;
-  if (handler.kind === "unary") handler.handle(call as unknown as ServerCall, request);
-  else handler.open(call as unknown as ServerCall).message(request);
+  invoke(handler, call, request);
   return call;
 }
 
@@ -459,11 +458,12 @@ test("a stream of keys ends when users change while it is read", () => {
   call.takesMore = false;
   const handler = all.methods.get(call.path)!;
   assert.ok(handler.kind === "stream");
-  handler.open(call as unknown as ServerCall).message(range("r", "s"));
+  invoke(handler, call, range("r", "s"));
   test_.clock.settle();
   assert.deepEqual([call.messages.length, call.ended], [1, false]);
   auth("RoleAdd", encodeAuthRoleAddRequest(makeAuthRoleAddRequest({ name: "new" })), root());
   call.onDrain!();
+  test_.clock.settle();
   assert.match(call.status!.message, /revision of auth store is old/);
 });
 

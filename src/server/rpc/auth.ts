@@ -1,6 +1,7 @@
 // etcdserverpb.Auth: logging in, users and roles. All of it goes through the log, reads too.
 import { EtcdError } from "../../core/errors/index.ts";
 import {
+  type AuthenticateRequest,
   decodeAuthDisableRequest,
   decodeAuthEnableRequest,
   decodeAuthenticateRequest,
@@ -21,8 +22,8 @@ import {
   type InternalRaftRequestRequestCase,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
+import type { Job } from "../load/index.ts";
 import type { Settled } from "../member/index.ts";
-import { CallTurns } from "./call-turns.ts";
 import { fail, type RpcContext, unary } from "./context.ts";
 import { identify } from "./identity.ts";
 import { replying } from "./large-answer.ts";
@@ -51,12 +52,8 @@ const rows: readonly Row[] = [
   ["RoleRevokePermission", "authRoleRevokePermission", decodeAuthRoleRevokePermissionRequest],
 ];
 
-/** Further logins wait. A few more than bcrypt has threads, because each also waits for the log. */
-const loginsMax = 8;
-
 export function authMethods(context: RpcContext): [string, MethodHandler][] {
   const { member, authenticator } = context.server;
-  const logins = new CallTurns(loginsMax);
   const methods = rows.map(([method, kind, decode]): [string, MethodHandler] => [
     `/etcdserverpb.Auth/${method}`,
     unary(context, decode, (call, _request, bytes) => {
@@ -68,12 +65,7 @@ export function authMethods(context: RpcContext): [string, MethodHandler][] {
     [
       "/etcdserverpb.Auth/Authenticate",
       unary(context, decodeAuthenticateRequest, (call, request) => {
-        logins.take(call, request.name, (endTurn) =>
-          authenticator.authenticate(request, (outcome) => {
-            settling(context, call)(outcome);
-            endTurn();
-          }),
-        );
+        context.scheduler.start(call, loggingIn(context, call, request));
       }),
     ],
     [
@@ -91,6 +83,17 @@ export function authMethods(context: RpcContext): [string, MethodHandler][] {
       }),
     ],
   ];
+}
+
+function* loggingIn(context: RpcContext, call: ServerCall, request: AuthenticateRequest): Job {
+  const { logins } = context.scheduler;
+  if (!logins.admits(call)) yield logins.enqueue;
+  logins.take(1);
+  // bcrypt goes on even if the client leaves.
+  context.server.authenticator.authenticate(request, (outcome) => {
+    logins.release(1);
+    settling(context, call)(outcome);
+  });
 }
 
 /** Like `replying`, but also handles errors from before the proposal. */

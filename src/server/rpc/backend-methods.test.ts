@@ -9,9 +9,10 @@ import {
   makeHealthCheckRequest,
   ServingStatus,
 } from "../../core/proto/index.ts";
-import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
+import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { BackendDone, DurableBackend } from "../member/index.ts";
 import { services } from "./index.ts";
+import { invoke } from "./call.fixture.ts";
 
 /** A call that records what it is sent. */
 class KeptCall {
@@ -49,8 +50,7 @@ function defragmenting(stopsOnDefrag: boolean) {
   const call = (path: string, request: Uint8Array): KeptCall => {
     const kept = new KeptCall();
     const handler = methods.get(path) as MethodHandler;
-    if (handler.kind === "unary") handler.handle(kept as unknown as ServerCall, request);
-    else handler.open(kept as unknown as ServerCall).message(request);
+    invoke(handler, kept, request);
     return kept;
   };
   const watching = call(

@@ -10,6 +10,7 @@ import {
   makeSnapshotResponse,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
+import type { Job } from "../load/index.ts";
 import {
   type BackendCopy,
   defragmentedFields,
@@ -21,6 +22,7 @@ import {
 import { fail, type RpcContext, serverStream, unary } from "./context.ts";
 import type { HealthService } from "./health.ts";
 import { requireAdmin } from "./identity.ts";
+import { drained, fits, memory } from "./waits.ts";
 
 /** Four times etcd's blob size. Every client accepts it, and it needs fewer messages. */
 const blobBytes = 128 * 1024;
@@ -28,8 +30,6 @@ const blobBytes = 128 * 1024;
 const blobTag = 0x1a;
 /** Time for health watchers to switch members before a defragmentation begins. */
 const leaveTakingMs = 50;
-/** Blobs sent per event loop iteration while nobody writes. Otherwise it is one. */
-const blobsPerSlice = 2;
 
 export const backendMethods = (
   context: RpcContext,
@@ -78,131 +78,81 @@ function runDefragment(
   });
 }
 
-function snapshot(context: RpcContext, sha256: () => Digest): MethodHandler {
-  const begin = (call: ServerCall): void => {
-    const { server } = context;
-    const { durable } = server.backend;
-    durable.snapshot((copy) => {
-      if (copy instanceof Error) return fail(context, call, copy);
-      if (call.ended) return copy.close();
-      new SnapshotCall(context, call, copy, sha256()).run();
-    });
-  };
-  return serverStream(context, (call, bytes) => {
+const snapshot = (context: RpcContext, sha256: () => Digest): MethodHandler =>
+  serverStream(context, (call, bytes) => {
     decodeSnapshotRequest(bytes);
     requireAdmin(context, call);
-    begin(call);
+    context.server.backend.durable.snapshot((copy) => {
+      if (copy instanceof Error) return fail(context, call, copy);
+      if (call.ended) return copy.close();
+      context.scheduler.startNow(call, sendingSnapshot(context, call, copy, sha256()));
+    });
   });
-}
 
 /** Streams one snapshot as fast as the client reads it, and closes the copy however the call ends. */
-class SnapshotCall {
-  readonly #context: RpcContext;
-  readonly #call: ServerCall;
-  readonly #copy: BackendCopy;
-  readonly #digest: Digest;
-  readonly #version: string;
-  readonly #startMs: number;
-  readonly #pace: SnapshotPace;
-  #pauseMs = 0;
-
-  constructor(context: RpcContext, call: ServerCall, copy: BackendCopy, digest: Digest) {
-    this.#context = context;
-    this.#call = call;
-    this.#copy = copy;
-    this.#digest = digest;
-    const { clock, member } = context.server;
-    this.#startMs = clock.nowMs();
-    this.#pace = new SnapshotPace(() => member, clock);
-    this.#version = context.server.storageVersion ?? "";
-    call.onCancel = () => copy.close();
-    this.#log("sending database snapshot to client", this.#fields());
-  }
-
-  #log(line: string, fields: Record<string, number | string>): void {
-    this.#context.server.log.info(line, fields);
-  }
-
-  #fields(): Record<string, number | string> {
-    const { size } = this.#copy;
-    return {
-      "total-bytes": size,
-      size: humanSize(size),
-      "storage-version": this.#version,
-    };
-  }
-
-  /** All snapshots share the time of large reads. */
-  run(): void {
-    this.#context.pace.later(() => this.#sliceOrFail(), this.#call);
-  }
-
-  #sliceOrFail(): void {
-    try {
-      this.#slice();
-    } catch (error) {
-      this.#copy.close();
-      fail(this.#context, this.#call, error);
+function* sendingSnapshot(
+  context: RpcContext,
+  call: ServerCall,
+  copy: BackendCopy,
+  digest: Digest,
+): Job {
+  const { clock, log, member, storageVersion: version = "" } = context.server;
+  const startMs = clock.nowMs();
+  const { size } = copy;
+  const fields = { "total-bytes": size, size: humanSize(size), "storage-version": version };
+  const pace = new SnapshotPace(() => member, clock);
+  log.info("sending database snapshot to client", fields);
+  try {
+    while (copy.remaining > 0) {
+      yield (task) => {
+        if (!copy.prefetch(() => task.resume())) task.resume();
+      };
+      while (!fits(context, call, blobBytes)) yield memory(call, blobBytes);
+      const blob = copy.next(blobBytes);
+      digest.update(blob);
+      if (!sendBlob(call, blob, { remainingBytes: copy.remaining, version })) yield drained(call);
+      const pauseMs = pace.pauseMs();
+      if (pauseMs > 0) yield (task) => clock.after(pauseMs, () => task.resume());
     }
+  } finally {
+    copy.close();
   }
+  // The SHA-256 of everything before goes last; etcdctl appends it to the file.
+  const sum = digest.digest();
+  log.info("sending database sha256 checksum to client", {
+    "total-bytes": size,
+    "checksum-size": sum.length,
+  });
+  sendBlob(call, sum, { remainingBytes: 0, version });
+  const tookMs = clock.nowMs() - startMs;
+  member.meters.snapshotSeconds.observe(tookMs / 1000);
+  log.info("successfully sent database snapshot to client", {
+    ...fields,
+    took: formatDuration(tookMs),
+  });
+  call.end({ code: Code.OK, message: "" });
+}
 
-  #slice(): void {
-    const blobs = this.#pauseMs > 0 ? 1 : blobsPerSlice;
-    for (let sent = 0; sent < blobs; sent++) {
-      if (this.#call.ended) return this.#copy.close();
-      if (this.#call.isBacklogged === true) return this.#call.afterBacklog!(() => this.run());
-      if (this.#copy.prefetch(() => this.run())) return;
-      const blob = this.#copy.next(blobBytes);
-      if (blob.length === 0) return this.#finish();
-      this.#digest.update(blob);
-      if (this.#send(blob)) continue;
-      this.#call.onDrain = () => this.#resume();
-      return;
-    }
-    this.#resume();
+/** Sends the message in three parts, so that the blob is copied only once, into frames. */
+function sendBlob(
+  call: ServerCall,
+  blob: Uint8Array,
+  { remainingBytes, version }: { readonly remainingBytes: number; readonly version: string },
+): boolean {
+  if (call.sendPart === undefined) {
+    return call.send(
+      encodeSnapshotResponse(makeSnapshotResponse({ remainingBytes, version, blob })),
+    );
   }
-
-  #resume(): void {
-    this.#call.onDrain = undefined;
-    const { clock } = this.#context.server;
-    this.#pauseMs = this.#pace.pauseMs();
-    if (this.#pauseMs === 0) this.run();
-    else clock.after(this.#pauseMs, () => this.run());
-  }
-
-  /** Sends the message in three parts, so that the blob is copied only once, into frames. */
-  #send(blob: Uint8Array): boolean {
-    const call = this.#call;
-    const fields = { remainingBytes: this.#copy.remaining, version: this.#version };
-    if (call.sendPart === undefined) {
-      return call.send(encodeSnapshotResponse(makeSnapshotResponse({ ...fields, blob })));
-    }
-    // Fields go in the order of their numbers, so the version comes last.
-    const { remainingBytes, version } = fields;
-    const before = encodeSnapshotResponse(makeSnapshotResponse({ remainingBytes }));
-    const after = encodeSnapshotResponse(makeSnapshotResponse({ version }));
-    const head = new Uint8Array(before.length + 1 + sizeCount(blob.length));
-    head.set(before);
-    head[before.length] = blobTag;
-    writeCount(blob.length, head, before.length + 1);
-    call.sendPart(head, head.length + blob.length + after.length);
-    if (after.length === 0) return call.sendPart(blob);
-    call.sendPart(blob);
-    return call.sendPart(after);
-  }
-
-  /** The SHA-256 of everything before goes last; etcdctl appends it to the file. */
-  #finish(): void {
-    const digest = this.#digest.digest();
-    const fields = { "total-bytes": this.#copy.size, "checksum-size": digest.length };
-    this.#log("sending database sha256 checksum to client", fields);
-    this.#send(digest);
-    this.#copy.close();
-    const { clock, member } = this.#context.server;
-    const tookMs = clock.nowMs() - this.#startMs;
-    member.meters.snapshotSeconds.observe(tookMs / 1000);
-    const took = formatDuration(tookMs);
-    this.#log("successfully sent database snapshot to client", { ...this.#fields(), took });
-    this.#call.end({ code: Code.OK, message: "" });
-  }
+  // Fields go in the order of their numbers, so the version comes last.
+  const before = encodeSnapshotResponse(makeSnapshotResponse({ remainingBytes }));
+  const after = encodeSnapshotResponse(makeSnapshotResponse({ version }));
+  const head = new Uint8Array(before.length + 1 + sizeCount(blob.length));
+  head.set(before);
+  head[before.length] = blobTag;
+  writeCount(blob.length, head, before.length + 1);
+  call.sendPart(head, head.length + blob.length + after.length);
+  if (after.length === 0) return call.sendPart(blob);
+  call.sendPart(blob);
+  return call.sendPart(after);
 }

@@ -26,7 +26,6 @@ import {
   makeMoveLeaderRequest,
   makeRangeRequest,
 } from "../../core/proto/index.ts";
-import type { ServerCall } from "../../io/grpc/index.ts";
 import {
   leadingServer,
   type TestServer,
@@ -34,6 +33,7 @@ import {
   testServer,
 } from "../member/member.fixture.ts";
 import { monitorLeader, services } from "./index.ts";
+import { invoke } from "./call.fixture.ts";
 
 const noBytes = new Uint8Array(0);
 const ok = { code: 0, message: "" };
@@ -67,8 +67,7 @@ function call(test: TestServer, path: string, request: Uint8Array = noBytes): He
     },
   };
   const handler = all.methods.get(`/etcdserverpb.${path}`)!;
-  if (handler.kind === "unary") handler.handle(one as unknown as ServerCall, request);
-  else handler.open(one as unknown as ServerCall).message(request);
+  invoke(handler, one, request);
   test.clock.settle();
   return heard;
 }

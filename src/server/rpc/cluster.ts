@@ -26,7 +26,6 @@ import { peerUrls } from "../../base/index.ts";
 import { fail, headerOf, type RpcContext, unary } from "./context.ts";
 import { requireAdmin, requireUser, tokenOf } from "./identity.ts";
 import { replyBytes } from "./large-answer.ts";
-import { replyInSteps } from "./list-answer.ts";
 
 const messageOf = (member: Member): MemberMessage =>
   makeMember({
@@ -65,20 +64,18 @@ export const clusterMethods = (context: RpcContext): [string, MethodHandler][] =
   ["/etcdserverpb.Cluster/MemberPromote", promote(context)],
 ];
 
-/** The fields of a MemberListResponse after its header. */
-function* memberFields(members: readonly MemberMessage[]): Generator<Uint8Array, void> {
-  for (const one of members)
-    yield encodeMemberListResponse(makeMemberListResponse({ members: [one] }));
-}
-
 const list = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberListRequest, (call, { linearizable }) => {
     const { server } = context;
     const answer = (): void => {
       requireUser(context, call);
-      replyInSteps(context, call, memberFields(server.cluster.members().map(messageOf)), {
-        revision: 0,
-      });
+      const members = server.cluster.members().map(messageOf);
+      const header = headerOf(context, 0);
+      replyBytes(
+        context,
+        call,
+        encodeMemberListResponse(makeMemberListResponse({ header, members })),
+      );
     };
     if (!linearizable) return answer();
     server.member.readIndex((error) => {

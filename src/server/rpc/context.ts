@@ -1,5 +1,5 @@
 // What every service of a member needs, and how a unary handler answers.
-import { errorText } from "../../base/index.ts";
+import { errorText, InvariantError } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import {
   MalformedError,
@@ -7,37 +7,31 @@ import {
   type ResponseHeader,
   serviceDescriptors,
 } from "../../core/proto/index.ts";
+import { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
+import { Scheduler } from "../load/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { Admission } from "./admission.ts";
-import { memoryBudget } from "./memory-budget.ts";
-import { ReadPace } from "./read-pace.ts";
-import { TimeSlices } from "./time-slices.ts";
 
 export interface ServerContext {
   readonly server: EtcdMember;
 }
 
 export interface RpcContext extends ServerContext {
-  readonly slices: TimeSlices;
-  /** Schedules large reads and answers. */
-  readonly pace: ReadPace;
-  /** Reads of one key take turns here, but only after long values have filled a round. */
-  readonly keyPace: ReadPace;
-  /** Large answers wait here before they are made. */
-  readonly admission: Admission;
+  readonly scheduler: Scheduler;
+  readonly account: ByteAccount;
 }
 
 export const contextOf = (
   server: EtcdMember,
-  memory = memoryBudget(),
-  slices = new TimeSlices(server.clock),
+  account = new ByteAccount({ clock: server.clock }),
 ): RpcContext => ({
   server,
-  slices,
-  admission: new Admission(memory.largeAnswers, server.clock),
-  pace: new ReadPace(slices),
-  keyPace: new ReadPace(slices),
+  account,
+  scheduler: new Scheduler({
+    clock: server.clock,
+    isNearBacklog: () => server.isNearBacklog,
+    fail: (call, error) => fail({ server }, call, error),
+  }),
 });
 
 /** Header with the current revision, as most responses carry. */
@@ -49,9 +43,14 @@ export const headerOf = ({ server }: ServerContext, revision?: number): Response
     raftTerm: server.member.term,
   });
 
-/** Ends the call with an error. An etcd error keeps its status; any other is logged and sent as Unknown. */
+/**
+ * Ends the call with an error. An etcd error keeps its status; any other is logged and sent as Unknown.
+ * @throws a failed assertion, because a member that contradicts itself must stop
+ */
 export function fail(context: ServerContext, call: ServerCall, error: unknown): void {
   if (error instanceof EtcdError) return call.end(error);
+  // The files of a member that has stopped are closed under the reads that were still going on.
+  if (error instanceof InvariantError && !context.server.member.isStopped) throw error;
   if (error instanceof MalformedError) {
     const what = isStreaming(call.path)
       ? "failed to unmarshal the received message"

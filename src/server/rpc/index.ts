@@ -1,6 +1,8 @@
 // server/rpc: etcd's gRPC services on a running member. A service checks the shape of a request, asks
 // the member, and encodes the answer. It keeps no state of the cluster.
+import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
+import type { Scheduler } from "../load/index.ts";
 import type { Digest, EtcdMember } from "../member/index.ts";
 import type { Timeline } from "../revision-times/index.ts";
 import { authMethods } from "./auth.ts";
@@ -8,7 +10,6 @@ import { backendMethods } from "./backend-methods.ts";
 import { clusterMethods } from "./cluster.ts";
 import { electionMethods, lockMethods } from "./concurrency/index.ts";
 import { contextOf, headerOf } from "./context.ts";
-import { EventPace } from "./event-pace.ts";
 import { HealthService } from "./health.ts";
 import { historyMethods } from "./history.ts";
 import { watchRefusal } from "./identity.ts";
@@ -17,27 +18,22 @@ import { LateTokens } from "./late-tokens.ts";
 import { LeaderStreams } from "./leader-streams.ts";
 import { leaseMethods } from "./lease.ts";
 import { LearnerGate } from "./learner-gate.ts";
-import { LongRuns } from "./long-runs.ts";
 import { maintenanceMethods } from "./maintenance.ts";
-import type { MemoryBudget } from "./memory-budget.ts";
 import { OpenCalls } from "./open-calls.ts";
-import type { TimeSlices } from "./time-slices.ts";
-import { WatchService } from "./watch.ts";
+import { watchMethods } from "./watch-call.ts";
 import type { WatchFailpoints, WatchServiceOptions } from "./watch-options.ts";
 
 export { fail, headerOf } from "./context.ts";
 export { ownPeer, requireAdmin, tokenOf, userNameOf } from "./identity.ts";
-export { budgetBytesFor, type MemoryBudget, memoryBudget } from "./memory-budget.ts";
 export { monitorLeader } from "./leader-monitor.ts";
-export { TimeSlices } from "./time-slices.ts";
 export type { WatchFailpoints } from "./watch-options.ts";
 export { requiresLeader } from "./leader-streams.ts";
 
 export interface Services {
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly health: HealthService;
-  readonly watch: WatchService;
   readonly openCalls: OpenCalls;
+  readonly scheduler: Scheduler;
   /**
    * Ends the streams whose callers require a leader: watches, keepalives and observers of elections. To
    * be called when three polls in a row, an election timeout apart, saw none (monitorLeader in
@@ -50,8 +46,8 @@ export interface ServiceOptions extends KvOptions {
   /** The gate StopGRPCServiceOnDefrag. */
   readonly stopsOnDefrag?: boolean;
   readonly sha256: () => Digest;
-  readonly memory?: MemoryBudget;
-  readonly slices?: TimeSlices;
+  /** The account that the servers charge. */
+  readonly account?: ByteAccount;
   readonly watcherUsage?: WatchServiceOptions["usageOf"];
   readonly watchFailpoints?: WatchFailpoints | undefined;
   /** The times of revisions, where the member records them. */
@@ -65,10 +61,11 @@ export const grpcOverheadBytes = 512 * 1024;
 
 /** Returns this member's methods by path. All other paths are Unimplemented. */
 export function services(server: EtcdMember, options: ServiceOptions): Services {
-  const context = contextOf(server, options.memory, options.slices);
+  const context = contextOf(server, options.account);
   const health = new HealthService(context);
   const leaderStreams = new LeaderStreams();
-  const watch = new WatchService({
+  const watch = watchMethods({
+    ...context,
     hub: server.hub,
     currentRevision: () => server.store.currentRevision,
     header: (revision) => headerOf(context, revision),
@@ -76,18 +73,14 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
     leaderStreams,
     fragmentBytesMax: options.maxRequestBytes + grpcOverheadBytes,
     failpoints: options.watchFailpoints,
-    pace: context.pace,
-    eventPace: new EventPace(context.slices),
     usageOf: options.watcherUsage,
-    heldBytesMax: options.memory && options.memory.unreadStreams / 2,
-    longRuns: options.memory && new LongRuns(options.memory.unreadStreams, server.clock),
     countRanges: (count) => (server.store.counts.ranges += count),
   });
   const openCalls = new OpenCalls(server.clock);
   const late = new LateTokens(context);
   const guarded = [
     ...kvMethods(context, options),
-    ...watch.methods(),
+    ...watch,
     ...leaseMethods(context, leaderStreams),
     ...clusterMethods(context),
     ...authMethods(context),
@@ -112,8 +105,8 @@ export function services(server: EtcdMember, options: ServiceOptions): Services 
   return {
     methods,
     health,
-    watch,
     openCalls,
+    scheduler: context.scheduler,
     endStreamsRequiringLeader: () => leaderStreams.endAll(),
   };
 }

@@ -1,9 +1,10 @@
 // etcdserverpb.Lease. Granting and revoking go through the log; only the leader, the primary lessor,
 // renews and knows how much time is left.
 import { type Id64, id64High, id64Low } from "../../base/index.ts";
-import { checkLeaseRead } from "../../core/apply/index.ts";
+import { checkLeaseRead, encodeHead } from "../../core/apply/index.ts";
 import type { AuthInfo } from "../../core/auth/index.ts";
 import { EtcdError, errors } from "../../core/errors/index.ts";
+import { PiecedWriter } from "../../core/mvcc/index.ts";
 import {
   decodeLeaseGrantRequest,
   decodeLeaseLeasesRequest,
@@ -12,20 +13,24 @@ import {
   encodeLeaseGrantRequest,
   encodeLeaseLeasesResponse,
   encodeLeaseTimeToLiveResponse,
+  type LeaseGrantRequest,
+  type LeaseRevokeRequest,
+  type LeaseTimeToLiveRequest,
   type LeaseTimeToLiveResponse,
   makeLeaseLeasesResponse,
   makeLeaseStatus,
   makeLeaseTimeToLiveResponse,
 } from "../../core/proto/index.ts";
-import type { MethodHandler } from "../../io/grpc/index.ts";
+import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
+import type { Job } from "../load/index.ts";
 import type { LeaseTime, EtcdMember } from "../member/index.ts";
-import type { Permit } from "./admission.ts";
-import { fail, type RpcContext, unary } from "./context.ts";
+import { type RpcContext, unary } from "./context.ts";
 import { requireUser } from "./identity.ts";
 import { KeepAliveStream } from "./keep-alive.ts";
-import { replyInSteps, whenListable } from "./list-answer.ts";
 import type { LeaderStreams } from "./leader-streams.ts";
-import { replying } from "./large-answer.ts";
+import { replyLarge } from "./large-answer.ts";
+import { propose, type WriteKind } from "./proposals.ts";
+import { awaited, charge } from "./waits.ts";
 
 export const leaseMethods = (
   context: RpcContext,
@@ -47,22 +52,32 @@ function freshLeaseId(context: RpcContext): Id64 {
   }
 }
 
-const grant = (context: RpcContext): MethodHandler =>
-  unary(context, decodeLeaseGrantRequest, (call, request, bytes) => {
+function grant(context: RpcContext): MethodHandler {
+  const kind: WriteKind<LeaseGrantRequest> = {
+    decode: decodeLeaseGrantRequest,
+    propose: (write, settle) => context.server.writes.grantLease(write, settle),
+  };
+  return unary(context, kind.decode, (call, request, given) => {
     const info = requireUser(context, call);
-    let own = bytes;
+    let bytes = given;
     if (request.ID === 0n) {
       request.ID = freshLeaseId(context);
-      own = encodeLeaseGrantRequest(request);
+      bytes = encodeLeaseGrantRequest(request);
     }
-    context.server.writes.grantLease(own, replying(context, call), info);
+    propose(context, call, kind, { request, bytes, info });
   });
+}
 
-const revoke = (context: RpcContext): MethodHandler =>
-  unary(context, decodeLeaseRevokeRequest, (call, _request, bytes) => {
-    const info = requireUser(context, call);
-    context.server.member.propose("leaseRevoke", bytes, replying(context, call), info);
-  });
+function revoke(context: RpcContext): MethodHandler {
+  const kind: WriteKind<LeaseRevokeRequest> = {
+    decode: decodeLeaseRevokeRequest,
+    propose: ({ bytes, info, sinceMs }, settle) =>
+      context.server.member.propose("leaseRevoke", bytes, settle, info, sinceMs),
+  };
+  return unary(context, kind.decode, (call, request, bytes) =>
+    propose(context, call, kind, { request, bytes, info: requireUser(context, call) }),
+  );
+}
 
 const keepAlive = (context: RpcContext, streams: LeaderStreams): MethodHandler => ({
   kind: "stream",
@@ -74,48 +89,63 @@ const keepAlive = (context: RpcContext, streams: LeaderStreams): MethodHandler =
 });
 
 const timeToLive = (context: RpcContext): MethodHandler =>
-  unary(context, decodeLeaseTimeToLiveRequest, (call, { ID, keys: wantsKeys }) => {
-    const { server } = context;
-    const { auth } = server;
-    const info = requireUser(context, call);
-    const { revision } = auth;
-    if (wantsKeys && auth.isEnabled) checkLeaseRead(server, info, ID);
-    const onTime = (time: LeaseTime | undefined | EtcdError, permit?: Permit): void => {
-      const refuse = (error: unknown): void => {
-        permit?.release();
-        fail(context, call, error);
-      };
-      if (time instanceof EtcdError) return refuse(time);
-      // The keys and the caller's permissions may have changed since the check.
-      if (wantsKeys && auth.isEnabled) {
-        if (auth.revision !== revision) return refuse(errors.authOldRevision());
-        try {
-          checkLeaseRead(server, info, ID);
-        } catch (refusal) {
-          return refuse(refusal);
-        }
-      }
-      const fields =
-        time === undefined ? { TTL: -1 } : { TTL: time.ttl, grantedTTL: time.grantedTtl };
-      replyInSteps(context, call, timeFields({ ID, ...fields }, time?.keys ?? []), { permit });
-    };
-    const items = wantsKeys ? server.lessor.keyCount(ID) : 0;
-    whenListable(context, call, { items, itemBytes: leaseKeyBytes }, (permit) => {
-      if (permit !== undefined) call.onCancel = () => permit.release();
-      server.leases.timeToLive(
-        ID,
-        { wantsKeys },
-        (time) => onTime(time, permit),
-        () => call.ended,
-      );
-    });
+  unary(context, decodeLeaseTimeToLiveRequest, (call, request) => {
+    context.scheduler.start(call, tellingTime(context, call, request));
   });
+
+function* tellingTime(
+  context: RpcContext,
+  call: ServerCall,
+  { ID, keys: wantsKeys }: LeaseTimeToLiveRequest,
+): Job {
+  const { server } = context;
+  const { auth } = server;
+  const info = requireUser(context, call);
+  const { revision } = auth;
+  if (wantsKeys && auth.isEnabled) checkLeaseRead(server, info, ID);
+  const listBytes = wantsKeys ? server.lessor.keyCount(ID) * leaseKeyBytes : 0;
+  yield* charge(context, call, listBytes);
+  const time = yield* awaited<LeaseTime | undefined | EtcdError>((done) =>
+    server.leases.timeToLive(ID, { wantsKeys }, done, () => call.ended),
+  );
+  if (time instanceof EtcdError) throw time;
+  // The keys and the caller's permissions may have changed since the check.
+  if (wantsKeys && auth.isEnabled) {
+    if (auth.revision !== revision) throw errors.authOldRevision();
+    checkLeaseRead(server, info, ID);
+  }
+  const fields = time === undefined ? { TTL: -1 } : { TTL: time.ttl, grantedTTL: time.grantedTtl };
+  yield* replyList(context, call, timeFields({ ID, ...fields }, time?.keys ?? []), listBytes);
+}
+
+/** Answers with a message that is built in steps. Each of `parts` has some fields after the header. */
+function replyList(
+  context: RpcContext,
+  call: ServerCall,
+  parts: Iterator<Uint8Array, void>,
+  extraBytes: number,
+): Job {
+  const { store, header } = context.server;
+  const { currentRevision } = store;
+  const body = new PiecedWriter();
+  const step = (): boolean => {
+    for (let left = stepParts; left > 0; left--) {
+      const { value } = parts.next();
+      if (value === undefined) return true;
+      body.writerFor(value.length).bytes(value, 0, value.length);
+    }
+    return false;
+  };
+  const head = (): Uint8Array => encodeHead(currentRevision, header);
+  return replyLarge(context, call, { body, step, head, extraBytes });
+}
 
 /** The memory that listing one key of a lease, or one lease, takes, about. */
 const leaseKeyBytes = 128;
 const leaseIdBytes = 32;
-/** Keys written in one step. */
-const stepKeys = 1024;
+/** Keys in one part of a list, and parts in one step. */
+const partKeys = 1024;
+const stepParts = 3;
 
 /** The fields of a LeaseTimeToLiveResponse after its header. */
 function* timeFields(
@@ -128,7 +158,7 @@ function* timeFields(
   let keys: Uint8Array[] = [];
   for (const key of all) {
     keys.push(key);
-    if (keys.length < stepKeys) continue;
+    if (keys.length < partKeys) continue;
     yield encode({ keys });
     keys = [];
   }
@@ -137,12 +167,16 @@ function* timeFields(
 
 const leases = (context: RpcContext): MethodHandler =>
   unary(context, decodeLeaseLeasesRequest, (call) => {
-    const { server } = context;
-    const info = server.auth.isEnabled ? requireUser(context, call) : undefined;
-    whenListable(context, call, { items: server.lessor.size, itemBytes: leaseIdBytes }, (permit) =>
-      replyInSteps(context, call, leaseFields(server, info), { permit }),
-    );
+    context.scheduler.start(call, listing(context, call));
   });
+
+function* listing(context: RpcContext, call: ServerCall): Job {
+  const { server } = context;
+  const info = server.auth.isEnabled ? requireUser(context, call) : undefined;
+  const listBytes = server.lessor.size * leaseIdBytes;
+  yield* charge(context, call, listBytes);
+  yield* replyList(context, call, leaseFields(server, info), listBytes);
+}
 
 /** The fields of a LeaseLeasesResponse after its header. @throws permissionDenied */
 function* leaseFields(server: EtcdMember, info: AuthInfo | undefined): Generator<Uint8Array, void> {

@@ -19,24 +19,19 @@ import {
   makeStatusResponse,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
+import { type Job, stepMs } from "../load/index.ts";
 import { hashAt, hashBackend } from "../member/index.ts";
-import { CallTurns } from "./call-turns.ts";
 import { fail, headerOf, type RpcContext, unary } from "./context.ts";
 import { downgrade } from "./downgrade.ts";
 import { requireAdmin, requireUser } from "./identity.ts";
 import { replying } from "./large-answer.ts";
+import { awaited } from "./waits.ts";
 
-/** Further hashes wait, so that these finish. */
-const hashesMax = 2;
-
-export const maintenanceMethods = (
-  context: RpcContext,
-  hashes = new CallTurns(hashesMax),
-): [string, MethodHandler][] => [
+export const maintenanceMethods = (context: RpcContext): [string, MethodHandler][] => [
   ["/etcdserverpb.Maintenance/Status", status(context)],
   ["/etcdserverpb.Maintenance/Alarm", alarm(context)],
-  ["/etcdserverpb.Maintenance/Hash", hash(context, hashes)],
-  ["/etcdserverpb.Maintenance/HashKV", hashKv(context, hashes)],
+  ["/etcdserverpb.Maintenance/Hash", hash(context)],
+  ["/etcdserverpb.Maintenance/HashKV", hashKv(context)],
   ["/etcdserverpb.Maintenance/MoveLeader", moveLeader(context)],
   ["/etcdserverpb.Maintenance/Downgrade", downgrade(context)],
 ];
@@ -81,29 +76,30 @@ const moveLeader = (context: RpcContext): MethodHandler =>
     });
   });
 
-/** Runs a hash at its turn, in steps that share the time of large reads. */
-function hashInTurn<Hash>(
-  { pace, slices }: RpcContext,
-  { hashes, call }: { readonly hashes: CallTurns; readonly call: ServerCall },
+/** Runs a hash at its turn. */
+function* hashing<Hash>(
+  { scheduler }: RpcContext,
+  call: ServerCall,
   answer: (hash: Hash) => void,
   run: (done: (hash: Hash) => void, caller: Parameters<typeof hashBackend>[2]) => void,
-): void {
-  hashes.take(call, "", (endTurn) => {
-    call.onCancel = endTurn;
-    const done = (hash: Hash): void => {
-      answer(hash);
-      endTurn();
-    };
-    run(done, {
-      get ended() {
-        return call.ended;
-      },
-      pace: (step) => pace.resume(() => step(1000 * slices.sliceMs), call),
-    });
-  });
+): Job {
+  const { hashes } = scheduler;
+  if (!hashes.admits(call)) yield hashes.enqueue;
+  hashes.take(1);
+  const caller = {
+    get ended() {
+      return call.ended;
+    },
+    pace: (step: (budgetUs: number) => void) => scheduler.later(call, () => step(1000 * stepMs)),
+  };
+  try {
+    answer(yield* awaited<Hash>((done) => run(done, caller)));
+  } finally {
+    hashes.release(1);
+  }
 }
 
-const hash = (context: RpcContext, hashes: CallTurns): MethodHandler =>
+const hash = (context: RpcContext): MethodHandler =>
   unary(context, decodeHashRequest, (call) => {
     requireAdmin(context, call);
     const { server } = context;
@@ -113,12 +109,11 @@ const hash = (context: RpcContext, hashes: CallTurns): MethodHandler =>
       server.member.meters.hashSeconds.observe((server.clock.nowMs() - startMs) / 1000);
       call.reply(encodeHashResponse(makeHashResponse({ header: headerOf(context), hash: sum })));
     };
-    hashInTurn(context, { hashes, call }, answer, (done, caller) =>
-      hashBackend(server, done, caller),
-    );
+    const job = hashing(context, call, answer, (done, caller) => hashBackend(server, done, caller));
+    context.scheduler.start(call, job);
   });
 
-const hashKv = (context: RpcContext, hashes: CallTurns): MethodHandler =>
+const hashKv = (context: RpcContext): MethodHandler =>
   unary(context, decodeHashKVRequest, (call, { revision }) => {
     requireAdmin(context, call);
     const { server } = context;
@@ -134,7 +129,8 @@ const hashKv = (context: RpcContext, hashes: CallTurns): MethodHandler =>
       });
       call.reply(encodeHashKVResponse(response));
     };
-    hashInTurn(context, { hashes, call }, answer, (done, caller) =>
+    const job = hashing(context, call, answer, (done, caller) =>
       hashAt(server, revision, done, caller),
     );
+    context.scheduler.start(call, job);
   });

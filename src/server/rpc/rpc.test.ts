@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createHash } from "node:crypto";
-import { crc32c, encodeUtf8, ownBytes } from "../../base/index.ts";
+import { crc32c, encodeUtf8, InvariantError, ownBytes } from "../../base/index.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import {
   AlarmType,
@@ -27,6 +27,7 @@ import {
   testServer,
 } from "../member/member.fixture.ts";
 import { type Services, services } from "./index.ts";
+import { invoke } from "./call.fixture.ts";
 
 class OneCall {
   readonly path: string;
@@ -72,12 +73,7 @@ const serving = ({ server }: TestServer): Services =>
 function call({ methods }: Services, path: string, request: Uint8Array = noBytes): OneCall {
   const one = new OneCall(path);
   const handler = methods.get(path) as MethodHandler;
-  const asCall = one as unknown as ServerCall;
-  if (handler.kind === "unary") handler.handle(asCall, request);
-  else {
-    one.sink = handler.open(asCall);
-    one.sink.message(request);
-  }
+  one.sink = invoke(handler, one, request);
   return one;
 }
 
@@ -287,7 +283,7 @@ test("a large answer is sent in parts, as the client takes them", () => {
   let reads = false;
   const one = new OneCall("/etcdserverpb.KV/Range");
   const asCall = Object.assign(one, {
-    peer: { address: "client" },
+    room: 65_536,
     sendPart: (part: Uint8Array, length?: number) => {
       assert.equal(length === undefined, parts.length > 0, "the length comes with the first part");
       total = length ?? total;
@@ -300,7 +296,7 @@ test("a large answer is sent in parts, as the client takes them", () => {
   );
   const handler = serving(test).methods.get("/etcdserverpb.KV/Range") as MethodHandler;
   assert.ok(handler.kind === "unary");
-  handler.handle(asCall as unknown as ServerCall, request);
+  invoke(handler, asCall, request);
   test.clock.settle();
   assert.equal(parts.length, 1, "the client reads nothing yet");
   assert.equal(one.ended, false);
@@ -331,4 +327,25 @@ test("keepalive streams that require a leader end when there is none; others sta
     opened.map(({ status }) => status?.message),
     ["etcdserver: no leader", undefined, undefined],
   );
+});
+
+test("a failed assertion in a handler is not answered, but thrown on to stop the member", () => {
+  const test = leadingServer();
+  test.server.store.ranges.write = () => {
+    throw new InvariantError("the store contradicts itself");
+  };
+  const get = encodeRangeRequest(makeRangeRequest({ key: encodeUtf8("a"), serializable: true }));
+  assert.throws(() => call(serving(test), "/etcdserverpb.KV/Range", get), InvariantError);
+});
+
+test("a write that has to wait keeps its own copy of the request", () => {
+  const test = leadingServer();
+  const all = serving(test);
+  all.scheduler.writes.take(2 * all.scheduler.writes.limit);
+  const waiting = call(all, "/etcdserverpb.KV/Put", put);
+  all.scheduler.writes.release(2 * all.scheduler.writes.limit);
+  test.clock.settle();
+  const { store } = test.server;
+  assert.deepEqual(waiting.status, ok);
+  assert.notEqual(store.recordAt(encodeUtf8("a"), store.currentRevision), undefined);
 });

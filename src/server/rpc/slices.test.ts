@@ -1,7 +1,6 @@
 // Checks that no response is built in one piece. The tests count the bytes read and sent in each event
-// loop iteration, and measure no time.
+// loop iteration, on a clock that follows those bytes.
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { concatBytes, encodeUtf8, ownBytes } from "../../base/index.ts";
 import {
@@ -12,7 +11,6 @@ import {
   type RangeRequest,
   SortOrder,
   SortTarget,
-  type WatchCreateRequest,
   decodeDeleteRangeResponse,
   decodeKeyValue,
   decodeLeaseLeasesResponse,
@@ -24,134 +22,18 @@ import {
   encodeLeaseTimeToLiveRequest,
   encodeRangeRequest,
   encodeTxnRequest,
-  encodeWatchRequest,
   makeDeleteRangeRequest,
   makeLeaseTimeToLiveRequest,
   makePutRequest,
   makeRangeRequest,
   makeRequestOp,
   makeTxnRequest,
-  makeWatchCreateRequest,
-  makeWatchRequest,
 } from "../../core/proto/index.ts";
-import type { ByteWriter } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import { leadingServer, type TestServer } from "../member/member.fixture.ts";
-import { type Services, services } from "./index.ts";
+import { anonymousUsage } from "../load/index.ts";
+import { invoke } from "./call.fixture.ts";
+import { MiB, span, Turns } from "./slices.fixture.ts";
 
-const MiB = 1024 * 1024;
-/** The most that one turn may read or send: a megabyte, plus the value that crosses the limit. */
-const turnBytesMax = 2.2 * MiB;
-
-/** What was done in each turn of the event loop. */
-class Turns {
-  readonly test: TestServer;
-  readonly all: Services;
-  #read = 0;
-  #sent = 0;
-  mostRead = 0;
-  mostSent = 0;
-
-  constructor() {
-    this.test = leadingServer({ maxRequestBytes: 8 * MiB });
-    const { clock, server } = this.test;
-    const later = clock.later.bind(clock);
-    clock.later = (fn) => {
-      later(() => {
-        this.#read = 0;
-        this.#sent = 0;
-        fn();
-      });
-    };
-    const { ranges } = server.store;
-    const write = ranges.write.bind(ranges);
-    const writeRecords = ranges.writeRecords.bind(ranges);
-    ranges.write = (request, writer, ...rest) =>
-      this.#reading(writer, () => write(request, writer, ...rest));
-    ranges.writeRecords = (range, tag, writer) =>
-      this.#reading(writer, () => writeRecords(range, tag, writer));
-    const writeRecordsAt = ranges.writeRecordsAt.bind(ranges);
-    ranges.writeRecordsAt = (range, tag, writer, most) =>
-      this.#reading(writer, () => writeRecordsAt(range, tag, writer, most));
-    const options = { maxTxnOps: 128, maxRequestBytes: 8 * MiB };
-    this.all = services(server, { ...options, sha256: () => createHash("sha256") });
-  }
-
-  #reading<Result>(writer: ByteWriter, read: () => Result): Result {
-    const before = writer.length;
-    const result = read();
-    this.#read += writer.length - before;
-    this.mostRead = Math.max(this.mostRead, this.#read);
-    return result;
-  }
-
-  put(keys: number, valueBytes: number): void {
-    const { store, hub } = this.test.server;
-    const value = new Uint8Array(valueBytes).fill(7);
-    const tx = store.write();
-    for (let at = 0; at < keys; at++) tx.put(encodeUtf8(`k${100_000 + at}`), value, 0n);
-    const { revision, events } = tx.end();
-    hub.publish(revision, events);
-  }
-
-  sent(bytes: number): void {
-    this.#sent += bytes;
-    this.mostSent = Math.max(this.mostSent, this.#sent);
-  }
-
-  /** A client that reads at once. */
-  call(path: string, parts: Uint8Array[]): ServerCall {
-    const take = (part: Uint8Array): boolean => {
-      this.sent(part.length);
-      return parts.push(ownBytes(part)) > 0;
-    };
-    const call = {
-      path,
-      metadata: { get: () => undefined },
-      peer: { address: "client" },
-      ended: false,
-      bufferedBytes: 0,
-      reply: (message: Uint8Array) => void take(message),
-      send: take,
-      sendPart: take,
-      end(status: { code: number }) {
-        assert.equal(status.code, 0);
-        this.ended = true;
-      },
-    };
-    return call as unknown as ServerCall;
-  }
-
-  /** The whole answer of a unary method. */
-  answer(method: string, request: Uint8Array): Uint8Array {
-    const parts: Uint8Array[] = [];
-    const handler = this.all.methods.get(method)!;
-    assert.ok(handler.kind === "unary");
-    handler.handle(this.call(method, parts), request);
-    this.test.clock.settle();
-    return concatBytes(parts);
-  }
-
-  /** Watches every key. Returns a list that collects the messages. */
-  watch(more: Partial<WatchCreateRequest>): Uint8Array[] {
-    const parts: Uint8Array[] = [];
-    const handler = this.all.methods.get("/etcdserverpb.Watch/Watch")!;
-    assert.ok(handler.kind === "stream");
-    const sink = handler.open(this.call("/etcdserverpb.Watch/Watch", parts));
-    const value = makeWatchCreateRequest({ ...span, ...more });
-    const requestUnion = { case: "createRequest", value } as const;
-    sink.message(encodeWatchRequest(makeWatchRequest({ requestUnion })));
-    this.test.clock.settle();
-    return parts;
-  }
-
-  check(): void {
-    assert.ok(this.mostRead <= turnBytesMax, `${this.mostRead} bytes were read in one turn`);
-    assert.ok(this.mostSent <= turnBytesMax, `${this.mostSent} bytes were sent in one turn`);
-  }
-}
-
-const span = { key: encodeUtf8("k"), rangeEnd: encodeUtf8("l") };
 const everything = (more: Partial<RangeRequest> = {}): RangeRequest =>
   makeRangeRequest({ ...span, ...more });
 
@@ -198,7 +80,7 @@ function unread(
   const call = Object.assign(turns.call(`/etcdserverpb.KV/${method}`, []), { sendPart });
   const handler = turns.all.methods.get(call.path)!;
   assert.ok(handler.kind === "unary");
-  handler.handle(call, request);
+  invoke(handler, call, request);
   turns.test.clock.settle();
   const readOn = (): Uint8Array => {
     reads = true;
@@ -210,7 +92,7 @@ function unread(
 }
 
 for (const { method, request, kvsOf } of slowlyRead) {
-  test(`an unread answer of ${method} stays as it was, and delays a compaction only if it pins too much`, () => {
+  test(`an unread answer of ${method} stays as it was, and holds up compaction only at a limit`, () => {
     for (const fits of [true, false]) {
       const { turns, readOn } = unread(method, request);
       const { store } = turns.test.server;
@@ -218,22 +100,26 @@ for (const { method, request, kvsOf } of slowlyRead) {
       turns.put(60, 10);
       store.compact(store.currentRevision);
       assert.equal(store.compactStep(Infinity), fits);
-      turns.test.clock.advance(10_001);
-      assert.ok(store.compactStep(Infinity));
       const lengths = kvsOf(readOn()).map((kv) => decodeKeyValue(kv).value.length);
+      assert.ok(store.compactStep(Infinity));
       assert.deepEqual([lengths, store.pins.keptBytes], [Array(60).fill(MiB), 0]);
     }
   });
 }
 
-test("an unread answer outlives a database that a snapshot replaced", () => {
-  const { turns, readOn } = unread("Range", encodeRangeRequest(everything()));
-  const { clock, server } = turns.test;
-  const { ranges } = server.store;
-  server.store = new Turns().test.server.store;
-  clock.advance(10_001);
-  ranges.write = () => assert.fail("the file is closed");
-  assert.equal(decodeRangeResponse(readOn()).kvs.length, 60);
+test("an answer outlives a snapshot until the replaced database is closed", (context) => {
+  for (const isClosed of [false, true]) {
+    const { turns, call, readOn } = unread("Range", encodeRangeRequest(everything()));
+    const { clock, server } = turns.test;
+    const end = context.mock.method(call, "end", () => {});
+    const parts = context.mock.method(call as Required<ServerCall>, "sendPart", () => false);
+    server.store = new Turns().test.server.store;
+    call.onDrain!();
+    clock.advance(isClosed ? 60_000 : 30_000);
+    parts.mock.restore();
+    readOn();
+    assert.equal(end.mock.calls[0]?.arguments[0]?.code, isClosed ? 14 : 0);
+  }
 });
 
 test("an answer whose rest cannot be read fails its call, and nothing else", (context) => {
@@ -334,7 +220,7 @@ for (const leaves of [false, true]) {
     const handler = turns.all.methods.get(call.path)!;
     assert.ok(handler.kind === "unary");
     const request = encodeDeleteRangeRequest(makeDeleteRangeRequest({ ...span, prevKv: true }));
-    handler.handle(call, request);
+    invoke(handler, call, request);
     const seen: unknown[] = [];
     server.member.propose("deleteRange", request, () => {
       turns.put(30, 10);
@@ -444,27 +330,32 @@ test("leases, and the keys of one, are listed in slices", () => {
   assert.ok(turns.mostSent <= MiB + 200_000);
 });
 
-test("a response that is unread for a minute is aborted, and releases the store", (context) => {
+test("an unread answer has no time limit, and releases the store when its client leaves", () => {
   const { turns, call } = unread("Range", encodeRangeRequest(everything()));
   const { clock, server } = turns.test;
-  const end = context.mock.method(call, "end", () => {});
-  clock.advance(59_000);
-  assert.deepEqual([end.mock.callCount(), server.store.isPinned], [0, true]);
-  clock.advance(2_000);
-  assert.deepEqual([end.mock.calls[0]?.arguments[0]?.code, server.store.isPinned], [8, false]);
+  clock.advance(120_000);
+  assert.deepEqual([call.ended, server.store.isPinned], [false, true]);
+  call.onCancel!("reset");
+  assert.equal(server.store.isPinned, false);
 });
 
-/** Begins calls of one client together. Returns their positions in the order of their answers. */
+/** Begins calls together, the last of another client. Returns their positions, ordered by answer. */
 function together(turns: Turns, requests: [method: string, request: Uint8Array][]): number[] {
   const answered: number[] = [];
+  const heavy = anonymousUsage();
   for (const [at, [method, request]] of requests.entries()) {
     const path = `/etcdserverpb.KV/${method}`;
     const handler = turns.all.methods.get(path)!;
     assert.ok(handler.kind === "unary");
     const call = turns.call(path, []);
-    call.reply = () => void answered.push(at);
-    call.end = ({ code }) => void answered.push(code === 0 ? at : -1);
-    handler.handle(call, request);
+    call.usage = at === requests.length - 1 ? anonymousUsage() : heavy;
+    const end = (code: number): void => {
+      if (!call.ended) answered.push(code === 0 ? at : -1);
+      Object.assign(call, { ended: true });
+    };
+    call.reply = () => end(0);
+    call.end = ({ code }) => end(code);
+    invoke(handler, call, request);
   }
   turns.test.clock.settle();
   return answered;
@@ -495,4 +386,18 @@ test("a small write passes puts that copy long stored values", () => {
   const answered = together(turns, [...copies, ["Put", encodePutRequest(smallPut)]]);
   assert.equal(answered.length, 21);
   assert.equal(answered.indexOf(20), 4);
+});
+
+test("the events behind a long revision wait in their stream, so a compaction cancels no watcher", () => {
+  const turns = new Turns();
+  const { server, clock } = turns.test;
+  const parts = turns.watch({});
+  turns.put(2, MiB);
+  server.hub.flush();
+  for (let left = 2; left > 0; left--) turns.put(1, 1);
+  server.hub.flush();
+  server.store.compact(server.store.currentRevision);
+  clock.settle();
+  const last = decodeWatchResponse(parts.at(-1)!);
+  assert.deepEqual([last.canceled, last.events.length], [false, 2]);
 });

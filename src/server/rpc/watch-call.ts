@@ -1,4 +1,4 @@
-import { ownBytes } from "../../base/index.ts";
+// etcdserverpb.Watch: connects each bidirectional stream to the watch hub.
 import { Code, errors, watchCancelReasons } from "../../core/errors/index.ts";
 import {
   decodeWatchRequest,
@@ -10,90 +10,75 @@ import {
   type WatchRequest,
   type WatchResponse,
 } from "../../core/proto/index.ts";
-import type { ServerCall, Status } from "../../io/grpc/index.ts";
+import type { MethodHandler, ServerCall, Status } from "../../io/grpc/index.ts";
 import type { WatchSink, WatchStream, EventRun } from "../../core/mvcc/watch/index.ts";
-import type { LongRunReader } from "./long-runs.ts";
+import { fits } from "./waits.ts";
+import { WatchOutbox } from "./watch-outbox.ts";
 import { WatcherAccounts } from "./watcher-accounts.ts";
-import { type ResponsePiece, RunResponses } from "./watch-response.ts";
-import type { WatchFailpoints, WatchServiceOptions } from "./watch-options.ts";
-
-/** The service that a call belongs to. It keeps the account of unsent bytes for all calls. */
-interface WatchOwner {
-  readonly options: WatchServiceOptions;
-  readonly allowance: number;
-  heldBytes: number;
-  release(call: WatchCall, heldBytes: number): void;
-}
+import { RunResponses } from "./watch-response.ts";
+import type { WatchServiceOptions } from "./watch-options.ts";
 
 const filterNoPut = 0;
 const filterNoDelete = 1;
 const invalidWatchId = -1;
-/** Bytes of a long response sent before yielding. */
-const turnBytes = 512 * 1024;
+/**
+ * While memory is not scarce, a stream buffers this much before its watchers pause. That holds several
+ * turns of large writes with previous values, because catching up costs more than a delivery.
+ */
+const streamBytesMax = 8 * 1024 * 1024;
 
 /** Requests of one stream that are handled before yielding. */
 const turnRequests = 128;
 
 const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
 
+export const watchMethods = (options: WatchServiceOptions): [string, MethodHandler][] => [
+  ["/etcdserverpb.Watch/Watch", { kind: "stream", open: (call) => new WatchCall(options, call) }],
+];
+
 /** One Watch stream of a client. */
-export class WatchCall implements WatchSink, LongRunReader {
+class WatchCall implements WatchSink {
   readonly call: ServerCall;
-  longBytesSent = 0;
-  readonly #service: WatchOwner;
+  readonly #options: WatchServiceOptions;
   readonly #watchers: WatchStream;
+  readonly #outbox: WatchOutbox;
   #accounts: WatcherAccounts | undefined;
-  /** The transport's buffer is full. It calls back when it has drained. */
-  #full = false;
-  /** Requests wait, because the client does not read our answers. */
-  #paused = false;
+  /** What its watchers wait for. They catch up from history afterwards. */
+  #waitsFor: "client" | "member" | undefined;
   #requestsLeft = turnRequests;
   #closed = false;
-  /** What waits while a failpoint holds the stream up. */
-  #held: Uint8Array[] | undefined;
-  /** The rest of a long response. All other responses wait for it. */
-  #long: { readonly run: EventRun; readonly pieces: Iterator<ResponsePiece, void> } | undefined;
-  /** This stream's bytes, as last counted in the service's total. */
-  #heldBytes = 0;
   readonly #resume = (): void => {
-    if (!this.#closed) this.#drained();
+    if (this.#closed) return;
+    this.#waitsFor = undefined;
+    this.#watchers.drained();
+    this.#paceRequests();
   };
 
-  constructor(service: WatchOwner, call: ServerCall) {
-    this.#service = service;
+  constructor(options: WatchServiceOptions, call: ServerCall) {
+    this.#options = options;
     this.call = call;
-    this.#watchers = service.options.hub.openStream(this);
-    call.onDrain = () => this.#drained();
+    this.#watchers = options.hub.openStream(this);
+    this.#outbox = new WatchOutbox(call, options.scheduler, () => {
+      if (this.#waitsFor === "client") this.#resume();
+    });
     call.onCancel = (reason) =>
       this.end(reason === "deadline" ? deadlineExceeded : errors.watchCanceled());
+    options.leaderStreams.add(call);
   }
 
   get ready(): boolean {
-    if (!this.#full && this.call.isBacklogged === true) {
-      // The watchers catch up from history when their connection has been read.
-      this.#full = true;
-      this.call.afterBacklog!(this.#resume);
-    }
-    const { eventPace } = this.#service.options;
-    if (eventPace?.isFull === true && !this.#full && this.call.usage?.goesFirst === false) {
-      this.#full = true;
-      eventPace.wait(this.#resume);
-    }
-    return !this.#full && !this.#closed;
+    return this.#waitsFor === undefined && !this.#closed;
   }
 
-  takesLong(run: EventRun): boolean {
-    const { longRuns } = this.#service.options;
-    if (longRuns === undefined || longRuns.hasRoomFor(run)) return true;
-    this.#full = true;
-    longRuns.wait(this.#resume);
+  takes(run: EventRun): boolean {
+    const { call } = this;
+    const { scheduler } = this.#options;
+    if (!scheduler.takesEvents) scheduler.later(call, this.#resume);
+    else if (fits(this.#options, call, run.byteLength) || call.holder!.fits(run.byteLength, run))
+      return true;
+    else call.holder!.wait(run.byteLength, this.#resume);
+    this.#waitsFor = "member";
     return false;
-  }
-
-  /** Resets the stream. Its client sees Internal, after which etcd's client resumes its watchers. */
-  abort(): void {
-    this.call.abort?.();
-    this.end({ code: Code.Internal, message: "the events were not read in time" });
   }
 
   /** Handles one request. An invalid one ends at most this stream. */
@@ -118,7 +103,7 @@ export class WatchCall implements WatchSink, LongRunReader {
         return this.#watchers.requestProgress();
       case undefined:
         // etcd ignores it too: a client may speak a later version of the protocol.
-        return this.#service.options.onUnknownRequest?.(this.call);
+        return this.#options.onUnknownRequest?.(this.call);
     }
   }
 
@@ -126,34 +111,32 @@ export class WatchCall implements WatchSink, LongRunReader {
   halfClose(): void {}
 
   events(watchId: number, run: EventRun, fragment: boolean): void {
-    const { failpoints } = this.#service.options;
-    failpoints?.reach("beforeSendWatchResponse", (ms) => this.#hold(failpoints, ms));
-    if (run.previousReads > 0) this.#service.options.countRanges?.(run.previousReads);
-    this.#service.options.eventPace?.spend(run.byteLength);
+    const { failpoints } = this.#options;
+    failpoints?.reach("beforeSendWatchResponse", (ms) => {
+      failpoints.after(ms, this.#outbox.hold());
+      this.#waitsFor = "client";
+    });
+    if (run.previousReads > 0) this.#options.countRanges?.(run.previousReads);
+    this.#options.scheduler.countEvents(run.byteLength);
     this.#accounts?.countEvents(watchId, run.byteLength);
     const { carried } = run;
     let responses: RunResponses;
     if (carried instanceof RunResponses) responses = carried;
     else {
-      const header = this.#service.options.header(run.headerRevision);
+      const header = this.#options.header(run.headerRevision);
       responses = new RunResponses(run, encodeResponseHeader(header));
       run.carried = responses;
     }
-    const { fragmentBytesMax } = this.#service.options;
-    if (run.isLong && this.#held === undefined && this.call.sendPart !== undefined) {
-      this.#held = [];
-      this.#full = true;
-      const pieces = responses.pieces(watchId, fragment ? fragmentBytesMax : undefined);
-      this.#long = { run, pieces };
-      this.#service.options.longRuns?.hold(run, this);
-      this.#sendLongResponse();
-      return;
-    }
-    if (!fragment) {
-      this.#send(responses.for(watchId));
-      return;
-    }
-    for (const part of responses.fragments(watchId, fragmentBytesMax)) this.#send(part);
+    const { fragmentBytesMax } = this.#options;
+    if (run.isLong && this.call.sendPart !== undefined) {
+      this.#outbox.sendLong(
+        run,
+        responses.pieces(watchId, fragment ? fragmentBytesMax : undefined),
+      );
+    } else if (fragment) {
+      for (const part of responses.fragments(watchId, fragmentBytesMax)) this.#outbox.send(part);
+    } else this.#outbox.send(responses.for(watchId));
+    this.#checkBuffer();
   }
 
   progress(watchId: number, revision: number): void {
@@ -166,23 +149,14 @@ export class WatchCall implements WatchSink, LongRunReader {
     this.#answer({ watchId, canceled: true, compactRevision: compactedRevision }, 0);
   }
 
-  /** Updates the service's total of unsent bytes. */
-  recount(): void {
-    const { bufferedBytes } = this.call;
-    this.#service.heldBytes += bufferedBytes - this.#heldBytes;
-    this.#heldBytes = bufferedBytes;
-  }
-
   /** Ends the call and every watcher on it. Does nothing the second time. */
   end(status: Status): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#service.options.longRuns?.cancel(this.#resume);
-    this.#releaseLong();
+    this.#outbox.close();
     this.call.onDrain = undefined;
     this.call.onCancel = undefined;
-    this.#service.release(this, this.#heldBytes);
-    this.#service.options.eventPace?.cancel(this.#resume);
+    this.#options.leaderStreams.remove(this.call);
     this.#watchers.close();
     this.#accounts?.clear();
     if (!this.call.ended) this.call.end({ code: status.code, message: status.message });
@@ -191,14 +165,20 @@ export class WatchCall implements WatchSink, LongRunReader {
   /** Leaves further requests for a later round. A client may send thousands in one packet. */
   #yield(): void {
     this.call.pause();
-    this.#service.options.pace.later(() => {
+    this.#options.scheduler.later(this.call, () => {
       this.#requestsLeft = turnRequests;
-      if (!this.#closed && !this.#paused) this.call.resume();
-    }, this.call);
+      this.#paceRequests();
+    });
+  }
+
+  /** As in etcd, a client that does not read its answers gets no further request handled. */
+  #paceRequests(): void {
+    if (this.#waitsFor === "client") this.call.pause();
+    else if (!this.#closed && this.#requestsLeft > 0) this.call.resume();
   }
 
   #create(request: WatchCreateRequest): void {
-    const { options } = this.#service;
+    const options = this.#options;
     if (request.startRevision < 0) return this.#refuse(watchCancelReasons.negativeStart);
     const { rangeEnd } = request;
     const key = request.key.length === 0 ? Uint8Array.of(0) : request.key;
@@ -224,88 +204,26 @@ export class WatchCall implements WatchSink, LongRunReader {
 
   #refuse(cancelReason: string): void {
     const refusal = { watchId: invalidWatchId, created: true, canceled: true, cancelReason };
-    this.#answer(refusal, this.#service.options.currentRevision());
+    this.#answer(refusal, this.#options.currentRevision());
   }
 
   #cancel(watchId: number): void {
     if (!this.#watchers.cancel(watchId)) return;
     this.#accounts?.remove(watchId);
-    this.#answer({ watchId, canceled: true }, this.#service.options.currentRevision());
+    this.#answer({ watchId, canceled: true }, this.#options.currentRevision());
   }
 
   #answer(fields: Partial<WatchResponse>, revision: number): void {
-    const header = this.#service.options.header(revision);
-    const belowMark = this.#send(encodeWatchResponse(makeWatchResponse({ ...fields, header })));
-    // Stop reading requests from a client that does not read answers, as etcd does.
-    if (belowMark || this.#paused) return;
-    this.#paused = true;
-    this.call.pause();
+    const header = this.#options.header(revision);
+    this.#outbox.send(encodeWatchResponse(makeWatchResponse({ ...fields, header })));
+    this.#checkBuffer();
+    if (this.#waitsFor === "client") this.call.pause();
   }
 
-  #send(message: Uint8Array): boolean {
-    if (this.#closed) return true;
-    if (this.#held !== undefined) {
-      this.#held.push(ownBytes(message));
-      return false;
-    }
-    const belowMark = this.call.send(message);
-    this.recount();
-    if (!belowMark && this.#heldBytes >= this.#service.allowance) this.#full = true;
-    return belowMark;
-  }
-
-  /** Sends nothing for `ms`, as if the client had stopped reading. */
-  #hold(failpoints: WatchFailpoints, ms: number): void {
-    if (this.#held !== undefined) return;
-    this.#held = [];
-    this.#full = true;
-    failpoints.after(ms, () => this.#sendHeld(true));
-  }
-
-  #sendHeld(belowMarkBefore: boolean): void {
-    const held = this.#held ?? [];
-    this.#held = undefined;
-    // The last one tells whether the client reads; if it does not, `onDrain` follows.
-    const belowMark = held.map((message) => this.#send(message)).at(-1) ?? belowMarkBefore;
-    if (belowMark && !this.#closed) this.#drained();
-  }
-
-  /** One turn of a long response. */
-  #sendLongResponse(): void {
-    const { pace } = this.#service.options;
-    let belowMark = true;
-    for (let left = turnBytes; left > 0 && belowMark;) {
-      if (this.#closed || this.#long === undefined) return;
-      const { value: piece } = this.#long.pieces.next();
-      if (piece === undefined) {
-        this.#releaseLong();
-        return this.#sendHeld(belowMark);
-      }
-      belowMark = this.call.sendPart!(piece.bytes, piece.total);
-      left -= piece.bytes.length;
-      this.longBytesSent += piece.bytes.length;
-    }
-    this.recount();
-    // Otherwise `onDrain` continues.
-    if (belowMark) pace.later(() => this.#sendLongResponse());
-  }
-
-  #releaseLong(): void {
-    const long = this.#long;
-    this.#long = undefined;
-    if (long !== undefined) this.#service.options.longRuns?.release(long.run, this);
-  }
-
-  #drained(): void {
-    if (this.#long !== undefined) {
-      return this.#service.options.pace.later(() => this.#sendLongResponse());
-    }
-    if (this.#held !== undefined) return;
-    this.recount();
-    this.#full = false;
-    this.#watchers.drained();
-    if (!this.#paused) return;
-    this.#paused = false;
-    if (this.#requestsLeft > 0) this.call.resume();
+  /** Makes the watchers wait for the client if the stream has buffered all that it may. */
+  #checkBuffer(): void {
+    const outbox = this.#outbox;
+    if (!outbox.isBehind) return;
+    if (this.#options.account.isScarce || outbox.bytes >= streamBytesMax) this.#waitsFor = "client";
   }
 }

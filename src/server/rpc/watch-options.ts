@@ -2,9 +2,8 @@
 import type { ResponseHeader } from "../../core/proto/index.ts";
 import type { CallUsage, ServerCall } from "../../io/grpc/index.ts";
 import type { WatchHub } from "../../core/mvcc/watch/index.ts";
-import type { EventPace } from "./event-pace.ts";
-import type { LongRuns } from "./long-runs.ts";
-import type { ReadPace } from "./read-pace.ts";
+import type { ByteAccount } from "../../io/byte-account/index.ts";
+import type { Scheduler } from "../load/index.ts";
 import type { LeaderStreams } from "./leader-streams.ts";
 
 /** The failpoint by which fault tests delay streams. It is reached before each response with events. */
@@ -15,6 +14,8 @@ export interface WatchFailpoints {
 }
 
 export interface WatchServiceOptions {
+  readonly scheduler: Pick<Scheduler, "later" | "takesEvents" | "countEvents">;
+  readonly account: ByteAccount;
   readonly hub: WatchHub;
   /** The store's current revision, for create and cancel responses. */
   readonly currentRevision: () => number;
@@ -33,14 +34,6 @@ export interface WatchServiceOptions {
   /** Responses of this size are fragmented, if the watcher allows it. It equals the receive limit. */
   readonly fragmentBytesMax: number;
   readonly failpoints?: WatchFailpoints | undefined;
-  /** Above this total of unread bytes, each stream stops at its transport's high-water mark. */
-  readonly heldBytesMax?: number | undefined;
-  /** Bounds the long responses that are being sent. */
-  readonly longRuns?: LongRuns | undefined;
-  /** Long responses take turns here. */
-  readonly pace: ReadPace;
-  /** Limits the events of heavy watchers under contention. */
-  readonly eventPace?: EventPace;
   /** etcd counts each previous value of an event in etcd_mvcc_range_total. */
   readonly countRanges?: (count: number) => void;
   /** The account under which a watcher of this key counts. */

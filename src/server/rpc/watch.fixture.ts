@@ -13,11 +13,11 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from "../../core/proto/index.ts";
-import type { ServerCall } from "../../io/grpc/index.ts";
 import type { WatchHub } from "../../core/mvcc/watch/index.ts";
-import { ReadPace } from "./read-pace.ts";
-import { TimeSlices } from "./time-slices.ts";
-import { WatchService } from "./watch.ts";
+import { ManualClock } from "../../../test/manual-clock.ts";
+import { ByteAccount, type Holder } from "../../io/byte-account/index.ts";
+import { openStream } from "./call.fixture.ts";
+import { watchMethods } from "./watch-call.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
 
 /** A client stream. While it does not read, what it is sent counts as buffered. */
@@ -33,12 +33,22 @@ class FakeCall {
   onDrain: (() => void) | undefined;
   context: unknown;
   readonly markBytes = 64 * 1024;
+  readonly room = 0;
+  readonly holder: Holder;
+  readonly progress = undefined;
   #sent: Uint8Array[] = [];
+
+  constructor(account: ByteAccount) {
+    this.holder = account.open(this);
+  }
+
+  evict(): void {}
 
   send(message: Uint8Array): boolean {
     // As in io/grpc: a message is borrowed until `send` returns.
     this.#sent.push(ownBytes(message));
     if (!this.reading) this.bufferedBytes += message.length;
+    this.holder.setUnread(this.bufferedBytes);
     return this.bufferedBytes <= this.markBytes;
   }
 
@@ -58,6 +68,7 @@ class FakeCall {
   /** The client reads what is buffered. */
   drain(): void {
     this.bufferedBytes = 0;
+    this.holder.setUnread(0);
     this.onDrain?.();
   }
 
@@ -93,30 +104,33 @@ export interface Client {
 export function serve(
   hub: WatchHub,
   more: Partial<WatchServiceOptions> & Pick<WatchServiceOptions, "currentRevision">,
-): { service: WatchService; connect: (metadata?: Map<string, string>) => Client } {
-  const service = new WatchService({
+): { account: ByteAccount; connect: (metadata?: Map<string, string>) => Client } {
+  const options: WatchServiceOptions = {
     hub,
     header: (revision) =>
       makeResponseHeader({ clusterId: 7n, memberId: 8n, revision, raftTerm: 9 }),
     checkPermission: () => undefined,
     leaderStreams: { add: () => {}, remove: () => {} },
     fragmentBytesMax: 2 * 1024 * 1024,
-    pace: new ReadPace(new TimeSlices({ nowMs: () => 0, later: (fn) => fn() })),
+    account: new ByteAccount({ clock: new ManualClock() }),
+    scheduler: { takesEvents: true, countEvents: () => {}, later: (_, run) => run() },
     ...more,
-  });
-  return { service, connect: (metadata = new Map()) => connect(service, metadata) };
+  };
+  return {
+    account: options.account,
+    connect: (metadata = new Map()) => connect(options, metadata),
+  };
 }
 
-function connect(service: WatchService, metadata: Map<string, string>): Client {
-  const call = Object.assign(new FakeCall(), { metadata });
-  const [, handler] = service.methods()[0]!;
-  if (handler.kind !== "stream") throw new Error("Watch is a stream");
-  const { message, halfClose } = bound(handler.open(call as unknown as ServerCall));
+function connect(options: WatchServiceOptions, metadata: Map<string, string>): Client {
+  const call = Object.assign(new FakeCall(options.account), { metadata });
+  const sink = openStream(watchMethods(options)[0]![1], call);
+  const message = (bytes: Uint8Array): void => sink.message(bytes);
   const text = new TextEncoder();
   return {
     call,
     message,
-    halfClose,
+    halfClose: () => sink.halfClose(),
     create: (key, more) => {
       const value = makeWatchCreateRequest({ key: text.encode(key), ...more });
       message(
@@ -136,11 +150,3 @@ function connect(service: WatchService, metadata: Map<string, string>): Client {
     },
   };
 }
-
-const bound = (open: {
-  message(bytes: Uint8Array): void;
-  halfClose(): void;
-}): { message: (bytes: Uint8Array) => void; halfClose: () => void } => ({
-  message: (bytes) => open.message(bytes),
-  halfClose: () => open.halfClose(),
-});

@@ -4,17 +4,16 @@ import { seedOf } from "../../../test/seed.ts";
 import { seededRandom } from "../../base/index.ts";
 import { World } from "../../core/mvcc/watch/hub.fixture.ts";
 import { type Client, eventTexts, serve } from "./watch.fixture.ts";
-import type { WatchService } from "./watch.ts";
+import { ManualClock } from "../../../test/manual-clock.ts";
+import { ByteAccount } from "../../io/byte-account/index.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
-import { ReadPace } from "./read-pace.ts";
-import { TimeSlices } from "./time-slices.ts";
 import { LeaderStreams } from "./leader-streams.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 function start(more: Partial<WatchServiceOptions> = {}): {
   world: World;
-  service: WatchService;
+  account: ByteAccount;
   connect: (metadata?: Map<string, string>) => Client;
 } {
   const world = new World();
@@ -129,14 +128,14 @@ test("after a half-close events go on", () => {
 });
 
 test("a client's cancellation ends the stream as Canceled and takes its watchers", () => {
-  const { world, service, connect } = start();
+  const { world, account, connect } = start();
   const client = connect();
   client.create("a");
   const { onCancel } = client.call;
   onCancel?.("reset");
   assert.deepEqual(client.call.status, { code: 1, message: "etcdserver: watch canceled" });
   assert.deepEqual([world.hub.counts.watchers, world.hub.counts.streams], [0, 0]);
-  assert.equal(service.heldBytes, 0);
+  assert.equal(account.bytes, 0);
   client.create("a");
   client.call.take();
   world.write("a=1");
@@ -197,7 +196,7 @@ test("progress comes with id -1, no events and the revision everything was sent 
 });
 
 test("a client that does not read holds 8 MiB and a response, and loses nothing", () => {
-  const { world, service, connect } = start();
+  const { world, account, connect } = start();
   const [slow, fast] = [connect(), connect()];
   slow.create("a");
   fast.create("a");
@@ -208,7 +207,7 @@ test("a client that does not read holds 8 MiB and a response, and loses nothing"
   for (let round = 0; round < 300; round++) world.write(`a=${value}`);
   assert.ok(slow.call.bufferedBytes >= 8 * 1024 * 1024);
   assert.ok(slow.call.bufferedBytes < 8 * 1024 * 1024 + 81_000);
-  assert.equal(service.heldBytes, slow.call.bufferedBytes);
+  assert.equal(account.bytes, slow.call.bufferedBytes);
   assert.equal(fast.call.take().length, 300);
   assert.equal(world.hub.counts.slowWatchers, 1);
   for (let round = 0; round < 10; round++) {
@@ -220,46 +219,38 @@ test("a client that does not read holds 8 MiB and a response, and loses nothing"
   assert.equal(world.hub.counts.slowWatchers, 0);
 });
 
-test("above the total limit, each stream is held to the transport's high-water mark", () => {
-  const { world, service, connect } = start();
+test("while memory is scarce, each stream is held to the transport's high-water mark", () => {
+  const { world, account, connect } = start();
   const client = connect();
   client.create("a");
   client.call.take();
   client.call.reading = false;
-  service.heldBytes += 512 * 1024 * 1024;
+  connect().call.holder.setMade(account.budgetBytes / 4);
   for (let round = 0; round < 300; round++) world.write(`a=${"x".repeat(1000)}`);
   assert.ok(client.call.bufferedBytes > 64 * 1024);
   assert.ok(client.call.bufferedBytes < 66 * 1024);
 });
 
-test("bytes that streams have drained do not count against the others", () => {
-  const { world, service, connect } = start();
-  const value = "x".repeat(1 << 20);
-  const quiet = Array.from({ length: 300 }, connect);
-  for (const client of quiet) {
-    client.create("a");
-    client.call.reading = false;
-  }
-  world.write(`a=${value}`);
-  for (const { call } of quiet) call.bufferedBytes = 0;
-  assert.ok(service.heldBytes > 300 << 20);
-  const client = connect();
-  client.create("b");
-  client.call.reading = false;
-  for (let round = 0; round < 70; round++) {
-    for (let put = 0; put < 40; put++) world.write(`b=${"x".repeat(2000)}`);
-    client.call.drain();
-    world.catchUp();
-  }
-  client.call.drain();
+test("a long event waits for memory that others hold, and a short one does not", () => {
+  const clock = new ManualClock();
+  const { world, connect } = start({ account: new ByteAccount({ clock, budgetBytes: 1 << 20 }) });
+  const [other, long, short] = [connect(), connect(), connect()];
+  long.create("a");
+  short.create("b");
+  for (const { call } of [long, short]) call.take();
+  other.call.holder.setMade(800_000);
+  world.write(`a=${"x".repeat(500_000)}`);
+  world.write("b=1");
+  assert.deepEqual([eventTexts(long.call.take()), eventTexts(short.call.take())], [[], ["b@3"]]);
+  other.call.holder.close();
+  clock.settle();
   world.catchUp();
-  for (let put = 0; put < 200; put++) world.write(`b=${"x".repeat(2000)}`);
-  assert.equal(service.heldBytes, client.call.bufferedBytes);
-  assert.ok(service.heldBytes > 300_000);
+  assert.deepEqual(eventTexts(long.call.take()), ["a@2"]);
 });
 
 test("a client that asks without reading the answers is not read from until it does", () => {
-  const { connect } = start();
+  const { account, connect } = start();
+  connect().call.holder.setMade(account.budgetBytes / 4);
   const client = connect();
   client.call.reading = false;
   let asked = 0;
@@ -292,7 +283,7 @@ test("streams that require a leader end when told there is none; others stay", (
 test("an arbitrary request ends at most its own stream", (context) => {
   const seed = seedOf(context);
   const random = seededRandom(seed);
-  const { world, service, connect } = start();
+  const { world, account, connect } = start();
   const witness = connect();
   witness.create("a");
   for (let round = 0; round < 20_000; round++) {
@@ -312,7 +303,7 @@ test("an arbitrary request ends at most its own stream", (context) => {
   }
   assert.equal(eventTexts(witness.call.take()).length, 40);
   assert.deepEqual([world.hub.counts.streams, world.hub.counts.slowWatchers], [1, 0]);
-  assert.equal(service.heldBytes, 0);
+  assert.equal(account.bytes, 0);
 });
 
 test("a stream that a failpoint delays sends everything later, in order", () => {
@@ -358,8 +349,10 @@ test("a stream that a failpoint delays sends everything later, in order", () => 
 
 test("a burst of requests on one stream is spread over rounds", () => {
   const rounds: (() => void)[] = [];
-  const slices = new TimeSlices({ nowMs: () => 0, later: (run) => rounds.push(run) });
-  const client = start({ pace: new ReadPace(slices) }).connect();
+  const later = (_call: unknown, run: () => void): void => void rounds.push(run);
+  const client = start({
+    scheduler: { takesEvents: true, countEvents: () => {}, later },
+  }).connect();
   for (let round = 0; round < 3; round++) {
     for (let at = 0; at < 1000 && !client.call.paused; at++) client.create("a");
     assert.equal(client.call.take().length, 128);

@@ -2,7 +2,7 @@
 // beyond which calls are counted more coarsely.
 import { bytesFromLatin1, emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import { Client, Flow, FlowGroup } from "./flow.ts";
+import { Client, Flow } from "./flow.ts";
 import { keySpan } from "./request-key.ts";
 
 export const connectionsMax = 4096;
@@ -50,7 +50,7 @@ export class FlowTable {
   readonly #identities: Identities;
   readonly #connections = new Map<string, Connection>();
   readonly #clients = new Map<string, Client>();
-  readonly #groups = new Map<string, FlowGroup>();
+  readonly #groups = new Map<string, object>();
   #clientIds = 0;
   /** Calls come in runs from one connection. */
   #last: Connection | undefined;
@@ -98,7 +98,7 @@ export class FlowTable {
   /** Advances the window of each flow, and forgets idle flows, connections and clients. */
   advanceWindow(): void {
     this.#last = undefined;
-    const used = new Set<Client | FlowGroup | undefined>();
+    const used = new Set<object | undefined>();
     for (const connection of this.#connections.values()) {
       connection.last = undefined;
       for (const [hash, flow] of connection.flows) {
@@ -124,7 +124,7 @@ export class FlowTable {
     prefix: Uint8Array,
   ): Flow {
     const key = `${client.id} ${method.id} ${latin1FromBytes(prefix)}`;
-    const group = this.#groups.get(key) ?? new FlowGroup();
+    const group = this.#groups.get(key) ?? {};
     this.#groups.set(key, group);
     const flow = new Flow(client, connection.address, method.name, prefix, group);
     flow.hasLongestPrefix =

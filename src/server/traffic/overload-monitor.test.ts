@@ -10,7 +10,7 @@ const calm: Load = {
   cpuMs: 50,
   costMs: 40,
   waitMs: 0,
-  isBacklogged: false,
+  isShortOfMemory: false,
 };
 const row = makeTrafficRow({ user: "ci", prefix: Uint8Array.of(0x2f, 0x1b) });
 
@@ -31,7 +31,7 @@ test("two seconds of saturation, waits or unread answers name the client, once a
   for (const load of [
     { activeMs: 450, cpuMs: 100, costMs: 60 },
     { waitMs: 900 },
-    { isBacklogged: true },
+    { isShortOfMemory: true },
   ]) {
     assert.deepEqual(
       [3, 4, 123, 124].map((ticks) => run([ticks, load]).length),

@@ -19,8 +19,8 @@ export interface Load {
   readonly cpuMs: number;
   readonly costMs: number;
   readonly waitMs: number;
-  /** Calls wait for memory. */
-  readonly isBacklogged: boolean;
+  /** Calls wait for memory, or clients leave much unread. */
+  readonly isShortOfMemory: boolean;
 }
 
 export class OverloadMonitor {
@@ -35,11 +35,11 @@ export class OverloadMonitor {
   }
 
   tick(load: Load, heaviest: () => { row: TrafficRow | undefined; windowMs: number }): void {
-    const { elapsedMs, activeMs, cpuMs, costMs, waitMs, isBacklogged } = load;
+    const { elapsedMs, activeMs, cpuMs, costMs, waitMs, isShortOfMemory } = load;
     const isByClients = costMs >= Math.max(cpuShareMin * cpuMs, timeShareMin * elapsedMs);
     const isBusy = activeMs >= busyShare * elapsedMs && isByClients;
     // More waiting than time means that, on average, more than one call waited.
-    const isStrained = isBusy || waitMs > elapsedMs || isBacklogged;
+    const isStrained = isBusy || waitMs > elapsedMs || isShortOfMemory;
     // One stall of the process must not count as lasting strain.
     const stepMs = Math.min(elapsedMs, steadyMs / 2);
     this.#strainMs = Math.max(

@@ -1,6 +1,6 @@
 // The keys and bytes below one prefix: counted once in steps, then kept current by a watcher.
 import { errors } from "../../core/errors/index.ts";
-import { prefixEnd, readCount, readEnd } from "../../base/index.ts";
+import { emptyBytes, prefixEnd, readCount, readEnd } from "../../base/index.ts";
 import { RangeStream } from "../../core/mvcc/index.ts";
 import type { EventRun, WatchSink, WatchStream } from "../../core/mvcc/watch/index.ts";
 import {
@@ -91,10 +91,10 @@ export class PrefixUsage implements WatchSink {
     if (scan !== this.#scan) return;
     if (store !== this.#server.store) return this.#count();
     try {
-      const { writer, headerRevision } = scan.next()!;
-      const { kvs } = decodeRangeResponse(writer.buffer.subarray(writer.start, writer.at));
+      const { body, headerRevision } = scan.next()!;
+      const { kvs } = decodeRangeResponse(body.whole(emptyBytes));
       for (const record of kvs) this.#add(1, sizeOfRecord(record));
-      writer.release();
+      body.release();
       if (headerRevision !== undefined) return this.#watchFrom(headerRevision + 1);
       this.#server.clock.later(() => this.#step(scan, store));
     } catch (error) {

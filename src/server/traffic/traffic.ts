@@ -3,10 +3,10 @@ import {
   encodeTrafficResponse,
   type TrafficRow,
 } from "../../core/proto/index.ts";
+import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { fail, headerOf, requireAdmin, TimeSlices, tokenOf, userNameOf } from "../rpc/index.ts";
-import { FairQueue } from "./fair-queue.ts";
+import { fail, headerOf, requireAdmin, tokenOf, userNameOf } from "../rpc/index.ts";
 import { costMsOf, type Flow } from "./flow.ts";
 import { FlowTable, type Method } from "./flow-table.ts";
 import type { Limits } from "./limits.ts";
@@ -15,19 +15,14 @@ import { PrefixQuotas } from "./prefix-quotas.ts";
 import { type Dimension, dimensionsOf, heaviestOf, rowsOf } from "./report.ts";
 import { findKey, type KeyPaths, keyPathsByMethod, keySpan } from "./request-key.ts";
 import { UserRates } from "./user-rates.ts";
-import { WriteWindow } from "./write-window.ts";
 
 /** `Traffic.tick` is to be called this often. */
 export const trafficTickMs = 500;
 /** A report covers between one and two of these. */
 const halfWindowMs = 5000;
 const rowsMax = 1000;
-/** A flow or client is light if the heaviest costs this many times more. */
-const lightFactor = 8;
-/** A flow whose recent cost is below this is light in any case. It is 1 % of a core. */
-const lightMs = 10;
-/** A flow counts as present for this many ticks after its last call: two seconds. */
-const idleTicksMax = 4;
+/** A member whose clients leave this share of its budget unread counts as overloaded. */
+const unreadShareMax = 1 / 20;
 /** Processor time beyond this multiple of the calls' cost went to other work. */
 const cpuPerCostMax = 20;
 /** Accepting and closing a connection. It shows that a busy member is busy with clients. */
@@ -35,25 +30,6 @@ const msPerConnection = 0.1;
 
 /** Only these count against a user's rate. */
 const ratedMethods: ReadonlySet<string> = new Set(["Range", "Put", "DeleteRange", "Txn"]);
-/** A round of small calls is nothing to these, so they alone do not justify the cost of a queue. */
-const patientMethods: ReadonlySet<string> = new Set([
-  "LeaseKeepAlive",
-  "Status",
-  "Check",
-  "MemberList",
-  "Compact",
-]);
-/** Only these wait for their share. Renewals, health checks and the rest go first. */
-const queueByMethod: Readonly<Record<string, "reads" | "writes">> = {
-  Range: "reads",
-  LeaseTimeToLive: "reads",
-  LeaseLeases: "reads",
-  Put: "writes",
-  DeleteRange: "writes",
-  Txn: "writes",
-  LeaseGrant: "writes",
-  LeaseRevoke: "writes",
-};
 
 export interface TrafficDeps {
   readonly server: EtcdMember;
@@ -61,32 +37,25 @@ export interface TrafficDeps {
   readonly cpuMs: () => number;
   /** Time that the event loop has not been idle, so far. */
   readonly activeMs: () => number;
-  /** With this much unread by clients, their calls wait. */
-  readonly unreadBytesMax: number;
+  readonly account: ByteAccount;
 }
 
 interface Mark {
   readonly nowMs: number;
   readonly cpuMs: number;
   readonly activeMs: number;
-  readonly uploadPauses: number;
   readonly connections: number;
 }
 
-/** Accounts for the calls of a member's clients, and decides when each begins. */
+/** Accounts for the calls of a member's clients. */
 export class Traffic {
   readonly quotas: PrefixQuotas;
-  readonly slices: TimeSlices;
   /** Time that calls have waited, in all. */
   waitMs = 0;
-  /** The servers' count, once they exist. */
-  uploadPauses = (): number => 0;
   readonly #deps: TrafficDeps;
   readonly #table: FlowTable;
-  readonly #queues: Readonly<Record<"reads" | "writes", FairQueue>>;
   readonly #monitor: OverloadMonitor;
   readonly #methods = new Map<string, Method>();
-  #usesQueues = false;
   #rates: UserRates | undefined;
   #atTick: Mark;
   #atHalf: Mark;
@@ -99,19 +68,6 @@ export class Traffic {
       tokenOf: (call) => (server.auth.isEnabled ? tokenOf(call) : undefined),
       userOf: (call) => userNameOf(deps, call),
     });
-    const slices = new TimeSlices(server.clock);
-    const clock = {
-      nowMs: () => slices.nowMs(),
-      later: (run: () => void) => slices.later(run),
-      after: (ms: number, run: () => void) => server.clock.after(ms, run),
-    };
-    const window = new WriteWindow(
-      () => server.member.pendingProposals,
-      () => server.isNearBacklog,
-    );
-    this.#queues = { reads: new FairQueue(clock), writes: new FairQueue(clock, window) };
-    slices.onSettled = () => this.#queues.writes.wake();
-    this.slices = slices;
     this.#monitor = new OverloadMonitor(server.log);
     this.quotas = new PrefixQuotas(server);
     this.#atTick = this.#mark();
@@ -163,15 +119,13 @@ export class Traffic {
     const [before, now] = [this.#atTick, this.#mark()];
     this.#atTick = now;
     const elapsedMs = now.nowMs - before.nowMs;
-    const { costMs: callsMs, waitMs, unreadBytes, waitingCalls } = this.#tickFlows(elapsedMs);
+    const { costMs: callsMs, waitMs, unreadBytes } = this.#tickFlows();
     const costMs = callsMs + msPerConnection * (now.connections - before.connections);
     this.waitMs += waitMs;
-    const isBacklogged =
-      unreadBytes >= this.#deps.unreadBytesMax ||
-      waitingCalls > 1 ||
-      now.uploadPauses > before.uploadPauses;
+    const { waitingCalls, budgetBytes } = this.#deps.account;
+    const isShortOfMemory = waitingCalls > 0 || unreadBytes >= unreadShareMax * budgetBytes;
     const [cpuMs, activeMs] = [now.cpuMs - before.cpuMs, now.activeMs - before.activeMs];
-    const load = { elapsedMs, activeMs, cpuMs, costMs, waitMs, isBacklogged };
+    const load = { elapsedMs, activeMs, cpuMs, costMs, waitMs, isShortOfMemory };
     this.#monitor.tick(load, () => ({ row: this.#heaviest(), windowMs: this.windowMs }));
     if (now.nowMs - this.#atHalf.nowMs < halfWindowMs) return;
     this.#atWindow = this.#atHalf;
@@ -179,47 +133,14 @@ export class Traffic {
     this.#table.advanceWindow();
   }
 
-  /** Updates each flow's recent cost, and finds which are light. */
-  #tickFlows(
-    elapsedMs: number,
-  ): Record<"costMs" | "waitMs" | "unreadBytes" | "waitingCalls", number> {
-    const { flows } = this.#table;
-    const sums = { costMs: 0, waitMs: 0, unreadBytes: 0, waitingCalls: 0 };
-    let [flowMsMax, groupMsMax, clientMsMax] = [0, 0, 0];
-    for (const { client, group } of flows) {
-      client.recentMs = 0;
-      group.recentMs = 0;
-      group.spentMs = 0;
-    }
-    for (const flow of flows) {
-      flow.waitMs += flow.waitingCalls * elapsedMs;
+  #tickFlows(): Record<"costMs" | "waitMs" | "unreadBytes", number> {
+    const sums = { costMs: 0, waitMs: 0, unreadBytes: 0 };
+    for (const flow of this.#table.flows) {
       const { costMs, waitMs } = flow.tick();
       sums.costMs += costMs;
       sums.waitMs += waitMs;
       sums.unreadBytes += flow.unreadBytes;
-      sums.waitingCalls += flow.waitingCalls;
-      flow.client.recentMs += flow.recentMs;
-      flow.group.recentMs += flow.recentMs;
-      groupMsMax = Math.max(groupMsMax, flow.group.recentMs);
-      flowMsMax = Math.max(flowMsMax, flow.recentMs);
-      clientMsMax = Math.max(clientMsMax, flow.client.recentMs);
     }
-    // A calm member is ready for a flood, which the next tick would see too late.
-    const isCalm = clientMsMax < lightFactor * lightMs;
-    let [hasLight, hasUrgent] = [false, false];
-    for (const flow of flows) {
-      const { client, group } = flow;
-      const isSmall = client.recentMs < lightMs || client.recentMs * lightFactor <= clientMsMax;
-      group.isLight = isSmall || group.recentMs * lightFactor <= groupMsMax;
-      flow.isOutweighed = flow.recentMs * lightFactor <= flowMsMax;
-      flow.isLight = group.isLight || flow.isOutweighed;
-      if (!(isCalm || flow.isLight) || flow.idleTicks > idleTicksMax) continue;
-      hasLight = true;
-      hasUrgent ||= !patientMethods.has(flow.method);
-    }
-    this.slices.isContended = hasLight;
-    this.#usesQueues = hasUrgent;
-    for (const queue of Object.values(this.#queues)) queue.isDraining = !hasUrgent;
     return sums;
   }
 
@@ -232,22 +153,19 @@ export class Traffic {
   #count(call: ServerCall, method: Method, paths: KeyPaths, request: Uint8Array): Flow {
     findKey(request, paths);
     const flow = this.#table.flowOf(call, method, request);
-    flow.countRequest(request.length);
+    flow.calls++;
+    flow.receivedBytes += request.length;
     return flow;
   }
 
   #unary(method: Method, handler: MethodHandler & { kind: "unary" }): MethodHandler {
     const paths = keyPathsByMethod[method.name] ?? [];
     const isRated = ratedMethods.has(method.name);
-    const kind = queueByMethod[method.name];
-    const queue = kind && this.#queues[kind];
     const handle = (call: ServerCall, request: Uint8Array): void => {
       const flow = this.#count(call, method, paths, request);
       call.usage = flow;
       if (isRated && this.#rates !== undefined && this.#isOverRate(call, flow)) return;
-      if (queue !== undefined && (this.#usesQueues || queue.size > 0)) {
-        queue.begin(flow, call, handler, request);
-      } else handler.handle(call, request);
+      handler.handle(call, request);
     };
     return { kind: "unary", handle };
   }
@@ -310,12 +228,10 @@ export class Traffic {
 
   #mark(): Mark {
     const { server, cpuMs, activeMs } = this.#deps;
-    const uploadPauses = this.uploadPauses();
     return {
       nowMs: server.clock.nowMs(),
       cpuMs: cpuMs(),
       activeMs: activeMs(),
-      uploadPauses,
       connections: this.#table.newConnections,
     };
   }

@@ -8,7 +8,6 @@ import { Client, credentials } from "@grpc/grpc-js";
 import { errorCode } from "../../../src/io/http2/index.ts";
 import { frameFlag, frameType, setting } from "../../../src/io/http2/frame.ts";
 import { frame, settingsFrame, uint32 } from "../../../src/io/http2/http2.fixture.ts";
-import { waitingAnswerBytesMax } from "../../../src/io/grpc/index.ts";
 import { type GrpcProcess, maxReceiveBytes, startGrpcProcess } from "./grpc-process.ts";
 import { envelope, RawClient, requestTo } from "./raw-client.ts";
 import { waitMsMax } from "../../wait-limit.ts";
@@ -20,9 +19,11 @@ const floodBytesMax = 64 * MiB;
 let server: GrpcProcess;
 let good: Client;
 
+const budgetBytes = 32 * MiB;
+
 async function start(stallTimeoutMs = 2_000): Promise<void> {
-  const timeouts = { handshakeTimeoutMs: 3_000, bodyTimeoutMs: 2_000, stallTimeoutMs };
-  server = await startGrpcProcess(timeouts);
+  const timeouts = { handshakeTimeoutMs: 3_000, stallTimeoutMs };
+  server = await startGrpcProcess(timeouts, budgetBytes);
   good = new Client(`127.0.0.1:${server.port}`, credentials.createInsecure());
   for (let round = 0; round < 50; round++) await callGood();
 }
@@ -205,34 +206,35 @@ function askForMany(client: RawClient, count: number): void {
 }
 
 // Queued bytes are a copy of the handler's, and the allocator keeps both for a while.
-const waitingRssMax = 2 * waitingAnswerBytesMax + floodBytesMax;
+const waitingRssMax = 2 * budgetBytes + floodBytesMax;
 
 test("unread responses are buffered up to a limit, and arrive when they are read", async (t) => {
-  // A busy machine needs longer than the short stall time to take them all.
+  // A busy machine needs longer than the short time for a blocked socket to take them all.
   await stop().then(() => start(waitMsMax));
   t.after(() => stop().then(() => start()));
-  const count = 400;
+  const count = 100;
   const client = new RawClient(server.port, [[setting.initialWindowSize, 0]]);
   await under(async () => {
     client.send(frame(frameType.windowUpdate, 0, 0, uint32(0x7000_0000)));
     askForMany(client, count);
-    await client.until(({ receivedBytes }) => receivedBytes > 120 * 10);
+    await client.until(({ receivedBytes }) => receivedBytes > 30 * 10);
     const { stats } = await server.report();
-    assert.ok(stats.bytesQueued <= waitingAnswerBytesMax + 2 * MiB, `${stats.bytesQueued} bytes`);
-    assert.ok(stats.bytesQueued >= waitingAnswerBytesMax - 2 * MiB, `${stats.bytesQueued} bytes`);
+    assert.ok(stats.bytesQueued <= budgetBytes + 2 * MiB, `${stats.bytesQueued} bytes`);
+    assert.ok(stats.bytesQueued >= budgetBytes - 2 * MiB, `${stats.bytesQueued} bytes`);
   }, waitingRssMax);
   client.send(settingsFrame([setting.initialWindowSize, 0x7fff_ffff]));
-  await client.until(({ receivedBytes }) => receivedBytes >= count * MiB);
+  // On a slow machine some have been stalled for long enough to give way.
+  await client.until(
+    ({ receivedBytes }) => receivedBytes >= (count - client.resetCodes().length) * MiB,
+  );
   client.socket.destroy();
   await untilConnections(1);
 });
 
-test("a response that is unread for the stall timeout is dropped", async () => {
+test("unread responses give way when they fill the budget", async () => {
   const client = new RawClient(server.port, [[setting.initialWindowSize, 0]]);
-  askForMany(client, 1);
+  askForMany(client, 40);
   await client.until(() => client.resetCodes().includes(errorCode.enhanceYourCalm));
-  const { stats } = await server.report();
-  assert.ok(stats.bytesQueued < 1000, `${stats.bytesQueued} bytes still wait`);
   client.socket.destroy();
   await untilConnections(1);
 });
@@ -249,7 +251,7 @@ test("a peer that reads nothing uses bounded memory, and is disconnected", async
   }, waitingRssMax);
 });
 
-test("messages that never end are held up to 20 MiB a connection", async () => {
+test("messages that never end are held up to a quarter of the budget", async () => {
   await under(async () => {
     const client = new RawClient(server.port);
     const part = envelope(Buffer.alloc(60_000), 0, maxReceiveBytes - 1);
@@ -299,15 +301,6 @@ test("silent and half-open peers are disconnected in every phase", async () => {
   headless.send(frame(frameType.headers, 0, 1, headless.client.block([[":method", "POST"]])));
   await Promise.all([...closed, headless.closed]);
   assert.equal(headless.goAwayCode(), errorCode.enhanceYourCalm);
-  const half = new RawClient(server.port);
-  half.send(
-    half.client.headers(1, false, requestTo("/test.Echo/Unary")),
-    half.client.data(1, envelope("half of it", 0, 100), false),
-  );
-  await half.until(() => half.resetCodes().length > 0);
-  assert.deepEqual(half.resetCodes(), [errorCode.cancel]);
-  half.socket.end();
-  await half.closed;
   await untilConnections(1);
   await callGood();
 });

@@ -3,6 +3,7 @@
 import { fork } from "node:child_process";
 import type { AddressInfo } from "node:net";
 import { fileURLToPath } from "node:url";
+import { ByteAccount } from "../../../src/io/byte-account/index.ts";
 import { GrpcServer, type GrpcStats, type MethodHandler } from "../../../src/io/grpc/index.ts";
 import { gunzip, Mux } from "../../../src/io/http/index.ts";
 import { nodeClock } from "../../../src/io/host/node/index.ts";
@@ -48,11 +49,16 @@ export interface GrpcProcess {
 /** Starts one; `options` are those of its connections. */
 export async function startGrpcProcess(
   options: Partial<ConnectionOptions> = {},
+  budgetBytes?: number,
 ): Promise<GrpcProcess> {
-  const child = fork(fileURLToPath(import.meta.url), [JSON.stringify(options)], {
-    execArgv: ["--expose-gc"],
-    stdio: ["ignore", "inherit", "inherit", "ipc"],
-  });
+  const child = fork(
+    fileURLToPath(import.meta.url),
+    [JSON.stringify({ ...options, budgetBytes })],
+    {
+      execArgv: ["--expose-gc"],
+      stdio: ["ignore", "inherit", "inherit", "ipc"],
+    },
+  );
   const next = <Message>(): Promise<Message> =>
     new Promise((resolve, reject) => {
       const onExit = (code: number | null): void =>
@@ -79,11 +85,14 @@ export async function startGrpcProcess(
   };
 }
 
-function serve(options: Partial<ConnectionOptions>): void {
+type ServeOptions = Partial<ConnectionOptions> & { readonly budgetBytes?: number };
+
+function serve({ budgetBytes, ...options }: ServeOptions): void {
   const server = new GrpcServer({
     methods: echoMethods,
     maxReceiveBytes,
     clock: nodeClock,
+    account: new ByteAccount({ clock: nodeClock, budgetBytes }),
     gunzip,
     connection: { ...defaultConnectionOptions, ...options },
   });
@@ -105,4 +114,4 @@ function serve(options: Partial<ConnectionOptions>): void {
   });
 }
 
-if (import.meta.main) serve(JSON.parse(process.argv[2] ?? "{}") as Partial<ConnectionOptions>);
+if (import.meta.main) serve(JSON.parse(process.argv[2] ?? "{}") as ServeOptions);

@@ -37,7 +37,11 @@ interface KeptRecord extends RecordBytes {
 interface Pin {
   readonly ranges: readonly PinnedRange[];
   readonly kept: KeptRecord[];
+  readonly onKept: OnKept | undefined;
 }
+
+/** Tells a pin's owner of a record that is now in memory for it, and perhaps for others too. */
+export type OnKept = (record: object, bytes: number) => void;
 
 const keptBytesDefault = 64 * 1024 * 1024;
 /** The heap that a kept record takes beside its bytes. */
@@ -63,8 +67,8 @@ export class Pins {
   }
 
   /** Returns the function that releases the pin. */
-  add(ranges: readonly PinnedRange[]): () => void {
-    const pin: Pin = { ranges, kept: [] };
+  add(ranges: readonly PinnedRange[], onKept?: OnKept): () => void {
+    const pin: Pin = { ranges, kept: [], onKept };
     this.#pins.add(pin);
     return () => {
       this.#pins.delete(pin);
@@ -102,13 +106,14 @@ export class Pins {
     state.entry = entry;
     const { buffer, start, end } = state.live ? this.seek(this.#cursor, main, state.sub) : noRecord;
     const bytes = end - start + overheadBytes;
-    if (this.keptBytes + bytes > this.keptBytesMax) return false;
+    if (this.keptBytes >= this.keptBytesMax) return false;
     const copy = ownBytes(buffer.subarray(start, end));
     const record = { buffer: copy, start: 0, end: copy.length, state, pins: pins.length };
     for (const pin of pins) pin.kept.push(record);
     this.#records.set(`${main}_${state.sub}`, record);
     this.#index.keep(state);
     this.keptBytes += bytes;
+    for (const pin of pins) pin.onKept?.(record, bytes);
     return true;
   }
 

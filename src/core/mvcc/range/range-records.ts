@@ -1,5 +1,6 @@
 import { type RangeRequest, SortTarget } from "../../proto/index.ts";
 import { rangeEndOf } from "../key.ts";
+import type { PieceSource } from "../record/pieced-writer.ts";
 import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
 import { KeyState } from "../tree/index.ts";
@@ -39,3 +40,9 @@ export function visitRecordsOf(
     if (!visit(state.main, state.sub)) return;
   }
 }
+
+/** Reads a part of a range again, as it was at that moment. */
+export const sourceOf = (store: Store, part: RangeRequest, moment: Moment): PieceSource => ({
+  write: (writer) => store.ranges.write(part, writer, true, moment),
+  want: ({ add }) => visitRecordsOf(store, part, add, moment),
+});

@@ -1,15 +1,19 @@
 import { sizeCount } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
-import { ReadAttempts, whenLoaded } from "../cold-reads.ts";
+import { ReadAttempts } from "../cold-reads.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
+import { PiecedWriter } from "../record/pieced-writer.ts";
+import { type PinnedRange, pinnedRange } from "../compaction/pins.ts";
 import { keyAfter, rangeEndOf } from "../key.ts";
 import type { Store } from "../store.ts";
-import { visitRecordsOf } from "./range-records.ts";
-import type { RangeWriter } from "./range-writer.ts";
+import { sourceOf, visitRecordsOf } from "./range-records.ts";
+import { rangeEndBytes, type RangeWriter } from "./range-writer.ts";
 
 /** One message of a stream: the body of its RangeResponse, and what the last one's header says. */
 export interface RangeChunk {
-  readonly writer: ByteWriter;
+  readonly body: PiecedWriter;
+  /** What the body reads again. The receiver pins it before a compaction takes another step. */
+  readonly ranges: readonly PinnedRange[];
   /** Only the last message has a header; its revision is the store's when the stream began. */
   readonly headerRevision: number | undefined;
 }
@@ -69,10 +73,6 @@ export class RangeStream {
     return chunk;
   }
 
-  whenLoaded(go: () => void): void {
-    whenLoaded(this.#store, go);
-  }
-
   #pin(): void {
     this.#headerRevision = this.#store.readRevision;
     // etcd leaves a negative revision unpinned. We pin it, so that all chunks show one state.
@@ -85,7 +85,7 @@ export class RangeStream {
     const at = this.#store.revisionToRead(revision);
     writer.countField(countTag, this.#ranges.count(key, rangeEndOf(rangeEnd), at));
     this.#done = true;
-    return { writer, headerRevision: this.#headerRevision };
+    return { body: new PiecedWriter(writer), ranges: [], headerRevision: this.#headerRevision };
   }
 
   #keyChunk(): RangeChunk {
@@ -102,20 +102,24 @@ export class RangeStream {
     const { written, more, lastKey } = outcome;
     this.#sent += written;
     const nextKey = more ? keyAfter(lastKey) : lastKey;
+    const moment = this.#store.momentToRead(request.revision);
+    const ranges = [pinnedRange(more ? { key: request.key, rangeEnd: nextKey } : request, moment)];
+    const body = new PiecedWriter();
+    body.addLate(writer, sourceOf(this.#store, makeRangeRequest(request), moment));
     if (!more || this.#sent === this.#total) {
+      const end = body.writerFor(rangeEndBytes);
       let count = this.#sent;
       if (more) {
-        const at = this.#store.revisionToRead(request.revision);
-        count += this.#ranges.count(nextKey, rangeEndOf(request.rangeEnd), at);
-        writer.countField(moreTag, 1);
+        count += this.#ranges.count(nextKey, rangeEndOf(request.rangeEnd), moment.at);
+        end.countField(moreTag, 1);
       }
-      writer.countField(countTag, count);
+      end.countField(countTag, count);
       this.#done = true;
-      return { writer, headerRevision: this.#headerRevision };
+      return { body, ranges, headerRevision: this.#headerRevision };
     }
     request.key = nextKey;
-    request.limit = Math.min(this.#nextLimit(written, writer.length), this.#total - this.#sent);
-    return { writer, headerRevision: undefined };
+    request.limit = Math.min(this.#nextLimit(written, body.length), this.#total - this.#sent);
+    return { body, ranges, headerRevision: undefined };
   }
 
   /** Doubles or halves so that chunks land near the target (adjustChunkLimit). */

@@ -44,11 +44,10 @@ function filled(keys: number, value = "v"): Store {
 const all = (more: Partial<RangeRequest> = {}): RangeRequest =>
   makeRangeRequest({ key: text("k/"), rangeEnd: text("k0"), ...more });
 
-const piecesOf = (body: PiecedWriter): ByteWriter[] =>
+const piecesOf = (body: PiecedWriter): Uint8Array[] =>
   Array.from({ length: body.count }, (_, at) => body.piece(at));
 
-const bytesOf = (body: PiecedWriter): Uint8Array =>
-  concatBytes(piecesOf(body).map(({ buffer, start, at }) => buffer.subarray(start, at)));
+const bytesOf = (body: PiecedWriter): Uint8Array => concatBytes(piecesOf(body));
 
 function atOnce(store: Store, request: RangeRequest): Uint8Array {
   const writer = new ByteWriter(16);
@@ -139,7 +138,7 @@ test("writes and a compaction between the steps change nothing in the answer", (
   assert.ok(store.compactStep(1_000_000), "the compaction goes on when the range is read");
 });
 
-test("an answer is held in pieces of about a megabyte: no memory of it grows or is copied as one", () => {
+test("an answer is held in pieces of about 256 KiB: no memory of it grows or is copied as one", () => {
   const store = filled(9000, "x".repeat(2000));
   for (const request of [all(), all({ sortTarget: SortTarget.VERSION })]) {
     const sliced = SlicedRange.of(store, request);
@@ -151,7 +150,7 @@ test("an answer is held in pieces of about a megabyte: no memory of it grows or 
       pieces.reduce((sum, piece) => sum + piece.length, 0),
       length,
     );
-    for (const { buffer } of pieces) assert.ok(buffer.length < 2_500_000, `${buffer.length} bytes`);
+    for (const piece of pieces) assert.ok(piece.length < 300_000, `${piece.length} bytes`);
     assert.deepEqual(sliced.counts, [store.ranges.count(request.key, request.rangeEnd, 40_000)]);
     sliced.body.release();
   }
@@ -162,15 +161,17 @@ test("what is not held is read once more, as it was, although it has been compac
     const store = filled(21_000, "x".repeat(100));
     const expected = atOnce(store, request);
     const sliced = SlicedRange.of(store, request);
-    sliced.body.heldBytesMax = 500_000;
+    sliced.body.cache.bytesMax = 500_000;
     while (!sliced.step()) put(store, 1, "late");
-    const { heldBytes, length } = sliced.body;
+    const { cache, length } = sliced.body;
+    const heldBytes = sliced.body.heldBytes + cache.bytes;
     assert.ok(heldBytes < 2_500_000 && heldBytes < length / 1.5, `${heldBytes} of ${length}`);
     for (const at of [1, 15_000, 30_000]) put(store, at, "later");
     store.compact(store.currentRevision);
     assert.ok(store.compactStep(1_000_000));
     assert.ok(equalBytes(bytesOf(sliced.body), expected));
-    assert.ok(sliced.body.isHeld);
+    cache.drop();
+    assert.ok(equalBytes(bytesOf(sliced.body), expected), "also what was held at first");
     sliced.close();
     assert.equal(store.pins.keptBytes, 0);
   }
@@ -248,7 +249,7 @@ test("values that differ only far behind their start are merged in order, also w
   for (const sortOrder of [SortOrder.ASCEND, SortOrder.DESCEND]) {
     const request = all({ sortTarget: SortTarget.VALUE, sortOrder });
     const sliced = SlicedRange.of(store, request);
-    sliced.body.heldBytesMax = 1;
+    sliced.body.cache.drop();
     assert.ok(equalBytes(inSteps(sliced, () => {}).answer, atOnce(store, request)));
   }
 });
@@ -260,9 +261,8 @@ test("a stream's chunk stays short when long values follow many short ones", () 
   const stream = new RangeStream(store, all(), 1 << 20);
   let keys = 0;
   for (let chunk = stream.next(); chunk !== undefined; chunk = stream.next()) {
-    const { buffer, start, at } = chunk.writer;
-    assert.ok(at - start < 18 << 20);
-    keys += decodeRangeResponse(buffer.subarray(start, at)).kvs.length;
+    assert.ok(chunk.body.length < 18 << 20);
+    keys += decodeRangeResponse(bytesOf(chunk.body)).kvs.length;
   }
   assert.equal(keys, 190);
 });

@@ -1,13 +1,13 @@
 import { ownBytes } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
 import { ReadAttempts, type WantedRecords } from "../cold-reads.ts";
-import { pinnedRange } from "../compaction/pins.ts";
+import { type PinnedRange, pinnedRange } from "../compaction/pins.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter, pieceBytes } from "../record/pieced-writer.ts";
 import { keyAfter, rangeEndOf } from "../key.ts";
 import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
-import { visitRecordsOf } from "./range-records.ts";
+import { sourceOf, visitRecordsOf } from "./range-records.ts";
 import { rangeEndBytes, type RangeOutcome, writeRangeEnd } from "./range-writer.ts";
 import { SlicedSort } from "./sliced-sort.ts";
 import { isSorted, visitedKeysMax } from "./range-options.ts";
@@ -24,13 +24,15 @@ const firstKeys = 256;
 
 /**
  * A large range, read in steps between which the store may change, and answered as if it had been read
- * at once: all steps read the revision of the first, which is pinned until `close`.
+ * at once: all steps read the revision of the first, which is pinned until `close`. The body reads its
+ * pieces again under that pin, or under another of the same `ranges`.
  */
 export class SlicedRange {
   /** The answer's body, whole when `step` has returned true. */
   readonly body = new PiecedWriter();
   /** For the header: the store's revision when the range began. */
   readonly headerRevision: number;
+  readonly ranges: readonly PinnedRange[];
   readonly #store: Store;
   readonly #request: RangeRequest;
   readonly #moment: Moment;
@@ -90,7 +92,8 @@ export class SlicedRange {
     this.#moment = found.moment;
     this.#count = found.count;
     this.#left = request.limit > 0 ? request.limit : Infinity;
-    this.#release = store.pin([pinnedRange(request, found.moment)]);
+    this.ranges = [pinnedRange(request, found.moment)];
+    this.#release = store.pin(this.ranges);
   }
 
   /** The number of keys written, as a list with one element. */
@@ -127,55 +130,38 @@ export class SlicedRange {
     const { body } = this;
     const request = this.#request;
     const limit = Math.min(keysMax, this.#keysIn(bytesMax), this.#left);
-    const isHeld = !body.isFull;
-    const bytes = this.#bytesOf(limit);
-    const writer = isHeld ? body.writerFor(bytes) : new ByteWriter(bytes);
+    const writer = new ByteWriter(this.#bytesOf(limit));
     request.limit = limit;
     const outcome = this.#write(writer, bytesMax);
     if (outcome === undefined) {
-      if (!isHeld) writer.release();
+      writer.release();
       return undefined;
     }
     const { written, more, lastKey } = outcome;
     const nextKey = more ? keyAfter(lastKey) : lastKey;
-    if (!isHeld) {
-      this.#addLate(makeRangeRequest({ ...request, limit: written }), writer);
-    }
+    const part = makeRangeRequest({ ...request, limit: written });
+    body.addLate(writer, sourceOf(this.#store, part, this.#moment));
     this.#written += written;
     this.#left -= written;
     request.key = nextKey;
     if (!more || this.#left === 0) {
       writeRangeEnd(body.writerFor(rangeEndBytes), more, this.#count);
       this.#isRead = true;
-      // A fully buffered answer no longer needs the store.
-      if (body.isHeld) this.close();
     }
     return written;
   }
 
-  /** Writes nothing, and returns undefined, if a record is cold. */
+  /** Returns undefined if a record is cold. */
   #write(writer: ByteWriter, bytesMax: number): RangeOutcome | undefined {
-    const { length } = writer;
     const [store, request, moment] = [this.#store, this.#request, this.#moment];
     let outcome: RangeOutcome | undefined;
     const read = (): void => {
-      outcome = store.ranges.write(request, writer, true, moment, length + bytesMax);
+      outcome = store.ranges.write(request, writer, true, moment, bytesMax);
     };
     const want = ({ add }: WantedRecords): void =>
       visitRecordsOf(store, { ...request, limit: this.#left }, add, moment);
-    if (!this.#attempts.run(store, read, want)) writer.truncate(length);
+    this.#attempts.run(store, read, want);
     return outcome;
-  }
-
-  /** Adds a piece that is read again when it is sent. Only its length is kept. */
-  #addLate(request: RangeRequest, first: ByteWriter): void {
-    const { ranges } = this.#store;
-    const write = (writer: ByteWriter): unknown =>
-      ranges.write(request, writer, true, this.#moment);
-    const want = ({ add }: WantedRecords): void =>
-      visitRecordsOf(this.#store, request, add, this.#moment);
-    this.body.addLate({ length: first.length, write, want });
-    first.release();
   }
 
   // The sizes of the keys read are a fair guess at those of the others.

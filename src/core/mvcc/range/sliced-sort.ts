@@ -1,9 +1,9 @@
 import { assert } from "../../../base/index.ts";
 import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import { ReadAttempts, type WantedRecords } from "../cold-reads.ts";
-import { pinnedRange } from "../compaction/pins.ts";
+import { type PinnedRange, pinnedRange } from "../compaction/pins.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
-import { PiecedWriter } from "../record/pieced-writer.ts";
+import { PiecedWriter, pieceBytes } from "../record/pieced-writer.ts";
 import { rangeEndOf } from "../key.ts";
 import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
@@ -36,6 +36,7 @@ const surplusItemsMax = 8192;
 export class SlicedSort {
   readonly body = new PiecedWriter();
   readonly headerRevision: number;
+  readonly ranges: readonly PinnedRange[];
   readonly #store: Store;
   readonly #release: () => void;
   readonly #request: RangeRequest;
@@ -76,7 +77,8 @@ export class SlicedSort {
     this.#count = found.count;
     this.#next = this.#request.key;
     this.#merger = new RunMerger(request, (item) => store.ranges.valueAt(item));
-    this.#release = store.pin([pinnedRange(request, found.moment)]);
+    this.ranges = [pinnedRange(request, found.moment)];
+    this.#release = store.pin(this.ranges);
   }
 
   /** The number of keys written, as a list with one element. */
@@ -126,24 +128,22 @@ export class SlicedSort {
   }
 
   #merge(isLate: (() => boolean) | undefined): void {
-    const { body } = this;
-    const late = !body.isFull ? undefined : new ByteWriter(stepBytesMax);
+    const writer = new ByteWriter(Math.min(pieceBytes, itemBytes * this.#merger.size));
     const items: RangeItem[] = [];
-    const bytesEnd = body.length + stepBytesMax;
     for (let left = mergedItemsMax; left > 0 && !this.#isRead; left--) {
-      if (body.length + (late?.length ?? 0) >= bytesEnd) break;
+      if (writer.length >= pieceBytes) break;
       if (this.#ahead.length === 0 && !this.#takeAhead(isLate)) break;
       const item = this.#ahead.at(-1);
       if (item === undefined) this.#isRead = true;
       else {
-        if (!this.#write(item, late ?? body.writerFor(itemBytes))) break;
+        if (!this.#write(item, writer)) break;
         this.#ahead.pop();
         this.#written++;
-        if (late !== undefined) items.push(item);
+        items.push(item);
       }
       if (this.#isTimed(this.#written) && isLate?.() === true) break;
     }
-    if (late !== undefined) this.#addLate(ItemList.of(items), late);
+    this.#addLate(ItemList.of(items), writer);
     if (this.#isRead) this.#finish();
   }
 
@@ -195,8 +195,8 @@ export class SlicedSort {
     for (const { main, sub } of this.#ahead.toReversed()) add(main, sub);
   };
 
-  /** Adds a piece that is read again when it is sent. Only its length is kept. */
-  #addLate(items: ItemList, first: ByteWriter): void {
+  /** Adds a piece that can be read again when it is sent. */
+  #addLate(items: ItemList, written: ByteWriter): void {
     const write = (writer: ByteWriter): void => {
       assert(this.#store.isPinned, "history is kept until it has been sent");
       for (let at = 0; at < items.length; at++) {
@@ -206,8 +206,7 @@ export class SlicedSort {
     const want = ({ add }: WantedRecords): void => {
       for (let at = 0; at < items.length && add(items.at(at).main, items.at(at).sub);) at++;
     };
-    this.body.addLate({ length: first.length, write, want });
-    first.release();
+    this.body.addLate(written, { write, want });
   }
 
   #finish(): void {
@@ -215,7 +214,5 @@ export class SlicedSort {
     this.#merger.clear();
     const more = this.#gathered > this.#written;
     writeRangeEnd(body.writerFor(rangeEndBytes), more, this.#count);
-    // A fully buffered answer no longer needs the store.
-    if (body.isHeld) this.close();
   }
 }

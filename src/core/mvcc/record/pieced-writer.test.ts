@@ -1,14 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { concatBytes, equalBytes } from "../../../base/index.ts";
-import type { ByteWriter } from "./byte-writer.ts";
 import { PiecedWriter, pieceBytes } from "./pieced-writer.ts";
 
-const piecesOf = (body: PiecedWriter): ByteWriter[] =>
-  Array.from({ length: body.count }, (_, at) => body.piece(at));
-
-const bytesOf = (body: PiecedWriter): Uint8Array =>
-  concatBytes(piecesOf(body).map(({ buffer, start, at }) => buffer.subarray(start, at)));
+const bytesOf = (body: PiecedWriter): Uint8Array => body.whole(new Uint8Array(0));
 
 /** `count` bytes of one value, written some kilobytes at a time. */
 function written(count: number, value: number): PiecedWriter {
@@ -38,7 +33,7 @@ test("short and long appended messages follow the existing bytes, and writing ca
 
 test("memory that was given back piece by piece is given back once", () => {
   const body = written(3 * pieceBytes, 1);
-  for (const piece of piecesOf(body)) piece.release();
+  for (let at = 0; at < body.count; at++) body.free(at);
   body.release();
   const [one, other] = [written(pieceBytes, 2), written(pieceBytes, 3)];
   assert.ok(bytesOf(one).every((octet) => octet === 2));

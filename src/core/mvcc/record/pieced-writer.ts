@@ -1,37 +1,69 @@
-import { assert } from "../../../base/index.ts";
+import { assert, concatBytes } from "../../../base/index.ts";
 import type { WantedRecords } from "../cold-reads.ts";
 import { ByteWriter } from "./byte-writer.ts";
 
 /** Target size of a piece. Only a single large write makes one longer. */
-export const pieceBytes = 1024 * 1024;
-/** Bytes of a message that are held. The rest is written again when the client takes it. */
-const heldBytesDefault = 32 * 1024 * 1024;
+export const pieceBytes = 256 * 1024;
+/** The late pieces of a message that stay in memory at first, unless its sender drops them. */
+const cachedBytesDefault = 32 * 1024 * 1024;
 /** `append` copies up to this many bytes. It takes over the pieces of a longer message. */
 const copiedBytesMax = 64 * 1024;
+/** Fewer bytes are kept, and not read again. */
+const lateBytesMin = 4096;
+/** About the memory that says how to read one piece again. */
+const lateOverheadBytes = 512;
 
-/** A piece that is not kept in memory. It is written again when it is about to be sent. */
-export interface LatePiece {
-  readonly length: number;
+/** How to read a piece again. Its records must be pinned. */
+export interface PieceSource {
   /** Writes the same bytes as the first time. */
   write(writer: ByteWriter): void;
   /** Names the records that `write` reads. */
-  want?(wanted: WantedRecords): void;
+  want(wanted: WantedRecords): void;
 }
 
-/**
- * A large message in several buffers. It is never copied whole, and each buffer can be released once
- * sent. Its first piece has the headroom of a `ByteWriter`.
- */
+/** A piece that need not stay in memory. */
+interface LatePiece extends PieceSource {
+  readonly length: number;
+}
+
+/** The late pieces of a message, and of its parts, that are in memory. */
+class PieceCache {
+  bytes = 0;
+  /** While the message is made, pieces beyond this are not kept. */
+  bytesMax = cachedBytesDefault;
+  readonly #writers = new Map<LatePiece, ByteWriter>();
+
+  get(piece: LatePiece): ByteWriter | undefined {
+    return this.#writers.get(piece);
+  }
+
+  set(piece: LatePiece, writer: ByteWriter): void {
+    this.#writers.set(piece, writer);
+    this.bytes += piece.length;
+  }
+
+  delete(piece: LatePiece): void {
+    this.#writers.get(piece)?.release();
+    if (this.#writers.delete(piece)) this.bytes -= piece.length;
+  }
+
+  /** Frees all pieces, and keeps no further ones that are made. */
+  drop(): void {
+    this.bytesMax = 0;
+    for (const piece of this.#writers.keys()) this.delete(piece);
+  }
+}
+
+/** A large message in several buffers. It is never copied whole, and each buffer can be freed once sent. */
 export class PiecedWriter {
+  cache = new PieceCache();
   readonly #pieces: (ByteWriter | LatePiece)[];
   /** Bytes in all pieces but the last. */
   #bytesBefore = 0;
-  /** Bytes in late pieces. */
-  #lateBytes = 0;
-  /** The limit for `isFull`. */
-  heldBytesMax = heldBytesDefault;
+  /** The part of `length` that takes no memory outside the cache. */
+  #savedBytes = 0;
 
-  constructor(first = new ByteWriter(1024)) {
+  constructor(first = new ByteWriter(64)) {
     this.#pieces = [first];
   }
 
@@ -45,24 +77,14 @@ export class PiecedWriter {
     return this.#bytesBefore + this.#last.length;
   }
 
-  /** Bytes held in memory. */
+  /** The memory that it takes beside its cache, before anything is freed. */
   get heldBytes(): number {
-    return this.length - this.#lateBytes;
+    return this.length - this.#savedBytes;
   }
 
-  /** Whether all of it is in memory. */
-  get isHeld(): boolean {
-    return this.#lateBytes === 0;
-  }
-
-  /** Whether further data should be added as late pieces. */
-  get isFull(): boolean {
-    return this.heldBytes >= this.heldBytesMax;
-  }
-
-  /** Limits a part that will be appended to the bytes that this message may still hold. */
-  limit(part: PiecedWriter): PiecedWriter {
-    part.heldBytesMax = this.heldBytesMax - this.heldBytes;
+  /** Lets an empty message, which will be appended to this one, use this one's cache. */
+  adopt(part: PiecedWriter): PiecedWriter {
+    part.cache = this.cache;
     return part;
   }
 
@@ -70,22 +92,22 @@ export class PiecedWriter {
     return this.#pieces.at(-1)!;
   }
 
-  /** Returns a piece. A late one is written now, and stays in memory. */
-  piece(at: number): ByteWriter {
+  /** A view of a piece, until it is freed or the cache is dropped. A late one may be read now. */
+  piece(at: number): Uint8Array {
     const piece = this.#pieces[at]!;
-    if (piece instanceof ByteWriter) return piece;
-    const writer = new ByteWriter(piece.length);
-    piece.write(writer);
-    assert(writer.length === piece.length, "what is written once more is as long as it was");
-    this.#pieces[at] = writer;
-    this.#lateBytes -= piece.length;
-    return writer;
+    const writer = piece instanceof ByteWriter ? piece : this.#read(piece);
+    return writer.buffer.subarray(writer.start, writer.at);
   }
 
   /** Names the records that `piece` would read. */
   want(at: number, wanted: WantedRecords): void {
     const piece = this.#pieces[at]!;
-    if (!(piece instanceof ByteWriter)) piece.want?.(wanted);
+    if (!(piece instanceof ByteWriter)) piece.want(wanted);
+  }
+
+  /** `head` and all pieces, in one piece of memory. */
+  whole(head: Uint8Array): Uint8Array {
+    return concatBytes([head, ...this.#pieces.map((_, at) => this.piece(at))]);
   }
 
   /** Returns a writer with space for about `bytes`. Call it again before each write. */
@@ -96,25 +118,32 @@ export class PiecedWriter {
       return last;
     }
     // Only a few bytes stand between two late pieces.
-    const guess = this.isFull ? 0 : Math.min(this.length, pieceBytes);
-    const writer = new ByteWriter(Math.max(bytes, guess));
+    const writer = new ByteWriter(last instanceof ByteWriter ? Math.max(bytes, pieceBytes) : bytes);
     this.#add(writer);
     return writer;
   }
 
-  /** Appends a piece that is written only when it is needed. */
-  addLate(piece: LatePiece): void {
-    if (piece.length === 0) return;
+  /** Appends bytes that `source` can read again. It takes over `written`. */
+  addLate(written: ByteWriter, source: PieceSource): void {
+    const { length, buffer, start, at } = written;
+    if (length < lateBytesMin) {
+      this.writerFor(length).bytes(buffer, start, at);
+      return written.release();
+    }
+    const piece = { ...source, length };
     this.#add(piece);
-    this.#lateBytes += piece.length;
+    this.#savedBytes += length - lateOverheadBytes;
+    if (this.cache.bytes < this.cache.bytesMax) this.cache.set(piece, written);
+    else written.release();
   }
 
   /** Appends another writer's content. That writer must not be used afterwards. */
   append(other: PiecedWriter): void {
     assert(other !== this, "a message does not contain itself");
     const { length } = other;
-    if (length > copiedBytesMax || other.#lateBytes > 0) {
-      this.#lateBytes += other.#lateBytes;
+    if (length > copiedBytesMax || other.#savedBytes > 0) {
+      assert(other.#savedBytes === 0 || other.cache === this.cache, "parts share one cache");
+      this.#savedBytes += other.#savedBytes;
       for (const piece of other.#pieces) this.#add(piece);
       return;
     }
@@ -125,9 +154,26 @@ export class PiecedWriter {
     other.release();
   }
 
-  /** Releases all memory. Pieces may have been released before. */
+  /** Frees a piece that has been sent. */
+  free(at: number): void {
+    const piece = this.#pieces[at]!;
+    if (piece instanceof ByteWriter) piece.release();
+    else this.cache.delete(piece);
+  }
+
+  /** Frees all pieces. Some may have been freed before. */
   release(): void {
-    for (const piece of this.#pieces) if (piece instanceof ByteWriter) piece.release();
+    for (let at = 0; at < this.count; at++) this.free(at);
+  }
+
+  #read(piece: LatePiece): ByteWriter {
+    const cached = this.cache.get(piece);
+    if (cached !== undefined) return cached;
+    const writer = new ByteWriter(piece.length);
+    piece.write(writer);
+    assert(writer.length === piece.length, "what is written once more is as long as it was");
+    this.cache.set(piece, writer);
+    return writer;
   }
 
   #add(piece: ByteWriter | LatePiece): void {

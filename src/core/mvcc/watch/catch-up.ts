@@ -20,6 +20,9 @@ const sliceRecordsMax = 1000;
 const assignRoundsMax = 8;
 // A watcher that changes its list costs as much as this many records read.
 const moveUnits = 4;
+// Sending this many bytes costs about as much as reading one record.
+const bytesPerUnit = 512;
+// Bytes sent, to all watchers of the sweep together.
 const sliceBytesMax = 1024 * 1024;
 // Bytes of records read, watched or not.
 const sliceReadBytesMax = 2 * 1024 * 1024;
@@ -210,7 +213,9 @@ export class CatchUp {
     };
     const isRead = sweep.attempts.run(this.#source, read, (wanted) => this.#want(sweep, wanted));
     if (!isRead) this.#load(sweep);
-    return this.#records + (sweep.sub > 0 ? 0 : sweep.fanout.deliver(sweep.position - 1));
+    if (sweep.sub > 0) return this.#records;
+    const sendUnits = Math.floor(sweep.fanout.bytesToSend / bytesPerUnit);
+    return this.#records + sendUnits + sweep.fanout.deliver(sweep.position - 1);
   }
 
   /** Names the records to load: the next history, and the previous values of the part that is loaded. */
@@ -247,8 +252,8 @@ export class CatchUp {
     const sweep = this.#sweep!;
     const { fanout, watchers } = sweep;
     if (revision !== this.#lastRevision) {
-      const { pendingBytes, pendingCount } = fanout;
-      if (pendingBytes >= sliceBytesMax || pendingCount >= slicePendingMax) return false;
+      const { bytesToSend, pendingCount } = fanout;
+      if (bytesToSend >= sliceBytesMax || pendingCount >= slicePendingMax) return false;
       if (this.#readBytes >= sliceReadBytesMax) return false;
       assert(revision > this.#lastRevision, "history is read in order");
       this.#lastRevision = revision;

@@ -36,7 +36,8 @@ export interface EventRun {
 
 // Several revisions may share a response, but only up to this size: clients with gRPC's usual
 // receive limit of 4 MiB must be able to read what etcd would have sent them in pieces.
-const sharedRunBytesMax = 256 * 1024;
+// It is also what a stream that has stopped reading holds while memory is scarce.
+const sharedRunBytesMax = 64 * 1024;
 
 /** A longer run is sent in slices, when its delivery is over. */
 const longRunBytes = 1024 * 1024;

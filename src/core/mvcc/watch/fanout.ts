@@ -19,6 +19,8 @@ export class Fanout {
   readonly #runs: (EventRun[] | undefined)[] = Array.from({ length: variantCount });
   #bytes = 0;
   #count = 0;
+  /** Bytes that the next delivery sends, to all watchers together. */
+  bytesToSend = 0;
   /** Whether a sink got a long run in this delivery. It sends that after the delivery. */
   #isKept = false;
 
@@ -49,10 +51,14 @@ export class Fanout {
     index.match(event.key, found);
     if (found.length === 0) return;
     const encoded = this.#encode(event, found);
-    for (const group of found) if (group.gather(encoded)) this.#dirty.push(group);
+    const { length } = (encoded.withPrevious ?? encoded.plain)!;
+    for (const group of found) {
+      if (group.gather(encoded)) this.#dirty.push(group);
+      this.bytesToSend += length * group.size;
+    }
     this.#count += found.length;
     found.length = 0;
-    this.#bytes += (encoded.withPrevious ?? encoded.plain)!.length;
+    this.#bytes += length;
   }
 
   /** Reads the previous value that `gather` would read. */
@@ -66,6 +72,7 @@ export class Fanout {
     this.#dirty = [];
     this.#bytes = 0;
     this.#count = 0;
+    this.bytesToSend = 0;
     this.#memory.reset();
   }
 
@@ -105,6 +112,7 @@ export class Fanout {
     this.#dirty = [];
     this.#bytes = 0;
     this.#count = 0;
+    this.bytesToSend = 0;
     let visited = 0;
     for (const group of dirty) {
       visited += group.size;
@@ -138,7 +146,7 @@ export class Fanout {
   #send(watcher: Watcher, runs: readonly EventRun[]): void {
     const { stream } = watcher;
     for (const run of runs) {
-      if (!stream.sink.ready || (run.isLong && stream.sink.takesLong?.(run) === false)) {
+      if (!stream.sink.ready || stream.sink.takes?.(run) === false) {
         watcher.group!.index.remove(watcher);
         stream.park(watcher, run.firstRevision);
         return;

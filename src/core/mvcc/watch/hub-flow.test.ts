@@ -287,8 +287,8 @@ test("sweeps gather a very large revision one after another, and a sink may put 
   const revision = world.write(...Array.from({ length: 3000 }, (_, at) => `k${at}=${value}`));
   const spec = specOf("k", { rangeEnd: "l", startRevision: revision });
   const [first, second] = [world.open(), world.open()];
-  let takesLong = false;
-  Object.assign(second.sink, { takesLong: () => takesLong });
+  let takes = false;
+  Object.assign(second.sink, { takes: () => takes });
   first.stream.create(spec);
   world.hub.catchUp(50);
   second.stream.create(spec);
@@ -298,7 +298,7 @@ test("sweeps gather a very large revision one after another, and a sink may put 
   assert.ok(turns <= 30 + 9, `${turns} turns`);
   world.catchUp();
   assert.deepEqual([first.sink.texts().length, second.sink.texts().length], [3000, 0]);
-  takesLong = true;
+  takes = true;
   second.stream.drained();
   world.catchUp();
   assert.equal(second.sink.texts().length, 3000);

@@ -12,7 +12,8 @@ import { WatcherIndex } from "./watcher-index.ts";
 // A turn that publishes more than this is delivered in several parts.
 const pendingBytesMax = 4 * 1024 * 1024;
 const pendingCountMax = 20_000;
-// Each new event adds to the budget of `catchUp`, so that a lagging watcher gains on busy writers.
+// Each new event adds this to the budget of `catchUp`, and more by its length, so that a lagging watcher
+// gains on busy writers.
 const budgetPerEvent = 4;
 const extraBudgetMax = 20_000;
 const progressIntervalMinMs = 100;
@@ -83,7 +84,9 @@ export class WatchHub {
   publish(revision: number, events: readonly StoreEvent[]): void {
     assert(revision > this.#revision, "revisions are published once, in order");
     this.#revision = revision;
-    if (this.#catchUp.active) this.#extraBudget += budgetPerEvent * events.length;
+    if (this.#catchUp.active) {
+      for (const { kv } of events) this.#extraBudget += budgetPerEvent + (kv.length >> 6);
+    }
     if (this.#synced.size === 0) return;
     if (!this.#gather(events)) {
       // The writer does not wait for a cold previous value. The watchers read it from history.

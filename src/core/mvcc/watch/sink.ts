@@ -9,8 +9,8 @@ import type { EventRun } from "./event-run.ts";
 export interface WatchSink {
   /** Whether the sink takes more events now. */
   readonly ready: boolean;
-  /** Whether it takes a run that `isLong` now. A refusal makes `ready` false. */
-  takesLong?(run: EventRun): boolean;
+  /** Whether it takes this run now. A refusal makes `ready` false. */
+  takes?(run: EventRun): boolean;
   /**
    * Sends events to one watcher, and never refuses. `run` and its bytes are borrowed, unless
    * `run.isLong`.

@@ -1,5 +1,6 @@
 import { Code, watchCancelReasons } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
+import type { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { RequestSink, ServerCall } from "../../../io/grpc/index.ts";
 import type { CallStatus } from "../../../io/grpc-client/index.ts";
 import type { Cancel, Clock } from "../../../io/host/index.ts";
@@ -8,7 +9,6 @@ import { isMemberLost, statusOf, type Upstream } from "../upstream.ts";
 import type { Batch } from "./batch.ts";
 import type { WatchGroups } from "./groups.ts";
 import { Outbox, watchIdField } from "./outbox.ts";
-import type { UnreadEvents } from "./unread-events.ts";
 import { UpstreamStream } from "./upstream-stream.ts";
 import { Watcher, type WatcherOwner } from "./watcher.ts";
 
@@ -26,10 +26,15 @@ const memberBehind = {
   message: "the member's revision is lower than the one this watch has seen",
 };
 
+/** Each paused stream to a member may buffer its whole flow-control window, so only these may pause. */
+const pausedStreamsMax = 16;
+
 export interface WatchDeps {
   readonly upstream: Upstream;
   readonly groups: WatchGroups;
-  readonly unread: UnreadEvents;
+  readonly account: ByteAccount;
+  /** The streams whose clients do not read. */
+  readonly blocked: Set<object>;
   readonly clock: Clock;
 }
 
@@ -42,7 +47,7 @@ export class ClientStream implements RequestSink, WatcherOwner {
   readonly metadata: Metadata;
   readonly #call: ServerCall;
   readonly #groups: WatchGroups;
-  readonly #unread: UnreadEvents;
+  readonly #blocked: Set<object>;
   readonly #clock: Clock;
   readonly #own: UpstreamStream;
   readonly #outbox: Outbox;
@@ -60,14 +65,14 @@ export class ClientStream implements RequestSink, WatcherOwner {
   #poll: { readonly atMs: number; readonly cancel: Cancel } | undefined;
   #pollMs = pollMsMin;
 
-  constructor({ upstream, groups, unread, clock }: WatchDeps, call: ServerCall) {
+  constructor({ upstream, groups, account, blocked, clock }: WatchDeps, call: ServerCall) {
     this.#call = call;
     this.#groups = groups;
-    this.#unread = unread;
+    this.#blocked = blocked;
     this.#clock = clock;
     this.metadata = metadataOf(call);
     this.#own = new UpstreamStream(upstream, this.metadata);
-    this.#outbox = new Outbox(call, unread, () => this.#onFlowChange());
+    this.#outbox = new Outbox(call, account, () => this.#onFlowChange());
     call.onCancel = () => {
       this.#close();
       this.#outbox.clear();
@@ -90,10 +95,7 @@ export class ClientStream implements RequestSink, WatcherOwner {
 
   deliver(watcher: Watcher, batch: Batch): void {
     const fragments = batch.from(watcher.nextRevision);
-    const hasRoom = !this.#outbox.isFull && this.#outbox.hasRoomFor(fragments);
-    // The search for room may have evicted this client.
-    if (this.#isClosed) return;
-    if (!hasRoom) {
+    if (!this.#outbox.hasRoomFor(fragments)) {
       watcher.nextRevision = Math.max(watcher.nextRevision, batch.firstRevision);
       this.#park(watcher);
       return this.#schedulePoll();
@@ -319,8 +321,11 @@ export class ClientStream implements RequestSink, WatcherOwner {
 
   #onFlowChange(): void {
     this.#own.setPaused(this.#outbox.isBlocked);
-    if (this.#outbox.isBlocked && !this.#unread.allowsPause)
+    if (this.#outbox.isBlocked && !this.#isClosed) this.#blocked.add(this);
+    else this.#blocked.delete(this);
+    if (this.#outbox.isBlocked && (this.#blocked.size > pausedStreamsMax || this.#outbox.isFull)) {
       this.#clock.soon(() => this.#parkOwn());
+    }
     if (!this.#outbox.isBlocked && !this.#isClosed) {
       if (this.#failingSinceMs === undefined) this.#resumeParked();
       this.#pollSoon();
@@ -355,6 +360,7 @@ export class ClientStream implements RequestSink, WatcherOwner {
 
   #close(): void {
     this.#isClosed = true;
+    this.#blocked.delete(this);
     this.#poll?.cancel();
     this.#own.close();
     for (const watcher of this.#watchers.values()) this.#detach(watcher, "ended");

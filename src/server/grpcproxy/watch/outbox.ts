@@ -1,11 +1,13 @@
 import { concatBytes, encodeVarint } from "../../../base/index.ts";
+import type { ByteAccount, Holder } from "../../../io/byte-account/index.ts";
 import type { ServerCall, Status } from "../../../io/grpc/index.ts";
-import { responseOverheadBytes, type UnreadEvents } from "./unread-events.ts";
 
 /** With this much queued, a client's watchers leave their shared watchers. */
 const outboxBytesMax = 4 * 1024 * 1024;
 /** A longer response is copied to the transport piece by piece, as the client reads it. */
 const pieceBytes = 64 * 1024;
+/** What a queued response costs beyond its bytes. */
+const responseOverheadBytes = 256;
 const watchIdTag = Uint8Array.of(0x10);
 
 /** Encodes a WatchResponse's watch_id. The generated codec would lose ids beyond 2^53. */
@@ -22,18 +24,21 @@ interface Queued {
 /** The responses that wait for one client. It keeps references, so many clients share one copy. */
 export class Outbox {
   readonly #call: ServerCall;
-  readonly #unread: UnreadEvents;
+  readonly #account: ByteAccount;
+  readonly #holder: Holder;
   readonly #onChange: () => void;
   #first: Queued | undefined;
   #last: Queued | undefined;
   #bytes = 0;
   #isBlocked = false;
+  #waitsForMemory = false;
   #status: Status | undefined;
 
   /** `onChange` is called when `isBlocked` changes. */
-  constructor(call: ServerCall, unread: UnreadEvents, onChange: () => void) {
+  constructor(call: ServerCall, account: ByteAccount, onChange: () => void) {
     this.#call = call;
-    this.#unread = unread;
+    this.#account = account;
+    this.#holder = call.holder!;
     this.#onChange = onChange;
     call.onDrain = () => this.#drained();
   }
@@ -44,28 +49,27 @@ export class Outbox {
   }
 
   get isFull(): boolean {
-    return this.#bytes >= outboxBytesMax || (this.#isBlocked && this.#unread.isOverLimit);
+    return this.#bytes >= outboxBytesMax || (this.#isBlocked && this.#account.isScarce);
   }
 
-  /** Whether the proxy has room for these responses. One piece goes straight to the transport. */
+  /** Whether it takes these responses now. If only memory is short, `onChange` follows when they fit. */
   hasRoomFor(bodies: readonly Uint8Array[]): boolean {
-    const unread = this.#unread;
-    if (!unread.isExhausted) return true;
-    const isFree = (body: Uint8Array): boolean =>
-      unread.has(body) || (bodies.length === 1 && body.length <= pieceBytes);
-    if (bodies.every(isFree)) return true;
-    unread.evictStalled();
-    return !unread.isExhausted;
-  }
-
-  evict(): void {
-    this.#call.evict?.();
+    if (this.isFull) return false;
+    const bytes = bodies.reduce((sum, { length }) => sum + length, 0);
+    if (bytes <= this.#call.room || this.#holder.fits(bytes, bodies[0])) return true;
+    if (!this.#waitsForMemory) {
+      this.#holder.wait(bytes, () => {
+        this.#waitsForMemory = false;
+        this.#onChange();
+      });
+    }
+    this.#waitsForMemory = true;
+    return false;
   }
 
   /** Drops what is queued, after the call was cancelled. */
   clear(): void {
     while (this.#first !== undefined) this.#shift(this.#first);
-    this.#unread.setBlocked(this, false);
   }
 
   /** Sends a response that was encoded without its id. Neither array may change afterwards. */
@@ -76,12 +80,10 @@ export class Outbox {
     else this.#last!.next = queued;
     this.#last = queued;
     this.#bytes += body.length + responseOverheadBytes;
-    this.#unread.add(body);
+    this.#holder.retain(body, body.length + responseOverheadBytes);
     if (this.#isBlocked) return;
     this.#isBlocked = !this.#flush();
-    if (!this.#isBlocked) return;
-    this.#unread.setBlocked(this, true);
-    this.#onChange();
+    if (this.#isBlocked) this.#onChange();
   }
 
   /** Ends the call after the queued responses. */
@@ -94,7 +96,6 @@ export class Outbox {
 
   #drained(): void {
     this.#isBlocked = !this.#flush();
-    this.#unread.setBlocked(this, this.#isBlocked);
     if (this.#status !== undefined) this.end(this.#status);
     else if (!this.#isBlocked) this.#onChange();
   }
@@ -102,10 +103,6 @@ export class Outbox {
   /** Returns false if the transport is full. It then calls back when it has room. */
   #flush(): boolean {
     while (this.#first !== undefined) {
-      if (this.#call.isBacklogged === true) {
-        this.#call.afterBacklog!(() => this.#drained());
-        return false;
-      }
       if (!this.#sendPiece(this.#first)) return false;
     }
     return true;
@@ -113,7 +110,7 @@ export class Outbox {
 
   #shift({ body, next }: Queued): void {
     this.#bytes -= body.length + responseOverheadBytes;
-    this.#unread.delete(body);
+    this.#holder.release(body);
     this.#first = next;
     if (next === undefined) this.#last = undefined;
   }

@@ -68,7 +68,8 @@ test("writers wait while the database is behind, reads pass, and all writes then
   const { server, clock } = leadingServer(options, { backend });
   const { committedIndex } = server.member;
   durable.isBacklogged = true;
-  for (let count = 0; count < 3; count++) server.writes.put(request(1), put(), settle);
+  for (let count = 0; count < 3; count++)
+    server.writes.put({ request: request(1), bytes: put() }, settle);
   const entries = [newEntry(EntryType.EntryNormal, foreignPut)];
   server.member.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
   server.member.readIndex((error) => answers.push(`read ${error?.message ?? "ok"}`));

@@ -141,22 +141,22 @@ export class FlowControl {
 
   /** Drops what has waited since `limitMs` or earlier. Returns how many own callers it failed. */
   expire(limitMs: number): number {
-    const { wait, timeoutError } = this.#deps;
     this.#proposals.expire(limitMs);
     let [expired, failed] = [0, 0];
     for (const { tag } of this.own.entries) {
       const waiting = tag as Waiting<Settled>;
-      if (waiting.sinceMs > limitMs) break;
+      if (waiting.sinceMs > limitMs) continue;
       expired++;
       if (isAwaited(waiting)) failed++;
-      // Without a leader, etcd's Propose ends with the error of its context.
-      const error = this.#hasLeader
-        ? timeoutError(waiting.sinceMs)
-        : errors.contextDeadlineExceeded();
-      wait.settle(waiting, error);
+      this.#deps.wait.settle(waiting, this.timeoutError(waiting.sinceMs));
     }
     if (expired > 0) this.own.dropSettled();
     return failed;
+  }
+
+  /** The error of a proposal that raft never got. Without a leader, etcd returns that of the context. */
+  timeoutError(sinceMs: number): EtcdError {
+    return this.#hasLeader ? this.#deps.timeoutError(sinceMs) : errors.contextDeadlineExceeded();
   }
 
   #isBehind(): boolean {

@@ -2,7 +2,7 @@
 // and processes the resulting Ready (docs/adr/0002-pure-core-and-turn.md).
 import { assert, type Id64 } from "../../../base/index.ts";
 import type { AuthInfo } from "../../../core/auth/index.ts";
-import { errors } from "../../../core/errors/index.ts";
+import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import {
   type ConfChange,
   type ConfState,
@@ -198,16 +198,24 @@ export class RaftLoop {
   /**
    * Proposes a request. `settle` is called once: after the entry is applied here, or with a refusal or
    * timeout. `request` is copied before return. `info` identifies the user while auth is on.
+   * The timeout counts from `sinceMs`, for a request that has waited before.
    */
   propose(
     kind: InternalRaftRequestRequestCase,
     request: Uint8Array,
     settle: (outcome: Settled) => void,
     info?: AuthInfo,
+    sinceMs?: number,
   ): void {
     const isUrgent =
       kind === "alarm" || (kind === "leaseRevoke" && this.settings.prioritizesRevokes === true);
-    this.#propose({ case: kind, value: request }, settle, info, isUrgent);
+    this.#propose({ case: kind, value: request }, settle, info, isUrgent, sinceMs);
+  }
+
+  /** Counts a request that has timed out before it could be proposed, and returns its error. */
+  timeOut(sinceMs: number): EtcdError {
+    this.meters.proposalsFailed++;
+    return this.#flow.timeoutError(sinceMs);
   }
 
   /**
@@ -229,6 +237,7 @@ export class RaftLoop {
     settle: (outcome: Settled) => void,
     info: AuthInfo | undefined,
     isUrgent: boolean,
+    sinceMs = this.#deps.clock.nowMs(),
   ): Waiting<Settled> | void {
     if (this.#stopped) return settle(errors.stopped());
     const suffix = this.ids.nextSuffix();
@@ -240,7 +249,7 @@ export class RaftLoop {
     const data = encodeInternalRaftRequest(makeInternalRaftRequest({ header, request }));
     if (data.length > this.settings.maxRequestBytes) return settle(errors.requestTooLarge());
     if (!this.#flow.own.fits(data.length)) return settle(errors.requestTooManyRequests());
-    const waiting = this.#wait.open(suffix, this.#deps.clock.nowMs(), settle);
+    const waiting = this.#wait.open(suffix, sinceMs, settle);
     waiting.isUrgent = isUrgent;
     waiting.entry = newEntry(EntryType.EntryNormal, data, waiting);
     this.#flow.own.add(waiting.entry);

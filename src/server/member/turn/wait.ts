@@ -19,7 +19,7 @@ export interface Waiting<Outcome> {
 export const isAwaited = (tag: unknown): boolean => (tag as Waiting<unknown>).settle !== undefined;
 
 /**
- * Open requests, oldest first. All have the same timeout. A leader finds the caller in its entry's tag;
+ * Open requests, in the order of their proposal. A leader finds the caller in its entry's tag;
  * a follower looks it up by the request id.
  */
 export class Wait<Outcome> {
@@ -68,14 +68,14 @@ export class Wait<Outcome> {
     return this.#queue.filter((waiting) => isAwaited(waiting) && waiting.term > 0);
   }
 
-  /** Answers all callers waiting since `limitMs` or earlier, and counts them. It visits only those. */
+  /** Answers all callers waiting since `limitMs` or earlier, and counts them. */
   expire(limitMs: number, outcome: (sinceMs: number) => Outcome): number {
-    for (let answered = 0; ; answered++) {
-      this.#dropSettled();
-      const oldest = this.#queue[this.#head];
-      if (oldest === undefined || oldest.sinceMs > limitMs) return answered;
-      this.settle(oldest, outcome(oldest.sinceMs));
-    }
+    if (this.#open === 0) return 0;
+    const expired = this.#queue.filter(
+      (waiting) => isAwaited(waiting) && waiting.sinceMs <= limitMs,
+    );
+    for (const waiting of expired) this.settle(waiting, outcome(waiting.sinceMs));
+    return expired.length;
   }
 
   settleAll(outcome: Outcome): void {

@@ -29,9 +29,10 @@ import {
   makePutRequest,
   makeRangeRequest,
 } from "../../../core/proto/index.ts";
-import type { CancelReason, Metadata, ServerCall } from "../../../io/grpc/index.ts";
+import type { CancelReason, Metadata } from "../../../io/grpc/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import { type Services, services } from "../index.ts";
+import { invoke } from "../call.fixture.ts";
 
 const noMetadata = { get: () => undefined, getAll: () => [], getBinary: () => undefined };
 const hasLeader = {
@@ -89,9 +90,7 @@ class World {
   begin(path: string, request: Uint8Array, metadata: Pick<Metadata, "get"> = noMetadata): Call {
     const call = new Call(path, metadata);
     const handler = this.services.methods.get(path)!;
-    const asCall = call as unknown as ServerCall;
-    if (handler.kind === "unary") handler.handle(asCall, request);
-    else handler.open(asCall).message(request);
+    invoke(handler, call, request);
     return call;
   }
 

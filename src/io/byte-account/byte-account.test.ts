@@ -1,0 +1,122 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
+import { ByteAccount, type Eviction, type Holder } from "./index.ts";
+
+const KiB = 1024;
+const MiB = 1024 * KiB;
+
+class Call {
+  readonly holder: Holder;
+  progress: number | undefined = 0;
+  isEvicted = false;
+  isResumed = false;
+
+  constructor(account: ByteAccount, bytes: number) {
+    this.holder = account.open(this);
+    this.holder.setUnread(bytes);
+  }
+
+  evict(): void {
+    this.isEvicted = true;
+    this.holder.close();
+  }
+
+  wait(bytes: number): this {
+    this.progress = undefined;
+    this.holder.wait(bytes, () => (this.isResumed = true));
+    return this;
+  }
+}
+
+function setUp() {
+  const clock = new ManualClock();
+  const evictions: Eviction[] = [];
+  const onEviction = (eviction: Eviction): void => void evictions.push(eviction);
+  const account = new ByteAccount({ clock, budgetBytes: 64 * MiB, onEviction });
+  return { clock, account, evictions, holding: (bytes: number) => new Call(account, bytes) };
+}
+
+test("the longer a message is, the earlier it does not fit", () => {
+  const sizes = [100 * MiB, MiB, 200_000, 16 * KiB];
+  const fitting = (heldMiB: number): number[] => {
+    const { holder } = setUp().holding(heldMiB * MiB);
+    return sizes.filter((bytes) => holder.fits(bytes));
+  };
+  assert.deepEqual(
+    [15, 20, 30, 55, 64].map(fitting),
+    [0, 1, 2, 3, 4].map((from) => sizes.slice(from)),
+  );
+});
+
+test("one waiting call overdraws at a time, and the shortest is resumed first when memory is freed", () => {
+  const { clock, holding } = setUp();
+  const full = holding(60 * MiB);
+  const waiters = [MiB, 200_000, 100_000].map((bytes) => holding(1).wait(bytes));
+  clock.settle();
+  assert.deepEqual(
+    waiters.map(({ isResumed }) => isResumed),
+    [false, false, true],
+  );
+  assert.ok(waiters[2]!.holder.fits(100 * MiB));
+  full.holder.setUnread(30 * MiB);
+  clock.settle();
+  assert.deepEqual(
+    waiters.map(({ isResumed }) => isResumed),
+    [false, true, true],
+  );
+  waiters[2]!.holder.close();
+  clock.settle();
+  assert.ok(waiters[0]!.isResumed, "it overdraws next");
+});
+
+test("only stalled calls give way to one that waits, the largest first, and no more than must", () => {
+  const { clock, holding, evictions } = setUp();
+  const [small, large, reading] = [holding(4 * MiB), holding(10 * MiB), holding(14 * MiB)];
+  holding(1).wait(MiB);
+  const waiter = holding(1).wait(MiB);
+  const run = (seconds: number): void => {
+    for (let left = seconds; left > 0; left--, reading.progress!++) clock.advance(1000);
+  };
+  run(4);
+  assert.deepEqual([waiter.isResumed, evictions], [false, []]);
+  run(2);
+  assert.deepEqual([waiter.isResumed, large.isEvicted, small.isEvicted], [true, true, false]);
+  assert.deepEqual(evictions, [{ calls: 1, bytes: 10 * MiB, largest: large }]);
+  run(60);
+  assert.deepEqual([small.isEvicted, reading.isEvicted], [true, false]);
+});
+
+test("below a quarter of the budget nobody is reset, and no timer runs", () => {
+  const { clock, holding } = setUp();
+  const stalled = holding(15 * MiB);
+  assert.equal(clock.timerCount, 0);
+  clock.advance(3_600_000);
+  assert.equal(stalled.isEvicted, false);
+});
+
+test("caches are dropped, the least recently used first, and never make memory scarce", () => {
+  const { account, holding } = setUp();
+  const dropped: number[] = [];
+  for (const at of [0, 1, 2]) {
+    const { holder } = holding(0);
+    holder.dropCache = () => void dropped.push(at);
+    holder.setCached(7 * MiB);
+  }
+  assert.deepEqual([dropped, account.cachedBytes, account.isScarce], [[0], 14 * MiB, false]);
+  holding(10 * MiB);
+  assert.deepEqual([dropped, account.cachedBytes], [[0, 1, 2], 0]);
+});
+
+test("shared bytes count once, always fit, and are free when their last holder has ended", () => {
+  const { account, holding } = setUp();
+  const [one, other, run] = [holding(0).holder, holding(0).holder, {}];
+  one.retain(run, 100 * MiB);
+  assert.deepEqual([other.fits(100 * MiB), other.fits(100 * MiB, run)], [false, true]);
+  other.retain(run, 100 * MiB);
+  one.release(run);
+  assert.equal(account.bytes, 100 * MiB);
+  other.close();
+  other.setUnread(5);
+  assert.equal(account.bytes, 0);
+});

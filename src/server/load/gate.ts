@@ -1,0 +1,104 @@
+import { assert } from "../../base/index.ts";
+import type { CallUsage, ServerCall } from "../../io/grpc/index.ts";
+import { FairQueue } from "./fair-queue.ts";
+
+/** Something of a call that waits for its turn. */
+export interface Step {
+  readonly call: Pick<ServerCall, "usage">;
+  /** Whether its call has had a step before. It then queues by itself, and not behind its connection. */
+  readonly isLong: boolean;
+  run(): void;
+}
+
+interface Queued {
+  readonly step: Step;
+  readonly sinceMs: number;
+}
+
+export interface GateHost {
+  nowMs(): number;
+  /** Asks for a call of `drain`. */
+  wake(): void;
+}
+
+/** The usage of work that belongs to no connection. It has a client's share. */
+export const anonymousUsage = (): CallUsage => ({
+  client: {},
+  group: {},
+  sentBytes: 0,
+  stepsMs: 0,
+  waitMs: 0,
+  unreadBytes: 0,
+  watchers: 0,
+});
+
+/** The member's own calls, such as the transactions of a lock, count as one client. */
+const own = anonymousUsage();
+/** A share keeps its turn for this part of the limit, so that its answers leave in one write. */
+const quantumShare = 1 / 8;
+
+/** A limit, with a fair queue before it. */
+export class Gate {
+  readonly limit: number;
+  /** What the admitted steps have taken, and not given back. */
+  used = 0;
+  readonly #host: GateHost;
+  readonly #queue: FairQueue<Queued>;
+  /** What has passed the queue since it last moved. */
+  #passed = 0;
+  /** Grows with each `take`, to find what a step has cost. */
+  #taken = 0;
+
+  constructor(limit: number, host: GateHost) {
+    this.limit = limit;
+    this.#host = host;
+    this.#queue = new FairQueue(limit * quantumShare);
+  }
+
+  get waiting(): number {
+    return this.#queue.size;
+  }
+
+  /**
+   * Whether a call may go on without queueing. A method and prefix that has nothing queued may use the
+   * limit a second time. So a light client passes a flood, and a short burst is not queued at all.
+   */
+  admits({ usage = own }: Step["call"]): boolean {
+    if (this.#queue.size === 0) return this.used < 2 * this.limit;
+    return this.#passed < this.limit && !this.#queue.has(usage.group);
+  }
+
+  take(amount: number): void {
+    this.used += amount;
+    this.#taken += amount;
+    if (this.#queue.size > 0) this.#passed += amount;
+  }
+
+  release(amount: number): void {
+    this.used -= amount;
+    assert(this.used >= 0, "no more is given back than was taken");
+    if (this.#queue.size > 0 && this.used < this.limit) this.#host.wake();
+  }
+
+  /** Runs the step at its turn. It then takes what it needs. */
+  readonly enqueue = (step: Step): void => {
+    const { usage = own } = step.call;
+    const queued = { step, sinceMs: this.#host.nowMs() };
+    this.#queue.push([usage.client, usage.group, step.isLong ? step : usage], queued);
+    this.#host.wake();
+  };
+
+  /** Runs queued steps until the limit is reached. */
+  drain(nowMs: number): void {
+    const run = ({ step, sinceMs }: Queued): number => {
+      (step.call.usage ?? own).waitMs += Math.max(0, nowMs - sinceMs);
+      const before = this.#taken;
+      step.run();
+      return this.#taken - before;
+    };
+    while (this.#queue.size > 0 && this.used < this.limit) {
+      this.#queue.runNext(run);
+      this.#passed = 0;
+    }
+  }
+}

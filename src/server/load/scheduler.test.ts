@@ -1,0 +1,148 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
+import { type CallUsage, InProcessCall, type ServerCall } from "../../io/grpc/index.ts";
+import { anonymousUsage, type Job, Scheduler } from "./index.ts";
+
+class Rig {
+  readonly clock = new ManualClock();
+  readonly ran: string[] = [];
+  readonly failures: unknown[] = [];
+  isNearBacklog = false;
+  readonly scheduler = new Scheduler({
+    clock: this.clock,
+    isNearBacklog: () => this.isNearBacklog,
+    fail: (_call, error) => void this.failures.push(error),
+  });
+
+  start(usage: CallUsage, job: (call: ServerCall) => Job): InProcessCall {
+    const peer = { address: "", commonName: undefined };
+    const call = new InProcessCall({ path: "", peer, onMessage: () => true, onEnd: () => {} });
+    this.scheduler.start(Object.assign(call, { usage }), job(call));
+    return call;
+  }
+
+  /** Starts a job whose steps each take `ms`. */
+  work(name: string, usage: CallUsage, ms: number, steps = 1): InProcessCall {
+    const { clock, ran } = this;
+    return this.start(usage, function* () {
+      for (let left = steps; left > 0; left--) {
+        clock.pause(ms);
+        ran.push(name);
+        if (left > 1) yield;
+      }
+    });
+  }
+
+  /** Starts a write. Its function in `underWay` completes it. */
+  write(name: string, usage: CallUsage, bytes: number, underWay: (() => void)[]): void {
+    const {
+      ran,
+      scheduler: { writes },
+    } = this;
+    this.start(usage, function* (call) {
+      if (!writes.admits(call)) yield writes.enqueue;
+      writes.take(bytes);
+      ran.push(name);
+      underWay.push(() => writes.release(bytes));
+    });
+  }
+
+  count(name: string, among: number): number {
+    return this.ran.slice(0, among).filter((one) => one === name).length;
+  }
+}
+
+const MiB = 1024 * 1024;
+
+test("a burst runs at once for two rounds' time, and the rest queues in order", () => {
+  const [rig, usage] = [new Rig(), anonymousUsage()];
+  for (const name of "abcdef") rig.work(name, usage, 1);
+  assert.equal(rig.ran.join(""), "abcd");
+  rig.clock.settle();
+  assert.deepEqual([rig.ran.join(""), rig.scheduler.waiting], ["abcdef", 0]);
+});
+
+test("a client with nothing queued overtakes a flood, for one round's time", () => {
+  const [rig, flood] = [new Rig(), anonymousUsage()];
+  for (let at = 0; at < 100; at++) rig.work("flood", flood, 1);
+  for (const name of ["a", "b", "c"]) rig.work(name, anonymousUsage(), 1);
+  assert.deepEqual(rig.ran.slice(4), ["a", "b"]);
+  rig.clock.settle();
+  assert.ok(rig.ran.indexOf("c") <= 7);
+});
+
+test("clients get equal time, however many connections they open and however costly their calls are", () => {
+  const [rig, many, costly] = [new Rig(), anonymousUsage(), anonymousUsage()];
+  for (let at = 0; at < 2000; at++) rig.work("many", { ...many }, 0.1);
+  for (let at = 0; at < 200; at++) rig.work("costly", costly, 1);
+  rig.clock.settle();
+  const ratio = rig.count("many", 1140) / rig.count("costly", 1140);
+  assert.ok(ratio > 9 && ratio < 11, `${ratio}`);
+});
+
+test("one client's prefixes share its time, whatever the connections of each", () => {
+  const [rig, events] = [new Rig(), anonymousUsage()];
+  const leases = { ...events, group: {} };
+  for (let at = 0; at < 500; at++) rig.work("events", { ...events }, 0.5);
+  for (let at = 0; at < 100; at++) rig.work("leases", leases, 0.5);
+  rig.clock.settle();
+  assert.equal(rig.count("leases", 220), 100);
+});
+
+test("a short read does not wait for the long read that its own connection began before", () => {
+  const [rig, usage] = [new Rig(), anonymousUsage()];
+  rig.work("list", usage, 1, 100);
+  rig.work("get", usage, 0.01);
+  rig.clock.settle();
+  assert.ok(rig.ran.indexOf("get") <= 2);
+});
+
+test("a job whose call is cancelled, or that throws, gives back what it holds at once", () => {
+  const rig = new Rig();
+  const freed: string[] = [];
+  const holding = (name: string) =>
+    function* (): Job {
+      try {
+        yield name === "waits" ? () => {} : undefined;
+        throw new Error(name);
+      } finally {
+        freed.push(name);
+      }
+    };
+  const calls = ["waits", "queued", "throws"].map((name) =>
+    rig.start(anonymousUsage(), holding(name)),
+  );
+  for (const call of calls.slice(0, 2)) call.cancel();
+  assert.deepEqual(freed, ["waits", "queued"]);
+  rig.clock.settle();
+  assert.deepEqual([freed.at(-1), rig.failures], ["throws", [new Error("throws")]]);
+});
+
+test("heavy writers wait for room in the log and in the database, and a light one does not", () => {
+  const [rig, heavy] = [new Rig(), anonymousUsage()];
+  const underWay: (() => void)[] = [];
+  for (let at = 0; at < 10; at++) rig.write("heavy", heavy, MiB, underWay);
+  rig.write("light", anonymousUsage(), 100, underWay);
+  assert.deepEqual(rig.ran, ["heavy", "heavy", "heavy", "heavy", "light"]);
+  rig.isNearBacklog = true;
+  for (const complete of underWay.splice(0)) complete();
+  rig.clock.advance(100);
+  assert.equal(rig.ran.length, 5);
+  rig.isNearBacklog = false;
+  rig.clock.advance(100);
+  assert.equal(rig.ran.length, 7);
+});
+
+test("writers that keep overtaking cannot starve one that has queued", () => {
+  const rig = new Rig();
+  const underWay: (() => void)[] = [];
+  for (let at = 0; at < 4; at++) rig.write("other", anonymousUsage(), MiB, underWay);
+  rig.write("queued", anonymousUsage(), MiB, underWay);
+  for (let at = 0; at < 10; at++) {
+    underWay.shift()!();
+    rig.write("other", anonymousUsage(), MiB, underWay);
+    rig.clock.settle();
+  }
+  assert.ok(rig.ran.includes("queued"));
+});

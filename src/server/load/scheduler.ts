@@ -1,0 +1,155 @@
+import type { ServerCall } from "../../io/grpc/index.ts";
+import type { Clock } from "../../io/host/index.ts";
+import { Gate, type Step } from "./gate.ts";
+import { type Job, Task, type TaskHost } from "./task.ts";
+
+/** The time that queued steps get in one round of the event loop. */
+const roundMs = 2;
+/** A job should end its step after this long. */
+export const stepMs = 0.5;
+/**
+ * The writes that may be in the log and not yet applied. A light client's write waits behind at most
+ * twice this.
+ */
+const writeBytesMax = 2 * 1024 * 1024;
+/** Half as many as bcrypt keeps busy, because each login also waits for the log. */
+const loginsMax = 4;
+/** Hashes delay compaction, so a few run at a time and finish. */
+const hashesMax = 1;
+/** Parsing a request and writing its answer happen outside its steps, so they are estimated. */
+const msPerStep = 0.003;
+const msPerSentByte = 1e-6;
+/**
+ * Watch events are sent as their writes are applied, without a queue, until they have cost this much in a
+ * round. It is generous, because a watcher that must catch up from history costs more than a delivery.
+ */
+const eventsMsMax = 24;
+/** The database says nothing when its backlog shrinks, so writes that wait for that look this often. */
+const backlogPollMs = 10;
+
+export interface SchedulerDeps {
+  readonly clock: Pick<Clock, "nowMs" | "later" | "after">;
+  /** While this is true, queued writes wait, and leave the database's remaining room to light clients. */
+  readonly isNearBacklog: () => boolean;
+  /** Ends a call whose job has thrown. */
+  readonly fail: (call: ServerCall, error: unknown) => void;
+}
+
+/** Decides when the work of each call runs. */
+export class Scheduler {
+  /** In bytes. A job takes its share when it proposes, and releases it with the outcome. */
+  readonly writes: Gate;
+  readonly logins: Gate;
+  readonly hashes: Gate;
+  /** In milliseconds. The sum spans rounds until it reaches the limit, so a light load sets no callback. */
+  readonly #time: Gate;
+  readonly #deps: SchedulerDeps;
+  readonly #host: TaskHost;
+  #eventsMs = 0;
+  #isRoundDue = false;
+  #isPollDue = false;
+
+  constructor(deps: SchedulerDeps) {
+    const { clock } = deps;
+    this.#deps = deps;
+    const host = { nowMs: () => clock.nowMs(), wake: () => this.#askForRound() };
+    const time = new Gate(roundMs, host);
+    this.#time = time;
+    this.writes = new Gate(writeBytesMax, host);
+    this.logins = new Gate(loginsMax, host);
+    this.hashes = new Gate(hashesMax, host);
+    this.#host = {
+      enqueue: time.enqueue,
+      beginStep: (call) => this.#costSoFarMs(call),
+      endStep: (call, mark) => this.#spend(call, this.#costSoFarMs(call) - mark),
+      fail: deps.fail,
+    };
+  }
+
+  /** Steps that are queued. */
+  get waiting(): number {
+    return this.#time.waiting + this.writes.waiting + this.logins.waiting + this.hashes.waiting;
+  }
+
+  /** Whether this round still takes watch events. */
+  get takesEvents(): boolean {
+    return this.#eventsMs < eventsMsMax;
+  }
+
+  /** Runs a job's first step now, or at its turn. Returns its task unless it is done already. */
+  start(call: ServerCall, job: Job, isNow = this.#time.admits(call)): Task | undefined {
+    const task = new Task(this.#host, call, job);
+    if (isNow) task.run();
+    else this.#time.enqueue(task);
+    if (task.isDone) return undefined;
+    call.onCancel = () => task.close();
+    return task;
+  }
+
+  /** For a job that takes over something. One that is closed before its first step could not give it back. */
+  startNow(call: ServerCall, job: Job): void {
+    this.start(call, job, true);
+  }
+
+  /** Runs one step in a later round. `extraMs` is the time of work that it sets off. */
+  later(call: Step["call"], run: () => void, extraMs = 0): void {
+    const timed = (): void => {
+      const mark = this.#costSoFarMs(call) - extraMs;
+      run();
+      this.#host.endStep(call, mark);
+    };
+    this.#time.enqueue({ call, isLong: true, run: timed });
+  }
+
+  /** Counts a watch response against this round. */
+  countEvents(bytes: number): void {
+    this.#eventsMs += msPerStep + bytes * msPerSentByte;
+    if (this.#eventsMs >= roundMs) this.#askForRound();
+  }
+
+  /** Only the difference between two of these means something. */
+  #costSoFarMs({ usage }: Step["call"]): number {
+    return this.#deps.clock.nowMs() + (usage?.sentBytes ?? 0) * msPerSentByte;
+  }
+
+  #spend({ usage }: Step["call"], ms: number): void {
+    const time = this.#time;
+    if (usage !== undefined) usage.stepsMs += ms;
+    time.take(msPerStep + Math.max(0, ms));
+    if (time.used >= time.limit) this.#askForRound();
+  }
+
+  /**
+   * A light call that arrived during a round needs one iteration of the event loop for raft's turn, and
+   * one to write its answer. Both are left free. An empty iteration takes a few microseconds.
+   */
+  #askForRound(): void {
+    if (this.#isRoundDue) return;
+    this.#isRoundDue = true;
+    const { clock } = this.#deps;
+    clock.later(() => clock.later(() => clock.later(() => this.#runRound())));
+  }
+
+  #runRound(): void {
+    const nowMs = this.#deps.clock.nowMs();
+    const time = this.#time;
+    this.#eventsMs = 0;
+    time.release(time.used);
+    time.drain(nowMs);
+    this.logins.drain(nowMs);
+    this.hashes.drain(nowMs);
+    if (this.writes.waiting > 0 && this.#deps.isNearBacklog()) this.#pollLater();
+    else this.writes.drain(nowMs);
+    this.#isRoundDue = false;
+    if (time.waiting > 0 || time.used >= time.limit) this.#askForRound();
+  }
+
+  #pollLater(): void {
+    if (this.#isPollDue) return;
+    this.#isPollDue = true;
+    this.#deps.clock.after(backlogPollMs, () => {
+      this.#isPollDue = false;
+      this.#askForRound();
+    });
+  }
+}
