@@ -17,6 +17,7 @@ const { values } = parseArgs({
     backup: { type: "boolean", default: false },
     founding: { type: "boolean", default: false },
     autopilot: { type: "boolean", default: false },
+    neighbours: { type: "boolean", default: false },
     mutant: { type: "string" },
     hunt: { type: "string" },
     "crash-suite": { type: "boolean", default: false },
@@ -69,6 +70,13 @@ async function run(): Promise<boolean> {
     const { runFoundings } = await import("./founding/founded-anew.ts");
     return await runFoundings(
       { from: Number(values.from), seeds: number(values.seeds) ?? 20 },
+      print,
+    );
+  }
+  if (values.neighbours) {
+    const { runNeighbourSeeds } = await import("./neighbours/scenario.ts");
+    return runNeighbourSeeds(
+      { from: Number(values.from), seeds: number(values.seeds) ?? 16 },
       print,
     );
   }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Mutant } from "./mutant.ts";
 import { mutants } from "./mutants.ts";
 import { runAutopilotSeed } from "../autopilot/scenario.ts";
+import { runNeighbourSeed } from "../neighbours/scenario.ts";
 import { runPlan } from "../run.ts";
 import { planFrom } from "../swarm.ts";
 
@@ -26,6 +27,7 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
   if (mutant.net === "backup sequences") args.push("--backup");
   if (mutant.net === "foundings") args.push("--founding");
   if (mutant.net === "autopilot") args.push("--autopilot");
+  if (mutant.net === "neighbours") args.push("--neighbours");
   const transport = mutant.net === "byte streams" ? "rafthttp" : undefined;
   if (transport !== undefined) args.push("--transport", transport);
   const damage = mutant.net === "damage";
@@ -50,7 +52,9 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
     const { violation: own } =
       mutant.net === "autopilot"
         ? runAutopilotSeed(seeds)
-        : runPlan(planFrom({ seed: seeds, members: mutant.members, transport, damage }));
+        : mutant.net === "neighbours"
+          ? runNeighbourSeed(seeds)
+          : runPlan(planFrom({ seed: seeds, members: mutant.members, transport, damage }));
     if (own !== undefined) throw new Error(`seed ${seeds} fails without a mutant: ${own.message}`);
   }
   return { mutant, seeds, invariant: violation[1]!, members };

@@ -14,6 +14,7 @@ export interface Mutant {
     | "crash suite"
     | "backup sequences"
     | "foundings"
+    | "neighbours"
     | "autopilot";
   /** The cluster size needed to expose it, if the size matters. */
   readonly members?: number;

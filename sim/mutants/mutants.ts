@@ -6,6 +6,7 @@ import { autopilotMutants } from "./mutants-autopilot.ts";
 import { backupMutants } from "./mutants-backup.ts";
 import { foundingMutants, healingMutants } from "./mutants-healing.ts";
 import { leaseMutants } from "./mutants-leases.ts";
+import { loadMutants } from "./mutants-load.ts";
 import { raftMutants } from "./mutants-raft.ts";
 import { rafthttpMutants } from "./mutants-rafthttp.ts";
 import { stepMutants } from "./mutants-steps.ts";
@@ -22,4 +23,5 @@ export const mutants: readonly Mutant[] = [
   ...foundingMutants,
   ...backupMutants,
   ...autopilotMutants,
+  ...loadMutants,
 ];

@@ -20,6 +20,7 @@ const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/sim/smoke.test.ts": { SIM_FROM: `${seed}`, SIM_SEEDS: "300" },
   "test/sim/rafthttp.test.ts": { SIM_BYTES_FROM: `${seed}`, SIM_BYTES_SEEDS: "24" },
   "test/sim/restarts.test.ts": { SIM_SEEDS: "200" },
+  "test/sim/neighbours.test.ts": {},
   "test/sim/client.test.ts": { QUORATE_CLIENT_SEEDS: `${seed}-${seed + 39}` },
   "test/neighbours/search.test.ts": { QUORATE_NEIGHBOUR_SEEDS: `${seed}-${seed + 59}` },
   "test/neighbours/known.test.ts": {},
