@@ -9,6 +9,10 @@
 // - A member that is dead, frozen or cut off fails only the writes that were on their way to it.
 // - An abort ends any call and releases what the call held.
 // Time, randomness and connections come from the client's host.
+import type { Permission } from "./admin/auth.ts";
+import type { CallOptions } from "./options.ts";
+import type { LockOptions } from "./recipes/claim-queue.ts";
+
 export { Code } from "../core/errors/index.ts";
 export type { Access, Auth, Permission } from "./admin/auth.ts";
 export type { Cluster, ClusterMember } from "./admin/cluster.ts";
@@ -30,7 +34,6 @@ export type {
   TrafficRow,
 } from "./admin/traffic.ts";
 export { type Condition, type Operator, when } from "./conditions.ts";
-export type { Granted, Limits, LineOptions } from "./deprecated.ts";
 export type { CallTrace } from "./diagnostics.ts";
 export {
   isCompacted,
@@ -91,3 +94,12 @@ export {
   type EndpointStatus,
   type Login,
 } from "./wire/index.ts";
+
+/** @deprecated Use {@link Permission}. */
+export type Granted = Permission;
+
+/** @deprecated Use {@link CallOptions}. */
+export type Limits = CallOptions;
+
+/** @deprecated Use {@link LockOptions}. */
+export type LineOptions = LockOptions;

@@ -21,7 +21,7 @@ import {
   isAmbiguous,
   isRefusedWithoutLeader,
   isStaleToken,
-  isUnserved,
+  isMemberUnavailable,
   mayRepeat,
 } from "./retry.ts";
 
@@ -198,10 +198,10 @@ export abstract class Attempts implements Movable {
       else health.answered();
       return this.#finish(undefined);
     }
-    if (isUnserved(status)) health.failed(status.message);
+    if (isMemberUnavailable(status)) health.failed(status.message);
     else health.answered();
     const isRefused = failover && needsQuorum && isRefusedWithoutLeader(status);
-    this.#failed(isRefused ? { ...status, isUnseen: true } : status);
+    this.#failed(isRefused ? { ...status, wasNotSent: true } : status);
   }
 
   #failed(status: CallStatus): void {

@@ -33,7 +33,7 @@ export const isInterrupted = ({ code, message }: CallStatus): boolean =>
 
 /** True if a write that ended like this may have been applied. */
 export const isAmbiguous = (status: CallStatus): boolean =>
-  status.isUnseen !== true && (isInterrupted(status) || status.code === Code.Internal);
+  status.wasNotSent !== true && (isInterrupted(status) || status.code === Code.Internal);
 
 /** True if the member refused the call for lack of a leader, before it proposed anything. */
 export const isRefusedWithoutLeader = ({ message }: CallStatus): boolean =>
@@ -47,7 +47,7 @@ export function mayRepeat(
   status: CallStatus,
   { isRepeatable, endpoints }: { isRepeatable: boolean; endpoints: number },
 ): boolean {
-  if (status.isUnseen === true) return true;
+  if (status.wasNotSent === true) return true;
   if (status.message === errors.notSupportedForLearner().message) return endpoints > 1;
   return isRepeatable && isInterrupted(status);
 }
@@ -69,5 +69,5 @@ const unserved: ReadonlySet<string> = new Set([
 ]);
 
 /** True if the member answers, but is cut off from its peers or is stopping. */
-export const isUnserved = (status: CallStatus): boolean =>
+export const isMemberUnavailable = (status: CallStatus): boolean =>
   unserved.has(status.message) || isRefusedWithoutLeader(status);

@@ -57,7 +57,7 @@ export class GrpcChannel {
     this.#connect().then(
       (connection) => call.begin(connection),
       (error: Error) =>
-        call.fail({ code: Code.Unavailable, message: error.message, isUnseen: true }),
+        call.fail({ code: Code.Unavailable, message: error.message, wasNotSent: true }),
     );
     return call;
   }

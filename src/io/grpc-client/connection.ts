@@ -94,7 +94,7 @@ export class GrpcConnection {
     if (!this.isUsable) {
       call.isOver = true;
       const message = "the connection is closing";
-      queueMicrotask(() => call.fail({ code: Code.Unavailable, message, isUnseen: true }));
+      queueMicrotask(() => call.fail({ code: Code.Unavailable, message, wasNotSent: true }));
       return call;
     }
     const { timeoutMs } = request;

@@ -6,7 +6,7 @@ export interface CallStatus {
   readonly code: number;
   readonly message: string;
   /** The server has not begun the call, so it is safe to retry, even if it is a write. */
-  readonly isUnseen?: boolean;
+  readonly wasNotSent?: boolean;
 }
 
 const codeOfHttp: Readonly<Record<number, Code>> = {

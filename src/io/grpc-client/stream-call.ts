@@ -124,18 +124,18 @@ export class StreamCall extends ClientStream implements ClientCall {
     this.#end(this.#status ?? endWithoutStatus);
   }
 
-  override onReset(code: number, isUnseen: boolean): void {
+  override onReset(code: number, wasNotSent: boolean): void {
     // grpc-go's server resets a call at its deadline. That reset may arrive before our own timer fires.
     if (code === errorCode.cancel && nowMs() >= this.deadlineMs) {
       return this.#end({ code: Code.DeadlineExceeded, message: "context deadline exceeded" });
     }
     const message = `stream terminated by RST_STREAM with error code: ${nameOf(code)}`;
-    this.#end({ code: codeOfReset[code] ?? Code.Internal, message, isUnseen });
+    this.#end({ code: codeOfReset[code] ?? Code.Internal, message, wasNotSent });
   }
 
-  override onLost(reason: string, isUnseen: boolean): void {
+  override onLost(reason: string, wasNotSent: boolean): void {
     const message = `error reading from server: ${reason}`;
-    this.#end({ code: Code.Unavailable, message, isUnseen });
+    this.#end({ code: Code.Unavailable, message, wasNotSent });
   }
 
   #end(status: CallStatus): void {

@@ -28,11 +28,11 @@ class RecordingStream extends ClientStream {
   onEnd(): void {
     this.events.push("end");
   }
-  onReset(code: number, isUnseen: boolean): void {
-    this.events.push(`reset ${code}${isUnseen ? " unseen" : ""}`);
+  onReset(code: number, wasNotSent: boolean): void {
+    this.events.push(`reset ${code}${wasNotSent ? " unseen" : ""}`);
   }
-  onLost(reason: string, isUnseen: boolean): void {
-    this.events.push(`lost: ${reason}${isUnseen ? " unseen" : ""}`);
+  onLost(reason: string, wasNotSent: boolean): void {
+    this.events.push(`lost: ${reason}${wasNotSent ? " unseen" : ""}`);
   }
 }
 

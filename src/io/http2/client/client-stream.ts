@@ -39,8 +39,8 @@ export abstract class ClientStream {
   abstract onSent(): void;
   /** Called when the response is complete. */
   abstract onEnd(): void;
-  /** Called when the server resets the stream. With `isUnseen`, it has not processed the request. */
-  abstract onReset(code: number, isUnseen: boolean): void;
-  /** Called when the connection ends. With `isUnseen`, the request was never sent. */
-  abstract onLost(reason: string, isUnseen: boolean): void;
+  /** Called when the server resets the stream. With `wasNotSent`, it has not processed the request. */
+  abstract onReset(code: number, wasNotSent: boolean): void;
+  /** Called when the connection ends. With `wasNotSent`, the request was never sent. */
+  abstract onLost(reason: string, wasNotSent: boolean): void;
 }
