@@ -15,15 +15,18 @@ export async function runSlowCluster(
 ): Promise<void> {
   const host = startQuietWorld(seed);
   await host.runUntil(host.sleep(4000));
-  // Simulated followers do not forward renewals.
+  // Simulated followers do not forward renewals, and a short lease has no time to find the leader.
+  const isAlone = seed % 3 === 0 || ttlSeconds < 10;
   const leader = endpoints[host.world.members.findIndex(({ server }) => server!.lessor.isPrimary)]!;
-  await using etcd = connect({ endpoints: seed % 3 === 0 ? leader : endpoints, host });
+  await using etcd = connect({ endpoints: isAlone ? leader : endpoints, host });
   const program = async (): Promise<void> => {
     const lock = await etcd.lock("job", { ttlSeconds });
     const view = await etcd.view("key");
     await host.sleep(host.source.below(ttlSeconds * 300));
     host.answerDelayMs = delayMs;
     host.greetingDelayMs = seed % 2 === 0 ? 0 : delayMs;
+    // These calls make every member look down before the lease's first renewal.
+    for (const _ of endpoints) etcd.get("key").catch(() => {});
     const endsMs = host.nowMs() + slowMs;
     await host.sleep(slowMs / 2);
     await etcd.put("key", "1", { timeoutMs: 60_000 });

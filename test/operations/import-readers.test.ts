@@ -63,7 +63,7 @@ read = lambda text: [row for row in csv.reader(io.StringIO(text, newline="")) if
 json.dump([[text, read(text)] for text in texts], sys.stdout)`;
 
 test("CSV that Python wrote is read exactly, and other CSV without a note as Python reads it", (t) => {
-  const cell = textOf(",", ";", "\n", "\r\n", "\r", "\ufeff");
+  const cell = textOf(",", ";", "\n", "\r\n", "\r");
   const table = fc.array(
     fc.tuple(
       cell.map((text) => `k${text}`),

@@ -38,7 +38,7 @@ export interface WireCallOptions {
    * another member, and a stream ends with Unavailable. Default for unary calls: the wire's option.
    */
   readonly failover?: boolean | undefined;
-  /** With `failover`, a stream stays at a member that stops answering. Its owner opens another. */
+  /** With `failover`, a stream may go to a member that does not answer, and stays. Its owner opens another. */
   readonly isPinned?: boolean | undefined;
   /** Retries a write even if an earlier attempt may have been applied. */
   readonly idempotent?: boolean | undefined;
@@ -102,6 +102,7 @@ export abstract class Attempts implements Movable {
     this.kind = kind;
     this.options = options;
     if (kind.failover && kind.needsQuorum) this.#requirement = kind.isWrite ? "proven" : "ready";
+    if (options.isPinned === true) this.#requirement = "unrefused";
     const { timeoutMs, signal } = options;
     if (timeoutMs !== undefined) {
       this.#endsMs = deps.host.nowMs() + timeoutMs;

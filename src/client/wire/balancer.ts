@@ -7,10 +7,11 @@ import { type EndpointStatus, moveCalls, Subchannel, type SubchannelDeps } from 
 /**
  * What a call needs of its member:
  * - `connected`: nothing, though members that serve come first.
+ * - `unrefused`: like `ready`, but a silent member is better than none, because it may only be slow.
  * - `ready`: it is not known to fail.
  * - `proven`: it has served within the last second. A write cannot be taken back, so it waits for this.
  */
-export type Requirement = "connected" | "ready" | "proven";
+export type Requirement = "connected" | "unrefused" | "ready" | "proven";
 
 export interface BalancerDeps extends Pick<HealthDeps, "host" | "metadata"> {
   /** Called when the status of an endpoint may have changed. */
@@ -86,9 +87,10 @@ export class Balancer {
       }
       subchannel.connect();
       if (requirement !== "connected" || this.size > 1) health?.probe();
+      if (requirement === "unrefused" && health?.state === "down" && !health.isSilent) continue;
       if (fallback === undefined || fallback.isSilent) fallback = health ?? fallback;
     }
-    return requirement === "connected" ? fallback : undefined;
+    return requirement === "connected" || requirement === "unrefused" ? fallback : undefined;
   }
 
   /** Calls `retry` once, when `pick` may find a connection. */
