@@ -1,7 +1,9 @@
 // Skips a test from deep inside a helper, because this machine lacks a program that it needs.
 
 /** The reporter (tools/test/reporter.ts) counts a test that fails with this error as skipped. */
-export class MissingProgramError extends Error {}
+class MissingProgramError extends Error {
+  override name = "MissingProgramError";
+}
 
 /** Ends the running test as skipped. Outside of any test, it skips the rest of the file. */
 export function skipBecause(reason: string): never {

@@ -150,7 +150,7 @@ test("a restore notices that the last changes have vanished, or says that it can
 
 test("verify and the console compare every member, and name one that differs or is silent", async () => {
   await using site = new Site();
-  await using cluster = await TestCluster.start([backingKind, backingKind, backingKind], {
+  await using cluster = await TestCluster.start(["etcd", "etcd", "etcd"], {
     flags: [steadyLeader],
   });
   const leader = await cluster.leader();

@@ -49,7 +49,7 @@ async function putAndGet(path: string): Promise<void> {
     assert.equal(call("get", "greeting"), "greeting\nhello\n");
     process.kill(server.pid, "SIGUSR1");
     assert.equal(call("del", "greeting"), "1\n");
-    assert.doesNotMatch(server.log, /Debugger|Warning:/);
+    assert.doesNotMatch(server.log, /Debugger|Warning:|not using Node's internals/);
     const { signal } = await server.end("SIGTERM");
     assert.equal(signal, "SIGTERM", "the signal reaches the server itself");
   } finally {

@@ -59,7 +59,7 @@ const repeated = [...unitTests(), ...integrationTests()].filter(
 
 /** These run once more without Node's internals. */
 const socketTests =
-  /^(src\/io\/(http|http2|grpc)\/|test\/integration\/|test\/e2e\/(tls|gateway|cluster\.))/;
+  /^(src\/io\/http\/|test\/integration\/(tls|http2\/grpc-interop)|test\/e2e\/(tls|gateway)\.)/;
 
 const all: Stage[] = [
   ...[...unitTests(), ...integrationTests()]

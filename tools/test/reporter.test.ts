@@ -50,6 +50,7 @@ test("a file that cannot be loaded shows why", async (t) => {
 
 for (const [where, source] of Object.entries({
   "a test": `test("a", () => skipBecause("needs Go")); test("b", () => {});`,
+  "an assertion": `test("a", (t) => t.assert.throws(() => skipBecause("needs Go"), /other/));`,
   "a hook": `let s; before(() => skipBecause("needs Go")); after(() => s.stop()); test("a", () => {});`,
   "the top of a file": `skipBecause("needs Go");`,
 })) {

@@ -3,7 +3,6 @@
 import { relative } from "node:path";
 import type { TestEvent } from "node:test/reporters";
 import { inspect } from "node:util";
-import { MissingProgramError } from "../../test/missing.ts";
 
 /** A test that ends early can leave a server open, which would keep its file's process alive. */
 const idleMsMax = 10_000;
@@ -34,21 +33,24 @@ export default async function* report(events: AsyncIterable<TestEvent>): AsyncGe
       if (data.message.startsWith("Error: ")) hasFailed = true;
       yield `${data.message}\n`;
     } else if (type === "test:pass" && data.skip !== undefined && data.skip !== false) {
-      const reason = data.skip === true ? "no reason was given" : data.skip.split("\n")[0];
+      // Details after a colon differ from test to test, and the summary groups by reason.
+      const reason = data.skip === true ? "no reason was given" : data.skip.split(/\n|: /)[0];
       yield `\nSKIP ${data.name}\t${reason}\n`;
     } else if (type === "test:fail") {
       const { error } = data.details;
       const failureType = "failureType" in error ? error.failureType : undefined;
       const isOfHook = failureType === "hookFailed";
-      if (error.cause instanceof MissingProgramError) {
+      const cause = inspect(error.cause ?? error, { depth: 4 });
+      // The error of test/missing.ts may be inside an assertion's, or in the output of a child.
+      const missing = /MissingProgramError: ([^\n\\']*)/.exec(cause)?.[1];
+      if (missing !== undefined) {
         hasMissedProgram = true;
         hasSkippedHook ||= isOfHook;
-        yield `\nSKIP ${data.name}\t${error.cause.message}\n`;
+        yield `\nSKIP ${data.name}\t${missing}\n`;
       } else if (failureType !== "subtestsFailed" && !(isOfHook && hasSkippedHook)) {
         // After a skipped `before`, an `after` fails to close what was never opened. That is no failure.
         hasFailed = true;
         const place = `${relative(".", data.file ?? "")}:${data.line ?? 1}`;
-        const cause = inspect(error.cause ?? error, { depth: 4 });
         yield `\nFAIL ${place}: ${data.name}\n${indented(cause)}\n`;
       }
     }

@@ -10,6 +10,7 @@ import {
 } from "node:net";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
+import { usesNodeInternals } from "../node-internals/index.ts";
 import { ChunkReader } from "./chunk-reader.ts";
 import { dialsMax } from "./dials.ts";
 import { Mux } from "./mux.ts";
@@ -384,9 +385,12 @@ test("a stream that begins with its head arrives whole, and either side can end 
     return outcome;
   };
   assert.equal(await endedBy(() => peer.write("0\r\n\r\n")), "whole");
-  assert.equal(await endedBy(() => peer.write("?\r\n")), "malformed chunked encoding");
+  assert.equal(
+    await endedBy(() => peer.write("?\r\n")),
+    usesNodeInternals() ? "malformed chunked encoding" : "HPE_INVALID_CHUNK_SIZE",
+  );
   for (const end of [() => peer.end(), () => peer.resetAndDestroy(), () => client.close()]) {
     assert.equal(await endedBy(end), "ECONNRESET");
   }
-  assert.ok(pushes.mock.callCount() > 0, "the body was not left to Node");
+  assert.equal(pushes.mock.callCount() > 0, usesNodeInternals(), "the body was not left to Node");
 });
